@@ -26,6 +26,7 @@ export const staffScopes = [
   'ops:read',
   'ops:write',
   'audit:read',
+  'privacy:read',
   'admin',
 ];
 

@@ -6,7 +6,7 @@ import { lakeRoutes } from '../../src/lake/http.ts';
 import { mandateRoutes } from '../../src/mandates/http.ts';
 import { migrationRoutes } from '../../src/migrate/http.ts';
 import { modelRoutes } from '../../src/models/http.ts';
-import { orderRoutes } from '../../src/orders/http.ts';
+import { auditRoutes, orderRoutes } from '../../src/orders/http.ts';
 import {
   paperRoutes,
   reviewRoutes,
@@ -39,6 +39,7 @@ export const openApiDocument = async (): Promise<Document> => {
   });
   // The routes use their dependencies only while handling a request, so empty objects are enough.
   await orderRoutes({} as Parameters<typeof orderRoutes>[0])(app);
+  await auditRoutes({} as Parameters<typeof auditRoutes>[0])(app);
   await alertRoutes({} as Parameters<typeof alertRoutes>[0])(app);
   await consorcioRoutes({} as Parameters<typeof consorcioRoutes>[0])(app);
   await flowRoutes({} as Parameters<typeof flowRoutes>[0])(app);

@@ -4,6 +4,12 @@
   people: Staff, by subject id, address or phone
   ground: Legitimate interest (LGPD, art. 7, IX)
   retention: A year
+  pt:
+    name: Alertas
+    purpose: Avisar as pessoas de plantão
+    people: Funcionários, por identificador, e-mail ou telefone
+    ground: Legítimo interesse (LGPD, art. 7º, IX)
+    retention: 1 ano
   tables:
     metric_readings: { plain: instance samples }
     alerts: { kept: labels annotations acknowledged_by, plain: alert_id name fingerprint type severity source state }

@@ -4,6 +4,12 @@
   people: Requesters and participants, by client id, and others by mention, in ordens.ordens_arquivadas
   ground: Legal obligation (LGPD, art. 16, I)
   retention: The area's retention period, and any legal hold
+  pt:
+    name: Arquivo de ordens
+    purpose: Guardar ordens antigas e provar que não foram alteradas
+    people: Requisitantes, participantes e pessoas citadas nas ordens
+    ground: Obrigação legal (LGPD, art. 16, I)
+    retention: O prazo de guarda da área, e enquanto houver guarda legal
   tables:
     archive_batches: { plain: batch_id run_id source area_id state files snapshot_id root statement published_key detail mapping_hash table_key }
     archive_receipts: { plain: batch_id leaf ordem_id version_hash salt outcome }

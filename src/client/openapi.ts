@@ -1038,25 +1038,6 @@ export type Domains = {
   powers: { key: string; name: string }[];
 };
 
-export type AuditPage = {
-  items: {
-    at: string;
-    by: string;
-    name: string | null;
-    action: string;
-    resource: string;
-    areaId: string | null;
-    order: { contractId: string | null; company: string | null } | null;
-    company: { cnpj: string; name: string } | null;
-    requestId: string | null;
-    detail: Record<string, unknown>;
-    sealed: boolean;
-  }[];
-  next: string | null;
-  partial: boolean;
-  sealedAt: string | null;
-};
-
 export type FeedbackPage = {
   items: {
     id: string;
@@ -1897,6 +1878,26 @@ export type Message =
   | OrderWaiting;
 
 export type MessagePage = { messages: Message[]; next: string };
+
+export type AuditPage = {
+  items: {
+    at: string;
+    by: string;
+    name: string | null;
+    action: string;
+    resource: string;
+    areaId: string | null;
+    order: { contractId: string | null; company: string | null } | null;
+    company: { cnpj: string; name: string } | null;
+    requestId: string | null;
+    detail: Record<string, unknown>;
+    sealed: boolean;
+  }[];
+  next: string | null;
+  partial: boolean;
+  sealedAt: string | null;
+  notRecorded?: string[];
+};
 
 export type AlertAction = {
   id: string;
@@ -3611,10 +3612,15 @@ export type SubjectReport = {
   database: unknown[];
   store: unknown[];
   lake: unknown[];
+  reads: unknown[];
   notes: string[];
 };
 
 export type SubjectRequest = { document: string; purpose: string };
+
+export type PersonAuditSearch = { document: string; cursor?: string; limit?: number };
+
+export type ErasureReceiptRequest = { reference: string; document?: string };
 
 export type PdfSignature = {
   status: 'valid' | 'invalid' | 'indeterminate';
@@ -4048,11 +4054,6 @@ export type Api = {
     answer: CompanyRules;
   };
   'GET /v1/domains': { answer: Domains };
-  'GET /v1/audit': {
-    query: { q?: string; from?: string; to?: string; cursor?: string; limit?: number };
-    answer: AuditPage;
-  };
-  'GET /v1/audit/export': { query: { q?: string; from: string; to?: string }; answer: Response };
   'GET /v1/feedback': { query: { cursor?: string; limit?: number }; answer: FeedbackPage };
   'POST /v1/feedback': { body: Feedback; answer: FeedbackKept };
   'GET /v1/reviews': { answer: WaitingReviews };
@@ -4066,6 +4067,11 @@ export type Api = {
     query: { after?: string; orderKey?: string; from?: string; to?: string; limit?: number };
     answer: MessagePage;
   };
+  'GET /v1/audit': {
+    query: { q?: string; from?: string; to?: string; cursor?: string; limit?: number };
+    answer: AuditPage;
+  };
+  'GET /v1/audit/export': { query: { q?: string; from: string; to?: string }; answer: Response };
   'GET /v1/alerts': {
     query: {
       state?: 'open' | 'resolved' | 'all';
@@ -4517,6 +4523,10 @@ export type Api = {
   'POST /v1/reports/schedules': { body: NewReportSchedule; answer: ReportSchedule };
   'DELETE /v1/reports/schedules/{scheduleId}': { answer: unknown };
   'POST /v1/reports/subject': { body: SubjectRequest; answer: SubjectReport };
+  'POST /v1/privacy/access-answer': { body: SubjectRequest; answer: Response };
+  'POST /v1/privacy/audit': { body: PersonAuditSearch; answer: AuditPage };
+  'POST /v1/privacy/erasure-receipt': { body: ErasureReceiptRequest; answer: Response };
+  'GET /v1/privacy/record': { answer: Response };
   'GET /v1/orders/{orderKey}/signed-documents': {
     answer: { contract: MandateDocument | null; items: SignedDocument[] };
   };

@@ -4,6 +4,12 @@
   people: Whoever an object is named after, or a changed record is about
   ground: Legitimate interest (LGPD, art. 7, IX)
   retention: No limit
+  pt:
+    name: Consolidação de arquivos
+    purpose: Carregar cada arquivo uma única vez e anunciar registros alterados
+    people: Pessoas citadas no nome de um arquivo ou em um registro alterado
+    ground: Legítimo interesse (LGPD, art. 7º, IX)
+    retention: Sem prazo
   tables:
     consolidate_batches: { plain: run_id commit_id snapshot_id counts }
     consolidate_objects: { kept: folder names, plain: table_name run_id versions hashes }

@@ -9,7 +9,7 @@ import { mandateRoutes } from '../mandates/http.ts';
 import { usesStoredRecords } from '../mandates/mandates.ts';
 import { migrationRoutes } from '../migrate/http.ts';
 import { modelRoutes } from '../models/http.ts';
-import { orderRoutes } from '../orders/http.ts';
+import { auditRoutes, orderRoutes } from '../orders/http.ts';
 import {
   correctedOrdersFinder,
   liveOrders,
@@ -32,7 +32,7 @@ import { addressOf } from '../platform/postgres/pool.ts';
 import { requireSetting } from '../platform/real-systems.ts';
 import { loadSigningKeys, publicJwks, signingKeysFile } from '../platform/security/signing-keys.ts';
 import { version } from '../platform/version.ts';
-import { privacyRoutes } from '../privacy/http.ts';
+import { findAudited, privacyRoutes } from '../privacy/http.ts';
 import { quorumRoutes } from '../quorum/http.ts';
 import { openDecisions } from '../quorum/quorum.ts';
 import { setRegionActiveMetric } from '../recovery/recovery.ts';
@@ -107,7 +107,8 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
       publicUrl: parts.reports.publicUrl,
     })(app);
     await reportRoutes(parts.reports)(app);
-    await privacyRoutes(parts.reports)(app);
+    await privacyRoutes({ ...parts.reports, documentSigner })(app);
+    await auditRoutes({ db, clock, findAudited: (cpf) => findAudited(parts.reports, cpf) })(app);
     await alertRoutes({ ...parts, routes: parts.alerts.routes })(app);
     await deliveryRoutes({ db, jobs: parts.jobs, clock, sendWebhook: parts.senders.sendWebhook })(app);
     await liveRoutes({
@@ -132,6 +133,7 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
       partners: parts.orders.partners,
       openOrders: openOrdersOf,
       findCorrectedOrders: correctedOrdersFinder({ ...parts.orders, decisions }),
+      idOf: parts.orders.idOf,
       keys: parts.keys,
       documentSigner,
     })(app);

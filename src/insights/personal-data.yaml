@@ -4,6 +4,12 @@
   people: Nobody
   ground: None needed
   retention: No limit
+  pt:
+    name: Indicadores
+    purpose: Contar ordens e consultas a parceiros
+    people: Ninguém
+    ground: Não se aplica
+    retention: Sem prazo
   tables:
     envelopes_a_exportar: { plain: envelope_id }
     decisoes_a_exportar: { plain: decisao_id }

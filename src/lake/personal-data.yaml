@@ -4,6 +4,12 @@
   people: Analysts, by subject id, and whoever their requests name
   ground: Legal obligation (LGPD, art. 7, II; art. 46)
   retention: No limit
+  pt:
+    name: Base analítica
+    purpose: Manter o catálogo de tabelas e registrar quem pode ver dados pessoais
+    people: Analistas e pessoas citadas em seus pedidos
+    ground: Obrigação legal (LGPD, art. 7º, II; art. 46)
+    retention: Sem prazo
   tables:
     acessos_dados:
       redacted: motivo

@@ -4,5 +4,11 @@
   people: Whoever a file is named after
   ground: Legitimate interest (LGPD, art. 7, IX)
   retention: No limit
+  pt:
+    name: Carga de arquivos
+    purpose: Carregar cada arquivo uma única vez
+    people: Pessoas citadas no nome de um arquivo
+    ground: Legítimo interesse (LGPD, art. 7º, IX)
+    retention: Sem prazo
   tables:
     loaded_files: { redacted: name, plain: table_uuid fingerprint run_id snapshot_id replaced_by }

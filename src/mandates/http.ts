@@ -47,6 +47,7 @@ export type MandateRoutesDeps = Pick<StatementDeps, 'keys' | 'documentSigner'> &
   store: Store;
   clock: () => Date;
   config: Config;
+  idOf: (cpf: string) => string;
   partners: InForceDeps['partners'];
   openOrders: ChangeDeps['openOrders'];
   findCorrectedOrders: ChangeDeps['findCorrectedOrders'];

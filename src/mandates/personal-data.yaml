@@ -4,6 +4,12 @@
   people: Officers, attorneys, guarantors and spouses, by CPF in a record, its versions and proposed changes
   ground: Legal obligation and the performance of a contract (LGPD, art. 7, II and V)
   retention: While the person is in office; superseded versions for MANDATES_RETENTION_DAYS
+  pt:
+    name: Cadastro de poderes
+    purpose: Registrar quem representa cada empresa, e com quais poderes
+    people: Administradores, procuradores, garantidores e cônjuges
+    ground: Obrigação legal e execução de contrato (LGPD, art. 7º, II e V)
+    retention: Enquanto durar o mandato; versões substituídas por MANDATES_RETENTION_DAYS
   tables:
     mandatos: { erased: chave nome palavras, plain: tipo hash_sha256 }
     versoes_mandato: { identityIn: conteudo, erased: chave conteudo, redacted: motivo, kept: autor aprovador, plain: tipo alteracao_id documento }

@@ -4,6 +4,12 @@
   people: Everyone in the migrated database, by CPF
   ground: That of the migrated system
   retention: Until the operator deletes the staged rows
+  pt:
+    name: Migração de banco de dados
+    purpose: Copiar um banco de dados e comprovar a cópia
+    people: Todas as pessoas do banco de dados migrado
+    ground: A do sistema migrado
+    retention: Até a exclusão dos arquivos intermediários
   tables:
     migrations: { kept: plan, plain: name source target state stages phase }
     migration_tables: { plain: migration source }

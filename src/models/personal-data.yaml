@@ -4,6 +4,12 @@
   people: Applicants, by the opaque id of the `customer`, or a CPF in the application's id, variables or review
   ground: Credit protection (LGPD, art. 7, X; art. 20)
   retention: The retention period of the model's decisions
+  pt:
+    name: Decisões de crédito
+    purpose: Decidir propostas de crédito e revisar essas decisões
+    people: Proponentes
+    ground: Proteção do crédito (LGPD, art. 7º, X; art. 20)
+    retention: O prazo de guarda das evidências da área
   tables:
     decisoes_credito:
       kept: proposta_id variaveis cliente_id pessoa_id

@@ -18,7 +18,6 @@ import { resolutionSchema } from './review/review.ts';
 import { previewReview, waitingReviews } from './review/waiting-reviews.ts';
 import { sheetRoutes } from './sheet/routes.ts';
 import { addReminderPreview } from './signing/reminder-preview.ts';
-import { addAuditRoutes } from './view/audit-routes.ts';
 import { readCompany, search } from './view/company.ts';
 import {
   checkedOrdersSchema,
@@ -61,7 +60,7 @@ const documentedBatch = z
   .meta({ title: 'NewOrders', 'x-examples': { one: { value: { orders: [newOrderExample] } } } });
 
 /**
- * HTTP routes used mainly by the portal: counts, search, companies, domains, audit, feedback, reviews and
+ * HTTP routes used mainly by the portal: counts, search, companies, domains, feedback, reviews and
  * batches.
  */
 export const deskRoutes =
@@ -132,7 +131,6 @@ export const deskRoutes =
         };
       },
     );
-    addAuditRoutes(app, deps);
     void feedbackRoutes(deps)(app);
     addReviews(app, deps);
     addReminderPreview(app, deps);

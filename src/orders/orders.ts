@@ -199,3 +199,5 @@ export const cancelOrder = async (deps: OrdersDeps, reader: Reader, orderKey: st
   return after;
 };
 export { type RetentionEffect, retentionEffect } from './retention.ts';
+export { type AuditPage, searchAudit } from './view/audit-search.ts';
+export { auditSchema } from './view/desk-schema.ts';

@@ -4,6 +4,12 @@
   people: Requesters, guarantors, their spouses and companies' representatives, by CPF anywhere in an order or its evidence
   ground: Legal obligation and the exercise of rights (LGPD, art. 7, II and VI; art. 16, I)
   retention: The area's evidence retention period; cancelled and abandoned orders can be erased at once
+  pt:
+    name: Ordens de assinatura
+    purpose: Decidir quem pode assinar uma ordem, pedir as assinaturas e comprovar a decisão
+    people: Requisitantes, garantidores, seus cônjuges e representantes de empresas
+    ground: Obrigação legal e exercício regular de direitos (LGPD, art. 7º, II e VI; art. 16, I)
+    retention: O prazo de guarda da área; ordens canceladas ou abandonadas podem ser eliminadas de imediato
   tables:
     envelopes:
       order: envelope_id
@@ -59,5 +65,11 @@
   people: Users of the portal, by subject id, and whoever they write about
   ground: Legitimate interest (LGPD, art. 7, IX)
   retention: No limit
+  pt:
+    name: Opiniões sobre o portal
+    purpose: Melhorar o portal
+    people: Usuários do portal e pessoas que eles citem
+    ground: Legítimo interesse (LGPD, art. 7º, IX)
+    retention: Sem prazo
   tables:
     opinioes: { redacted: quem pagina assunto texto, plain: opiniao_id }

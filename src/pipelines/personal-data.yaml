@@ -4,6 +4,12 @@
   people: Whoever a slice or a cursor names
   ground: Legitimate interest (LGPD, art. 7, IX)
   retention: No limit
+  pt:
+    name: Extração de dados
+    purpose: Indexar respostas e posições das extrações
+    people: Pessoas citadas em um parâmetro de extração
+    ground: Legítimo interesse (LGPD, art. 7º, IX)
+    retention: Sem prazo
   tables:
     pipeline_sets: { kept: progress watermark, plain: set_id pipeline source state merged_by indexed_as }
     pipeline_deletions: { plain: set_id capture_id }

@@ -4,6 +4,12 @@
   people: Staff and systems, by subject id. Others appear by opaque id, or in the free text beside a row.
   ground: Legal obligation (LGPD, art. 7, II; art. 37)
   retention: No limit; sealed rows cannot be changed
+  pt:
+    name: Trilha de auditoria
+    purpose: Comprovar quem fez o quê
+    people: Funcionários e sistemas; outras pessoas por pseudônimo ou em texto livre
+    ground: Obrigação legal (LGPD, art. 7º, II; art. 37)
+    retention: Sem prazo; os registros selados não podem ser alterados
   tables:
     trilha_auditoria: { kept: quem recurso detalhe, plain: acao area_id requisicao }
     textos_auditoria: { deleted: texto, resource: recurso, plain: hash_sha256 recurso }
@@ -17,6 +23,12 @@
   people: Users, by subject id, and customers by the CPF in a withdrawal
   ground: Legal obligation (LGPD, art. 7, II; art. 46)
   retention: No limit; sessions for PORTAL_SESSION_HOURS
+  pt:
+    name: Controle de acesso
+    purpose: Autenticar usuários e retirar seus direitos
+    people: Usuários, e clientes citados em uma retirada de acesso
+    ground: Obrigação legal (LGPD, art. 7º, II; art. 46)
+    retention: Sem prazo; sessões por PORTAL_SESSION_HOURS
   tables:
     usuarios_portal: { kept: usuario_id nome, plain: staff_scopes staff_areas }
     sessoes_portal: { expires: usuario_id tokens_cifrados, expiresAfter: PORTAL_SESSION_HOURS, plain: sessao_id }
@@ -31,6 +43,12 @@
   people: Recipients and whoever an e-mail names, by address, name or CPF
   ground: The performance of a contract (LGPD, art. 7, V)
   retention: 90 days
+  pt:
+    name: E-mails
+    purpose: Enviar avisos por e-mail
+    people: Destinatários e pessoas citadas em um e-mail
+    ground: Execução de contrato (LGPD, art. 7º, V)
+    retention: 90 dias
   tables:
     emails: { identity: documento destinatario, expires: documento destinatario assunto corpo ultimo_erro, plain: email_id status_envio }
 
@@ -39,6 +57,12 @@
   people: Whoever a file name, an argument or an error message happens to name
   ground: Legitimate interest (LGPD, art. 7, IX)
   retention: No limit
+  pt:
+    name: Execuções
+    purpose: Executar e retomar cargas e outros trabalhos longos
+    people: Pessoas citadas em um nome de arquivo, parâmetro ou mensagem de erro
+    ground: Legítimo interesse (LGPD, art. 7º, IX)
+    retention: Sem prazo
   tables:
     runs:
       redacted: source input details error log
@@ -55,6 +79,12 @@
   people: Erased people, by a keyed hash of the CPF; the subjects of journalled changes
   ground: Legal obligation (LGPD, art. 7, II; art. 18, VI)
   retention: No limit
+  pt:
+    name: Diário de recuperação
+    purpose: Impedir que uma restauração desfaça eliminações, guardas legais e retiradas de acesso
+    people: Pessoas eliminadas, por pseudônimo, e pessoas citadas nas alterações registradas
+    ground: Obrigação legal (LGPD, art. 7º, II; art. 18, VI)
+    retention: Sem prazo
   tables:
     journal_entries: { kept: body, plain: kind segment_id }
     journal_segments: { plain: segment_id }

@@ -7,7 +7,7 @@ import { localUser } from '../platform/cli/local-user.ts';
 import { isCpf } from '../shared/cpf-cnpj.ts';
 import { plainDocument } from '../shared/written/document.ts';
 import { erasePerson } from './erase.ts';
-import { erasureText } from './erasure-text.ts';
+import { erasureText, shellWord } from './erasure-text.ts';
 
 type EraseOptions = { client?: string; reference?: string; dryRun?: boolean; json?: boolean };
 
@@ -50,7 +50,8 @@ const erase = async (context: CliContext, cpf: string, options: EraseOptions): P
   const erased = await withOpened(opening, ({ lake }) =>
     erasePerson(context, lake, { cpf, client, reference, by: localUser(), dryRun }),
   );
-  await writeOutput(context, json, erased, erasureText(erased));
+  const receipt = dryRun ? '' : `\nreceipt: lastro report erasure ${shellWord(reference)} --out recibo.pdf`;
+  await writeOutput(context, json, erased, `${erasureText(erased)}${receipt}`);
 
   const { desk, mandates, remaining, holds, archive } = erased;
   const kept = [desk.kept, mandates.kept, mandates.documents.kept, remaining, holds];

@@ -67,3 +67,7 @@ export const erasureText = (erased: PersonErased): string => {
     'database backups and older snapshots of the lake keep the person until they expire; see docs/desk/erasure.md',
   ].join('\n');
 };
+
+/** Quotes a reference for a suggested command, if the shell would misread it. */
+export const shellWord = (text: string): string =>
+  /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;

@@ -4,6 +4,12 @@
   people: People under a legal hold, by CPF until it is lifted; erased people, by opaque id
   ground: Legal obligation and the exercise of rights (LGPD, art. 7, II and VI; art. 6, X)
   retention: No limit; a hold's CPF until the hold is lifted
+  pt:
+    name: Guardas legais e comprovantes
+    purpose: Preservar registros em litígio e comprovar cada eliminação
+    people: Pessoas sob guarda legal; pessoas eliminadas, por pseudônimo
+    ground: Obrigação legal e exercício regular de direitos (LGPD, art. 7º, II e VI; art. 6º, X)
+    retention: Sem prazo; o CPF de uma guarda legal, até o fim dela
   tables:
     legal_holds:
       kept: subject placed_by

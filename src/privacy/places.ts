@@ -158,9 +158,12 @@ const columns = {
 /**
  * Every place that holds personal data, in the order of erasure. An erasure, its dry run, its replay after a
  * restore and the answer to an access request all go through this list.
+ *
+ * To add one, give it `find` and `erase` (see `Place`), and name it in its stage. If `isHeld` is set it erases nothing;
+ * `platform/privacy/holds.ts` has the conditions for holds on orders and companies.
  */
 export const places = {
-  // First, because it is either refused entirely or completed by running it again. It has its own journal.
+  // First, because it can refuse to start, and is completed by running it again. It has its own journal.
   archive: { archive },
   // Free text precedes the orders and mandates. They hold the names to search for, so a rerun after a kill
   // could not find the mentions without them. So does mail, which is found by their addresses.

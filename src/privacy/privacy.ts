@@ -8,8 +8,10 @@ import { dropUnsentMail } from '../platform/messaging/mail.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 
 export type { SubjectDeps } from './access/answer.ts';
-export { registerRecord } from './record.ts';
 export type { ErasuresReplayed } from './replay.ts';
+
+const outHelp =
+  'output file, or - for standard output; a name that ends in .pdf gives a signed PDF in Portuguese';
 
 /**
  * Deletes the e-mails that erasures dropped and a restore brought back. Unlike the rest of an erasure, this cannot wait
@@ -24,19 +26,44 @@ export const replayDroppedMail = (db: Db, backlog: Backlog): Promise<void> =>
 /** Loads the replay of erasures after a restore. It is loaded on demand, because it imports every place. */
 export const loadErasureReplay = (): Promise<typeof import('./replay.ts')> => import('./replay.ts');
 
-/** Adds `lastro report subject`. Its implementation is loaded on demand for the same reason. */
-export const registerSubject = (report: Command, context: CliContext): void => {
+/** Adds `lastro report subject` and `erasure`. Like the commands below, they are loaded on demand for the same reason. */
+export const registerSubjectReports = (report: Command, context: CliContext): void => {
   report
     .command('subject')
-    .description('export all data held on one person as JSON (LGPD, art. 18)')
+    .description('export all data held on one person, as JSON or a signed PDF (LGPD, art. 18)')
     .argument('<cpf>', 'the CPF, or - to read it from standard input and keep it out of the shell history')
     .requiredOption('--purpose <text>', 'why the data is needed; recorded in the audit trail')
-    .option('--out <file>', 'output file, or - for standard output')
+    .option('--out <file>', outHelp)
     .option('--force', 'overwrite an existing file')
     .option(...alwaysJsonOption)
     .action(async (cpf, options) =>
       (await import('./access/command.ts')).subjectCommand(context, cpf, options),
     );
+  report
+    .command('erasure')
+    .description('print the receipt of an erasure, as JSON or a signed PDF')
+    .argument('<reference>', 'the reference that `lastro erase` was given')
+    .option('--cpf <cpf>', 'check that the erasure was of this person, and print the CPF on the PDF')
+    .option('--out <file>', outHelp)
+    .option('--force', 'overwrite an existing file')
+    .option(...alwaysJsonOption)
+    .action(async (reference, options) =>
+      (await import('./receipt/command.ts')).receiptCommand(context, reference, options),
+    );
+};
+
+/** Adds `lastro access record`. */
+export const registerRecord = (access: Command, context: CliContext): void => {
+  access
+    .command('record')
+    .description('print the record of processing activities (LGPD, art. 37) as Markdown')
+    .addOption(
+      new Option('--language <language>', 'language of the Markdown').choices(['en', 'pt']).default('en'),
+    )
+    .option('--out <file>', outHelp)
+    .option('--force', 'overwrite an existing file')
+    .option(...jsonOption)
+    .action(async (options) => (await import('./record/command.ts')).recordCommand(context, options));
 };
 
 /** Adds `hold` to the program, or to `lastro archive`. */

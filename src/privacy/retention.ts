@@ -7,7 +7,7 @@ import { localUser } from '../platform/cli/local-user.ts';
 import { requireReconciled } from '../platform/journal/command-check.ts';
 import { publishOrWarn } from '../platform/journal/watch.ts';
 import { transaction } from '../platform/postgres/pool.ts';
-import { type AreaRetention, defaultEvidenceDays, readRetention } from '../platform/privacy/retention.ts';
+import { type AreaRetention, deskEvidenceDays, readRetention } from '../platform/privacy/retention.ts';
 import { counted } from '../shared/wording/counted.ts';
 
 export type RetentionOptions = { period?: string; confirm?: number; dryRun?: boolean; json?: boolean };
@@ -25,15 +25,11 @@ const monthsText = (months: number): string =>
   months % 12 === 0 ? counted(months / 12, 'year') : counted(months, 'month');
 
 /** Says how long an area's desk orders are kept. */
-export const deskPeriodText = ({
-  months,
-  appliesToDesk,
-  evidenceRetentionDays,
-  source,
-}: AreaRetention): string => {
+export const deskPeriodText = (area: AreaRetention): string => {
+  const { months, appliesToDesk, evidenceRetentionDays, source } = area;
   if (appliesToDesk && months !== null) return `${monthsText(months)} after the decision`;
 
-  const days = evidenceRetentionDays ?? (source === 'mandates' ? defaultEvidenceDays : null);
+  const days = deskEvidenceDays(area);
   const origin =
     source === 'partner' ? "the partner's" : evidenceRetentionDays === null ? 'the default' : "the area's";
   const own =

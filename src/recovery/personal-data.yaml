@@ -4,6 +4,12 @@
   people: Everyone in the database
   ground: Legal obligation (LGPD, art. 7, II; art. 46)
   retention: BACKUP_KEEP_DAYS
+  pt:
+    name: Cópias de segurança
+    purpose: Restaurar o banco de dados
+    people: Todas as pessoas do banco de dados
+    ground: Obrigação legal (LGPD, art. 7º, II; art. 46)
+    retention: BACKUP_KEEP_DAYS
   tables:
     active_region: { plain: region }
   store:

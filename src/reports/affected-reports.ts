@@ -2,6 +2,23 @@ import type { Pool } from 'pg';
 import { erasedText } from '../platform/privacy/redact.ts';
 import { mentionSql } from '../platform/privacy/search.ts';
 
+type ReportedOrder = { readonly orderId: string; readonly areaId: string; readonly createdAt: Date };
+
+/** A SQL condition: the report covers the area and creation time of an order `o` that meets `condition`. */
+const coversSql = (condition = 'true'): string => `EXISTS (
+  SELECT FROM unnest($1::text[], $2::text[], $3::timestamptz[]) AS o (id, area, criada_em)
+  WHERE coalesce(pedido->'parameters'->>'orderId', o.id) = o.id
+    AND coalesce(pedido->'parameters'->>'areaId', o.area) = o.area
+    AND (visao->'areas' = '"all"' OR visao->'areas' ? o.area)
+    AND o.criada_em >= coalesce((pedido->>'from')::timestamptz, '-infinity')
+    AND o.criada_em < coalesce((pedido->>'to')::timestamptz, 'infinity') AND ${condition})`;
+
+const columnsOf = (orders: readonly ReportedOrder[]): unknown[] => [
+  orders.map(({ orderId }) => orderId),
+  orders.map(({ areaId }) => areaId),
+  orders.map(({ createdAt }) => createdAt),
+];
+
 /**
  * The ids of downloadable reports that may contain one of these orders: those that cover the order's bank
  * department (area) and creation time, unless they are only about another order. Which orders a file contains
@@ -10,23 +27,29 @@ import { mentionSql } from '../platform/privacy/search.ts';
  */
 export const reportsThatMayContain = async (
   db: Pool,
-  orders: readonly { readonly orderId: string; readonly areaId: string; readonly createdAt: Date }[],
+  orders: readonly ReportedOrder[],
 ): Promise<string[]> => {
   const { rows } = await db.query<{ id: string }>(
-    `SELECT relatorio_id AS id FROM relatorios
-     WHERE status_relatorio = 'concluido' AND EXISTS (
-       SELECT FROM unnest($1::text[], $2::text[], $3::timestamptz[]) AS o (id, area, criada_em)
-       WHERE coalesce(pedido->'parameters'->>'orderId', o.id) = o.id
-         AND coalesce(pedido->'parameters'->>'areaId', o.area) = o.area
-         AND (visao->'areas' = '"all"' OR visao->'areas' ? o.area)
-         AND o.criada_em >= coalesce((pedido->>'from')::timestamptz, '-infinity')
-         AND o.criada_em < coalesce((pedido->>'to')::timestamptz, 'infinity'))
-     ORDER BY relatorio_id`,
-    [
-      orders.map(({ orderId }) => orderId),
-      orders.map(({ areaId }) => areaId),
-      orders.map(({ createdAt }) => createdAt),
-    ],
+    `SELECT relatorio_id AS id FROM relatorios WHERE status_relatorio = 'concluido' AND ${coversSql()} ORDER BY relatorio_id`,
+    columnsOf(orders),
+  );
+  return rows.map(({ id }) => id);
+};
+
+/**
+ * The ids of the reports, expired ones included, that are about a person or may have contained one of their orders.
+ * A report on one client counts only if that is one of the person's companies, or a party to the order.
+ */
+export const reportsEverOn = async (
+  db: Pool,
+  { cpf, companies, orders }: { cpf: string; companies: readonly string[]; orders: readonly ReportedOrder[] },
+): Promise<string[]> => {
+  const client = `translate(coalesce(pedido->'parameters'->>'clientId', pedido->'parameters'->>'participantId'), './-', '')`;
+  const hasOrder = `o.criada_em <= coalesce(terminado_em, now()) AND (${client} IS NULL OR ${client} = ANY ($4)
+    OR EXISTS (SELECT FROM partes p WHERE p.envelope_id = o.id COLLATE "C" AND p.documento = ${client}))`;
+  const { rows } = await db.query<{ id: string }>(
+    `SELECT relatorio_id AS id FROM relatorios WHERE ${isAboutSql(cpf)} OR ${coversSql(hasOrder)}`,
+    [...columnsOf(orders), companies],
   );
   return rows.map(({ id }) => id);
 };

@@ -23,7 +23,8 @@ Examples:
   lastro report status rpt_01M…
   lastro report cancel rpt_01M…
   lastro report download rpt_01M… --purpose "Chamado 123" --out ordens.csv
-  lastro report subject - --purpose "Pedido do titular" --out titular.json < cpf.txt
+  lastro report subject - --purpose "Pedido do titular" --out titular.pdf < cpf.txt
+  lastro report erasure LGPD-118 --out recibo.pdf
 
 These commands use the database directly, so API permissions do not apply. Each use is audited with its purpose.
 Exit codes: 0 success, 1 the report failed or was not found, 2 invalid usage.`,

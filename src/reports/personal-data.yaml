@@ -4,6 +4,12 @@
   people: Whoever a report is about or is sent to, by CPF, name or e-mail address in its request
   ground: Legal obligation and the exercise of rights (LGPD, art. 7, II and VI)
   retention: Files for REPORT_KEEP_HOURS, requests for a year, schedules until they end or are deleted
+  pt:
+    name: Relatórios
+    purpose: Atender a pedidos de histórico de ordens
+    people: Pessoas de que um relatório trata ou que o recebem
+    ground: Obrigação legal e exercício regular de direitos (LGPD, art. 7º, II e VI)
+    retention: Arquivos por REPORT_KEEP_HOURS, pedidos por 1 ano, agendamentos até o fim ou a exclusão
   tables:
     relatorios:
       redacted: finalidade pedido visao avisar nome_arquivo mensagem_falha

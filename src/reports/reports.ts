@@ -1,6 +1,7 @@
 export {
   blankReportsOnPerson,
   expireReports,
+  reportsEverOn,
   reportsOnPerson,
   reportsThatMayContain,
 } from './affected-reports.ts';
@@ -8,6 +9,7 @@ export type { ReportMaker, ReportRequest } from './contract.ts';
 export { operatorOf, withDeps as withReportDeps } from './dependencies.ts';
 export { removeEndedReportFiles } from './erased-reports.ts';
 export { reportKinds } from './kinds/kinds.ts';
+export { statusWords } from './kinds/words.ts';
 export { checkOutputPath, writeOut } from './rendering/file-output.ts';
 export { openReportMaker, reportLimits } from './rendering/open-renderer.ts';
 export { produceReport } from './rendering/render.ts';

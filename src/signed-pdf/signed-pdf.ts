@@ -21,6 +21,7 @@ export { certificateHash } from './signing/certificate-hash.ts';
 export type { DocumentSigner } from './signing/document-signing.ts';
 export { openDocumentTimestamps } from './signing/document-timestamps.ts';
 export { signaturePlaceholder } from './signing/placeholder.ts';
+export type { Section, TableDocument } from './signing/table-pages.ts';
 
 const lazy =
   <Args extends unknown[], Result>(load: () => Promise<(...args: Args) => Result>) =>
@@ -31,6 +32,14 @@ const lazy =
 export const openDocumentSigning = lazy(
   async () => (await import('./signing/document-signing.ts')).openDocumentSigning,
 );
+
+/** Opens the signer for a command. */
+export const openCommandSigner = lazy(
+  async () => (await import('./signing/document-signer.ts')).openCommandSigner,
+);
+
+/** Lays out facts and tables as a PDF that is ready to be signed. The font shaping code is large. */
+export const tablePages = lazy(async () => (await import('./signing/table-pages.ts')).tablePages);
 
 /** Opens the signer for a server, with a metric for its certificate's expiry. */
 export const watchDocumentSigner = lazy(

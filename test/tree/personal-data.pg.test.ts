@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { cataloguedTables, treatments } from '../../src/platform/privacy/catalogue.ts';
+import { cataloguedTables, readCatalogue, treatments } from '../../src/platform/privacy/catalogue.ts';
 import { testDatabase } from '../services/postgres.ts';
 
 it("every text, JSON and binary column is declared once in its capability's personal-data.yaml", async () => {
@@ -24,4 +24,8 @@ it("every text, JSON and binary column is declared once in its capability's pers
   } finally {
     await database.drop();
   }
+});
+
+it('every processing activity is also described in Portuguese', () => {
+  expect(readCatalogue().flatMap(({ name, pt }) => (pt ? [] : [name]))).toEqual([]);
 });

@@ -23,7 +23,7 @@ import {
 import { documentExample } from '../view/examples.ts';
 import { documentSchema } from '../view/schema.ts';
 
-type Deps = { db: Pool; store: Store; clock: () => Date };
+type Deps = { db: Pool; store: Store; clock: () => Date; idOf: (cpf: string) => string };
 
 const operation = operationsOf('mandates');
 
@@ -72,7 +72,7 @@ export const addPersonRoutes = (app: App, deps: Deps): void => {
       requireStaff(principalOf(request));
       const stored = await readRecord(deps.db, 'people', request.body.cpf);
       if (!stored) return { version: 0, record: null, documents: [] };
-      await audit(deps, request, 'mandate.read', 'people');
+      await audit(deps, request, 'mandate.read', 'people', { subject: deps.idOf(request.body.cpf) });
       const documents = (await listDocuments(deps.db, request.body.cpf)).filter(({ sha256 }) =>
         stored.content.documents?.includes(`sha256:${sha256}`),
       );

@@ -12,6 +12,7 @@ import {
   sentence,
 } from '../../shared/wording/mandates.ts';
 
+import type { Section, TableDocument } from '../../signed-pdf/signed-pdf.ts';
 import { type Company, documentOf, type Representative } from '../model/schema.ts';
 import { statesOf } from '../view/ends.ts';
 import type { Moment, Records } from '../view/reading.ts';
@@ -28,14 +29,10 @@ import {
 } from './words.ts';
 
 /** A table of a statement. Column widths are fractions of the page's width. */
-export type Section = {
-  title: string;
-  columns: readonly (readonly [title: string, width: number])[];
-  rows: string[][];
-};
+export type { Section };
 
 /** The text of a statement of powers, which is the same in every format. */
-export type Statement = { title: string; facts: [string, string][]; sections: Section[]; notes: string[] };
+export type Statement = TableDocument;
 
 export type CitedVersion = {
   cnpj: string;

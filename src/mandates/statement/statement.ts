@@ -3,10 +3,10 @@ import type { Pool } from 'pg';
 import { Problem } from '../../platform/http/problem.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
-import { type StatementManifest, signStatement, signWorkbook } from '../../quorum/quorum.ts';
+import { type StatementManifest, signStatement, signWorkbook, statementFile } from '../../quorum/quorum.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { headOfficeOf } from '../../shared/cpf-cnpj.ts';
-import type { DocumentSigner } from '../../signed-pdf/signed-pdf.ts';
+import { type DocumentSigner, tablePages } from '../../signed-pdf/signed-pdf.ts';
 import { noCompany } from '../changes/access.ts';
 import { documentOf } from '../model/schema.ts';
 import { isAnyUnconfirmed } from '../restore/unconfirmed.ts';
@@ -82,9 +82,13 @@ const signedPdf = async (
   const signer = await deps.documentSigner();
   const at = new Date(manifest.issuedAt);
   const jws = await signStatement(deps.keys, { ...manifest, signer: signer.certificateHash });
-  // Imported lazily, because the font shaping code is large.
-  const { statementPages } = await import('./pages.ts');
-  return signer.sign(await statementPages(statement, { bank: deps.bank, at, jws }), at);
+  const attachment = {
+    name: statementFile,
+    type: 'application/jose',
+    description: 'Vínculo entre este PDF e as chaves públicas',
+    content: Buffer.from(jws),
+  };
+  return signer.sign(await tablePages(statement, { bank: deps.bank, at, attachment }), at);
 };
 
 const signedWorkbook = async (

@@ -178,6 +178,8 @@ const withMessages = async (
   const parties = await Promise.all(
     order.parties.map(async (party) => ({
       ...party,
+      // A correction of a person's name reaches their entry as a participant, not the stored decision.
+      name: party.people.find(({ document }) => document === party.document)?.name ?? party.name,
       presentation: await decisions.present(
         order.areaId,
         { ...toPresent(party, order.request), language: 'pt-BR' },

@@ -9,11 +9,23 @@ import { storableText } from '../../platform/http/text-schema.ts';
 import { isMessageCursor } from '../../platform/messaging/outbox.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
+import { isCpf } from '../../shared/cpf-cnpj.ts';
 import { maskText } from '../../shared/mask.ts';
+import { plainDocument } from '../../shared/written/document.ts';
 import { type AuditSearch, searchAudit } from './audit-search.ts';
 import { auditSchema } from './desk-schema.ts';
 
-type Deps = { readonly db: Db; readonly clock: () => Date };
+/** Returns the ids under which the audit trail names a person and their records, and what a search for them misses. */
+export type FindAudited = (cpf: string) => Promise<{ resources: readonly string[]; notRecorded: string[] }>;
+
+type Deps = { readonly db: Db; readonly clock: () => Date; readonly findAudited: FindAudited };
+
+/** Looks the person up, if the text of a search is a CPF. */
+const personOf = async (
+  { findAudited }: Deps,
+  text = '',
+): Promise<Awaited<ReturnType<FindAudited>> | undefined> =>
+  isCpf(plainDocument(text)) ? findAudited(plainDocument(text)) : undefined;
 
 const operation = operationsOf('desk');
 const day = 86_400_000;
@@ -24,7 +36,7 @@ const words = storableText(200)
   .min(2)
   .optional()
   .describe(
-    'A person, an action prefix, an order, its contract, a company by name or CNPJ, or another resource.',
+    'A person by CPF or name, an action prefix, an order, its contract, a company by name or CNPJ, or another resource.',
   );
 
 /** Records an audit entry for a read of the audit trail. It is called before the read. */
@@ -93,56 +105,62 @@ const addExport = (app: Parameters<Routes>[0], deps: Deps): void => {
       const search = { areas, text, from: new Date(from), to: to ? new Date(to) : deps.clock() };
       requireOrdered(search);
       await recordReading(deps, request, 'audit.export', search);
+      const resources = (await personOf(deps, text))?.resources;
       return reply
         .type('application/x-ndjson')
         .header('content-disposition', 'attachment; filename="auditoria.ndjson"')
         .header('lastro-partial', String(areas !== null))
-        .send(Readable.from(exportLines(deps.db, search)) as never);
+        .send(Readable.from(exportLines(deps.db, { ...search, resources })) as never);
     },
   );
 };
 
 /** The search and the export of the audit trail. */
-export const addAuditRoutes = (app: Parameters<Routes>[0], deps: Deps): void => {
-  app.get(
-    '/v1/audit',
-    operation(
-      'audit:read',
-      {
-        querystring: z.strictObject({
-          q: words,
-          from: instant.optional().describe('Default: a day before `to`.'),
-          to: instant.optional().describe('Default: now. At most 31 days after `from`.'),
-          cursor: z.string().max(64).optional(),
-          limit: z.coerce.number().int().min(1).max(200).default(50),
-        }),
-        response: { 200: auditSchema },
-        problems: ['invalid-cursor'],
-        operationId: 'searchAudit',
-        summary: 'Search the audit trail, newest first',
+export const auditRoutes =
+  (deps: Deps): Routes =>
+  (app) => {
+    app.get(
+      '/v1/audit',
+      operation(
+        'audit:read',
+        {
+          querystring: z.strictObject({
+            q: words,
+            from: instant.optional().describe('Default: a day before `to`.'),
+            to: instant.optional().describe('Default: now. At most 31 days after `from`.'),
+            cursor: z.string().max(64).optional(),
+            limit: z.coerce.number().int().min(1).max(200).default(50),
+          }),
+          response: { 200: auditSchema },
+          problems: ['invalid-cursor'],
+          operationId: 'searchAudit',
+          summary: 'Search the audit trail, newest first',
+        },
+        { serialPerClient: true },
+      ),
+      async (request) => {
+        const { q: text, cursor, limit, ...given } = request.query;
+        const after = checkedCursor(cursor, isMessageCursor);
+        const to = given.to ? new Date(given.to) : deps.clock();
+        const from = given.from ? new Date(given.from) : new Date(to.getTime() - day);
+        if (to.getTime() - from.getTime() > 31 * day)
+          throw new Problem(
+            'validation-failed',
+            'The search period cannot exceed 31 days; use /v1/audit/export.',
+            {
+              violations: [
+                { pointer: '/from', message: `expected at most 31 days before ${to.toISOString()}` },
+              ],
+            },
+          );
+        const search = { areas: visibleAreas(principalOf(request)), from, to, text };
+        requireOrdered(search);
+        await recordReading(deps, request, 'audit.search', search);
+
+        const person = await personOf(deps, text);
+        const page = await searchAudit(deps.db, { ...search, resources: person?.resources, after, limit });
+        return { ...page, notRecorded: person?.notRecorded };
       },
-      { serialPerClient: true },
-    ),
-    async (request) => {
-      const { q: text, cursor, limit, ...given } = request.query;
-      const after = checkedCursor(cursor, isMessageCursor);
-      const to = given.to ? new Date(given.to) : deps.clock();
-      const from = given.from ? new Date(given.from) : new Date(to.getTime() - day);
-      if (to.getTime() - from.getTime() > 31 * day)
-        throw new Problem(
-          'validation-failed',
-          'The search period cannot exceed 31 days; use /v1/audit/export.',
-          {
-            violations: [
-              { pointer: '/from', message: `expected at most 31 days before ${to.toISOString()}` },
-            ],
-          },
-        );
-      const search = { areas: visibleAreas(principalOf(request)), from, to, text };
-      requireOrdered(search);
-      await recordReading(deps, request, 'audit.search', search);
-      return searchAudit(deps.db, { ...search, after, limit });
-    },
-  );
-  addExport(app, deps);
-};
+    );
+    addExport(app, deps);
+  };

@@ -15,6 +15,10 @@ export type AuditSearch = {
    * or CNPJ, or another resource.
    */
   text?: string | undefined;
+  /** Ids of a person and of the records that name them. Entries about any of them are found, besides those for `text`. */
+  resources?: readonly string[] | undefined;
+  /** Only entries with these actions. */
+  actions?: readonly string[] | undefined;
   after?: string | undefined;
   limit: number;
 };
@@ -38,13 +42,19 @@ const isAboutCompany = `a.recurso COLLATE "C" IN (SELECT cnpj FROM procuradas)
     SELECT p.chaves && ARRAY(SELECT 'companies ' || cnpj COLLATE "default" FROM procuradas) OR name_words(${changed.name}) @@ $8::tsquery
     FROM alteracoes_mandato p WHERE p.alteracao_id = a.recurso COLLATE "C")`;
 
+/** SQL for the orders and companies of the people whose full name is `$6`. */
+const namedPersonsRecords = `
+  SELECT envelope_id COLLATE "default" FROM participantes WHERE name_words(nome) @@ $8::tsquery AND lower(nome) = lower($6)
+  UNION SELECT chave COLLATE "default" FROM pessoas_mandato
+  WHERE palavras @@ $8::tsquery AND tipo = 'companies' AND lower(nome) = lower($6)`;
+
 /**
  * Searches the audit trail, newest first. To keep writes cheap, the trail is indexed only by sequence and by
  * day, so a search scans the days in its range.
  */
 export const searchAudit = async (
   db: Db,
-  { areas, from, to, text, after, limit }: AuditSearch,
+  { areas, from, to, text, resources, actions, after, limit }: AuditSearch,
 ): Promise<AuditPage> => {
   const [transaction = null, sequence = null] = after?.split('-') ?? [];
   const { words, cnpj } = readSearchTerms(text ?? '');
@@ -74,7 +84,11 @@ export const searchAudit = async (
        SELECT * FROM trilha_auditoria a
        WHERE quando >= $1 AND quando < $2 AND ($3::text[] IS NULL OR area_id = ANY ($3))
          AND ($4::bigint IS NULL OR (transacao, sequencia) < ($4, $5::bigint))
-         AND ($6::text IS NULL OR recurso = $6 OR starts_with(acao, lower($6)) OR quem = $6
+         AND ($11::text[] IS NULL OR acao = ANY ($11))
+         AND ($6::text IS NULL AND $10::text[] IS NULL OR recurso = ANY ($10)
+           OR $10 IS NOT NULL AND strpos(detalhe, '"pes_') > 0 AND substring(detalhe FROM 'pes_[0-9a-f]{20}') = ANY ($10)
+           OR recurso IN (${namedPersonsRecords})
+           OR recurso = $6 OR starts_with(acao, lower($6)) OR quem = $6
            OR quem IN (SELECT usuario_id FROM usuarios_portal WHERE strpos(lower(nome), lower($6)) > 0 OR name_words(nome) @@ $8::tsquery)
            OR recurso IN (SELECT envelope_id COLLATE "default" FROM envelopes WHERE contrato_id = $6)
            OR ${isAboutCompany})
@@ -87,7 +101,7 @@ export const searchAudit = async (
        LEFT JOIN empresas c ON c.cnpj = k.cnpj
        LEFT JOIN mandatos m ON m.tipo = 'companies' AND m.chave = k.cnpj
      ORDER BY t.transacao DESC, t.sequencia DESC`,
-    [from, to, areas, transaction, sequence, text ?? null, limit + 1, words, cnpj],
+    [from, to, areas, transaction, sequence, text ?? null, limit + 1, words, cnpj, resources, actions],
   );
   const { rows: seals } = await db.query<{ selado_em: Date }>(
     'SELECT selado_em FROM selos_auditoria ORDER BY lote DESC LIMIT 1',

@@ -189,6 +189,10 @@ export const auditSchema = z
         'The token lacks some areas, so acts that belong to no area are left out: those on mandates, reports, the lake and access.',
       ),
     sealedAt: z.string().nullable().describe('When the trail was last sealed.'),
+    notRecorded: z
+      .array(z.string())
+      .optional()
+      .describe('In a search by CPF: the reads of personal data that it cannot find.'),
   })
   .meta({
     title: 'AuditPage',

@@ -34,6 +34,7 @@ export const scopes = [
   'ops:read',
   'ops:write',
   'audit:read',
+  'privacy:read',
   'admin',
 ] as const;
 

@@ -74,7 +74,18 @@ const activitySchema = z.strictObject({
   /** Describes the data subjects of this processing activity, and how one person's data is located. */
   people: z.string(),
   ground: z.string(),
+  /** May name a setting that ends in `_DAYS` or `_HOURS`; documents show its value. */
   retention: z.string(),
+  /** The same in Portuguese, for data subjects and the regulator. */
+  pt: z
+    .strictObject({
+      name: z.string(),
+      purpose: z.string(),
+      people: z.string(),
+      ground: z.string(),
+      retention: z.string(),
+    })
+    .optional(),
   tables: z.record(z.string(), tableSchema).default({}),
   /**
    * Columns with personal data, by table, in an external database that Lastro only reads. An erasure leaves

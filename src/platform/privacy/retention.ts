@@ -64,3 +64,7 @@ export const readRetention = async (db: Db, areaId?: string): Promise<AreaRetent
 
 /** The evidenceRetentionDays of an area whose record leaves it unset. */
 export const defaultEvidenceDays = 3_650;
+
+/** The days that the area's new desk orders are stored with. Null if its partner has not said yet. */
+export const deskEvidenceDays = ({ evidenceRetentionDays, source }: AreaRetention): number | null =>
+  evidenceRetentionDays ?? (source === 'mandates' ? defaultEvidenceDays : null);

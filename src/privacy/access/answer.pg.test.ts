@@ -12,6 +12,7 @@ import { append, createTable, openLake } from '../../lake/iceberg/tables.ts';
 import { writeDataFiles } from '../../lake/parquet/writer.ts';
 import { openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
 import type { SubjectReport } from './answer.ts';
+import { answerDocument } from './document.ts';
 
 const person = cpfOf(123_450_001);
 const other = cpfOf(123_450_002);
@@ -85,10 +86,14 @@ describe('the subject access report (LGPD, art. 18)', () => {
       { reportId, kind: 'participant-orders', askedBy: 'area-CRD01', purpose: 'Conferência', downloads: [] },
     ]);
     expect(text).not.toContain(other);
+    const pages = JSON.stringify(answerDocument(body, person, desk.parts.config));
+    expect(pages).toContain(`["E-mail","${person}@mail.example"]`);
+    expect(pages).toContain('["15/01/2026","Sem contrato","","Concluída","1 evento"]');
+    expect(pages).not.toContain(other);
     expect(await readdir(join(desk.home, 'tmp')).then((names) => names.length)).toBeLessThanOrEqual(1);
   });
 
-  it('a subject access report requires an administrator, a valid CPF and a purpose, and its errors do not echo invalid input', async () => {
+  it('a subject access report requires its scope, a valid CPF and a purpose, and its errors do not echo invalid input', async () => {
     const area = await desk.token('CRD01', 'reports:read reports:write reports:unmasked');
     expect((await asked({ document: person, purpose }, area)).status).toBe(403);
     for (const body of [

@@ -9,13 +9,16 @@ import type { FieldViolation } from '../../platform/http/problem.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { openJournal } from '../../platform/journal/journal.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
+import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import { type Caller, purposeSchema, type ReportMaker, type ReportRequest } from '../../reports/reports.ts';
 import { isCpf } from '../../shared/cpf-cnpj.ts';
 import { maskText } from '../../shared/mask.ts';
 import { plainDocument } from '../../shared/written/document.ts';
-import type { ArchivedRows } from '../contract.ts';
+import type { ArchivedRows, Search } from '../contract.ts';
 import { lookUpPerson } from '../lookup.ts';
 import { findPerson } from '../stages.ts';
+import { withPeriods } from '../wording.ts';
+import { type ArchivedOrder, auditedResources, notRecorded, readsOf } from './readers.ts';
 
 export type SubjectDeps = {
   readonly db: Pool;
@@ -33,6 +36,8 @@ const notes = [
   'database, store and lake list every place in which `lastro erase` finds the person. lake[].records has up to 1,000 rows of the tables that declare whose rows they are; elsewhere the rows are only counted, because they may be about someone else.',
   'Not searched: the content of uploaded documents, backups, and names without a CPF in the lake.',
   'Credit decisions and batch scores are found if they were made by `customer`, or mention the CPF. Look up the others by the ids of the applications.',
+  'database[].treatment says what an erasure would do to the column. The data is still there.',
+  ...notRecorded.map((note) => `reads: ${note}`),
 ];
 
 /**
@@ -78,21 +83,54 @@ export const subjectReport = async (
     detail: { purpose: maskText(purpose), origin },
   });
 
-  const { config, db: pool } = deps;
-  const archived = (kind: string, parameter: string, unmasked: boolean): Promise<ArchivedRows> =>
+  const { config, db } = deps;
+  return withOpened(openConfiguredLake({ config, pool: db }), async ({ lake }) => {
+    const person = await lookUpPerson(openJournal(config, db, lake.store), { cpf, at });
+    const holdings = await findPerson({
+      ...person,
+      db,
+      config,
+      lake,
+      archivedRows: archiveReader(deps, cpf, signal),
+    });
+    const resources = await auditedResources(db, person, holdings.archive.orders as ArchivedOrder[]);
+    const database = holdings.database.map((found) => ({
+      ...found,
+      retention: withPeriods(found.retention, config),
+    }));
+
+    const about = { subject, purpose, generatedAt: at.toISOString() };
+    return { ...about, ...holdings, database, reads: await readsOf(db, resources), notes };
+  });
+};
+
+/** Looks a person up for a search of the audit trail. */
+export const findAudited = async (
+  deps: SubjectDeps,
+  cpf: string,
+): Promise<{ resources: string[]; notRecorded: string[] }> => {
+  const { config, db } = deps;
+  const person = await withOpened(openConfiguredStore(config), ({ store }) =>
+    lookUpPerson(openJournal(config, db, store), { cpf, at: deps.clock() }),
+  );
+  const archived = await archiveReader(deps, cpf, AbortSignal.timeout(300_000))(
+    'client-orders',
+    'clientId',
+    false,
+  );
+
+  return { resources: await auditedResources(db, person, archived.rows as ArchivedOrder[]), notRecorded };
+};
+
+const archiveReader =
+  (deps: SubjectDeps, cpf: string, signal: AbortSignal): Search['archivedRows'] =>
+  (kind, parameter, unmasked) =>
     archivedRows(deps, {
       request: { kind, parameters: { [parameter]: cpf }, format: 'ndjson', options: {} },
       unmasked,
-      at,
+      at: deps.clock(),
       signal,
     });
-  const holdings = await withOpened(openConfiguredLake({ config, pool }), async ({ lake }) => {
-    const person = await lookUpPerson(openJournal(config, pool, lake.store), { cpf, at });
-    return findPerson({ ...person, db: pool, config, lake, archivedRows: archived });
-  });
-
-  return { subject, purpose, generatedAt: at.toISOString(), ...holdings, notes };
-};
 
 /** All data held on one person. Their own data is unmasked; other people's is masked. */
 export type SubjectReport = Awaited<ReturnType<typeof subjectReport>>;
@@ -102,7 +140,7 @@ export type SubjectReport = Awaited<ReturnType<typeof subjectReport>>;
  * elsewhere.
  * @throws Problem `forbidden`
  */
-const checkWholeBank = (principal: Principal): void => {
+export const checkWholeBank = (principal: Principal): void => {
   if (!principal.areas.has('*') || isLimitedToCustomers(principal))
     throw new Problem(
       'forbidden',

@@ -1,8 +1,9 @@
-import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
-import { checkOutputPath, operatorOf, withReportDeps, writeOut } from '../../reports/reports.ts';
+import { type CliContext, write } from '../../platform/cli/context.ts';
+import { checkOutputPath, operatorOf, withReportDeps } from '../../reports/reports.ts';
+import { writeDocument } from '../documents.ts';
 import { parseSubjectRequest, subjectReport } from './answer.ts';
+import { answerDocument } from './document.ts';
 
 export type SubjectOptions = { purpose: string; out?: string; force?: boolean; json?: boolean };
 
@@ -15,16 +16,15 @@ export const subjectCommand = async (
   if (out !== '-') await checkOutputPath(out, force);
   const document = cpf === '-' ? (await buffer(context.stdin)).toString('utf8').trim() : cpf;
   await withReportDeps(context, { addsJobs: false }, async (deps) => {
-    const found = await subjectReport(
-      deps,
-      operatorOf(purpose),
-      parseSubjectRequest({ document, purpose }),
-      context.signal,
-    );
-    if (out === '-') return write(context.stdout, `${JSON.stringify(found, null, 2)}\n`);
+    const request = parseSubjectRequest({ document, purpose });
+    const found = await subjectReport(deps, operatorOf(purpose), request, context.signal);
+
     const text = `${JSON.stringify(found, null, 2)}\n`;
-    const { bytes } = await writeOut(out, Readable.from([Buffer.from(text)]), { force });
-    context.stderr.write(`${out}: ${bytes} bytes\n`);
-    if (json) await writeOutput(context, json, { file: out, bytes }, '');
+    if (out === '-') return write(context.stdout, text);
+    await writeDocument(
+      context,
+      { out, force, json },
+      { text, document: () => answerDocument(found, request.cpf, deps.config) },
+    );
   });
 };

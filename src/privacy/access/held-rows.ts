@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import { type ArchivedOrderDeps, readWholeOrders } from '../../archive/archive.ts';
 import { ordersOfPerson, type PersonsOrder } from '../../orders/orders.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { ordersWithRuleSql, retainedUntilSql } from '../../platform/privacy/retention.ts';
 import { auditTextSql } from '../../platform/security/audit-texts.ts';
 
 const ordersPerRead = 200;
@@ -11,6 +12,9 @@ const isSignerSql = `s.verificacao->'signatures' @> jsonb_build_array(jsonb_buil
 const ordersSql = `
   SELECT e.envelope_id AS "orderKey", e.area_id AS "areaId", e.first_status AS status,
     to_json(e.data_criacao) #>> '{}' AS "createdAt", to_json(e.decidido_em) #>> '{}' AS "decidedAt",
+    e.state, e.contrato_id AS "contractId", e.valor_centavos::float8 AS "amountCents",
+    (SELECT json_build_object('cnpj', c.cnpj, 'name', c.nome) FROM empresas c WHERE c.cnpj = e.requisitante_id) AS company,
+    to_json(${retainedUntilSql()}) #>> '{}' AS "retainedUntil",
     ARRAY(SELECT DISTINCT papel FROM (
        SELECT p.papel FROM partes p WHERE p.envelope_id = e.envelope_id AND p.documento = $1
        UNION ALL SELECT 'requisitante' WHERE e.requisitante_id = $1
@@ -37,7 +41,25 @@ const ordersSql = `
     (SELECT coalesce(json_agg(json_build_object('channel', d.canal, 'host', d.destino, 'at', d.data_entrega)), '[]')
      FROM mensagens m JOIN todas_entregas d USING (mensagem_id)
      WHERE m.envelope_id = e.envelope_id AND strpos(m.corpo, $1) > 0) AS "sharedWith"
-  FROM order_states e WHERE e.envelope_id = ANY ($2) ORDER BY e.envelope_id`;
+  FROM ${ordersWithRuleSql} WHERE e.envelope_id = ANY ($2) ORDER BY e.envelope_id`;
+
+/** A desk order, with only what it has about one person. */
+export type SubjectsOrder = {
+  orderKey: string;
+  areaId: string;
+  state: string;
+  createdAt: string;
+  contractId: string | null;
+  amountCents: number | null;
+  /** The requester, unless that is a person. */
+  company: { cnpj: string; name: string } | null;
+  retainedUntil: string | null;
+  roles: string[];
+  contacts: { name: string | null; email: string | null; phone: string | null }[];
+  signatures: { signedAt: string }[];
+  evidence: { partner: string }[];
+  sharedWith: { host: string }[];
+};
 
 /**
  * Returns the desk's orders that involve a CPF: the person's roles, the contacts and evidence stored about
@@ -47,14 +69,13 @@ export const ordersOf = async (
   deps: ArchivedOrderDeps,
   cpf: string,
   orders?: readonly PersonsOrder[],
-): Promise<object[]> => {
+): Promise<SubjectsOrder[]> => {
   const keys = (orders ?? (await ordersOfPerson(deps.db, cpf, new Date()))).map(({ orderId }) => orderId);
-  const rows: { sharedWith: { host: string }[] }[] = [];
+  const rows: SubjectsOrder[] = [];
   for (let at = 0; at < keys.length; at += ordersPerRead) {
     const page = keys.slice(at, at + ordersPerRead);
     rows.push(
-      ...(await readWholeOrders(deps, page, (db) => db.query<(typeof rows)[number]>(ordersSql, [cpf, page])))
-        .rows,
+      ...(await readWholeOrders(deps, page, (db) => db.query<SubjectsOrder>(ordersSql, [cpf, page]))).rows,
     );
   }
 

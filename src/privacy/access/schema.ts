@@ -31,6 +31,7 @@ export const subjectReportSchema = z
     lake: held.describe(
       "Every lake table that has the CPF, with the person's rows if the table declares them.",
     ),
+    reads: held.describe('Who read or exported the records that name the person, newest first.'),
     notes: z.array(z.string()),
   })
   .meta({
@@ -49,6 +50,7 @@ export const subjectReportSchema = z
         database: [],
         store: [],
         lake: [],
+        reads: [],
         notes: [],
       },
     ],

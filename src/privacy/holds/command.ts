@@ -11,6 +11,7 @@ import { type Hold, type HoldKind, readHolds } from '../../platform/privacy/hold
 import { maskCpf } from '../../shared/mask.ts';
 import { counted } from '../../shared/wording/counted.ts';
 import { readDocument } from '../../shared/written/document.ts';
+import { shellWord } from '../erasure-text.ts';
 import { erasuresLeftBy, type IncompleteErasure } from '../receipt/receipts.ts';
 import { placeHold, releaseHold } from './holds.ts';
 
@@ -54,7 +55,7 @@ const incompleteText = (erasures: readonly IncompleteErasure[]): string[] =>
         `The hold had left ${counted(erasures.length, 'erasure')} incomplete. Find each CPF in your register, and run:`,
         ...erasures.map(
           ({ reference, erasedAt }) =>
-            `  lastro erase CPF --reference ${reference}   # last run on ${erasedAt.toISOString().slice(0, 10)}`,
+            `  lastro erase CPF --reference ${shellWord(reference)}   # last run on ${erasedAt.toISOString().slice(0, 10)}`,
         ),
       ];
 

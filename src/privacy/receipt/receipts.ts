@@ -1,4 +1,7 @@
+import { Problem } from '../../platform/http/problem.ts';
+import type { Journal } from '../../platform/journal/journal.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import { idsOfPerson } from '../../platform/privacy/person-ids.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { newId } from '../../shared/ids.ts';
 import type { Outcome } from './outcome.ts';
@@ -29,14 +32,65 @@ export const storeReceipt = async (tx: Tx, run: ErasureRun): Promise<void> => {
   await recordAudit(tx, { at: erasedAt, by: erasedBy, action: 'person.erase', resource: reference, detail });
 };
 
-/** Returns the runs with a reference, oldest first. */
-export const runsWithReference = async (db: Db, reference: string): Promise<ErasureRun[]> => {
-  const { rows } = await db.query<ErasureRun>(
-    `SELECT reference, person_ids AS "personIds", erased_by AS "erasedBy", erased_at AS "erasedAt", hold_ids AS "holdIds", outcome
-     FROM erasure_receipts WHERE reference = $1 ORDER BY erased_at`,
-    [reference],
+/** The proof of an erasure. `erased` sums all its runs; the rest is as the last one left it. */
+export type Receipt = Outcome & {
+  readonly reference: string;
+  /** The person's opaque id. */
+  readonly subject: string;
+  readonly runs: readonly { at: string; by: string }[];
+  /** Whether only copies that expire by themselves remain. */
+  readonly isComplete: boolean;
+};
+
+/**
+ * The places with copies that may not have expired by the time of a run. A run cannot see the lake files that an earlier
+ * one replaced, so the person's runs of the previous 90 days count too.
+ */
+const expiringCopies = async (
+  db: Db,
+  { personIds, erasedAt }: Pick<ErasureRun, 'personIds' | 'erasedAt'>,
+) => {
+  const { rows } = await db.query<{ place: string }>(
+    `SELECT DISTINCT jsonb_array_elements_text(outcome->'expiring') AS place FROM erasure_receipts
+     WHERE person_ids && $1 AND erased_at BETWEEN $2::timestamptz - interval '90 days' AND $2 ORDER BY 1`,
+    [personIds, erasedAt],
   );
-  return rows;
+  return rows.map(({ place }) => place);
+};
+
+/**
+ * Returns the receipt with a reference.
+ * @param cpf if given, only this person's erasure is returned
+ * @throws Problem `not-found`; `conflict` if the reference was used for several people and no CPF is given
+ */
+export const findReceipt = async (journal: Journal, reference: string, cpf?: string): Promise<Receipt> => {
+  const { rows: runs } = await journal.db.query<Omit<ErasureRun, 'reference' | 'holdIds'>>(
+    `SELECT person_ids AS "personIds", erased_by AS "erasedBy", erased_at AS "erasedAt", outcome
+     FROM erasure_receipts WHERE reference = $1 AND ($2::text[] IS NULL OR person_ids && $2) ORDER BY erased_at`,
+    [reference, cpf === undefined ? null : await idsOfPerson(journal, cpf)],
+  );
+  const last = runs.at(-1);
+  if (!last)
+    throw new Problem(
+      'not-found',
+      `No erasure ${cpf === undefined ? '' : 'of that CPF '}has that reference. If release 0.5.0 or earlier did it, erase again to get a receipt.`,
+    );
+  if (runs.some(({ personIds }) => !personIds.some((id) => last.personIds.includes(id))))
+    throw new Problem('conflict', 'That reference was used for several people; give the CPF too.');
+
+  const erased = { ...last.outcome.erased };
+  for (const kind of Object.keys(erased) as (keyof typeof erased)[])
+    erased[kind] = runs.reduce((sum, { outcome }) => sum + outcome.erased[kind], 0);
+
+  return {
+    reference,
+    subject: last.personIds[0] ?? '',
+    runs: runs.map(({ erasedAt, erasedBy }) => ({ at: erasedAt.toISOString(), by: erasedBy })),
+    isComplete: last.outcome.kept.length + last.outcome.remaining.length === 0,
+    ...last.outcome,
+    expiring: await expiringCopies(journal.db, last),
+    erased,
+  };
 };
 
 export type IncompleteErasure = Pick<ErasureRun, 'reference' | 'erasedAt'>;

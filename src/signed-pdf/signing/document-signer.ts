@@ -1,7 +1,9 @@
 import { Gauge } from 'prom-client';
+import { withOpened } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
 import type { Log } from '../../platform/log.ts';
 import type { Metrics } from '../../platform/metrics.ts';
+import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import type { DocumentSigner, SharedPlace } from './document-signing.ts';
 
 /**
@@ -64,4 +66,16 @@ export const watchDocumentSigner = async ({
   };
   if (source === 'configured') await signer();
   return signer;
+};
+
+/**
+ * Opens the same signing certificate that the API uses. Hosts without a shared home directory get it from the
+ * object store.
+ */
+export const openCommandSigner = async (config: Config): Promise<DocumentSigner> => {
+  const { openDocumentSigning } = await import('./document-signing.ts');
+  const secret = config.PERSON_ID_KEY;
+  return secret
+    ? withOpened(openConfiguredStore(config), ({ store }) => openDocumentSigning(config, { store, secret }))
+    : openDocumentSigning(config);
 };

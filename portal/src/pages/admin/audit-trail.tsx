@@ -42,6 +42,9 @@ export const AuditTrail = ({ wanted }: { wanted: string }) => {
           Procurar
         </Button>
         {data?.sealedAt && <StateWord tone="good">Selada até {instantInWords(data.sealedAt)}</StateWord>}
+        {data?.notRecorded && (
+          <StateWord tone="warn">Consultas de rotina a ordens não são registradas</StateWord>
+        )}
         {data?.partial && (
           <StateWord tone="warn">
             Lista parcial: atos sem área, como os de mandatos, exigem acesso a todas as áreas
@@ -55,7 +58,7 @@ export const AuditTrail = ({ wanted }: { wanted: string }) => {
             keyOf={({ at, requestId, action, resource }) => `${at} ${requestId} ${action} ${resource}`}
             empty={
               wanted
-                ? `A busca por “${wanted}” não achou registros nas últimas 24 horas. Ela procura quem agiu, o nome ou o CNPJ da empresa e o número inteiro do contrato.`
+                ? `A busca por “${wanted}” não achou registros nas últimas 24 horas. Ela procura quem agiu, o CPF ou o nome completo de um titular, o nome ou o CNPJ da empresa e o número inteiro do contrato.`
                 : 'Nada nas últimas 24 horas.'
             }
             className="trail stacked"

@@ -1,9 +1,24 @@
 import { buffer } from 'node:stream/consumers';
 import PDFDocument from 'pdfkit';
 import { colours, margins, openSheet, type Sheet } from '../../platform/io/writers/pdf-sheet.ts';
-import { statementFile } from '../../quorum/quorum.ts';
-import { signaturePlaceholder } from '../../signed-pdf/signed-pdf.ts';
-import type { Section, Statement } from './content.ts';
+import { signaturePlaceholder } from './placeholder.ts';
+
+/** A table under a heading. Column widths are fractions of the page's width. */
+export type Section = {
+  title: string;
+  columns: readonly (readonly [title: string, width: number])[];
+  rows: string[][];
+};
+
+/** A document in Portuguese that consists of facts, notes and tables. */
+export type TableDocument = {
+  title: string;
+  facts: [string, string][];
+  sections: Section[];
+  notes: string[];
+};
+
+type Attachment = { name: string; type: string; description: string; content: Buffer };
 
 const writeSection = (sheet: Sheet, { title, columns, rows }: Section): void => {
   sheet.heading(title);
@@ -16,10 +31,10 @@ const writeSection = (sheet: Sheet, { title, columns, rows }: Section): void => 
   );
 };
 
-/** Lays out a statement as a PDF that is ready to be signed, with its manifest `jws` attached. */
-export const statementPages = (
-  { title, facts, sections, notes }: Statement,
-  { bank, at, jws }: { bank: string; at: Date; jws: string },
+/** Lays out a document as a PDF that is ready to be signed. */
+export const tablePages = (
+  { title, facts, sections, notes }: TableDocument,
+  { bank, at, attachment }: { bank: string; at: Date; attachment?: Attachment },
 ): Promise<Buffer> => {
   const document = new PDFDocument({
     size: 'A4',
@@ -43,15 +58,12 @@ export const statementPages = (
   );
   for (const note of notes) sheet.text('P', note, { size: 8.5 });
   for (const section of sections) writeSection(sheet, section);
-  const attachment = {
-    name: statementFile,
-    type: 'application/jose',
-    description: 'Vínculo entre este PDF e as chaves públicas',
-    creationDate: at,
-    modifiedDate: at,
-    relationship: 'Data',
-  };
-  document.file(Buffer.from(jws), attachment);
+
+  if (attachment) {
+    const { content, ...about } = attachment;
+    const options = { ...about, creationDate: at, modifiedDate: at, relationship: 'Data' };
+    document.file(content, options);
+  }
   sheet.finish(
     (page, pages) =>
       `Assinada digitalmente. Confira no painel de assinaturas do seu leitor de PDF.  ·  Página ${page} de ${pages}`,

@@ -1,0 +1,278 @@
+import type { Config } from '../../platform/config.ts';
+import { statusWords } from '../../reports/reports.ts';
+import { timeInBrazil } from '../../shared/brazil-time.ts';
+import { cpfsIn } from '../../shared/cpf-mentions.ts';
+import { instrumentKinds, reais } from '../../shared/wording/mandates.ts';
+import type { Section, TableDocument } from '../../signed-pdf/signed-pdf.ts';
+import { activityInPortuguese, dateWords, documentWords, quantity } from '../wording.ts';
+import type { SubjectReport } from './answer.ts';
+import { readActions } from './readers.ts';
+
+// The answer as the person receives it. It takes only fields that are the person's own: no free text, file name or
+// name of staff, since each can be somebody else's personal data.
+
+type Row = Record<string, unknown>;
+
+const distinct = (values: readonly unknown[]): string[] => [
+  ...new Set(
+    values.flatMap((value) => (value === null || value === undefined || value === '' ? [] : [String(value)])),
+  ),
+];
+
+const distinctRows = (rows: readonly string[][]): string[][] => [
+  ...new Map(rows.map((row) => [row.join('\n'), row])).values(),
+];
+
+const amountWords = (cents: unknown): string => (typeof cents === 'number' ? reais(String(cents / 100)) : '');
+
+const civilWords: Readonly<Record<string, string>> = {
+  single: 'Solteiro(a)',
+  married: 'Casado(a)',
+  separated: 'Separado(a)',
+  divorced: 'Divorciado(a)',
+  widowed: 'Viúvo(a)',
+  full: 'Plena',
+  assisted: 'Assistido(a)',
+  represented: 'Representado(a)',
+  true: 'Sim',
+  false: 'Não',
+};
+
+const identitySection = ({ mandates, currentOrders, emails, archive }: SubjectReport): Section => {
+  const archived = (archive.participantMetadata as Row[]).map(({ metadados }) => metadados as Row | null);
+  const sources = [
+    ...mandates.record.map(({ content }) => content),
+    ...mandates.companies.flatMap(({ entries }) => entries),
+    ...currentOrders.flatMap(({ contacts }) => contacts),
+    ...emails.map(({ to }) => ({ email: to })),
+    ...archived.flatMap((entry) => [entry, entry?.['_atributos']]),
+  ] as (Row | null | undefined)[];
+  const valuesOf = (...keys: string[]): string[] =>
+    distinct(
+      sources.flatMap((source) =>
+        keys.map((key) => source?.[key]).filter((value) => typeof value !== 'object'),
+      ),
+    );
+  const wordsOf = (key: string): string[] => valuesOf(key).map((value) => civilWords[value] ?? value);
+
+  const fields: [string, string[]][] = [
+    ['Nome', valuesOf('name', 'nome')],
+    ['E-mail', valuesOf('email')],
+    ['Telefone', valuesOf('phone', 'telefone')],
+    ['Nascimento', valuesOf('born').map(dateWords)],
+    ['Estado civil', wordsOf('maritalStatus')],
+    ['Separação de bens', wordsOf('separateProperty')],
+    ['Capacidade civil', wordsOf('capacity')],
+    ['Emancipação', wordsOf('emancipated')],
+    ['Falecimento registrado', wordsOf('deceased')],
+  ];
+  return {
+    title: 'Seus dados, atuais e anteriores',
+    columns: [
+      ['Dado', 0.25],
+      ['Valor', 0.75],
+    ],
+    rows: fields.filter(([, values]) => values.length > 0).map(([name, values]) => [name, values.join('; ')]),
+  };
+};
+
+const companiesSection = ({ mandates }: SubjectReport): Section => {
+  const rows = mandates.companies.toReversed().flatMap(({ cnpj, name, current, entries, instruments }) =>
+    entries.map(({ role, title, from, until, upTo, instrument }) => {
+      const kind = instruments.find(({ id }) => id === instrument)?.kind;
+      const term = distinct([from && `de ${dateWords(from)}`, until && `até ${dateWords(until)}`]).join(' ');
+      const position = distinct([
+        title ?? role,
+        kind && instrumentKinds[kind],
+        upTo && `até ${reais(upTo)}`,
+      ]).join(', ');
+      return { cells: [name, documentWords(cnpj), position, term || 'Sem datas'], current };
+    }),
+  );
+
+  return {
+    title: 'Empresas que você representa ou representou',
+    columns: [
+      ['Empresa', 0.27],
+      ['CNPJ', 0.2],
+      ['Função', 0.21],
+      ['Mandato', 0.2],
+      ['Registro', 0.12],
+    ],
+    rows: [...Map.groupBy(rows, ({ cells }) => cells.join('\n')).values()].map((same) => [
+      ...(same[0]?.cells ?? []),
+      same.some(({ current }) => current) ? 'Atual' : 'Anterior',
+    ]),
+  };
+};
+
+const ordersSection = ({ currentOrders }: SubjectReport): Section => ({
+  title: 'Ordens de assinatura',
+  columns: [
+    ['Data', 0.12],
+    ['Contrato e empresa', 0.27],
+    ['Valor', 0.16],
+    ['Seu papel', 0.18],
+    ['Situação', 0.14],
+    ['Guarda até', 0.13],
+  ],
+  rows: currentOrders.map(
+    ({ createdAt, contractId, company, amountCents, roles, signatures, state, retainedUntil }) => [
+      dateWords(createdAt),
+      distinct([contractId, company?.name]).join(', ') || 'Sem contrato',
+      amountWords(amountCents),
+      distinct([...roles, ...signatures.map(({ signedAt }) => `assinou em ${dateWords(signedAt)}`)]).join(
+        ', ',
+      ) || 'citado',
+      statusWords[state] ?? state,
+      retainedUntil ? dateWords(new Date(retainedUntil).toISOString().slice(0, 10)) : '',
+    ],
+  ),
+});
+
+const archiveSection = ({ archive }: SubjectReport): Section => ({
+  title: 'Ordens arquivadas',
+  columns: [
+    ['Data', 0.12],
+    ['Contrato', 0.32],
+    ['Valor', 0.18],
+    ['Situação', 0.18],
+    ['Seus eventos', 0.2],
+  ],
+  rows: (archive.orders as Row[]).map((order) => [
+    dateWords(String(order['data_criacao'])),
+    String(order['contrato_id'] ?? 'Sem contrato'),
+    amountWords(order['valor_centavos']),
+    statusWords[String(order['status_ordem'])] ?? String(order['status_ordem']),
+    quantity(
+      (archive.participantEvents as Row[]).filter((event) => event['ordem_id'] === order['ordem_id']).length,
+      'evento',
+    ),
+  ]),
+});
+
+const otherRecordsSection = ({
+  mandates,
+  emails,
+  creditDecisions,
+  currentOrders,
+  lake,
+}: SubjectReport): Section => {
+  const cpfOnly = lake.filter(
+    ({ table, records }) => records.length === 0 && !/^(gold\.envelopes|ordens\.)/.test(table),
+  );
+  const hosts = distinct(currentOrders.flatMap(({ sharedWith }) => sharedWith.map(({ host }) => host)));
+
+  return {
+    title: 'Outros registros',
+    columns: [
+      ['Registro', 0.3],
+      ['Detalhe', 0.7],
+    ],
+    rows: [
+      ...mandates.documents.map(({ uploadedAt }) => ['Documento', `Recebido em ${dateWords(uploadedAt)}`]),
+      ...emails.map(({ to, sentAt }) => [
+        'E-mail',
+        `Para ${to}, ${sentAt ? `enviado em ${dateWords(sentAt)}` : 'não enviado'}`,
+      ]),
+      ...creditDecisions.map(({ applicationId, decidedAt, score }) => [
+        'Decisão de crédito',
+        `Proposta ${applicationId}, em ${dateWords(decidedAt)}, com pontuação ${score.toLocaleString('pt-BR')}`,
+      ]),
+      ...(mandates.namedByOthers > 0
+        ? [['Cadastro de outra pessoa', 'Cita o seu CPF, por exemplo como cônjuge']]
+        : []),
+      ...cpfOnly.map(({ table }) => ['Base analítica', `O seu CPF consta da tabela ${table}`]),
+      ...hosts.map((host) => ['Compartilhamento', `Dados de ordens foram enviados ao sistema ${host}`]),
+    ],
+  };
+};
+
+const lakeSection = ({ lake }: SubjectReport, cpf: string): Section => {
+  const shown = (value: unknown): string =>
+    cpfsIn(String(value)).some((found) => found !== cpf) ? '(omitido: cita outra pessoa)' : String(value);
+  const textOf = (record: Row): string =>
+    Object.entries(record)
+      .flatMap(([column, value]) => (value === null ? [] : [`${column}: ${shown(value)}`]))
+      .join('; ');
+
+  return {
+    title: 'Seus registros na base analítica',
+    columns: [
+      ['Tabela', 0.25],
+      ['Dados', 0.75],
+    ],
+    rows: distinctRows(
+      lake.flatMap(({ table, records }) => records.map((record) => [table, textOf(record)])),
+    ),
+  };
+};
+
+const readsSection = ({ reads }: SubjectReport): Section => ({
+  title: 'Consultas a registros que contêm seus dados',
+  columns: [
+    ['Consulta', 0.44],
+    ['Vezes', 0.1],
+    ['Por', 0.2],
+    ['Primeira', 0.13],
+    ['Última', 0.13],
+  ],
+  rows: [...Map.groupBy(reads, ({ action }) => action)].map(([action, same]) => [
+    readActions[action] ?? action,
+    same.length.toLocaleString('pt-BR'),
+    quantity(distinct(same.map(({ by }) => by)).length, 'usuário ou sistema', 'usuários ou sistemas'),
+    dateWords(same.at(-1)?.at ?? ''),
+    dateWords(same[0]?.at ?? ''),
+  ]),
+});
+
+const purposesSection = ({ database, archive, creditDecisions }: SubjectReport, config: Config): Section => ({
+  title: 'Finalidade, base legal e prazo',
+  columns: [
+    ['Tratamento', 0.17],
+    ['Finalidade', 0.28],
+    ['Base legal', 0.28],
+    ['Prazo', 0.27],
+  ],
+  rows: distinct([
+    ...database.map(({ activity }) => activity),
+    archive.orders.length > 0 ? 'archive' : null,
+    creditDecisions.length > 0 ? 'models' : null,
+  ]).map((activity) => {
+    const { name, purpose, ground, retention } = activityInPortuguese(activity, config);
+    return [name, purpose, ground, retention];
+  }),
+});
+
+/** The answer to an access request (LGPD, art. 18, II and art. 19, II), in Portuguese. */
+export const answerDocument = (report: SubjectReport, cpf: string, config: Config): TableDocument => {
+  const holdings = [
+    identitySection(report),
+    companiesSection(report),
+    ordersSection(report),
+    archiveSection(report),
+    otherRecordsSection(report),
+    lakeSection(report, cpf),
+    purposesSection(report, config),
+  ];
+  const hasData = report.store.length > 0 || holdings.some(({ rows }) => rows.length > 0);
+
+  return {
+    title: 'Resposta a pedido de acesso a dados pessoais',
+    facts: [
+      ['Titular', `CPF ${documentWords(cpf)}`],
+      ['Controlador', config.BANK_NAME],
+      ['Emitida em', `${timeInBrazil.format(new Date(report.generatedAt))} (horário de Brasília)`],
+      ['Fundamento', 'Lei 13.709/2018 (LGPD), art. 18, I, II e VII, e art. 19'],
+    ],
+    notes: [
+      hasData
+        ? 'Confirmamos que tratamos dados pessoais seus nos sistemas de ordens de assinatura e na base analítica. Dados de outras pessoas foram omitidos.'
+        : 'Não encontramos dados pessoais seus nos sistemas de ordens de assinatura nem na base analítica.',
+      'A busca foi feita pelo CPF. Ela não abrange outros sistemas do controlador, cópias de segurança nem o conteúdo de documentos digitalizados.',
+      'Consultas de rotina a ordens e a decisões de crédito não são registradas. Buscas no cadastro e consultas à base analítica são registradas, mas não por titular.',
+      'Você pode pedir a correção ou a eliminação dos seus dados, e peticionar à Autoridade Nacional de Proteção de Dados (LGPD, art. 18).',
+    ],
+    sections: [...holdings, readsSection(report)],
+  };
+};

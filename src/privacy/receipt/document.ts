@@ -1,0 +1,114 @@
+import type { Config } from '../../platform/config.ts';
+import type { Section, TableDocument } from '../../signed-pdf/signed-pdf.ts';
+import { activityInPortuguese, dateWords, documentWords, quantity } from '../wording.ts';
+import type { KeptRecord, Outcome } from './outcome.ts';
+import type { Receipt } from './receipts.ts';
+
+const erasedWords: Record<keyof Outcome['erased'], string> = {
+  orders: 'Ordens de assinatura',
+  archivedOrders: 'Ordens arquivadas, eliminadas ou anonimizadas',
+  mandateVersions: 'Versões do cadastro de poderes',
+  documents: 'Documentos',
+  emails: 'E-mails',
+  reports: 'Arquivos de relatório',
+  lakeRows: 'Registros da base analítica',
+};
+
+const recordWords: Record<KeptRecord['place'], (id: string | null) => string> = {
+  desk: (id) => `Ordem ${id}`,
+  archive: (id) => `Ordem arquivada ${id}`,
+  dynamodb: (id) => `Ordem ${id}, no sistema de origem`,
+  mandates: (id) => (id === null ? 'Cadastro de pessoa física' : `Cadastro da empresa ${documentWords(id)}`),
+  lake: (id) => `Tabela ${id} da base analítica`,
+};
+
+/** A hold's own reason is left out, because it may name other people. */
+const groundWords: Record<KeptRecord['ground'], [ground: string, until: string]> = {
+  legal_hold: ['Exercício regular de direitos em processo (LGPD, art. 7º, VI)', 'Fim da guarda legal'],
+  retention: ['Cumprimento de obrigação legal ou regulatória (LGPD, art. 16, I)', 'Fim do prazo de guarda'],
+  open: ['A ordem ainda está em andamento (LGPD, art. 7º, V)', 'Fim da ordem e de sua guarda'],
+  in_office: ['Você consta como representante em exercício (LGPD, art. 7º, V)', 'Fim do mandato'],
+  named_by_others: [
+    'Outra cláusula ou outro cadastro em vigor cita você (LGPD, art. 7º, V)',
+    'Alteração do cadastro',
+  ],
+  pending: ['A eliminação depende de providência do controlador', 'Pendente'],
+};
+
+const keptSection = ({ kept, activities, remaining, isComplete }: Receipt, config: Config): Section => {
+  const records = kept.map(({ place, id, ground, until }) => {
+    const [why, end] = groundWords[ground];
+    return [recordWords[place](id), why, until === null ? end : dateWords(until)];
+  });
+  const mentions = activities.map((activity) => {
+    const { name, ground, retention } = activityInPortuguese(activity, config);
+    return [`${name}: menção a você`, ground, retention];
+  });
+  const hasFiles = remaining.some((place) => place.startsWith('store '));
+  const hasOthers = !isComplete && records.length + mentions.length === 0;
+
+  return {
+    title: 'O que foi mantido',
+    columns: [
+      ['Registro', 0.41],
+      ['Motivo', 0.4],
+      ['Até', 0.19],
+    ],
+    rows: [
+      ...records,
+      ...mentions,
+      ...(hasFiles || hasOthers
+        ? [[hasFiles ? 'Arquivos que citam você' : 'Outros registros que citam você', ...groundWords.pending]]
+        : []),
+    ],
+  };
+};
+
+/**
+ * The receipt of an erasure (LGPD, art. 18, VI), in Portuguese.
+ * @param cpf is printed if it is given; the stored receipt does not have it
+ */
+export const receiptDocument = (receipt: Receipt, cpf: string | undefined, config: Config): TableDocument => {
+  const erased = Object.entries(erasedWords).flatMap(([kind, words]) => {
+    const count = receipt.erased[kind as keyof typeof erasedWords];
+    return count > 0 ? [[words, count.toLocaleString('pt-BR')]] : [];
+  });
+  const summary = receipt.isComplete
+    ? erased.length > 0
+      ? 'Seus dados pessoais foram eliminados.'
+      : 'Não restam dados pessoais seus a eliminar.'
+    : `${erased.length > 0 ? 'Parte dos seus dados pessoais foi eliminada. Os demais' : 'Seus dados pessoais'} foram mantidos pelos motivos abaixo.`;
+
+  return {
+    title: 'Comprovante de eliminação de dados pessoais',
+    facts: [
+      ['Protocolo', receipt.reference],
+      ...(cpf === undefined ? [] : [['Titular', `CPF ${documentWords(cpf)}`] as [string, string]]),
+      ['Controlador', config.BANK_NAME],
+      ['Atendido em', [...new Set(receipt.runs.map(({ at }) => dateWords(at)))].join(', ')],
+      ['Resultado', summary],
+      ['Fundamento', 'Lei 13.709/2018 (LGPD), art. 18, VI, e art. 16'],
+    ],
+    notes: [
+      'Este comprovante abrange os sistemas de ordens de assinatura e a base analítica, e não outros sistemas do controlador.',
+      `As cópias de segurança são guardadas por ${quantity(config.BACKUP_KEEP_DAYS, 'dia')} e depois descartadas. Se uma delas for restaurada, a eliminação é aplicada de novo.`,
+      ...(receipt.expiring.length > 0
+        ? [
+            'Restam cópias temporárias, como versões anteriores de tabelas e e-mails a terceiros, que são descartadas automaticamente.',
+          ]
+        : []),
+      'Para comprovar o atendimento, guardamos o protocolo e um pseudônimo, sem o seu nome nem o seu CPF.',
+    ],
+    sections: [
+      {
+        title: 'O que foi eliminado',
+        columns: [
+          ['Registro', 0.81],
+          ['Quantidade', 0.19],
+        ],
+        rows: erased,
+      },
+      keptSection(receipt, config),
+    ],
+  };
+};

@@ -1,0 +1,83 @@
+import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
+import type { TableDocument } from '../../signed-pdf/signed-pdf.ts';
+import { type OutOptions, writeDocument } from '../documents.ts';
+import { archivePeriodText, deskPeriodText } from '../retention.ts';
+import type { Language } from '../wording.ts';
+import { recordDocument } from './document.ts';
+import { type ProcessingRecord, readProcessingRecord } from './record.ts';
+
+const markdownTable = (head: readonly string[], rows: readonly (readonly (string | null)[])[]): string =>
+  [head, head.map(() => '---'), ...rows]
+    .map((cells) => `| ${cells.map((cell) => (cell ?? '–').replace(/[|\n]/g, ' ')).join(' | ')} |`)
+    .join('\n');
+
+const englishMarkdown = ({ controller, areas, recipients, activities, lake }: ProcessingRecord): string =>
+  [
+    '# Record of processing activities (LGPD, art. 37)',
+    `Controller: ${controller}`,
+    '## Retention periods by area',
+    markdownTable(
+      ['Area', 'Desk orders', 'Archived DynamoDB orders'],
+      areas.map((area) => [area.areaId, deskPeriodText(area), archivePeriodText(area)]),
+    ),
+    '## Recipients',
+    markdownTable(
+      ['Recipient and data', 'Hosts'],
+      recipients.map(({ about, hosts }) => [about, hosts.join(', ')]),
+    ),
+    ...activities.flatMap(({ name, purpose, people, ground, retention, columns, store }) => [
+      `## ${name}`,
+      `- Purpose: ${purpose}\n- People: ${people}\n- Ground: ${ground}\n- Retention: ${retention}`,
+      markdownTable(
+        ['Place', 'On erasure'],
+        [
+          ...columns.map(({ table, column, erasure }) => [`${table}.${column}`, erasure]),
+          ...store.map(({ prefix, about, erasure }) => [`${prefix} (${about})`, erasure]),
+        ],
+      ),
+    ]),
+    ...lake.flatMap(({ table, about, readers, purposes, columns }) => [
+      `## ${table}`,
+      `- About: ${about}\n- Readers: ${readers}\n- Unmasked for: ${purposes.join('; ') || 'no purpose'}`,
+      markdownTable(
+        ['Column', 'Shown', 'On erasure', 'Retention', 'Ground'],
+        columns.map(({ column, shown, erase, retention, ground }) => [
+          column,
+          shown,
+          erase,
+          retention,
+          ground,
+        ]),
+      ),
+    ]),
+  ].join('\n\n');
+
+const documentMarkdown = ({ title, facts, notes, sections }: TableDocument): string =>
+  [
+    `# ${title}`,
+    facts.map(([name, text]) => `- ${name}: ${text}`).join('\n'),
+    ...notes,
+    ...sections
+      .filter(({ rows }) => rows.length > 0)
+      .flatMap(({ title, columns, rows }) => [
+        `## ${title}`,
+        markdownTable(
+          columns.map(([name]) => name),
+          rows,
+        ),
+      ]),
+  ].join('\n\n');
+
+/** Implements `lastro access record`. */
+export const recordCommand = async (
+  context: CliContext,
+  { language, out, ...options }: OutOptions & { language: Language },
+): Promise<void> => {
+  const config = context.config();
+  const record = await readProcessingRecord({ config, db: await context.postgres() });
+  const document = recordDocument(record, config, new Date());
+
+  const text = language === 'pt' ? documentMarkdown(document) : englishMarkdown(record);
+  if (out === undefined || out === '-') return writeOutput(context, options.json, record, text);
+  await writeDocument(context, { ...options, out }, { text: `${text}\n`, document: () => document });
+};

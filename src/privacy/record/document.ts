@@ -1,0 +1,96 @@
+import type { Config } from '../../platform/config.ts';
+import { type AreaRetention, deskEvidenceDays } from '../../platform/privacy/retention.ts';
+import type { TableDocument } from '../../signed-pdf/signed-pdf.ts';
+import { activityInPortuguese, dateWords, quantity } from '../wording.ts';
+import { type ProcessingRecord, recipientKinds } from './record.ts';
+
+const monthsWords = (months: number): string =>
+  months % 12 === 0 ? quantity(months / 12, 'ano') : quantity(months, 'mês', 'meses');
+
+const deskWords = (area: AreaRetention): string => {
+  const { months, appliesToDesk } = area;
+  if (appliesToDesk && months !== null) return `${monthsWords(months)} após a decisão`;
+
+  const days = deskEvidenceDays(area);
+  const own = days === null ? 'O prazo informado pelo parceiro' : `${quantity(days, 'dia')} após a decisão`;
+  return months === null ? own : `${own}, e no mínimo ${monthsWords(months)}`;
+};
+
+const readersWords: Readonly<Record<string, string>> = {
+  admin: 'Administradores',
+  all: 'Analistas de todas as áreas',
+};
+
+const lakeRow = ({ table, readers, purposes, columns }: ProcessingRecord['lake'][number]): string[] => {
+  const periods = columns.flatMap(({ retain }) =>
+    retain ? [`${quantity(retain.days, 'dia')} após ${retain.from}`] : [],
+  );
+  return [
+    table,
+    columns.map(({ column }) => column).join(', ') || 'Dados brutos da origem',
+    readersWords[readers] ?? readers,
+    [...purposes, ...columns.flatMap(({ ground }) => ground ?? [])].join('; ') || 'Não declarada',
+    periods.join('; ') || 'Sem prazo declarado',
+  ];
+};
+
+/** The record of processing activities in Portuguese, for the regulator: without the database's columns. */
+export const recordDocument = (record: ProcessingRecord, config: Config, at: Date): TableDocument => ({
+  title: 'Registro das operações de tratamento de dados pessoais',
+  facts: [
+    ['Controlador', record.controller],
+    ['Emitido em', dateWords(at)],
+    ['Fundamento', 'Lei 13.709/2018 (LGPD), art. 37'],
+  ],
+  notes: [
+    'Este registro abrange os sistemas de ordens de assinatura e a base analítica. Uma guarda legal suspende os prazos dos registros em litígio.',
+  ],
+  sections: [
+    {
+      title: 'Operações',
+      columns: [
+        ['Operação', 0.15],
+        ['Finalidade', 0.22],
+        ['Titulares', 0.2],
+        ['Base legal', 0.22],
+        ['Prazo', 0.21],
+      ],
+      rows: record.activities.map((activity) => {
+        const { name, purpose, people, ground, retention } = activityInPortuguese(activity.name, config);
+        return [name, purpose, people, ground, retention];
+      }),
+    },
+    {
+      title: 'Prazo de guarda por área',
+      columns: [
+        ['Área', 0.15],
+        ['Ordens de assinatura', 0.45],
+        ['Ordens arquivadas de outros sistemas', 0.4],
+      ],
+      rows: record.areas.map((area) => [
+        area.areaId,
+        deskWords(area),
+        area.months === null ? 'Sem prazo' : `${monthsWords(area.months)} após a última alteração`,
+      ]),
+    },
+    {
+      title: 'Destinatários',
+      columns: [
+        ['Destinatário e dados', 0.6],
+        ['Endereço', 0.4],
+      ],
+      rows: record.recipients.map(({ kind, hosts }) => [recipientKinds[kind][1], hosts.join(', ')]),
+    },
+    {
+      title: 'Tabelas da base analítica com dados pessoais',
+      columns: [
+        ['Tabela', 0.21],
+        ['Dados', 0.17],
+        ['Quem lê', 0.16],
+        ['Finalidades permitidas', 0.33],
+        ['Prazo', 0.13],
+      ],
+      rows: record.lake.map(lakeRow),
+    },
+  ],
+});

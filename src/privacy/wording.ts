@@ -1,0 +1,37 @@
+import type { Config } from '../platform/config.ts';
+import { type Activity, readCatalogue } from '../platform/privacy/catalogue.ts';
+import { dayInBrazil } from '../shared/brazil-time.ts';
+import { counted } from '../shared/wording/counted.ts';
+import { dayWords } from '../shared/wording/mandates.ts';
+import { documentSpellings } from '../shared/written/document.ts';
+
+export type Language = 'en' | 'pt';
+
+/** A count with its noun, as Brazilians write numbers. */
+export const quantity = (count: number, noun: string, plural = `${noun}s`): string =>
+  `${count.toLocaleString('pt-BR')} ${count === 1 ? noun : plural}`;
+
+/** Replaces the names of settings such as BACKUP_KEEP_DAYS with the periods in force. */
+export const withPeriods = (text: string, config: Config, language: Language = 'en'): string =>
+  text.replace(/\b[A-Z_]+_(DAYS|HOURS)\b/g, (name, unit: string) => {
+    const value = config[name as keyof Config];
+    if (typeof value !== 'number') return name;
+    return language === 'pt'
+      ? quantity(value, unit === 'DAYS' ? 'dia' : 'hora')
+      : counted(value, unit === 'DAYS' ? 'day' : 'hour');
+  });
+
+type ActivityWords = Pick<Activity, 'name' | 'purpose' | 'people' | 'ground' | 'retention'>;
+
+/** A processing activity in Portuguese, with the periods in force. */
+export const activityInPortuguese = (name: string, config: Config): ActivityWords => {
+  const activity = readCatalogue().find((each) => each.name === name);
+  const words = activity?.pt ?? activity ?? { name, purpose: '', people: '', ground: '', retention: '' };
+  return { ...words, retention: withPeriods(words.retention, config, 'pt') };
+};
+
+/** A day, or an instant's day in Brazil, as `31/01/2026`. */
+export const dateWords = (when: string | Date): string =>
+  dayWords(typeof when === 'string' && when.length === 10 ? when : dayInBrazil(new Date(when)));
+
+export const documentWords = (document: string): string => documentSpellings(document).at(-1) ?? document;
