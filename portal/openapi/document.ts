@@ -6,8 +6,9 @@ import { lakeRoutes } from '../../src/lake/http.ts';
 import { mandateRoutes } from '../../src/mandates/http.ts';
 import { migrationRoutes } from '../../src/migrate/http.ts';
 import { modelRoutes } from '../../src/models/http.ts';
-import { auditRoutes, orderRoutes } from '../../src/orders/http.ts';
+import { orderRoutes } from '../../src/orders/http.ts';
 import {
+  auditRoutes,
   paperRoutes,
   reviewRoutes,
   signatureCheckRoutes,

@@ -9,8 +9,9 @@ import { mandateRoutes } from '../mandates/http.ts';
 import { usesStoredRecords } from '../mandates/mandates.ts';
 import { migrationRoutes } from '../migrate/http.ts';
 import { modelRoutes } from '../models/http.ts';
-import { auditRoutes, orderRoutes } from '../orders/http.ts';
+import { orderRoutes } from '../orders/http.ts';
 import {
+  auditRoutes,
   correctedOrdersFinder,
   liveOrders,
   openOrdersOf,
@@ -32,7 +33,8 @@ import { addressOf } from '../platform/postgres/pool.ts';
 import { requireSetting } from '../platform/real-systems.ts';
 import { loadSigningKeys, publicJwks, signingKeysFile } from '../platform/security/signing-keys.ts';
 import { version } from '../platform/version.ts';
-import { findAudited, privacyRoutes } from '../privacy/http.ts';
+import { privacyRoutes } from '../privacy/http.ts';
+import { findAudited } from '../privacy/privacy.ts';
 import { quorumRoutes } from '../quorum/http.ts';
 import { openDecisions } from '../quorum/quorum.ts';
 import { setRegionActiveMetric } from '../recovery/recovery.ts';

@@ -301,5 +301,3 @@ const addAreas = (app: Parameters<Routes>[0], deps: OrdersDeps): void => {
     async (request) => areaStandards(deps, callerOf(request), request.params.areaId),
   );
 };
-
-export { auditRoutes } from './view/audit-routes.ts';

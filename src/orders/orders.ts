@@ -199,5 +199,6 @@ export const cancelOrder = async (deps: OrdersDeps, reader: Reader, orderKey: st
   return after;
 };
 export { type RetentionEffect, retentionEffect } from './retention.ts';
+export { auditRoutes } from './view/audit-routes.ts';
 export { type AuditPage, searchAudit } from './view/audit-search.ts';
 export { auditSchema } from './view/desk-schema.ts';

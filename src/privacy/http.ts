@@ -31,8 +31,6 @@ import { findReceipt } from './receipt/receipts.ts';
 import { recordDocument } from './record/document.ts';
 import { readProcessingRecord } from './record/record.ts';
 
-export { findAudited };
-
 type Deps = SubjectDeps & { readonly documentSigner: () => Promise<DocumentSigner> };
 type App = Parameters<Routes>[0];
 

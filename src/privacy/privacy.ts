@@ -122,3 +122,7 @@ Exit codes: 0 success, 1 a shorter period needs --confirm, 2 invalid usage.`,
       (await import('./retention.ts')).retentionCommand(context, area, options),
     );
 };
+
+/** Looks a person up for a search of the audit trail. */
+export const findAudited: typeof import('./access/answer.ts').findAudited = async (...args) =>
+  (await import('./access/answer.ts')).findAudited(...args);
