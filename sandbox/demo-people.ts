@@ -80,6 +80,14 @@ export const demoPeople: readonly DemoPerson[] = [
     clients: [],
   },
   {
+    id: 'tiago.analista',
+    name: 'Tiago Lemos',
+    about: 'Analista de crédito da área CRD01: consulta o lake e abre os painéis da área.',
+    scopes: ['lake:read'],
+    areas: ['CRD01'],
+    clients: [],
+  },
+  {
     id: 'davi.cliente',
     name: 'Davi Pacheco',
     about: 'Cliente do banco: pede relatórios das ordens da própria empresa.',

@@ -19,6 +19,7 @@ import { silentLog } from '../../src/platform/log.ts';
 import { deliveryRoutes } from '../../src/platform/messaging/http.ts';
 import { openMetrics } from '../../src/platform/metrics.ts';
 import { privacyRoutes } from '../../src/privacy/http.ts';
+import { queryRoutes } from '../../src/queries/http.ts';
 import { quorumRoutes } from '../../src/quorum/http.ts';
 import { reportRoutes } from '../../src/reports/http.ts';
 import type { Document } from './types-of.ts';
@@ -45,6 +46,7 @@ export const openApiDocument = async (): Promise<Document> => {
   await consorcioRoutes({} as Parameters<typeof consorcioRoutes>[0])(app);
   await flowRoutes({} as Parameters<typeof flowRoutes>[0])(app);
   await insightRoutes({} as Parameters<typeof insightRoutes>[0])(app);
+  await queryRoutes({} as Parameters<typeof queryRoutes>[0])(app);
   await lakeRoutes({ config: {} } as Parameters<typeof lakeRoutes>[0])(app);
   await deliveryRoutes({} as Parameters<typeof deliveryRoutes>[0])(app);
   await mandateRoutes({ config: {} } as Parameters<typeof mandateRoutes>[0])(app);

@@ -7,6 +7,7 @@ import {
 } from '@tanstack/react-router';
 import { Frame } from './frame/frame.tsx';
 import { Missing } from './frame/missing.tsx';
+import { reportScopes } from './frame/sections.ts';
 import { Start } from './frame/start.tsx';
 
 export type Scope =
@@ -28,7 +29,7 @@ export type Scope =
 declare module '@tanstack/react-router' {
   interface StaticDataRouteOption {
     /** The scope that the page needs. It affects only the display: the server enforces permissions. */
-    scope?: Scope;
+    scope?: Scope | readonly Scope[];
   }
   interface HistoryState {
     /**
@@ -57,7 +58,7 @@ const root = createRootRoute({ component: Frame, notFoundComponent: Missing });
 /** Defines the route of a lazily loaded page. `names` lists its allowed query parameters. */
 const page = <Path extends string, Name extends string = never>(
   path: Path,
-  scope: Scope,
+  scope: Scope | readonly Scope[],
   component: RouteComponent,
   ...names: Name[]
 ) =>
@@ -94,6 +95,8 @@ const insights = lazyRouteComponent(() => import('./pages/insights/insights.tsx'
 const operations = lazyRouteComponent(() => import('./pages/operations/operations.tsx'), 'OperationsPage');
 const flows = lazyRouteComponent(() => import('./pages/flows/flows.tsx'), 'FlowsPage');
 const lake = lazyRouteComponent(() => import('./pages/lake/lake.tsx'), 'LakePage');
+const dashboards = lazyRouteComponent(() => import('./pages/dashboards/dashboards.tsx'), 'DashboardsPage');
+const dashboard = lazyRouteComponent(() => import('./pages/dashboards/dashboard.tsx'), 'DashboardPage');
 const models = lazyRouteComponent(() => import('./pages/models/models.tsx'), 'ModelsPage');
 const model = lazyRouteComponent(() => import('./pages/models/model.tsx'), 'ModelPage');
 const migration = lazyRouteComponent(() => import('./pages/migrations/migration.tsx'), 'MigrationPage');
@@ -110,7 +113,7 @@ const tree = root.addChildren([
   page('/revisao/$orderKey', 'orders:review', reviews),
   page(
     '/relatorios',
-    'reports:read',
+    reportScopes,
     reports,
     'pedir',
     'areaId',
@@ -127,7 +130,7 @@ const tree = root.addChildren([
     'ate',
     'pagina',
   ),
-  page('/relatorios/$reportId', 'reports:read', report),
+  page('/relatorios/$reportId', reportScopes, report),
   page('/empresas', 'mandates:read', companies),
   page('/empresas/nova', 'mandates:write', editCompany, 'cnpj', 'corrigir'),
   page('/empresas/pendencias', 'mandates:read', workList, 'lista', 'dias'),
@@ -143,7 +146,9 @@ const tree = root.addChildren([
   page('/indicadores', 'orders:read', insights, 'area', 'dias', 'motivo'),
   page('/operacao', 'ops:read', operations),
   page('/dados', 'ops:read', flows, 'tipo', 'nome', 'execucao'),
-  page('/lake', 'lake:read', lake, 'tabela'),
+  page('/lake', 'lake:read', lake, 'tabela', 'consulta'),
+  page('/paineis', 'lake:read', dashboards),
+  page('/paineis/$id', 'lake:read', dashboard),
   page('/modelos', 'models:read', models),
   page('/modelos/$model', 'models:read', model, 'decisao'),
   page('/migracao', 'ops:read', migration, 'nome'),

@@ -2,6 +2,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest';
 import { chromiumMissing } from '../../test/services/chromium.ts';
 import { avoidMidnight } from '../../test/services/midnight.ts';
+import { analystTests } from './chromium/analyst.ts';
 import { companyTests } from './chromium/companies.ts';
 import { dataTests } from './chromium/data.ts';
 import { failureTests } from './chromium/failures.ts';
@@ -57,6 +58,7 @@ describe.skipIf(missing !== undefined)(
     dutyByKeyboardTests();
     pageTests();
     dataTests();
+    analystTests();
     companyTests();
     workListTests();
     // Before `groundTests`, whose sample file renames the act of selling real estate.

@@ -91,6 +91,12 @@ export const trainCreditModel = async (demo: Demo): Promise<string> => {
   return output;
 };
 
+/** Applies the example dashboard over the sample portfolio, and returns its id. */
+export const applyCreditDashboard = async (demo: Demo): Promise<string> => {
+  await lastro(demo, ['dashboard', 'apply', join(demo.examples, 'dashboards/credito.yaml')]);
+  return 'credito';
+};
+
 export const monitorCreditModel = (demo: Demo): Promise<string> =>
   withCreditExample(demo, 'model monitor giro_pj --as-of 2026-06-01');
 
@@ -101,7 +107,8 @@ const models: Step = async (demo) => {
 
   await trainCreditModel(demo);
   await monitorCreditModel(demo);
-  return 'five pipelines run; the credit model giro_pj trained, promoted and monitored';
+  await applyCreditDashboard(demo);
+  return 'five pipelines run; the credit model giro_pj trained, promoted and monitored; the credit dashboard applied';
 };
 
 /** Migrates the sample database from a SQL Server stand-in, and returns the output of its validation. */

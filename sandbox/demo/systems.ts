@@ -1,10 +1,11 @@
 // What `lastro demo` runs in each system. Every result comes from a command's output or an API response.
+import type { Dashboard, LakeAnswer } from '../../src/client/openapi.ts';
 import type { OrderView } from '../../src/orders/view/view.ts';
 import { sandboxOrder } from '../orders.ts';
 import { startOrdersTable } from '../orders-table.ts';
 import { type Demo, lastro } from './run-command.ts';
 import { signIn } from './session.ts';
-import { migrateConsorcio, steps, trainCreditModel } from './steps.ts';
+import { applyCreditDashboard, migrateConsorcio, steps, trainCreditModel } from './steps.ts';
 import { waitForDecision } from './today.ts';
 
 export type System = {
@@ -160,6 +161,20 @@ const applicants = {
   },
 };
 
+/** Opens the credit dashboard as an analyst of its area, and returns the panel on returns as one line. */
+const showDashboard = async (demo: Demo): Promise<string> => {
+  const id = await applyCreditDashboard(demo);
+  const tiago = await signIn(demo.api, 'tiago.analista');
+  const { panels, queries } = await tiago<Dashboard>('GET', `/v1/dashboards/${id}`);
+
+  const { sql, parameters, timeZone } = queries.at(-1) ?? {};
+  const { rows } = await tiago<LakeAnswer>('POST', '/v1/sql', { sql, parameters, timeZone });
+  const returns = rows
+    .filter(([band]) => /^[468]00/.test(String(band)))
+    .map(([band, , percent]) => `${band} ${percent}%`);
+  return `Dashboard with ${panels.length} panels; return by bureau score: ${returns.join(', ')}`;
+};
+
 const decideCredit: System['run'] = async (demo) => {
   const training = linesOf(await trainCreditModel(demo));
   const lines = training
@@ -174,7 +189,7 @@ const decideCredit: System['run'] = async (demo) => {
     });
     lines.push(`${who}: ${decision} with ${score} points. ${reasons[0]?.text ?? ''}`.trim());
   }
-  return lines;
+  return [...lines, await showDashboard(demo)];
 };
 
 /** The systems in the order of the output. The last one is by far the slowest. */

@@ -83,7 +83,7 @@ export const runTour = async (context: CliContext, { serve, json }: TourOptions)
 
   const [seconds, portal] = [elapsedSeconds(), serve ? `${demo.api}/portal/` : null];
   const next = serve
-    ? `Open ${portal} and sign in as Clara Nogueira, or as Iara Campos for pipelines and the lake.\nCtrl-C stops the demo and deletes its data.`
+    ? `Open ${portal} and sign in as Clara Nogueira, or as Iara Campos for pipelines, the lake and the credit dashboard.\nCtrl-C stops the demo and deletes its data.`
     : 'To explore the results in the portal: npx lastro demo --serve';
   await writeOutput(context, json, { systems: outcomes, seconds, portal }, `Done in ${seconds} s. ${next}`);
 

@@ -2298,6 +2298,76 @@ export type AdoptionInsight = {
   }[];
 };
 
+export type SavedSummary = {
+  id: string;
+  name: string;
+  about: string;
+  sharedWith: string | null;
+  owner: string;
+  isOwn: boolean;
+  changedAt: string;
+};
+
+export type SavedList = { items: SavedSummary[] };
+
+export type SavedQuery = {
+  name: string;
+  about: string;
+  sql: string;
+  parameters: {
+    name: string;
+    type: 'text' | 'integer' | 'decimal' | 'date' | 'boolean';
+    value: string | null;
+  }[];
+  timeZone: string;
+  chart: { axis: string; value?: string; split?: string } | null;
+  id: string;
+  sharedWith: string | null;
+  owner: string;
+  isOwn: boolean;
+  changedAt: string;
+};
+
+export type NewSavedQuery = {
+  name: string;
+  about?: string;
+  sql: string;
+  parameters?: {
+    name: string;
+    type: 'text' | 'integer' | 'decimal' | 'date' | 'boolean';
+    value?: string | null;
+  }[];
+  timeZone?: string;
+  chart?: { axis: string; value?: string; split?: string } | null;
+  sharedWith?: string | null;
+};
+
+export type Dashboard = {
+  id: string;
+  name: string;
+  about: string;
+  sharedWith: string | null;
+  owner: string;
+  isOwn: boolean;
+  changedAt: string;
+  panels: { query: string; show: 'figure' | 'chart' | 'table' }[];
+  queries: SavedQuery[];
+  filters: {
+    name: string;
+    type: 'text' | 'integer' | 'decimal' | 'date' | 'boolean';
+    value: string | null;
+  }[];
+};
+
+export type NewDashboard = {
+  name: string;
+  about?: string;
+  panels?: { query: string; show: 'figure' | 'chart' | 'table' }[];
+  sharedWith?: string | null;
+};
+
+export type DashboardFile = { yaml: string };
+
 export type ListedTable = {
   table: string;
   kind: 'table' | 'view';
@@ -2346,13 +2416,16 @@ export type LakeAnswer = {
   timeZone: string;
 };
 
-export type QueryParameter = {
-  name: string;
-  type: 'text' | 'integer' | 'decimal' | 'date' | 'boolean';
-  value?: string | null;
+export type LakeQuery = {
+  sql: string;
+  maxRows?: number;
+  parameters?: {
+    name: string;
+    type: 'text' | 'integer' | 'decimal' | 'date' | 'boolean';
+    value?: string | null;
+  }[];
+  timeZone?: string;
 };
-
-export type LakeQuery = { sql: string; maxRows?: number; parameters?: QueryParameter[]; timeZone?: string };
 
 export type DataAccess = {
   table: string;
@@ -3389,6 +3462,21 @@ export type Report = {
   request: {
     kind: string;
     parameters: Record<string, string>;
+    query?: {
+      name: string;
+      queryId?: string;
+      dashboardId?: string;
+      statements: {
+        name: string;
+        sql: string;
+        parameters: {
+          name: string;
+          type: 'text' | 'integer' | 'decimal' | 'date' | 'boolean';
+          value: string | null;
+        }[];
+        timeZone: string;
+      }[];
+    };
     from?: string;
     to?: string;
     status?: string;
@@ -3404,7 +3492,7 @@ export type Report = {
   unmasked: boolean;
   progress: { rows: number | null; expectedRows: number | null };
   failure: {
-    reason: 'not_allowed' | 'too_large' | 'time_limit' | 'interrupted' | 'technical';
+    reason: 'not_allowed' | 'too_large' | 'time_limit' | 'interrupted' | 'technical' | 'query_invalid';
     message: string;
   } | null;
   rows: number | null;
@@ -3431,6 +3519,20 @@ export type Report = {
 
 export type ReportPage = { items: Report[]; next: string | null; unread: number };
 
+export type QueryReference = {
+  queryId?: string;
+  dashboardId?: string;
+  values?: Record<string, string | null>;
+  sql?: string;
+  name?: string;
+  parameters?: {
+    name: string;
+    type: 'text' | 'integer' | 'decimal' | 'date' | 'boolean';
+    value?: string | null;
+  }[];
+  timeZone?: string;
+};
+
 export type NewReport = {
   kind:
     | 'client-orders'
@@ -3446,7 +3548,8 @@ export type NewReport = {
     | 'participant-metadata'
     | 'participant-events'
     | 'order-trends'
-    | 'orders-overview';
+    | 'orders-overview'
+    | 'query';
   parameters?: {
     areaId?: string;
     contractId?: string;
@@ -3499,6 +3602,7 @@ export type NewReport = {
     timeZone?: 'America/Sao_Paulo' | 'UTC';
     deskOrders?: boolean;
   };
+  query?: QueryReference;
   purpose: string;
   unmasked?: boolean;
   notify?: { email?: string; callbackUrl?: string };
@@ -3553,6 +3657,10 @@ export type ReportSchedule = {
   until: string;
   kind: string;
   format: string;
+  queryId?: string;
+  dashboardId?: string;
+  areaId?: string;
+  email?: string;
   failure: string | null;
 };
 
@@ -3577,7 +3685,8 @@ export type NewReportSchedule = {
       | 'participant-metadata'
       | 'participant-events'
       | 'order-trends'
-      | 'orders-overview';
+      | 'orders-overview'
+      | 'query';
     parameters?: { areaId?: string; contractId?: string };
     status?: string;
     format: 'csv' | 'json' | 'ndjson' | 'parquet' | 'xlsx' | 'pdf';
@@ -3588,6 +3697,7 @@ export type NewReportSchedule = {
       timeZone?: 'America/Sao_Paulo' | 'UTC';
       deskOrders?: boolean;
     };
+    query?: QueryReference;
     purpose: string;
     unmasked?: boolean;
     notify?: { email?: string; callbackUrl?: string };
@@ -4133,6 +4243,18 @@ export type Api = {
     query: { from?: string; to?: string; areaId?: string };
     answer: AdoptionInsight;
   };
+  'GET /v1/queries': { answer: SavedList };
+  'POST /v1/queries': { body: NewSavedQuery; answer: SavedQuery };
+  'GET /v1/queries/{id}': { answer: SavedQuery };
+  'PUT /v1/queries/{id}': { body: NewSavedQuery; answer: SavedQuery };
+  'DELETE /v1/queries/{id}': { answer: unknown };
+  'GET /v1/dashboards': { answer: SavedList };
+  'POST /v1/dashboards': { body: NewDashboard; answer: Dashboard };
+  'GET /v1/dashboards/{id}': { answer: Dashboard };
+  'PUT /v1/dashboards/{id}': { body: NewDashboard; answer: Dashboard };
+  'DELETE /v1/dashboards/{id}': { answer: unknown };
+  'GET /v1/dashboards/{id}/file': { answer: DashboardFile };
+  'POST /v1/dashboard-files': { body: DashboardFile; answer: Dashboard };
   'GET /v1/tables': { query: { q?: string }; answer: TablePage };
   'GET /v1/tables/{table}': { answer: LakeTable };
   'POST /v1/sql': { body: LakeQuery; answer: LakeAnswer };

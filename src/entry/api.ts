@@ -35,6 +35,7 @@ import { loadSigningKeys, publicJwks, signingKeysFile } from '../platform/securi
 import { version } from '../platform/version.ts';
 import { privacyRoutes } from '../privacy/http.ts';
 import { findAudited } from '../privacy/privacy.ts';
+import { queryRoutes } from '../queries/http.ts';
 import { quorumRoutes } from '../quorum/http.ts';
 import { openDecisions } from '../quorum/quorum.ts';
 import { setRegionActiveMetric } from '../recovery/recovery.ts';
@@ -123,6 +124,7 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
     })(app);
     await insightRoutes(parts)(app);
     await lakeRoutes(parts)(app);
+    await queryRoutes(parts)(app);
     await flowRoutes({ ...parts, quarantineKinds, runKinds: flowRuns })(app);
     await modelRoutes({ ...parts.orders, config, log: parts.log })(app);
     await migrationRoutes(parts)(app);

@@ -137,6 +137,11 @@ const addedAfterFifthRelease: Restriction[] = [
     sql: `${openOrders} AND recorded_hold ? 'heldBy'`,
   },
   {
+    what: 'Stored results of queries, which its erasure would miss',
+    advice: 'Remove their schedules, and wait until they expire (REPORT_KEEP_HOURS)',
+    sql: "SELECT relatorio_id AS name FROM relatorios WHERE leituras IS NOT NULL AND status_relatorio = 'concluido'",
+  },
+  {
     what: 'Pending changes that others than their author wrote or owned',
     advice: 'Approve or reject them',
     sql: "SELECT alteracao_id AS name FROM alteracoes_mandato WHERE situacao = 'pending' AND contributors <> '{}'",

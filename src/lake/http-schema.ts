@@ -120,8 +120,7 @@ export const parametersSchema = z
       .superRefine(({ type, value }, context) => {
         const message = value === null ? undefined : valueError(type, value);
         if (message) context.addIssue({ code: 'custom', path: ['value'], message });
-      })
-      .meta({ title: 'QueryParameter' }),
+      }),
   )
   .max(30)
   .refine((all) => new Set(all.map(({ name }) => name)).size === all.length, 'expected each name once')

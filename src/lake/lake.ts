@@ -23,15 +23,18 @@ export {
   type Scratch,
   type SqlValue,
 } from './engines/engine.ts';
+export { type NamedValue, valueError } from './engines/named-values.ts';
 export { openEngine, openRemoteEngine } from './engines/open-engine.ts';
 export { resolveTable } from './engines/table-names.ts';
 export { isoTimestamp } from './engines/values.ts';
 export { eraseFromLake, type LakeErasure, type LakeRemainder } from './erasure/erase-lake.ts';
 export { declaredCpfs, findInLake, withLakeDeps } from './erasure/people.ts';
 export { type FileCache, openFileCache } from './file-cache.ts';
+export { parametersSchema, timeZoneSchema } from './http-schema.ts';
 export { formatTableName, isTableName, type LakeView, parseTableName } from './iceberg/catalog.ts';
 export { rowsIn } from './iceberg/deletes.ts';
 export {
+  areaIdPattern,
   declaredPersonal,
   declaredReaders,
   erasedProperty,
@@ -132,14 +135,18 @@ export {
   rowGroupRows,
   writeDataFiles,
 } from './parquet/writer.ts';
+export { grantedTables } from './policies/data-access.ts';
 export { type GovernedTable, governedTables, policyOfTable } from './policies/decide.ts';
 export { exposedByRollback } from './policies/downgrade.ts';
 export { replayEndedAccess } from './policies/ended-access.ts';
 export { guardTables } from './policies/guard-tables.ts';
+export { type KeptRead, mayHaveRead, mayRepeatRead, noteReads } from './policies/kept-reads.ts';
 export { recordPersonalRead } from './policies/personal-reads.ts';
 export { configuredPolicies, type Policies, readPolicies } from './policies/policies.ts';
 export { reviewConfiguredPolicies } from './policies/review.ts';
 export { hasMasks, mayRead, namedColumns, ownPolicy } from './policies/table-policy.ts';
+export { type ResultStyle, resultFile } from './results/result-file.ts';
+export { stageResult } from './results/staged-result.ts';
 export { scan, scanPlan } from './scan.ts';
 export {
   buildModel,

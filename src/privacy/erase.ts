@@ -60,7 +60,7 @@ export const erasePerson = async (
     mails: mail.dropped,
   });
 
-  const { lake: inLake } = await eraseStage('lake', erasure);
+  const { tables: inLake, queryResults } = (await eraseStage('lake', erasure)).lake;
   for (const { table: resource, rows, files } of dryRun ? [] : inLake.erased)
     await recordAudit(db, { at, by, action: 'lake.erase', resource, detail: { reference, rows, files } });
 
@@ -73,7 +73,7 @@ export const erasePerson = async (
     archive,
     mandates,
     mail: { unsent: mail.unsent, sent: mail.sent },
-    reports,
+    reports: [...new Set([...reports, ...queryResults])],
     lake: inLake,
     database: columns.found,
     ...leftovers,

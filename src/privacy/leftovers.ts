@@ -20,9 +20,9 @@ export type Leftovers = {
 };
 
 /** The results of an erasure's stages. In a dry run, `columns` and `store` were searched before any change. */
-type Searched = Pick<Erased<'database'>, 'desk' | 'mandates'> &
-  Erased<'lake'> &
-  Erased<'rest'> & { readonly dryRun: boolean; readonly isHeld: boolean; readonly files: OrderFiles };
+type Searched = Pick<Erased<'database'>, 'desk' | 'mandates'> & {
+  readonly lake: Erased<'lake'>['lake']['tables'];
+} & Erased<'rest'> & { readonly dryRun: boolean; readonly isHeld: boolean; readonly files: OrderFiles };
 
 const unsearchedMembers = {
   place: `database ${membersColumn.table}`,

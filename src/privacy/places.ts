@@ -13,6 +13,7 @@ import { redactMentions } from '../platform/privacy/redact.ts';
 import { searchDatabase, searchStore } from '../platform/privacy/search.ts';
 import {
   blankReportsOnPerson,
+  expireQueryResults,
   expireReports,
   removeEndedReportFiles,
   reportsOnPerson,
@@ -105,8 +106,11 @@ const lake = {
   find: async ({ config, db: pool, lake, cpf, personIds }) => ({
     lake: await withLakeDeps({ config, pool, lake }, (deps) => findInLake(deps, cpf, personIds)),
   }),
-  erase: ({ config, db: pool, lake, ...request }) =>
-    withLakeDeps({ config, pool, lake }, (deps) => eraseFromLake(deps, request)),
+  erase: async ({ config, db, lake, ...request }) => {
+    const tables = await withLakeDeps({ config, pool: db, lake }, (deps) => eraseFromLake(deps, request));
+
+    return { tables, queryResults: await expireQueryResults({ db, lake }, tables, request) };
+  },
 } satisfies PlaceIn<'lake'>;
 
 /** Objects outside the lake's tables. Erasing returns the folders that still mention the person. */

@@ -1,11 +1,17 @@
 import type { Pool } from 'pg';
+import { archivedOrdersTable } from '../archive/archive.ts';
 import { erasedText } from '../platform/privacy/redact.ts';
 import { mentionSql } from '../platform/privacy/search.ts';
 
 type ReportedOrder = { readonly orderId: string; readonly areaId: string; readonly createdAt: Date };
 
+/** A SQL condition: the report is on orders, or is the result of a query that read a table of them. */
+const hasOrdersSql = `(NOT pedido ? 'query' OR ${[archivedOrdersTable, 'gold.envelopes']
+  .map((table) => `leituras @> '${JSON.stringify([{ table }])}'`)
+  .join(' OR ')})`;
+
 /** A SQL condition: the report covers the area and creation time of an order `o` that meets `condition`. */
-const coversSql = (condition = 'true'): string => `EXISTS (
+const coversSql = (condition = 'true'): string => `${hasOrdersSql} AND EXISTS (
   SELECT FROM unnest($1::text[], $2::text[], $3::timestamptz[]) AS o (id, area, criada_em)
   WHERE coalesce(pedido->'parameters'->>'orderId', o.id) = o.id
     AND coalesce(pedido->'parameters'->>'areaId', o.area) = o.area

@@ -1,8 +1,9 @@
 import type { Pool } from 'pg';
 import type { z } from 'zod';
 import type { CurrentOrdersReader } from '../archive/archive.ts';
-import type { FileCache, Lake, LakeEngine } from '../lake/lake.ts';
+import type { FileCache, KeptRead, Lake, LakeEngine } from '../lake/lake.ts';
 import type { DuckOptions } from '../platform/duckdb/session.ts';
+import type { Principal } from '../platform/http/auth.ts';
 import type { reportKindsSchema, reportSchema } from './view-schema.ts';
 
 type Answer = z.output<typeof reportSchema>;
@@ -67,6 +68,8 @@ export type ProduceInput = {
   readonly document?: DocumentNumber;
   /** Omits the desk's orders, for a caller that reads them separately. */
   readonly withoutDesk?: boolean;
+  /** For a query: whose lake grants apply, and the id under which its reads of personal columns are audited. */
+  readonly requester?: Pick<Principal, 'clientId' | 'subject'> & { readonly requestId: string };
 };
 
 export type DocumentNumber = {
@@ -103,6 +106,8 @@ export type ProducedReport = {
   /** The archive snapshot that was read; null if there was no archive yet. */
   readonly snapshotId: string | null;
   readonly coverage: Coverage;
+  /** For a query: the tables that it read. */
+  readonly reads?: readonly KeptRead[] | null;
 };
 
 export type ReportMaker = {
@@ -111,4 +116,6 @@ export type ReportMaker = {
    * @throws ReportDeniedError, ReportTooLargeError; any other error may be transient and can be retried
    */
   readonly produce: (input: ProduceInput, options: ProduceOptions) => Promise<ProducedReport>;
+  /** Whether the lake would still show this reader all that a query read. If absent, no such file is released. */
+  readonly mayRepeat?: (reader: Principal, reads: readonly KeptRead[]) => Promise<boolean>;
 };

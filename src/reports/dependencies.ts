@@ -26,7 +26,7 @@ export const operatorOf = (purpose?: string): Caller => ({
   principal: {
     clientId: 'terminal',
     subject: `local:${localUser()}`,
-    scopes: new Set(['reports:read', 'reports:write', 'reports:unmasked']),
+    scopes: new Set(['reports:read', 'reports:write', 'reports:unmasked', 'lake:read']),
     areas: new Set(['*']),
     clients: new Set<string>(),
   },

@@ -10,3 +10,11 @@ export class ReportDeniedError extends ExpectedError {
     this.name = 'ReportDeniedError';
   }
 }
+
+/** A report's query cannot run as it is written. Retrying would not help. */
+export class ReportQueryError extends ExpectedError {
+  constructor(message: string) {
+    super(message, 1);
+    this.name = 'ReportQueryError';
+  }
+}

@@ -103,6 +103,16 @@ const removeRows = async (db: Pool, now: Date): Promise<number> => {
   return rows[0]?.n ?? 0;
 };
 
+/** Removes the SQL and values of old requests for a query's result, since they may name anybody. */
+const forgetStatements = async (db: Pool, now: Date, retentionHours: number): Promise<void> => {
+  await db.query(
+    `UPDATE relatorios SET pedido = jsonb_set(pedido, '{query,statements}', '[]')
+     WHERE terminado_em < $1::timestamptz - make_interval(hours => $2) AND status_relatorio <> 'concluido'
+       AND pedido->'query'->'statements' <> '[]'`,
+    [now, retentionHours],
+  );
+};
+
 /**
  * Replaces the CPFs with opaque ids in the requests of reports that finished more than the file retention
  * period ago. Anyone who knows a CPF can still find what was requested about that person.
@@ -121,6 +131,8 @@ export const pseudonymizeRequests = async ({
        AND jsonb_path_exists(pedido, '$.parameters.* ? (@ like_regex "^[0-9]{11}$")')`,
     [clock(), limits.retentionHours],
   );
+  await forgetStatements(db, clock(), limits.retentionHours);
+
   const isPerson = (value: unknown): boolean => isCpf(String(value));
   // Skip 11-digit numbers that are not CPFs, or their rows would be rewritten every hour.
   const named = rows.filter(({ parameters }) => Object.values(parameters).some(isPerson));

@@ -6,7 +6,9 @@ import { operationsOf } from '../platform/http/operation.ts';
 import { checkedCursor } from '../platform/http/problem.ts';
 import { principalOf, type Routes } from '../platform/http/server.ts';
 import { reportKinds } from './kinds/kinds.ts';
+import { anyKindFields } from './queries/request.ts';
 import { isEnded, isReportId } from './report.ts';
+import { onlyKindOf, orLakeReader, principalFor, type ReportScope } from './requests/access.ts';
 import { deliveryFields } from './requests/body.ts';
 import { reportRequestSchema } from './requests/parse.ts';
 import {
@@ -36,11 +38,21 @@ const operation = operationsOf('reports');
 
 export type ReportRoutesDeps = SubmitDeps & OwnerDeps;
 
-const callerOf = (request: FastifyRequest): Caller => ({
-  principal: principalOf(request),
+const callerOf = (request: FastifyRequest, scope: ReportScope, kind: unknown): Caller => ({
+  principal: principalFor(request, scope, kind),
   requestId: request.id,
   origin: 'api',
 });
+
+/** Returns the caller with the rights that apply to the report in the path. @throws Problem `not-found`, `forbidden` */
+const callerAt = async (
+  { db }: ReportRoutesDeps,
+  request: FastifyRequest<{ Params: { reportId: string } }>,
+  scope: ReportScope,
+): Promise<Caller> => {
+  const report = await findReport(db, principalOf(request), request.params.reportId);
+  return callerOf(request, scope, report.request.kind);
+};
 
 const idParams = z.object({ reportId: z.string().max(64) });
 
@@ -80,7 +92,7 @@ export const reportRoutes =
   (app) => {
     // This schema is only for the OpenAPI document. `parseReportBody` validates the body and reports all
     // violations at once.
-    const body = reportRequestSchema.extend(deliveryFields).meta({
+    const body = reportRequestSchema.extend({ ...anyKindFields, ...deliveryFields }).meta({
       title: 'NewReport',
       // Zod drops `examples` from schemas with transforms, since they could describe the output type, so use
       // `x-examples`.
@@ -91,23 +103,27 @@ export const reportRoutes =
       {
         validatorCompiler: ({ schema, httpPart }) =>
           httpPart === 'body' ? checkedByRoute() : checkBySchema({ schema }),
-        ...operation('reports:write', {
-          body,
-          querystring: placeQuery,
-          response: { 200: reportSchema, 202: reportSchema },
-          operationId: 'createReport',
-          creates: true,
-          answerHeaders: { 'Retry-After': 'Seconds to wait before polling (202).' },
-          problems: ['report-limit'],
-          summary: 'Request a report',
-          description: placeDescription,
-        }),
+        ...operation(
+          'reports:write',
+          {
+            body,
+            querystring: placeQuery,
+            response: { 200: reportSchema, 202: reportSchema },
+            operationId: 'createReport',
+            creates: true,
+            answerHeaders: { 'Retry-After': 'Seconds to wait before polling (202).' },
+            problems: ['report-limit'],
+            summary: 'Request a report',
+            description: placeDescription,
+          },
+          orLakeReader,
+        ),
       },
       async (request, reply) => {
         const { wait } = request.query;
         const placed = await submitReport(
           deps,
-          callerOf(request),
+          callerOf(request, 'reports:write', request.body?.kind),
           request.body,
           idempotencyHeader(request.headers),
         );
@@ -134,17 +150,22 @@ export const reportRoutes =
     );
     app.get(
       '/v1/reports',
-      operation('reports:read', {
-        querystring: listQuery,
-        response: { 200: reportPageSchema },
-        operationId: 'listReports',
-        problems: ['invalid-cursor'],
-        summary: "List the caller's reports, newest first, with the unread count",
-      }),
+      operation(
+        'reports:read',
+        {
+          querystring: listQuery,
+          response: { 200: reportPageSchema },
+          operationId: 'listReports',
+          problems: ['invalid-cursor'],
+          summary: "List the caller's reports, newest first, with the unread count",
+        },
+        orLakeReader,
+      ),
       async (request) => {
         const { cursor, unread, ...filter } = request.query;
         return listReports(deps, principalOf(request), {
           ...filter,
+          onlyKind: onlyKindOf(request, 'reports:read'),
           unread: unread === 'true',
           after: checkedCursor(cursor, isReportId),
         });
@@ -152,15 +173,22 @@ export const reportRoutes =
     );
     app.get(
       '/v1/reports/:reportId',
-      operation('reports:read', {
-        params: idParams,
-        response: { 200: reportSchema },
-        operationId: 'getReport',
-        answerHeaders: { 'Retry-After': 'Seconds to wait before polling again, until the report finishes.' },
-        summary: "Get a report's status, progress, size and hash",
-      }),
+      operation(
+        'reports:read',
+        {
+          params: idParams,
+          response: { 200: reportSchema },
+          operationId: 'getReport',
+          answerHeaders: {
+            'Retry-After': 'Seconds to wait before polling again, until the report finishes.',
+          },
+          summary: "Get a report's status, progress, size and hash",
+        },
+        orLakeReader,
+      ),
       async (request, reply) => {
         const report = await findReport(deps.db, principalOf(request), request.params.reportId);
+        principalFor(request, 'reports:read', report.request.kind);
         if (!isEnded(report)) void reply.header('retry-after', retryAfterSeconds);
         return reportView(report, deps.clock());
       },
@@ -173,46 +201,61 @@ export const reportRoutes =
 const addActions = (app: Parameters<Routes>[0], deps: ReportRoutesDeps): void => {
   app.post(
     '/v1/reports/:reportId/cancel',
-    operation('reports:write', {
-      params: idParams,
-      response: { 200: reportSchema },
-      operationId: 'cancelReport',
-      problems: ['conflict'],
-      summary: 'Cancel an unfinished report',
-    }),
-    async (request) => cancelReport(deps, callerOf(request), request.params.reportId),
+    operation(
+      'reports:write',
+      {
+        params: idParams,
+        response: { 200: reportSchema },
+        operationId: 'cancelReport',
+        problems: ['conflict'],
+        summary: 'Cancel an unfinished report',
+      },
+      orLakeReader,
+    ),
+    async (request) =>
+      cancelReport(deps, await callerAt(deps, request, 'reports:write'), request.params.reportId),
   );
   app.post(
     '/v1/reports/:reportId/read',
-    operation('reports:read', {
-      params: idParams,
-      response: { 200: reportSchema },
-      operationId: 'markReportRead',
-      problems: ['conflict'],
-      summary: 'Mark a finished report as read',
-    }),
-    async (request) => markRead(deps, principalOf(request), request.params.reportId),
+    operation(
+      'reports:read',
+      {
+        params: idParams,
+        response: { 200: reportSchema },
+        operationId: 'markReportRead',
+        problems: ['conflict'],
+        summary: 'Mark a finished report as read',
+      },
+      orLakeReader,
+    ),
+    async (request) =>
+      markRead(deps, (await callerAt(deps, request, 'reports:read')).principal, request.params.reportId),
   );
   app.get(
     '/v1/reports/:reportId/download',
-    operation('reports:read', {
-      params: idParams,
-      operationId: 'downloadReport',
-      problems: ['report-not-ready', 'report-expired'],
-      answerHeaders: { Location: 'The link (303).' },
-      summary: 'Download a report through a short-lived link',
-      description:
-        "Checks the caller's current permissions, records the download in the audit trail and redirects to the link. The link needs no token, so do not share it. With `Accept: application/json`, the link is returned in the body (200), for browser code that cannot read redirects.",
-      response: { 200: downloadLinkSchema, 303: z.null().describe('The link is in `Location`.') },
-    }),
+    operation(
+      'reports:read',
+      {
+        params: idParams,
+        operationId: 'downloadReport',
+        problems: ['report-not-ready', 'report-expired'],
+        answerHeaders: { Location: 'The link (303).' },
+        summary: 'Download a report through a short-lived link',
+        description:
+          "Checks the caller's current permissions, records the download in the audit trail and redirects to the link. The link needs no token, so do not share it. With `Accept: application/json`, the link is returned in the body (200), for browser code that cannot read redirects.",
+        response: { 200: downloadLinkSchema, 303: z.null().describe('The link is in `Location`.') },
+      },
+      orLakeReader,
+    ),
     async (request, reply) => {
       const { reportId } = request.params;
+      const caller = await callerAt(deps, request, 'reports:read');
       if (request.method === 'HEAD') {
         // HEAD only checks access. No download link is issued, so the report is not marked as read.
-        await checkDownload(deps, callerOf(request), reportId);
+        await checkDownload(deps, caller, reportId);
         return reply.code(200).send(undefined as never);
       }
-      const link = await downloadLink(deps, callerOf(request), reportId);
+      const link = await downloadLink(deps, caller, reportId);
       if (/^application\/json\b/i.test(request.headers.accept ?? ''))
         return reply.header('vary', 'accept').send({ url: link, expiresInSeconds: deps.limits.linkSeconds });
       return reply.header('referrer-policy', 'no-referrer').redirect(link, 303);

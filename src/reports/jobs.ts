@@ -46,7 +46,8 @@ export const retryReport: RetryRun = ({ pool, jobs }, { subject: id }, by) =>
       `UPDATE relatorios SET status_relatorio = 'na_fila', motivo_falha = NULL, mensagem_falha = NULL, tentativas = 0,
          repetido_por = $2, nao_antes = now(), iniciado_em = NULL, terminado_em = NULL, aviso_lido_em = NULL
        WHERE relatorio_id = $1 AND status_relatorio IN ('falha', 'cancelado')
-         AND NOT jsonb_path_exists(pedido, '$.parameters.* ? (@ starts with "pes_")')`,
+         AND NOT jsonb_path_exists(pedido, '$.parameters.* ? (@ starts with "pes_")')
+         AND pedido->'query'->'statements' IS DISTINCT FROM '[]'`,
       [id, by],
     );
     if (rowCount !== 1)

@@ -1,9 +1,13 @@
 import type { z } from 'zod';
+import { foldText } from '../shared/wording/accents.ts';
 import type { ProducedReport, ReportFormat, ReportRequest, ReportViewer } from './contract.ts';
 import type { reportSchema } from './view-schema.ts';
 
 /** The name that reports use for their runs (`lastro runs --kind report`), leases and queue. */
 export const reportKind = 'report';
+
+/** The kind of report that is the result of a query or a dashboard, rather than about orders. */
+export const queryKind = 'query';
 
 export type ReportStatus = z.output<typeof reportSchema>['status'];
 
@@ -24,7 +28,7 @@ export const statusSql = `CASE status_relatorio ${Object.entries(statusInTable)
 /**
  * Why a report failed. `not_allowed`: a required right was withdrawn. `too_large`: it exceeds its format's
  * limits. `time_limit`: it timed out. `interrupted`: the process died in every attempt. `technical`: an
- * internal error, detailed in the log.
+ * internal error, detailed in the log. `query_invalid`: a query has an error, or reads what its requester may not.
  */
 export type ReportFailure = NonNullable<z.output<typeof reportSchema>['failure']>;
 
@@ -81,7 +85,8 @@ export const reportColumns = `relatorio_id AS id, cliente_id AS "clientId", soli
       WHERE kind = '${reportKind}' AND runs.subject = relatorio_id COLLATE "default" ORDER BY seq DESC LIMIT 1)
     END AS progress,
   CASE WHEN objeto IS NOT NULL THEN json_build_object('key', objeto, 'name', nome_arquivo, 'rows', linhas, 'bytes', bytes,
-    'sha256', hash_sha256, 'contentType', tipo_conteudo, 'snapshotId', snapshot_id, 'coverage', cobertura) END AS file,
+    'sha256', hash_sha256, 'contentType', tipo_conteudo, 'snapshotId', snapshot_id, 'coverage', cobertura,
+    'reads', leituras) END AS file,
   aproveitado_de AS "reusedFrom", codigo_verificacao AS "verificationCode", downloads, criado_em AS "createdAt",
   iniciado_em AS "startedAt", terminado_em AS "finishedAt", expira_em AS "expiresAt", aviso_lido_em AS "noticeReadAt"`;
 
@@ -122,6 +127,10 @@ const minute = new Intl.DateTimeFormat('sv-SE', {
   timeStyle: 'short',
 });
 
+/** A query's name without digits, which could be a CPF: the file name is part of the link. */
+const queryFileName = ({ query }: ReportRequest): string =>
+  (foldText(query?.name ?? '').match(/[a-z]+/g) ?? ['consulta']).join('-').slice(0, 60);
+
 /**
  * Returns a download's file name, such as `area-orders-2026-01-31-16h05.csv`. The time (Brasília) is the end
  * of the period that the report covers, which a CSV cannot record elsewhere. The name contains no report
@@ -135,6 +144,8 @@ export const fileName = ({
   if (file?.name) return file.name;
   const until = minute.format(file ? new Date(file.coverage.until) : createdAt);
   // Programs know the other kinds' files by name. The overview is for people.
-  const name = request.kind === 'orders-overview' ? 'lista-de-ordens' : request.kind;
+  const name =
+    { 'orders-overview': 'lista-de-ordens', [queryKind]: queryFileName(request) }[request.kind] ??
+    request.kind;
   return `${name}-${until.replace(' ', '-').replace(':', 'h')}.${request.format}`;
 };

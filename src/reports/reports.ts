@@ -10,6 +10,7 @@ export { operatorOf, withDeps as withReportDeps } from './dependencies.ts';
 export { removeEndedReportFiles } from './erased-reports.ts';
 export { reportKinds } from './kinds/kinds.ts';
 export { statusWords } from './kinds/words.ts';
+export { expireQueryResults } from './queries/erasure.ts';
 export { checkOutputPath, writeOut } from './rendering/file-output.ts';
 export { openReportMaker, reportLimits } from './rendering/open-renderer.ts';
 export { produceReport } from './rendering/render.ts';

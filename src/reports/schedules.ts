@@ -5,10 +5,13 @@ import { principalOf, type Routes } from '../platform/http/server.ts';
 import type { Log } from '../platform/log.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { newId } from '../shared/ids.ts';
-import { deliveryFields, parseReportBody } from './requests/body.ts';
+import { maskText } from '../shared/mask.ts';
+import { anyKindFields } from './queries/request.ts';
+import { queryKind } from './report.ts';
+import { onlyKindOf, orLakeReader, principalFor } from './requests/access.ts';
+import { deliveryFields } from './requests/body.ts';
 import { reportRequestSchema } from './requests/parse.ts';
-import { rightsFor } from './requests/rights.ts';
-import { type SubmitDeps, submitReport } from './requests/submit.ts';
+import { acceptReport, type SubmitDeps, submitReport } from './requests/submit.ts';
 
 const operation = operationsOf('reports');
 
@@ -36,9 +39,25 @@ const bodySchema = z
     until: z.iso.datetime({ offset: true }).describe('When the schedule ends; at most one year from now.'),
     report: reportRequestSchema
       .omit({ from: true, to: true })
-      .extend({ ...deliveryFields, parameters: parametersWithoutPeople })
+      .extend({ ...anyKindFields, ...deliveryFields, parameters: parametersWithoutPeople })
       .describe('As for `POST /v1/reports`.'),
   })
+  .refine(({ days, report }) => days === undefined || report.kind !== queryKind, {
+    path: ['days'],
+    error: 'a query chooses its own period, for example with current_date',
+  })
+  .refine(({ report }) => report.query?.sql === undefined, {
+    path: ['report', 'query'],
+    error: 'expected a queryId or a dashboardId; save the query first',
+  })
+  .refine(
+    ({ report }) =>
+      !Object.values(report.query?.values ?? {}).some((value) => value && maskText(value) !== value),
+    {
+      path: ['report', 'query', 'values'],
+      error: 'a schedule cannot name a person',
+    },
+  )
   .meta({
     title: 'NewReportSchedule',
     examples: [
@@ -71,6 +90,10 @@ const scheduleSchema = z
     until: z.string(),
     kind: z.string(),
     format: z.string(),
+    queryId: z.string().optional(),
+    dashboardId: z.string().optional(),
+    areaId: z.string().optional(),
+    email: z.string().optional().describe('Who is told of each report.'),
     failure: z.string().nullable().describe('Why the last run produced no report.'),
   })
   .meta({ title: 'ReportSchedule', examples: [scheduleExample] });
@@ -86,7 +109,7 @@ type Row = {
   cliente_id: string;
   solicitante: string;
   direitos: { scopes: string[]; areas: string[]; clients: string[] };
-  pedido: { kind: string; format: string };
+  pedido: z.output<typeof bodySchema>['report'];
   cada: Schedule['every'];
   dias: number | null;
   proximo: Date;
@@ -103,6 +126,10 @@ const viewOf = (row: Row): Schedule => ({
   until: row.ate.toISOString(),
   kind: row.pedido.kind,
   format: row.pedido.format,
+  queryId: row.pedido.query?.queryId,
+  dashboardId: row.pedido.query?.dashboardId,
+  areaId: row.pedido.parameters?.areaId,
+  email: row.pedido.notify?.email,
 });
 
 /**
@@ -122,16 +149,20 @@ export const scheduleRoutes =
     const { db, clock } = deps;
     app.post(
       '/v1/reports/schedules',
-      operation('reports:write', {
-        body: bodySchema,
-        response: { 201: scheduleSchema },
-        operationId: 'createReportSchedule',
-        problems: ['conflict'],
-        summary: "Schedule a recurring report with this token's permissions",
-      }),
+      operation(
+        'reports:write',
+        {
+          body: bodySchema,
+          response: { 201: scheduleSchema },
+          operationId: 'createReportSchedule',
+          problems: ['conflict'],
+          summary: "Schedule a recurring report with this token's permissions",
+        },
+        orLakeReader,
+      ),
       async (request, reply) => {
-        const principal = principalOf(request);
         const { every, days, until, report } = request.body;
+        const principal = principalFor(request, 'reports:write', report.kind);
         const now = clock();
         const latest = new Date(now.getTime() + longestDays * 86_400_000);
         if (new Date(until) <= now || new Date(until) > latest)
@@ -140,8 +171,7 @@ export const scheduleRoutes =
               { pointer: '/until', message: `expected a future time no later than ${latest.toISOString()}` },
             ],
           });
-        const { request: asked, unmasked } = parseReportBody(deps, report);
-        rightsFor(principal, asked, unmasked);
+        await acceptReport(deps, principal, report);
         const held = await db.query(
           'SELECT FROM relatorios_programados WHERE cliente_id = $1 AND solicitante = $2 LIMIT $3',
           [principal.clientId, principal.subject, maxSchedules],
@@ -178,33 +208,44 @@ export const scheduleRoutes =
     );
     app.get(
       '/v1/reports/schedules',
-      operation('reports:read', {
-        response: { 200: schedulesSchema },
-        operationId: 'listReportSchedules',
-        summary: "List the caller's report schedules",
-      }),
+      operation(
+        'reports:read',
+        {
+          response: { 200: schedulesSchema },
+          operationId: 'listReportSchedules',
+          summary: "List the caller's report schedules",
+        },
+        orLakeReader,
+      ),
       async (request) => {
         const { clientId, subject } = principalOf(request);
         const { rows } = await db.query<Row>(
-          'SELECT * FROM relatorios_programados WHERE cliente_id = $1 AND solicitante = $2 ORDER BY programa_id',
-          [clientId, subject],
+          `SELECT * FROM relatorios_programados
+           WHERE cliente_id = $1 AND solicitante = $2 AND pedido->>'kind' = coalesce($3, pedido->>'kind')
+           ORDER BY programa_id`,
+          [clientId, subject, onlyKindOf(request, 'reports:read')],
         );
         return { items: rows.map(viewOf) };
       },
     );
     app.delete(
       '/v1/reports/schedules/:scheduleId',
-      operation('reports:write', {
-        params: z.object({ scheduleId: z.string().max(64) }),
-        response: { 204: z.null() },
-        operationId: 'endReportSchedule',
-        summary: 'Delete a schedule; its reports are kept',
-      }),
+      operation(
+        'reports:write',
+        {
+          params: z.object({ scheduleId: z.string().max(64) }),
+          response: { 204: z.null() },
+          operationId: 'endReportSchedule',
+          summary: 'Delete a schedule; its reports are kept',
+        },
+        orLakeReader,
+      ),
       async (request, reply) => {
         const { clientId, subject } = principalOf(request);
         const { rowCount } = await db.query(
-          'DELETE FROM relatorios_programados WHERE programa_id = $1 AND cliente_id = $2 AND solicitante = $3',
-          [request.params.scheduleId, clientId, subject],
+          `DELETE FROM relatorios_programados
+           WHERE programa_id = $1 AND cliente_id = $2 AND solicitante = $3 AND pedido->>'kind' = coalesce($4, pedido->>'kind')`,
+          [request.params.scheduleId, clientId, subject, onlyKindOf(request, 'reports:write')],
         );
         if (rowCount !== 1) throw new Problem('not-found', 'No such schedule.');
         return reply.code(204).send(null);
@@ -259,7 +300,7 @@ const submitOccurrence = async (deps: SubmitDeps, row: Row): Promise<string | nu
     await submitReport(
       deps,
       { principal, requestId: occurrenceKey, origin: 'api' },
-      { ...row.pedido, ...period },
+      row.pedido.kind === queryKind ? row.pedido : { ...row.pedido, ...period },
       occurrenceKey,
     );
     return null;

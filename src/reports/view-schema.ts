@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { resolvedQuerySchema } from '../queries/queries.ts';
 
 // Response schemas of the report routes.
 
@@ -83,6 +84,7 @@ export const reportSchema = z
     request: z.object({
       kind: z.string(),
       parameters: z.partialRecord(z.enum(parameterNames), z.string().optional()),
+      query: resolvedQuerySchema.optional().describe('For the kind `query`: what runs.'),
       from: instant.optional(),
       to: instant.optional(),
       status: z.string().optional(),
@@ -101,7 +103,14 @@ export const reportSchema = z
       .describe('Progress while the report is generated; the counts are null until known.'),
     failure: z
       .object({
-        reason: z.enum(['not_allowed', 'too_large', 'time_limit', 'interrupted', 'technical']),
+        reason: z.enum([
+          'not_allowed',
+          'too_large',
+          'time_limit',
+          'interrupted',
+          'technical',
+          'query_invalid',
+        ]),
         message: z.string(),
       })
       .nullable(),

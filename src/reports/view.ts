@@ -20,7 +20,7 @@ export const reportView = (report: Report, now: Date): ReportView => {
     status: status === 'completed' && !downloadable ? 'expired' : status,
     purpose: report.purpose,
     request: report.request,
-    unmasked: report.viewer.unmasked,
+    unmasked: report.viewer.unmasked || (file?.reads ?? []).some(({ isGranted }) => isGranted),
     progress: report.progress ?? { rows: null, expectedRows: null },
     failure: report.failure,
     rows: file?.rows ?? null,

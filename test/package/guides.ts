@@ -4,7 +4,7 @@ export const tutorial = 'docs/start/tutorial.md';
 export const guides = Object.entries({
   start: 'installation sandbox',
   desk: 'archive consorcio data-subjects desk-api desk-archive erasure legal-holds mandates orders quorum quorum-certificate reports retention terminal',
-  data: 'access consolidate features lake ledger load migrate models pipelines pipelines-http quarantine recipes sql',
+  data: 'access consolidate dashboards features lake ledger load migrate models pipelines pipelines-http quarantine queries recipes sql',
   operations: 'connections identity monitoring recovery schedules upgrading',
   reference: 'library',
 }).flatMap(([folder, names]) => names.split(' ').map((name) => `docs/${folder}/${name}.md`));

@@ -31,6 +31,11 @@ export default ({ definePipeline }: PipelineKit) =>
     gold: [
       {
         name: 'resultados_credito',
+        about: 'Uma linha por contrato de crédito, com a inadimplência e o resultado',
+        columns: {
+          data_inadimplencia: { doc: 'Quando o atraso passou de 90 dias' },
+          resultado: { doc: 'Ganho ou perda até agora, em reais' },
+        },
         sql: `SELECT c.proposta_id, c.data_contrato,
        min(CASE WHEN e.tipo = 'inadimplencia' THEN e.data_evento END) AS data_inadimplencia,
        CAST(sum(e.resultado) AS DECIMAL(18, 2)) AS resultado

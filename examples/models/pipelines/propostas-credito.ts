@@ -45,6 +45,12 @@ export default ({ definePipeline }: PipelineKit) =>
     gold: [
       {
         name: 'variaveis_credito',
+        about: 'Uma linha por proposta de crédito, com o que se sabia da empresa na sua data',
+        columns: {
+          valor: { doc: 'Valor pedido, em reais' },
+          pontuacao_bureau: { doc: 'Score do bureau na data da proposta' },
+          uso_limite: { doc: 'Parte do limite da conta em uso, de 0 a 1' },
+        },
         // A point-in-time join on both the reference date of a report and the date on which it was received.
         // A report that arrived after the application could leak the outcome.
         sql: `SELECT p.proposta_id, p.data_proposta, p.valor, p.aprovada, p.propensao, p.uf, p.setor, p.meses_atividade,

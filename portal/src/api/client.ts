@@ -65,5 +65,5 @@ export const createCall =
       if (problem.status === 401) refused();
       throw problem;
     }
-    return (await response.json()) as ResponseOf<typeof operation>;
+    return (response.status === 204 ? null : await response.json()) as ResponseOf<typeof operation>;
   };

@@ -22,7 +22,7 @@ import { KeysDialog } from './keys-dialog.tsx';
 import { Denied } from './missing.tsx';
 import { PersonMenu } from './person-menu.tsx';
 import { useSearchState } from './search.ts';
-import { type Section, useSections } from './sections.ts';
+import { reportScopes, type Section, useSections } from './sections.ts';
 
 const loadPalette = () => import('./palette.tsx');
 const Palette = lazy(loadPalette);
@@ -106,7 +106,10 @@ const sendForm = (): void => {
   const place =
     window.document.activeElement?.closest('form, [role="dialog"]') ??
     window.document.querySelector('main form');
-  place?.querySelector<HTMLElement>('[type="submit"]')?.click();
+  // A form's button may stand outside it.
+  const controls =
+    place instanceof HTMLFormElement ? place.elements : (place?.querySelectorAll('button') ?? []);
+  [...controls].find((control): control is HTMLElement => control.matches('[type="submit"]'))?.click();
 };
 
 /**
@@ -130,7 +133,7 @@ const useWaiting = (): Partial<Record<Section['to'], number>> => {
   const changes = useApiQuery('GET /v1/mandates/changes', { when: !expired && may('mandates:approve') });
   const reports = useApiQuery('GET /v1/reports', {
     query: { unread: 'true', limit: 1 },
-    when: !expired && may('reports:read'),
+    when: !expired && may(reportScopes),
   });
   const alerts = useApiQuery('GET /v1/alerts', {
     when: !expired && may('ops:read'),

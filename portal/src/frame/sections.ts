@@ -9,6 +9,7 @@ import IconFlask from '@tabler/icons-react/icons/IconFlask';
 import IconGauge from '@tabler/icons-react/icons/IconGauge';
 import IconHomeDollar from '@tabler/icons-react/icons/IconHomeDollar';
 import IconInbox from '@tabler/icons-react/icons/IconInbox';
+import IconLayoutDashboard from '@tabler/icons-react/icons/IconLayoutDashboard';
 import IconListDetails from '@tabler/icons-react/icons/IconListDetails';
 import IconReportAnalytics from '@tabler/icons-react/icons/IconReportAnalytics';
 import IconRoute from '@tabler/icons-react/icons/IconRoute';
@@ -17,12 +18,15 @@ import { useIsClient } from '../pages/companies/links.tsx';
 import { useApiQuery } from '../parts/api-query.ts';
 import { useDesk } from '../session/session.tsx';
 
+/** Either scope opens the reports' pages: `lake:read` covers the results of queries. */
+export const reportScopes = ['reports:read', 'lake:read'] as const;
+
 /** The portal's sections in menu order. Each is shown only to users with its scope. */
 export const sections = [
   { to: '/hoje', name: 'Hoje', scope: 'orders:read', group: null, Icon: IconInbox },
   { to: '/ordens', name: 'Ordens', scope: 'orders:read', group: null, Icon: IconFileText },
   { to: '/revisao', name: 'Revisão', scope: 'orders:review', group: null, Icon: IconChecklist },
-  { to: '/relatorios', name: 'Relatórios', scope: 'reports:read', group: null, Icon: IconReportAnalytics },
+  { to: '/relatorios', name: 'Relatórios', scope: reportScopes, group: null, Icon: IconReportAnalytics },
   { to: '/empresas', name: 'Empresas', scope: 'mandates:read', group: null, Icon: IconBuilding },
   { to: '/laboratorio', name: 'Laboratório', scope: 'quorum:decide', group: null, Icon: IconFlask },
   { to: '/consorcios', name: 'Consórcio', scope: 'consorcios:read', group: null, Icon: IconHomeDollar },
@@ -30,6 +34,7 @@ export const sections = [
   { to: '/operacao', name: 'Operação', scope: 'ops:read', group: 'Acompanhar', Icon: IconActivity },
   { to: '/dados', name: 'Cargas e pipelines', scope: 'ops:read', group: 'Dados', Icon: IconRoute },
   { to: '/lake', name: 'Lake e SQL', scope: 'lake:read', group: 'Dados', Icon: IconDatabase },
+  { to: '/paineis', name: 'Painéis', scope: 'lake:read', group: 'Dados', Icon: IconLayoutDashboard },
   { to: '/modelos', name: 'Modelos de crédito', scope: 'models:read', group: 'Dados', Icon: IconGauge },
   { to: '/migracao', name: 'Migração', scope: 'ops:read', group: 'Dados', Icon: IconArrowsExchange },
   { to: '/cadastros', name: 'Cadastros', scope: 'mandates:read', group: 'Configurar', Icon: IconListDetails },

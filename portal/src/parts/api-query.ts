@@ -9,6 +9,8 @@ type ApiQueryOptions<O extends keyof Api> = Pick<CallOptions<O>, 'path' | 'query
   when?: boolean;
   /** Whether to keep the previous response while a new request is loading. */
   keep?: boolean;
+  /** How long a costly response is not fetched again when the user returns to the page or the tab. */
+  freshMs?: number;
   /**
    * Returns the polling interval in milliseconds, given the last response or error, or false to stop polling.
    */
@@ -18,13 +20,14 @@ type ApiQueryOptions<O extends keyof Api> = Pick<CallOptions<O>, 'path' | 'query
 /** Fetches the response to an API request. Identical requests on a page are sent once. */
 export const useApiQuery = <O extends keyof Api>(
   operation: O,
-  { path, query, body, when = true, keep = false, again }: ApiQueryOptions<O> = {},
+  { path, query, body, when = true, keep = false, freshMs, again }: ApiQueryOptions<O> = {},
 ): UseQueryResult<ResponseOf<O>, ApiProblem> => {
   const { call } = useDesk();
   return useQuery<ResponseOf<O>, ApiProblem>({
     queryKey: [operation, path, query, body],
     queryFn: ({ signal }) => call(operation, { path, query, body, signal }),
     enabled: when,
+    ...(freshMs !== undefined && { staleTime: freshMs }),
     placeholderData: keep ? keepPreviousData : undefined,
     refetchInterval: again && (({ state }) => again(state.data, state.error)),
   });

@@ -6,6 +6,8 @@ export type Person = {
   readonly id: string;
   readonly name: string;
   readonly scopes: readonly string[];
+  /** The user's areas; `*` stands for all. */
+  readonly areas?: readonly string[];
   /** The CNPJs and CPFs of the bank's clients that the user represents. */
   readonly clients?: readonly string[];
   /** When the session expires, regardless of activity. */

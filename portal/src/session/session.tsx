@@ -9,7 +9,8 @@ type Desk = {
   readonly person: Person;
   readonly settings: Settings;
   readonly call: Call;
-  readonly may: (scope: string) => boolean;
+  /** Whether the user has this scope, or any of these. */
+  readonly may: (scope: string | readonly string[]) => boolean;
   /** True once the session has expired. Pages keep their content until the user signs in again. */
   readonly expired: boolean;
 };
@@ -45,7 +46,7 @@ export const SessionProvider = ({
       settings,
       expired,
       call: createCall({ refused: () => setExpired(true) }),
-      may: (scope) => person.scopes.includes(scope) || person.scopes.includes('admin'),
+      may: (scope) => [scope, 'admin'].flat().some((name) => person.scopes.includes(name)),
     }),
     [person, settings, expired],
   );

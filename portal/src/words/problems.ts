@@ -80,6 +80,18 @@ const byReason: Record<string, Words> = {
     advice:
       'Nada foi gravado. Peça a quem administra o Lastro que lance de novo a alteração perdida ou confirme o cadastro.',
   },
+  query_in_dashboard: {
+    title: 'Esta consulta está em um painel seu',
+    advice: 'Retire o quadro dela antes de excluí-la.',
+  },
+  panel_unavailable: {
+    title: 'O painel está vazio, ou tem um quadro indisponível',
+    advice: 'Quem fez o painel pode retirar o quadro.',
+  },
+  id_taken: {
+    title: 'Um id do arquivo é de outra pessoa',
+    advice: 'Troque os ids no arquivo para importar uma cópia.',
+  },
   notified_recently: { title: 'Já houve um aviso há menos de 10 minutos' },
 };
 

@@ -64,9 +64,13 @@ export const kindTitle = (kind: string): string => {
 
 /** Returns a report's title, including its subject: `Ordens de 12.ABC.345/01DE-35`. */
 export const reportTitle = (
-  { request: { kind, parameters } }: Pick<Report, 'request'>,
+  {
+    request: { kind, parameters, query },
+  }: { request: Pick<Report['request'], 'kind' | 'parameters' | 'query'> },
   areaName: (areaId: string) => string,
 ): string => {
+  if (query) return query.name;
+
   const { areaId, contractId, clientId, requesterId, participantId, orderId } = parameters;
   const client = clientId ?? requesterId ?? participantId;
   const what = orderId ?? contractId ?? (client && clientText(client)) ?? (areaId && areaName(areaId));
@@ -84,7 +88,10 @@ export const reportFailure: Record<NonNullable<Report['failure']>['reason'], str
   time_limit: 'Demorou demais: peça um período menor',
   interrupted: 'Interrompido várias vezes',
   technical: 'Falha nossa, já registrada',
+  query_invalid: 'A consulta tem um erro, ou pede o que você não pode ver',
 };
+
+export const isRunning = ({ status }: Report): boolean => status === 'queued' || status === 'running';
 
 /** Returns a report's status label. */
 export const reportState = ({ status, rows, failure, expiresAt }: Report): State => {
@@ -118,6 +125,8 @@ export const progressWords = ({ progress: { rows, expectedRows } }: Report): str
 /** Describes which orders a report covers, so that users understand why one is empty. */
 export const coverageWords = ({ coverage }: Pick<Report, 'coverage'>): string | null => {
   if (!coverage) return null;
+  if (coverage.sources.length === 0) return `Dados do lake de ${instantInWords(coverage.until)}.`;
+
   const has = (source: 'desk' | 'operational' | 'archive'): boolean => coverage.sources.includes(source);
   const recent = has('desk') || has('operational');
   const what =
@@ -140,3 +149,5 @@ export const reportFormat: Record<Report['request']['format'], string> = {
   ndjson: 'JSON por linha',
   parquet: 'Parquet',
 };
+
+export const repeatWords = { day: 'Todo dia', week: 'Toda segunda-feira', month: 'Todo dia 1º' } as const;

@@ -2,6 +2,18 @@ import { type Patterns, translated } from './words.ts';
 
 /** Portuguese translations of the API's validation messages, by pattern. */
 const patterns: Patterns = [
+  [/^expected an area id such as CRD01, or \*/, () => 'Informe o código da área, como CRD01.'],
+  [/^expected a whole number of at most 18/, () => 'Escreva um número inteiro.'],
+  [/^expected a number such as 1250/, () => 'Escreva um número como 1.250,50.'],
+  [
+    /^a schedule cannot name a person/,
+    () => 'Um agendamento não pode ter CPF, e-mail ou telefone nos filtros.',
+  ],
+  [
+    /^expected a saved query that you can open/,
+    () => 'Um quadro tem uma consulta excluída ou não compartilhada. Retire-o.',
+  ],
+  [/^expected (\$\w+) to be of type/, (name) => `O parâmetro ${name} tem outro tipo em um quadro anterior.`],
   [/^expected a CPF or a CNPJ/, () => 'Informe um CPF ou um CNPJ válido.'],
   [/^expected a CPF/, () => 'Informe um CPF válido, com 11 dígitos.'],
   [/^expected a CNPJ(?! from)/, () => 'Informe um CNPJ válido, com 14 caracteres.'],

@@ -95,6 +95,7 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
         };
       },
     },
+    dashboard: { about: 'list, export and apply dashboards', load: () => import('../../queries/cli.ts') },
     pipeline: {
       about: 'run pipelines into bronze, silver and gold tables',
       load: () => import('../../pipelines/cli.ts'),

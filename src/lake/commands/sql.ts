@@ -17,8 +17,8 @@ import type { Guard } from '../engines/guard.ts';
 import type { Readers } from '../iceberg/governance.ts';
 import { guardForTerminal } from '../policies/personal-reads.ts';
 import { configuredPolicies } from '../policies/policies.ts';
+import type { ExportDeps } from '../results/export-query.ts';
 import { openCommandLake } from './dependencies.ts';
-import type { ExportDeps } from './sql-export.ts';
 import { type TextFormat, writers } from './sql-output.ts';
 
 type Options = ReaderFlags & {
@@ -207,7 +207,7 @@ const runSql = async (context: CliContext, query: string | undefined, options: O
 const exportTo = async (deps: ExportDeps, sql: string, { file, format }: Target, limits: QueryOptions) =>
   format === 'xlsx' || format === 'excel-csv'
     ? (await import('./results/excel.ts')).exportForExcel(deps, sql, { file, format }, limits)
-    : (await import('./sql-export.ts')).exportQuery(deps, sql, { file, format }, limits);
+    : (await import('../results/export-query.ts')).exportQuery(deps, sql, { file, format }, limits);
 
 const truncation = (truncated: boolean): string => (truncated ? ', truncated; use --max-rows for more' : '');
 

@@ -1,3 +1,4 @@
+import type { Scope } from './auth.ts';
 import type { Access } from './server.ts';
 
 /**
@@ -9,7 +10,7 @@ export const operationsOf =
   <const Schema extends object>(
     access: Access,
     schema: Schema,
-    options: { serialPerClient?: boolean; lanes?: number; parsesInThread?: boolean } = {},
+    options: { orAccess?: Scope; serialPerClient?: boolean; lanes?: number; parsesInThread?: boolean } = {},
   ) => ({
     config: { access, ...options },
     schema: { tags: [tag], ...schema },

@@ -31,6 +31,8 @@ export type Access = 'public' | 'probe' | 'loopback' | 'token' | Scope;
 declare module 'fastify' {
   interface FastifyContextConfig {
     access?: Access;
+    /** A scope that admits a token without `access`. The handler must then check what each request may do. */
+    orAccess?: Scope;
     /** Handle each client's requests to this route one at a time, because the response is large. */
     serialPerClient?: boolean;
     /** With `serialPerClient`: how many of a client's requests may run at once, if their URLs differ. */
@@ -41,6 +43,8 @@ declare module 'fastify' {
   interface FastifyRequest {
     /** The authenticated caller. It is set before the handler runs, on every route that needs a scope. */
     principal: Principal | undefined;
+    /** The caller before `forScope` narrowed it to the route's scope. */
+    wholePrincipal: Principal | undefined;
     /**
      * Key of the order that the request concerns, for the access log. If unset, the path's `orderKey` is
      * logged.

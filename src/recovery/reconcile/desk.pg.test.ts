@@ -79,6 +79,7 @@ beforeAll(async () => {
        ('acc_1', 'portal', 'bia', 'dados.narrowed', 'audit', 'x', now() + interval '1 day', 'concedido', now(), 'ana', now());
      INSERT INTO relatorios_programados VALUES
        ('sch_1', 'portal', 'bia', '{}', '{}', 'day', 1, now() + interval '1 day', now() + interval '9 days');
+     INSERT INTO saved_analyses VALUES ('query', 'qry_1', 'portal', 'bia', 'CRD01', '{}', now());
      INSERT INTO usuarios_portal VALUES ('bia', 'Bia', now());
      INSERT INTO sessoes_portal VALUES ('session', 'bia', 'x', now(), now() + interval '1 day')`,
   );
@@ -102,6 +103,7 @@ beforeAll(async () => {
   await start();
   await area.sign(signed.orderKey, other);
   await site.pool().query(`UPDATE acessos_dados SET situacao = 'encerrado';
+    UPDATE saved_analyses SET shared_with = NULL;
     DELETE FROM relatorios_programados; DELETE FROM sessoes_portal`);
   const lostOpen = await area.order(limited, 30_000);
   await applyMandates(site, mandatesOf({ suspended: true }));
@@ -191,6 +193,12 @@ describe('a process that starts on a restored database', () => {
     expect(await grantedTables(site.pool(), { clientId: 'portal', subject: 'bia' }, new Date())).toEqual(
       new Set(),
     );
+  });
+
+  it('a query that is no longer shared stays so after a restore', async () => {
+    expect((await site.pool().query('SELECT shared_with FROM saved_analyses')).rows).toEqual([
+      { shared_with: null },
+    ]);
   });
 
   it.each(['relatorios_programados', 'sessoes_portal'])(

@@ -19,6 +19,7 @@ import { type GaugeDeps, queriedGauge } from '../../platform/postgres/queried-ga
 import { personIdsFromKeys } from '../../platform/privacy/person-ids.ts';
 import { openConfiguredLinks } from '../../platform/store/configured-links.ts';
 import { replayDroppedMail } from '../../privacy/privacy.ts';
+import { replayUnshared } from '../../queries/queries.ts';
 import { replayDeletedSchedules } from '../../reports/reports.ts';
 
 export type DeskReplayDeps = OutboxDeps & { readonly journal: Journal; readonly clock: () => Date };
@@ -40,6 +41,7 @@ export const replayDesk = async (
   await endRestoredSessions(journal.db);
   await replayDeletedSchedules(journal.db, backlog);
   await replayDroppedMail(journal.db, backlog);
+  await replayUnshared(journal.db, backlog);
   await replayEndedSilences(journal.db, backlog);
   return [
     ...rotations,

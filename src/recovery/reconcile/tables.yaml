@@ -25,6 +25,7 @@ reapplied:
   relatorios: [person.erasure]
   relatorios_programados: [desk.schedule-deleted]
   respostas_revisao: [desk.revoked, desk.answer-replaced]
+  saved_analyses: [desk.analysis-unshared]
   segredos_instalacao: [secret.rotation]
   usos_de_limite: [desk.uses]
 

@@ -8,6 +8,7 @@ import { workFolder } from '../../platform/cli/temp-dir.ts';
 import type { Config } from '../../platform/config.ts';
 import type { Store } from '../../platform/store/store.ts';
 import type { Letterhead, ReportMaker } from '../contract.ts';
+import { mayRepeatReads, produceQueryReport } from '../queries/produce.ts';
 import type { ReportLimits } from '../requests/limits.ts';
 import { produceReport } from './render.ts';
 
@@ -85,7 +86,10 @@ export const openReportMaker = ({
   };
   let opened: ReturnType<typeof open> | undefined;
   return {
+    mayRepeat: (reader, reads) => mayRepeatReads({ config, db }, reader, reads),
     produce: async (input, options) => {
+      if (input.request.query) return produceQueryReport({ config, db }, input, options);
+
       opened ??= open().catch((error: unknown) => {
         opened = undefined;
         throw error;

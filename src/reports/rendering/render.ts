@@ -236,7 +236,7 @@ type Hashed = Pick<ProducedReport, 'bytes' | 'sha256'>;
  * be caught when the upload hashes it again. Waits for both the writing and the hashing even on failure,
  * because DuckDB must not be closed during a write.
  */
-const writeHashed = async (
+export const writeHashed = async (
   path: string,
   write: () => Promise<number>,
 ): Promise<Hashed & { rows: number }> => {

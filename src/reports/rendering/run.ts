@@ -12,8 +12,8 @@ import type { Log } from '../../platform/log.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { maskText } from '../../shared/mask.ts';
-import type { ProducedReport, ReportMaker } from '../contract.ts';
-import { ReportDeniedError } from '../errors.ts';
+import type { ProducedReport, ReportMaker, ReportViewer } from '../contract.ts';
+import { ReportDeniedError, ReportQueryError } from '../errors.ts';
 import {
   fileKey,
   type Report,
@@ -127,14 +127,15 @@ const runOf = ({ id, request, origin, subject, retriedBy }: Report): TrackRun =>
 
 const makeReport = async (deps: RunDeps, report: Report, run: LeasedRun): Promise<void> => {
   if (report.attempts > 1) await checkAttempts(deps, report, run);
-  await checkRights(deps, report);
+  const { scopes } = await checkRights(deps, report);
   await deps.reached?.('report-allowed');
   const folder = await mkdtemp(join(await deps.workFolder(), `${report.id}-`));
   try {
     const produced = await deps.maker.produce(
       {
         request: report.request,
-        viewer: report.viewer,
+        viewer: { ...report.viewer, scopes },
+        requester: { clientId: report.clientId, subject: report.subject, requestId: report.id },
         asOf: report.createdAt,
         document: documentOf(deps, report),
       },
@@ -182,19 +183,21 @@ const checkAttempts = async ({ db }: RunDeps, report: Report, run: LeasedRun): P
 };
 
 /**
- * Rechecks the requester's rights before generating the report.
+ * Rechecks the requester's rights before generating the report, and returns those that remain.
  * @throws ReportDeniedError if a right was withdrawn or the authorization rules changed since the request
  */
-const checkRights = async ({ db }: RunDeps, report: Report): Promise<void> => {
+const checkRights = async ({ db }: RunDeps, report: Report): Promise<ReportViewer> => {
   const held = withoutWithdrawnRights(report.viewer, report, await readWithdrawals(db));
   // Fail if any of the requester's rights was withdrawn. Using only the remaining rights would silently omit
   // requested rows from the file.
   if (!mayAccessFile(held, report.viewer))
     throw new ReportDeniedError('A required permission was revoked after the report was requested.');
-  const mayStillAsk = held.scopes.includes('reports:write') || held.scopes.includes('admin');
-  const denied = mayStillAsk ? authorize(report.request, held) : 'the scope reports:write was revoked';
+  const scope = report.request.query ? 'lake:read' : 'reports:write';
+  const mayStillAsk = held.scopes.includes(scope) || held.scopes.includes('admin');
+  const denied = mayStillAsk ? authorize(report.request, held) : `the scope ${scope} was revoked`;
   if (denied !== null)
     throw new ReportDeniedError(`The client no longer has access to this report: ${denied}.`);
+  return held;
 };
 
 /**
@@ -225,8 +228,8 @@ const upload = async (
       `the file changed between writing and storing: expected ${produced.bytes} bytes ${produced.sha256}, found ${size} bytes ${sha256}`,
     );
   }
-  const { rows, contentType, snapshotId, coverage } = produced;
-  return { key, rows, bytes: size, sha256, contentType, snapshotId, coverage };
+  const { rows, contentType, snapshotId, coverage, reads } = produced;
+  return { key, rows, bytes: size, sha256, contentType, snapshotId, coverage, reads };
 };
 
 const commit = async (deps: RunDeps, report: Report, file: ReportFile, run: LeasedRun): Promise<void> => {
@@ -288,6 +291,7 @@ const handleFailure = async (
 const finalFailure = (report: Report, error: unknown): ReportFailure | null => {
   if (error instanceof FinalFailure) return error.failure;
   if (error instanceof ReportDeniedError) return { reason: 'not_allowed', message: error.message };
+  if (error instanceof ReportQueryError) return { reason: 'query_invalid', message: error.message };
   if (error instanceof ReportTooLargeError) return { reason: 'too_large', message: error.message };
   if (report.attempts < maxAttempts) return null;
   return {

@@ -1,7 +1,10 @@
 import { z } from 'zod';
 import { type FieldViolation, Problem } from '../../platform/http/problem.ts';
 import { readBySchema } from '../../platform/http/violations.ts';
+import type { QueryReference } from '../../queries/queries.ts';
 import type { ReportRequest } from '../contract.ts';
+import { parseQueryRequest } from '../queries/request.ts';
+import { queryKind } from '../report.ts';
 import { parseReportRequest } from './parse.ts';
 
 /**
@@ -44,7 +47,11 @@ export const deliveryFields = {
 
 const delivery = z.object(deliveryFields);
 
-export type ReportBody = z.output<typeof delivery> & { readonly request: ReportRequest };
+export type ReportBody = z.output<typeof delivery> & {
+  readonly request: ReportRequest;
+  /** For the kind `query`: what to run. */
+  readonly reference?: QueryReference | undefined;
+};
 
 export type BodyDeps = {
   /** Returns the reason why a callback URL cannot receive webhooks, or undefined if it can. */
@@ -62,8 +69,19 @@ export const parseReportBody = ({ callbackProblem, sendsMail }: BodyDeps, body: 
     throw refused([{ pointer: '', message: 'expected an object' }]);
   const { purpose, unmasked, notify, ...rest } = body as Record<string, unknown>;
   const delivered = readBySchema(delivery, { purpose, unmasked, notify });
-  const { request, violations: ofRequest } = parseReportRequest(rest);
+  const isQuery = rest['kind'] === queryKind;
+  const {
+    request,
+    reference,
+    violations: ofRequest,
+  } = isQuery ? parseQueryRequest(rest) : { ...parseReportRequest(rest), reference: undefined };
+
   const violations = [...ofRequest, ...delivered.violations];
+  if (isQuery && unmasked === true)
+    violations.push({
+      pointer: '/unmasked',
+      message: 'only a lake grant unmasks a query; see POST /v1/data-access',
+    });
   const { email, callbackUrl } = delivered.data?.notify ?? {};
   const unreachable = callbackUrl === undefined ? undefined : callbackProblem?.(callbackUrl);
   if (unreachable) violations.push({ pointer: '/notify/callbackUrl', message: unreachable });
@@ -73,7 +91,7 @@ export const parseReportBody = ({ callbackProblem, sendsMail }: BodyDeps, body: 
       message: 'e-mail is not configured (SMTP_URL is not set)',
     });
   if (!delivered.data || request === null || violations.length > 0) throw refused(violations);
-  return { request, ...delivered.data };
+  return { request, reference, ...delivered.data };
 };
 
 const refused = (violations: FieldViolation[]): Problem =>

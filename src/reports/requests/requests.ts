@@ -7,6 +7,7 @@ import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import type { SignUrl } from '../../platform/store/store.ts';
 import { maskText } from '../../shared/mask.ts';
+import type { ReportMaker } from '../contract.ts';
 import {
   fileName,
   isEnded,
@@ -29,6 +30,7 @@ export type OwnerDeps = {
   readonly clock: () => Date;
   readonly limits: Pick<ReportLimits, 'linkSeconds'>;
   readonly signedUrl: SignUrl;
+  readonly maker?: Pick<ReportMaker, 'mayRepeat'>;
 };
 
 /**
@@ -67,6 +69,8 @@ export const waitForReport = async (db: Db, id: string, seconds: number): Promis
 export type ReportFilter = {
   readonly status?: ReportStatus | undefined;
   readonly kind?: string | undefined;
+  /** The only kind that the caller may see. Unlike `kind`, it also limits the unread count. */
+  readonly onlyKind?: string | undefined;
   readonly unread?: boolean | undefined;
   /** Id of the last report on the previous page. */
   readonly after?: string | undefined;
@@ -86,7 +90,7 @@ export type ReportPage = {
 export const listReports = async (
   { db, clock }: Pick<OwnerDeps, 'db' | 'clock'>,
   owner: Owner | null,
-  { status, kind, unread, after, limit }: ReportFilter,
+  { status, kind, onlyKind, unread, after, limit }: ReportFilter,
 ): Promise<ReportPage> => {
   const now = clock();
   const { rows } = await db.query<Report>(
@@ -95,7 +99,7 @@ export const listReports = async (
        -- A report counts as expired from its expiry time on, even before housekeeping updates its row.
        AND ($4::text IS NULL OR $4 = CASE WHEN status_relatorio = 'concluido' AND expira_em <= $7 THEN 'expired'
          ELSE ${statusSql} END)
-       AND ($5::text IS NULL OR pedido->>'kind' = $5)
+       AND ($5::text IS NULL OR pedido->>'kind' = $5) AND ($9::text IS NULL OR pedido->>'kind' = $9)
        AND (NOT $6 OR status_relatorio IN ('concluido', 'falha') AND aviso_lido_em IS NULL)
      ORDER BY relatorio_id DESC LIMIT $8`,
     [
@@ -107,12 +111,14 @@ export const listReports = async (
       unread ?? false,
       now,
       limit + 1,
+      onlyKind ?? null,
     ],
   );
   const { rows: counts } = await db.query<{ n: number }>(
     `SELECT count(*)::int AS n FROM relatorios WHERE ($1::text IS NULL OR cliente_id = $1 AND solicitante = $2)
-       AND status_relatorio IN ('concluido', 'falha') AND aviso_lido_em IS NULL`,
-    [owner?.clientId ?? null, owner?.subject ?? null],
+       AND status_relatorio IN ('concluido', 'falha') AND aviso_lido_em IS NULL
+       AND ($3::text IS NULL OR pedido->>'kind' = $3)`,
+    [owner?.clientId ?? null, owner?.subject ?? null, onlyKind ?? null],
   );
   const items = rows.slice(0, limit).map((row) => reportView(row, now));
   return {
@@ -182,7 +188,7 @@ type Download = { readonly report: Report; readonly file: ReportFile };
  * @throws Problem `not-found`, `forbidden`, `report-not-ready`, `report-expired`
  */
 export const checkDownload = async (
-  { db, clock }: Pick<OwnerDeps, 'db' | 'clock'>,
+  { db, clock, maker }: Pick<OwnerDeps, 'db' | 'clock' | 'maker'>,
   caller: Caller,
   id: string,
 ): Promise<Download> => {
@@ -195,7 +201,9 @@ export const checkDownload = async (
   const purpose = maskText(caller.purpose ?? report.purpose);
   try {
     const held = rightsFor(principal, report.request, report.viewer.unmasked);
-    if (!mayAccessFile(held, report.viewer))
+    const { reads } = report.file;
+    const isStillShown = !reads || origin === 'terminal' || (await maker?.mayRepeat?.(principal, reads));
+    if (!mayAccessFile(held, report.viewer) || !isStillShown)
       throw new Problem('forbidden', 'The file contains data that this token no longer has access to.');
   } catch (error) {
     if (error instanceof Problem && error.type === 'forbidden')
@@ -214,7 +222,7 @@ export const checkDownload = async (
  * @throws Problem as `checkDownload`
  */
 export const permitDownload = async (
-  deps: Pick<OwnerDeps, 'db' | 'clock'>,
+  deps: Pick<OwnerDeps, 'db' | 'clock' | 'maker'>,
   caller: Caller,
   id: string,
 ): Promise<Download> => {

@@ -4,6 +4,7 @@ import { type Withdrawal, withoutWithdrawn } from '../../platform/http/withdrawa
 import { documentSpellings } from '../../shared/written/document.ts';
 import type { ReportRequest, ReportViewer } from '../contract.ts';
 import { findKind } from '../kinds/kinds.ts';
+import { queryKind } from '../report.ts';
 
 /**
  * Returns what a token's bearer may see. A token with areas sees those areas; one with only clients sees
@@ -56,6 +57,12 @@ export const mayAccessFile = (held: ReportViewer, used: ReportViewer): boolean =
  * by `orderConditions`; this check gives an early error instead of an empty report.
  */
 export const authorize = (request: ReportRequest, viewer: ReportViewer): string | null => {
+  if (request.kind === queryKind) {
+    const mayQuery =
+      viewer.clients === 'all' && viewer.scopes.some((scope) => ['lake:read', 'admin'].includes(scope));
+    return mayQuery ? null : 'a query needs the scope lake:read, on a token without the claim clients';
+  }
+
   const kind = findKind(request.kind);
   if (!kind) return `unknown report kind: ${request.kind}`;
   if (kind.audience === 'area' && viewer.clients !== 'all') {
@@ -81,7 +88,7 @@ export const rightsFor = (principal: Principal, request: ReportRequest, unmasked
   const viewer = viewerOf(principal, unmasked);
   if (unmasked && !viewer.unmasked)
     throw new Problem('forbidden', 'Unmasked data requires the scope reports:unmasked.');
-  if (viewer.areas.length === 0)
+  if (viewer.areas.length === 0 && request.kind !== queryKind)
     throw new Problem('forbidden', 'The token does not grant access to any area or client.');
   const denied = authorize(request, viewer);
   if (denied !== null) throw new Problem('forbidden', `The token does not allow this report: ${denied}.`);

@@ -9,6 +9,7 @@ import {
 } from '../../platform/http/idempotency.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
+import { resolveQuery } from '../../queries/queries.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { newId } from '../../shared/ids.ts';
 import { maskText } from '../../shared/mask.ts';
@@ -40,6 +41,27 @@ export type Caller = {
 };
 
 /**
+ * Checks a request's body and the principal's rights, and looks up the saved query that it names.
+ * @throws Problem as `parseReportBody`, `rightsFor` and `resolveQuery`
+ */
+export const acceptReport = async (
+  deps: BodyDeps & { readonly db: Pool },
+  principal: Principal,
+  body: unknown,
+): Promise<ReportBody & { readonly viewer: ReportViewer }> => {
+  const parsed = parseReportBody(deps, body);
+  const { request, reference, unmasked } = parsed;
+  const viewer = rightsFor(principal, request, unmasked);
+  if (!reference) return { ...parsed, viewer };
+
+  return {
+    ...parsed,
+    viewer,
+    request: { ...request, query: await resolveQuery(deps.db, principal, reference) },
+  };
+};
+
+/**
  * Accepts a report request. The request, its audit row, its idempotent response and its job commit in one transaction.
  * An identical request with the same rights may reuse the file of an earlier one, if that is recent enough and
  * its data is unchanged.
@@ -57,12 +79,11 @@ export const submitReport = async (
   const key = keyOfBody(principal, idempotencyKey, 'report', body);
   const previous = key && (await previousResponse(deps.db, key, now));
   if (previous) return { ...previous, replayed: true };
-  const accepted = parseReportBody(deps, body);
-  const viewer = rightsFor(principal, accepted.request, accepted.unmasked);
+  const { viewer, ...accepted } = await acceptReport(deps, principal, body);
   const print = fingerprint(principal, accepted.request, viewer);
   const id = newId('rpt', now);
   // Read before the file is generated, so a change in between makes the next request differ too.
-  const version = await dataVersion(deps.db, accepted.request, viewer);
+  const version = accepted.request.query ? null : await dataVersion(deps.db, accepted.request, viewer);
   const reuseKey = hash('sha256', `${print} ${version ?? id}`, 'hex');
   const report = { id, caller, now, ...accepted, viewer, print, reuseKey };
   const response = await transaction(deps.db, (tx) =>

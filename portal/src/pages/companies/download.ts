@@ -1,5 +1,6 @@
 import { ApiProblem, problemOf } from '../../api/problem.ts';
 import { useAction } from '../../parts/action.ts';
+import { saveFile } from '../../parts/save-file.ts';
 
 /**
  * Returns an action that downloads a generated file. Unlike a link, it shows an error response on the page
@@ -14,9 +15,6 @@ export const useDownload = () =>
       throw new ApiProblem({ type: 'no-answer', status: 0, title: 'no answer' });
     });
     if (!response.ok) throw await problemOf(response);
-    const link = document.createElement('a');
-    link.href = URL.createObjectURL(await response.blob());
-    link.download = /filename="(.+)"/.exec(response.headers.get('content-disposition') ?? '')?.[1] ?? '';
-    link.click();
-    setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+    const name = /filename="(.+)"/.exec(response.headers.get('content-disposition') ?? '')?.[1] ?? '';
+    saveFile(await response.blob(), name);
   });

@@ -47,7 +47,7 @@ const ResultChart = ({ chart: { title, isTime, series, points, notes } }: { char
           accessibilityLayer={false}
         >
           <CartesianGrid vertical={false} stroke="var(--line)" />
-          <XAxis dataKey="label" {...axis} minTickGap={24} />
+          <XAxis dataKey="label" {...axis} minTickGap={isTime ? 24 : 4} />
           <YAxis tickFormatter={(value: number) => number.format(value)} {...axis} width={64} />
           <Tooltip {...tooltip} formatter={(value) => floatText(Number(value))} />
           {series.map((name, at) =>

@@ -57,6 +57,7 @@ export const Tables = ({ chosen }: { chosen: string | undefined }) => {
                         from="/lake"
                         to="/lake"
                         search={(search) => ({ ...search, tabela: table })}
+                        hash
                         replace
                         className="cut"
                         aria-current={table === chosen ? 'true' : undefined}

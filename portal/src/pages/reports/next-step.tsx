@@ -5,6 +5,7 @@ import { ButtonLink } from '../../parts/links.tsx';
 import { redirect } from '../../session/person.ts';
 import { useDesk } from '../../session/session.tsx';
 import { problemWords } from '../../words/problems.ts';
+import { isRunning } from '../../words/reports.ts';
 
 /**
  * The button for a report's next action: cancel, download, or request it again (in Excel if it was too
@@ -20,13 +21,12 @@ export const NextStep = ({ report, ...button }: { report: Report } & ButtonProps
       redirect(url);
     } else await call('POST /v1/reports/{reportId}/cancel', { path });
   });
-  const isRunning = report.status === 'queued' || report.status === 'running';
-  const { kind, parameters } = report.request;
-  if (isRunning || report.links.download)
+  const { kind, parameters, query } = report.request;
+  if (isRunning(report) || report.links.download)
     return (
       <>
         {act.problem && <span className="error">{problemWords(act.problem).title}</span>}
-        {(report.links.download || may('reports:write')) && (
+        {(report.links.download || query || may('reports:write')) && (
           <Button
             {...button}
             variant={report.links.download ? 'default' : 'subtle'}
@@ -38,7 +38,19 @@ export const NextStep = ({ report, ...button }: { report: Report } & ButtonProps
         )}
       </>
     );
-  if (!may('reports:write')) return null;
+  if (query?.dashboardId)
+    return (
+      <ButtonLink {...button} variant="subtle" to="/paineis/$id" params={{ id: query.dashboardId }}>
+        Abrir o painel
+      </ButtonLink>
+    );
+  if (query?.queryId)
+    return (
+      <ButtonLink {...button} variant="subtle" to="/lake" search={{ consulta: query.queryId }}>
+        Abrir a consulta
+      </ButtonLink>
+    );
+  if (query || !may('reports:write')) return null;
   return (
     <ButtonLink {...button} variant="subtle" to="/relatorios" search={{ pedir: kind, ...parameters }}>
       {report.failure?.reason === 'too_large' ? 'Pedir em Excel' : 'Pedir de novo'}

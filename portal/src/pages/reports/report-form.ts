@@ -123,3 +123,22 @@ export const reportBody = (
     notify: state.email.trim() ? { email: state.email.trim() } : undefined,
   };
 };
+
+const isSchedulable = (name: string): boolean => name === 'areaId' || name === 'contractId';
+
+/** Whether the request can be scheduled: it names no person or order, and its period moves with each run. */
+export const isRepeatable = (
+  { period }: ReportState,
+  kind: ReportKind | undefined,
+  { parameters = {} }: ReportBody,
+): boolean =>
+  (period === 'month' || period === 'all') &&
+  (kind?.parameters.some(({ name }) => isSchedulable(name)) ?? false) &&
+  (kind?.parameters.every(({ name, required }) => !required || isSchedulable(name)) ?? false) &&
+  Object.entries(parameters).every(([name, value]) => value === undefined || isSchedulable(name));
+
+/** Converts a request to the `report` and `days` of a schedule. */
+export const scheduleBody = ({ period }: ReportState, { from: _from, to: _to, ...report }: ReportBody) => ({
+  days: period === 'month' ? 30 : undefined,
+  report,
+});

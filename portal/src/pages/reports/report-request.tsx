@@ -1,6 +1,6 @@
 import { Button } from '@mantine/core';
 import { useNavigate } from '@tanstack/react-router';
-import { useEffect, useRef } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import type { ReportKind } from '../../../../src/client/openapi.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
@@ -23,14 +23,17 @@ import { useScratch } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
 import { kindTitle, reportFormat } from '../../words/reports.ts';
 import { archivedStatus, parameterName } from '../../words/words.ts';
+import { RepeatFields, repeatFor, untilOf } from './repeat-fields.tsx';
 import {
   hasField,
+  isRepeatable,
   listFilterWords,
   listParameters,
   type ReportSearch,
   type ReportState,
   reportBody,
   reportStateOf,
+  scheduleBody,
 } from './report-form.ts';
 
 const periods = [
@@ -68,10 +71,17 @@ export const ReportRequest = ({
   );
   const change = (part: Partial<ReportState>): void => setState({ ...state, ...part });
   const field = fieldsOf(state, change);
+  const asked = reportBody(state, kind);
+  const body = { ...asked, parameters: { ...asked.parameters, ...listParameters(parameters, person.id) } };
+  const [repeat, setRepeat] = useState(() => repeatFor(''));
+  const mayRepeat = isRepeatable(state, kind, body);
+  const every = mayRepeat && repeat.every;
   const send = useChange(async () => {
-    const asked = reportBody(state, kind);
-    const body = { ...asked, parameters: { ...asked.parameters, ...listParameters(parameters, person.id) } };
-    await retryWhileInProgress(() => call('POST /v1/reports', { body, idempotencyKey: keyOf(body) }));
+    if (every)
+      await call('POST /v1/reports/schedules', {
+        body: { every, until: untilOf(repeat), ...scheduleBody(state, body) },
+      });
+    else await retryWhileInProgress(() => call('POST /v1/reports', { body, idempotencyKey: keyOf(body) }));
     forget();
     await navigate({ to: '/relatorios', search: {} });
   });
@@ -91,7 +101,7 @@ export const ReportRequest = ({
           foot={
             <div className="create">
               <Button type="submit" loading={send.busy} disabled={!kind}>
-                Pedir relatório
+                {every ? 'Agendar relatório' : 'Pedir relatório'}
               </Button>
               <p className="faint">
                 {parameters.source
@@ -112,6 +122,7 @@ export const ReportRequest = ({
             </div>
           )}
           <SelectField label="Formato" {...field('format')} options={formats} />
+          {mayRepeat && <RepeatFields repeat={repeat} onChange={setRepeat} once="Só agora" />}
           <AreaField
             label="Para que os dados são necessários"
             {...field('purpose')}

@@ -9,9 +9,16 @@ import { QueryResult } from '../../parts/query-result.tsx';
 import { Facts, Section } from '../../parts/section.tsx';
 import { Verdict } from '../../parts/state.tsx';
 import { useDesk } from '../../session/session.tsx';
-import { coverageWords, progressWords, reportFormat, reportState, reportTitle } from '../../words/reports.ts';
+import {
+  coverageWords,
+  isRunning,
+  progressWords,
+  reportFormat,
+  reportState,
+  reportTitle,
+} from '../../words/reports.ts';
+import { zoneWords } from '../lake/cells.ts';
 import { NextStep } from './next-step.tsx';
-import { isRunning } from './reports.tsx';
 import './reports.css';
 
 const route = getRouteApi('/relatorios/$reportId');
@@ -49,6 +56,13 @@ export const ReportPage = () => {
 
 const Standing = ({ report }: { report: Report }) => {
   const { tone, word } = reportState(report);
+  const { statements = [] } = report.request.query ?? {};
+  const zones = new Set(statements.map(({ timeZone }) => zoneWords(timeZone)));
+  const values = new Set(
+    statements.flatMap(({ parameters }) =>
+      parameters.map(({ name, value }) => `${name}: ${value ?? 'sem valor'}`),
+    ),
+  );
   return (
     <>
       <div role="status">
@@ -72,6 +86,9 @@ const Standing = ({ report }: { report: Report }) => {
             ['Guardado até', report.expiresAt && instantInWords(report.expiresAt)],
             ['Baixado', counted(report.downloads, 'vez', 'vezes')],
             ['Dados pessoais', report.unmasked ? 'sem máscara' : 'com máscara'],
+            ['Filtros', [...values].join('; ') || null],
+            ['Datas', [...zones].join('; ') || null],
+            ['Erro', report.request.query && report.failure?.message],
             ['Finalidade', report.purpose],
             ['Pedido', instantInWords(report.createdAt)],
             ['SHA-256', report.sha256 && <code>{report.sha256}</code>],

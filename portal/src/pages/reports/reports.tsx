@@ -12,6 +12,7 @@ import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import {
+  isRunning,
   progressOf,
   progressWords,
   reportFormat,
@@ -21,11 +22,10 @@ import {
 } from '../../words/reports.ts';
 import { NextStep } from './next-step.tsx';
 import { ReportRequest } from './report-request.tsx';
+import { Schedules } from './schedules.tsx';
 import './reports.css';
 
 const route = getRouteApi('/relatorios');
-
-export const isRunning = ({ status }: Report): boolean => status === 'queued' || status === 'running';
 
 /** Lists the user's reports with their next action, and the gallery of report kinds. */
 export const ReportsPage = () => {
@@ -93,6 +93,7 @@ export const ReportsPage = () => {
           </nav>
         )}
       </Section>
+      <Schedules />
       {may('reports:write') && <Gallery chosen={pedir} />}
     </Page>
   );
@@ -106,12 +107,13 @@ const about = ({ request: { format, from, to } }: Report): string => {
 
 const ReportTable = ({ reports }: { reports: readonly Report[] }) => {
   const areaName = useAreaNames();
+  const { may } = useDesk();
   return (
     <Table
       className="reports stacked"
       items={reports}
       keyOf={({ reportId }) => reportId}
-      empty="Nenhum ainda. Escolha abaixo o que procura."
+      empty={may('reports:write') ? 'Nenhum ainda. Escolha abaixo o que procura.' : 'Nenhum ainda.'}
       columns={[
         {
           name: 'Relatório',

@@ -22,9 +22,9 @@ import { claimTable, ensureTable, TableOwnerError } from '../../ownership.ts';
 import { streamDataFiles } from '../../parquet/stream-writer.ts';
 import { factsFinder, factsOf, loadPolicy } from '../../policies/decide.ts';
 import type { Policies } from '../../policies/policies.ts';
+import type { ExportDeps } from '../../results/export-query.ts';
+import { stageResult } from '../../results/staged-result.ts';
 import { changedColumns } from '../../sql-models/columns.ts';
-import type { ExportDeps } from '../sql-export.ts';
-import { stageResult } from './staged-result.ts';
 
 type Deps = ExportDeps & CommitDeps & { readonly policies: Policies };
 type Request = {

@@ -4,7 +4,7 @@ import { Redis } from 'ioredis';
 import type { Log } from '../../log.ts';
 import type { Metrics } from '../../metrics.ts';
 import type { App } from '../app.ts';
-import { type Authenticate, forScope, requireScope, type SessionAuthorization } from '../auth.ts';
+import { type Authenticate, forScope, hasScope, requireScope, type SessionAuthorization } from '../auth.ts';
 import { Problem } from '../problem.ts';
 import { openLimits, type RateLimits, rateWindowMs } from '../rate-limits.ts';
 import { watchRefusedTokens } from './refused-tokens.ts';
@@ -62,6 +62,7 @@ export const guardRoutes = async (app: App, deps: GuardDeps): Promise<void> => {
   let proxySeen = trustedProxies !== undefined;
   const countRefused = watchRefusedTokens(metrics);
   app.decorateRequest('principal', undefined);
+  app.decorateRequest('wholePrincipal', undefined);
   app.decorateRequest('orderKey', undefined);
   app.addHook('onRoute', (route) => {
     if (!route.config?.access)
@@ -110,8 +111,16 @@ export const guardRoutes = async (app: App, deps: GuardDeps): Promise<void> => {
     if (request.routeOptions.url?.startsWith('/v1/reports'))
       request.principal = request.principal.forReports ?? request.principal;
     if (access === 'token') return;
-    const scope = access === 'loopback' ? 'ops:read' : access;
-    request.principal = forScope(request.principal, scope);
-    requireScope(request.principal, scope);
+
+    const whole = request.principal;
+    const own = access === 'loopback' ? 'ops:read' : access;
+    const { orAccess = own } = request.routeOptions.config;
+    request.wholePrincipal = whole;
+    request.principal = forScope(whole, own);
+    if (hasScope(request.principal, own)) return;
+
+    const other = forScope(whole, orAccess);
+    if (hasScope(other, orAccess)) request.principal = other;
+    else requireScope(request.principal, own);
   });
 };

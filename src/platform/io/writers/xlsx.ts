@@ -18,50 +18,84 @@ const cellLimit = 32_767;
  * JavaScript only streams it to the compressor, so a million rows need the memory of a few thousand.
  * @throws ReportTooLargeError instead of dropping a row or truncating a cell
  */
-export const writeXlsx = async (file: OutputFile): Promise<number> => {
-  if (file.expectedRows > xlsxRowLimit) {
+export const writeXlsx = (file: OutputFile): Promise<number> =>
+  writeWorkbook([{ name: 'Relatório', file }], file);
+
+/** Writes several sheets as `writeXlsx` writes one, each from its own connection. Returns the rows of all. */
+export const writeWorkbook = async (
+  sheets: readonly { readonly name: string; readonly file: OutputFile }[],
+  target: Pick<OutputFile, 'path' | 'signal' | 'progress'>,
+): Promise<number> => {
+  const expectedRows = Math.max(...sheets.map(({ file }) => file.expectedRows));
+  if (expectedRows > xlsxRowLimit) {
     throw new ReportTooLargeError(
-      `the report has ${file.expectedRows} rows, but the XLSX limit is ${xlsxRowLimit}; request CSV, which has no limit, or a shorter period`,
+      `the report has ${expectedRows} rows, but the XLSX limit is ${xlsxRowLimit}; request CSV, which has no limit, or a shorter period`,
     );
   }
+
   let rows = 0;
-  const sheet = async function* (): AsyncGenerator<string> {
-    yield sheetHead(file.columns);
-    for await (const texts of rowTexts(file, `SELECT ${rowXml(file.columns)} AS xml FROM ${file.rows}`)) {
-      yield texts
-        .map((text, at) => text.replaceAll(rowNumber, String(rows + at + 2)))
-        .join('')
-        .replace(unsafe, codeOf);
-      rows += texts.length;
-      file.progress(rows);
-    }
-    yield `</sheetData><autoFilter ref="A1:${columnLetters(file.columns.length)}${rows + 1}"/></worksheet>`;
+  const count = (added: number): void => {
+    rows += added;
+    target.progress(rows);
   };
-  const sheetXml = sheet();
+  const contents = sheets.map(({ file }) => sheetXml(file, count));
+
   try {
-    await zip(file, Readable.from(sheetXml));
+    await zip(
+      target,
+      partsOf(sheetNames(sheets.map(({ name }) => name))),
+      contents.map((content) => Readable.from(content)),
+    );
   } catch (error) {
-    // Stop the generator first: the zip keeps reading after its output fails, and a second statement on the
+    // Stop the generators first: the zip keeps reading after its output fails, and a second statement on the
     // connection can crash DuckDB.
-    await sheetXml.return(undefined);
-    file.signal.throwIfAborted();
-    await refuseLongCells(file);
+    for (const content of contents) await content.return(undefined);
+    target.signal.throwIfAborted();
+    for (const { file } of sheets) await refuseLongCells(file);
     throw error;
   }
   return rows;
 };
 
-const zip = async (file: OutputFile, sheet: Readable): Promise<void> => {
+async function* sheetXml(file: OutputFile, count: (added: number) => void): AsyncGenerator<string> {
+  let rows = 0;
+  yield sheetHead(file.columns);
+  for await (const texts of rowTexts(file, `SELECT ${rowXml(file.columns)} AS xml FROM ${file.rows}`)) {
+    yield texts
+      .map((text, at) => text.replaceAll(rowNumber, String(rows + at + 2)))
+      .join('')
+      .replace(unsafe, codeOf);
+    rows += texts.length;
+    count(texts.length);
+  }
+  yield `</sheetData><autoFilter ref="A1:${columnLetters(file.columns.length)}${rows + 1}"/></worksheet>`;
+}
+
+/** Excel needs distinct sheet names of at most 31 characters, without some punctuation. Several get numbers. */
+const sheetNames = (names: readonly string[]): string[] =>
+  names.map((name, at) => {
+    const plain = name.replaceAll(/[^\p{L}\p{N}.,()%$-]+/gu, ' ').trim();
+    return (
+      (names.length > 1 ? `${at + 1}. ${plain}` : plain).slice(0, 31).toWellFormed().trim() || 'Relatório'
+    );
+  });
+
+const zip = async (
+  { path, signal }: Pick<OutputFile, 'path' | 'signal'>,
+  parts: Readonly<Record<string, string>>,
+  sheets: readonly Readable[],
+): Promise<void> => {
   const archive = new yazl.ZipFile();
   const output = archive.outputStream as Readable;
   // yazl does not close its output on an error, which would leave the file open and its disk space in use.
-  for (const part of [archive, sheet]) part.on('error', (error: Error) => void output.destroy(error));
-  for (const [path, text] of Object.entries(parts)) archive.addBuffer(Buffer.from(text), path);
+  for (const part of [archive, ...sheets]) part.on('error', (error: Error) => void output.destroy(error));
+  for (const [name, text] of Object.entries(parts)) archive.addBuffer(Buffer.from(text), name);
   // Compression level 1: the sheet's XML shrinks to a tenth at any level, and higher levels take three times
   // as long.
-  archive.addReadStream(sheet, 'xl/worksheets/sheet1.xml', { compressionLevel: 1 });
+  for (const [at, sheet] of sheets.entries())
+    archive.addReadStream(sheet, `xl/worksheets/sheet${at + 1}.xml`, { compressionLevel: 1 });
   archive.end();
-  await pipeline(output, createWriteStream(file.path), { signal: file.signal });
+  await pipeline(output, createWriteStream(path), { signal });
 };
 
 /** Placeholder for the row number, which is known only while streaming. Escaped text can never contain it. */
@@ -196,11 +230,14 @@ const relations = 'http://schemas.openxmlformats.org/package/2006/relationships'
 const office = 'http://schemas.openxmlformats.org/officeDocument/2006/relationships';
 const content = 'application/vnd.openxmlformats-officedocument.spreadsheetml';
 
-/** The parts of a workbook besides its sheet (ECMA-376, part 1). */
-const parts = {
-  '[Content_Types].xml': `${declaration}<Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types"><Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/><Default Extension="xml" ContentType="application/xml"/><Override PartName="/xl/workbook.xml" ContentType="${content}.sheet.main+xml"/><Override PartName="/xl/worksheets/sheet1.xml" ContentType="${content}.worksheet+xml"/><Override PartName="/xl/styles.xml" ContentType="${content}.styles+xml"/></Types>`,
+const perSheet = (names: readonly string[], element: (number: number, name: string) => string): string =>
+  names.map((name, at) => element(at + 1, name)).join('');
+
+/** The parts of a workbook besides its sheets (ECMA-376, part 1). */
+const partsOf = (names: readonly string[]) => ({
+  '[Content_Types].xml': `${declaration}<Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types"><Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/><Default Extension="xml" ContentType="application/xml"/><Override PartName="/xl/workbook.xml" ContentType="${content}.sheet.main+xml"/>${perSheet(names, (n) => `<Override PartName="/xl/worksheets/sheet${n}.xml" ContentType="${content}.worksheet+xml"/>`)}<Override PartName="/xl/styles.xml" ContentType="${content}.styles+xml"/></Types>`,
   '_rels/.rels': `${declaration}<Relationships xmlns="${relations}"><Relationship Id="r1" Type="${office}/officeDocument" Target="xl/workbook.xml"/></Relationships>`,
-  'xl/workbook.xml': `${declaration}<workbook xmlns="${main}" xmlns:r="${office}"><sheets><sheet name="Relatório" sheetId="1" r:id="r1"/></sheets></workbook>`,
-  'xl/_rels/workbook.xml.rels': `${declaration}<Relationships xmlns="${relations}"><Relationship Id="r1" Type="${office}/worksheet" Target="worksheets/sheet1.xml"/><Relationship Id="r2" Type="${office}/styles" Target="styles.xml"/></Relationships>`,
+  'xl/workbook.xml': `${declaration}<workbook xmlns="${main}" xmlns:r="${office}"><sheets>${perSheet(names, (n, name) => `<sheet name="${name}" sheetId="${n}" r:id="r${n}"/>`)}</sheets></workbook>`,
+  'xl/_rels/workbook.xml.rels': `${declaration}<Relationships xmlns="${relations}">${perSheet(names, (n) => `<Relationship Id="r${n}" Type="${office}/worksheet" Target="worksheets/sheet${n}.xml"/>`)}<Relationship Id="r${names.length + 1}" Type="${office}/styles" Target="styles.xml"/></Relationships>`,
   'xl/styles.xml': `${declaration}<styleSheet xmlns="${main}"><numFmts count="2"><numFmt numFmtId="165" formatCode="dd/mm/yyyy"/><numFmt numFmtId="164" formatCode="dd/mm/yyyy\\ hh:mm:ss"/></numFmts><fonts count="2"><font><sz val="10"/><name val="Arial"/></font><font><b/><sz val="10"/><name val="Arial"/></font></fonts><fills count="2"><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills><borders count="1"><border/></borders><cellStyleXfs count="1"><xf/></cellStyleXfs><cellXfs count="7"><xf/><xf numFmtId="164" applyNumberFormat="1"/><xf fontId="1" applyFont="1"/><xf applyAlignment="1"><alignment vertical="top" wrapText="1"/></xf><xf numFmtId="165" applyNumberFormat="1"/><xf numFmtId="4" applyNumberFormat="1"/><xf numFmtId="1" applyNumberFormat="1"/></cellXfs></styleSheet>`,
-};
+});

@@ -1,14 +1,20 @@
 import { join } from 'node:path';
-import { interruptOn } from '../../../platform/duckdb/interrupt.ts';
-import { allRows, literalPath, openDuckDb, quoteName } from '../../../platform/duckdb/session.ts';
-import type { QueryOptions } from '../../engines/engine.ts';
-import { type ExportDeps, exportQuery } from '../sql-export.ts';
+import { interruptOn } from '../../platform/duckdb/interrupt.ts';
+import { allRows, literalPath, openDuckDb, quoteName } from '../../platform/duckdb/session.ts';
+import type { CopyTarget, QueryOptions } from '../engines/engine.ts';
+import { type ExportDeps, exportQuery } from './export-query.ts';
 
 /** A column of a result, with its DuckDB type and the SQL for its value. Nested values are JSON text. */
 export type ResultColumn = { readonly name: string; readonly type: string; readonly value: string };
 
+export type StagedResult = Awaited<ReturnType<typeof stageResult>>;
+
 /** Runs a query on any engine, and opens its result as a relation of a new DuckDB session. */
-export const stageResult = async (deps: ExportDeps, sql: string, options: QueryOptions) => {
+export const stageResult = async (
+  deps: ExportDeps,
+  sql: string,
+  { rowLimit, ...options }: QueryOptions & Pick<CopyTarget, 'rowLimit'>,
+) => {
   await using cleanup = new AsyncDisposableStack();
   const session = cleanup.use(await openDuckDb({ temporaryParent: await deps.workFolder() }));
   if (options.signal) cleanup.defer(interruptOn(options.signal, session.connection));
@@ -17,7 +23,7 @@ export const stageResult = async (deps: ExportDeps, sql: string, options: QueryO
   const { rows, truncated } = await exportQuery(
     deps,
     sql,
-    { file, format: 'parquet', isTemporary: true, hasExactSums: true },
+    { file, format: 'parquet', isTemporary: true, hasExactSums: true, rowLimit },
     options,
   );
 

@@ -1,0 +1,113 @@
+import { Link } from '@tanstack/react-router';
+import { type ReactNode, Suspense } from 'react';
+import type { Dashboard, LakeAnswer, SavedQuery } from '../../../../src/client/openapi.ts';
+import { useApiQuery } from '../../parts/api-query.ts';
+import { ProblemNotice } from '../../parts/problem-notice.tsx';
+import { Waiting } from '../../parts/waiting.tsx';
+import { violationWords } from '../../words/violations.ts';
+import { cellText } from '../lake/cells.ts';
+import { linkValues, type Parameter, valuesOf } from '../lake/parameters.ts';
+import { ResultChart, useChart } from '../lake/result.tsx';
+import { ResultTable } from '../lake/result-table.tsx';
+
+type Show = Dashboard['panels'][number]['show'];
+
+/** One panel of a dashboard. `query` is absent if it was deleted, or the user may not open it. */
+export const DashboardPanel = ({
+  show,
+  query,
+  filters,
+  tools,
+}: {
+  show: Show;
+  query: SavedQuery | undefined;
+  filters: readonly Parameter[];
+  tools: ReactNode;
+}) => {
+  const values = valuesOf(filters);
+  const parameters = (query?.parameters ?? []).map((each) => ({ ...each, value: values[each.name] ?? null }));
+
+  return (
+    <article className={`as-${show}`} aria-label={query?.name ?? 'Quadro indisponível'}>
+      <div className="section-head">
+        <h2>
+          {query ? (
+            <Link to="/lake" search={{ consulta: query.id }} hash={linkValues(parameters)}>
+              {query.name}
+            </Link>
+          ) : (
+            'Quadro indisponível'
+          )}
+        </h2>
+        {tools}
+      </div>
+      {query?.about && <p className="soft">{query.about}</p>}
+      {query ? (
+        <PanelResult show={show} query={{ ...query, parameters }} />
+      ) : (
+        <p className="soft">A consulta foi excluída, ou não foi compartilhada com uma área sua.</p>
+      )}
+    </article>
+  );
+};
+
+const PanelResult = ({ show, query }: { show: Show; query: SavedQuery }) => {
+  const { sql, parameters, timeZone } = query;
+  const { data, error, isLoading, isPlaceholderData, refetch } = useApiQuery('POST /v1/sql', {
+    body: { sql, parameters, timeZone },
+    keep: true,
+    freshMs: 120_000,
+  });
+
+  if (error)
+    return (
+      <ProblemNotice problem={error} retry={refetch}>
+        <pre>{error.violations.map(({ message }) => violationWords(message)).join('\n') || error.detail}</pre>
+      </ProblemNotice>
+    );
+  return (
+    <div className={isPlaceholderData ? 'old' : undefined}>
+      <Waiting for={`Carregando ${query.name}`} while={isLoading} />
+      {data && <Shown show={show} query={query} answer={data} />}
+    </div>
+  );
+};
+
+/** Shows a result as asked. One that is not a single row, or cannot be drawn, is a table, so that nothing is left out. */
+const Shown = ({ show, query, answer }: { show: Show; query: SavedQuery; answer: LakeAnswer }) => {
+  const { columns, rows, timeZone, truncated } = answer;
+  const { chart } = useChart(answer, query.chart);
+  if (rows.length === 0) return <p className="soft">Nenhuma linha.</p>;
+
+  if (show === 'figure' && rows.length === 1)
+    return (
+      <dl>
+        {columns.map((column, at) => (
+          <div key={column.name}>
+            <dt>{column.name.replaceAll('_', ' ')}</dt>
+            <dd className="figure">{cellText(rows[0]?.[at], column, timeZone)}</dd>
+          </div>
+        ))}
+      </dl>
+    );
+
+  const table = <ResultTable answer={answer} label={`Tabela de ${query.name}`} />;
+  if (show === 'chart' && chart)
+    return (
+      <>
+        <Suspense>
+          <ResultChart chart={chart} />
+        </Suspense>
+        <details className="fold plain">
+          <summary>Ver os números</summary>
+          {table}
+        </details>
+      </>
+    );
+  return (
+    <>
+      {table}
+      {truncated && <p className="soft">O resultado foi cortado. Baixar traz todas as linhas.</p>}
+    </>
+  );
+};

@@ -1,0 +1,92 @@
+import { useState } from 'react';
+import type { SavedSummary } from '../../../../src/client/openapi.ts';
+import { useAction } from '../../parts/action.ts';
+import { useAreas } from '../../parts/areas.ts';
+import { AreaField, fieldsOf, SelectField, TextField } from '../../parts/field.tsx';
+import { FormDialog } from '../../parts/form-dialog.tsx';
+import { useDesk } from '../../session/session.tsx';
+
+/** What a saved query and a dashboard both have. */
+export type Heading = Pick<SavedSummary, 'name' | 'about' | 'sharedWith'>;
+
+export const emptyHeading: Heading = { name: '', about: '', sharedWith: null };
+
+/** Says whose a query or a dashboard is, and who may open it. */
+export const sharingWords = ({ isOwn, owner, sharedWith }: SavedSummary): string => {
+  if (!isOwn) return `De ${owner}`;
+  if (sharedWith === null) return 'Só você vê';
+  return sharedWith === '*' ? 'Todas as áreas veem' : `A área ${sharedWith} vê`;
+};
+
+/** The option to type an area's id. No id can have this character. */
+const otherArea = '?';
+
+/** The areas that the user may share with. Somebody of every area may also name one that the portal does not know. */
+const useSharingOptions = (current: string | null) => {
+  const { areas: own = [] } = useDesk().person;
+  const { choices } = useAreas();
+  const ids = [
+    ...own,
+    ...(own.includes('*') ? choices.map(({ value }) => value) : []),
+    ...(current ? [current] : []),
+  ];
+
+  const known = [...new Set(ids)].map((value) => ({
+    value,
+    name:
+      value === '*' ? 'Todas as áreas' : (choices.find((choice) => choice.value === value)?.name ?? value),
+  }));
+  return own.includes('*') ? [...known, { value: otherArea, name: 'Outra área' }] : known;
+};
+
+/** Asks for the name, description and sharing of a query or a dashboard. */
+export const SaveDialog = ({
+  title,
+  heading,
+  save,
+  close,
+}: {
+  title: string;
+  heading: Heading;
+  save: (heading: Heading) => Promise<void>;
+  close: () => void;
+}) => {
+  const [state, setState] = useState({
+    name: heading.name,
+    about: heading.about,
+    sharedWith: heading.sharedWith ?? '',
+  });
+  const field = fieldsOf(state, (part) => setState({ ...state, ...part }));
+  const [areaId, setAreaId] = useState('');
+  const isOther = state.sharedWith === otherArea;
+  const options = useSharingOptions(heading.sharedWith);
+  const send = useAction(async () => {
+    await save({ ...state, sharedWith: isOther ? areaId.trim() : state.sharedWith || null });
+    close();
+  });
+
+  return (
+    <FormDialog title={title} action="Salvar" send={send} close={close}>
+      <TextField label="Nome" {...field('name')} required maxLength={120} />
+      <AreaField label="Descrição" {...field('about')} required={false} maxLength={1_000} />
+      <SelectField
+        label="Compartilhar com"
+        {...field('sharedWith')}
+        pointer={undefined}
+        options={options}
+        empty="Ninguém"
+        hint="Cada pessoa vê só os dados a que ela mesma tem direito"
+      />
+      {isOther && (
+        <TextField
+          label="Código da área"
+          pointer="/sharedWith"
+          value={areaId}
+          onChange={setAreaId}
+          placeholder="CRD01"
+          maxLength={64}
+        />
+      )}
+    </FormDialog>
+  );
+};

@@ -1,0 +1,49 @@
+import { Button } from '@mantine/core';
+import { type ReactNode, useId } from 'react';
+import type { useAction } from './action.ts';
+import { Dialog } from './dialog.tsx';
+import { Violations } from './field.tsx';
+import { Form } from './form.tsx';
+import { FormErrors } from './form-errors.tsx';
+
+/** A dialog with a form, its errors, and a button that sends it. */
+export const FormDialog = ({
+  title,
+  action,
+  send,
+  close,
+  children,
+}: {
+  title: string;
+  action: string;
+  send: ReturnType<typeof useAction<[]>>;
+  close: () => void;
+  children: ReactNode;
+}) => {
+  const id = useId();
+
+  return (
+    <Dialog
+      opened
+      onClose={close}
+      title={title}
+      actions={
+        <>
+          <Button variant="default" onClick={close}>
+            Fechar
+          </Button>
+          <Button type="submit" form={id} loading={send.busy}>
+            {action}
+          </Button>
+        </>
+      }
+    >
+      <Violations value={send.problem?.violations ?? []}>
+        <Form id={id} send={send.run} className="stack">
+          <FormErrors problem={send.problem} />
+          {children}
+        </Form>
+      </Violations>
+    </Dialog>
+  );
+};

@@ -1,0 +1,116 @@
+import { isDeepStrictEqual } from 'node:util';
+import { parse, stringify } from 'yaml';
+import { z } from 'zod';
+import { Problem } from '../platform/http/problem.ts';
+import { readBySchema } from '../platform/http/violations.ts';
+import type { Db, Tx } from '../platform/postgres/pool.ts';
+import { messageOf } from '../shared/errors.ts';
+import { openDashboard, putDashboard } from './dashboards.ts';
+import {
+  dashboardDefinitionSchema,
+  idSchema,
+  type Kind,
+  type QueryDefinition,
+  queryDefinitionSchema,
+  sharedWithSchema,
+} from './definitions.ts';
+import { type Change, listSaved, putSaved, type User } from './store.ts';
+
+const fileSchema = dashboardDefinitionSchema.extend({
+  id: idSchema,
+  sharedWith: sharedWithSchema.default(null),
+  queries: z
+    .array(queryDefinitionSchema.extend({ id: idSchema }))
+    .max(24)
+    .refine((all) => new Set(all.map(({ id }) => id)).size === all.length, 'expected each id once')
+    .default([]),
+});
+export type DashboardFile = z.output<typeof fileSchema>;
+
+export const maxFileLength = 500_000;
+
+/** @throws Problem `validation-failed` */
+export const parseDashboardFile = (text: string): DashboardFile => {
+  const refused = (violations: { pointer: string; message: string }[]): Problem =>
+    new Problem('validation-failed', 'The dashboard file is not valid; see violations.', { violations });
+  if (text.length > maxFileLength)
+    throw refused([{ pointer: '', message: `expected at most ${maxFileLength} characters` }]);
+
+  let content: unknown;
+  try {
+    // Every value of the file is text, so `value: 1250.50` keeps its digits without quotes.
+    content = parse(text, { schema: 'failsafe', customTags: ['null'], logLevel: 'error' });
+  } catch (error) {
+    throw refused([{ pointer: '', message: `expected YAML: ${messageOf(error).split('\n')[0]}` }]);
+  }
+
+  const { data, violations } = readBySchema(fileSchema, content);
+  if (!data) throw refused(violations);
+  return data;
+};
+
+/** A query with its keys in a fixed order and without empty ones, so that two exports can be compared. */
+const queryEntry = (id: string, { name, about, sql, parameters, timeZone, chart }: QueryDefinition) => ({
+  id,
+  name,
+  about: about || undefined,
+  timeZone,
+  parameters:
+    parameters.length === 0
+      ? undefined
+      : parameters.map(({ name, type, value }) => ({ name, type, value: value ?? undefined })),
+  chart: chart ? { axis: chart.axis, value: chart.value, split: chart.split } : undefined,
+  sql,
+});
+
+/** Writes a dashboard and its queries as YAML. @throws Problem `not-found` */
+export const exportDashboard = async (db: Db, user: User | null, id: string): Promise<string> => {
+  const { dashboard, queries } = await openDashboard(db, user, id);
+  const { name, about, panels } = dashboard.definition;
+
+  const file = {
+    id,
+    name,
+    about: about || undefined,
+    sharedWith: dashboard.sharedWith ?? undefined,
+    panels: panels.map(({ query, show }) => ({ query, show })),
+    queries: [...queries.values()].map((query) => queryEntry(query.id, query.definition)),
+  };
+  return stringify(file, { lineWidth: 0 });
+};
+
+export type Applied = {
+  readonly kind: Kind;
+  readonly id: string;
+  readonly outcome: 'created' | 'changed' | 'unchanged';
+};
+
+const outcomeOf = (before: unknown, after: unknown): Applied['outcome'] =>
+  before === undefined ? 'created' : isDeepStrictEqual(before, after) ? 'unchanged' : 'changed';
+
+/**
+ * Makes the stored dashboard and queries equal to a file, matching them by id. It deletes nothing, and leaves each
+ * query's own sharing as it is.
+ * @throws Problem as `putDashboard`
+ */
+export const applyDashboard = async (tx: Tx, change: Change, file: DashboardFile): Promise<Applied[]> => {
+  const { id, sharedWith, queries, ...definition } = file;
+  const applied: Applied[] = [];
+
+  for (const { id: queryId, ...query } of queries) {
+    const [before] = await listSaved(tx, change.user, 'query', [queryId]);
+    const outcome = outcomeOf(before?.definition, query);
+    if (outcome !== 'unchanged')
+      await putSaved(tx, change, 'query', {
+        id: queryId,
+        sharedWith: before?.sharedWith ?? null,
+        definition: query,
+      });
+    applied.push({ kind: 'query', id: queryId, outcome });
+  }
+
+  const [before] = await listSaved(tx, change.user, 'dashboard', [id]);
+  await putDashboard(tx, change, { id, sharedWith, definition });
+  const outcome = outcomeOf(before && [before.definition, before.sharedWith], [definition, sharedWith]);
+  return [...applied, { kind: 'dashboard', id, outcome }];
+};

@@ -1,0 +1,80 @@
+import { z } from 'zod';
+import { parametersSchema } from '../lake/lake.ts';
+import { maxFileLength } from './dashboard-file.ts';
+import {
+  dashboardDefinitionSchema,
+  panelSchema,
+  queryDefinitionSchema,
+  sharedWithSchema,
+} from './definitions.ts';
+
+const summary = z.object({
+  id: z.string(),
+  name: z.string(),
+  about: z.string(),
+  sharedWith: z.string().nullable(),
+  owner: z.string().describe("The owner's name."),
+  isOwn: z.boolean().describe('Only the owner can change it.'),
+  changedAt: z.string(),
+});
+
+const stored = { owner: 'Iara Campos', isOwn: true, changedAt: '2026-12-18T15:05:12.000Z' };
+const queryId = 'qry_01KCS0V3M8T5R2QX7N4B6W9YZA';
+const dashboardId = 'dsh_01KCS0V3M8T5R2QX7N4B6W9YZB';
+
+const query = {
+  name: 'Ordens por dia',
+  about: '',
+  sql: 'SELECT data_criacao::date AS dia, count(*) AS ordens FROM gold.envelopes WHERE data_criacao >= $de GROUP BY ALL',
+  parameters: [{ name: 'de', type: 'date' as const, value: '2026-01-01' }],
+  timeZone: 'America/Sao_Paulo',
+  chart: null,
+  sharedWith: 'CRD01',
+};
+const dashboard = {
+  name: 'Mesa',
+  about: '',
+  panels: [{ query: queryId, show: 'chart' as const }],
+  sharedWith: 'CRD01',
+};
+const savedQuery = { id: queryId, ...query, ...stored };
+
+export const newQuerySchema = queryDefinitionSchema
+  .extend({ sharedWith: sharedWithSchema.default(null) })
+  .meta({ title: 'NewSavedQuery', examples: [query] });
+
+export const savedQuerySchema = z
+  .object({ ...queryDefinitionSchema.shape, ...summary.shape })
+  .meta({ title: 'SavedQuery', examples: [savedQuery] });
+
+export const newDashboardSchema = dashboardDefinitionSchema
+  .extend({ sharedWith: sharedWithSchema.default(null) })
+  .meta({ title: 'NewDashboard', examples: [dashboard] });
+
+export const dashboardSchema = summary
+  .extend({
+    panels: z.array(panelSchema),
+    queries: z
+      .array(savedQuerySchema)
+      .describe('Lacks those that were deleted or are not shared with the caller.'),
+    filters: parametersSchema.describe(
+      "The queries' parameters, each name once, with the first panel's default.",
+    ),
+  })
+  .meta({
+    title: 'Dashboard',
+    examples: [
+      { id: dashboardId, ...dashboard, ...stored, queries: [savedQuery], filters: query.parameters },
+    ],
+  });
+
+export const savedListSchema = z.object({ items: z.array(summary.meta({ title: 'SavedSummary' })) }).meta({
+  title: 'SavedList',
+  examples: [{ items: [{ id: queryId, name: query.name, about: '', sharedWith: 'CRD01', ...stored }] }],
+});
+
+export const dashboardFileSchema = z
+  .strictObject({
+    yaml: z.string().max(maxFileLength).describe('The format is in `docs/data/dashboards.md`.'),
+  })
+  .meta({ title: 'DashboardFile', examples: [{ yaml: 'id: mesa\nname: Mesa\n' }] });

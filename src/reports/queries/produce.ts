@@ -1,0 +1,155 @@
+import { join } from 'node:path';
+import type { Pool } from 'pg';
+import {
+  configuredPolicies,
+  grantedTables,
+  guardTables,
+  type KeptRead,
+  mayRepeatRead,
+  noteReads,
+  openConfiguredLake,
+  openEngine,
+  QueryError,
+  type ResultStyle,
+  recordPersonalRead,
+  resultFile,
+  stageResult,
+} from '../../lake/lake.ts';
+import type { Config } from '../../platform/config.ts';
+import type { Principal } from '../../platform/http/auth.ts';
+import { writeCsv, writeJson, writeNdjson, writeParquet } from '../../platform/io/writers/copy-formats.ts';
+import type { OutputFile } from '../../platform/io/writers/report-file.ts';
+import { ReportTooLargeError } from '../../platform/io/writers/too-large.ts';
+import { writeWorkbook } from '../../platform/io/writers/xlsx.ts';
+import { maskText } from '../../shared/mask.ts';
+import type { ProducedReport, ProduceInput, ProduceOptions, ReportRequest } from '../contract.ts';
+import { ReportDeniedError, ReportQueryError } from '../errors.ts';
+import { contentTypes, writeHashed } from '../rendering/render.ts';
+
+type Deps = { readonly config: Config; readonly db: Pool };
+type Reader = Pick<Principal, 'clientId' | 'subject' | 'scopes' | 'areas'>;
+type Sheet = { readonly name: string; readonly timeZone: string; readonly file: OutputFile };
+
+/** A join without its condition must not fill the worker's disk. */
+const maxRows = 10_000_000;
+
+const clock = (): Date => new Date();
+
+/** Opens the lake with the policies and the reader's grants as they are now. */
+const openFor = async ({ config, db }: Deps, reader: Reader) => {
+  const policies = await configuredPolicies(config, db);
+  const rights = { ...reader, granted: await grantedTables(db, reader, clock()) };
+  const { lake, close } = await openConfiguredLake({ config, pool: db, clock });
+
+  return {
+    lake,
+    granted: rights.granted,
+    guard: (record: Parameters<typeof guardTables>[2]) => guardTables(policies, rights, record),
+    [Symbol.asyncDispose]: close,
+  };
+};
+
+/** Whether the lake would still show a reader all that a stored result was read from. */
+export const mayRepeatReads = async (
+  deps: Deps,
+  reader: Reader,
+  reads: readonly KeptRead[],
+): Promise<boolean> => {
+  await using opened = await openFor(deps, reader);
+  const guard = opened.guard(async () => {});
+
+  for (const read of reads) if (!(await mayRepeatRead(opened.lake, guard, read))) return false;
+  return true;
+};
+
+const styleOf = ({ format, options }: ReportRequest): ResultStyle => {
+  if (format === 'xlsx') return 'xlsx';
+  if (format === 'parquet') return 'native';
+  return options.separator === ';' ? 'excel-csv' : 'text';
+};
+
+const write = ({ format, options }: ReportRequest, sheets: readonly Sheet[]): Promise<number> => {
+  const [first] = sheets;
+  if (!first) throw new Error('expected a query');
+  if (format === 'xlsx') return writeWorkbook(sheets, first.file);
+
+  // The text writers know two offsets, and either gives the exact instant.
+  const timeZone = first.timeZone === 'America/Sao_Paulo' ? first.timeZone : 'UTC';
+  const writers = { csv: writeCsv, json: writeJson, ndjson: writeNdjson, parquet: writeParquet };
+  if (format === 'pdf') throw new ReportQueryError('A query has no PDF format.');
+  return writers[format](first.file, { ...options, timeZone });
+};
+
+/** Makes an error that is the query's own a final failure. Other errors are retried. */
+const failureOf = (name: string, error: unknown): unknown => {
+  if (!(error instanceof QueryError)) return error;
+  if (error.fault === 'query')
+    return new ReportQueryError(maskText(`${name}: ${error.message}`).slice(0, 2_000));
+
+  return /^out of memory/i.test(error.message)
+    ? new ReportTooLargeError(`${name} exceeded the memory limit. Add filters or use fewer groups.`)
+    : error;
+};
+
+/**
+ * Writes the whole result of a query, or of each of a dashboard's. It runs as `POST /v1/sql` would for the requester:
+ * on DuckDB in a child process, with the lake's masks, row filters and grants.
+ * @throws ReportQueryError, ReportTooLargeError; the signal's reason; errors of the lake
+ */
+export const produceQueryReport = async (
+  deps: Deps,
+  { request, viewer, requester }: ProduceInput,
+  { folder, signal, progress = () => {} }: ProduceOptions,
+): Promise<ProducedReport> => {
+  if (!request.query || !requester) throw new ReportDeniedError('A query needs a requester.');
+  const until = clock().toISOString();
+  const areas = new Set(viewer.areas === 'all' ? ['*'] : viewer.areas);
+
+  await using held = new AsyncDisposableStack();
+  const { lake, granted, guard } = held.use(
+    await openFor(deps, { ...requester, areas, scopes: new Set(viewer.scopes) }),
+  );
+  const config = { ...deps.config, SQL_ENGINE: 'duckdb' } as const;
+  const engine = await openEngine({ lake: async () => lake, config, isolated: true });
+  held.defer(engine.close);
+
+  const path = join(folder, `query.${request.format}`);
+  const reads: KeptRead[] = [];
+  const sheets: Sheet[] = [];
+  let expectedRows = 0;
+  const output = { path, signal, progress: (rows: number) => progress({ rows, expectedRows }) };
+
+  for (const { name, sql, parameters: named, timeZone } of request.query.statements) {
+    const trail = { by: requester.subject, requestId: requester.requestId, sql };
+    const noting = noteReads(guard(recordPersonalRead({ db: deps.db, clock }, trail)), granted, reads);
+    const options = { guard: noting, named, timeZone, signal, rowLimit: maxRows + 1 };
+    const result = held.use(
+      await stageResult({ engine, workFolder: async () => folder }, sql, options).catch((error: unknown) =>
+        Promise.reject(failureOf(name, error)),
+      ),
+    );
+    if (result.rows > maxRows)
+      throw new ReportTooLargeError(`${name} has more than ${maxRows} rows. Add filters, or group them.`);
+
+    expectedRows += result.rows;
+    sheets.push({
+      name,
+      timeZone,
+      file: await resultFile(result, { style: styleOf(request), timeZone }, output),
+    });
+  }
+
+  const written = await writeHashed(path, () => write(request, sheets)).catch((error: unknown) =>
+    Promise.reject(signal.reason ?? error),
+  );
+  const contentType = contentTypes[request.format];
+  return {
+    ...written,
+    path,
+    expectedRows,
+    contentType,
+    snapshotId: null,
+    coverage: { until, sources: [] },
+    reads,
+  };
+};

@@ -1,0 +1,337 @@
+// @module-tag slow
+import { readFile } from 'node:fs/promises';
+import readWorkbook from 'read-excel-file/node';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { type ErasureDesk, gaspar, openErasureDesk, osvaldo } from '../../../test/erasure/erasure-desk.ts';
+import { eventually } from '../../../test/services/desk.ts';
+import type { Dashboard, Report, ReportSchedule, SavedQuery } from '../../client/openapi.ts';
+import { prepareRollback } from '../../entry/downgrade.ts';
+import { decideAccess } from '../../lake/policies/data-access.ts';
+import { withdrawRight } from '../../platform/http/withdrawals.ts';
+import { register as dashboardCommand } from '../../queries/cli.ts';
+import { submitScheduledReports } from '../schedules.ts';
+
+let desk: ErasureDesk;
+/** `owner` and `colleague` share the area CRD01, and only `owner` gets grants. All have only `lake:read`. */
+let tokens: Record<'owner' | 'colleague' | 'stranger', string>;
+
+beforeAll(async () => {
+  desk = await openErasureDesk();
+  tokens = {
+    owner: await desk.token('*', 'lake:read'),
+    colleague: await desk.token('CRD01', 'lake:read'),
+    stranger: await desk.token('CRD02', 'lake:read'),
+  };
+  const rows = `cpf,uf,valor,em\n${gaspar},SP,1250.50,2026-03-01T01:30:00Z\n${osvaldo},=RJ,-3.25,2026-03-02T12:00:00Z\n`;
+  await desk.loadCsv(
+    'loja.pagamentos',
+    rows,
+    '--readers',
+    'lake',
+    '--type',
+    'cpf=string',
+    '--personal',
+    'cpf:masked:delete',
+  );
+  await desk.loadCsv('loja.metas', 'uf,meta\nSP,10\n', '--readers', 'lake');
+});
+afterAll(() => desk.close());
+
+const purpose = 'Fechamento do mês';
+const payments = {
+  name: 'Pagamentos de março',
+  sql: 'SELECT cpf, uf, valor, em::date AS dia FROM loja.pagamentos WHERE valor >= $minimo ORDER BY valor DESC',
+  parameters: [{ name: 'minimo', type: 'decimal', value: '-100' }],
+  sharedWith: 'CRD01',
+};
+
+const save = async (query: object, as = tokens.owner): Promise<string> =>
+  (await desk.call<SavedQuery>('POST', '/v1/queries', { as, body: query })).body.id;
+
+const finished = (as: string, reportId: string): Promise<Report> =>
+  eventually('the report to finish', async () => {
+    const { body } = await desk.call<Report>('GET', `/v1/reports/${reportId}`, { as });
+    return body.finishedAt === null ? undefined : body;
+  });
+
+const post = (as: string, query: object, more: object = {}) =>
+  desk.call<Report>('POST', '/v1/reports', {
+    as,
+    body: { kind: 'query', query, format: 'csv', purpose, ...more },
+  });
+
+const produce = async (as: string, query: object, more: object = {}): Promise<Report> => {
+  const placed = await post(as, query, more);
+  expect(placed.status, placed.text).toBe(202);
+  return finished(as, placed.body.reportId);
+};
+
+const downloadStatus = async (as: string, { reportId }: Report): Promise<number> =>
+  (await desk.call('GET', `/v1/reports/${reportId}/download`, { as })).status;
+
+const fileOf = async (as: string, { reportId, failure }: Report): Promise<Buffer> => {
+  expect(failure).toBeNull();
+  const { headers } = await desk.call('GET', `/v1/reports/${reportId}/download`, { as });
+  return Buffer.from(await (await fetch(new URL(headers.get('location') ?? '', desk.url))).arrayBuffer());
+};
+
+/** Grants `owner` the payments' personal columns, and returns a function that ends the grant. */
+const grant = async (): Promise<() => Promise<unknown>> => {
+  const until = new Date(Date.now() + 3_600_000);
+  const body = { table: 'loja.pagamentos', purpose: 'fraude', reason: 'Caso 4711', until };
+  const { id } = (await desk.call<{ id: string }>('POST', '/v1/data-access', { as: tokens.owner, body }))
+    .body;
+  const principal = {
+    clientId: 'portal',
+    subject: 'renata',
+    kind: 'person',
+    scopes: new Set(['admin']),
+    areas: new Set(['*']),
+    clients: new Set<string>(),
+  } as const;
+  const decide = (decision: 'grant' | 'end') =>
+    decideAccess(desk.parts, { principal, requestId: 'req' }, id, decision);
+
+  await decide('grant');
+  return () => decide('end');
+};
+
+describe("a query's report", () => {
+  it('has the whole result in São Paulo days, masked, for Excel or for programs', async () => {
+    const queryId = await save(payments);
+    const forExcel = await produce(tokens.colleague, { queryId }, { options: { separator: ';' } });
+    const asJson = await produce(tokens.colleague, { queryId, values: { minimo: '0' } }, { format: 'json' });
+
+    expect(forExcel).toMatchObject({
+      rows: 2,
+      unmasked: false,
+      fileName: expect.stringMatching(/^pagamentos-de-marco-/),
+    });
+    expect(String(await fileOf(tokens.colleague, forExcel))).toBe(
+      "cpf;uf;valor;dia\r\n***.004.555-**;SP;1250,50;28/02/2026\r\n***.005.666-**;'=RJ;-3,25;02/03/2026\r\n",
+    );
+    expect(JSON.parse(String(await fileOf(tokens.colleague, asJson)))).toEqual([
+      { cpf: '***.004.555-**', uf: 'SP', valor: 1250.5, dia: '2026-02-28' },
+    ]);
+  });
+
+  it("keeps the order of 300,000 rows, and shows instants in the query's zone", async () => {
+    const sql = "SELECT i, TIMESTAMPTZ '2026-03-01 01:30:00Z' AS em FROM range($n) t(i) ORDER BY i DESC";
+    const query = { sql, parameters: [{ name: 'n', type: 'integer', value: '300000' }], timeZone: 'UTC' };
+    const report = await produce(tokens.colleague, query, { options: { separator: ';' } });
+    const [head, ...lines] = String(await fileOf(tokens.colleague, report))
+      .trimEnd()
+      .split('\r\n');
+
+    expect([head, lines.length]).toEqual(['i;em (UTC)', 300_000]);
+    expect(lines.every((line, at) => line === `${299_999 - at};01/03/2026 01:30:00`)).toBe(true);
+  });
+
+  it('is unmasked only by a lake grant, and is not released once the grant has ended', async () => {
+    const query = { sql: 'SELECT cpf FROM loja.pagamentos' };
+    const supervisor = await desk.token('CRD01', 'lake:read reports:read reports:write reports:unmasked');
+    expect((await post(supervisor, query, { unmasked: true })).status).toBe(422);
+
+    const masked = await produce(tokens.owner, query);
+    const end = await grant();
+    const clear = await produce(tokens.owner, query);
+    expect(clear.unmasked).toBe(true);
+    expect(String(await fileOf(tokens.owner, clear))).toContain(gaspar);
+
+    await end();
+    expect([await downloadStatus(tokens.owner, clear), await downloadStatus(tokens.owner, masked)]).toEqual([
+      403, 303,
+    ]);
+    const audited = await desk.db.query(
+      `SELECT FROM trilha_auditoria t WHERE t::text LIKE '%lake.read_personal%' || $1 || '%'`,
+      [clear.reportId],
+    );
+    expect(audited.rowCount).toBe(1);
+  });
+
+  it('is not released once its table is closed to the requester', async () => {
+    await desk.loadCsv('loja.aberta', 'n\n1\n', '--readers', 'lake');
+    const report = await produce(tokens.colleague, { sql: 'FROM loja.aberta' });
+    await desk.loadCsv('loja.aberta', 'n\n1\n', '--readers', 'admin');
+
+    expect(await downloadStatus(tokens.colleague, report)).toBe(403);
+    expect((await produce(tokens.colleague, { sql: 'FROM loja.aberta' })).failure).toEqual({
+      reason: 'query_invalid',
+      message: expect.stringContaining('loja.aberta is restricted'),
+    });
+  });
+
+  it('needs lake:read, which opens no report on orders', async () => {
+    const reporter = await desk.token('CRD01', 'reports:read reports:write');
+    const both = await desk.token('CRD01', 'lake:read reports:read reports:write');
+    const orders = { kind: 'area-orders', parameters: { areaId: 'CRD01' }, format: 'csv', purpose };
+    const { reportId } = (await desk.call<Report>('POST', '/v1/reports', { as: both, body: orders })).body;
+    const as = tokens.colleague;
+
+    expect((await post(reporter, { sql: 'SELECT 1' })).status).toBe(403);
+    expect((await desk.call('POST', '/v1/reports', { as, body: orders })).status).toBe(403);
+    // `both` and `as` are tokens of one user, so only the scope keeps this report from the second.
+    expect((await desk.call('GET', `/v1/reports/${reportId}`, { as })).status).toBe(403);
+    expect((await desk.call('GET', `/v1/reports/${reportId}/download`, { as })).status).toBe(403);
+    expect((await desk.call('GET', '/v1/reports', { as })).text).not.toContain(reportId);
+  });
+
+  it.each([
+    [{ values: { minimo: '1; DROP TABLE x' } }, {}, '/query/values/minimo'],
+    [{ values: { maximo: '1' } }, {}, '/query/values/maximo'],
+    [{ sql: 'SELECT 1' }, {}, '/query'],
+    [{}, { format: 'pdf' }, '/format'],
+  ])('refuses %j with %j', async (query, more, pointer) => {
+    const refused = await post(tokens.owner, { queryId: await save(payments), ...query }, more);
+
+    expect([refused.status, refused.text]).toEqual([422, expect.stringContaining(`"pointer":"${pointer}"`)]);
+  });
+});
+
+describe('sharing', () => {
+  const status = async (method: string, path: string, as: string, body?: object): Promise<number> =>
+    (await desk.call(method, path, { as, body })).status;
+
+  it('lets an area open a query, and only its owner change it', async () => {
+    const path = `/v1/queries/${await save(payments)}`;
+
+    expect(await status('GET', path, tokens.colleague)).toBe(200);
+    expect(await status('GET', path, tokens.stranger)).toBe(404);
+    expect(await status('PUT', path, tokens.colleague, payments)).toBe(403);
+    expect(await status('DELETE', path, tokens.colleague)).toBe(403);
+    expect(await status('POST', '/v1/queries', tokens.stranger, payments)).toBe(403);
+
+    await status('PUT', path, tokens.owner, { ...payments, sharedWith: null });
+    expect(await status('GET', path, tokens.colleague)).toBe(404);
+  });
+
+  it("shares a dashboard's own queries with it, and nobody else's", async () => {
+    const own = await save({ ...payments, sharedWith: null });
+    const foreign = await save(payments, tokens.colleague);
+    const panels = [own, foreign].map((query) => ({ query, show: 'table' }));
+    const body = { name: 'Loja', sharedWith: 'CRD02', panels };
+    const { id } = (await desk.call<Dashboard>('POST', '/v1/dashboards', { as: tokens.owner, body })).body;
+
+    const seen = await desk.call<Dashboard>('GET', `/v1/dashboards/${id}`, { as: tokens.stranger });
+    expect(seen.body.queries.map((query) => query.id)).toEqual([own]);
+    expect((await post(tokens.stranger, { dashboardId: id }, { format: 'xlsx' })).status).toBe(409);
+    expect(await status('DELETE', `/v1/queries/${own}`, tokens.owner)).toBe(409);
+    await status('DELETE', `/v1/dashboards/${id}`, tokens.owner);
+    expect(await status('GET', `/v1/queries/${own}`, tokens.stranger)).toBe(404);
+  });
+});
+
+describe('a dashboard', () => {
+  const yaml = `id: loja
+name: Loja
+sharedWith: CRD01
+panels:
+  - { query: loja-total, show: figure }
+  - { query: loja-lista, show: table }
+queries:
+  - id: loja-total
+    name: 'Total: [tudo]'
+    parameters: [{ name: minimo, type: decimal, value: 0.10 }]
+    sql: SELECT sum(valor) AS total FROM loja.pagamentos WHERE valor >= $minimo
+  - id: loja-lista
+    name: Lista
+    parameters: [{ name: minimo, type: decimal, value: -100 }]
+    sql: |
+      SELECT cpf
+      FROM loja.pagamentos WHERE valor >= $minimo
+`;
+  const apply = async (text: string, ...flags: string[]): Promise<string> =>
+    desk.run(dashboardCommand, 'dashboard', 'apply', await desk.file('painel.yaml', text), ...flags);
+
+  it('is applied from YAML, whole or not at all, and its export applies without a change', async () => {
+    expect(await apply(yaml, '--dry-run')).toContain('created    dashboard loja');
+    await expect(apply(yaml.replace('type: decimal, value: -100', 'type: text'))).rejects.toThrow(
+      '/panels/1/query: expected $minimo to be of type decimal',
+    );
+    await expect(apply(yaml.replace('show: table', 'show: pie'))).rejects.toThrow('/panels/1/show');
+    await expect(apply('id: [')).rejects.toThrow('expected YAML');
+    expect(await apply(yaml)).toContain('created    query loja-total');
+
+    const exported = await desk.run(dashboardCommand, 'dashboard', 'export', 'loja');
+    expect(exported).toContain('value: "0.10"');
+    expect((await apply(exported)).match(/^unchanged/gm)).toHaveLength(3);
+    expect(await apply(await readFile('examples/dashboards/credito.yaml', 'utf8'))).toContain(
+      '/portal/paineis/credito',
+    );
+
+    const body = { yaml: exported.replace('name: Lista', 'name: Minha') };
+    expect((await desk.call('POST', '/v1/dashboard-files', { as: tokens.colleague, body })).status).toBe(409);
+  });
+
+  it("is scheduled as a workbook with its creator's rights, until one is withdrawn", async () => {
+    await apply(yaml);
+    const as = await desk.token('CRD01', 'lake:read');
+    const schedule = (query: object) =>
+      desk.call<ReportSchedule>('POST', '/v1/reports/schedules', {
+        as,
+        body: {
+          every: 'week',
+          until: new Date(Date.now() + 30 * 86_400_000),
+          report: { kind: 'query', query, format: 'xlsx', purpose },
+        },
+      });
+    const runAt = async (due: string): Promise<string> => {
+      await desk.db.query('UPDATE relatorios_programados SET proximo = $1', [due]);
+      await submitScheduledReports({ ...desk.parts.reports, log: desk.parts.log });
+      return (await desk.db.query('SELECT max(relatorio_id) AS id FROM relatorios')).rows[0].id;
+    };
+
+    expect((await schedule({ sql: 'SELECT 1' })).status).toBe(422);
+    expect((await schedule({ dashboardId: 'loja', values: { minimo: gaspar } })).status).toBe(422);
+    expect((await schedule({ dashboardId: 'loja' })).body).toMatchObject({
+      kind: 'query',
+      dashboardId: 'loja',
+    });
+
+    const report = await finished(as, await runAt('2026-01-05T09:00:00Z'));
+    expect(await readWorkbook(await fileOf(as, report))).toEqual([
+      { sheet: '1. Total tudo', data: [['total'], [1250.5]] },
+      { sheet: '2. Lista', data: [['cpf'], ['***.004.555-**']] },
+    ]);
+
+    const [{ cliente_id: clientId }] = (await desk.db.query('SELECT cliente_id FROM relatorios_programados'))
+      .rows;
+    await withdrawRight(desk.parts, 'operator', {
+      clientId,
+      right: { type: 'scope', value: 'lake:read' },
+      reason: 'mudou de função',
+    });
+    const id = await runAt('2026-01-12T09:00:00Z');
+    const failure = async () =>
+      (await desk.db.query('SELECT motivo_falha FROM relatorios WHERE relatorio_id = $1', [id])).rows[0]
+        .motivo_falha ?? undefined;
+    expect(await eventually('the report to fail', failure)).toBe('not_allowed');
+  });
+});
+
+it('an erasure deletes every stored result that read a table with the person, and no other', async () => {
+  const end = await grant();
+  const list = await produce(tokens.owner, { sql: 'FROM loja.pagamentos' });
+  const total = await produce(
+    tokens.owner,
+    { sql: 'SELECT count(*) FROM loja.pagamentos' },
+    { format: 'parquet' },
+  );
+  const unrelated = await produce(tokens.owner, { sql: 'FROM loja.metas' });
+  await save({ name: 'Um cliente', sql: `FROM loja.pagamentos WHERE cpf = '${gaspar}'` });
+  await expect(prepareRollback(desk.parts.config, desk.db, '0.5.0')).rejects.toThrow(
+    'Stored results of queries',
+  );
+
+  expect(await desk.erase(gaspar, '--dry-run')).toMatchObject({
+    reports: expect.arrayContaining([list.reportId, total.reportId]),
+  });
+  expect(await downloadStatus(tokens.owner, list)).toBe(303);
+  await desk.erase(gaspar);
+
+  expect(
+    await Promise.all([list, total, unrelated].map((report) => downloadStatus(tokens.owner, report))),
+  ).toEqual([410, 410, 303]);
+  expect((await desk.placesWith([gaspar])).filter((place) => !place.startsWith('lake '))).toEqual([]);
+  await end();
+});
