@@ -84,6 +84,10 @@ export const size = (bytes: number): string => {
 export const document = (text: string): string =>
   text.length === 14 ? text.replace(/^(.{2})(.{3})(.{3})(.{4})(.{2})$/, '$1.$2.$3/$4-$5') : maskedCpf(text);
 
+/** Formats a CPF without its mask, for those who compare it with a paper. */
+export const wholeDocument = (text: string): string =>
+  text.length === 11 ? text.replace(/^(...)(...)(...)(..)$/, '$1.$2.$3-$4') : document(text);
+
 const maskedCpf = (cpf: string): string =>
   cpf.length === 11 ? `•••.${cpf.slice(3, 6)}.${cpf.slice(6, 9)}-••` : '•••';
 

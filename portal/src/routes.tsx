@@ -33,7 +33,7 @@ declare module '@tanstack/react-router' {
   }
   interface HistoryState {
     /**
-     * The person to open in the editor. Passed in the browser's history state, so that the CPF stays out of
+     * The person to show or to edit. Passed in the browser's history state, so that the CPF stays out of
      * the URL.
      */
     person?: { cpf: string; name: string };
@@ -83,6 +83,11 @@ const report = lazyRouteComponent(() => import('./pages/reports/report.tsx'), 'R
 const companies = lazyRouteComponent(() => import('./pages/companies/companies.tsx'), 'CompaniesPage');
 const company = lazyRouteComponent(() => import('./pages/companies/company.tsx'), 'CompanyPage');
 const editCompany = lazyRouteComponent(() => import('./pages/companies/edit-company.tsx'), 'EditCompanyPage');
+const shortForm = lazyRouteComponent(
+  () => import('./pages/companies/proposal/short-forms.tsx'),
+  'ShortFormPage',
+);
+const person = lazyRouteComponent(() => import('./pages/companies/person.tsx'), 'PersonPage');
 const workList = lazyRouteComponent(() => import('./pages/worklist/worklist.tsx'), 'WorkListPage');
 const companySheet = lazyRouteComponent(() => import('./pages/companies/sheet.tsx'), 'SheetPage');
 const companyChange = lazyRouteComponent(() => import('./pages/companies/change.tsx'), 'ChangePage');
@@ -134,9 +139,11 @@ const tree = root.addChildren([
   page('/empresas', 'mandates:read', companies),
   page('/empresas/nova', 'mandates:write', editCompany, 'cnpj', 'corrigir'),
   page('/empresas/pendencias', 'mandates:read', workList, 'lista', 'dias'),
+  page('/empresas/pessoa', 'mandates:read', person),
   page('/empresas/planilha', 'mandates:write', companySheet),
   page('/empresas/alteracoes/$changeId', 'mandates:read', companyChange),
-  page('/empresas/$cnpj', 'mandates:read', company, 'dia', 'leitura'),
+  page('/empresas/$cnpj', 'mandates:read', company, 'dia', 'leitura', 'aba'),
+  page('/empresas/$cnpj/lancar', 'mandates:write', shortForm, 'tipo', 'item'),
   page('/empresas/$cnpj/editar', 'mandates:write', editCompany, 'corrigir'),
   page('/cadastros', 'mandates:read', records, 'aba', 'item'),
   page('/cadastros/$tipo', 'mandates:write', editRecord, 'item', 'corrigir'),

@@ -258,14 +258,14 @@ describe('revoking and replacing representatives and instruments', () => {
     endedWith(viewOf(record), target, viewOf(revoked(record, target, '2026-05-10T17:00:00Z')).states);
 
   it('lists the instruments, people and rules that lapse when an instrument or a representative is revoked, at any depth of delegation', () => {
-    const { instruments, people, rules } = endedBy({ list: 'instruments', index: 0 });
+    const { instruments, people, rules } = endedBy({ list: 'instruments', indexes: [0] });
     expect([instruments, people, rules]).toEqual([
       record.instruments?.slice(1),
       record.people?.slice(1),
       record.rules,
     ]);
-    expect(endedBy({ list: 'people', index: 1 }).people).toEqual(record.people?.slice(2));
-    expect(endedBy({ list: 'people', index: 0 }).people).toEqual([]);
+    expect(endedBy({ list: 'people', indexes: [1] }).people).toEqual(record.people?.slice(2));
+    expect(endedBy({ list: 'people', indexes: [0] }).people).toEqual([]);
   });
 
   it.each([
@@ -277,7 +277,7 @@ describe('revoking and replacing representatives and instruments', () => {
       const office = successorOf(viewOf(record), 1, '2026-05-10');
       const successor = { ...office, cpf: caio, name: 'Caio', from } as MandateRepresentative;
       expect(replaced(record, 1, { successor, now: new Date('2026-05-10T17:00:00Z') }).people).toEqual([
-        ...(revoked(record, { list: 'people', index: 1 }, at).people ?? []),
+        ...(revoked(record, { list: 'people', indexes: [1] }, at).people ?? []),
         {
           cpf: caio,
           name: 'Caio',

@@ -102,7 +102,6 @@ export type Signing = {
     signedOn?: string | null;
     reportedAt?: string;
     onPaper?: boolean;
-    parties?: string[] | null;
     reference: string | null;
     counts: boolean;
     reason:
@@ -855,7 +854,6 @@ export type SignatureReport = {
     signedAt?: string | null;
     signedOn?: string | null;
     reference?: string | null;
-    parties?: string[] | null;
     paper?: string | null;
   }[];
 };
@@ -2505,8 +2503,6 @@ export type MandateInstrument = {
   until?: string;
   registry?: string;
   document?: string;
-  replaces?: string[];
-  replacesRules?: string[];
   delegatedFrom?: string;
   grantedBy?: string[];
   powers?: string[];
@@ -2702,7 +2698,6 @@ export type CompanyMandate = {
     reason: string | null;
     document: string | null;
     isErased: boolean;
-    isCorrection: boolean;
   }[];
   pendingChanges: string[];
   orders: {
@@ -2800,21 +2795,6 @@ export type WorkListSubscription = {
   subscription: { email: string; days: number; until: string } | null;
 };
 
-export type MandateChangeSummary = {
-  id: string;
-  status: 'pending' | 'approved' | 'rejected';
-  subjects: string[];
-  reason: string;
-  isCorrection: boolean;
-  author: { id: string; name: string | null };
-  owner: { id: string; name: string | null };
-  contributors: string[];
-  proposedAt: string;
-  decidedBy: { id: string; name: string | null } | null;
-  decidedAt: string | null;
-  note: string | null;
-};
-
 export type MandatePreview = {
   kind: 'powers' | 'platforms' | 'signatureMethods' | 'areas' | 'people' | 'companies';
   key: string;
@@ -2861,7 +2841,6 @@ export type MandateChange = {
   status: 'pending' | 'approved' | 'rejected';
   subjects: string[];
   reason: string;
-  isCorrection: boolean;
   author: { id: string; name: string | null };
   owner: { id: string; name: string | null };
   contributors: string[];
@@ -2885,19 +2864,6 @@ export type MandateChange = {
       amountCents: number | null;
       signatures: number;
     }[];
-  };
-  correctedOrders: {
-    total: number;
-    items: {
-      orderKey: string;
-      areaId: string;
-      contractId: string | null;
-      requester: string | null;
-      power: string;
-      amountCents: number | null;
-      effect: 'signature_counts' | 'completed' | 'contradiction_lifted' | 'signature_lost' | 'contradicted';
-    }[];
-    isWhole: boolean;
   };
   resubmits: {
     id: string;
@@ -2935,6 +2901,20 @@ export type MandateTemplate = {
 };
 
 export type Colleagues = { items: { id: string; name: string | null }[] };
+
+export type MandateChangeSummary = {
+  id: string;
+  status: 'pending' | 'approved' | 'rejected';
+  subjects: string[];
+  reason: string;
+  author: { id: string; name: string | null };
+  owner: { id: string; name: string | null };
+  contributors: string[];
+  proposedAt: string;
+  decidedBy: { id: string; name: string | null } | null;
+  decidedAt: string | null;
+  note: string | null;
+};
 
 export type ReviewCeiling = {
   reviewId: string;
@@ -4389,7 +4369,20 @@ export type Api = {
   'GET /v1/mandates/changes': {
     query: { status?: 'pending' | 'approved' | 'rejected'; cursor?: string };
     answer: {
-      items: MandateChangeSummary[];
+      items: {
+        id: string;
+        status: 'pending' | 'approved' | 'rejected';
+        subjects: string[];
+        reason: string;
+        author: { id: string; name: string | null };
+        owner: { id: string; name: string | null };
+        contributors: string[];
+        proposedAt: string;
+        decidedBy: { id: string; name: string | null } | null;
+        decidedAt: string | null;
+        note: string | null;
+        isOutdated?: boolean;
+      }[];
       next: string | null;
       received: { cnpj: string; company: string | null; name: string; sha256: string; uploadedAt: string }[];
       returned: {
@@ -4397,7 +4390,6 @@ export type Api = {
         status: 'pending' | 'approved' | 'rejected';
         subjects: string[];
         reason: string;
-        isCorrection: boolean;
         author: { id: string; name: string | null };
         owner: { id: string; name: string | null };
         contributors: string[];
@@ -4412,7 +4404,6 @@ export type Api = {
   'POST /v1/mandates/changes': {
     body: {
       records: MandateRecords;
-      isCorrection?: boolean;
       basedOn?: Record<string, number>;
       merges?: boolean;
       resubmits?: string;
@@ -4422,12 +4413,7 @@ export type Api = {
     answer: MandateChange;
   };
   'POST /v1/mandates/changes/preview': {
-    body: {
-      records: MandateRecords;
-      basedOn?: Record<string, number>;
-      merges?: boolean;
-      isCorrection?: boolean;
-    };
+    body: { records: MandateRecords; basedOn?: Record<string, number>; merges?: boolean };
     answer: {
       names: Record<string, string>;
       records: MandatePreview[];
@@ -4442,24 +4428,6 @@ export type Api = {
           amountCents: number | null;
           signatures: number;
         }[];
-      };
-      correctedOrders: {
-        total: number;
-        items: {
-          orderKey: string;
-          areaId: string;
-          contractId: string | null;
-          requester: string | null;
-          power: string;
-          amountCents: number | null;
-          effect:
-            | 'signature_counts'
-            | 'completed'
-            | 'contradiction_lifted'
-            | 'signature_lost'
-            | 'contradicted';
-        }[];
-        isWhole: boolean;
       };
     };
   };

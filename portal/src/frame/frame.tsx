@@ -4,8 +4,8 @@ import IconMenu from '@tabler/icons-react/icons/IconMenu2';
 import IconPlus from '@tabler/icons-react/icons/IconPlus';
 import IconSearch from '@tabler/icons-react/icons/IconSearch';
 import IconSelector from '@tabler/icons-react/icons/IconSelector';
-import { Link, Outlet, useMatches, useNavigate } from '@tanstack/react-router';
-import { lazy, Suspense, useEffect, useState } from 'react';
+import { Link, Outlet, useMatches, useNavigate, useParams } from '@tanstack/react-router';
+import { lazy, type ReactNode, Suspense, useEffect, useState } from 'react';
 import { time } from '../format.ts';
 import { useIsClient } from '../pages/companies/links.tsx';
 import { useApiQuery } from '../parts/api-query.ts';
@@ -27,6 +27,12 @@ import { reportScopes, type Section, useSections } from './sections.ts';
 const loadPalette = () => import('./palette.tsx');
 const Palette = lazy(loadPalette);
 
+/** Where *Nova ordem* leads. On a company's pages, the order starts with that company. */
+const useNewOrder = () =>
+  ({ to: '/ordens/nova', search: { cnpj: useParams({ strict: false }).cnpj } }) as const;
+
+const NewOrderLink = ({ children }: { children: ReactNode }) => <Link {...useNewOrder()}>{children}</Link>;
+
 /** The layout around every page: menu, global search, user menu and session-expired dialog. */
 export const Frame = () => {
   const { may } = useDesk();
@@ -37,6 +43,7 @@ export const Frame = () => {
   const scope = page?.staticData.scope;
   const path = page?.pathname ?? '/';
   const mayCreate = may('orders:write');
+  const newOrder = useNewOrder();
   useFocusRecovery();
   useUnsentWarning();
   // Preload the search palette so that it opens at once.
@@ -53,7 +60,7 @@ export const Frame = () => {
   );
   useLetterKeys([
     ['/', search],
-    ['N', () => mayCreate && void navigate({ to: '/ordens/nova' })],
+    ['N', () => mayCreate && void navigate(newOrder)],
     ['shift+?', () => setHelping(true)],
   ]);
   const shown = useSections();
@@ -74,7 +81,7 @@ export const Frame = () => {
           </button>
           {mayCreate && path !== '/ordens/nova' && (
             <ButtonLink
-              to="/ordens/nova"
+              {...newOrder}
               className="wide-only"
               // Show only one filled button per page: other pages have their own primary action.
               variant={path === '/ordens' || path === '/hoje' ? 'filled' : 'default'}
@@ -203,10 +210,10 @@ const Bottom = ({
       <BottomLink key={section.to} section={section} path={path} />
     ))}
     {mayCreate && (
-      <Link to="/ordens/nova">
+      <NewOrderLink>
         <IconPlus size={21} stroke={1.6} aria-hidden />
         Nova
-      </Link>
+      </NewOrderLink>
     )}
     {shown.slice(2, 3).map((section) => (
       <BottomLink key={section.to} section={section} path={path} />

@@ -39,13 +39,18 @@ const Palette = ({ text, setText, close, onReady }: Omit<Search, 'open'> & { tex
   const { may } = useDesk();
   const navigate = useNavigate();
   const found = useFound(text);
-  const { q: searchText, companies, signers, isOld } = found;
+  const { q: searchText, companies, signers, pending, isOld } = found;
   useEffect(() => spotlight.open(), []);
   const mayRead = may('orders:read');
   const recent = useApiQuery('GET /v1/orders', { query: { limit: 5 }, when: mayRead && searchText === '' });
   const orders = (searchText === '' ? recent.data?.items : found.orders) ?? [];
-  const offices = found.people
-    .flatMap(({ company, ...person }) => (company ? { ...person, company } : []))
+  const offices = [...Map.groupBy(found.people, (person) => person.document)]
+    .flatMap(([number, posts]) => {
+      const employers = posts.flatMap((post) => post.company?.name ?? []);
+      return number.length === 11 && employers.length > 0
+        ? { cpf: number, name: posts[0]?.name ?? '', employers }
+        : [];
+    })
     .slice(0, 5);
   const [company] = companies;
   const wanted = searchText.toLocaleLowerCase('pt-BR');
@@ -56,6 +61,7 @@ const Palette = ({ text, setText, close, onReady }: Omit<Search, 'open'> & { tex
     ...companies.map(({ document: cnpj }) => cnpj),
     ...[...signers, ...offices].map(({ name }) => name),
     ...orders.map(({ orderKey }) => orderKey),
+    ...pending.map(({ changeId }) => changeId),
   ].join();
   // biome-ignore lint/correctness/useExhaustiveDependencies: a new result list must reselect its first entry
   useEffect(() => {
@@ -72,7 +78,7 @@ const Palette = ({ text, setText, close, onReady }: Omit<Search, 'open'> & { tex
   const openOrders = (busca: string): void => void navigate({ to: '/ordens', search: { busca } });
   const openCompany = ({ document: cnpj, orders: many }: FoundCompany): void =>
     (many > 0 ? openOrders : openMandate)(cnpj);
-  const isEmpty = offices.length + companies.length + orders.length + pages.length === 0;
+  const isEmpty = [offices, companies, pending, orders, pages].every(({ length }) => length === 0);
   return (
     <Spotlight.Root
       store={store}
@@ -112,6 +118,20 @@ const Palette = ({ text, setText, close, onReady }: Omit<Search, 'open'> & { tex
             ))}
           </Spotlight.ActionsGroup>
         )}
+        {pending.length > 0 && (
+          <Spotlight.ActionsGroup label="À espera de aprovação">
+            {pending.map(({ changeId, cnpj, name, isNew }) => (
+              <Spotlight.Action
+                key={`${changeId} ${cnpj}`}
+                onClick={() => void navigate({ to: '/empresas/alteracoes/$changeId', params: { changeId } })}
+              >
+                <Entry name={name} about={document(cnpj)}>
+                  <StateWord tone="warn">{isNew ? 'Cadastro pendente' : 'Alteração pendente'}</StateWord>
+                </Entry>
+              </Spotlight.Action>
+            ))}
+          </Spotlight.ActionsGroup>
+        )}
         {signers.length + offices.length > 0 && (
           <Spotlight.ActionsGroup label="Pessoas">
             {signers.map(({ id, name }) => (
@@ -119,10 +139,13 @@ const Palette = ({ text, setText, close, onReady }: Omit<Search, 'open'> & { tex
                 <Entry name={name} about="ordens em que aparece" />
               </Spotlight.Action>
             ))}
-            {offices.map(({ document: cpf, name, roles, company: { cnpj, name: companyName } }) => (
-              <Spotlight.Action key={`${cpf} ${cnpj}`} onClick={() => openMandate(cnpj)}>
-                <Entry name={name} about={[companyName, ...roles].join(', ')}>
-                  <small>cadastro</small>
+            {offices.map(({ cpf, name, employers }) => (
+              <Spotlight.Action
+                key={cpf}
+                onClick={() => void navigate({ to: '/empresas/pessoa', state: { person: { cpf, name } } })}
+              >
+                <Entry name={name} about={employers.join(', ')}>
+                  <small>poderes</small>
                 </Entry>
               </Spotlight.Action>
             ))}

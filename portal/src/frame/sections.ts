@@ -37,7 +37,13 @@ export const sections = [
   { to: '/paineis', name: 'Painéis', scope: 'lake:read', group: 'Dados', Icon: IconLayoutDashboard },
   { to: '/modelos', name: 'Modelos de crédito', scope: 'models:read', group: 'Dados', Icon: IconGauge },
   { to: '/migracao', name: 'Migração', scope: 'ops:read', group: 'Dados', Icon: IconArrowsExchange },
-  { to: '/cadastros', name: 'Cadastros', scope: 'mandates:read', group: 'Configurar', Icon: IconListDetails },
+  {
+    to: '/cadastros',
+    name: 'Áreas e tabelas',
+    scope: 'mandates:read',
+    group: 'Configurar',
+    Icon: IconListDetails,
+  },
   { to: '/administracao', name: 'Administração', scope: 'ops:read', group: 'Configurar', Icon: IconSettings },
 ] as const;
 

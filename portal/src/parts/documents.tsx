@@ -43,6 +43,7 @@ export const useUpload = (label: string, send: (file: File) => Promise<void>) =>
     upload.problem && ['validation-failed', 'body-too-large', 'page'].includes(upload.problem.type);
   return {
     isDone: upload.done,
+    send: upload.run,
     button: (
       <FileButton accept={documentExtensions} onChange={(file) => file && void upload.run(file)}>
         {(props) => (

@@ -40,6 +40,7 @@ export const useFound = (text: string, maxCompanies = 5) => {
     orders: inOrders?.orders ?? [],
     signers: inOrders?.people ?? [],
     people: stored?.people ?? [],
+    pending: stored?.pending.slice(0, maxCompanies) ?? [],
     /** True while the results belong to an earlier text. */
     isOld: text.trim() !== q || (isAsked && isPending),
   };

@@ -64,7 +64,7 @@ export const companyTests = (): void => {
     await page.getByLabel('Buscar empresa ou pessoa').fill('helena');
     await page
       .getByRole('row', { name: /Helena Prado/ })
-      .getByRole('link')
+      .getByRole('link', { name: 'Padaria Aurora Ltda' })
       .click();
     await heading('Padaria Aurora Ltda').waitFor();
     await page.getByRole('row', { name: /Até R\$\s50\.000,00 Helena Prado, isoladamente/ }).waitFor();

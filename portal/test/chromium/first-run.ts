@@ -98,9 +98,10 @@ const openCompany = async (): Promise<void> => {
 
 const revokePowerOfAttorney = async (order: string): Promise<void> => {
   await openCompany();
-  await page.getByRole('button', { name: /^Revogar Procuração/ }).click();
+  await link('Revogar Paulo Bittencourt').click();
   await approve(await propose('Notificação de revogação.'));
   await link('Ver Padaria Aurora Ltda').click();
+  await page.getByText('Mandatos encerrados').click();
   await page.getByRole('row', { name: /^Paulo Bittencourt.*Revogada em \d\d\/\d\d\/\d{4}/ }).waitFor();
   await go(order);
   await verdict(/^Beatriz .*, Helena .* e Otávio Vasconcelos assinam em conjunto$/).waitFor();

@@ -128,12 +128,21 @@ export const closePage = async ({ task }: TestContext): Promise<void> => {
   const hasFailed = task.result?.state === 'fail';
   if (hasFailed) process.stderr.write(`${page.url()} showed: ${await page.textContent('#root')}\n`);
   await page.unrouteAll({ behavior: 'ignoreErrors' });
+  if (!hasFailed && /\/empresas\/.*(nova|editar|lancar)/.test(page.url())) await leaveForm();
   if (page !== usual) await page.context().close();
   else if (hasFailed) {
     usual = undefined;
     await page.context().close();
   }
+  await desk.db.query('DELETE FROM mandate_drafts');
   expect(complaints).toEqual([]);
+};
+
+/** Leaves a company's form, and waits until the server has its draft. */
+const leaveForm = async (): Promise<void> => {
+  await go('/nada');
+  const inTab = () => page.evaluate(() => window.sessionStorage.getItem('lastro.drafts') ?? '');
+  await expect.poll(inTab, { timeout: 20_000 }).not.toContain('"saved ');
 };
 
 const atPage = () => page.getByRole('navigation', { name: 'Principal' }).waitFor();
@@ -197,6 +206,11 @@ export const go = async (path: string): Promise<void> => {
 export const heading = (name: string) => page.getByRole('heading', { level: 1, name });
 export const button = (name: string) => page.getByRole('button', { name, exact: true });
 export const link = (name: string | RegExp) => page.getByRole('link', { name });
+/** Opens a short form from a company's page. */
+export const newPaper = async (name: string): Promise<void> => {
+  await button('Novo documento').click();
+  await page.getByRole('menuitem', { name }).click();
+};
 /** Locates the headline of the quorum result on the page. */
 export const verdict = (title: string | RegExp) =>
   page.getByRole('region', { name: 'Resultado' }).getByRole('heading', { name: title });
@@ -288,6 +302,8 @@ export const inaccessible = async (): Promise<string[]> => {
   const withAxe = isCrashSuite || calls % 4 < 2;
   const turn = ++calls % 2;
   const found: string[] = [];
+  if (process.env.SCREENSHOTS)
+    await page.screenshot({ path: join(process.env.SCREENSHOTS, `${calls}.png`), fullPage: true });
   for (const look of isCrashSuite ? looks : looks.slice(turn, turn + 1))
     found.push(...(await wrong(look, withAxe)));
   await page.setViewportSize({ width: wide, height: 800 });

@@ -1,11 +1,10 @@
 import { expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
 import { approve, box } from './companies.ts';
-import { as, button, inaccessible, page, verdict } from './fixture.ts';
+import { as, button, inaccessible, link, newPaper, page, verdict } from './fixture.ts';
 
 const cnpj = cnpjNumber(60);
 const companyPage = `/empresas/${cnpj}`;
-const dialog = () => page.getByRole('dialog');
 
 const enter = async (row: string, name: string, number: number): Promise<void> => {
   await box(row).getByLabel('Nome').fill(name);
@@ -59,17 +58,17 @@ export const grantTests = (): void => {
 
   it('grants a power of attorney in one form, and renews it before it ends', async () => {
     await as('Ana Moreira', companyPage);
-    await button('Nova procuração').click();
+    await newPaper('Procuração');
     await enter('Outorgado 1', 'Tiago Leite', 603);
     await button('Enviar para aprovação').click();
-    await dialog().getByText('Corrija 4 pontos').waitFor();
+    await page.getByText('Corrija 4 pontos').waitFor();
 
-    await dialog().getByLabel('Data do documento').fill('15/01/2025');
-    await dialog().getByLabel('Vale até').fill('15/01/2090');
-    await dialog().getByLabel('Valor máximo').fill('50.000');
-    await dialog().getByLabel('Poderes outorgados').selectOption('sign_credit_contract');
-    await dialog().getByLabel('Como assinam').selectOption('Cada um isoladamente');
-    await dialog().getByLabel('Quem outorgou').selectOption('Marcos Teles');
+    await page.getByLabel('Data do documento').fill('15/01/2025');
+    await page.getByLabel('Vale até').fill('15/01/2090');
+    await page.getByLabel('Valor máximo').fill('50.000');
+    await page.getByLabel('Poderes outorgados').selectOption('sign_credit_contract');
+    await page.getByLabel('Como assinam').selectOption('Cada um isoladamente');
+    await page.getByLabel('Quem outorgou').selectOption('Marcos Teles');
     await verdict('Tiago Leite ganha poder de assinar').waitFor();
     expect(await inaccessible()).toEqual([]);
     await approveSeeing(/só para Contratar.*50\.000,00 por ato · outorgada por Marcos Teles/);
@@ -77,24 +76,27 @@ export const grantTests = (): void => {
     const signs = page.getByRole('row', { name: /Tiago Leite, isoladamente/ });
     expect(await signs.textContent()).toMatch(/^Contratar.*Até R\$\s50\.000,00/);
 
-    await button('Renovar Procuração de 15/01/2025').click();
-    await dialog().getByLabel('Data do documento').fill('21/12/2025');
-    await dialog().getByLabel('Vale até').fill('21/12/2091');
-    await dialog().getByLabel('Quem outorgou').selectOption('Marcos Teles');
+    await link('Renovar Procuração de 15/01/2025').click();
+    await page.getByLabel('Data do documento').fill('21/12/2025');
+    await page.getByLabel('Vale até').fill('21/12/2091');
+    await page.getByLabel('Quem outorgou').selectOption('Marcos Teles');
     await approveSeeing(
       /até 21\/12\/2091 · só para Contratar.*50\.000,00 por ato/,
       /Tiago Leite.*termina com o instrumento, em 21\/12\/2091/,
     );
 
-    await page.getByRole('row', { name: /^Procuração de 21\/12\/2025.*Tiago Leite$/ }).waitFor();
+    await page
+      .getByRole('row', { name: /^Tiago Leite.*Procuração de 15\/01\/2025.*Procuração de 21\/12\/2025/ })
+      .waitFor();
     expect(await signs.textContent()).toMatch(/^Contratar.*Até R\$\s50\.000,00/);
   });
 
   it('corrects the ceiling of a power of attorney in one field', async () => {
     await as('Ana Moreira', `${companyPage}/editar`);
+    await page.getByLabel('É um erro de digitação').selectOption('correction');
     await box('Instrumento 3').getByLabel('Valor máximo').fill('80.000');
     await page.getByLabel('Motivo').fill('O valor estava errado.');
-    await approveSeeing(/80\.000,00 por ato/);
+    await approveSeeing(/Valor máximo: R\$\s50\.000,00 → R\$\s80\.000,00/);
 
     await page.getByRole('row', { name: /R\$\s80\.000,00.*Tiago Leite, isoladamente/ }).waitFor();
   });

@@ -3,12 +3,11 @@ import PDFDocument from 'pdfkit';
 import { expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
 import { answerReservedActs, approve, box } from './companies.ts';
-import { as, button, inaccessible, page, verdict } from './fixture.ts';
+import { as, button, inaccessible, link, page, verdict } from './fixture.ts';
 import { pdf } from './records.ts';
 
 const cnpj = cnpjNumber(43);
 const companyPage = `/empresas/${cnpj}`;
-const dialog = () => page.getByRole('dialog');
 const add = (instrument: number, name: string) =>
   box(`Instrumento ${instrument}`).getByRole('button', { name, exact: true }).click();
 
@@ -49,6 +48,7 @@ export const instrumentTests = (): void => {
     await page.getByLabel('Razão social').fill('Abandonada Ltda');
     await page.reload();
     await button('Descartar rascunho').click();
+    await button('Descartar rascunho').waitFor({ state: 'detached' });
     expect(await page.getByLabel('Razão social').inputValue()).toBe('');
 
     await page.reload();
@@ -102,13 +102,21 @@ export const instrumentTests = (): void => {
 
   it('revokes a power of attorney and its sub-delegation, and shows both as revoked rather than due for renewal', async () => {
     await as('Ana Moreira', companyPage);
-    await button('Revogar Procuração').click();
-    await dialog().getByLabel('Revogada em').fill('10/03/2025 14:30');
-    await dialog().getByText('Os poderes de Duda Reis (procurador)').waitFor();
+    await link('Regras e documentos').click();
+    await link('Revogar Procuração').click();
+    await page.getByLabel('Revogada em').fill('10/03/2025 14:30');
+    await page.getByText('Os poderes de Duda Reis (procurador)').waitFor();
     expect(await inaccessible()).toEqual([]);
     await proposeAndApprove();
-    for (const name of [/^Procuração/, /^Substabelecimento/, /^Caio Dias/, /^Duda Reis/])
-      await page.getByRole('row', { name }).getByText('Revogada em 10/03/2025, às 14:30').waitFor();
+    const expectRevoked = async (names: RegExp[]): Promise<void> => {
+      for (const name of names)
+        await page.getByRole('row', { name }).getByText('Revogada em 10/03/2025, às 14:30').waitFor();
+    };
+    await link('Regras e documentos').click();
+    await expectRevoked([/^Procuração/, /^Substabelecimento/]);
+    await link('Resumo').click();
+    await page.getByText('Mandatos encerrados').click();
+    await expectRevoked([/^Caio Dias/, /^Duda Reis/]);
     expect(await page.getByText(/Vencido|Renovação do mandato/).count()).toBe(0);
   });
 
@@ -116,27 +124,29 @@ export const instrumentTests = (): void => {
     tags: ['long'],
   }, async () => {
     await as('Ana Moreira', companyPage);
-    await button('Substituir Helena Prado (gerente geral)').click();
-    await dialog().getByLabel('Nome', { exact: true }).fill('Rita Sales');
-    await dialog().getByLabel('CPF').fill(cpfNumber(438));
-    const isNew = dialog().getByRole('switch', { name: 'A nomeação consta de um novo instrumento' });
+    await link('Substituir Helena Prado (gerente geral)').click();
+    await page.getByLabel('Nome', { exact: true }).fill('Rita Sales');
+    await page.getByLabel('CPF').fill(cpfNumber(438));
+    const isNew = page.getByRole('switch', { name: 'A nomeação consta de um novo instrumento' });
     await isNew.click();
-    expect(await dialog().getByLabel('Instrumento em que consta').inputValue()).toBe('');
+    expect(await page.getByLabel('Instrumento em que consta').inputValue()).toBe('');
     await isNew.click();
-    await dialog().getByLabel('Data do documento').fill('05/03/2025');
-    await dialog().locator('input[type=file]').first().setInputFiles(pdf('ata.pdf'));
-    await dialog().getByRole('option', { name: 'ata.pdf', selected: true }).waitFor({ state: 'attached' });
+    await page.getByLabel('Data do documento').fill('05/03/2025');
+    await box('Anexar documento').locator('input[type=file]').setInputFiles(pdf('ata.pdf'));
+    await page
+      .getByRole('option', { name: 'ata.pdf', selected: true })
+      .first()
+      .waitFor({ state: 'attached' });
     await verdict('Rita Sales ganha poder de assinar; Helena Prado perde poder de assinar').waitFor();
     expect(await inaccessible()).toEqual([]);
     await proposeAndApprove();
+    await page.getByRole('row', { name: /Rita Sales, isoladamente/ }).waitFor();
+    await page.getByText('Mandatos encerrados').click();
+    await page.getByRole('row', { name: /^Helena Prado.*Revogada em/ }).waitFor();
+    await link('Regras e documentos').click();
     await page
       .getByRole('row', { name: /^Ata de 05\/03\/2025.*Rita Sales$/ })
-      .getByRole('link')
-      .waitFor();
-    await page.getByRole('row', { name: /Rita Sales, isoladamente/ }).waitFor();
-    await page
-      .getByRole('row', { name: /^Helena Prado/ })
-      .getByText('Revogada em')
+      .getByRole('link', { name: /^Ata de/ })
       .waitFor();
   });
 };

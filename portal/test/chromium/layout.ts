@@ -13,7 +13,9 @@ const widths = [390, 960, 1_366];
 /** The routes that need data of their own. The tests of those pages check them for divided words. */
 const checkedElsewhere = [
   '/consorcios/$grupo/$cota',
+  '/empresas/$cnpj/lancar',
   '/empresas/alteracoes/$changeId',
+  '/empresas/pessoa',
   '/modelos/$model',
   '/relatorios/$reportId',
 ];

@@ -95,6 +95,11 @@ const decisionTests = (): void => {
       .getByRole('img', { name: 'Não pode assinar' })
       .waitFor();
     await button('Avisar a empresa').click();
+    await page
+      .getByRole('dialog')
+      .getByText(/^Para Marcela Dias/)
+      .waitFor();
+    await button('Enviar aviso').click();
     await notified(desk, refused.orderKey, 'quorum_missing', 1);
     const { orderKey } = await desk.until(
       (await desk.place(orderOf('other_reservation'))).orderKey,

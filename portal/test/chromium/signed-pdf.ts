@@ -280,7 +280,7 @@ export const signedPdfTests = (): void => {
 
     it("the company's page says whose signature is missing from an uploaded PDF", async () => {
       const sign = await signing();
-      await as('Bruno Tavares', `/empresas/${cnpj}`);
+      await as('Bruno Tavares', `/empresas/${cnpj}?aba=ordens`);
       await heading(company.name).waitFor();
       await page.getByLabel('Ato assinado').selectOption('sign_credit_contract');
       await page.getByLabel('Valor do ato').fill('1.000,00');

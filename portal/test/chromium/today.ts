@@ -7,7 +7,7 @@ import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.t
 import { company } from '../../../test/services/sample-company.ts';
 import { isoDay } from '../../src/format.ts';
 import { approve, box } from './companies.ts';
-import { as, button, desk, go, inaccessible, link, page } from './fixture.ts';
+import { as, button, desk, go, inaccessible, link, newPaper, page } from './fixture.ts';
 
 const tasks = (name: string) => page.getByRole('region', { name });
 const portalPath = (): string => new URL(page.url()).pathname.replace('/portal', '');
@@ -51,7 +51,7 @@ export const todayTests = (): void => {
     const companyPage = `/empresas/${cnpjNumber(70)}`;
     await store(company(70, { rules: [{ power: '*', signers: [{ diretor: 1 }] }] }));
     await as('Ana Moreira', companyPage);
-    await button('Nova procuração').click();
+    await newPaper('Procuração');
     await box('Outorgado 1').getByLabel('Nome').fill('Tiago Leite');
     await box('Outorgado 1').getByLabel('CPF').fill(cpfNumber(703));
     await page.getByLabel('Data do documento').fill('15/01/2025');
@@ -78,7 +78,7 @@ export const todayTests = (): void => {
     await page.getByRole('row', { name: /^Contratar.*Até R\$\s200\.000,00.*Tiago Leite/ }).waitFor();
   });
 
-  it('first screen: opens a rejected record of Cadastros for correction', async () => {
+  it('first screen: opens a rejected record of a person for correction', async () => {
     await as('Ana Moreira', '/cadastros/pessoas');
     await page.getByLabel('CPF', { exact: true }).fill(cpfNumber(704));
     await page.getByLabel(/^Nome/).first().fill('Vera Sousa');
@@ -128,7 +128,7 @@ export const todayTests = (): void => {
     await desk.call('POST', `/v1/orders/${orderKey}/signatures`, { body: { signatures } });
     await desk.until(orderKey, ({ state }) => state === 'signed');
 
-    await as('Ana Moreira', `/empresas/${cnpj}`);
+    await as('Ana Moreira', `/empresas/${cnpj}?aba=ordens`);
 
     await page.getByRole('row', { name: /125\.000,00 Assinada/ }).waitFor();
   });

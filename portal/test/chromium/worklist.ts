@@ -73,6 +73,7 @@ export const workListTests = (): void => {
 
     await link(company.name).click();
     await heading(company.name).waitFor();
+    await page.getByText('Mandatos encerrados').click();
     await page.getByRole('row', { name: /^Olga Brito.*Revogada em/ }).waitFor();
     expect(await page.getByText(/Vencido|Renovação do mandato/).count()).toBe(0);
     expect(await page.getByRole('table', { name: 'Quem assina' }).getByRole('rowheader').count()).toBe(2);

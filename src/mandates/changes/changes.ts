@@ -201,6 +201,14 @@ export const readChange = async (deps: ChangeDeps, principal: Principal, id: str
   };
 };
 
+const readProposed = async (db: Db, id: string): Promise<Proposed[] | undefined> => {
+  const { rows } = await db.query<{ records: Proposed[] }>(
+    'SELECT registros::json AS records FROM alteracoes_mandato WHERE alteracao_id = $1',
+    [id],
+  );
+  return rows[0]?.records;
+};
+
 const pageSize = 50;
 
 /** Lists the proposed mandate changes with this status that the caller may see, newest first. */
@@ -208,7 +216,7 @@ export const listChanges = async (
   db: Db,
   principal: Principal,
   { status, cursor }: { status: ChangeSummary['status']; cursor?: string | undefined },
-): Promise<{ items: ChangeSummary[]; next: string | null }> => {
+): Promise<{ items: (ChangeSummary & { isOutdated?: boolean })[]; next: string | null }> => {
   const { rows } = await db.query<Row>(
     `SELECT ${summaryColumns} FROM alteracoes_mandato
      WHERE situacao = $1 AND ($2::text IS NULL OR alteracao_id < $2) AND ${visibleChangeSql('$3', '$4')}
@@ -220,7 +228,13 @@ export const listChanges = async (
       mayApproveFromOutside(principal),
     ],
   );
-  const items = rows.slice(0, pageSize).map(summaryOf);
+
+  const items = [];
+  for (const summary of rows.slice(0, pageSize).map(summaryOf)) {
+    const isOwn = status === 'pending' && summary.owner.id === principal.subject;
+    const stored = isOwn ? await readProposed(db, summary.id) : undefined;
+    items.push(stored ? { ...summary, isOutdated: (await rebase(db, stored)) === undefined } : summary);
+  }
   return { items, next: rows.length > pageSize ? (items.at(-1)?.id ?? null) : null };
 };
 

@@ -31,6 +31,13 @@ export const differencesOf = (before: Item | null, after: Item, isCompany: boole
 /** The key by which an entry is recognised in another version. A rule without an `id` has none. */
 export const identityOf = (item: Item): unknown => item.cpf ?? item.cnpj ?? item.id ?? item.fact;
 
+/** A rule without an `id` is recognised by its source and its acts. */
+const isSameRule = (old: Item, rule: Item): boolean => {
+  const agreeOn = (fields: readonly string[]): boolean =>
+    fields.every((field) => canonicalJson(old[field] ?? null) === canonicalJson(rule[field] ?? null));
+  return agreeOn(['id', 'instrument', 'clause', 'power', 'forbid']);
+};
+
 const listDifferences = (section: string, before: readonly Item[], after: readonly Item[]): Difference[] => {
   const without = (items: readonly Item[], others: readonly Item[]): Item[] => {
     const known = new Set(others.map((item) => canonicalJson(item)));
@@ -39,7 +46,7 @@ const listDifferences = (section: string, before: readonly Item[], after: readon
   const removed = without(before, after);
   const changed = without(after, before).map((item): Difference => {
     const isSame = (old: Item): boolean =>
-      identityOf(old) !== undefined && identityOf(old) === identityOf(item);
+      identityOf(item) === undefined ? isSameRule(old, item) : identityOf(old) === identityOf(item);
     // A person may have several entries. Pair those of the same paper and role first.
     const exact = removed.findIndex(
       (old) => isSame(old) && old.instrument === item.instrument && old.role === item.role,

@@ -194,7 +194,12 @@ const addListing = (app: App, deps: ChangeDeps): void => {
       response: {
         200: z
           .object({
-            items: z.array(changeSummarySchema),
+            items: z.array(
+              z.object({
+                ...changeSummarySchema.shape,
+                isOutdated: z.boolean().optional().describe("Given for the caller's own pending changes."),
+              }),
+            ),
             next: z.string().nullable(),
             received: z
               .array(received)

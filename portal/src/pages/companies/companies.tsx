@@ -16,6 +16,7 @@ import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { CompanyLink, useIsClient } from './links.tsx';
+import { PersonLink } from './people.tsx';
 import { UnstoredCompanies } from './unstored.tsx';
 import './companies.css';
 
@@ -133,7 +134,7 @@ const Roles = ({ roles, formerRoles }: Found['people'][number]) =>
   roles.map((role) => (formerRoles.includes(role) ? `${role} (encerrado)` : role)).join(', ');
 
 const Results = ({
-  found: { companies, people },
+  found: { companies, people, pending },
   q,
   isClient,
   mayHaveOthers,
@@ -144,7 +145,7 @@ const Results = ({
   /** Whether the search may still show companies that have no stored mandate. */
   mayHaveOthers: boolean;
 }) => {
-  if (companies.length + people.length === 0 && !mayHaveOthers) {
+  if (companies.length + people.length + pending.length === 0 && !mayHaveOthers) {
     const advice = isClient
       ? 'Peça o cadastro ao seu gerente.'
       : 'Cadastre a primeira, ou importe uma planilha de representantes. As de um sistema parceiro aparecem na busca, se tiverem ordens.';
@@ -179,6 +180,22 @@ const Results = ({
           />
         </Section>
       )}
+      {pending.length > 0 && (
+        <Section title="À espera de aprovação">
+          <ul className="lines mandate-lines">
+            {pending.map(({ changeId, cnpj, name, isNew }) => (
+              <li key={`${changeId} ${cnpj}`}>
+                <Link to="/empresas/alteracoes/$changeId" params={{ changeId }}>
+                  {name}
+                </Link>
+                <small>
+                  {document(cnpj)} · {isNew ? 'primeiro cadastro' : 'alteração'}
+                </small>
+              </li>
+            ))}
+          </ul>
+        </Section>
+      )}
       {people.length > 0 && (
         <Section title="Pessoas">
           <Table
@@ -186,7 +203,11 @@ const Results = ({
             keyOf={(person) => `${person.document} ${person.company?.cnpj}`}
             className="mandate stacked"
             columns={[
-              { name: 'Nome', of: ({ name }) => name },
+              {
+                name: 'Nome',
+                of: ({ name, document: cpf }) =>
+                  cpf.length === 11 ? <PersonLink cpf={cpf} name={name} /> : name,
+              },
               { name: 'Documento', className: 'soft', of: (person) => document(person.document) },
               {
                 name: 'Empresa',

@@ -1,6 +1,7 @@
 import { getRouteApi, Link } from '@tanstack/react-router';
 import { useEffect, useState } from 'react';
 import type { CompanyMandate, OrderSummary } from '../../../../src/client/openapi.ts';
+import type { Names } from '../../../../src/shared/wording/mandates.ts';
 import { date, day, document, isoDay, money, shortInstant } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Documents, useUpload } from '../../parts/documents.tsx';
@@ -17,27 +18,33 @@ import { useDesk } from '../../session/session.tsx';
 import { stateWords } from '../../words/order-state.ts';
 import { CheckDocument } from './check-document.tsx';
 import { useClauseNames } from './clause-names.ts';
-import { NewGrantButton } from './editor/grant.tsx';
-import { AfterLapse, EntryLines } from './entry-state.tsx';
+import { EntryLines } from './entry-state.tsx';
 import { Instruments } from './instruments.tsx';
+import { Lapses } from './lapses.tsx';
 import { companiesLink, documentAddress, useIsClient } from './links.tsx';
 import { missingOf } from './missing-documents.ts';
-import { Approvals, Representatives } from './record-sections.tsx';
+import { CompanyPeople } from './people.tsx';
+import { NewPaperMenu, useMayEdit } from './proposal/links.tsx';
+import { Approvals } from './record-sections.tsx';
 import { RejectedChanges } from './rejected.tsx';
 import { SigningTable } from './signing-table.tsx';
 import { asStored, ReadingField, readingOf, readings, StatementButton } from './statement.tsx';
-import { lapseWords } from './words/findings.ts';
 import { namesWith } from './words/phrases.ts';
 import { ruleWords } from './words/rules.ts';
 import './companies.css';
 
 const route = getRouteApi('/empresas/$cnpj');
 
-/** A company's page: who may sign what, what expires soon, and the underlying records. */
+const tabs = [
+  [undefined, 'Resumo'],
+  ['regras', 'Regras e documentos'],
+  ['ordens', 'Ordens e assinaturas'],
+] as const;
+
+/** A company's page. It opens with who may sign what, what expires soon, and the people. */
 export const CompanyPage = () => {
   const { cnpj } = route.useParams();
-  const { dia, leitura } = route.useSearch();
-  const { may } = useDesk();
+  const { dia, leitura, aba } = route.useSearch();
   const isClient = useIsClient();
   const { data, error, isLoading, refetch } = useApiQuery('GET /v1/mandates/companies/{cnpj}', {
     path: { cnpj },
@@ -45,7 +52,7 @@ export const CompanyPage = () => {
     keep: true,
   });
   const clauses = useClauseNames();
-  const mayEdit = !isClient && may('mandates:write') && dia === undefined;
+  const mayEdit = useMayEdit();
   if (!data)
     return (
       <Page title={document(cnpj)} above={companiesLink}>
@@ -75,40 +82,70 @@ export const CompanyPage = () => {
       actions={
         <>
           <StatementButton view={data} />
-          {mayEdit && <NewGrantButton view={data} />}
           {mayEdit && (
-            <ButtonLink to="/empresas/$cnpj/editar" params={{ cnpj }}>
+            <ButtonLink to="/empresas/$cnpj/editar" params={{ cnpj }} variant="default">
               Propor alteração
             </ButtonLink>
           )}
+          {mayEdit && <NewPaperMenu cnpj={cnpj} />}
         </>
       }
       panel={<History view={data} dia={dia} />}
     >
       <Notices view={data} isOtherDay={dia !== undefined} />
-      <Section title="Quem assina">
-        <SigningTable signing={data.mergedSigning} names={names} />
-        {!data.isWhole && <p className="faint">As regras são extensas demais para listar todos os atos.</p>}
-      </Section>
-      <Lapses lapses={data.lapses} isWhole={data.isWhole} />
-      <Instruments view={data} names={names} />
-      <Representatives view={data} names={names} />
-      <Section title="Regras">
-        <ol className="lines mandate-lines">
-          <EntryLines
-            words={record.rules?.map((rule) => ruleWords(rule, names))}
-            states={data.states.rules}
-          />
-        </ol>
-        {!record.rules?.length && <p className="soft">Nenhuma regra cadastrada.</p>}
-      </Section>
-      <Approvals view={data} names={names} />
-      {!isClient && <CheckDocument cnpj={cnpj} />}
-      <CompanyDocuments view={data} isClient={isClient} />
-      <Orders view={data} isClient={isClient} />
+      <nav className="tabs" aria-label="Partes do cadastro">
+        {tabs.map(([name, label]) => (
+          <Link
+            key={label}
+            to="/empresas/$cnpj"
+            params={{ cnpj }}
+            search={{ dia, leitura, aba: name }}
+            activeOptions={{ exact: true, explicitUndefined: true }}
+            replace
+          >
+            {label}
+          </Link>
+        ))}
+      </nav>
+      {aba === 'regras' && <RulesAndPapers view={data} names={names} />}
+      {aba === 'ordens' && <Orders view={data} isClient={isClient} />}
+      {aba === 'ordens' && !isClient && <CheckDocument cnpj={cnpj} />}
+      {aba !== 'regras' && aba !== 'ordens' && <Summary view={data} names={names} />}
+      {(aba === 'regras' || (isClient && aba !== 'ordens')) && (
+        <CompanyDocuments view={data} isClient={isClient} />
+      )}
     </Page>
   );
 };
+
+type Part = { view: CompanyMandate; names: Names };
+
+const Summary = ({ view, names }: Part) => (
+  <>
+    <Section title="Quem assina">
+      <SigningTable signing={view.mergedSigning} names={names} />
+      {!view.isWhole && <p className="faint">As regras são extensas demais para listar todos os atos.</p>}
+    </Section>
+    <Lapses view={view} />
+    <CompanyPeople view={view} names={names} />
+  </>
+);
+
+const RulesAndPapers = ({ view, names }: Part) => (
+  <>
+    <Section title="Regras">
+      <ol className="lines mandate-lines">
+        <EntryLines
+          words={view.record.rules?.map((rule) => ruleWords(rule, names))}
+          states={view.states.rules}
+        />
+      </ol>
+      {!view.record.rules?.length && <p className="soft">Nenhuma regra cadastrada.</p>}
+    </Section>
+    <Approvals view={view} names={names} />
+    <Instruments view={view} names={names} />
+  </>
+);
 
 const NotStored = ({ cnpj, dia, mayEdit }: { cnpj: string; dia: string | undefined; mayEdit: boolean }) => (
   <Notice tone="off" title={dia ? `Não havia cadastro em ${date(dia)}` : 'Esta empresa não está cadastrada'}>
@@ -168,27 +205,6 @@ const Notices = ({ view, isOtherDay }: { view: CompanyMandate; isOtherDay: boole
     </>
   );
 };
-
-const Lapses = ({ lapses, isWhole }: Pick<CompanyMandate, 'lapses' | 'isWhole'>) => (
-  <Section title="Vence nos próximos 90 dias">
-    <Table
-      items={lapses}
-      keyOf={(lapse) => `${lapse.day} ${lapseWords(lapse)}`}
-      className="mandate stacked"
-      empty="Nada vence nos próximos 90 dias."
-      columns={[
-        { name: 'O que vence', of: lapseWords },
-        { name: 'Último dia', of: (lapse) => date(lapse.day) },
-        {
-          name: 'Depois',
-          of: ({ kind, losesQuorum }) => (
-            <AfterLapse kind={kind} losesQuorum={losesQuorum || (isWhole ? false : null)} />
-          ),
-        },
-      ]}
-    />
-  </Section>
-);
 
 const CompanyDocuments = ({
   view: { record, documents },
@@ -332,33 +348,45 @@ const History = ({
       )}
       <Section title="Histórico">
         <ul className="lines mandate-lines">
-          {history.map(({ version: number, since, author, approver, reason, document: sha256, isErased }) => (
-            <li key={number}>
-              <Link
-                to="/empresas/$cnpj"
-                params={{ cnpj: record.cnpj }}
-                search={{ dia: isoDay(new Date(since)), leitura: asStored }}
-              >
-                Versão {number}, {day(since)}
-              </Link>
-              {reason && <p>{reason}</p>}
-              {author && (
-                <small>
-                  {approver
-                    ? `Proposta por ${author.name ?? author.id}, aprovada por ${approver.name ?? approver.id}`
-                    : `Aplicada por ${author.id}, na linha de comando`}
-                  {isErased && '. Teve dados pessoais apagados'}
-                </small>
-              )}
-              {sha256 && (
-                <small>
-                  <a href={documentAddress(record.cnpj, sha256)} download>
-                    Documento da versão {number}
-                  </a>
-                </small>
-              )}
-            </li>
-          ))}
+          {history.map(
+            ({
+              version: number,
+              since,
+              author,
+              approver,
+              reason,
+              document: sha256,
+              isErased,
+              isCorrection,
+            }) => (
+              <li key={number}>
+                <Link
+                  to="/empresas/$cnpj"
+                  params={{ cnpj: record.cnpj }}
+                  search={{ dia: isoDay(new Date(since)), leitura: asStored }}
+                >
+                  Versão {number}, {day(since)}
+                </Link>
+                {isCorrection && <small>Correção de erro de digitação</small>}
+                {reason && <p>{reason}</p>}
+                {author && (
+                  <small>
+                    {approver
+                      ? `Proposta por ${author.name ?? author.id}, aprovada por ${approver.name ?? approver.id}`
+                      : `Aplicada por ${author.id}, na linha de comando`}
+                    {isErased && '. Teve dados pessoais apagados'}
+                  </small>
+                )}
+                {sha256 && (
+                  <small>
+                    <a href={documentAddress(record.cnpj, sha256)} download>
+                      Documento da versão {number}
+                    </a>
+                  </small>
+                )}
+              </li>
+            ),
+          )}
         </ul>
       </Section>
     </Panel>

@@ -7,10 +7,15 @@ import { saveFile } from '../../parts/save-file.ts';
  * instead of saving it as a file.
  */
 export const useDownload = () =>
-  useAction(async (path: string, query: Record<string, string>) => {
+  useAction(async (path: string, query: Record<string, string>, body?: object) => {
     const response = await fetch(`${path}?${new URLSearchParams(query)}`, {
       cache: 'no-store',
       redirect: 'error',
+      ...(body && {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify(body),
+      }),
     }).catch(() => {
       throw new ApiProblem({ type: 'no-answer', status: 0, title: 'no answer' });
     });

@@ -1,20 +1,11 @@
-import { Button } from '@mantine/core';
-import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
-import { useMemo, useState } from 'react';
+import { useParams, useSearch } from '@tanstack/react-router';
+import { useMemo } from 'react';
 import type { CompanyMandate, MandateCompany, MandateTemplate } from '../../../../src/client/openapi.ts';
-import type { ApiProblem, Violation } from '../../api/problem.ts';
-import { document } from '../../format.ts';
-import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
-import { AreaField, Violations } from '../../parts/field.tsx';
-import { Form } from '../../parts/form.tsx';
-import { FormErrors } from '../../parts/form-errors.tsx';
-import { Notice } from '../../parts/notice.tsx';
-import { Page, Panel } from '../../parts/page.tsx';
+import { Page } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
-import { useDraft } from '../../session/drafts.ts';
-import { useDesk } from '../../session/session.tsx';
+import { type Saved, WithSavedDraft } from '../../session/saved-drafts.tsx';
 import {
   choicesOf,
   formOf,
@@ -22,25 +13,28 @@ import {
   ownFields,
   recordOf,
   recordPointer,
-  shownViolations,
+  type Tables,
   tablesOf,
 } from './editor/company-form.ts';
-import { DocumentField, EditingContext, useEditing } from './editor/controls.tsx';
-import { DocumentView } from './editor/document-view.tsx';
-import { DraftImpact, DraftSigning } from './editor/draft-signing.tsx';
+import { DraftSigning } from './editor/draft-signing.tsx';
 import { InstrumentBoxes } from './editor/instrument-boxes.tsx';
 import { useOffered } from './editor/offered.ts';
 import { openQuestions, withReservedActs } from './editor/reserved-acts.ts';
 import { MoreFields, RowFields } from './editor/row-box.tsx';
-import { CompanyLink, companiesLink } from './links.tsx';
+import { type Row, textIn } from './editor/rows.ts';
+import { companiesLink } from './links.tsx';
+import { ChangeKind, changeKindPointer } from './proposal/change-kind.tsx';
+import { takersOf, withDocument } from './proposal/from-paper.ts';
+import { ProposalPage } from './proposal/proposal-page.tsx';
+import { useProposal } from './proposal/use-proposal.ts';
 import { type Rejected, RejectionNotice, useRejected } from './rejected.tsx';
 import { namesWith } from './words/phrases.ts';
 import { templateNames } from './words/rules.ts';
-import './companies.css';
 
-/** Proposes a new company, or a change to a stored one. */
+/** Proposes a new company, or any change to a stored one. */
 export const EditCompanyPage = () => {
   const { cnpj } = useParams({ strict: false });
+  const search = useSearch({ strict: false });
   const answer = useApiQuery('GET /v1/mandates/companies/{cnpj}', {
     path: { cnpj: cnpj ?? '' },
     when: cnpj !== undefined,
@@ -48,15 +42,18 @@ export const EditCompanyPage = () => {
   const templates = useApiQuery('GET /v1/mandates/templates');
   const { rejected, ...change } = useRejected();
   const view = answer.data;
+
+  const name = [
+    'empresa',
+    rejected?.id ?? cnpj ?? search.cnpj?.replace(/\W/g, '').slice(0, 14) ?? 'nova',
+  ].join('-');
   if (templates.data && change.isReady && (view || cnpj === undefined))
     return (
-      <Editor
-        key={draftName(view, rejected)}
-        view={view}
-        templates={templates.data.items}
-        rejected={rejected}
-      />
+      <WithSavedDraft key={name} name={name}>
+        {(saved) => <Editor view={view} templates={templates.data.items} rejected={rejected} saved={saved} />}
+      </WithSavedDraft>
     );
+
   return (
     <Page title={cnpj ? 'Propor alteração' : 'Nova empresa'} above={companiesLink}>
       <QueryResult to={templates} waiting="Carregando as cláusulas">
@@ -74,213 +71,102 @@ type Props = {
   view: CompanyMandate | undefined;
   templates: readonly MandateTemplate[];
   rejected: Rejected | undefined;
+  saved: Saved;
 };
 
-const draftName = (view: Props['view'], rejected: Props['rejected']): string =>
-  rejected
-    ? `correção ${rejected.id} ${rejected.correction.version}`
-    : `cadastro ${view?.record.cnpj} ${view?.version}`;
+const initialDraft = ({ view, rejected }: Props, tables: Tables, cnpj: string | undefined) => {
+  const opened = (rejected?.correction.content as MandateCompany | undefined) ?? view?.record;
+  const names = Object.entries(rejected?.records[0]?.names ?? {}).filter(([key]) =>
+    key.startsWith('sha256:'),
+  );
+  const proof = rejected?.document ? `sha256:${rejected.document.sha256}` : '';
+  const earlierKind = rejected?.isCorrection ? 'correction' : 'fact';
 
-const useProposal = ({ view, templates, rejected }: Props) => {
-  const { call } = useDesk();
-  const navigate = useNavigate();
+  return {
+    form: {
+      company: opened ? formOf(tables, opened) : newForm(tables, cnpj),
+      version: (rejected?.correction ?? view)?.version ?? 0,
+      kind: rejected ? earlierKind : '',
+    },
+    reason: rejected?.reason ?? (view ? '' : 'Cadastro inicial.'),
+    proof,
+    files: { ...Object.fromEntries(names), ...(rejected?.document && { [proof]: rejected.document.name }) },
+  };
+};
+
+const Editor = (props: Props) => {
+  const { view, templates, rejected, saved } = props;
   const { cnpj } = useSearch({ strict: false });
   const tables = useMemo(() => tablesOf(templates), [templates]);
-  const opened = (rejected?.correction.content as MandateCompany | undefined) ?? view?.record;
-  const initial = () => ({
-    form: opened ? formOf(tables, opened) : newForm(tables, cnpj),
-    reason: rejected?.reason ?? '',
-    proof: rejected?.document ? `sha256:${rejected.document.sha256}` : '',
+  const proposal = useProposal({
+    saved,
+    view,
+    title: view ? 'Propor alteração' : 'Nova empresa',
+    initial: () => initialDraft(props, tables, cnpj),
+    companyOf: ({ company }) => ({
+      name: textIn(company.values, 'name'),
+      cnpj: textIn(company.values, 'cnpj'),
+    }),
   });
-  const { state, setState, forget, wasRestored } = useDraft(draftName(view, rejected), initial);
-  const [isRestored, setRestored] = useState(wasRestored);
-  const typed = recordOf(tables, state.form);
-  const offered = useOffered(
-    typed.cnpj,
-    view?.documents ?? (rejected?.document ? [rejected.document] : []),
-    templates,
-  );
-  const record = withReservedActs(typed, state.form, offered);
+  const { company, version, kind } = proposal.form;
+  const onChange = (changed: Row): void => proposal.change((form) => ({ ...form, company: changed }));
 
-  const send = useChange(async () => {
-    const body = {
-      records: { companies: [record] },
-      basedOn: { [record.cnpj]: (rejected?.correction ?? view)?.version ?? 0 },
-      reason: state.reason,
-      document: state.proof || addedFile(view?.record, record),
-    };
-    const { id } = await call('POST /v1/mandates/changes', { body });
-    forget();
-    await navigate({ to: '/empresas/alteracoes/$changeId', params: { changeId: id } });
-  });
-  const [missing, setMissing] = useState<readonly Violation[]>([]);
-  const submit = (): void => {
-    const open = openQuestions(record, state.form, offered);
-    setMissing(open);
-    if (open.length === 0) void send.run();
-  };
-  const violations = useMemo(
-    () => (missing.length > 0 ? missing : shownViolations(send.problem?.violations)),
-    [missing, send.problem],
-  );
-
-  const change = (part: Partial<typeof state>): void => setState({ ...state, ...part });
-  const discard = (): void => {
-    setState(initial());
-    forget();
-    setMissing([]);
-    setRestored(false);
-  };
-  return {
-    ...state,
-    tables,
-    record,
-    offered,
-    send,
-    submit,
-    violations,
-    change,
-    discard: isRestored ? discard : undefined,
-  };
-};
-
-/**
- * Returns the first file attached to a legal instrument in the edited record that is not in the stored
- * record.
- */
-const addedFile = (before: MandateCompany | undefined, { instruments = [] }: MandateCompany) =>
-  instruments.find(
-    (one) => one.document && !before?.instruments?.some((old) => old.document === one.document),
-  )?.document;
-
-const Editor = ({ view, templates, rejected }: Props) => {
-  const { form, reason, proof, tables, record, offered, send, submit, violations, change, discard } =
-    useProposal({
-      view,
-      templates,
-      rejected,
-    });
-  const [shown, show] = useState(record.instruments?.find((one) => one.document)?.document);
+  const offered = useOffered(proposal.documents, templates);
+  const record = withReservedActs(recordOf(tables, company), company, offered);
   const choices = choicesOf(record, offered);
   const facts = Object.fromEntries(choices.facts.map(({ value, name }) => [value, name]));
   const own = {
     fields: ownFields.filter(({ name }) => !view || name !== 'cnpj'),
-    row: form,
+    row: company,
     place: recordPointer,
-    onChange: (changed: typeof form) => change({ form: changed }),
+    onChange,
   };
+  const unclassified =
+    view && kind === '' ? [{ pointer: changeKindPointer, message: 'required for this paper' }] : [];
+
   return (
-    <EditingContext value={{ choices, upload: offered.upload, show }}>
-      <Violations value={violations}>
-        <Form send={submit} className="panel-form">
-          <Page
-            title={view ? 'Propor alteração' : 'Nova empresa'}
-            above={view ? <CompanyLink {...view.record} /> : companiesLink}
-            about={view && document(record.cnpj)}
-            actions={<MoreFields {...own} of="Empresa" />}
-            panel={<Proposal record={record} shown={shown} busy={send.busy} />}
-          >
-            {rejected && <RejectionNotice change={rejected} />}
-            {discard && <RestoredDraft onDiscard={discard} />}
-            <Refusal problem={send.problem} violations={violations} isNew={!view} />
-            <RowFields {...own} />
-            <InstrumentBoxes
-              tables={tables}
-              form={form}
-              record={record}
-              names={namesWith({ ...facts, ...view?.names, ...templateNames(templates) }, record)}
-              onChange={own.onChange}
+    <ProposalPage
+      proposal={proposal}
+      record={record}
+      version={version}
+      choices={choices}
+      isCorrection={kind === 'correction'}
+      resubmits={rejected?.id}
+      unanswered={[...unclassified, ...openQuestions(record, company, offered)]}
+      takers={takersOf(tables, company, proposal.paper.source?.key, { isNewCompany: !view, onChange })}
+      onDocument={(reference) => {
+        proposal.change((form) => ({
+          ...form,
+          company: withDocument(tables, form.company, reference, !view),
+        }));
+        return !view;
+      }}
+      actions={<MoreFields {...own} of="Empresa" />}
+      lead={
+        <>
+          {rejected && <RejectionNotice change={rejected} />}
+          {view && (
+            <ChangeKind
+              value={kind}
+              onChange={(chosen) => proposal.change((form) => ({ ...form, kind: chosen }))}
             />
-            <Section title="Para quem aprova">
-              <div className="stack">
-                <AreaField
-                  label="Motivo"
-                  pointer="/reason"
-                  required
-                  maxLength={4_000}
-                  value={reason}
-                  onChange={(value) => change({ reason: value })}
-                />
-                <DocumentField
-                  label="Documento que comprova"
-                  pointer="/document"
-                  required={false}
-                  value={proof || (addedFile(view?.record, record) ?? '')}
-                  onChange={(value) => change({ proof: value })}
-                />
-              </div>
-            </Section>
-          </Page>
-        </Form>
-      </Violations>
-    </EditingContext>
-  );
-};
-
-const RestoredDraft = ({ onDiscard }: { onDiscard: () => void }) => (
-  <Notice tone="warn" title="Este é um rascunho que você não enviou">
-    <Button variant="default" size="xs" onClick={onDiscard}>
-      Descartar rascunho
-    </Button>
-  </Notice>
-);
-
-const Refusal = ({
-  problem,
-  violations,
-  isNew,
-}: {
-  problem: ApiProblem | undefined;
-  violations: ApiProblem['violations'];
-  isNew: boolean;
-}) =>
-  problem?.type === 'conflict' ? (
-    <Notice tone="bad" title="A proposta não foi enviada">
-      <p>
-        {isNew
-          ? 'Esta empresa já está cadastrada.'
-          : 'Nada foi alterado, ou o cadastro mudou enquanto você editava.'}
-      </p>
-    </Notice>
-  ) : (
-    <FormErrors problem={problem} violations={violations} />
-  );
-
-const Proposal = ({
-  record,
-  shown,
-  busy,
-}: {
-  record: MandateCompany;
-  shown: string | undefined;
-  busy: boolean;
-}) => {
-  const { documents } = useEditing().choices;
-  return (
-    <Panel
-      label="Proposta"
-      foot={
-        <div className="create">
-          <Button type="submit" loading={busy}>
-            Enviar para aprovação
-          </Button>
-          <p className="faint">Só passa a valer quando outra pessoa aprovar.</p>
-        </div>
+          )}
+        </>
       }
-    >
-      {shown && (
-        <DocumentView
-          key={shown}
-          cnpj={record.cnpj}
-          reference={shown}
-          name={documents.find(({ value }) => value === shown)?.name ?? 'Arquivo anexado'}
-        />
-      )}
-      <DraftImpact record={record}>
+      effects={
         <Section title="Quem poderia assinar hoje">
           <DraftSigning company={record} label="Quem assina pelo cadastro proposto" />
         </Section>
-      </DraftImpact>
-    </Panel>
+      }
+    >
+      <RowFields {...own} />
+      <InstrumentBoxes
+        tables={tables}
+        form={company}
+        record={record}
+        names={namesWith({ ...facts, ...view?.names, ...templateNames(templates) }, record)}
+        onChange={onChange}
+      />
+    </ProposalPage>
   );
 };

@@ -3,9 +3,9 @@ import { instrumentName, type Names } from '../../../../src/shared/wording/manda
 import { Section } from '../../parts/section.tsx';
 import { Table } from '../../parts/table.tsx';
 import { upperFirst } from '../../words/words.ts';
-import { EntryActions } from './editor/actions.tsx';
 import { EntryTerm } from './entry-state.tsx';
 import { documentAddress } from './links.tsx';
+import { FormLink } from './proposal/links.tsx';
 import { grantWords } from './words/entries.ts';
 
 /**
@@ -47,10 +47,27 @@ export const Instruments = ({ view, names }: { view: CompanyMandate; names: Name
           },
           {
             name: 'Vigência',
-            of: ({ index }) => (
+            of: ({ instrument, index }) => (
               <>
                 <EntryTerm state={view.states.instruments[index]} />
-                <EntryActions view={view} target={{ list: 'instruments', index }} />
+                {view.states.instruments[index]?.state !== 'revoked' && (
+                  <div className="entry-actions">
+                    {instrument.kind === 'procuracao' && (
+                      <FormLink
+                        cnpj={cnpj}
+                        form="renovacao"
+                        item={instrument.id}
+                        subject={instrumentName(instrument)}
+                      />
+                    )}
+                    <FormLink
+                      cnpj={cnpj}
+                      form="revogacao"
+                      item={instrument.id}
+                      subject={instrumentName(instrument)}
+                    />
+                  </div>
+                )}
               </>
             ),
           },

@@ -1,46 +1,37 @@
-import { Fragment } from 'react';
+import type { ReactNode } from 'react';
 import type { MandatePreview } from '../../../../src/client/openapi.ts';
 import { amountWords, type Names } from '../../../../src/shared/wording/mandates.ts';
 import { date } from '../../format.ts';
 import { Notice } from '../../parts/notice.tsx';
 import { Section } from '../../parts/section.tsx';
-import { StateWord, Verdict } from '../../parts/state.tsx';
+import { Verdict } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { RecordDifferences } from '../records/differences.tsx';
 import { useClauseNames } from './clause-names.ts';
+import { Differences } from './differences.tsx';
 import { Parameters } from './parameters.tsx';
 import { Combinations } from './signing-table.tsx';
 import { actWords, allButWords, withoutRepeats } from './words/acts.ts';
-import { itemWords } from './words/entries.ts';
 import { findingWords } from './words/findings.ts';
+import { headlineOf, peopleWords } from './words/headline.ts';
 
 const and = new Intl.ListFormat('pt-BR');
-
-const peopleWords = (people: readonly string[], one: string, many: string): string[] => {
-  if (people.length === 0) return [];
-  const named = people.length > 6 ? [...people.slice(0, 5), `mais ${people.length - 5}`] : people;
-  return [`${and.format(named)} ${people.length === 1 ? one : many}`];
-};
 
 /**
  * Shows who gains and who loses signing power through a proposed change, and the warnings about the resulting
  * mandate.
  */
 export const Impact = ({
-  preview: { name, differences, gains, loses, losesCosigner, acts, findings, isWhole, represents, names },
-  word = name,
+  preview,
+  word = preview.name,
+  isNumbered = false,
 }: {
   preview: MandatePreview;
   word?: string;
+  /** Whether the page numbers the rules, so that a warning can name one by its number. */
+  isNumbered?: boolean;
 }) => {
-  const effects = [
-    ...peopleWords(gains, 'ganha poder de assinar', 'ganham poder de assinar'),
-    ...peopleWords(
-      loses.filter((one) => !losesCosigner.includes(one)),
-      'perde poder de assinar',
-      'perdem poder de assinar',
-    ),
-  ];
+  const { differences, losesCosigner, acts, findings, isWhole, represents, names } = preview;
   const unchanged = isWhole
     ? 'As combinações de assinatura não mudam'
     : 'Não foi possível comparar todas as combinações';
@@ -54,7 +45,7 @@ export const Impact = ({
       <Verdict
         tone={acts.length > 0 || !isWhole || changesApprovals || undoesRevocation ? 'warn' : 'off'}
         word={word}
-        title={effects.join('; ') || (acts.length > 0 ? 'Mudam as combinações de assinatura' : unchanged)}
+        title={headlineOf(preview) || (acts.length > 0 ? 'Mudam as combinações de assinatura' : unchanged)}
         detail={[
           !isWhole && 'A lista é parcial: confira o que muda no cadastro.',
           ...peopleWords(losesCosigner, 'perde um cossignatário.', 'perdem um cossignatário.'),
@@ -68,14 +59,22 @@ export const Impact = ({
           .filter(Boolean)
           .join(' ')}
       />
-      <Warnings findings={findings} names={names} />
+      <Warnings findings={findings} names={names} isNumbered={isNumbered} />
     </>
   );
 };
 
-const Warnings = ({ findings, names }: Pick<MandatePreview, 'findings' | 'names'>) => {
+const Warnings = ({
+  findings,
+  names,
+  isNumbered = false,
+}: Pick<MandatePreview, 'findings' | 'names'> & { isNumbered?: boolean }) => {
   const warnings = [
-    ...new Set(findings.filter(({ severity }) => severity !== 'info').map((one) => findingWords(one, names))),
+    ...new Set(
+      findings
+        .filter(({ severity }) => severity !== 'info')
+        .map((one) => findingWords(one, names, isNumbered)),
+    ),
   ];
   return (
     warnings.length > 0 && (
@@ -90,8 +89,16 @@ const Warnings = ({ findings, names }: Pick<MandatePreview, 'findings' | 'names'
   );
 };
 
-/** Shows every effect of a proposed change on one record. */
-export const RecordPreview = ({ preview, names }: { preview: MandatePreview; names: Names }) => {
+/** Shows every effect of a proposed change on one record. `children` follow a company's headline. */
+export const RecordPreview = ({
+  preview,
+  names,
+  children,
+}: {
+  preview: MandatePreview;
+  names: Names;
+  children?: ReactNode;
+}) => {
   const { acts, differences } = preview;
   const known = { ...useClauseNames(), ...preview.names, ...names };
   if (preview.kind !== 'companies')
@@ -105,6 +112,7 @@ export const RecordPreview = ({ preview, names }: { preview: MandatePreview; nam
   return (
     <>
       <Impact preview={preview} />
+      {children}
       {acts.length > 0 && (
         <Section title="O que muda nas assinaturas">
           <Table
@@ -143,21 +151,7 @@ export const RecordPreview = ({ preview, names }: { preview: MandatePreview; nam
         </Section>
       )}
       <Section title={`O que muda no cadastro de ${preview.name}`}>
-        <ul className="lines mandate-lines">
-          {differences.map(({ section, before, after }) => (
-            <li key={JSON.stringify([before, after])} className="difference">
-              {[before, after].map(
-                (item, isAfter) =>
-                  item && (
-                    <Fragment key={isAfter ? 'after' : 'before'}>
-                      <StateWord tone={isAfter ? 'good' : 'bad'}>{isAfter ? 'Entra' : 'Sai'}</StateWord>
-                      <span>{itemWords(section, item, known) || '–'}</span>
-                    </Fragment>
-                  ),
-              )}
-            </li>
-          ))}
-        </ul>
+        <Differences differences={differences} names={known} />
       </Section>
     </>
   );

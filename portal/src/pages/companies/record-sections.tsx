@@ -2,55 +2,15 @@ import { Button } from '@mantine/core';
 import { useState } from 'react';
 import type { CompanyMandate } from '../../../../src/client/openapi.ts';
 import type { Names } from '../../../../src/shared/wording/mandates.ts';
-import { date, document, money } from '../../format.ts';
+import { date, money } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { Confirm } from '../../parts/confirm.tsx';
 import { Section } from '../../parts/section.tsx';
-import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
-import { upperFirst } from '../../words/words.ts';
-import { EntryActions } from './editor/actions.tsx';
-import { EntryLines, EntryTerm } from './entry-state.tsx';
-import { approvalWords, limitWords, roleWords } from './words/entries.ts';
+import { EntryLines } from './entry-state.tsx';
+import { approvalWords } from './words/entries.ts';
 
 type Props = { view: CompanyMandate; names: Names };
-
-export const Representatives = ({ view, names }: Props) => (
-  <Section title="Representantes">
-    <Table
-      items={(view.record.people ?? []).map((entry, index) => ({ ...entry, index }))}
-      keyOf={({ index }) => index}
-      className="mandate stacked"
-      empty="Nenhum representante cadastrado."
-      columns={[
-        {
-          name: 'Nome',
-          of: ({ name, cpf, cnpj }) => (
-            <>
-              {name}
-              <small>{document(cpf ?? cnpj ?? '')}</small>
-            </>
-          ),
-        },
-        { name: 'Cargo', of: (entry) => upperFirst(roleWords(entry)) },
-        {
-          name: 'Mandato',
-          of: ({ index }) => (
-            <>
-              <EntryTerm state={view.states.people[index]} />
-              <EntryActions view={view} target={{ list: 'people', index }} />
-            </>
-          ),
-        },
-        {
-          name: 'Alçada e ressalvas',
-          className: 'soft',
-          of: (entry) => upperFirst(limitWords(entry, names).join('; ')),
-        },
-      ]}
-    />
-  </Section>
-);
 
 const outcomes: Names = {
   applies: 'vale',

@@ -13,7 +13,8 @@ type Reading = CompanyMandate['reading'];
 export const readings = {
   known: {
     name: 'Como se sabe hoje',
-    meaning: 'Como se sabe hoje: inclui posses, términos e revogações registrados depois desse dia.',
+    meaning:
+      'Como se sabe hoje: inclui posses, términos, revogações e correções registrados depois desse dia.',
   },
   stored: {
     name: 'Como estava no cadastro',

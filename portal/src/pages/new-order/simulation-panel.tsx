@@ -8,6 +8,7 @@ import { headlineWords, type State } from '../../words/order-state.ts';
 import { problemWords } from '../../words/problems.ts';
 import { partyName } from '../../words/words.ts';
 import type { NewOrderState } from './form.ts';
+import { PendingChanges } from './pending-changes.tsx';
 import { SameOrder } from './same-order.tsx';
 import type { Simulated } from './simulation.ts';
 
@@ -100,6 +101,7 @@ export const SimulationPanel = ({
           />
         )}
       </div>
+      <PendingChanges document={state.requester.document} />
       {!shown && !failure && <p className="soft">{advice({ state, missing, violations })}</p>}
       {shown?.parties.map((party) => (
         <Section

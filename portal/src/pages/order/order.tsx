@@ -11,6 +11,7 @@ import { useDesk } from '../../session/session.tsx';
 import { archiveAge } from '../../words/archive-age.ts';
 import { verdictOf } from '../../words/order-state.ts';
 import { partyName } from '../../words/words.ts';
+import { Authorisations } from './authorisations.tsx';
 import { CompanyLinks } from './company-links.tsx';
 import { Inquiries } from './inquiries.tsx';
 import { isOpen, OrderActions } from './order-actions.tsx';
@@ -85,6 +86,7 @@ export const OrderPage = () => {
       {order.parties.map((party) => (
         <PartySection key={`${party.role} ${party.document}`} order={order} party={party} />
       ))}
+      <Authorisations order={order} />
       <Papers order={order} />
       <SignedDocuments order={order} />
     </Page>

@@ -1,19 +1,20 @@
 import type { Order, OrderParty, PresentedPerson } from '../../../../src/client/openapi.ts';
 import { rejectionWords } from '../../../../src/shared/wording/history.ts';
-import { count, date, instantInWords } from '../../format.ts';
-import { NotifyCompany } from '../../parts/notify-company.tsx';
+import { date, instantInWords } from '../../format.ts';
+import { CopyExplanation, NotifyCompany } from '../../parts/notify-company.tsx';
 import { StandingGlyph } from '../../parts/people.tsx';
 import { Section } from '../../parts/section.tsx';
 import { Glyph } from '../../parts/state.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { remedyText } from '../../words/decision.ts';
 import { partyName } from '../../words/words.ts';
+import { Combinations } from '../companies/signing-table.tsx';
 import { MandateLink } from './company-links.tsx';
 import { Grounds } from './grounds.tsx';
 import './party-section.css';
 
-/** Maximum number of signer combinations shown as columns. The rest are listed below the table. */
-const maxOptions = 5;
+/** Maximum number of signer combinations shown as columns. More are stated as a rule, such as "dois entre…". */
+const maxOptions = 3;
 
 type Props = { order: Order; party: OrderParty };
 
@@ -98,7 +99,10 @@ export const PartySection = ({ order, party }: Props) => {
         title={titleOf({ order, party })}
         aside={
           hasButton ? (
-            <NotifyCompany order={order} variant="default" size="xs" />
+            <div className="actions">
+              {party.presentation.remedies.length > 0 && <CopyExplanation order={order} />}
+              <NotifyCompany order={order} variant="default" size="xs" />
+            </div>
           ) : (
             party.role === 'guarantor' && party.type === 'company' && <MandateLink cnpj={party.document} />
           )
@@ -137,9 +141,19 @@ export const PartySection = ({ order, party }: Props) => {
 /** The table of a party's people, with a column for each combination that may sign. */
 const Signers = ({ order, party }: Props) => {
   const { people, combinations, combinationsTotal } = party.presentation;
-  const options = order.presentation.signable ? combinations.slice(0, maxOptions) : [];
+  const { signable } = order.presentation;
+  const options = signable && combinationsTotal <= maxOptions ? combinations : [];
+  const nameOf = (id: string): string =>
+    party.people.find((person) => person.id === id)?.name ?? 'pessoa sem nome';
+
   return (
     <>
+      {signable && combinationsTotal > maxOptions && (
+        <Combinations
+          sets={combinations.map(({ people: set }) => set.map(nameOf))}
+          total={combinationsTotal}
+        />
+      )}
       <Table
         className="signers"
         label={titleOf({ order, party })}
@@ -172,16 +186,6 @@ const Signers = ({ order, party }: Props) => {
           })),
         ]}
       />
-      {options.length > 0 && combinationsTotal > options.length && (
-        <details className="fold">
-          <summary>E mais {count(combinationsTotal - options.length)}</summary>
-          <ul className="more-options">
-            {combinations.slice(maxOptions).map(({ people: set, text }) => (
-              <li key={set.join()}>{text}</li>
-            ))}
-          </ul>
-        </details>
-      )}
     </>
   );
 };

@@ -32,7 +32,7 @@ type Loaded = {
 
 const KindLink = ({ kind }: { kind: RecordKind }) => (
   <Link to="/cadastros" search={{ aba: recordKinds[kind].slug }} activeOptions={{ exact: true }}>
-    Cadastros / {recordKinds[kind].plural}
+    Áreas e tabelas / {recordKinds[kind].plural}
   </Link>
 );
 

@@ -28,7 +28,7 @@ export const RecordsPage = () => {
   const { slug, newOne } = recordKinds[kind];
   return (
     <Page
-      title="Cadastros"
+      title="Áreas e tabelas"
       panel={
         kind === 'areas' &&
         item && (

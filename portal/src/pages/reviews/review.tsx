@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import type { Order, OrderParty, ReviewQuestion } from '../../../../src/client/openapi.ts';
-import { date, day, instantInWords } from '../../format.ts';
+import { date, day, instantInWords, wholeDocument } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Documents } from '../../parts/documents.tsx';
 import { useAreaNames, useNames } from '../../parts/names.ts';
@@ -11,8 +11,10 @@ import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { Facts, Section } from '../../parts/section.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
 import { actWords, partyName, upperFirst } from '../../words/words.ts';
+import { useIsClient } from '../companies/links.tsx';
 import { maritalWords } from '../new-order/civil-form.ts';
 import { Answers } from './answers.tsx';
+import { AttachedAuthorisations, ReviewOwner } from './handover.tsx';
 import { isAboutSignature, keyOf } from './review-form.ts';
 
 /** The review of one order: its details on the left, the questions on the right. */
@@ -26,6 +28,7 @@ export const Review = ({
   hasNext: boolean;
 }) => {
   const nameOf = useNames();
+  const isStaff = !useIsClient();
   const found = useApiQuery('GET /v1/orders/{orderKey}', { path: { orderKey } });
   const asked = useApiQuery('GET /v1/orders/{orderKey}/review', { path: { orderKey } });
   const order = found.data;
@@ -56,6 +59,7 @@ export const Review = ({
           </p>
         </Notice>
       )}
+      {isWaiting && isStaff && <ReviewOwner order={order} />}
       {questions.length > 0 && (
         <Section title="O que está em dúvida">
           <div className="stack">
@@ -65,6 +69,7 @@ export const Review = ({
           </div>
         </Section>
       )}
+      {isStaff && <AttachedAuthorisations orderKey={orderKey} />}
       {questions.some(isAboutSignature) && <SignedFiles orderKey={orderKey} />}
       {documents.length > 0 && (
         <Section title="Documentos">
@@ -151,22 +156,19 @@ const quoteOf = (question: ReviewQuestion, order: Order): [text: string, source:
 
 type Details = NonNullable<Extract<ReviewQuestion, { kind: 'fact' }>['declared']>;
 
-/** CPFs are shown whole, because the reviewer compares them with the documents. */
-const wholeCpf = (cpf: string): string => cpf.replace(/(\d{3})(\d{3})(\d{3})/, '$1.$2.$3-');
-
 /** Everything that the order says about a guarantor, for the reviewer to confirm. */
 const Declared = ({ party, spouse, ...details }: Details & { party: OrderParty | undefined }) => (
   <div className="box stack">
     <strong>Dados do garantidor {party && partyName(party)}, informados na ordem</strong>
     <Facts
       rows={[
-        ['CPF', wholeCpf(details.document)],
+        ['CPF', wholeDocument(details.document)],
         ['Nome', details.name],
         ['Data de nascimento', details.birthDate && date(details.birthDate)],
         ['E-mail', details.email],
         ['Estado civil', details.maritalStatus && maritalWords[details.maritalStatus]],
         ['Cônjuge', spouse?.name],
-        ['CPF do cônjuge', spouse && wholeCpf(spouse.document)],
+        ['CPF do cônjuge', spouse && wholeDocument(spouse.document)],
         ['E-mail do cônjuge', spouse?.email],
         ['Assinatura do cônjuge', details.spouseSigns ? 'Pedida pela ordem' : null],
       ]}

@@ -4,6 +4,7 @@ import { Link, useNavigate, useParams } from '@tanstack/react-router';
 import type { ResponseOf } from '../../api/client.ts';
 import { counted, money } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { colleagueName } from '../../parts/owner.tsx';
 import { Page, WithList } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { StateWord } from '../../parts/state.tsx';
@@ -95,7 +96,11 @@ const doubtWords = ({ reservations, rules }: Item['doubts']): string => {
 
 const QueueItem = ({ item, isCurrent }: { item: Item; isCurrent: boolean }) => {
   const { tone, word } = deadline(item.decideBy);
-  const about = [doubtWords(item.doubts), item.amountCents !== null && money(item.amountCents)];
+  const about = [
+    doubtWords(item.doubts),
+    item.amountCents !== null && money(item.amountCents),
+    item.owner && `com ${colleagueName(item.owner)}`,
+  ];
   return (
     <Link
       to="/revisao/$orderKey"

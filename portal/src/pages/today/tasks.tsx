@@ -14,7 +14,7 @@ import { flowState, problemSentences } from '../flows/flow-words.ts';
 import { FlowLink, useFlows } from '../flows/links.tsx';
 import { type OrderSearch, orderQuery } from '../orders/order-query.ts';
 
-export type Task = { key: string; link: ReactNode; about: string; state: State };
+export type Task = { key: string; link: ReactNode; about: string; state: State; action?: ReactNode };
 
 /** One list of the first screen. */
 export type TaskList = {
@@ -34,7 +34,8 @@ export type TaskList = {
 const longWaitDays = 3;
 const recentDays = 7;
 
-const joined = (...parts: (string | false | null | undefined)[]): string => parts.filter(Boolean).join(' · ');
+export const joined = (...parts: (string | false | null | undefined)[]): string =>
+  parts.filter(Boolean).join(' · ');
 
 const daysAgo = (days: number): string | undefined => startOfDay(isoDay(new Date()), -days);
 
@@ -70,8 +71,13 @@ const useReviews = (): TaskList => {
   const isOthers = ({ createdBy }: Pick<OrderSummary, 'createdBy'>): boolean => createdBy.id !== person.id;
   const tasks = [
     ...(orders.data?.items ?? [])
-      .filter(isOthers)
-      .map((order) => orderTask(order, deadline(order.decideBy), { to: '/revisao/$orderKey' })),
+      .filter((order) => isOthers(order) && (order.owner?.id ?? person.id) === person.id)
+      .map((order) =>
+        orderTask(order, deadline(order.decideBy), {
+          to: '/revisao/$orderKey',
+          note: order.owner ? 'com você' : '',
+        }),
+      ),
     ...(documents.data?.items ?? [])
       .filter(isOthers)
       .map((order) => orderTask(order, { tone: 'warn', word: 'Documento assinado' })),
@@ -96,7 +102,7 @@ const useReviews = (): TaskList => {
   };
 };
 
-const changeLink = ({ id, subjects }: MandateChangeSummary) => (
+export const changeLink = ({ id, subjects }: MandateChangeSummary) => (
   <Link to="/empresas/alteracoes/$changeId" params={{ changeId: id }}>
     {subjects[0]}
     {subjects.length > 1 && ` e mais ${subjects.length - 1}`}
@@ -111,13 +117,26 @@ const useChanges = (): TaskList[] => {
   const { items = [], received = [], returned = [], next = null } = changes.data ?? {};
 
   const toApprove = items
-    .filter(({ author }) => mayApprove && author.id !== person.id)
+    .filter(({ author, contributors }) => mayApprove && ![author.id, ...contributors].includes(person.id))
     .map(
       (change): Task => ({
         key: change.id,
         link: changeLink(change),
         about: joined(change.reason, change.author.name ?? change.author.id),
         state: { tone: 'warn', word: `proposta ${instantAfterVerb(change.proposedAt)}` },
+      }),
+    );
+  const own = items
+    .filter(({ owner }) => owner.id === person.id)
+    .toReversed()
+    .map(
+      (change): Task => ({
+        key: change.id,
+        link: changeLink(change),
+        about: change.reason,
+        state: change.isOutdated
+          ? { tone: 'bad', word: 'O cadastro mudou: refaça' }
+          : { tone: 'off', word: `enviada ${instantAfterVerb(change.proposedAt)}` },
       }),
     );
   const toCorrect = returned.map(
@@ -145,6 +164,13 @@ const useChanges = (): TaskList[] => {
       tasks: toApprove,
       isCut: next !== null,
       queries: [changes],
+    },
+    {
+      name: 'propostas',
+      title: 'Suas propostas à espera de aprovação',
+      tasks: own,
+      isCut: next !== null,
+      queries: [],
     },
     {
       name: 'documentos',

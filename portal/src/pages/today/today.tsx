@@ -11,6 +11,7 @@ import { Waiting } from '../../parts/waiting.tsx';
 import { useUnsent } from '../../session/drafts.ts';
 import { FirstSteps, useSetup } from '../records/first-steps.tsx';
 import { type TaskList, useTaskLists } from './tasks.tsx';
+import { useSavedDrafts, useTeamWork } from './team.tsx';
 import { Unsent } from './unsent.tsx';
 import './today.css';
 
@@ -22,7 +23,7 @@ const maxShown = 5;
 export const TodayPage = () => {
   const { lista } = route.useSearch();
   const setup = useSetup();
-  const lists = useTaskLists();
+  const lists = [useSavedDrafts(), ...useTaskLists(), useTeamWork()];
   const unsent = useUnsent();
   const queries = lists.flatMap((list) => list.queries);
   const isLoading = queries.some((query) => query.isLoading);
@@ -91,13 +92,14 @@ const Tasks = ({ name, title, scope, tasks, page, isCut, isWhole }: TaskList & {
       </span>
     </div>
     <ul>
-      {tasks.slice(0, isWhole ? undefined : maxShown).map(({ key, link, about, state }) => (
-        <li key={key}>
+      {tasks.slice(0, isWhole ? undefined : maxShown).map(({ key, link, about, state, action }) => (
+        <li key={key} className={action ? 'with-action' : undefined}>
           <strong>{unbroken(link)}</strong>
           <span className="soft">{unbroken(about)}</span>
           <StateWord tone={state.tone} detail={state.detail}>
             {unbroken(state.word)}
           </StateWord>
+          {action}
         </li>
       ))}
     </ul>

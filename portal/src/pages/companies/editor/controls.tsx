@@ -10,15 +10,19 @@ import {
   SwitchField,
   TextField,
 } from '../../../parts/field.tsx';
+import type { PaperText } from '../../../parts/paper/text.ts';
+import { StateWord } from '../../../parts/state.tsx';
 import { type Choices, type Field, isExclusive, textIn, textsIn, type Value, type Values } from './rows.ts';
 
 /** The context that the editor page provides to its form controls. */
 export type Editing = {
   readonly choices: Choices;
-  /** Stores a file and returns its reference. Undefined until the company has a CNPJ. */
-  readonly upload: ((file: File) => Promise<string>) | undefined;
-  /** Shows a document beside the form, if the page has room for one. */
-  readonly show?: (reference: string) => void;
+  /** Attaches a file and returns its reference. */
+  readonly upload: (file: File) => Promise<string>;
+  /** Shows a document beside the form. */
+  readonly show: (reference: string) => void;
+  /** The texts of the documents that have been shown. */
+  readonly texts: readonly PaperText[];
 };
 
 export const EditingContext = createContext<Editing | null>(null);
@@ -133,10 +137,10 @@ const Several = ({
 export const DocumentField = (field: Omit<Picked, 'options'>) => {
   const { choices, upload, show } = useEditing();
   const [uploaded, setUploaded] = useState<string>();
-  const sending = useUpload('Anexar arquivo', async (file) => setUploaded(await upload?.(file)));
+  const sending = useUpload('Anexar arquivo', async (file) => setUploaded(await upload(file)));
   const choose = (reference: string): void => {
     field.onChange(reference);
-    if (reference) show?.(reference);
+    if (reference) show(reference);
   };
   // The component may re-render during the upload, so an effect applies the result with the latest handlers.
   // biome-ignore lint/correctness/useExhaustiveDependencies: runs once for each upload
@@ -149,8 +153,8 @@ export const DocumentField = (field: Omit<Picked, 'options'>) => {
     <div className="stack wide">
       <div className="document-field">
         <Pick {...field} options={choices.documents} empty="Nenhum" onChange={choose} />
-        {upload ? sending.button : <small>Informe o CNPJ para anexar.</small>}
-        {show && field.value !== '' && (
+        {sending.button}
+        {field.value !== '' && (
           <Button variant="subtle" size="xs" onClick={() => show(field.value)}>
             Ver
           </Button>
@@ -166,21 +170,25 @@ export const Control = ({
   field: { name, label, control, required = false, hint, options = [], first = [], empty, other },
   values,
   pointer,
+  isMissing,
   onChange,
 }: {
   field: Field;
+  /** Whether the value is not in the document's text. */
+  isMissing: boolean;
   values: Values;
   pointer: string;
   onChange: (value: Value) => void;
 }) => {
   const { choices } = useEditing();
   const value = textIn(values, name);
+  const usualHint = typeof hint === 'function' ? hint(values) : hint;
   const shared = {
     label,
     pointer,
     required,
     onChange,
-    hint: typeof hint === 'function' ? hint(values) : hint,
+    hint: isMissing ? <StateWord tone="warn">Não consta do documento</StateWord> : usualHint,
   };
   const listed = {
     options: [...first, ...(typeof options === 'string' ? choices[options] : options)],

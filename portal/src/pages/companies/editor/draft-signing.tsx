@@ -1,9 +1,12 @@
 import { useDebouncedValue } from '@mantine/hooks';
 import type { ReactNode } from 'react';
 import type { MandateCompany } from '../../../../../src/client/openapi.ts';
+import type { Body } from '../../../api/client.ts';
 import { useApiQuery } from '../../../parts/api-query.ts';
+import { Notice } from '../../../parts/notice.tsx';
 import { ProblemNotice } from '../../../parts/problem-notice.tsx';
 import { violationWords } from '../../../words/violations.ts';
+import { CompanyLink } from '../links.tsx';
 import { Impact } from '../preview.tsx';
 import { SigningTable } from '../signing-table.tsx';
 
@@ -44,6 +47,8 @@ const entryNames: Readonly<Record<string, string>> = {
   approvals: 'Aprovação',
 };
 
+export type DraftOptions = Omit<Body<'POST /v1/mandates/changes/preview'>, 'records'>;
+
 type Labels = Readonly<Record<string, string>>;
 
 const missingWords = ({ pointer, message }: { pointer: string; message: string }, labels: Labels): string => {
@@ -58,37 +63,52 @@ const missingWords = ({ pointer, message }: { pointer: string; message: string }
  */
 export const DraftImpact = ({
   record,
-  labels = {},
+  labels,
+  options,
   children,
 }: {
   record: MandateCompany;
+  options: DraftOptions;
   /**
    * Labels that error messages use for instruments or representatives that have no number on screen, keyed by
    * their path in the record, such as `people/4`.
    */
-  labels?: Labels;
+  labels?: Labels | undefined;
   children?: ReactNode;
 }) => {
   const settled = useSettled(record);
   const { data, error, refetch } = useApiQuery('POST /v1/mandates/changes/preview', {
-    body: { records: { companies: [settled] } },
+    body: { records: { companies: [settled] }, ...options },
     keep: true,
     when: settled.cnpj.length === 14,
   });
+  if (error?.type === 'conflict')
+    return (
+      <Notice
+        tone="bad"
+        title={
+          options.basedOn?.[record.cnpj]
+            ? 'Outra proposta aprovada já mudou os mesmos dados'
+            : 'Esta empresa já está cadastrada'
+        }
+      >
+        <CompanyLink cnpj={record.cnpj} name="Ver o cadastro atual" />
+      </Notice>
+    );
   if (error && error.type !== 'validation-failed') return <ProblemNotice problem={error} retry={refetch} />;
   const isValid = data !== undefined && !error && settled.cnpj.length === 14;
   const [preview] = data?.records ?? [];
   return (
     <>
       <div role="status" className="stack">
-        {isValid && preview && <Impact preview={preview} word="Com esta alteração" />}
+        {isValid && preview && <Impact preview={preview} word="Com esta alteração" isNumbered={!labels} />}
         {isValid && !preview && <p className="soft">Nada foi alterado ainda.</p>}
         {!isValid && (
           <p className="soft">Preencha os campos para ver quem ganha e quem perde poder de assinar.</p>
         )}
         {error && (
           <ul className="dotted soft">
-            {[...new Set(error.violations.map((one) => missingWords(one, labels)))]
+            {[...new Set(error.violations.map((one) => missingWords(one, labels ?? {})))]
               .slice(0, 4)
               .map((words) => (
                 <li key={words}>{words}</li>

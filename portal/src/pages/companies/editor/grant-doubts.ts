@@ -41,13 +41,15 @@ export const termQuestion: Field = {
 export const grantorsQuestion = (needed: number): Field => ({
   ...question(
     'grantorsAnswer',
-    `Pelo cadastro, outorgar procuração exige ${needed} pessoas. Esta vale com menos?`,
+    `Procurações desta empresa levam ${needed} assinaturas, e você informou menos. Esta vale assim?`,
     'Sim, conferi: quem a assinou podia outorgá-la naquela data',
   ),
   hint: 'Se mais pessoas a assinaram, informe todas em “Quem outorgou”.',
   when: (values) =>
     needed > 1 &&
     !textIn(values, 'delegatedFrom') &&
+    // An empty form does not ask yet.
+    (values.issued !== '' || textsIn(values, 'grantedBy').some(Boolean)) &&
     new Set(textsIn(values, 'grantedBy').filter(Boolean)).size < needed,
 });
 

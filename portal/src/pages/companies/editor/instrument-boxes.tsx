@@ -42,9 +42,9 @@ type Focus = { rule: number | undefined; onRule: (id: number) => void };
 
 /**
  * Renders each of the company's instruments with its representatives, rules and approvals, followed by the
- * entries that cite no instrument.
+ * entries that cite no instrument. With `only`, it renders just the last instrument, under that title.
  */
-export const InstrumentBoxes = (props: Props) => {
+export const InstrumentBoxes = ({ only, ...props }: Props & { only?: string }) => {
   const { tables, form, onChange } = props;
   const { show, choices } = useEditing();
   const [rule, onRule] = useState<number>();
@@ -52,32 +52,36 @@ export const InstrumentBoxes = (props: Props) => {
   const hasLoose = entryLists.some((list) =>
     rowsIn(form.values, list).some(({ values }) => !values.instrument),
   );
+
+  const boxOf = (row: Row, index: number) => (
+    <RowBox
+      key={row.id}
+      title={only ?? `Instrumento ${index + 1}`}
+      about={textIn(row.values, 'id').replace(/^instrumento-\d+$/, '')}
+      className="box instrument"
+      fields={tables.instruments.fields}
+      row={row}
+      place={`${recordPointer}/instruments/${index}`}
+      onChange={(changed) => onChange(withInstrument(form, row, changed))}
+      onRemove={only ? undefined : () => onChange(withInstrument(form, row))}
+      onFocus={() => row.values.document && show(textIn(row.values, 'document'))}
+    >
+      <Entries {...props} instrument={row} rule={rule} onRule={onRule} />
+      <RowFields
+        fields={reservedActFields(form, row, choices)}
+        row={row}
+        place={`${recordPointer}/instruments/${index}`}
+        onChange={(changed) => onChange(withInstrument(form, row, changed))}
+      />
+    </RowBox>
+  );
+  if (only) return instruments.slice(-1).map((row) => boxOf(row, instruments.length - 1));
+
   return (
     <>
       <Section title="Instrumentos">
         <div className="stack">
-          {instruments.map((row, index) => (
-            <RowBox
-              key={row.id}
-              title={`Instrumento ${index + 1}`}
-              about={textIn(row.values, 'id').replace(/^instrumento-\d+$/, '')}
-              className="box instrument"
-              fields={tables.instruments.fields}
-              row={row}
-              place={`${recordPointer}/instruments/${index}`}
-              onChange={(changed) => onChange(withInstrument(form, row, changed))}
-              onRemove={() => onChange(withInstrument(form, row))}
-              onFocus={() => row.values.document && show?.(textIn(row.values, 'document'))}
-            >
-              <Entries {...props} instrument={row} rule={rule} onRule={onRule} />
-              <RowFields
-                fields={reservedActFields(form, row, choices)}
-                row={row}
-                place={`${recordPointer}/instruments/${index}`}
-                onChange={(changed) => onChange(withInstrument(form, row, changed))}
-              />
-            </RowBox>
-          ))}
+          {instruments.map(boxOf)}
           <div className="actions">
             {(['procuracao', 'substabelecimento', 'ata'] as const).map((kind) => (
               <AddButton key={kind} onClick={() => onChange(addInstrument(tables, form, kind))}>

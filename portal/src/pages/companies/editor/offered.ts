@@ -1,10 +1,9 @@
-import { useState } from 'react';
-import type { MandateDocument, MandateTemplate } from '../../../../../src/client/openapi.ts';
+import type { MandateTemplate } from '../../../../../src/client/openapi.ts';
 import { useApiQuery } from '../../../parts/api-query.ts';
 import type { Option } from '../../../parts/field.tsx';
 import { useDesk } from '../../../session/session.tsx';
 import type { Offered } from './company-form.ts';
-import { bundleSeparator, type Editing } from './controls.tsx';
+import { bundleSeparator } from './controls.tsx';
 
 const optionsOf = (items: readonly { key: string; name: string }[] = []) =>
   items.map(({ key, name }) => ({ value: key, name }));
@@ -23,32 +22,20 @@ const withBundles = (powers: readonly Option[]): Option[] => [
   ...powers,
 ];
 
-/** Loads the option lists of the form's fields, and returns them with a function that uploads a document. */
+/** Loads the option lists of the form's fields. */
 export const useOffered = (
-  cnpj: string,
-  stored: Offered['documents'],
+  documents: Offered['documents'],
   templates: readonly MandateTemplate[] = [],
-): Offered & Pick<Editing, 'upload'> => {
-  const { call, may } = useDesk();
+): Offered => {
+  const { may } = useDesk();
   // Prefer `/v1/domains`: it lists the keys that orders use, which may come from a partner system. Users who
   // cannot read orders get `/v1/mandates/catalog` instead.
   const domains = useApiQuery('GET /v1/domains', { when: may('orders:read') }).data;
   const catalog = useApiQuery('GET /v1/mandates/catalog', { when: !may('orders:read') }).data;
-  const [uploaded, setUploaded] = useState<readonly MandateDocument[]>([]);
-  const upload = async (file: File): Promise<string> => {
-    const document = await call('POST /v1/mandates/companies/{cnpj}/documents', {
-      path: { cnpj },
-      query: { name: file.name },
-      body: file,
-    });
-    setUploaded((before) => [...before, document]);
-    return `sha256:${document.sha256}`;
-  };
   return {
     templates,
     powers: withBundles(optionsOf(domains?.powers ?? catalog?.powers.map(({ record }) => record))),
     channels: optionsOf(domains?.platforms ?? catalog?.platforms.map(({ record }) => record)),
-    documents: [...stored, ...uploaded],
-    upload: cnpj.length === 14 ? upload : undefined,
+    documents,
   };
 };

@@ -9,19 +9,61 @@ import { isoDay, startOfDay } from '../../../format.ts';
 
 /** Builds the company records proposed by the *Revogar* (revoke) and *Substituir* (replace) actions. */
 
-export type Target = { readonly list: 'instruments' | 'people'; readonly index: number };
+export type Target = { readonly list: 'instruments' | 'people'; readonly indexes: readonly number[] };
 
+/** Revokes entries at an instant. One that is revoked earlier keeps its own time. */
 export const revoked = (
   record: MandateCompany,
-  { list, index }: Target,
+  { list, indexes }: Target,
   revokedAt: string,
 ): MandateCompany => ({
   ...record,
-  [list]: record[list]?.map((entry, at) => (at === index ? { ...entry, revokedAt } : entry)),
+  [list]: record[list]?.map((entry, index) => {
+    const isEarlier = entry.revokedAt !== undefined && Date.parse(entry.revokedAt) < Date.parse(revokedAt);
+    return indexes.includes(index) && !isEarlier ? { ...entry, revokedAt } : entry;
+  }),
 });
 
 type States = CompanyMandate['states'];
 type View = Pick<CompanyMandate, 'record' | 'states'>;
+
+/** Whether a representative's entry has ended by an instant. One that has not started yet has not. */
+const isOverAt = ({ record, states }: View, index: number, at: string): boolean => {
+  const { until, revokedAt } = states.people[index] ?? {};
+  const entry = record.people?.[index];
+  const lastDay = entry?.afterTerm ? entry.afterTermUntil : until;
+  const ends = [revokedAt, lastDay && startOfDay(lastDay, 1)];
+  return ends.some((end) => end && Date.parse(end) <= Date.parse(at));
+};
+
+/** Returns all the entries that give a person powers at an instant or later. `index` is any entry of that person. */
+export const entriesToRevoke = (view: View, index: number, at: string): number[] => {
+  const { people = [] } = view.record;
+  const { cpf, cnpj } = people[index] ?? {};
+  return people.flatMap((entry, position) =>
+    entry.cpf === cpf && entry.cnpj === cnpj && !isOverAt(view, position, at) ? [position] : [],
+  );
+};
+
+/** Revokes representatives' entries, and the powers of attorney that nobody else holds. */
+export const personRevoked = (view: View, indexes: readonly number[], at: string): MandateCompany => {
+  const { people = [], instruments = [], rules = [], approvals = [] } = view.record;
+  const emptied = instruments.flatMap(({ id, kind }, position) => {
+    const holders = people.flatMap(({ instrument }, index) => (instrument === id ? [index] : []));
+    const isLeftEmpty =
+      holders.some((index) => indexes.includes(index)) &&
+      holders.every((index) => indexes.includes(index) || isOverAt(view, index, at));
+    // Revoking a paper must not end what it says about others, such as a prohibition on the whole company.
+    const bindsOthers =
+      rules.some(
+        (rule) => rule.instrument === id && (rule.forbid || rule.review) && rule.binds !== 'holders',
+      ) || approvals.some(({ instrument }) => instrument === id);
+    return kind === 'procuracao' && isLeftEmpty && !bindsOthers ? [position] : [];
+  });
+
+  const record = revoked(view.record, { list: 'people', indexes }, at);
+  return emptied.length > 0 ? revoked(record, { list: 'instruments', indexes: emptied }, at) : record;
+};
 
 /**
  * Returns the other instruments, representatives, rules and approvals that a revocation also ends, by
@@ -29,7 +71,7 @@ type View = Pick<CompanyMandate, 'record' | 'states'>;
  */
 export const endedWith = ({ record, states }: View, target: Target, after: States) => {
   const isEnded = (list: keyof States) => (_: unknown, index: number) =>
-    (list !== target.list || index !== target.index) &&
+    (list !== target.list || !target.indexes.includes(index)) &&
     states[list][index]?.revokedAt !== after[list][index]?.revokedAt;
   return {
     instruments: (record.instruments ?? []).filter(isEnded('instruments')),
@@ -126,9 +168,7 @@ export const replaced = (
 ): MandateCompany => {
   const from = successor.from ?? isoDay(now);
   const handover = (from !== isoDay(now) && startOfDay(from)) || now.toISOString();
-  const scheduled = record.people?.[index]?.revokedAt;
-  const at = scheduled && Date.parse(scheduled) < Date.parse(handover) ? scheduled : handover;
-  const { people = [], instruments = [] } = revoked(record, { list: 'people', index }, at);
+  const { people = [], instruments = [] } = revoked(record, { list: 'people', indexes: [index] }, handover);
 
   const earlier = appointmentOf(record, index);
   const carried =

@@ -5,6 +5,8 @@ import { fieldId, Violations } from '../../../parts/field.tsx';
 import { nextId } from '../../../parts/next-id.ts';
 import { violationWords } from '../../../words/violations.ts';
 import { Control, useEditing } from './controls.tsx';
+import { isMissingFrom } from './in-paper.ts';
+import { KnownPerson } from './known-person.tsx';
 import { edit, type Field, fieldsFor, newRow, type Row, reveal, rowsIn } from './rows.ts';
 
 type RowProps = {
@@ -19,7 +21,7 @@ const wide: readonly Field['control'][] = ['long', 'flag', 'document', 'list'];
 
 /** Renders the visible fields of a row. */
 export const RowFields = ({ fields, row, place, onChange }: RowProps) => {
-  const { choices } = useEditing();
+  const { choices, texts } = useEditing();
   return (
     <div className="record-fields">
       {fieldsFor(fields, row).shown.map((field) => {
@@ -31,11 +33,18 @@ export const RowFields = ({ fields, row, place, onChange }: RowProps) => {
             {rows ? (
               <List {...rows} rows={rowsIn(row.values, name)} place={pointer} onChange={change} />
             ) : (
-              <Control field={field} values={row.values} pointer={pointer} onChange={change} />
+              <Control
+                field={field}
+                values={row.values}
+                pointer={pointer}
+                isMissing={isMissingFrom(texts, field, row)}
+                onChange={change}
+              />
             )}
           </div>
         );
       })}
+      {fields.some(({ name }) => name === 'cpf') && <KnownPerson row={row} onChange={onChange} />}
     </div>
   );
 };
@@ -84,7 +93,7 @@ export const RowBox = ({
   title: string;
   about?: string;
   className?: string;
-  onRemove: () => void;
+  onRemove: (() => void) | undefined;
   onFocus?: () => void;
   children?: ReactNode;
 }) => {
@@ -96,7 +105,7 @@ export const RowBox = ({
         <strong id={`${id}-nome`}>{title}</strong>
         <small className="cut">{about}</small>
         <MoreFields {...props} of={title} />
-        <RemoveButton what={title} onClick={onRemove} />
+        {onRemove && <RemoveButton what={title} onClick={onRemove} />}
       </div>
       {[...new Set(wrong.map(({ message }) => violationWords(message)))].map((words) => (
         <p key={words} className="mantine-InputWrapper-error error">

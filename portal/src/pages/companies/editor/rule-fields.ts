@@ -160,22 +160,22 @@ const kinds: Readonly<Record<string, { name: string; members: Item; effect?: str
   signers: { name: 'Montar com cargos e quantidades', members: {} },
   forbid: { name: 'Proíbe o ato', members: { forbid: true } },
   review: {
-    name: 'Em palavras: um revisor diz quem assina',
+    name: 'Texto livre: um revisor diz quem assina',
     members: { review: true },
     effect: 'Toda ordem deste ato vai para revisão, mesmo que outra regra a permita.',
   },
   restricts: {
-    name: 'Em palavras: restringe as outras regras',
+    name: 'Texto livre: restringe as outras regras',
     members: { review: true, addsSigners: false },
     effect: 'Confirma que toda ordem deste ato vai para revisão, e tira a pergunta das pendências.',
   },
   mayForbid: {
-    name: 'Em palavras: pode proibir o ato',
+    name: 'Texto livre: pode proibir o ato',
     members: { review: true, forbid: true },
     effect: 'Toda ordem deste ato vai para revisão. O revisor diz se a cláusula a proíbe.',
   },
   addsSigners: {
-    name: 'Em palavras: só soma signatários',
+    name: 'Texto livre: permite que outras pessoas também assinem',
     members: { review: true, addsSigners: true },
     effect: 'A cláusula não restringe nada. Um revisor só a lê se as outras regras não derem quórum.',
   },

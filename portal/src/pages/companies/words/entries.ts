@@ -2,6 +2,7 @@
 // field, because an approver must see the whole change.
 
 import type {
+  CompanyMandate,
   MandateApproval,
   MandateInstrument,
   MandateRepresentative,
@@ -16,7 +17,7 @@ import {
   restrictionWords,
   scopeWords,
 } from '../../../../../src/shared/wording/mandates.ts';
-import { count, date, document } from '../../../format.ts';
+import { count, date, document, wholeDocument } from '../../../format.ts';
 import { upperFirst } from '../../../words/words.ts';
 import {
   citationWords,
@@ -47,13 +48,20 @@ export const limitWords = (entry: MandateRepresentative, names: Names): string[]
 export const roleWords = ({ role, title }: MandateRepresentative): string =>
   title ? `${title} (cargo: ${role})` : role;
 
-/** An approver compares the number with the paper, so a CPF is not masked here. */
-const wholeDocument = ({ cpf, cnpj = '' }: MandateRepresentative): string =>
-  cpf?.replace(/^(...)(...)(...)(..)$/, '$1.$2.$3-$4') ?? document(cnpj);
+/** Tells one of a person's entries from the others. */
+export const postWords = (
+  { record, states }: Pick<CompanyMandate, 'record' | 'states'>,
+  index: number,
+): string => {
+  const entry = record.people?.[index];
+  const paper = record.instruments?.find(({ id }) => id === entry?.instrument);
+  const until = states.people[index]?.until;
+  return given([entry?.role, paper && instrumentName(paper), until && `até ${date(until)}`]).join(', ');
+};
 
 export const personWords = (entry: MandateRepresentative, names: Names): string =>
   given([
-    `${entry.name} (${wholeDocument(entry)})`,
+    `${entry.name} (${wholeDocument(entry.cpf ?? entry.cnpj ?? '')})`,
     roleWords(entry),
     citedTermWords(entry, entry.instrument, names),
     ...limitWords(entry, names),

@@ -69,6 +69,7 @@ const findings: Names = {
 export const findingWords = (
   { code, field, power, message }: MandatePreview['findings'][number],
   names: Names,
+  isNumbered = true,
 ): string => {
   const text = findings[code] ?? message;
   if (power) return `${names[power] ?? power}: ${text}`;
@@ -76,5 +77,6 @@ export const findingWords = (
   const [entry, list, index] = /^(rules|people)\[(\d+)]/.exec(field) ?? [];
   if (!entry) return text;
 
-  return `${names[entry] ?? `${list === 'rules' ? 'Regra' : 'Representante'} ${Number(index) + 1}`}: ${text}`;
+  const label = names[entry] ?? (isNumbered ? undefined : names[`name of ${entry}`]);
+  return `${label ?? `${list === 'rules' ? 'Regra' : 'Representante'} ${Number(index) + 1}`}: ${text}`;
 };

@@ -81,7 +81,7 @@ const effectWords = (
     return `“${wording}”${parameters.length > 0 ? ` (${parameters.join(', ')})` : ''}`;
   }
   if (addsSigners)
-    return 'só soma signatários; um revisor lê a cláusula se as outras regras não derem quórum';
+    return 'permite que outras pessoas também assinem; um revisor lê a cláusula se as outras regras não derem quórum';
   if (!forbid) return 'um revisor lê a cláusula a cada ordem';
   return `${prohibitionWords({ binds, unless }, names)}${review ? ', se um revisor confirmar que a cláusula se aplica' : ''}`;
 };
@@ -106,7 +106,7 @@ export const ruleWords = (rule: MandateRule, names: Names): string => {
   return given([
     `${upperFirst(scope.join(', '))}: ${effect}.`,
     rule.prevails === true && 'Prevalece sobre as outras regras do instrumento.',
-    rule.prevails === false && 'Só soma signatários: as outras regras valem sem as exigências desta.',
+    rule.prevails === false && 'É mais uma forma de assinar: as outras regras valem sem as exigências desta.',
     text && `“${text}”`,
     citationWords(rule, names) && `(${citationWords(rule, names)})`,
     rule.document && `(${cited(rule.document, names)})`,

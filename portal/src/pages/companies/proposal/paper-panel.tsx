@@ -1,0 +1,71 @@
+import { Button } from '@mantine/core';
+import { type DragEvent, useEffect, useState } from 'react';
+import { useUpload } from '../../../parts/documents.tsx';
+import { Notice } from '../../../parts/notice.tsx';
+import { Panel } from '../../../parts/page.tsx';
+import { PaperView } from '../../../parts/paper/paper-view.tsx';
+import { loadPdfJs } from '../../../parts/paper/use-paper.ts';
+import { ProblemNotice } from '../../../parts/problem-notice.tsx';
+import type { Proposal } from './use-proposal.ts';
+import '../../../parts/signed-pdf/signed-pdf.css';
+
+type Props<Form> = { proposal: Proposal<Form>; busy: boolean; onDocument: (reference: string) => void };
+
+/** The panel of a form: the paper, or a place to drop it, and the button that sends the proposal. */
+export const PaperPanel = <Form,>({
+  proposal: { paper, attach, uploads },
+  busy,
+  onDocument,
+}: Props<Form>) => {
+  const [isOver, setOver] = useState(false);
+  const upload = useUpload(paper.source ? 'Outro documento' : 'Escolher arquivo', async (file) =>
+    onDocument(await attach(file)),
+  );
+  useEffect(() => void loadPdfJs().catch(() => undefined), []);
+
+  const hover = (over: boolean) => (event: DragEvent) => {
+    event.preventDefault();
+    setOver(over);
+  };
+  const drop = (event: DragEvent): void => {
+    hover(false)(event);
+    const [file] = event.dataTransfer.files;
+    if (file) void upload.send(file);
+  };
+
+  const foot = (
+    <div className="create">
+      <Button type="submit" loading={busy}>
+        Enviar para aprovação
+      </Button>
+      <p className="faint">Só passa a valer quando outra pessoa aprovar.</p>
+    </div>
+  );
+  return (
+    <Panel label="Documento" foot={foot}>
+      <fieldset
+        aria-label="Anexar documento"
+        className={`pdf-drop paper-drop${paper.source ? '' : ' empty'}${isOver ? ' over' : ''}`}
+        onDragOver={hover(true)}
+        onDragLeave={hover(false)}
+        onDrop={drop}
+      >
+        <p className="soft">
+          {paper.source
+            ? 'Arraste para cá outro documento.'
+            : 'Comece pelo documento: arraste o PDF para cá. O que estiver no texto dele é oferecido ao formulário.'}
+        </p>
+        {upload.button}
+      </fieldset>
+      {upload.problem}
+      {uploads.problem?.type === 'validation-failed' ? (
+        <Notice tone="bad" title="Este arquivo não foi aceito">
+          <p>Envie um PDF ou uma imagem de até 20 MB.</p>
+        </Notice>
+      ) : (
+        uploads.problem && <ProblemNotice problem={uploads.problem} retry={uploads.finish} />
+      )}
+      <PaperView paper={paper} />
+    </Panel>
+  );
+};

@@ -1,0 +1,185 @@
+import { Button } from '@mantine/core';
+import { useNavigate } from '@tanstack/react-router';
+import { type ReactNode, useMemo, useState } from 'react';
+import type { MandateCompany } from '../../../../../src/client/openapi.ts';
+import type { Violation } from '../../../api/problem.ts';
+import { document } from '../../../format.ts';
+import { useChange } from '../../../parts/action.ts';
+import { AreaField, Violations } from '../../../parts/field.tsx';
+import { Form } from '../../../parts/form.tsx';
+import { FormErrors } from '../../../parts/form-errors.tsx';
+import { Notice } from '../../../parts/notice.tsx';
+import { Page } from '../../../parts/page.tsx';
+import { Section } from '../../../parts/section.tsx';
+import { useDesk } from '../../../session/session.tsx';
+import { shownViolations } from '../editor/company-form.ts';
+import { DocumentField, EditingContext } from '../editor/controls.tsx';
+import { DraftImpact, type DraftOptions } from '../editor/draft-signing.tsx';
+import type { Choices } from '../editor/rows.ts';
+import { CompanyLink, companiesLink } from '../links.tsx';
+import { PaperOffers, PaperSentences, type Takers } from './offers.tsx';
+import { PaperPanel } from './paper-panel.tsx';
+import type { Proposal } from './use-proposal.ts';
+import '../companies.css';
+
+type Props<State> = {
+  proposal: Proposal<State>;
+  record: MandateCompany;
+  choices: Choices;
+  /** The version that the form started from. Default: the one that the page has loaded. */
+  version?: number;
+  isCorrection?: boolean;
+  resubmits?: string | undefined;
+  /** Names for the entries that have no number on screen, by their path in the record, such as `people/4`. */
+  labels?: Readonly<Record<string, string>>;
+  /** The fields that must be filled before the record is sent. */
+  unanswered?: readonly Violation[];
+  takers?: Takers;
+  /** Cites a dropped document in the form. Returns false if it only supports the change. */
+  onDocument?: (reference: string) => boolean;
+  actions?: ReactNode;
+  /** What comes before the paper's suggestions. */
+  lead?: ReactNode;
+  /** What follows the effect of the change, once the record is valid. */
+  effects?: ReactNode;
+  children: ReactNode;
+};
+
+/** Returns the first file that an instrument of the edited record cites, and the stored record does not. */
+const addedFile = (
+  before: MandateCompany | undefined,
+  { instruments = [] }: MandateCompany,
+): string | undefined =>
+  instruments.find(({ document: file }) => file && !before?.instruments?.some((old) => old.document === file))
+    ?.document;
+
+const minReason = 5;
+
+const useSending = <State,>(
+  { proposal, record, unanswered = [], resubmits }: Props<State>,
+  options: DraftOptions,
+) => {
+  const { call } = useDesk();
+  const navigate = useNavigate();
+  const { draft, view, uploads } = proposal;
+  const { reason, proof } = draft.state;
+
+  const send = useChange(async () => {
+    await uploads.finish();
+    const supporting = proof || addedFile(view?.record, record);
+    const body = { records: { companies: [record] }, ...options, resubmits, reason, document: supporting };
+    const { id } = await call('POST /v1/mandates/changes', { body });
+
+    await draft.forget();
+    await navigate({ to: '/empresas/alteracoes/$changeId', params: { changeId: id } });
+  });
+
+  const [missing, setMissing] = useState<readonly Violation[]>([]);
+  const submit = (): void => {
+    const shortReason = { pointer: '/reason', message: `expected at least ${minReason} characters` };
+    const open = reason.trim().length < minReason ? [...unanswered, shortReason] : unanswered;
+    setMissing(open);
+    if (open.length === 0) void send.run();
+  };
+  const violations = useMemo(
+    () => (missing.length > 0 ? missing : shownViolations(send.problem?.violations)),
+    [missing, send.problem],
+  );
+  return { submit, violations, busy: send.busy, problem: send.problem };
+};
+
+const DraftNotices = <State,>({ proposal: { draft, show } }: Pick<Props<State>, 'proposal'>) => (
+  <>
+    {draft.isRestored && (
+      <Notice tone="warn" title="Este é um rascunho que você não enviou">
+        <Button variant="default" size="xs" onClick={() => void draft.discard().then(() => show(undefined))}>
+          Descartar rascunho
+        </Button>
+      </Notice>
+    )}
+    {draft.isUnsaved && (
+      <Notice tone="warn" title="O rascunho não foi salvo: por ora, ele só existe nesta aba" />
+    )}
+  </>
+);
+
+const Conflict = ({ isNew }: { isNew: boolean }) => (
+  <Notice tone="bad" title="A proposta não foi enviada">
+    <p>
+      {isNew
+        ? 'Esta empresa já está cadastrada.'
+        : 'Nada foi alterado, ou outra proposta aprovada já mudou os mesmos dados. Confira o cadastro da empresa.'}
+    </p>
+  </Notice>
+);
+
+/** A form beside its paper. It sends the changed record for a second person's approval. */
+export const ProposalPage = <State,>(props: Props<State>) => {
+  const { proposal, record, choices, labels, takers = {}, onDocument, isCorrection } = props;
+  const { view, title, draft, paper, texts, attach, show, uploads } = proposal;
+  const { reason, proof } = draft.state;
+
+  const basedOn = { [record.cnpj]: props.version ?? view?.version ?? 0 };
+  const options = { basedOn, merges: true, ...(isCorrection && { isCorrection }) };
+  const { submit, violations, busy, problem } = useSending(props, options);
+  const setProof = (reference: string): void => draft.update(() => ({ proof: reference }));
+  // A short form's record grants too much until its questions are answered, so it is not previewed.
+  const isPreviewed = !uploads.isBusy && !(labels && props.unanswered?.length);
+
+  return (
+    <EditingContext value={{ choices, upload: attach, show, texts }}>
+      <Violations value={violations}>
+        <Form send={submit} className="panel-form">
+          <Page
+            title={title}
+            above={view ? <CompanyLink {...view.record} /> : companiesLink}
+            about={view && document(record.cnpj)}
+            actions={props.actions}
+            panel={
+              <PaperPanel
+                proposal={proposal}
+                busy={busy}
+                onDocument={(reference) => void (onDocument?.(reference) || setProof(reference))}
+              />
+            }
+          >
+            <DraftNotices proposal={proposal} />
+            {problem?.type === 'conflict' ? (
+              <Conflict isNew={!view} />
+            ) : (
+              <FormErrors problem={problem} violations={violations} />
+            )}
+            {props.lead}
+            <PaperOffers paper={paper} record={record} takers={takers} />
+            <PaperSentences paper={paper} record={record} takers={takers} />
+            {props.children}
+            {isPreviewed && (
+              <DraftImpact record={record} labels={labels} options={options}>
+                {props.effects}
+              </DraftImpact>
+            )}
+            <Section title="Para quem aprova">
+              <div className="stack">
+                <AreaField
+                  label="Motivo"
+                  pointer="/reason"
+                  required
+                  maxLength={4_000}
+                  value={reason}
+                  onChange={(value) => draft.update(() => ({ reason: value }))}
+                />
+                <DocumentField
+                  label="Documento que comprova"
+                  pointer="/document"
+                  required={false}
+                  value={proof || (addedFile(view?.record, record) ?? '')}
+                  onChange={setProof}
+                />
+              </div>
+            </Section>
+          </Page>
+        </Form>
+      </Violations>
+    </EditingContext>
+  );
+};

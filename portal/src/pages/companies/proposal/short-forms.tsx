@@ -1,0 +1,74 @@
+import { getRouteApi } from '@tanstack/react-router';
+import type { ReactNode } from 'react';
+import type { CompanyMandate, MandateTemplate } from '../../../../../src/client/openapi.ts';
+import { useApiQuery } from '../../../parts/api-query.ts';
+import { Notice } from '../../../parts/notice.tsx';
+import { Page } from '../../../parts/page.tsx';
+import { QueryResult } from '../../../parts/query-result.tsx';
+import { type Saved, WithSavedDraft } from '../../../session/saved-drafts.tsx';
+import { CompanyLink, companiesLink } from '../links.tsx';
+import { BoardForm } from './board-form.tsx';
+import { ReplacementPage, RevocationPage } from './ending-forms.tsx';
+import { entryKey } from './entry-key.ts';
+import { GrantPage } from './grant-page.tsx';
+
+const route = getRouteApi('/empresas/$cnpj/lancar');
+
+type Search = ReturnType<typeof route.useSearch>;
+
+/** Returns the form that the address asks for, or undefined if its person or instrument is not in the record. */
+const formFor = (
+  view: CompanyMandate,
+  templates: readonly MandateTemplate[],
+  { tipo, item }: Search,
+): ((saved: Saved) => ReactNode) | undefined => {
+  const { people = [], instruments = [] } = view.record;
+  const person = people.findIndex((entry, index) => entryKey(entry, index) === item);
+  const instrument = instruments.findIndex(({ id }) => id === item);
+
+  if (tipo === 'ata' || tipo === 'alteracao')
+    return (saved) => <BoardForm {...{ view, templates, saved }} kind={tipo} />;
+  if (tipo === 'procuracao') return (saved) => <GrantPage {...{ view, saved }} />;
+  if (tipo === 'renovacao' && instrument >= 0)
+    return (saved) => <GrantPage {...{ view, saved }} previous={instruments[instrument]} />;
+  if (tipo === 'revogacao' && instrument >= 0)
+    return (saved) => <RevocationPage {...{ view, saved }} list="instruments" index={instrument} />;
+  if (tipo === 'saida' && person >= 0)
+    return (saved) => <RevocationPage {...{ view, saved }} list="people" index={person} />;
+  if (tipo === 'substituicao' && person >= 0)
+    return (saved) => <ReplacementPage {...{ view, saved }} index={person} />;
+  return undefined;
+};
+
+/** The short form of an everyday paper. */
+export const ShortFormPage = () => {
+  const { cnpj } = route.useParams();
+  const search = route.useSearch();
+  const company = useApiQuery('GET /v1/mandates/companies/{cnpj}', { path: { cnpj } });
+  const templates = useApiQuery('GET /v1/mandates/templates');
+
+  const form = company.data && templates.data && formFor(company.data, templates.data.items, search);
+  const name = [search.tipo, cnpj, search.item].filter(Boolean).join('-');
+  if (form)
+    return (
+      <WithSavedDraft key={name} name={name}>
+        {form}
+      </WithSavedDraft>
+    );
+
+  return (
+    <Page title="Novo documento" above={companiesLink}>
+      <QueryResult to={templates}>
+        {() => (
+          <QueryResult to={company} waiting="Carregando a empresa">
+            {({ record }) => (
+              <Notice tone="off" title="O cadastro mudou, e este endereço não vale mais">
+                <CompanyLink cnpj={cnpj} name={`Ver ${record.name}`} />
+              </Notice>
+            )}
+          </QueryResult>
+        )}
+      </QueryResult>
+    </Page>
+  );
+};

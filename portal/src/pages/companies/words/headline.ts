@@ -1,0 +1,56 @@
+// The sentence that says who gains and who loses the power to sign, and from which day.
+
+import type { MandatePreview } from '../../../../../src/client/openapi.ts';
+import { and } from '../../../../../src/shared/wording/mandates.ts';
+import { date } from '../../../format.ts';
+
+type Effects = Pick<MandatePreview, 'gains' | 'loses' | 'losesCosigner' | 'acts' | 'departures'>;
+
+export const peopleWords = (people: readonly string[], one: string, many: string): string[] => {
+  if (people.length === 0) return [];
+  const named = people.length > 6 ? [...people.slice(0, 5), `mais ${people.length - 5}`] : people;
+  return [`${and.format(named)} ${people.length === 1 ? one : many}`];
+};
+
+/** The first day on which a person's combinations change, or null if they change at once. */
+const deferredTo = ({ acts }: Effects, name: string, side: 'gained' | 'lost'): string | null => {
+  const days = acts.filter((act) => act[side].some((set) => set.includes(name))).map(({ from }) => from);
+  return days.includes(null) ? null : (days.toSorted()[0] ?? null);
+};
+
+const keptWords = (keeps: Effects['departures'][number]['keeps']): string =>
+  `como ${and.format([...new Set(keeps.map(({ role, until }) => (until ? `${role} até ${date(until)}` : role)))])}`;
+
+const lossWords = (effects: Effects, name: string): string => {
+  const { day, keeps = [] } = effects.departures.find((departure) => departure.name === name) ?? {};
+  const later = deferredTo(effects, name, 'lost');
+  const from = later ?? day;
+  const when = from ? ` ${later && later !== day && day ? 'só ' : ''}a partir de ${date(from)}` : '';
+  return keeps.length > 0 ? `${when}, mas segue ${keptWords(keeps)}` : when;
+};
+
+const grouped = (people: readonly string[], verb: string, suffixOf: (name: string) => string): string[] =>
+  [...Map.groupBy(people, suffixOf)].flatMap(([suffix, same]) =>
+    peopleWords(
+      same,
+      `${verb} poder de assinar${suffix}`,
+      `${verb}m poder de assinar${suffix.replace('segue', 'seguem')}`,
+    ),
+  );
+
+export const headlineOf = (effects: Effects): string => {
+  const { gains, loses, losesCosigner, departures } = effects;
+  const losers = loses.filter((name) => !losesCosigner.includes(name));
+  const gainWords = (name: string): string => {
+    const later = deferredTo(effects, name, 'gained');
+    return later ? ` a partir de ${date(later)}` : '';
+  };
+
+  return [
+    ...grouped(gains, 'ganha', gainWords),
+    ...grouped(losers, 'perde', (name) => lossWords(effects, name)),
+    ...departures
+      .filter(({ name, keeps }) => keeps.length > 0 && !losers.includes(name))
+      .map(({ name, keeps }) => `${name} segue ${keptWords(keeps)}`),
+  ].join('; ');
+};

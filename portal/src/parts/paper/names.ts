@@ -1,0 +1,129 @@
+import { isCpf } from '../../../../src/shared/wording/check-digits.ts';
+import { fold, oneLine, type PaperText, type Span, squeeze } from './text.ts';
+
+/** Finds the names of the company and of the people in a paper. */
+
+export type Found = Span & { readonly value: string };
+
+/** A person with a valid CPF. `name` is missing if none stands before the number. */
+export type FoundPerson = { readonly cpf: Found; readonly name: Found | undefined };
+
+const connectors = /^(d[aeo]s?|e|&|di|du|del|van|von)$/;
+
+/** Words that precede a name, often in capitals too, and are no part of it. */
+const leadIns =
+  /^(contrato|social|estatuto|alteracao|contratual|consolidacao|consolidad[oa]|constituicao|instrumento|particular|ata|assembleia|geral|(extra)?ordinaria|reuniao|procuracao|outorgantes?|outorgad[oa]s?|sociedade|empresaria|limitada|unipessoal|denominacao|soci[oa]s?|sra?s?|dra?s?|senhora?|diretora?|presidente|secretari[oa]|tesoureir[oa]|procurador(a|es)?|administradora?|testemunhas?|nome|clausula|ltda|eireli|me|epp|cep|cpf|cnpj|nire|rg|eu|a|o)$/;
+
+/** A line in capitals above a name that is not, or the reverse, is a heading. */
+const isHeadingBefore = (word: string, rest: string): boolean =>
+  /^ *\n\s*\S+\s+\S/.test(rest) && word.length > 3 && /\p{Ll}/u.test(word) !== /\p{Lu}\p{Ll}/u.test(rest.replace(/\bLtda\b/, ''));
+
+/** Returns the run of capitalised words that ends at `end`. */
+const nameBefore = ({ text }: PaperText, end: number): Found | undefined => {
+  const from = Math.max(0, end - 160);
+  const words = [...text.slice(from, end).matchAll(/\S+/g)];
+
+  let start: number | undefined;
+  for (const [position, { index, 0: word }] of words.toReversed().entries()) {
+    const plain = fold(word);
+    const isInitial = /^(\p{Lu}\.)+$/u.test(word);
+    if (position > 0 && /[,;:.)]$/.test(word) && !isInitial) break;
+    if (start !== undefined && isHeadingBefore(word, text.slice(from + index + word.length, end))) break;
+    if (connectors.test(plain) || (position > 0 && word === '-')) continue;
+    if ((position > 0 && leadIns.test(plain)) || !/^["“(]?(d['’])?\p{Lu}/u.test(word)) break;
+    start = from + index + (/^["“(]/.test(word) ? 1 : 0);
+  }
+  return start === undefined ? undefined : { start, end, value: oneLine(text.slice(start, end)) };
+};
+
+const legalForm = /(?<=\s)(?:LTDA|Ltda|EIRELI|S\.\s?A|S\/A)\b(?:(?<=S\.\s?A)\.)?/g;
+
+/** An association has no legal form in its name, so its first article or the heading gives it. */
+const associationName = ({ text }: PaperText): Found | undefined => {
+  const head = text.slice(0, 2_500);
+  const name = "(\\p{Lu}[\\p{L}'’]*(?:\\s+(?:(?:d[aeo]s?|e|para|em|[ao]s?)\\s+)*\\p{Lu}[\\p{L}'’]*)+)";
+  const patterns = [
+    `(?:Art(?:igo|\\.)?|ART(?:IGO|\\.)?)\\s*0?1\\s?[º°o]?\\s*[-–—.:]?\\s*(?:[AO]\\s+)?${name}`,
+    `(?:Art(?:igo|\\.)?|ART(?:IGO|\\.)?)\\s*0?1\\D{0,8}["“]([^"”]{3,120})["”]`,
+    `(?:ESTATUTO(?: SOCIAL)?|Estatuto(?: Social)?|ORDIN[AÁ]RIA)\\s+(?:D[AO]|d[ao])\\s+(\\p{Lu}[^\\n]{5,120})`,
+    `(?=Associa[cç]|ASSOCIA[CÇ]|Cooperativa|COOPERATIVA|Funda[cç]|Instituto|INSTITUTO|Condom|CONDOM)${name}`,
+  ];
+
+  for (const pattern of patterns) {
+    const [start, end] = new RegExp(pattern, 'du').exec(head)?.indices?.[1] ?? [];
+    if (start !== undefined && end !== undefined)
+      return { start, end, value: oneLine(head.slice(start, end)) };
+  }
+  return undefined;
+};
+
+/** Returns the company that the paper names most often. Its partners may be companies too. */
+export const companyNameOf = (paper: PaperText): Found | undefined => {
+  const names = [...paper.text.matchAll(legalForm)]
+    .flatMap(({ index, 0: form }) => nameBefore(paper, index + form.length) ?? [])
+    // A registry's stamp says "da Empresa EXEMPLO LTDA".
+    .map((name) =>
+      /^Empresa \P{Ll}+$/u.test(name.value)
+        ? { ...name, start: name.start + 8, value: name.value.slice(8) }
+        : name,
+    )
+    .filter(({ value }) => value.includes(' '));
+
+  const byName = [...Map.groupBy(names, ({ value }) => squeeze(value)).values()];
+  const [usual] = byName.toSorted((a, b) => b.length - a.length);
+  const own = usual?.find(({ value }) => /\p{Ll}/u.test(value)) ?? usual?.[0];
+  return usual && (usual.length > 1 || (usual[0]?.start ?? 0) < 2_500)
+    ? own
+    : (associationName(paper) ?? own);
+};
+
+/** Writes a name in capitals as people write it: "HELENA D'ÁVILA DOS REIS" becomes "Helena D'Ávila dos Reis". */
+const inTitleCase = (name: string): string =>
+  /\p{Ll}/u.test(name)
+    ? name
+    : name.replace(/\p{L}+/gu, (word) =>
+        /^(D[AEO]S?|E)$/.test(word) ? word.toLowerCase() : word.charAt(0) + word.slice(1).toLowerCase(),
+      );
+
+/** What follows a name where a paper identifies a person. Nationality and marital status are the surest signs. */
+const qualifications = [
+  /[\s,]+\(?(?:de\s+)?(?:nacionalidade|brasileir|portugues|argentin|italian|espanhol|estrangeir|casad[oa]|solteir|divorciad|viuv|maior\b)/g,
+  /[\s,:–-]+\(?(?:portador|inscrit[oa]|titular\s+d|nascid|natural\s+d|cpf|c\.p\.f|rg\b)/g,
+];
+
+const address = /\b(rua|avenida|av\.|bairro|cidade|estado|municipio|cep|ssp|identidade)\b[^,;\n]*$/;
+
+const personBefore = (paper: PaperText, from: number, to: number): Found | undefined => {
+  const passage = paper.folded.slice(from, to);
+  const [sure = [], likely = []] = qualifications.map((pattern) =>
+    [...passage.matchAll(pattern)]
+      .flatMap(({ index }) => nameBefore(paper, from + index) ?? [])
+      .filter(({ start, value }) => start >= from && value.includes(' ') && !/\d| - /.test(value))
+      .filter(({ end }) => !address.test(paper.folded.slice(Math.max(from, end - 50), end))),
+  );
+  const name = sure.at(-1) ?? likely.at(-1);
+  return name && { ...name, value: inTitleCase(name.value) };
+};
+
+/** How far before its CPF a name may stand. */
+const maxDistance = 500;
+
+export const peopleOf = (paper: PaperText): FoundPerson[] => {
+  const people = new Map<string, FoundPerson>();
+  let previousEnd = 0;
+
+  for (const { index, 0: written } of paper.text.matchAll(
+    /(?<![\d./-])\d{3}[.\s]{0,2}\d{3}[.\s]{0,2}\d{3}[\s./–-]{0,3}\d{2}(?![\d/])/g,
+  )) {
+    const value = written.replace(/\D/g, '');
+    const isLabelled = /c\.?p\.?f|pessoas?\s+fisica/.test(paper.folded.slice(Math.max(0, index - 60), index));
+    if (!isLabelled && !/^\d{3}\.\d{3}\.\d{3}-/.test(written)) continue;
+
+    const cpf = { value, start: index, end: index + written.length };
+    const name = personBefore(paper, Math.max(previousEnd, index - maxDistance), index);
+    // A mistyped CPF is not offered, but its owner's name must not pass to the next one.
+    previousEnd = cpf.end;
+    if (isCpf(value) && !people.get(value)?.name) people.set(value, { cpf, name });
+  }
+  return [...people.values()];
+};

@@ -1,0 +1,102 @@
+import { withCnpjDigits } from '../../../../src/shared/wording/check-digits.ts';
+import { issueDateOf } from './dates.ts';
+import { companyNameOf, type Found, type FoundPerson, peopleOf } from './names.ts';
+import { findAll, oneLine, type PaperText, type Span } from './text.ts';
+
+/** What a paper's text offers to a form. Roles and signing rules are never among it: the clerk chooses those. */
+
+export const paperKinds = {
+  alteracao: 'Alteração contratual',
+  revogacao: 'Revogação',
+  substabelecimento: 'Substabelecimento',
+  ata: 'Ata',
+  estatuto: 'Estatuto',
+  contrato_social: 'Contrato social',
+  procuracao: 'Procuração',
+};
+
+export type PaperKind = keyof typeof paperKinds;
+
+export type Suggestions = {
+  readonly kind: (Span & { readonly value: PaperKind }) | undefined;
+  readonly company: Found | undefined;
+  readonly cnpj: Found | undefined;
+  readonly issued: Found | undefined;
+  readonly registry: Found | undefined;
+  readonly people: readonly FoundPerson[];
+};
+
+const kindSigns: Readonly<Record<PaperKind, RegExp>> = {
+  alteracao: /alteracao\s+(contratual|(e\s+consolidacao\s+)?d[eo]\s+contrato)/,
+  revogacao: /\brevogacao\s+d[ae]\s+(procuracao|mandato|poderes)/,
+  substabelecimento: /\bsubstabelecimento\b/,
+  ata: /(?<!\b[ad]a? )\bata\s+(d[aeo]|sumaria)\b/,
+  estatuto: /(?<!\/)\bestatuto\b/,
+  contrato_social: /contrato\s+(social|de\s+constituicao)|ato\s+constitutivo|constituicao\s+de\s+sociedade/,
+  procuracao: /\bprocuracao\b|\boutorgante\b/,
+};
+
+/** A paper cites others, so the kind that it names first is its own. A registry's cover pages may come before it. */
+const kindOf = ({ folded }: PaperText): Suggestions['kind'] => {
+  const opening = folded.slice(0, 8_000);
+  const named = Object.entries(kindSigns).flatMap(([value, sign]) => {
+    const match = sign.exec(opening);
+    return match
+      ? [{ value: value as PaperKind, start: match.index, end: match.index + match[0].length }]
+      : [];
+  });
+  return named.toSorted((a, b) => a.start - b.start)[0];
+};
+
+export const isCnpj = (text: string): boolean =>
+  /^[0-9A-Z]{12}\d\d$/.test(text) && !/^(.)\1+$/.test(text) && withCnpjDigits(text.slice(0, 12)) === text;
+
+/** How far after the company's name its CNPJ may stand. */
+const maxDistance = 400;
+
+/** Returns the CNPJ that follows the company's name. One that follows another company's is a partner's, and is not offered. */
+const cnpjOf = (paper: PaperText, company: Found | undefined): Found | undefined => {
+  const numbers = [
+    ...paper.text.matchAll(/\b[\dA-Z]{2}\.?[\dA-Z]{3}\.?[\dA-Z]{3}\s?\/?\s?[\dA-Z]{4}\s?[-–]?\s?\d\d\b/g),
+  ]
+    .map(({ index, 0: written }) => ({
+      value: written.replace(/\W/g, ''),
+      start: index,
+      end: index + written.length,
+    }))
+    .filter(({ value }) => isCnpj(value));
+  const mentions = company ? findAll(paper, company.value) : [];
+
+  const isOwn = ({ start }: Span): boolean => {
+    const mention = mentions.findLast(({ end }) => end <= start && start - end < maxDistance);
+    const between = paper.folded.slice(mention?.end ?? Math.max(0, start - maxDistance), start);
+    return !/\b(ltda|eireli|s\.a|s\/a)\b/.test(between) && (mention !== undefined || start < 2_500);
+  };
+  return numbers.find(isOwn);
+};
+
+const registrations = [
+  /\bJUCE[A-Z]{1,3}\b[^\d.;]{0,30}\d[\d./-]{4,}\d/,
+  /\bNIRE\b[^\d;]{0,20}\d[\d. -]{9,14}\d/,
+  /\blivro\b[^\d;]{0,8}\d[\w.-]*[\s,;–-]+(folhas?|fls?|p[aá]ginas?)\b[^\d;]{0,8}\d+([/-]\d+)?/i,
+];
+
+const registryOf = ({ text }: PaperText): Found | undefined => {
+  const match = registrations.map((pattern) => pattern.exec(text)).find(Boolean);
+  return match
+    ? { value: oneLine(match[0]), start: match.index, end: match.index + match[0].length }
+    : undefined;
+};
+
+export const suggestionsOf = (paper: PaperText): Suggestions => {
+  const kind = kindOf(paper);
+  const company = companyNameOf(paper);
+  return {
+    kind,
+    company,
+    cnpj: cnpjOf(paper, company),
+    issued: issueDateOf(paper, kind?.value === 'ata'),
+    registry: registryOf(paper),
+    people: peopleOf(paper),
+  };
+};

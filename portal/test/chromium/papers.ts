@@ -1,0 +1,110 @@
+import { expect, it } from 'vitest';
+import { cnpjNumber } from '../../../test/services/document-numbers.ts';
+import { articles, helena, lucia, otavio, paperFile } from '../sample-papers.ts';
+import { box } from './companies.ts';
+import { as, button, inaccessible, link, page, verdict } from './fixture.ts';
+
+export const section = (title: string | RegExp) =>
+  page
+    .locator('section.section')
+    .filter({ has: page.getByRole('heading', { level: 2, name: title }) })
+    .last();
+
+export const attach = async (name: string, paragraphs: readonly string[], pages?: number) => {
+  const file = await paperFile(name, paragraphs, pages);
+  await box('Anexar documento').locator('input[type=file]').setInputFiles(file);
+  await page.getByRole('img', { name: `${name}, página 1` }).waitFor();
+  return file;
+};
+
+export const fillFrom = async (name: string, paragraphs: readonly string[]) => {
+  const file = await attach(name, paragraphs);
+  await button('Preencher com estes dados').click();
+  return file;
+};
+
+/** Sends the form, and returns the path of the proposal's page. */
+export const send = async (): Promise<string> => {
+  await button('Enviar para aprovação').click();
+  await page.getByText('Outra pessoa precisa aprovar.').waitFor();
+  return new URL(page.url()).pathname.replace('/portal', '');
+};
+
+/** Enters a three-partner Ltda from its contrato social. Two partners administer, each alone. */
+export const enterLtda = async (paragraphs: readonly string[]) => {
+  const file = await fillFrom('contrato social.pdf', paragraphs);
+  for (const [index, role] of ['sócio-administrador', 'sócio-administrador', 'sócio'].entries())
+    await box(`Representante ${index + 1}`)
+      .getByLabel('Cargo')
+      .selectOption(role);
+
+  await button('Citar na regra').first().click();
+  await box('Regra 1').getByLabel('O que a cláusula diz').selectOption('isoladamente');
+  for (const question of ['Fiança, aval', 'Vender ou onerar imóveis'])
+    await page.getByLabel(question).selectOption('authorised');
+  for (const question of ['Quem autoriza as garantias', 'Quem autoriza os atos'])
+    await page.getByLabel(question).selectOption('de todos os sócios');
+  return file;
+};
+
+/** The text that a highlight of the paper covers. */
+const tinted = (name: string): Promise<string> =>
+  page.evaluate((highlight) => [...(CSS.highlights.get(highlight) ?? [])].map(String).join(' '), name);
+
+export const paperTests = (): void => {
+  it('takes a three-partner Ltda from its PDF to approval without a typed field', async () => {
+    const company = { name: 'Confeitaria Três Irmãos Ltda', cnpj: cnpjNumber(82) };
+    await as('Ana Moreira', '/empresas/nova');
+    const typed = await page.evaluateHandle(() => {
+      const fields = new Set<EventTarget | null>();
+      window.addEventListener('beforeinput', ({ target }) => fields.add(target));
+      return fields;
+    });
+
+    await enterLtda(articles(company));
+    await verdict(`${helena.name} e ${otavio.name} ganham poder de assinar`).waitFor();
+    expect(await page.getByText(/Confira antes de aprovar|Não consta do documento/).count()).toBe(0);
+    expect((await page.getByRole('complementary', { name: 'Documento' }).boundingBox())?.width).toBe(640);
+    await section('Encontrado no documento').getByRole('button', { name: lucia.name, exact: true }).click();
+    await expect.poll(() => tinted('paper-target')).toMatch(/^LÚCIA\s+DOS\s+REIS$/);
+    expect(await tinted('paper-mark')).toMatch(/^CLÁUSULA 6ª.*um ano\.$/);
+    expect(await inaccessible()).toEqual([]);
+    const change = await send();
+    expect(await typed.evaluate(({ size }) => size)).toBe(0);
+
+    await as('Bruno Tavares', change);
+    await section('Cada regra e a sua frase')
+      .getByRole('listitem')
+      .filter({ hasText: /isoladamente.*“CLÁUSULA 6ª/ })
+      .waitFor();
+    await expect
+      .poll(() =>
+        section(/nenhuma regra desta proposta cita/)
+          .getByRole('button')
+          .allTextContents(),
+      )
+      .toEqual(['CLÁUSULA 7ª. As procurações terão prazo de, no máximo, um ano.']);
+    expect(await inaccessible()).toEqual([]);
+    await button('Aprovar alteração').click();
+    await link(`Ver ${company.name}`).click();
+    await page
+      .getByRole('row', { name: /^Demais atos.*Helena.*isoladamente.*Otávio.*isoladamente/ })
+      .waitFor();
+  });
+
+  it('searches a long paper, marks a typed name that it lacks, and says that a scan has no text', async () => {
+    await as('Ana Moreira', '/empresas/nova');
+    await attach('longo.pdf', articles(), 12);
+    await page.getByLabel('Buscar no documento').fill('clausula 100');
+    await expect.poll(() => tinted('paper-target')).toBe('CLÁUSULA 100');
+
+    await box('Representante 1').getByLabel('Nome').fill("Helena D'Ávila Sousa");
+    await box('Representante 1').getByText('Não consta do documento').waitFor();
+    await box('Representante 1').getByLabel('Nome').fill(helena.name);
+    await box('Representante 1').getByText('Não consta do documento').waitFor({ state: 'detached' });
+
+    await attach('foto.pdf', []);
+    await page.getByText('Este arquivo é uma imagem, sem texto.').waitFor();
+    expect(await button('Preencher com estes dados').count()).toBe(0);
+  });
+};

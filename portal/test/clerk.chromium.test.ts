@@ -1,0 +1,23 @@
+// @module-tag slow
+import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest';
+import { chromiumMissing } from '../../test/services/chromium.ts';
+import { avoidMidnight } from '../../test/services/midnight.ts';
+import { closeFixture, closePage, openFixture, openPage } from './chromium/fixture.ts';
+import { paperTests } from './chromium/papers.ts';
+import { weekTests } from './chromium/week.ts';
+
+const missing = chromiumMissing();
+
+describe.skipIf(missing !== undefined)(
+  `a clerk in Chromium${missing ? `: left out, ${missing}` : ''}`,
+  () => {
+    beforeAll(openFixture);
+    afterAll(closeFixture);
+    beforeEach(avoidMidnight);
+    beforeEach(openPage);
+    afterEach(closePage);
+    // First, because it counts the companies of its people and the team's work.
+    describe('a week', { tags: ['long'] }, weekTests);
+    paperTests();
+  },
+);

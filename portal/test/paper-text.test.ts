@@ -1,0 +1,155 @@
+import { buffer } from 'node:stream/consumers';
+import PDFDocument from 'pdfkit';
+import { getDocument } from 'pdfjs-dist/legacy/build/pdf.mjs';
+import { describe, expect, it } from 'vitest';
+import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
+import { document, wholeDocument } from '../src/format.ts';
+import { datesIn } from '../src/parts/paper/dates.ts';
+import { maxPages, readPages } from '../src/parts/paper/pages.ts';
+import { sentencesOf, unquoted } from '../src/parts/paper/sentences.ts';
+import { suggestionsOf } from '../src/parts/paper/suggestions.ts';
+import { findAll, findWhole, oneLine, paperText } from '../src/parts/paper/text.ts';
+import * as sample from './sample-papers.ts';
+
+const textOf = (...lines: string[]) => paperText(lines.join('\n'));
+const offered = (...lines: string[]) => {
+  const { people, ...found } = suggestionsOf(textOf(...lines));
+  return {
+    ...Object.fromEntries(Object.entries(found).map(([name, passage]) => [name, passage?.value])),
+    people: people.map(({ cpf, name }) => ({ cpf: cpf.value, name: name?.value })),
+  };
+};
+const marked = (...lines: string[]) =>
+  sentencesOf(textOf(...lines)).filter(({ topics }) => topics.length > 0);
+const read = async (paragraphs: string[], pages?: number) => {
+  const file = await sample.paperFile('a.pdf', paragraphs, pages);
+  return readPages(await getDocument({ data: new Uint8Array(file.buffer), verbosity: 0 }).promise);
+};
+
+describe('what a paper offers', () => {
+  it('a contrato social offers its company, date, registration and partners, and nothing about who signs', () => {
+    expect(offered(...sample.articles())).toEqual({
+      kind: 'contrato_social',
+      company: sample.bakery.name,
+      cnpj: sample.bakery.cnpj,
+      issued: '2022-03-10',
+      registry: 'JUCEPAR sob o nº 41200000001',
+      people: [sample.helena, sample.otavio, sample.lucia],
+    });
+  });
+
+  it.each([
+    ['alteracao', sample.amendment('2025-06-30'), '2025-06-30', sample.bakery],
+    ['estatuto', sample.byLaws, '2019-04-05', sample.steelworks],
+    ['ata', sample.minutes('2025-01-20', [sample.caio]), '2025-01-20', sample.steelworks],
+    ['procuracao', sample.powerOfAttorney('2026-01-15'), '2026-01-15', sample.steelworks],
+  ])('recognises an %s, though it cites other papers', (kind, lines, issued, { name, cnpj }) => {
+    expect(offered(...lines)).toMatchObject({ kind, issued, company: name, cnpj });
+  });
+
+  it("does not offer a partner company's CNPJ for a company that has none yet", () => {
+    const found = offered(
+      'CONTRATO SOCIAL DE LOJA NOVA LTDA',
+      `ALFA PARTICIPAÇÕES S.A., CNPJ ${document(cnpjNumber(5))}, constitui a sociedade LOJA NOVA LTDA.`,
+    );
+    expect(found).toMatchObject({ company: 'LOJA NOVA LTDA', cnpj: undefined });
+  });
+
+  it('skips a mistyped CPF, and does not give its name to the next one', () => {
+    const { people } = offered(
+      `ANA LIMA, brasileira, CPF 111.222.333-00, e seu filho, CPF ${wholeDocument(cpfNumber(9))}.`,
+    );
+    expect(people).toEqual([{ cpf: cpfNumber(9), name: undefined }]);
+  });
+
+  it('keeps a heading and an address out of a name that a line break divides', () => {
+    const { people } = offered(
+      'LOJA NOVA LTDA',
+      'ANA MARIA',
+      'DOS SANTOS brasileira, da cidade de São Paulo, portadora do',
+      `CPF ${cpfNumber(9)}`,
+    );
+    expect(people).toEqual([{ cpf: cpfNumber(9), name: 'Ana Maria dos Santos' }]);
+  });
+
+  it.each([
+    ['Aos vinte e três dias do mês de maio do ano de dois mil e vinte e um', ['2021-05-23']],
+    ['aos 15 (quinze) dias de janeiro de 2.026, e em 1º de março de 2026', ['2026-01-15', '2026-03-01']],
+    ['31/02/2026, 12.345.678/0001-95 e 07.09.2020', ['2020-09-07']],
+  ])('reads the dates in "%s"', (text, days) => {
+    expect(datesIn(textOf(text)).map(({ value }) => value)).toEqual(days);
+  });
+});
+
+describe('marked sentences', () => {
+  it('marks the clauses about powers whole, with their numbers, and not the others', () => {
+    expect(marked(...sample.articles())).toMatchObject([
+      {
+        clause: '6ª',
+        text: sample.administrationClause,
+        topics: expect.arrayContaining(['administration', 'guarantees', 'realEstate']),
+      },
+      { clause: '7ª', topics: ['attorneys'] },
+    ]);
+  });
+
+  it('keeps a list of duties with the office that has them', () => {
+    const [sentence, another] = marked(
+      'Art. 20. Compete ao Presidente:',
+      'I - convocar as reuniões.',
+      'II - contrair emprés-',
+      'timos, conforme o art. 5. Nada mais lhe compete fazer.',
+    );
+    expect([sentence?.text, another]).toEqual([
+      'Art. 20. Compete ao Presidente: I - convocar as reuniões. II - contrair empréstimos, conforme o art. 5. Nada mais lhe compete fazer.',
+      undefined,
+    ]);
+  });
+
+  it('a quotation that leaves out an exception does not count as quoting its sentence', () => {
+    const sentences = marked(...sample.articles());
+    const clausesLeftBy = (quotation: string) => unquoted(sentences, [quotation]).map(({ clause }) => clause);
+
+    expect(clausesLeftBy(sample.administrationClause.replace('CLÁUSULA 6ª. ', ''))).toEqual(['7ª']);
+    expect(clausesLeftBy(sample.administrationClause.split(', vedado')[0] ?? '')).toEqual(['6ª', '7ª']);
+  });
+});
+
+describe('searching a paper', () => {
+  const paper = textOf('Mariana Lima, CPF 529.982.247-25, até R$ 150.000,00, para admi-', 'nistração');
+
+  it('ignores accents, case, punctuation and line breaks', () => {
+    const passages = ['52998224725', 'ADMINISTRACAO'].map((wanted) =>
+      findAll(paper, wanted).map(({ start, end }) => oneLine(paper.text.slice(start, end))),
+    );
+    expect(passages).toEqual([['529.982.247-25'], ['administração']]);
+  });
+
+  it('finds a typed name or amount only as a whole', () => {
+    const found = ['Mariana Lima', '150.000', 'Ana Lima', 'Mariana Lim', '50.000', '150'].map((typed) =>
+      Boolean(findWhole(paper, typed)),
+    );
+    expect(found).toEqual([true, true, false, false, false, false]);
+  });
+});
+
+describe('reading a PDF', () => {
+  it('finds in the PDF what it finds in the text', async () => {
+    expect(await read(sample.articles(), 3)).toMatchObject({
+      suggestions: {
+        people: [{ name: { value: sample.helena.name } }, {}, { cpf: { value: sample.lucia.cpf } }],
+      },
+      pages: { length: 3 },
+    });
+  });
+
+  it('says that a scan has no text, and does not read a document past the limit', async () => {
+    expect(await read([])).toEqual({ status: 'scan' });
+
+    const long = new PDFDocument();
+    for (let page = 0; page < maxPages; page++) long.addPage();
+    long.end();
+    const data = new Uint8Array(await buffer(long));
+    expect(await readPages(await getDocument({ data, verbosity: 0 }).promise)).toEqual({ status: 'too-long' });
+  });
+});

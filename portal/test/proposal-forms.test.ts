@@ -1,0 +1,120 @@
+import { describe, expect, it } from 'vitest';
+import type { CompanyMandate, MandateCompany } from '../../src/client/openapi.ts';
+import type { Company } from '../../src/mandates/model/schema.ts';
+import { statesOf } from '../../src/mandates/view/ends.ts';
+import { ana, bia, caio, company, person } from '../../test/services/sample-company.ts';
+import { entriesToRevoke, personRevoked } from '../src/pages/companies/editor/revocation.ts';
+import { type Board, boardOf, withBoard } from '../src/pages/companies/proposal/board.ts';
+import { fieldChanges } from '../src/pages/companies/words/changes.ts';
+import { headlineOf } from '../src/pages/companies/words/headline.ts';
+
+const now = new Date('2026-06-10T15:00:00.000Z');
+const viewOf = (record: object) => ({ record, states: statesOf(record as Company, now) }) as CompanyMandate;
+const statesAfter = (record: MandateCompany, day: string) =>
+  statesOf(record as Company, new Date(`${day}T20:00:00Z`)).people.map(({ state }) => state);
+
+describe('revoking a person', () => {
+  const paulo = (instrument: string) => person(9, 'Paulo', 'procurador', { instrument });
+  const view = viewOf(
+    company(1, {
+      instruments: [
+        { id: 'past', kind: 'procuracao', until: '2025-12-31' },
+        { id: 'shared', kind: 'procuracao', until: '2026-07-01' },
+        { id: 'future', kind: 'procuracao', from: '2026-07-02', until: '2027-07-01' },
+      ],
+      people: [ana, paulo('past'), paulo('shared'), { ...caio, instrument: 'shared' }, paulo('future')],
+    }),
+  );
+
+  it('ends all their papers, also one that has not started, and leaves a shared paper to its other holder', () => {
+    const record = personRevoked(view, entriesToRevoke(view, 2, now.toISOString()), now.toISOString());
+
+    expect(statesAfter(record, '2026-06-10')).toEqual([
+      'in_force',
+      'expired',
+      'revoked',
+      'in_force',
+      'revoked',
+    ]);
+    expect(record.instruments?.map(({ revokedAt }) => Boolean(revokedAt))).toEqual([false, false, true]);
+  });
+
+  it('reaches a paper that has expired since, if the revocation is dated before its end', () => {
+    expect(entriesToRevoke(view, 2, '2025-11-01T12:00:00.000Z')).toEqual([1, 2, 4]);
+  });
+
+  it('the headline says from which day, and what the person keeps', () => {
+    const headline = (from: string | null, keeps: { role: string; until: string }[]) =>
+      headlineOf({
+        gains: [],
+        loses: ['Paulo'],
+        losesCosigner: [],
+        acts: [
+          {
+            power: null,
+            channel: null,
+            product: null,
+            amount: null,
+            ifApproved: false,
+            from,
+            gained: [],
+            lost: [['Paulo']],
+          },
+        ],
+        departures: [{ name: 'Paulo', day: '2026-06-10', keeps }],
+      });
+
+    expect(headline(null, [])).toBe('Paulo perde poder de assinar a partir de 10/06/2026');
+    expect(headline('2026-07-02', [{ role: 'procurador', until: '2026-07-01' }])).toBe(
+      'Paulo perde poder de assinar só a partir de 02/07/2026, mas segue como procurador até 01/07/2026',
+    );
+  });
+});
+
+describe('a new board', () => {
+  const stored = company(1, {
+    people: [{ ...ana, until: '2026-01-31', afterTerm: 'stays', upTo: '900.00' }, bia],
+  });
+  const typed = {
+    ...stored,
+    instruments: [{ id: 'new', kind: 'ata', issued: '2026-06-01' }],
+    people: [...stored.people, { ...caio, instrument: 'new' }],
+  };
+  const answered = (kind: Board['kind'], more: Partial<Board>) =>
+    withBoard(typed as MandateCompany, { ...boardOf(viewOf(stored), kind, now), ...more });
+
+  it('minutes ask about every officer, and an amendment keeps them unless told', () => {
+    const outcomes = (kind: Board['kind']) =>
+      boardOf(viewOf(stored), kind, now).officers.map(({ outcome }) => outcome);
+    expect([outcomes('ata'), outcomes('alteracao')]).toEqual([
+      ['', ''],
+      ['stays', 'stays'],
+    ]);
+  });
+
+  it('the new term replaces an open-ended one, keeps its limits, and leaves the past alone', () => {
+    const officers = [
+      { index: 0, outcome: 'reelected' },
+      { index: 1, outcome: 'leaves' },
+    ] as const;
+    const record = answered('ata', { officers, until: '2028-05-31' });
+
+    expect(statesAfter(record, '2026-05-31')).toEqual(['extended', 'in_force', 'not_started', 'not_started']);
+    expect(statesAfter(record, '2026-06-01')).toEqual(['expired', 'revoked', 'in_force', 'in_force']);
+    expect(statesAfter(record, '2028-06-01')).toEqual(['expired', 'revoked', 'expired', 'expired']);
+    expect(record.people?.at(-1)).toMatchObject({ name: ana.name, upTo: '900.00' });
+  });
+
+  it('an amendment ends the rules that it replaces on the day before', () => {
+    const record = answered('alteracao', { rules: [{ index: 0, ends: true }] });
+    expect(record.rules?.map(({ until }) => until)).toEqual(['2026-05-31', undefined]);
+    expect(record.instruments?.[0]?.title).toBe('Alteração contratual de 01/06/2026');
+  });
+});
+
+it('an edited entry shows its changed fields, unless one of them has no wording of its own', () => {
+  expect(fieldChanges({ ...ana, name: 'Sousa' }, { ...ana, name: 'Souza' }, {})).toEqual([
+    { label: 'Nome', before: 'Sousa', after: 'Souza' },
+  ]);
+  expect(fieldChanges({ ...ana, suspended: true }, { ...ana, name: 'Souza' }, {})).toBeUndefined();
+});
