@@ -34,6 +34,7 @@ const tinyRuns: Record<string, string> = {
   'pipelines/pipelines.ts':
     '--rows 5000 --runs 1 --dlt-rows 2000 --tables narrow:5000 --beside-dlt narrow:5000 --days 2 --parts layers,dlt,growth,worker,first-load',
   'portal.ts': '--orders 2000 --times 1',
+  'portal-paper.ts': '--pages 3 --times 1',
   'quorum/quorum.ts': '',
   'reports.ts': '--orders 20000 --runs 1',
   'start-up.ts': '--runs 1',
@@ -43,6 +44,7 @@ const tinyRuns: Record<string, string> = {
 const missingParts: Record<string, () => string | undefined> = {
   'portal.ts': chromiumMissing,
   'load/load-mysql.ts': mariadbMissing,
+  'portal-paper.ts': chromiumMissing,
   'models/scorecards.ts': () => (process.env.LASTRO_TEST_DATA ? undefined : 'LASTRO_TEST_DATA is not set'),
   'migrate/migrate-pgloader.ts': () =>
     spawnSync('pgloader', ['--version']).error ? 'pgloader is not installed' : undefined,

@@ -1,6 +1,6 @@
 import { buffer } from 'node:stream/consumers';
-import PDFDocument from 'pdfkit';
 import { getDocument } from 'pdfjs-dist/legacy/build/pdf.mjs';
+import PDFDocument from 'pdfkit';
 import { describe, expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
 import { document, wholeDocument } from '../src/format.ts';
@@ -150,6 +150,8 @@ describe('reading a PDF', () => {
     for (let page = 0; page < maxPages; page++) long.addPage();
     long.end();
     const data = new Uint8Array(await buffer(long));
-    expect(await readPages(await getDocument({ data, verbosity: 0 }).promise)).toEqual({ status: 'too-long' });
+    expect(await readPages(await getDocument({ data, verbosity: 0 }).promise)).toEqual({
+      status: 'too-long',
+    });
   });
 });

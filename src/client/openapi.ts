@@ -102,6 +102,7 @@ export type Signing = {
     signedOn?: string | null;
     reportedAt?: string;
     onPaper?: boolean;
+    parties?: string[] | null;
     reference: string | null;
     counts: boolean;
     reason:
@@ -854,6 +855,7 @@ export type SignatureReport = {
     signedAt?: string | null;
     signedOn?: string | null;
     reference?: string | null;
+    parties?: string[] | null;
     paper?: string | null;
   }[];
 };
@@ -2503,6 +2505,8 @@ export type MandateInstrument = {
   until?: string;
   registry?: string;
   document?: string;
+  replaces?: string[];
+  replacesRules?: string[];
   delegatedFrom?: string;
   grantedBy?: string[];
   powers?: string[];
@@ -2698,6 +2702,7 @@ export type CompanyMandate = {
     reason: string | null;
     document: string | null;
     isErased: boolean;
+    isCorrection: boolean;
   }[];
   pendingChanges: string[];
   orders: {
@@ -2841,6 +2846,7 @@ export type MandateChange = {
   status: 'pending' | 'approved' | 'rejected';
   subjects: string[];
   reason: string;
+  isCorrection: boolean;
   author: { id: string; name: string | null };
   owner: { id: string; name: string | null };
   contributors: string[];
@@ -2864,6 +2870,19 @@ export type MandateChange = {
       amountCents: number | null;
       signatures: number;
     }[];
+  };
+  correctedOrders: {
+    total: number;
+    items: {
+      orderKey: string;
+      areaId: string;
+      contractId: string | null;
+      requester: string | null;
+      power: string;
+      amountCents: number | null;
+      effect: 'signature_counts' | 'completed' | 'contradiction_lifted' | 'signature_lost' | 'contradicted';
+    }[];
+    isWhole: boolean;
   };
   resubmits: {
     id: string;
@@ -2907,6 +2926,7 @@ export type MandateChangeSummary = {
   status: 'pending' | 'approved' | 'rejected';
   subjects: string[];
   reason: string;
+  isCorrection: boolean;
   author: { id: string; name: string | null };
   owner: { id: string; name: string | null };
   contributors: string[];
@@ -4374,6 +4394,7 @@ export type Api = {
         status: 'pending' | 'approved' | 'rejected';
         subjects: string[];
         reason: string;
+        isCorrection: boolean;
         author: { id: string; name: string | null };
         owner: { id: string; name: string | null };
         contributors: string[];
@@ -4390,6 +4411,7 @@ export type Api = {
         status: 'pending' | 'approved' | 'rejected';
         subjects: string[];
         reason: string;
+        isCorrection: boolean;
         author: { id: string; name: string | null };
         owner: { id: string; name: string | null };
         contributors: string[];
@@ -4404,6 +4426,7 @@ export type Api = {
   'POST /v1/mandates/changes': {
     body: {
       records: MandateRecords;
+      isCorrection?: boolean;
       basedOn?: Record<string, number>;
       merges?: boolean;
       resubmits?: string;
@@ -4413,7 +4436,12 @@ export type Api = {
     answer: MandateChange;
   };
   'POST /v1/mandates/changes/preview': {
-    body: { records: MandateRecords; basedOn?: Record<string, number>; merges?: boolean };
+    body: {
+      records: MandateRecords;
+      basedOn?: Record<string, number>;
+      merges?: boolean;
+      isCorrection?: boolean;
+    };
     answer: {
       names: Record<string, string>;
       records: MandatePreview[];
@@ -4428,6 +4456,24 @@ export type Api = {
           amountCents: number | null;
           signatures: number;
         }[];
+      };
+      correctedOrders: {
+        total: number;
+        items: {
+          orderKey: string;
+          areaId: string;
+          contractId: string | null;
+          requester: string | null;
+          power: string;
+          amountCents: number | null;
+          effect:
+            | 'signature_counts'
+            | 'completed'
+            | 'contradiction_lifted'
+            | 'signature_lost'
+            | 'contradicted';
+        }[];
+        isWhole: boolean;
       };
     };
   };

@@ -34,6 +34,7 @@ const storeDrafts = (drafts: Drafts): void => {
   } catch {
     // If storage is full or unavailable, drafts last only as long as the page.
   }
+  window.dispatchEvent(new Event(storageKey));
 };
 
 const storeDraft = (by: string, name: string, draft: Draft<unknown> | undefined): void =>
@@ -46,10 +47,13 @@ const unsentOf = (by: string) =>
 export const useUnsent = () => {
   const by = useDesk().person.id;
   const [drafts, setDrafts] = useState(() => unsentOf(by));
-  const discard = (name: string): void => {
-    storeDraft(by, name, undefined);
-    setDrafts(unsentOf(by));
-  };
+  useEffect(() => {
+    const refresh = (): void => setDrafts(unsentOf(by));
+    window.addEventListener(storageKey, refresh);
+    return () => window.removeEventListener(storageKey, refresh);
+  }, [by]);
+
+  const discard = (name: string): void => storeDraft(by, name, undefined);
   return { drafts, discard };
 };
 

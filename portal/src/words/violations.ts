@@ -136,6 +136,7 @@ const patterns: Patterns = [
   ],
   [/^expected the reason for accepting/, () => 'Diga por que aceita o documento.'],
   [/^expected outside evidence/, () => 'Diga como a identidade foi comprovada.'],
+  [/^expected the parties signed for/, () => 'Marque por quem cada pessoa assinou.'],
   [/^expected a signer/, () => 'Marque quem assinou.'],
   [/^expected a day within the last 5 years/, () => 'Informe um dia dos últimos 5 anos, até hoje.'],
   [/^expected the signed paper|^expected a PDF, PNG/, () => 'Anexe um PDF ou uma imagem de até 20 MB.'],

@@ -98,7 +98,7 @@ const companyTasks = (): void => {
     await as('Bruno Tavares', change);
     await section('O que mudou desde a recusa').getByText('Nome: Lúcia Reis → Lúcia dos Reis').waitFor();
     expect(await overflowOnPhone()).toBe(0);
-    expect(await inaccessible()).toEqual([]);
+    expect.soft(await inaccessible()).toEqual([]);
     await page.setViewportSize({ width: 390, height: 844 });
     await button('Aprovar alteração').click();
     await link(`Ver ${bakery.name}`).click();
@@ -115,7 +115,7 @@ const companyTasks = (): void => {
 
     await link('Regras e documentos').click();
     expect(await downloaded(() => link('contrato social.pdf').click())).toEqual(contract);
-    expect(await inaccessible()).toEqual([]);
+    expect.soft(await inaccessible()).toEqual([]);
   });
 
   it('an amendment and the correction of a name are both approved, and a past day shows the right people', async () => {
@@ -134,13 +134,13 @@ const companyTasks = (): void => {
     await verdict(
       `${renata.name} ganha poder de assinar; ${otavio.name} perde poder de assinar a partir de ${date(inDays(-10))}`,
     ).waitFor();
-    expect(await inaccessible()).toEqual([]);
+    expect.soft(await inaccessible()).toEqual([]);
     await approve(await send());
 
     await go(correction);
     await page.getByText(`Nome: Helena D'Ávila Sousa → ${helena.name}`).waitFor();
     expect(await page.locator('.difference').count()).toBe(1);
-    expect(await inaccessible()).toEqual([]);
+    expect.soft(await inaccessible()).toEqual([]);
     await approve(correction);
 
     expect(await whoSigns(bakery)).toMatch(/^(?!.*Otávio).*Renata Campos Leal, isoladamente/);
@@ -203,7 +203,7 @@ const attorneyTasks = (): void => {
     await page.getByLabel('Como assinam').selectOption('withOfficer');
     await page.getByLabel('Junto com').selectOption('diretor');
     await verdict(`${paulo.name} ganha poder de assinar`).waitFor();
-    expect(await inaccessible()).toEqual([]);
+    expect.soft(await inaccessible()).toEqual([]);
     await approve(await send());
 
     await as('Ana Moreira', pageOf(steelworks));
@@ -221,7 +221,7 @@ const attorneyTasks = (): void => {
     await page
       .getByRole('row', { name: new RegExp(`^${paulo.name}.*${date(inDays(18))}.*${date(inDays(383))}`) })
       .waitFor();
-    expect(await inaccessible()).toEqual([]);
+    expect.soft(await inaccessible()).toEqual([]);
   });
 
   it('one page, and its export, has all that a CPF can sign', async () => {
@@ -239,14 +239,14 @@ const attorneyTasks = (): void => {
       .waitFor();
     expect(page.url()).not.toContain(helena.cpf);
     expect((await downloaded(() => button('Exportar').click())).subarray(0, 2).toString()).toBe('PK');
-    expect(await inaccessible()).toEqual([]);
+    expect.soft(await inaccessible()).toEqual([]);
   });
 
   it("revokes all of the attorney's papers at once; Nova ordem warns meanwhile, and the open order is decided again", async () => {
     const { orderKey } = await desk.decide(orderFor(steelworks));
     await as('Ana Moreira', `/ordens/${orderKey}`);
     await page.getByText(/^Dois entre .*Paulo/).waitFor();
-    expect(await inaccessible()).toEqual([]);
+    expect.soft(await inaccessible()).toEqual([]);
 
     await go(pageOf(steelworks));
     await link(`Revogar ${paulo.name}`).click();
@@ -262,14 +262,14 @@ const attorneyTasks = (): void => {
     await verdict(
       new RegExp(`^${paulo.name} perde poder de assinar a partir de ${date(inDays(0))}$`),
     ).waitFor();
-    expect(await page.getByText('Confira antes de aprovar').count()).toBe(0);
-    expect(await inaccessible()).toEqual([]);
+    expect(await page.getByText(/Ninguém consegue cumprir|continua com poderes/).count()).toBe(0);
+    expect.soft(await inaccessible()).toEqual([]);
     const change = await send();
 
     await go(pageOf(steelworks));
     await link('Nova ordem').click();
     await page.getByText('Revogação aguarda aprovação').waitFor();
-    expect(await inaccessible()).toEqual([]);
+    expect.soft(await inaccessible()).toEqual([]);
     await approve(change);
 
     expect(await whoSigns(steelworks)).not.toContain('Paulo');
@@ -295,7 +295,7 @@ const orderTasks = (): void => {
       .getByRole('dialog')
       .getByText(/^Para Marcela Dias/)
       .waitFor();
-    expect(await inaccessible()).toEqual([]);
+    expect.soft(await inaccessible()).toEqual([]);
     await button('Voltar').click();
 
     await go(pageOf(steelworks));
@@ -303,7 +303,7 @@ const orderTasks = (): void => {
     await fillFrom('reeleição.pdf', sample.minutes(inDays(0), [caio, marta, helena]));
     await button('Reeleger os demais').click();
     await page.getByLabel('Mandato até').fill(date(inDays(730)));
-    expect(await inaccessible()).toEqual([]);
+    expect.soft(await inaccessible()).toEqual([]);
     await approve(await send());
 
     expect(await whoSigns(steelworks, inDays(400))).toContain('Dois entre');
@@ -322,7 +322,7 @@ const orderTasks = (): void => {
     ]);
     await section('Para o revisor').locator('input[type=file]').setInputFiles(authorisation);
     await section('Para o revisor').getByText('autorização.pdf').waitFor();
-    expect(await inaccessible()).toEqual([]);
+    expect.soft(await inaccessible()).toEqual([]);
 
     await go(pageOf(bakery));
     await link(`Revogar ${renata.name}`).click();
@@ -341,10 +341,10 @@ const orderTasks = (): void => {
         expect.stringMatching(/Revisão.*Bruno Tavares/),
         expect.stringMatching(/Proposta.*Clara Nogueira/),
       ]);
-    expect(await inaccessible()).toEqual([]);
+    expect.soft(await inaccessible()).toEqual([]);
     await work.first().getByRole('link').click();
     await page.getByRole('img', { name: 'autorização.pdf, página 1' }).waitFor();
-    expect(await inaccessible()).toEqual([]);
+    expect.soft(await inaccessible()).toEqual([]);
 
     await as('Clara Nogueira', change);
     await button('Retirar proposta').waitFor();

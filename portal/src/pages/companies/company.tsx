@@ -100,7 +100,7 @@ export const CompanyPage = () => {
             to="/empresas/$cnpj"
             params={{ cnpj }}
             search={{ dia, leitura, aba: name }}
-            activeOptions={{ exact: true, explicitUndefined: true }}
+            activeOptions={{ exact: true }}
             replace
           >
             {label}

@@ -12,6 +12,7 @@ import { Form } from '../../parts/form.tsx';
 import { FormErrors } from '../../parts/form-errors.tsx';
 import { Section } from '../../parts/section.tsx';
 import { useDesk } from '../../session/session.tsx';
+import { partyName } from '../../words/words.ts';
 import { useIsClient } from '../companies/links.tsx';
 import {
   checkSignatureForm,
@@ -19,6 +20,7 @@ import {
   paperDaysOf,
   type SignatureForm,
   signersOf,
+  signersOfSeveral,
   signersToAsk,
 } from './signature-form.ts';
 
@@ -78,7 +80,12 @@ const RecordSignatures = ({ order, close }: { order: Order; close: () => void })
       file &&
       (await call('POST /v1/orders/{orderKey}/papers', { path, query: { name: file.name }, body: file }));
     const paper = scan && { paper: scan.sha256 };
-    const signatures = signersOf(form).map((document) => ({ document, signedOn: form.signedOn, ...paper }));
+    const signatures = signersOf(form).map((document) => ({
+      document,
+      signedOn: form.signedOn,
+      parties: form.capacities?.[document]?.slice(),
+      ...paper,
+    }));
     await call('POST /v1/orders/{orderKey}/signatures', { path, body: { signatures } });
     close();
   });
@@ -88,8 +95,11 @@ const RecordSignatures = ({ order, close }: { order: Order; close: () => void })
       maxBytes: maxDocumentBytes,
       isFileOptional,
     });
-    setRefused(violations);
-    if (violations.length === 0) void send.run(form.file);
+    const unstated = signersOfSeveral(order, form)
+      .filter(({ document }) => !form.capacities?.[document]?.length)
+      .map((_, index) => ({ pointer: `/capacities/${index}`, message: 'expected the parties signed for' }));
+    setRefused([...violations, ...unstated]);
+    if (violations.length + unstated.length === 0) void send.run(form.file);
   };
   return (
     <Dialog
@@ -134,12 +144,33 @@ const RecordSignatures = ({ order, close }: { order: Order; close: () => void })
             value={form.other}
             onChange={(other) => change({ other })}
           />
+          <Capacities order={order} form={form} change={change} />
           <WhenAndPaper form={form} change={change} isFileOptional={isFileOptional} />
         </Form>
       </Violations>
     </Dialog>
   );
 };
+
+const Capacities = ({ order, form, change }: Fields & { order: Order }) =>
+  signersOfSeveral(order, form).map(({ document, name, parties }) => (
+    <Checkbox.Group
+      key={document}
+      label={`Por quem ${name} assinou`}
+      value={[...(form.capacities?.[document] ?? [])]}
+      onChange={(chosen) => change({ capacities: { ...form.capacities, [document]: chosen } })}
+    >
+      <div className="stack signer-choices">
+        {parties.map((party) => (
+          <Checkbox
+            key={party.document}
+            value={party.document}
+            label={`${party.presentation.role}: ${partyName(party)}`}
+          />
+        ))}
+      </div>
+    </Checkbox.Group>
+  ));
 
 const WhenAndPaper = ({ form, change, isFileOptional }: Fields & { isFileOptional: boolean }) => (
   <>

@@ -7,6 +7,8 @@ export type SignatureForm = {
   readonly chosen: readonly string[];
   /** The CPF of a signer who is not listed on the order, as the user typed it. */
   readonly other: string;
+  /** For a person who stands for several parties: the CPFs and CNPJs of those that they signed for. */
+  readonly capacities?: Readonly<Record<string, readonly string[]>>;
   readonly signedOn: string;
   readonly file: File | null;
 };
@@ -44,6 +46,14 @@ export const signersToAsk = ({ parties, signing }: Order): { document: string; n
 export const signersOf = ({ chosen, other }: SignatureForm): string[] => [
   ...new Set([...chosen, plainDocument(other)].filter(Boolean)),
 ];
+
+/** Returns the signers who stand for several parties, such as an administrator who also gives an aval. */
+export const signersOfSeveral = ({ parties }: Pick<Order, 'parties'>, form: SignatureForm) =>
+  signersOf(form).flatMap((document) => {
+    const own = parties.filter(({ people }) => people.some((person) => person.document === document));
+    const name = own[0]?.people.find((person) => person.document === document)?.name ?? masked(document);
+    return own.length > 1 ? [{ document, name, parties: own }] : [];
+  });
 
 /** Whether the form only corrects recorded days. Those signatures keep their scan. */
 export const isCorrection = (form: SignatureForm, days: ReadonlyMap<string, string>): boolean =>

@@ -16,7 +16,9 @@ const leadIns =
 
 /** A line in capitals above a name that is not, or the reverse, is a heading. */
 const isHeadingBefore = (word: string, rest: string): boolean =>
-  /^ *\n\s*\S+\s+\S/.test(rest) && word.length > 3 && /\p{Ll}/u.test(word) !== /\p{Lu}\p{Ll}/u.test(rest.replace(/\bLtda\b/, ''));
+  /^ *\n\s*\S+\s+\S/.test(rest) &&
+  word.length > 3 &&
+  /\p{Ll}/u.test(word) !== /\p{Lu}\p{Ll}/u.test(rest.replace(/\bLtda\b/, ''));
 
 /** Returns the run of capitalised words that ends at `end`. */
 const nameBefore = ({ text }: PaperText, end: number): Found | undefined => {

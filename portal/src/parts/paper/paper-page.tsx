@@ -41,13 +41,16 @@ const layText = async (
   number: number,
   container: HTMLElement,
   text: PageText | undefined,
+  signal: AbortSignal,
 ) => {
   if ('image' in opened) return [];
 
   const [{ TextLayer }, page] = await Promise.all([loadPdfJs(), opened.pdf.getPage(number)]);
   const textContentSource = text?.content ?? (await page.getTextContent());
+  signal.throwIfAborted();
   container.replaceChildren();
   const layer = new TextLayer({ textContentSource, container, viewport: page.getViewport({ scale: 1 }) });
+  signal.addEventListener('abort', () => layer.cancel());
   await layer.render();
   return layer.textDivs;
 };
@@ -108,7 +111,9 @@ export const PaperPage = ({ opened, number, name, text, marks, target }: Props) 
 
   useEffect(() => {
     if (!isShown || !size || !layer.current) return setElements([]);
-    layText(opened, number, layer.current, text).then(setElements, () => undefined);
+    const outdated = new AbortController();
+    layText(opened, number, layer.current, text, outdated.signal).then(setElements, () => undefined);
+    return () => outdated.abort();
   }, [opened, number, isShown, size, text]);
 
   useEffect(() => {

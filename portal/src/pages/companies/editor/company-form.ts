@@ -248,6 +248,7 @@ export const choicesOf = (record: MandateCompany, offered: Offered): Choices => 
       value: one.id,
       name: `${index + 1}. ${instrumentName(one)}`,
     })),
+    rules: named(rules.flatMap(({ id }) => id ?? [])),
     documents: distinct(offered.documents.map(({ sha256, name }) => ({ value: `sha256:${sha256}`, name }))),
   };
 };
@@ -274,7 +275,7 @@ const shownPointer = (pointer: string): string =>
     .replace(/(\/signers\/\d+)\/.*/, '$1')
     .replace(/\/facts\/.*/, '/facts')
     .replace(
-      /\/(power|powers|exceptPowers|suspended|channels|products|needs|unless|excecoes|grantedBy)\/\d+$/,
+      /\/(power|powers|exceptPowers|suspended|channels|products|needs|unless|excecoes|grantedBy|replaces|replacesRules)\/\d+$/,
       '/$1',
     );
 

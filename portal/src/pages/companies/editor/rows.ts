@@ -39,6 +39,7 @@ export type Choices = Readonly<
     | 'products'
     | 'facts'
     | 'instruments'
+    | 'rules'
     | 'documents',
     readonly Option[]
   >

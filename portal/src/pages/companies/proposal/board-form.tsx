@@ -18,7 +18,7 @@ import { DraftSigning } from '../editor/draft-signing.tsx';
 import { InstrumentBoxes } from '../editor/instrument-boxes.tsx';
 import { useOffered } from '../editor/offered.ts';
 import { openQuestions, withReservedActs } from '../editor/reserved-acts.ts';
-import { optionsOf, type Row } from '../editor/rows.ts';
+import { type Field, optionsOf, type Row } from '../editor/rows.ts';
 import { namesWith } from '../words/phrases.ts';
 import { ruleWords, templateNames } from '../words/rules.ts';
 import { type Board, boardOf, type Outcome, withBoard } from './board.ts';
@@ -32,16 +32,18 @@ const outcomes = { stays: 'Fica como está', reelected: 'Tem novo mandato', leav
 /** The paper's kind and its people's term are asked once, so their own fields are offered only on request. */
 const shortTables = (templates: readonly MandateTemplate[]): Tables => {
   const tables = tablesOf(templates);
-  const onRequest = (list: 'instruments' | 'people', names: readonly string[]) => ({
+  const changed = (list: 'instruments' | 'people', changes: Readonly<Record<string, Partial<Field>>>) => ({
     ...tables[list],
-    fields: tables[list].fields.map((field) =>
-      names.includes(field.name) ? { ...field, isRare: true, isImplied: field.name === 'kind' } : field,
-    ),
+    fields: tables[list].fields.map((field) => ({ ...field, ...changes[field.name] })),
   });
+
   return {
     ...tables,
-    instruments: onRequest('instruments', ['kind']),
-    people: onRequest('people', ['from', 'until']),
+    instruments: changed('instruments', {
+      kind: { isRare: true, isImplied: true },
+      issued: { required: true },
+    }),
+    people: changed('people', { from: { isRare: true }, until: { isRare: true } }),
   };
 };
 
@@ -209,7 +211,11 @@ export const BoardForm = ({ view, kind, templates, saved }: Props) => {
         }));
         return !typed.instruments?.at(-1)?.document;
       }}
-      effects={<DraftSigning company={record} label="Quem assina pelo cadastro proposto" />}
+      effects={
+        <Section title="Quem poderia assinar hoje">
+          <DraftSigning company={record} label="Quem assina pelo cadastro proposto" />
+        </Section>
+      }
     >
       <Officers board={board} record={typed} onChange={onBoard} />
       <InstrumentBoxes

@@ -9,6 +9,7 @@ import type {
   MandateRule,
 } from '../../../../../src/client/openapi.ts';
 import {
+  and,
   given,
   grantLimitWords,
   instrumentName,
@@ -100,6 +101,8 @@ export const instrumentWords = (one: MandateInstrument, names: Names): string =>
     ...grantWords(one, names),
     one.registry,
     one.delegatedFrom && `deriva de ${instrumentOf(one.delegatedFrom, names)}`,
+    one.replaces && `substitui ${and.format(one.replaces.map((id) => instrumentOf(id, names)))}`,
+    one.replacesRules && `substitui as regras ${and.format(one.replacesRules)}`,
     revocationWords(one.revokedAt),
     cited(one.document, names),
   ]).join(' · ');
