@@ -49,6 +49,6 @@ export const rehearseRecheck = async (
     { ...order, facts, settlements, uses, at, idOf },
   );
   const signatures = await readSignatures(deps, { order, current: facts, evidence, call, proposed });
-  const checked = { signing, loaded, signatures, decision, at };
+  const checked = { signing, loaded, signatures, decision, facts, at };
   return { ...checked, check: await checkSignatures(deps, db, checked) };
 };

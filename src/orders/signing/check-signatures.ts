@@ -2,7 +2,7 @@ import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { forbidRollback } from '../../platform/postgres/upgrade/rollback-guard.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
-import { type Decisions, toVersion2 } from '../../quorum/quorum.ts';
+import { type Decisions, namesIn, toVersion2 } from '../../quorum/quorum.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { decideOrder } from '../assembly/decision.ts';
 import type { OrderFacts, PartyFacts } from '../assembly/facts.ts';
@@ -100,8 +100,9 @@ export type Checked = {
   signing: SigningRow;
   loaded: LoadedOrder;
   signatures: readonly ReportedSignature[];
-  /** The decision made from current data, and the instant (`at`) for which it was made. */
+  /** The decision made from the current `facts`, and the instant (`at`) for which it was made. */
   decision: OrderDecision;
+  facts: OrderFacts;
   at: Date;
 };
 
@@ -136,6 +137,21 @@ const isStableAt = ({ output: { stableUntil } }: Reading, at: Date): boolean =>
  */
 const limitsReadAt = ({ chargedAt }: SigningRow, at: Date): Date =>
   chargedAt && chargedAt < at ? chargedAt : at;
+
+/**
+ * Whether the current decision also holds for an instant: it is on the same day, no term begins or ends between the
+ * two, and no limit per period applies.
+ */
+const holdsAt = ({ facts, at: now }: Checked, at: Date): boolean => {
+  const [first, last] = [Math.min(+at, +now), Math.max(+at, +now)];
+  const isBetween = (bound: string): boolean => first < Date.parse(bound) && Date.parse(bound) <= last;
+
+  return (
+    dayInBrazil(at) === dayInBrazil(now) &&
+    limitedCompanies(facts).length === 0 &&
+    !namesIn(facts.parties, ['from', 'to']).some(isBetween)
+  );
+};
 
 /**
  * Returns a function that decides the order's parties from given data at a past instant. Calls must be in
@@ -195,11 +211,15 @@ const readingsOfSignatures = async (
   db: Db,
   decide: Decide,
   checked: Checked,
+  current: Reading[],
 ): Promise<PastReadings[]> => {
   const read = pastReadings(deps, db, decide, checked);
   const past: PastReadings[] = [];
   for (const { facts, at, receipt, moments = [] } of checked.signatures) {
-    const sources = await mapSources(facts, (one) => read(one, at));
+    const isCurrent = Object.values(facts).includes(checked.facts) && holdsAt(checked, at);
+    const sources = await mapSources(facts, async (one) =>
+      isCurrent && one === checked.facts ? current : read(one, at),
+    );
 
     const onDay: PastReadings['onDay'] = [];
     for (const moment of moments) {
@@ -298,7 +318,8 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
       throw new Error(`the engine rejected an input of order ${orderKey} that it previously accepted`);
     return decided.output;
   };
-  const past = await readingsOfSignatures(deps, db, decide, checked);
+  const current = await Promise.all(decision.parties.map((party) => readingOf(decide, party)));
+  const past = await readingsOfSignatures(deps, db, decide, checked, current);
   const recorded = await readDecisions(db, orderKey);
   const answerTo = (party: number, signature: ReportedSignature): boolean | undefined => {
     const fact = factOf(orderKey, signature);
@@ -335,7 +356,7 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
       const isForParty = signature.parties?.includes(index) ?? true;
       return { ...signature, ...paper, isForParty, readings, answer: answerTo(index, signature) };
     });
-    const now = await readingOf(decide, party);
+    const now = current[index] as Reading;
     const result = await checkParty(decide, judged, {
       at,
       deadline,

@@ -1,7 +1,6 @@
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { AssemblyDeps } from '../assembly/assembly.ts';
 import { certify } from '../assembly/certify.ts';
-import type { OrderFacts } from '../assembly/facts.ts';
 import { insertUses } from '../assembly/limit-charges.ts';
 import { replaceParties } from '../assembly/outcome.ts';
 import type { Actor, OrderDecision, StoredParty } from '../model.ts';
@@ -12,7 +11,7 @@ import type { Checked } from './check-signatures.ts';
 type Deps = Pick<AssemblyDeps, 'keys'>;
 
 /** A new decision of a locked order, with the facts that it was made from. */
-export type Redecision = Checked & { facts: OrderFacts; actor: Actor };
+export type Redecision = Checked & { actor: Actor };
 
 /**
  * JSON replacer that drops the fields that can differ between two decisions even if the signing powers are

@@ -163,7 +163,12 @@ const settleWithoutQuorum = async (
 
 type Settled = { order: LockedOrder; check: SignatureCheck | null };
 
-const redecide = async (deps: SettleDeps, tx: Tx, settling: Settling): Promise<Settled> => {
+const redecide = async (
+  deps: SettleDeps,
+  tx: Tx,
+  settling: Settling,
+  first: SignatureCheck | null,
+): Promise<Settled> => {
   const { signing, decision, cause, at, actor } = settling;
   const certificates = await replaceDecision(deps, tx, settling);
 
@@ -171,8 +176,13 @@ const redecide = async (deps: SettleDeps, tx: Tx, settling: Settling): Promise<S
   const event = { type: 'redecided', decision, certificates, asksSigners } as const;
   const order = await applyEvent(deps, tx, signing, event, { ...actor, at });
 
-  // The new decision may have reserved the period limit of somebody who has already signed.
-  return { order, check: await judgeSignatures(deps, tx, settling) };
+  // The new decision may have listed, or reserved the limit of, somebody who has already signed. That matters only
+  // for a signature that was rejected, and for whom a signed order is charged to.
+  if (!first || first.completedAt || first.rejections.some((reason) => reason !== null))
+    return { order, check: await judgeSignatures(deps, tx, settling) };
+
+  await storeCheck(tx, settling, first);
+  return { order, check: first };
 };
 
 const keepDecision = async (
@@ -191,7 +201,7 @@ const settleWithQuorum = async (
   first: RecheckPlan & Pick<Settled, 'check'>,
 ): Promise<Settled> => {
   const { order, check } = first.storesDecision
-    ? await redecide(deps, tx, settling)
+    ? await redecide(deps, tx, settling, first.check)
     : { order: await keepDecision(deps, tx, settling), check: first.check };
   const { questions = [], conditionalSigners = [] } = check ?? {};
   if (questions.length + conditionalSigners.length === 0) return { order, check };

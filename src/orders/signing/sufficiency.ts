@@ -1,5 +1,6 @@
 import { isSameOffice } from '../../mandates/mandates.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
+import { checkSigners } from '../../quorum/quorum.ts';
 import {
   hasPeriodLimits,
   isExcludedByDate,
@@ -78,7 +79,7 @@ export type PartySufficiency = {
 type Decide = (input: QuorumInput) => Promise<QuorumOutput>;
 type Accepted = { index: number; person: string; groups: readonly string[]; reading: Reading };
 type Judged = { reading: Reading; rejection: RejectionReason | null; completes: boolean };
-type Judging = { decide: Decide; now: PartyNow; accepted: readonly Accepted[] };
+type Judging = { now: PartyNow; accepted: readonly Accepted[] };
 
 const rejectionOf = (reading: Reading, person: string, now: PartyNow): RejectionReason | null => {
   const status = statusOf(reading, person);
@@ -109,19 +110,13 @@ const signedIn = (reading: Reading, accepted: readonly Accepted[]): string[] => 
   ...new Set(accepted.filter((one) => stillCounts(reading, one)).map(({ person }) => person)),
 ];
 
-const isSufficient = async (decide: Decide, reading: Reading, signed: string[]): Promise<boolean> => {
-  if (signed.length === 0 || reading.output.verdict !== 'quorum') return false;
-  return (await decide({ ...reading.input, signed, limit: 1 })).signed?.sufficient === true;
-};
+const isSufficient = ({ input, output }: Reading, signed: string[]): boolean =>
+  signed.length > 0 && output.verdict === 'quorum' && checkSigners(input, signed);
 
-const judge = async (
-  { decide, now, accepted }: Judging,
-  reading: Reading,
-  person: string,
-): Promise<Judged> => {
+const judge = ({ now, accepted }: Judging, reading: Reading, person: string): Judged => {
   const rejection = rejectionOf(reading, person, now);
   const signed = [...new Set([...signedIn(reading, accepted), person])];
-  return { reading, rejection, completes: !rejection && (await isSufficient(decide, reading, signed)) };
+  return { reading, rejection, completes: !rejection && isSufficient(reading, signed) };
 };
 
 const rank = ({ rejection, completes }: Judged): number => Number(rejection === null) + Number(completes);
@@ -130,18 +125,15 @@ const rank = ({ rejection, completes }: Judged): number => Number(rejection === 
  * Evaluates one signature. Returns null if the data from before and after the signature give different
  * results, and no reviewer has answered.
  */
-const judgeSignature = async (
-  judging: Judging,
-  { person, readings, answer }: Signature,
-): Promise<Judged | null> => {
+const judgeSignature = (judging: Judging, { person, readings, answer }: Signature): Judged | null => {
   const { earlier, later, current, listed } = readings;
   // An end date that the partner once reported still applies after it stops listing the former
   // representative.
   const dated = [current, listed].find((reading) => isExcludedByDate(reading, person));
   if (dated) return judge(judging, dated, person);
-  const before = await judge(judging, earlier, person);
+  const before = judge(judging, earlier, person);
   if (later === earlier) return before;
-  const after = await judge(judging, later, person);
+  const after = judge(judging, later, person);
   if (rank(before) === rank(after)) return before;
   if (answer === undefined) return null;
   return rank(before) > rank(after) === answer ? before : after;
@@ -153,21 +145,17 @@ const judgeSignature = async (
  * report, and no reviewer has answered.
  * @param isDayConfirmed whether a reviewer has confirmed a signature of the same day
  */
-const judgeOnPaper = async (
-  judging: Judging,
-  signature: Signature,
-  isDayConfirmed: boolean,
-): Promise<Judged | null> => {
+const judgeOnPaper = (judging: Judging, signature: Signature, isDayConfirmed: boolean): Judged | null => {
   const { person, readings, onDay = [], answer } = signature;
   const results: Judged[] = [];
   for (const moment of onDay) {
-    const judged = await judgeSignature(judging, { ...signature, readings: moment });
+    const judged = judgeSignature(judging, { ...signature, readings: moment });
     if (!judged) return null;
     results.push(judged);
   }
 
   const onItsDay = results.reduce((best, one) => (rank(one) > rank(best) ? one : best));
-  const atReport = await judge(judging, readings.later, person);
+  const atReport = judge(judging, readings.later, person);
   const hasLost = rank(onItsDay) > rank(atReport) && !(isDayConfirmed && atReport.rejection === null);
   // The mandate of that day may have a clause that was never reviewed.
   const wasUnclear = rank(onItsDay) < rank(atReport) && onItsDay.reading.output.verdict === 'undetermined';
@@ -207,11 +195,10 @@ const completionsOf = async (
  * Whether these signatures formed a valid combination under the mandate in force when any one of them was
  * made.
  */
-const wereSufficient = async (decide: Decide, valid: readonly Accepted[]): Promise<boolean> => {
-  for (const reading of new Set(valid.map((one) => one.reading)))
-    if (await isSufficient(decide, reading, signedIn(reading, valid))) return true;
-  return false;
-};
+const wereSufficient = (valid: readonly Accepted[]): boolean =>
+  [...new Set(valid.map(({ reading }) => reading))].some((reading) =>
+    isSufficient(reading, signedIn(reading, valid)),
+  );
 
 /**
  * Checks signatures against a party's powers, each at the instant when it was made ("When a signature counts" in
@@ -243,10 +230,10 @@ export const checkParty = async (
       result.rejections.push('not_a_representative');
       continue;
     }
-    const judging = { decide, now, accepted };
+    const judging = { now, accepted };
     const judged = signature.onDay
-      ? await judgeOnPaper(judging, signature, confirmedDays.has(dayOf(signature)))
-      : await judgeSignature(judging, signature);
+      ? judgeOnPaper(judging, signature, confirmedDays.has(dayOf(signature)))
+      : judgeSignature(judging, signature);
     result.rejections.push(judged ? judged.rejection : 'unconfirmed');
     if (!judged) result.doubts.push(index);
     if (!judged || judged.rejection) continue;
@@ -258,10 +245,10 @@ export const checkParty = async (
 
   const valid = accepted.filter((one) => stillCounts(now.reading, one));
   for (const one of accepted) if (!valid.includes(one)) result.rejections[one.index] = 'power_ended';
-  while (await isSufficient(decide, now.reading, signedIn(now.reading, valid))) {
+  while (isSufficient(now.reading, signedIn(now.reading, valid))) {
     // If the signatures were also sufficient when they were made, a mandate correction has restored a
     // signer's power, so the party is complete.
-    if (await wereSufficient(decide, valid)) return { ...result, completedAt: now.at, doubts: [] };
+    if (wereSufficient(valid)) return { ...result, completedAt: now.at, doubts: [] };
     // Otherwise the signing rule was relaxed after these signatures. The last signature did not complete a
     // combination when it was made, so that person must sign again.
     const last = valid.pop() as Accepted;
