@@ -6,7 +6,7 @@ export type { FindCorrectedOrders } from './changes/corrected-orders.ts';
 export { parseOption } from './commands/options.ts';
 export { openSources } from './commands/sources.ts';
 export { eraseFromMandates, type MandateErasure, namesErasedPerson } from './erasure.ts';
-export { amount as amountSchema, centsOf, cnpj as cnpjSchema } from './model/fields.ts';
+export { amount as amountSchema, centsOf, cnpj as cnpjSchema, day as daySchema } from './model/fields.ts';
 export { isSameOffice, wholeGroupOf } from './model/groups.ts';
 export { asGuarantor } from './model/reading/implied-acts.ts';
 export { isRevoked } from './model/terms.ts';
@@ -38,6 +38,8 @@ export { type Hindsight, isOrBranchOfSql, withRepresented } from './store/histor
 export { readRecords } from './store/records.ts';
 export { readStandingActs } from './store/standing-acts.ts';
 export { releaseUndoneDocuments } from './store/undone-documents.ts';
+export { type ChangedPowers, changedPowers, changedPowersText } from './upgrade/changed-powers.ts';
+export { loadInstalledRelease } from './upgrade/installed-release.ts';
 export {
   acceptDocument,
   checkDocument,

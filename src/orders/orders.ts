@@ -34,6 +34,7 @@ export { openOrdersOf } from './changes/affected.ts';
 export { correctedOrdersFinder } from './changes/corrected-orders.ts';
 export type { RehearsalDeps } from './changes/rehearsal.ts';
 export { findUpgradedOrders } from './changes/upgrade.ts';
+export { type ForecastOrder, forecastUpgrade, type UpgradeEffect } from './changes/upgrade-forecast.ts';
 export type { OrdersDeps } from './dependencies.ts';
 export {
   eraseOrders,

@@ -22,14 +22,14 @@ const company = {
   ],
 };
 
-const placeLoan = async (lastro: Lastro, signers: string[]): Promise<string> => {
+export const placeLoan = async (lastro: Lastro, signers?: string[], document = cnpj): Promise<string> => {
   const body = {
     areaId: 'CRD01',
     platform: 'bankline',
     signatureMethod: 'digital',
     power: 'sign_credit_contract',
     amountCents: 100_000,
-    requester: { type: 'company', document: cnpj },
+    requester: { type: 'company', document },
     signers,
   };
   const { orderKey } = (await lastro.http('POST', '/v1/orders', { body })).body;
@@ -38,7 +38,7 @@ const placeLoan = async (lastro: Lastro, signers: string[]): Promise<string> => 
   return orderKey;
 };
 
-const sign = async (lastro: Lastro, orderKey: string, document: string): Promise<string> => {
+export const sign = async (lastro: Lastro, orderKey: string, document: string): Promise<string> => {
   const body = { signatures: [{ document, signedAt: new Date().toISOString() }] };
   return (await lastro.http('POST', `/v1/orders/${orderKey}/signatures`, { body })).body.state;
 };
@@ -53,8 +53,11 @@ export const upgradeCorrectedMandates = async (version: Version, folder: string)
   await stop();
 
   await using current = openLastro(checkout, site);
+  const { stdout } = await current.run('mandates', 'check-upgrade', '--installed', old.root, '--json');
+  assert.deepEqual(JSON.parse(stdout).companies[0].loses, ['Rita', 'Tiago']);
+
   await current.serve(['up', '--json']);
-  assert.equal(await sign(current, byEither, rita), 'awaiting_signatures');
+  assert.equal(await sign(current, byEither, rita), 'on_hold');
   assert.equal(await sign(current, byEither, tiago), 'signed');
 
   const isHeld = async () => (await current.http('GET', `/v1/orders/${byRita}`)).body.state === 'on_hold';

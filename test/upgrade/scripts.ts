@@ -1,7 +1,10 @@
 // Ordinary scripts of past releases, with the results that those releases gave. Their input files are in fixtures/.
 // A script is never edited to suit a new release: if its result was wrong, the upgrade guide lists the correction.
 import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { cnpjNumber, cpfNumber } from '../services/document-numbers.ts';
+import { contractPdf } from '../services/signed-pdfs.ts';
 import { type Lastro, put, until } from './driver.ts';
 import type { Version } from './releases.ts';
 
@@ -12,6 +15,8 @@ export type Script = {
   readonly result: unknown;
   /** The release that broke this script of its predecessor. It does not run there. */
   readonly brokenIn?: Version;
+  /** The first release that has its commands. */
+  readonly since?: Version;
 };
 
 const load = (lastro: Lastro, file: string, table: string, ...options: string[]): Promise<string> =>
@@ -82,6 +87,27 @@ const applications = Array.from({ length: 3_000 }, (_, n) => {
   const income = 1_000 + 50 * ((n * 7_919) % 180);
   return `${n},${income},${Number(((n * 104_729) % 997) / 997 < (10_000 - income) / 18_000)}`;
 });
+
+const order = (lastro: Lastro, ...args: string[]) => lastro.json('order', ...args, '--area', 'CRD01');
+
+const placeByCommand = (lastro: Lastro, contract: string) =>
+  order(
+    lastro,
+    'place',
+    cnpj,
+    '--amount',
+    '80.000,00',
+    '--contract-id',
+    contract,
+    '--power',
+    'sign_credit_contract',
+    '--platform',
+    'bankline',
+    '--signature-method',
+    'digital',
+    '--idempotency-key',
+    contract,
+  );
 
 /** They run in this order on each day, and the dashboards count the orders of the first. */
 export const scripts: Record<string, Script> = {
@@ -184,5 +210,47 @@ export const scripts: Record<string, Script> = {
     },
     result: 1,
     brokenIn: '0.4.0',
+  },
+  'a reworded reason': {
+    secondDay: async (lastro) => {
+      const folder = join(lastro.site.folder, 'models');
+      const path = join(folder, readdirSync(folder).find((name) => name.startsWith('varejo')) ?? '');
+      writeFileSync(path, readFileSync(path, 'utf8').replace(/reason: (['"]).*?\1/, "reason: 'Renda baixa'"));
+
+      await lastro.text('model', 'reword', 'varejo');
+      return (await lastro.json('model', 'promote', 'varejo', 2, '--reason', 'Texto mais claro')).champion;
+    },
+    result: 2,
+    since: '0.5.0',
+  },
+  'orders from the command line': {
+    secondDay: async (lastro) => {
+      const [placed] = [await placeByCommand(lastro, 'CCB-1'), await placeByCommand(lastro, 'CCB-2')];
+      const repeated = await placeByCommand(lastro, 'CCB-1');
+      const byStranger = await lastro.run('order', 'sign', 'CCB-1', cpfNumber(9), '--area', 'CRD01');
+      await order(lastro, 'sign', 'CCB-1', ...directors);
+      await order(lastro, 'withdraw', 'CCB-2', '--reason', 'O cliente desistiu');
+
+      const { items } = await order(lastro, 'list', '--search', 'CCB-');
+      const shown = await order(lastro, 'show', 'CCB-1');
+      return [
+        repeated.orderKey === placed.orderKey,
+        byStranger.code,
+        items.map(({ state }) => state),
+        shown.state,
+      ];
+    },
+    result: [true, 1, ['withdrawn', 'signed'], 'signed'],
+    since: '0.5.0',
+  },
+  'several unsigned files in one check': {
+    secondDay: async (lastro) => {
+      const files = ['a.pdf', 'b.pdf'];
+      for (const file of files) writeFileSync(join(lastro.site.folder, file), contractPdf([file]));
+      const { code, stdout } = await lastro.run('signatures', 'check', ...files);
+      return [code, files.filter((file) => stdout.includes(file))];
+    },
+    result: [1, ['a.pdf', 'b.pdf']],
+    since: '0.5.0',
   },
 };

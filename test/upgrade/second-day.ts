@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../src/shared/errors.ts';
 import { type Lastro, newSite, openLastro, type Site } from './driver.ts';
-import { checkout, installRelease, type Version } from './releases.ts';
+import { checkout, installRelease, releasesSince, type Version } from './releases.ts';
 import { type Script, scripts } from './scripts.ts';
 
 const fees = Array.from({ length: 26 }, (_, at) => ({ id: at + 1, valor: (at + 1) * 10 }));
@@ -85,7 +85,9 @@ const runScripts = async (version: Version, folder: string, isControl: boolean):
   cpSync(join(folder, 'inputs/pipelines'), join(folder, 'inputs/new-pipelines'), { recursive: true });
   await using _ = await serveFees(site);
 
-  const all = Object.entries(scripts);
+  const all = Object.entries(scripts).filter(([, { since = version }]) =>
+    releasesSince(since).includes(version),
+  );
   const working = all.filter(([, { brokenIn }]) => brokenIn !== version);
   const kept = await runFirstDay(old, site, working);
 

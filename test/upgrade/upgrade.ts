@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { upgradeCorrectedMandates } from './corrected-mandates.ts';
+import { rollBackReplacements, upgradeCorrectedSigners } from './corrected-signers.ts';
 import { newSite, openLastro, type Site } from './driver.ts';
 import { type Filled, fillHome } from './fill.ts';
 import { interruptUpgrade } from './interrupted.ts';
@@ -99,6 +100,8 @@ const scenarios: Record<string, Scenario> = {
   ...forEachRelease('', upgradeHome),
   'restrictions-0.3.0': { version: '0.3.0', run: rollBackRestrictions },
   'corrected-0.4.0': { version: '0.4.0', run: upgradeCorrectedMandates },
+  'corrected-0.5.0': { version: '0.5.0', run: upgradeCorrectedSigners },
+  'restrictions-0.5.0': { version: '0.5.0', run: rollBackReplacements },
   ...forEachRelease('unfinished-', upgradeUnfinishedWork),
   // Earlier releases lack the scripts' commands.
   ...forEachRelease('scripts-', upgradeScripts, '0.3.0'),

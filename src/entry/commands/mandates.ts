@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { registerCorrect, register as registerMandates } from '../../mandates/cli.ts';
 import type { RegisterCommands } from '../../platform/cli/context.ts';
+import { jsonOption } from '../../platform/cli/json-option.ts';
 
 /** Registers `lastro mandates`, with the commands that also read orders. */
 export const register: RegisterCommands = (program, context) => {
@@ -12,4 +13,20 @@ export const register: RegisterCommands = (program, context) => {
     const { correctedOrdersFinder } = await import('../../orders/orders.ts');
     return withRehearsal(context, (deps) => correctedOrdersFinder(deps)(companies));
   });
+
+  mandates
+    .command('check-upgrade')
+    .description(
+      'before upgrading, list who gains or loses a power and the orders concerned; changes nothing',
+    )
+    .option('--installed <folder>', 'the release in use (default: node_modules/lastro)')
+    .option('--signed-since <day>', 'leave out orders that were signed before this day')
+    .option(...jsonOption)
+    .addHelpText(
+      'after',
+      '\nExit code 1 if something could not be checked. See docs/operations/upgrading.md.',
+    )
+    .action(async (options) =>
+      (await import('../order/check-upgrade.ts')).checkUpgradeCommand(context, options),
+    );
 };

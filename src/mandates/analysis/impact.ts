@@ -48,7 +48,7 @@ const instantsOf = (cases: readonly QuorumInput[], now: string): string[] => [
 /**
  * Returns a lookup of the size of the smallest signer set that includes a person; infinite if no set does.
  */
-const smallestWith = (sets: readonly string[][]): ((person: string) => number) => {
+export const smallestWith = (sets: readonly string[][]): ((person: string) => number) => {
   const sizes = new Map<string, number>();
   const sizeOf = (person: string): number => sizes.get(person) ?? Number.POSITIVE_INFINITY;
   for (const set of sets)

@@ -20,7 +20,7 @@ const amountText = (amount: ActKind['amount']): string => {
  * Formats a kind of act as its power, channel, product and amount range. `rest` is the label for a null
  * power, which stands for all powers that are not listed separately.
  */
-const actText = (act: ActKind, rest: string): string =>
+export const actText = (act: ActKind, rest: string): string =>
   [
     act.power ?? rest,
     ...(act.channel === null ? [] : [`channel ${act.channel}`]),

@@ -1,31 +1,73 @@
-import { isOnlyFromMandates } from '../../mandates/mandates.ts';
+import { decodeJwt } from 'jose';
+import { isOnlyFromMandates, versionsIn } from '../../mandates/mandates.ts';
 import { version } from '../../platform/version.ts';
+import type { Certificate } from '../../quorum/quorum.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { decideOrder } from '../assembly/decision.ts';
-import { gatherFacts, recordedEvidence } from '../assembly/facts.ts';
+import { type EvidenceItem, gatherFacts, recordedEvidence } from '../assembly/facts.ts';
 import { readUses } from '../assembly/period-limits.ts';
-import { type SignatureQuestion, type SigningRow, upgradeFactPrefix } from '../lifecycle/signing-state.ts';
+import {
+  type SignatureQuestion,
+  type SigningRow,
+  type UpgradeMark,
+  upgradeFactPrefix,
+} from '../lifecycle/signing-state.ts';
 import { decidingParty, type OrderDecision } from '../model.ts';
-import type { CheckDeps } from '../signing/check-signatures.ts';
+import { orderWordings } from '../presentation/wording.ts';
+import type { CheckDeps, Checked, SignatureCheck } from '../signing/check-signatures.ts';
 import { type HistoryDeps, readEvidence } from '../signing/source-history.ts';
 import type { LoadedOrder } from '../store.ts';
 
-/**
- * How this release would have decided an order that an earlier one decided with a quorum. `unknown`: a partner that
- * only this release asks is down.
- */
-export type Replay = 'same' | 'other_signers' | 'other_verdict' | 'unknown';
+type Person = { document: string; name: string | null };
 
-/** Whether the upgrade, rather than a change of powers, could be why an open order loses or has lost its quorum. */
+/** How this release would have decided an order that an earlier one decided with a quorum. */
+export type Replay = {
+  /** `unknown`: a partner that only this release asks is down. */
+  outcome: 'same' | 'other_signers' | 'other_verdict' | 'unknown';
+  /** The invited signers whom this release would not have invited. */
+  uninvited: (Person & { party: number })[];
+};
+
+export const sameDecision: Replay = { outcome: 'same', uninvited: [] };
+
+/** Whether the upgrade, rather than a change of powers, could be why an open order loses a signer or its quorum. */
 export const needsReplay = ({ state, release }: SigningRow): boolean =>
   state === 'awaiting_signatures' && release !== version;
 
 const combinationsKey = (combinations: readonly (readonly string[])[]): string =>
   canonicalJson(combinations.map((people) => people.toSorted().join()).sort());
 
+const isInvited = ({ parties }: OrderDecision, party: number, { document }: Person): boolean =>
+  parties[party]?.participants.some((person) => person.signer && person.document === document) ?? false;
+
+type StoredDecision = {
+  at: Date | null;
+  combinations: string[][];
+  certificate: string | null;
+  signers: Person[];
+};
+
+const storedDecisionsSql = `
+  SELECT (entrada::json->>'at')::timestamptz AS at, saida::json->'coalitions'->'minimal' AS combinations,
+    certificado AS certificate, to_json(ARRAY(SELECT json_build_object('document', q.documento, 'name', q.nome)
+      FROM participantes q WHERE (q.envelope_id, q.parte) = (p.envelope_id, p.parte) AND q.signatario
+      ORDER BY q.nome)) AS signers
+  FROM partes p WHERE envelope_id = $1 ORDER BY parte`;
+
+/** Returns the responses that the certificates cite. No clock is involved, so they are exactly those that were used. */
+const certifiedIn = (
+  stored: readonly StoredDecision[],
+  evidence: readonly EvidenceItem[],
+): EvidenceItem[] => {
+  const cited = stored.flatMap(({ certificate }) =>
+    certificate ? decodeJwt<Certificate>(certificate).evidence : [],
+  );
+  return evidence.filter(({ sha256 }) => cited.some(({ hash }) => hash === `sha256:${sha256}`));
+};
+
 /**
  * Repeats an order's last decision with a quorum: at the same instant, from the same partner responses and from the
- * mandates as stored then. Any difference is therefore due to the release. It stores nothing.
+ * same versions of the mandates. Any difference is therefore due to the release. It stores nothing.
  */
 export const replayDecision = async (
   { db, partners, decisions, idOf }: HistoryDeps & CheckDeps,
@@ -33,58 +75,102 @@ export const replayDecision = async (
   requestId: string,
 ): Promise<Replay> => {
   const { orderKey, areaId } = order;
-  const { rows: stored } = await db.query<{ at: Date | null; combinations: string[][] }>(
-    `SELECT (entrada::json->>'at')::timestamptz AS at, saida::json->'coalitions'->'minimal' AS combinations
-     FROM partes WHERE envelope_id = $1 ORDER BY parte`,
-    [orderKey],
-  );
+  const { rows: stored } = await db.query<StoredDecision>(storedDecisionsSql, [orderKey]);
   const at = stored[0]?.at ?? order.createdAt;
 
-  const responses = (await readEvidence(db, orderKey)).filter(
-    (item) => !isOnlyFromMandates(item) && new Date(item.receivedAt) <= at,
-  );
+  const evidence = await readEvidence(db, orderKey);
+  const certified = certifiedIn(stored, evidence);
+  const responses = [...evidence.filter(({ receivedAt }) => new Date(receivedAt) <= at), ...certified];
   const facts = await gatherFacts(
-    { partners: partners.asStoredAt?.(at) ?? partners, evidenceStore: recordedEvidence(responses) },
+    {
+      partners: partners.asStoredAt?.(at, { seenVersions: versionsIn(certified) }) ?? partners,
+      evidenceStore: recordedEvidence(responses.filter((item) => !isOnlyFromMandates(item))),
+    },
     order,
     { requestId, account: { areaId, flow: 'assembly' } },
   );
-  if (facts.missing.length > 0) return 'unknown';
+  if (facts.missing.length > 0) return { outcome: 'unknown', uninvited: [] };
 
   const uses = await readUses(db, facts, { at, idOf, orderKey, signedAt: at });
-  const { verdict, parties } = await decideOrder(
+  const decision = await decideOrder(
     { decisions, client: areaId },
     { ...order, facts, settlements, uses, at, idOf },
   );
-  if (verdict !== 'quorum') return 'other_verdict';
+  const uninvited = stored.flatMap(({ signers }, party) =>
+    signers.filter((person) => !isInvited(decision, party, person)).map((person) => ({ ...person, party })),
+  );
+  if (decision.verdict !== 'quorum') return { outcome: 'other_verdict', uninvited };
 
-  const isSame = parties.every(
+  const isSame = decision.parties.every(
     ({ output: { coalitions } }, index) =>
       combinationsKey(coalitions.minimal) === combinationsKey(stored[index]?.combinations ?? []),
   );
-  return isSame ? 'same' : 'other_signers';
+  return { outcome: isSame && uninvited.length === 0 ? 'same' : 'other_signers', uninvited };
 };
 
-type UpgradeReview = {
-  /** The release took the order's quorum away and no reviewer has confirmed that, so Lastro must not end the order. */
-  isFromUpgrade: boolean;
+/**
+ * Returns the signers whose signatures an earlier release counted and this one does not. A power that ended after the
+ * signature is a change of the mandate, not of the release.
+ */
+export const uncountedSigners = (
+  { signing, signatures }: Checked,
+  check: SignatureCheck | null,
+): Person[] => {
+  if (!check || !needsReplay(signing)) return [];
+
+  // The hold's first check has stored the new result.
+  const wasCounted = (rejection: string | null): boolean =>
+    rejection === null || signing.hold?.isFromUpgrade === true;
+  return signatures
+    .filter(
+      ({ rejection }, index) =>
+        wasCounted(rejection) && ![null, 'power_ended'].includes(check.rejections[index] ?? null),
+    )
+    .map(({ document, name }) => ({ document, name }));
+};
+
+export type UpgradeReview = {
+  /** Set while the release has taken something away and no reviewer has confirmed that. The order must not end. */
+  mark: UpgradeMark | undefined;
   questions: SignatureQuestion[];
 };
 
-/** Returns what a reviewer must confirm before a new release's verdict may end an order. No answer gives a quorum. */
+const nothingToReview: UpgradeReview = { mark: undefined, questions: [] };
+
+const names = new Intl.ListFormat('pt-BR');
+
+/**
+ * Returns what a reviewer must confirm before a new release may take an order's quorum, an invited signer or a counted
+ * signature away. No answer gives a power.
+ */
 export const upgradeReviewOf = (
-  { order, settlements }: LoadedOrder,
-  decision: OrderDecision,
+  checked: Checked,
   replay: Replay,
+  check: SignatureCheck | null,
 ): UpgradeReview => {
-  if (decision.verdict === 'quorum' || replay === 'same' || replay === 'other_signers')
-    return { isFromUpgrade: false, questions: [] };
+  const { loaded, decision } = checked;
+  const fact = `${upgradeFactPrefix}${loaded.order.orderKey}:${version}`;
+  const answer = loaded.settlements
+    .filter((settled) => settled.kind === 'fact')
+    .find((settled) => settled.fact === fact);
+  if (answer?.outcome === 'holds') return nothingToReview;
 
-  const fact = `${upgradeFactPrefix}${order.orderKey}:${version}`;
-  const answer = settlements.filter((one) => one.kind === 'fact').find((one) => one.fact === fact);
-  const party = decidingParty(decision.parties.map(({ verdict }) => verdict));
-  const text = 'falta de quórum comprovada pelos documentos';
+  const mark = { isFromUpgrade: true, heldBy: version } as const;
+  if (decision.verdict !== 'quorum') {
+    if (replay.outcome === 'same' || replay.outcome === 'other_signers') return nothingToReview;
 
-  // An undetermined verdict comes with the engine's own questions.
-  const asks = decision.verdict === 'no_quorum' && !answer;
-  return { isFromUpgrade: answer?.outcome !== 'holds', questions: asks ? [{ party, fact, text }] : [] };
+    // An undetermined verdict comes with the engine's own questions.
+    const party = decidingParty(decision.parties.map(({ verdict }) => verdict));
+    const question = { party, fact, text: 'falta de quórum comprovada pelos documentos' };
+    return { mark, questions: decision.verdict === 'no_quorum' && !answer ? [question] : [] };
+  }
+
+  // A corrected mandate may have brought some of them back.
+  const uninvited = replay.uninvited.filter((person) => !isInvited(decision, person.party, person));
+  const people = [...uninvited, ...uncountedSigners(checked, check)];
+  if (people.length === 0) return nothingToReview;
+
+  const who = names.format(new Set(people.map(({ name }) => name ?? orderWordings['pt-BR'].unnamed)));
+  const text = `falta de poderes de ${who} para assinar esta ordem, comprovada pelos documentos`;
+  return { mark, questions: [{ party: uninvited[0]?.party ?? 0, fact, text }] };
 };

@@ -6,6 +6,7 @@ import { combinationsOf } from '../../../test/services/mandates.ts';
 import { notified, received, skipPause } from '../../../test/services/signing.ts';
 import { checkOrders } from '../../entry/doctor/order-checks.ts';
 import type { WorkItem } from '../../mandates/worklist/schema.ts';
+import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { expireOverdue } from '../lifecycle/deadlines.ts';
 import type { OrderView } from '../view/view.ts';
 import { checkEarlierDecisions } from './upgrade.ts';
@@ -46,7 +47,7 @@ const startWorker = async (): Promise<void> => {
   await desk.settle();
 };
 
-const review = async (order: OrderView, outcome: string): Promise<OrderView> => {
+const answer = async (order: OrderView, outcome: string): Promise<void> => {
   const as = await desk.token('*', 'orders:review orders:read');
   const { body } = await desk.call<{ questions: { fact: string }[] }>(
     'GET',
@@ -54,14 +55,17 @@ const review = async (order: OrderView, outcome: string): Promise<OrderView> => 
     { as },
   );
   const settlements = body.questions.map(({ fact }) => ({ kind: 'fact', party: 0, fact, outcome }));
-  const answer = await desk.post(
+  const { status } = await desk.post(
     order,
     'review',
     { reason: 'Conferi os documentos.', evidence: 'Contrato social', settlements },
     as,
   );
-  expect(answer.status).toBe(202);
+  expect(status).toBe(202);
+};
 
+const review = async (order: OrderView, outcome: string): Promise<OrderView> => {
+  await answer(order, outcome);
   return eventually('the review to apply', async () => {
     const after = await desk.read(order);
     return after.hold === 'needs_review' || after.hold === 'changed' ? undefined : after;
@@ -160,6 +164,67 @@ it('keeps a decision that the release agrees with, and replaces one whose signer
   expect(await desk.read(same.order)).toMatchObject({ certificate, updatedAt });
   expect(combinationsOf(await desk.read(other.order))).toEqual(['A + B']);
   expect(await doctor()).not.toContain('not checked yet');
+});
+
+const onlyA = [{ power: '*', signers: [{ mandatory: [A.cpf] }] }];
+
+it('holds an order that loses an invited signer, until a reviewer confirms it or the mandate is corrected', async () => {
+  const [confirmed, corrected] = [await earlierOrder(onlyA), await earlierOrder(onlyA)];
+  await startWorker();
+
+  const held = await desk.read(confirmed.order);
+  expect(held).toMatchObject({ state: 'on_hold', hold: 'needs_review', presentation: { signable: false } });
+  expect(held.signing?.hold?.questions).toMatchObject([{ text: expect.stringContaining('poderes de B ') }]);
+  expect(await workItem(confirmed.order)).toMatchObject({ company: { name: confirmed.company.name } });
+  expect(combinationsOf(await review(confirmed.order, 'holds'))).toEqual(['A']);
+
+  await answer(corrected.order, 'does_not_hold');
+  await desk.post(corrected.order, 'revalidate');
+  expect((await desk.read(corrected.order)).hold).toBe('needs_review');
+  await desk.store({ ...corrected.company, name: 'Corrigida' });
+  expect((await desk.read(corrected.order)).state).toBe('awaiting_signatures');
+});
+
+it('holds an order that loses a counted signature, though its signers are the same', async () => {
+  const company = await desk.company([A, B], directors(2));
+  const order = await desk.orderFor(company.cnpj);
+  const daysAgo = (days: number): string => dayInBrazil(new Date(Date.now() - days * 86_400_000));
+  await desk.post(order, 'signatures', { signatures: [{ document: A.cpf, signedOn: daysAgo(40) }] });
+
+  // Release 0.5.0 ignores the date of this ata.
+  const instruments = [{ id: 'ata', kind: 'ata', issued: daysAgo(10) }];
+  const content = { ...company, instruments, people: [{ ...A, instrument: 'ata' }, B] };
+  await desk.db.query('UPDATE versoes_mandato SET conteudo = $2 WHERE chave = $1', [
+    company.cnpj,
+    JSON.stringify(content),
+  ]);
+  await desk.db.query("UPDATE envelopes SET versao_decisao = '0.5.0' WHERE envelope_id = $1", [
+    order.orderKey,
+  ]);
+  await startWorker();
+  await desk.post(order, 'revalidate');
+
+  expect((await desk.read(order)).signing).toMatchObject({
+    hold: { reason: 'needs_review' },
+    signatures: [{ reason: 'no_power' }],
+  });
+  expect((await review(order, 'holds')).state).toBe('awaiting_signatures');
+});
+
+it('repeats a decision from the version that its certificate cites, whatever the clocks said', async () => {
+  const { company, order } = await earlierOrder();
+  await desk.db.query(
+    "UPDATE versoes_mandato SET vigente_desde = now() - interval '1 hour' WHERE chave = $1",
+    [company.cnpj],
+  );
+  await desk.db.query(
+    `INSERT INTO versoes_mandato (tipo, chave, versao, conteudo, vigente_desde, alteracao_id, autor)
+     SELECT tipo, chave, 2, $2, vigente_desde, alteracao_id, autor FROM versoes_mandato WHERE chave = $1`,
+    [company.cnpj, JSON.stringify({ ...company, rules: directors(3) })],
+  );
+
+  await desk.settle();
+  expect((await desk.read(order)).hold).toBe('no_quorum');
 });
 
 it('does not blame the release for a backdated edit', async () => {

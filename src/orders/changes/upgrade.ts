@@ -3,29 +3,49 @@ import type { Log } from '../../platform/log.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { version } from '../../platform/version.ts';
 import { newId } from '../../shared/ids.ts';
+import { readSigning } from '../lifecycle/signing-state.ts';
 import type { RevalidationDeps } from '../signing/revalidation.ts';
 import { loadOrder } from '../store.ts';
 import { markOrder } from './affected.ts';
-import { replayDecision } from './earlier-release.ts';
+import { type Replay, replayDecision, uncountedSigners } from './earlier-release.ts';
+import { type RehearsalDeps, rehearseRecheck } from './rehearsal.ts';
 
 type Deps = RevalidationDeps & { log: Log };
 
 const uncheckedSql = 'is_open AND recorded_hold IS NULL AND versao_decisao IS DISTINCT FROM $1';
 
-/** Marks an open order of an earlier release for a recheck if this release would have decided it differently. */
-export const checkEarlierDecision = async (deps: RevalidationDeps, orderKey: string): Promise<void> => {
-  await recallOrder(deps, orderKey);
+/** How this release reads an open order of an earlier one. `uncounted`: those whose signatures it does not count. */
+type Examined = Replay & { uncounted: ReturnType<typeof uncountedSigners> };
+
+/** Repeats an earlier release's decision and its checks of signatures. It stores nothing. Null if the order is gone. */
+export const examineEarlierOrder = async (
+  deps: RehearsalDeps,
+  orderKey: string,
+): Promise<Examined | null> => {
   const now = deps.clock();
   const loaded = await loadOrder(deps.db, { orderKey, now, freshSeconds: 0 });
-  if (!loaded) return;
+  if (!loaded) return null;
 
   const replay = await replayDecision(deps, loaded, newId('req', now));
-  if (replay === 'same')
+  if (!(await readSigning(deps.db, orderKey))?.hasSignatures) return { ...replay, uncounted: [] };
+
+  const rehearsal = await rehearseRecheck(deps, orderKey);
+  if (!rehearsal) return { ...replay, outcome: 'unknown', uncounted: [] };
+  return { ...replay, uncounted: uncountedSigners(rehearsal, rehearsal.check) };
+};
+
+/** Marks an open order of an earlier release for a recheck if this release reads it differently. */
+export const checkEarlierDecision = async (deps: RevalidationDeps, orderKey: string): Promise<void> => {
+  await recallOrder(deps, orderKey);
+  const examined = await examineEarlierOrder(deps, orderKey);
+  if (!examined || examined.outcome === 'unknown') return;
+
+  if (examined.outcome !== 'same' || examined.uncounted.length > 0) await markOrder(deps.db, orderKey);
+  else
     await deps.db.query('UPDATE envelopes SET versao_decisao = $2 WHERE envelope_id = $1', [
       orderKey,
       version,
     ]);
-  else if (replay !== 'unknown') await markOrder(deps.db, orderKey);
 };
 
 /**
@@ -54,7 +74,7 @@ export const checkEarlierDecisions = async (deps: Deps, signal?: AbortSignal): P
 };
 
 export type UpgradedOrders = {
-  /** The orders whose verdict a new release changed and no reviewer has confirmed. */
+  /** The orders from which a new release took something away that no reviewer has confirmed. */
   held: { orderKey: string; company: string | null }[];
   /** How many open orders of earlier releases no worker has checked yet. */
   unchecked: number;

@@ -35,6 +35,8 @@ export type Findings = {
   /** A reviewer must answer a question that is not the engine's, such as one about a signature. */
   hasQuestions: boolean;
   mustStayOpen: boolean;
+  /** A new release took something away, and no reviewer has confirmed that. */
+  awaitsUpgradeReview: boolean;
 };
 
 export type RecheckPlan = {
@@ -44,6 +46,8 @@ export type RecheckPlan = {
 };
 
 const isNewDecision = ({ renews }: CauseRules, found: Findings): boolean => {
+  // The earlier release's decision shows whom it invited, so it stays until the review.
+  if (found.awaitsUpgradeReview && found.verdict === 'quorum') return false;
   if (found.isChanged || renews === 'always') return true;
   if (!found.hold) return renews === 'if_outdated' && found.isOutdated;
 
@@ -51,8 +55,13 @@ const isNewDecision = ({ renews }: CauseRules, found: Findings): boolean => {
   return reopens || found.hold.verdict !== found.verdict;
 };
 
-const mayWithdraw = ({ withdraws }: CauseRules, { mustStayOpen, isChanged, hold }: Findings): boolean =>
-  !mustStayOpen && { never: false, if_lapsed: !isChanged && !hold, always: true }[withdraws];
+const mayWithdraw = (
+  { withdraws }: CauseRules,
+  { mustStayOpen, awaitsUpgradeReview, isChanged, hold }: Findings,
+): boolean =>
+  !mustStayOpen &&
+  !awaitsUpgradeReview &&
+  { never: false, if_lapsed: !isChanged && !hold, always: true }[withdraws];
 
 /** Chooses what a recheck does to an open order. The first row that applies wins. */
 export const planRecheck = (cause: Cause, found: Findings): RecheckPlan => {

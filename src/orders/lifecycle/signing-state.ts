@@ -29,14 +29,17 @@ export type SignatureQuestion = { party: number; fact: string; text: string };
 /** The people of a party who sign, or would sign together, only if a reviewer confirms a condition. */
 export type ConditionalSigners = { party: number; people: string[] };
 
-/** Starts the `fact` of the question whether a new release's verdict is right. */
+/** Starts the `fact` of the question whether a new release's reading is right. */
 export const upgradeFactPrefix = 'upgrade:';
+
+/** A new release, `heldBy`, took away the quorum, a signer or a signature, and no reviewer has confirmed that. */
+export type UpgradeMark = { isFromUpgrade: true; heldBy?: string | undefined };
 
 /**
  * A hold that suspends the signing of an order, as stored in `envelopes.suspensao`. `verdict` and
  * `failureReason` are those of the latest decision.
  */
-export type StoredHold = {
+export type StoredHold = Partial<UpgradeMark> & {
   reason: HoldReason;
   cause?: WaitCause;
   since: string;
@@ -49,8 +52,6 @@ export type StoredHold = {
    * releases limit usage of one of these people.
    */
   overLimit?: readonly string[];
-  /** A new release changed the verdict, and no reviewer has confirmed it. */
-  isFromUpgrade?: true;
 };
 
 /** The columns that decide whether somebody may be asked to sign now. */

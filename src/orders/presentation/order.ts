@@ -119,7 +119,15 @@ const heldState = (
       headline: words.hold.headline[reason],
       details: [words.hold.automatic, ...signed],
     };
-  if (questions.some(({ fact }) => fact.startsWith(upgradeFactPrefix)))
+  const isFromUpgrade = questions.some(({ fact }) => fact.startsWith(upgradeFactPrefix));
+  if (isFromUpgrade && party.verdict === 'quorum')
+    return {
+      tone: 'warn',
+      label,
+      headline: words.hold.headline.upgrade,
+      details: [words.hold.upgradedSigners, ...signed],
+    };
+  if (isFromUpgrade)
     return {
       tone: 'warn',
       label,

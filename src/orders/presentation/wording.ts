@@ -109,6 +109,8 @@ const ptBr = {
       source_unavailable: 'A fonte dos poderes não responde',
       signature: 'Os poderes mudaram, e não se sabe se antes ou depois de uma assinatura',
       conditional: 'Uma assinatura depende de uma condição que um revisor precisa confirmar',
+      upgrade:
+        'A nova versão do Lastro não reconhece os poderes de alguém que assinou ou foi convidado a assinar',
     },
     unconfirmed: 'Não assine por enquanto.',
     changed: 'Os poderes mudaram depois da decisão: não assine por enquanto.',
@@ -116,6 +118,8 @@ const ptBr = {
       'Não assine por enquanto. A conferência continua sozinha, e as assinaturas informadas ficam guardadas.',
     upgraded:
       'A nova versão do Lastro lê de outro modo os poderes que deram quórum a esta ordem. Uma segunda pessoa precisa conferir os documentos. Se eles dão quórum, corrija o cadastro, e a ordem reabre sozinha.',
+    upgradedSigners:
+      'Uma segunda pessoa precisa conferir os documentos. Se ela confirmar, a ordem segue com os demais signatários. Se os documentos dão esses poderes, corrija o cadastro, e a ordem reabre sozinha.',
     reopens: 'Se o cadastro for corrigido, a ordem reabre sozinha.',
   },
   contradicted: (when: string) =>
@@ -214,12 +218,15 @@ const english: OrderWording = {
       source_unavailable: 'The source of the powers is not responding',
       signature: 'The powers have changed, and it is not known whether before or after a signature',
       conditional: 'A signature depends on a condition that a reviewer must confirm',
+      upgrade: 'The new release of Lastro finds no power for somebody who signed or was asked to sign',
     },
     unconfirmed: 'Do not sign for now.',
     changed: 'The powers changed after the decision: do not sign for now.',
     automatic: 'Do not sign for now. The check continues by itself, and reported signatures are kept.',
     upgraded:
       'The new release of Lastro has a different reading of the powers that gave this order its quorum. A second person must check the documents. If they give a quorum, correct the mandate, and the order reopens by itself.',
+    upgradedSigners:
+      'A second person must check the documents. If they confirm it, the order continues with the other signers. If the documents give that power, correct the mandate, and the order reopens by itself.',
     reopens: 'If the mandate is corrected, the order reopens by itself.',
   },
   contradicted: (when) =>

@@ -7,7 +7,7 @@ import type { AssemblyDeps } from '../assembly/assembly.ts';
 import { decideOrder } from '../assembly/decision.ts';
 import { gatherFacts, type OrderFacts } from '../assembly/facts.ts';
 import { limitedCompanies, lockLimits, readUses } from '../assembly/period-limits.ts';
-import { needsReplay, type Replay, replayDecision } from '../changes/earlier-release.ts';
+import { needsReplay, type Replay, replayDecision, sameDecision } from '../changes/earlier-release.ts';
 import { appendEvidence } from '../evidence.ts';
 import { applyEvent } from '../lifecycle/apply-event.ts';
 import { expireOverdue } from '../lifecycle/deadlines.ts';
@@ -73,7 +73,7 @@ const gather = async (
   const { order } = loaded;
   const call = { requestId, account: { areaId, flow: 'assembly' } } as const;
   const facts = await gatherFacts({ partners: deps.partners, waitsForContacts: true }, order, call);
-  const replay = needsReplay(before) ? await replayDecision(deps, loaded, requestId) : 'same';
+  const replay = needsReplay(before) ? await replayDecision(deps, loaded, requestId) : sameDecision;
   if (!before.hasSignatures || facts.missing.length > 0)
     return { before, loaded, facts, signatures: [], hasEvidence: true, replay };
 
@@ -112,14 +112,14 @@ const awaitSource = async (
   const isHeld = signing.hold?.reason === 'source_unavailable' && signing.hold.cause === cause;
   if (signing.state === 'signed' || isHeld) return;
 
-  const { verdict = 'quorum', failureReason = null, isFromUpgrade } = signing.hold ?? {};
+  const { verdict = 'quorum', failureReason = null, isFromUpgrade, heldBy } = signing.hold ?? {};
   const hold = {
     reason: 'source_unavailable',
     ...(cause && { cause }),
     verdict,
     failureReason,
     questions: [],
-    ...(isFromUpgrade && { isFromUpgrade }),
+    ...(isFromUpgrade && { isFromUpgrade, heldBy }),
   } as const;
   await applyEvent(deps, tx, signing, { type: 'held', hold }, actor);
 };

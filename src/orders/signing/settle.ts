@@ -4,10 +4,10 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay } from '../../shared/local-days.ts';
 import type { AssemblyDeps } from '../assembly/assembly.ts';
 import { chargeSigners, peopleOverLimit } from '../assembly/limit-charges.ts';
-import { type Replay, upgradeReviewOf } from '../changes/earlier-release.ts';
+import { type Replay, type UpgradeReview, upgradeReviewOf } from '../changes/earlier-release.ts';
 import { applyEvent, type LifecycleDeps, type LockedOrder } from '../lifecycle/apply-event.ts';
 import { type Cause, causes, planRecheck, type RecheckPlan } from '../lifecycle/recheck-rules.ts';
-import { type ConditionalSigners, isOutdated, type SignatureQuestion } from '../lifecycle/signing-state.ts';
+import { type ConditionalSigners, isOutdated } from '../lifecycle/signing-state.ts';
 import { type CountedSignature, stableUntilOf } from '../lifecycle/transitions.ts';
 import { type CheckDeps, checkSignatures, type SignatureCheck, storeCheck } from './check-signatures.ts';
 import {
@@ -82,7 +82,7 @@ const applySignatures = async (
  * Whether a signer's personal data was erased from past mandate versions. The signer's absence from those
  * versions then does not contradict the signature.
  */
-const hasErasedSigner = ({ signatures }: Settling): boolean =>
+export const hasErasedSigner = ({ signatures }: Pick<Settling, 'signatures'>): boolean =>
   signatures.some(
     ({ document, rejection, facts: { earlier } }) =>
       rejection === null &&
@@ -124,12 +124,8 @@ const settleWithoutQuorum = async (
     storesDecision,
     questions,
     conditionalSigners,
-    isFromUpgrade,
-  }: RecheckPlan & {
-    questions: SignatureQuestion[];
-    conditionalSigners: ConditionalSigners[];
-    isFromUpgrade: boolean;
-  },
+    mark,
+  }: RecheckPlan & UpgradeReview & { conditionalSigners: ConditionalSigners[] },
 ): Promise<LockedOrder> => {
   const { signing, decision, at, actor } = settling;
   const { verdict, failureReason } = decision;
@@ -156,7 +152,7 @@ const settleWithoutQuorum = async (
     questions,
     overLimit,
     ...(conditionalSigners.length > 0 && { conditionalSigners }),
-    ...(isFromUpgrade && { isFromUpgrade }),
+    ...mark,
   } as const;
   return applyEvent(deps, tx, signing, { type: 'held', hold, parties }, actor);
 };
@@ -199,11 +195,13 @@ const settleWithQuorum = async (
   tx: Tx,
   settling: Settling,
   first: RecheckPlan & Pick<Settled, 'check'>,
+  upgrade: UpgradeReview,
 ): Promise<Settled> => {
   const { order, check } = first.storesDecision
     ? await redecide(deps, tx, settling, first.check)
     : { order: await keepDecision(deps, tx, settling), check: first.check };
-  const { questions = [], conditionalSigners = [] } = check ?? {};
+  const questions = [...upgrade.questions, ...(check?.questions ?? [])];
+  const conditionalSigners = check?.conditionalSigners ?? [];
   if (questions.length + conditionalSigners.length === 0) return { order, check };
 
   const hold = {
@@ -212,6 +210,7 @@ const settleWithQuorum = async (
     failureReason: null,
     questions,
     ...(conditionalSigners.length > 0 && { conditionalSigners }),
+    ...upgrade.mark,
   } as const;
   return {
     order: await applyEvent(deps, tx, order, { type: 'held', hold, parties: null }, settling.actor),
@@ -238,8 +237,8 @@ export const settleOpen = async (deps: SettleDeps, tx: Tx, settling: Settling): 
     return true;
   }
 
-  const upgrade = upgradeReviewOf(settling.loaded, decision, replay);
-  const isReadDifferently = replay !== 'same' && signing.hold === null;
+  const upgrade = upgradeReviewOf(settling, replay, check);
+  const isReadDifferently = replay.outcome !== 'same' && signing.hold === null;
   const questions = [...upgrade.questions, ...(check?.questions ?? [])];
   const conditionalSigners = check?.conditionalSigners ?? [];
   // The reviewer's questions about conditional signers come from the stored decision, so it must be current.
@@ -252,12 +251,13 @@ export const settleOpen = async (deps: SettleDeps, tx: Tx, settling: Settling): 
     isChanged: isReadDifferently || needsRenewal || (await isFromOtherData(tx, signing.orderKey, decision)),
     isOutdated: isOutdated(signing, at),
     hasQuestions: questions.length + conditionalSigners.length > 0,
-    mustStayOpen: keepsOpen || hasCompleteParty || upgrade.isFromUpgrade,
+    mustStayOpen: keepsOpen || hasCompleteParty,
+    awaitsUpgradeReview: upgrade.mark !== undefined,
   });
 
   const settled =
     plan.step === 'keep' || plan.step === 'redecide'
-      ? await settleWithQuorum(deps, tx, settling, { ...plan, check })
+      ? await settleWithQuorum(deps, tx, settling, { ...plan, check }, upgrade)
       : {
           order: await settleWithoutQuorum(deps, tx, settling, {
             ...plan,
