@@ -114,9 +114,10 @@ export const checkUpgradeCommand = async (
       : [
           'orders were not checked: that needs a database of release 0.5.0. A worker checks the open ones after the upgrade',
         ]),
+    ...(orders?.some(({ effect }) => effect === 'unchecked') ? ['some orders were not checked'] : []),
   ];
   await write(context.stderr, gaps.map((gap) => `lastro: warning: ${gap}\n`).join(''));
-  const isWhole = gaps.length === 0 && !orders?.some(({ effect }) => effect === 'unchecked');
+  const isWhole = gaps.length === 0;
   if (!isWhole) process.exitCode = 1;
 
   const result = { from: installed?.version ?? null, to: version, companies, orders, isWhole };

@@ -4,6 +4,7 @@ import { type CliContext, withOpened } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Config } from '../../platform/config.ts';
 import { type PersonIds, personIdsFromKeys } from '../../platform/privacy/person-ids.ts';
+import { usesSandbox } from '../../platform/real-systems.ts';
 import { knownPersonIdKeys } from '../../platform/security/installation-secrets.ts';
 import { openDecisions } from '../../quorum/quorum.ts';
 
@@ -17,14 +18,27 @@ const personIdsOf = (config: Config): PersonIds => {
   };
 };
 
+/** A local installation's orders were decided with the sandbox's partners, as `lastro up` sets them. */
+const asServed = (config: Config): Config =>
+  usesSandbox(config)
+    ? {
+        ...config,
+        PARTNERS_URL: `http://127.0.0.1:${config.LASTRO_SANDBOX_PORT}`,
+        PARTNERS_CONTRACT: config.PARTNERS_CONTRACT ?? '2',
+        MANDATES_FIRST: config.MANDATES_FIRST ?? true,
+      }
+    : config;
+
 /** Runs `work` with what a command needs to decide orders again without storing anything. */
 export const withRehearsal = <Result>(
   context: Pick<CliContext, 'config' | 'postgres'>,
   work: (deps: RehearsalDeps) => Promise<Result>,
 ): Promise<Result> =>
-  withOpened(openSources(context), ({ partners }) =>
-    withOpened(Promise.resolve(openDecisions()), async (decisions) => {
-      const idOf = personIdsOf(context.config());
-      return work({ db: await context.postgres(), partners, decisions, idOf, clock: () => new Date() });
-    }),
+  withOpened(
+    openSources({ postgres: context.postgres, config: () => asServed(context.config()) }),
+    ({ partners }) =>
+      withOpened(Promise.resolve(openDecisions()), async (decisions) => {
+        const idOf = personIdsOf(context.config());
+        return work({ db: await context.postgres(), partners, decisions, idOf, clock: () => new Date() });
+      }),
   );
