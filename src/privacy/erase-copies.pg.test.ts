@@ -7,6 +7,7 @@ import { runCommand } from '../../test/services/command-line.ts';
 import { type Desk, openDesk, orderOf } from '../../test/services/desk.ts';
 import { registerWith } from '../archive/cli.ts';
 import { register } from './cli.ts';
+import { registerHold } from './privacy.ts';
 
 let desk: Desk;
 let dynamo: OrdersStandIn;
@@ -122,6 +123,16 @@ describe('lastro erase for archived orders', () => {
     const { stdout, exitCode } = await erase(cpf);
     expect(stdout).toMatch(/also in DynamoDB.*ord_viva/);
     expect(exitCode).toBe(1);
+  });
+
+  it('a hold on a person keeps the archived orders that have only their client id', async () => {
+    const cpf = '52998224725';
+    await archive(order('ord_cliente', { cliente_requisitante_id: { S: 'cli_7' } }));
+    await run(registerHold, ['hold', cpf, '--reason', 'Processo 1']);
+
+    expect((await erase(cpf, '--client', 'cli_7')).stdout).toContain('kept: archive ord_cliente');
+    await run(registerHold, ['hold', cpf, '--release']);
+    expect((await erase(cpf, '--client', 'cli_7')).stdout).toContain('1 order found, 1 erased');
   });
 
   it("`lastro erase` lists a mention of the person's CPF that remains in somebody else's order, and exits with 1", async () => {

@@ -147,7 +147,11 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
         outcome,
         ...counts,
       });
-      return none;
+      // An earlier run may have been killed after erasing the orders that could go.
+      const { rowCount: unfinished } = await pool.query(
+        'SELECT FROM archive_erasures WHERE finished_at IS NULL',
+      );
+      return unfinished && !request.dryRun ? { ...none, ...(await finishErasures(deps, tools)) } : none;
     }
     const versions = new Set(changed.map(versionKey));
     await purgeStrayFiles(

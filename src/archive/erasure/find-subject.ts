@@ -100,8 +100,12 @@ export const findSubject = async (
   const inForce = await readHolds(pool);
   /** The legal holds on the orders that were found, by order id. */
   const holds = new Map<string, Hold[]>();
+  // A hold on the person also covers the orders that have only their client id or e-mail address.
+  const own = inForce.filter(
+    ({ kind, subject: cpf }) => kind === 'person' && known.some(({ value }) => value === cpf),
+  );
   const noteHolds = (row: ArchivedRow): void => {
-    holds.set(row.ordem_id, [...new Set([...(holds.get(row.ordem_id) ?? []), ...holdsOnRow(inForce, row)])]);
+    holds.set(row.ordem_id, [...new Set([...(holds.get(row.ordem_id) ?? own), ...holdsOnRow(inForce, row)])]);
   };
   const orders: FoundOrder[] = [];
   const identifiers: Identifier[] = [...known];

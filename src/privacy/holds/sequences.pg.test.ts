@@ -26,6 +26,8 @@ import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.t
 import { times } from '../../../test/services/times.ts';
 import { removeExpired } from '../../orders/housekeeping.ts';
 import { silentLog } from '../../platform/log.ts';
+import { storeMails } from '../../platform/messaging/mail.ts';
+import { transaction } from '../../platform/postgres/pool.ts';
 import type { Receipt } from '../receipt/receipts.ts';
 
 const areas = ['JUR01', 'JUR02'];
@@ -125,10 +127,11 @@ const archive = async (world: World): Promise<void> => {
   world.orders.push(...added);
 };
 
-/** What the installation has: the ids of orders, `mandate CPF` and `row CPF`. */
+/** What the installation has: the ids of orders, `mandate CPF`, `mail CPF` and `row CPF`. */
 const holdings = async (): Promise<Set<string>> => {
   const { rows } = await site.pool().query<{ id: string }>(
     `SELECT envelope_id COLLATE "default" AS id FROM envelopes
+     UNION SELECT 'mail ' || documento FROM emails
      UNION SELECT 'mandate ' || cpf FROM unnest($1::text[]) cpf, versoes_mandato WHERE strpos(conteudo, cpf) > 0`,
     [directors.map(({ person }) => person)],
   );
@@ -231,6 +234,7 @@ const erase: Step = async (world, present) => {
   );
 
   const gone = [
+    `mail ${person}`,
     ...own.filter((order) => isErasable(world, order)).map(({ id }) => id),
     ...(isMandateHeld(world, present, person, company) ? [] : [`mandate ${person}`]),
     ...(world.holds.has(person) || world.holds.has(company) ? [] : [`row ${person}`]),
@@ -291,6 +295,14 @@ it.each(seeds)(
       `cpf,cnpj\n${directors.map(({ person, company }) => `${person},${company}\n`).join('')}`,
     );
     await site.lastro('load', csv, '--table', 'credito.socios', '--personal', 'cpf:delete');
+    const unsent = directors.map(({ person }, n) => ({
+      id: `mail-${n}`,
+      to: `${n}@example.com`,
+      document: person,
+      subject: 'a',
+      text: 'b',
+    }));
+    await transaction(site.pool(), (tx) => storeMails(tx, unsent, new Date()));
     await archive(world);
     world.restore = await snapshots.take();
 
