@@ -154,6 +154,14 @@ export type Doubt =
   | { kind: 'reservation'; person: string; reservation: number; text: string | null }
   | { kind: 'rule'; rule: string; version: number; effect: 'permit' | 'forbid'; groups: string[] };
 
+export type PresentedRestriction = {
+  id: string;
+  kind: 'special_clause' | 'clause_in_words' | 'approval' | 'prohibition' | 'granted_acts';
+  source: string | null;
+  remedy: string | null;
+  text: string;
+};
+
 export type PresentedPerson = {
   id: string;
   name: string;
@@ -184,6 +192,7 @@ export type PartyPresentation = {
   headline: string;
   rule: string | null;
   details: string[];
+  restrictions?: PresentedRestriction[];
   combinations: { people: string[]; text: string }[];
   combinationsTotal: number;
   people: PresentedPerson[];
@@ -2672,6 +2681,11 @@ export type CompanyMandate = {
   names: Record<string, string>;
   signing: SigningRow[];
   mergedSigning: MergedSigningRow[];
+  rulebook?: {
+    permissions: { people: string[]; text: string; source: string | null }[];
+    restrictions: { people: string[]; text: string; source: string | null }[];
+    limits: { people: string[]; text: string; source: string | null }[];
+  };
   isWhole: boolean;
   lapses: {
     day: string;
@@ -2815,6 +2829,7 @@ export type MandatePreview = {
   needsOutsideApprover: boolean;
   names: Record<string, string>;
   namedPowers: string[];
+  signing?: MergedSigningRow[];
   gains: string[];
   loses: string[];
   losesCosigner: string[];
@@ -3435,6 +3450,7 @@ export type Presentation = {
   headline: string;
   rule: string | null;
   details: string[];
+  restrictions?: PresentedRestriction[];
   combinations: { people: string[]; text: string }[];
   combinationsTotal: number;
   people: PresentedPerson[];

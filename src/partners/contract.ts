@@ -163,6 +163,8 @@ export type CompanyPowers = {
   /** Set, with `restrictions`, if a stored mandate needs that version of the quorum contract. */
   version?: 3;
   restrictions?: Restriction[];
+  /** Where a stored mandate states each restriction, and each rule that needs a fact, by id. It names nobody. */
+  sources?: Record<string, { instrument?: string; issued?: string; clause?: string }>;
 };
 
 /** The scope of an approval: the orders that it covers. A null field imposes no restriction. */

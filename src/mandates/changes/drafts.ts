@@ -9,7 +9,7 @@ import { jsonPointer } from '../../shared/json-pointer.ts';
 import { auditReads } from '../audit.ts';
 import { checkEntry } from '../model/check.ts';
 import { companySchema } from '../model/schema.ts';
-import { readVersionAt } from '../store/records.ts';
+import { readOwnOrHeadOffice, readVersionAt } from '../store/records.ts';
 import { overviewOf, readKeyNames } from '../view/company.ts';
 import { statesOf } from '../view/ends.ts';
 import { companyExample } from '../view/examples.ts';
@@ -69,15 +69,18 @@ export const addDraftRoutes = (app: App, deps: ChangeDeps): void => {
         throw invalid(
           issues.map(({ path, message }) => ({ pointer: jsonPointer(['company', ...path]), message })),
         );
-      const { own, holdings } = await withHoldingsAndDoubts(
+      const draft = { content: entry.content, version: 0 };
+      const read = async (cnpj: string) => (cnpj === draft.content.cnpj ? draft : readVersionAt(deps.db, cnpj, null));
+      const records = await withHoldingsAndDoubts(
         deps.db,
-        { content: entry.content, version: 0 },
+        (await readOwnOrHeadOffice(draft.content.cnpj, read)) ?? draft,
         momentOf(deps.clock(), undefined, 'stored'),
-        (cnpj) => readVersionAt(deps.db, cnpj, null),
+        read,
       );
+      const { own, holdings } = records;
       await auditReads(deps, request, [...holdings.keys()]);
       const caller = callerKey(principalOf(request));
-      const { signing, mergedSigning, isWhole } = await overviewOf(own, holdings, deps.clock(), caller);
+      const { signing, mergedSigning, isWhole } = await overviewOf(records, deps.clock(), caller);
       return {
         names: await readKeyNames(deps.db),
         signing,

@@ -7,6 +7,7 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { boundNames, instrumentName } from '../../shared/wording/mandates.ts';
 import { namedPowers } from '../analysis/acts.ts';
 import { analyse } from '../analysis/analyse.ts';
+import { mergeRows, withActsListed } from '../analysis/merge.ts';
 import { fieldOf } from '../file/read.ts';
 import { entriesInForce } from '../model/holdings.ts';
 import { termOf } from '../model/instruments.ts';
@@ -27,7 +28,7 @@ import { changeWarnings, findingKey } from '../model/warnings.ts';
 import { listDocuments } from '../store/documents.ts';
 import { readRepresentedNames } from '../store/history.ts';
 import { readHoldings, readOwnOrHeadOffice, readStoredCatalog, readVersionAt } from '../store/records.ts';
-import { namesOf } from '../view/company.ts';
+import { namesOf, withNames } from '../view/company.ts';
 import { ruleName } from '../view/ends.ts';
 import { doubtOf } from '../view/reading.ts';
 import type { Preview } from '../view/schema.ts';
@@ -269,6 +270,8 @@ const companyImpact = async (
   const grants = await grantFindings({ before, after }, { caller, input, idOf });
 
   const { nameOf, named } = namesOf([old, next], idOf);
+  const table = await analyse(caller, 'overview', { input, ends: [] });
+  const signing = withActsListed(mergeRows(withNames(table?.rows ?? [], named)), catalog.powers);
   const records = JSON.stringify([before, after]);
   const documents = (await listDocuments(db, after.cnpj)).filter(({ sha256 }) => records.includes(sha256));
   return {
@@ -296,6 +299,7 @@ const companyImpact = async (
       ]),
     ]),
     namedPowers: namedPowers([earlier, input]),
+    signing,
     gains: impact?.gains.map(nameOf) ?? [],
     loses: impact?.loses.map(nameOf) ?? [],
     losesCosigner: impact?.losesCosigner.map(nameOf) ?? [],

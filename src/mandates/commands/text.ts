@@ -45,6 +45,19 @@ const mergedAct = ({
   amount,
 });
 
+const signingLines = (rows: CompanyView['mergedSigning']): string[] =>
+rows.flatMap((row) => [
+      `${actText(mergedAct(row), rows.some(({ powers }) => powers !== null) ? 'other powers' : 'all powers')}${row.orWithoutAmount ? ' or without an amount' : ''}:`,
+      ...row.combinations.map((names) => `  ${names.join(' + ')}`),
+      ...(row.total > row.combinations.length ? [`  and ${row.total - row.combinations.length} more`] : []),
+      ...row.subjectTo.flatMap(({ conditions, combinations }) =>
+        combinations.map(
+          (names) => `  ${names.join(' + ')}, with ${conditions.map(conditionText).join(' and ')}`,
+        ),
+      ),
+      ...(row.outcome === 'quorum' || row.outcome === 'needs_approval' ? [] : [`  ${outcomes[row.outcome]}`]),
+    ]);
+
 export const companyText = ({
   record,
   version,
@@ -60,17 +73,7 @@ export const companyText = ({
     ...(isBeforeRecord
       ? ['The record was stored after that day; rules without dates are assumed to have held.']
       : []),
-    ...mergedSigning.flatMap((row) => [
-      `${actText(mergedAct(row), mergedSigning.some(({ powers }) => powers !== null) ? 'other powers' : 'all powers')}${row.orWithoutAmount ? ' or without an amount' : ''}:`,
-      ...row.combinations.map((names) => `  ${names.join(' + ')}`),
-      ...(row.total > row.combinations.length ? [`  and ${row.total - row.combinations.length} more`] : []),
-      ...row.subjectTo.flatMap(({ conditions, combinations }) =>
-        combinations.map(
-          (names) => `  ${names.join(' + ')}, with ${conditions.map(conditionText).join(' and ')}`,
-        ),
-      ),
-      ...(row.outcome === 'quorum' || row.outcome === 'needs_approval' ? [] : [`  ${outcomes[row.outcome]}`]),
-    ]),
+    ...signingLines(mergedSigning),
     ...(isWhole ? [] : ['The mandate is too large to list every kind of act.']),
     ...lapses.map(
       ({ day: last, kind, name, role, losesQuorum }) =>
@@ -94,6 +97,7 @@ export const previewText = ({
   findings,
   isWhole,
   represents,
+  signing = [],
 }: Preview): string =>
   [
     `${name} (${basedOn === 0 ? 'new' : `version ${basedOn + 1}`})`,
@@ -114,6 +118,8 @@ export const previewText = ({
       ...act.gained.map((names) => `    can sign: ${names.join(' + ')}`),
       ...act.lost.map((names) => `    can no longer sign: ${names.join(' + ')}`),
     ]),
+    ...(signing.length > 0 ? ['  who can sign after this change:'] : []),
+    ...signingLines(signing).map((line) => `    ${line}`),
     ...(isWhole ? [] : ['  (too large to list in full)']),
     ...findings
       .filter(({ severity }) => severity !== 'info')

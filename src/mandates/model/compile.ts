@@ -20,7 +20,7 @@ import { proposedRole, type TitleDoubt, withTitleDoubts } from './papers/titles.
 import { type Officers, wereTooFew } from './reading/grantors.ts';
 import { actsImplying, type ImpliedAct, impliedActsOf, withImpliedActs } from './reading/implied-acts.ts';
 import { type Reading, readRules } from './reading/read-rules.ts';
-import type { Stated } from './reading/wording.ts';
+import { isEverInForce, neverInForce, type Stated } from './reading/wording.ts';
 import {
   type Company,
   type MandateRule,
@@ -192,7 +192,7 @@ export const compile = (record: Company, options: CompileOptions): Compiled => {
 
   const { rules: worded, texts } = writeOut(company, roles, options);
   const wordedRules = worded.map(({ rule }) => rule);
-  const named = namesIn(wordedRules, ['group']).flatMap(roles.rolesOf);
+  const named = namesIn(wordedRules.filter(isEverInForce), ['group']).flatMap(roles.rolesOf);
   const holders = { officesOf: roles.officesOf, otherHolders: otherHoldersOf(roles, wordedRules) };
   const stated = withPools(company, worded, { roles, holders, doubts: titleDoubtsOf(roles, named, prefix) });
   const split = splitGroups(company, roles, prefix, named);
@@ -220,7 +220,7 @@ export const compile = (record: Company, options: CompileOptions): Compiled => {
       const doubts = hadTooFewGrantors(seated) ? [{ kind: 'other' as const, text: tooFewGrantors }] : [];
       const reservations = withImpliedActs([...(member.reservations ?? []), ...doubts], implied);
       const sourceRules =
-        member.source && sourceRulesOf(roles, split, reading.permissions, member.source.group);
+        member.source && sourceRulesOf(roles, split, reading.permissions.filter(isEverInForce), member.source.group);
       Object.assign(member, reservations.length > 0 && { reservations }, sourceRules && { sourceRules });
       origins.set(member, ['people', positions.get(impliedGrants.get(entry) ?? entry) ?? 0]);
       return member;
@@ -256,12 +256,6 @@ export const entriesWithTooFewGrantors = (company: Company): Representative[] =>
     .filter(({ reservations }) => namesIn(reservations, ['text']).includes(tooFewGrantors))
     .flatMap((member) => company.people?.[Number(origins.get(member)?.[1])] ?? []);
 };
-
-/**
- * The validity period for a rule that ends before it begins. The quorum engine rejects empty periods, so the
- * rule gets one second in 1900, which matches no order.
- */
-const neverInForce = { from: '1900-01-01T00:00:00Z', to: '1900-01-01T00:00:01Z' };
 
 const scopeOf = (company: Company, rule: MandateRule): Partial<Rule> => {
   const { channels, products, exceptPowers } = rule;

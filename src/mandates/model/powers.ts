@@ -3,6 +3,7 @@ import type { Restriction, Rule } from '../../quorum/contract.ts';
 import { namesIn, versionFor } from '../../quorum/quorum.ts';
 import { type Compiled, compile } from './compile.ts';
 import { type Part, partsOf, type Versioned } from './holdings.ts';
+import { chainOf } from './instruments.ts';
 import {
   grantTermOf,
   indexed,
@@ -155,6 +156,20 @@ const asPart = ({ id, aliases, content: { name } }: Part, compiled: Compiled): C
   };
 };
 
+/** Returns the kind and date of the instrument, and the clause, that state each of these rules and restrictions. */
+const sourcesOf = ({ parts }: Mandate, ids: ReadonlySet<string>) =>
+  parts.flatMap(({ content, compiled: { rules, restrictions, origins } }) =>
+    [...rules, ...restrictions]
+      .filter(({ id }) => ids.has(id))
+      .map((item) => {
+        const [list, index] = origins.get(item) ?? [];
+        const rule = list === 'rules' ? content.rules?.[Number(index)] : undefined;
+        const [paper] = rule ? chainOf(content, rule.instrument) : [content.instruments?.[Number(index)]];
+        const source = { instrument: paper?.kind, issued: paper?.issued, clause: rule?.clause };
+        return [item.id, Object.fromEntries(Object.entries(source).filter(([, value]) => value))] as const;
+      }),
+  );
+
 /**
  * Returns a stored mandate's rules for one power, in the response format of the partner system that serves
  * signing powers.
@@ -175,6 +190,8 @@ export const powersFor = (company: Company, mandate: Mandate, power: string): Co
     return { ...restriction, metBy: ways.length > 0 ? ways : metBy.slice(0, 1) };
   });
 
+  const restricting = rules.filter((rule) => rule.effect === 'forbid' || namesIn(rule, ['needs']).length > 0);
+  const sources = sourcesOf(mandate, new Set([...restricting, ...restrictions].map(({ id }) => id)));
   const needed = namesIn([rules, restrictions], ['needs', 'unless']);
   const facts = mandate.facts.filter(({ id }) => needed.includes(id));
   const approvals = mandate.approvals.filter(
@@ -191,6 +208,7 @@ export const powersFor = (company: Company, mandate: Mandate, power: string): Co
       version: 3,
       restrictions,
     }),
+    ...(sources.length > 0 && { sources: Object.fromEntries(sources) }),
     ...(facts.length > 0 && { facts, approvals }),
   };
 };

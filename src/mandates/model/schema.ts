@@ -51,7 +51,7 @@ const instrumentSchema = z
       .min(1)
       .max(20)
       .optional()
-      .describe('Who signed a power of attorney for the company. A preview warns if they may not grant one.'),
+      .describe('Who signed a power of attorney for the company. Its holders get no more than they had.'),
     powers: z
       .array(key)
       .max(100)
@@ -179,7 +179,7 @@ const ruleSchema = z
     prevails: z
       .boolean()
       .optional()
-      .describe("true: displaces the signers of its instrument's other rules. false: only adds signers."),
+      .describe("true: a special clause, which all signers of these acts must meet. false: only adds signers."),
     holdersOnly: z
       .boolean()
       .optional()

@@ -111,7 +111,7 @@ const readCompanyPowers = async (
   // Combinations list names, so a namesake's would be taken for this person's.
   const own = new Set(people.filter((entry) => entry.cpf === document).map((entry) => entry.name));
   const hasNamesake = people.some((entry) => entry.cpf !== document && own.has(entry.name));
-  const { mergedSigning, isWhole } = await overviewOf(records.own, records.holdings, moment.at, caller);
+  const { mergedSigning, isWhole } = await overviewOf(records, moment.at, caller);
   const acts = hasNamesake ? [] : [...own].flatMap((spelling) => actsOf(spelling, mergedSigning, names));
   const isListed = mergedSigning.every(({ total, combinations }) => total <= combinations.length);
 

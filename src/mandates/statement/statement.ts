@@ -132,7 +132,7 @@ export const issueStatement = async (
     bank,
     isClient,
     issuedAt: now,
-    overview: await overviewOf(records.own, records.holdings, moment.at, caller),
+    overview: await overviewOf(records, moment.at, caller),
     names: await readKeyNames(db),
     versions: await readCitedVersions(db, records, moment),
   });

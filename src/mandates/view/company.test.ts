@@ -14,7 +14,7 @@ const company = (more: object): Company => ({
   rules: [{ power: '*', signers: [{ diretor: 1 }], needs: ['conselho'] }],
   ...more,
 });
-const overview = (more: object) => overviewOf({ content: company(more), version: 1 }, new Map(), now, '');
+const overview = (more: object) => overviewOf({ own: { content: company(more), version: 1 }, holdings: new Map(), implied: [] }, now, '');
 const [approval, refusal] = [{ fact: 'conselho' }, { fact: 'conselho', holds: false }];
 
 it.each<[string, object[], boolean]>([

@@ -4,9 +4,10 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { analyse } from '../analysis/analyse.ts';
 import { mergeRows } from '../analysis/merge.ts';
+import type { SigningRow } from '../analysis/signing.ts';
 import { lookAheadDays } from '../analysis/tasks.ts';
 import { documentsUsed } from '../model/check.ts';
-import { type Mandate, mandateOf, type Versioned } from '../model/powers.ts';
+import { type Mandate, mandateOf } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import { isQuestion } from '../model/reading/implied-acts.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
@@ -18,6 +19,7 @@ import { readStoredCatalog } from '../store/records.ts';
 import { endsOf, lastDayOf, ruleName, statesOf, subjectOf } from './ends.ts';
 import { momentOf, type Records, readRecordsAt } from './reading.ts';
 import { renewalsOf } from './renewals.ts';
+import { rulebookOf } from './rulebook.ts';
 import type { CompanyView, Reading } from './schema.ts';
 
 /**
@@ -47,6 +49,15 @@ export const namesOf = (mandates: readonly Mandate[], idOf: (document: string) =
   const nameOf = (id: string): string => names.get(id) ?? id;
   return { nameOf, named: (sets: readonly string[][]): string[][] => sets.map((set) => set.map(nameOf)) };
 };
+
+/** Replaces the person ids in a signing table with names. */
+export const withNames = (rows: readonly SigningRow[], named: ReturnType<typeof namesOf>['named']): SigningRow[] =>
+  rows.map((row) => ({
+    ...row,
+    combinations: named(row.combinations),
+    conditional: named(row.conditional),
+    subjectTo: row.subjectTo.map((one) => ({ ...one, combinations: named(one.combinations) })),
+  }));
 
 /**
  * Returns the state (in force, expired, …) of each entry of a company's record. A representative also gets a
@@ -97,7 +108,10 @@ export const readCompanyView = async (
     record: own.content,
     states: statesWithDoubts(records, at),
     names,
-    ...(await overviewOf(records.own, records.holdings, at, caller)),
+    ...(await overviewOf(records, at, caller)),
+    ...(records.own.content.active !== false && {
+      rulebook: rulebookOf(mandateOf(records.own, records.holdings, records.implied), names, at),
+    }),
     keptAnswers: kept.flatMap((approval) => {
       if (!('settlement' in approval) || (viewer.areas && !viewer.areas.includes(approval.areaId ?? '')))
         return [];
@@ -158,16 +172,15 @@ const isOnRecord = ({ approvals }: Mandate, fact: string, at: Date): boolean => 
  * following 90 days.
  */
 export const overviewOf = async (
-  own: Versioned,
-  holdings: ReadonlyMap<string, Versioned>,
+  { own, holdings, implied }: Pick<Records, 'own' | 'holdings' | 'implied'>,
   at: Date,
   caller: string,
 ): Promise<Pick<CompanyView, 'signing' | 'mergedSigning' | 'isWhole' | 'lapses' | 'facts'>> => {
   if (own.content.active === false)
     return { signing: [], mergedSigning: [], isWhole: true, lapses: [], facts: [] };
-  const mandate = mandateOf(own, holdings);
+  const mandate = mandateOf(own, holdings, implied);
   const horizon = dayInBrazil(new Date(at.getTime() + lookAheadDays * 86_400_000));
-  const ending = [own, ...holdings.values()]
+  const ending = [own, ...(own.headOffice ? [own.headOffice] : []), ...holdings.values()]
     .flatMap(({ content }) => endsOf(content).map((end) => ({ ...end, ...subjectOf(content, end), content })))
     .filter((end) => new Date(end.at) > at && end.day <= horizon)
     .sort((one, other) => one.day.localeCompare(other.day));
@@ -175,12 +188,7 @@ export const overviewOf = async (
   const input = caseOf(mandate, at.toISOString(), idOf);
   const found = await analyse(caller, 'overview', { input, ends: [...new Set(ending.map((end) => end.at))] });
   const { named } = namesOf([mandate], idOf);
-  const signing = (found?.rows ?? []).map((row) => ({
-    ...row,
-    combinations: named(row.combinations),
-    conditional: named(row.conditional),
-    subjectTo: row.subjectTo.map((one) => ({ ...one, combinations: named(one.combinations) })),
-  }));
+  const signing = withNames(found?.rows ?? [], named);
   const isWhole = found?.isWhole ?? false;
   const renewals = new Map(
     [own, ...holdings.values()].map(({ content }) => [content, renewalsOf(content, at)]),

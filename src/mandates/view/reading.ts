@@ -5,6 +5,8 @@ import type { Versioned } from '../model/holdings.ts';
 import type { Company, Person } from '../model/schema.ts';
 import { capacityOf } from '../source/people.ts';
 import { readCompanyAsKnown } from '../store/as-known.ts';
+import { type ImpliedAct, impliedActsOf } from '../model/reading/implied-acts.ts';
+import { readCatalog } from '../source/stored-partners.ts';
 import { readHoldings, readOwnOrHeadOffice, readRecord, readVersionAt } from '../store/records.ts';
 import type { Reading } from './schema.ts';
 
@@ -32,6 +34,8 @@ export type Records = {
    * True if the record of the company, or of a company that represents it, was first stored after the
    * requested time.
    */
+  /** What each of the installation's acts also is. */
+  implied: ImpliedAct[];
   isBeforeRecord: boolean;
 };
 
@@ -73,11 +77,12 @@ export const withHoldingsAndDoubts = async (
   own: Versioned,
   moment: Moment,
   read: (cnpj: string) => Promise<Versioned | null>,
-): Promise<Pick<Records, 'own' | 'holdings'>> => {
+): Promise<Pick<Records, 'own' | 'holdings' | 'implied'>> => {
   const holdings = new Map<string, Versioned>();
   for (const [key, holding] of await readHoldings(own, read))
     holdings.set(key, await withDoubts(db, holding, moment));
-  return { own: await withDoubts(db, own, moment), holdings };
+  const implied = impliedActsOf((await readCatalog(db)).powers);
+  return { own: await withDoubts(db, own, moment), holdings, implied };
 };
 
 /**

@@ -87,6 +87,24 @@ const entryStates = z.array(entryState);
 
 const names = z.record(z.string(), z.string()).describe('The names of powers and platforms, by key.');
 
+const rulebookLines = z.array(
+  z.object({
+    people: z.array(z.string()).describe('Whom it concerns, by name; empty if everybody.'),
+    text: z.string(),
+    source: z.string().nullable().describe('Its instrument and clause.'),
+  }),
+);
+
+const rulebook = z
+  .object({
+    permissions: rulebookLines.describe('The ways to sign, of which one is enough.'),
+    restrictions: rulebookLines.describe('What binds the company, whoever signs.'),
+    limits: rulebookLines.describe('What binds one person, or the holders of one procuração.'),
+  })
+  .describe('How the record is read on that day, in Portuguese. Absent for a closed company.');
+
+export type Rulebook = z.output<typeof rulebook>;
+
 export const companyViewSchema = z
   .object({
     version: z.int(),
@@ -102,6 +120,7 @@ export const companyViewSchema = z
     names,
     signing: z.array(signingRow).describe('Ignores channel access and the usage of period limits.'),
     mergedSigning: z.array(mergedRow).describe('`signing`, with the rows that say the same merged.'),
+    rulebook: rulebook.optional(),
     isWhole: z.boolean().describe('false: the mandate is too large to list every kind of act.'),
     lapses: z
       .array(
@@ -264,6 +283,10 @@ export const previewSchema = z
       .record(z.string(), z.string())
       .describe("The names of a company's people by CPF or CNPJ, and the wording of its facts by id."),
     namedPowers: z.array(z.string()).describe('An act without a `power` covers every power except these.'),
+    signing: z
+      .array(mergedRow)
+      .optional()
+      .describe('For a company: who can sign each act after the change, by amount.'),
     gains: z.array(z.string()).describe('People who gain a power, or need fewer co-signers.'),
     loses: z.array(z.string()),
     losesCosigner: z

@@ -44,11 +44,11 @@ const horizonDays = lookAheadDays + 30;
  */
 const findLosses = async (
   { onFailure }: AnalysisDeps,
-  { own, holdings }: Records,
+  { own, holdings, implied }: Records,
   { ends, now }: { ends: string[]; now: Date },
 ): Promise<(at: string) => boolean | null> => {
   try {
-    const input = caseOf(mandateOf(own, holdings), now.toISOString(), openIds());
+    const input = caseOf(mandateOf(own, holdings, implied), now.toISOString(), openIds());
     const found = await analyse('work-list', 'losses', { input, ends });
     return (at) => found?.losses.includes(at) || (found?.isWhole ? false : null);
   } catch (error) {

@@ -25,7 +25,7 @@ export const kindWords: Record<WorkItem['kind'], string> = {
   change: 'Alteração à espera de aprovação',
   document: 'Documento enviado pela empresa',
   unconfirmed: 'Cadastro a confirmar após uma restauração',
-  clause: 'Regra com duas leituras',
+  clause: 'Regra com duas leituras, ou procurador sem procuração indicada',
   reading: 'A atualização pode ter mudado quem assina: confira procurações, cláusulas especiais e títulos',
 };
 
@@ -82,7 +82,7 @@ const whatOf = ({ kind, ref }: ItemRow, company: Company | undefined, detail: st
       approval: `Aprovação: ${name}`,
     }[kind];
   }
-  if (kind === 'clause') return questionWords(ref);
+  if (kind === 'clause') return questionWords(ref, company);
   return detail ? `${kindWords[kind]}: ${detail}` : kindWords[kind];
 };
 

@@ -1,3 +1,5 @@
+import { instrumentName } from '../../shared/wording/mandates.ts';
+import { presumedInstrumentOf } from '../model/papers/holders.ts';
 import type { Company } from '../model/schema.ts';
 import { companyWarnings } from '../model/warnings.ts';
 
@@ -12,15 +14,32 @@ const questions: Record<string, string> = {
   prohibition_binds_all: 'a proibição vale só para os procuradores, ou para toda a empresa?',
 };
 
-/** Returns one work list `ref` for each rule that can be read in two ways: its position and its warning. */
-export const questionsOf = (company: Company, now: Date): string[] => {
-  if (!company.rules || company.rules.length < 2) return [];
+const unlinked = 'attorney_unlinked';
 
-  const open = companyWarnings(company, now).filter(({ code }) => code in questions);
-  return [...new Map(open.map(({ code, path: [, index] }) => [index, `${String(index)}-${code}`])).values()];
+const linkOf = (company: Company, index: number): { name: string; instrument: string } | undefined => {
+  const entry = company.people?.[index];
+  const presumed = entry && presumedInstrumentOf(company, entry);
+  return presumed && { name: entry.name, instrument: `“${instrumentName(presumed)}”` };
 };
 
-export const questionWords = (ref: string): string => {
+/**
+ * Returns one work list `ref` for each rule that can be read in two ways, and for each attorney who may hold the
+ * company's only procuração: the entry's position and its warning.
+ */
+export const questionsOf = (company: Company, now: Date): string[] => {
+  const mayBeUnlinked = company.people?.some((entry) => presumedInstrumentOf(company, entry));
+  if ((company.rules?.length ?? 0) < 2 && !mayBeUnlinked) return [];
+
+  const open = companyWarnings(company, now).filter(
+    ({ code, path: [, index] }) => code in questions || (code === unlinked && linkOf(company, Number(index))),
+  );
+  return [...new Map(open.map(({ code, path }) => [path.slice(0, 2).join(), `${String(path[1])}-${code}`])).values()];
+};
+
+export const questionWords = (ref: string, company: Company | undefined): string => {
   const [index, code = ''] = ref.split('-');
-  return `Regra ${Number(index) + 1}: ${questions[code]}`;
+  if (code !== unlinked) return `Regra ${Number(index) + 1}: ${questions[code]}`;
+
+  const { name = 'Um procurador', instrument = 'a única da empresa' } = (company && linkOf(company, Number(index))) ?? {};
+  return `${name} não cita procuração e só assina por ela com revisão. Se for ${instrument}, indique-a no cadastro da pessoa.`;
 };

@@ -397,7 +397,7 @@ export type PartyPowers = Pick<CompanyPowers, 'representatives' | 'groups' | 'ru
   Partial<
     Pick<
       CompanyPowers,
-      'name' | 'groupNames' | 'facts' | 'approvals' | 'isUnknown' | 'grantors' | 'restrictions'
+      'name' | 'groupNames' | 'facts' | 'approvals' | 'isUnknown' | 'grantors' | 'restrictions' | 'sources'
     >
   > & {
     /**

@@ -105,6 +105,7 @@ export const companyInput = (
     context: {
       ...base.context,
       ...(powers.groupNames && { groupNames: powers.groupNames }),
+      ...(powers.sources && { sources: powers.sources }),
       ...revocationsOf(powers, idOf),
       ...(powers.isUnknown && { unknownCompany: true }),
     },

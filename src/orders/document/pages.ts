@@ -156,6 +156,7 @@ const writeParty = (
   );
   if (verdict !== 'quorum' && !isSaid(headline)) sheet.text('P', withFullStop(headline));
   if (rule && !isSaid(rule)) sheet.text('P', rule);
+  for (const { text } of party.presentation.restrictions ?? []) if (!isSaid(text)) sheet.text('P', text);
   writePeople(
     sheet,
     party,

@@ -55,10 +55,12 @@ const headlineOf = ({ role, type, name, document, verdict, presentation }: Party
   return `${presentation.role}${who}: ${presentation.headline}`;
 };
 
-const reasoning = ({ presentation: { rule, details } }: Party): string[] => [
-  ...(rule ? [rule] : []),
-  ...details,
-];
+const obstacles = ({ presentation: { restrictions = [] } }: Party): string[] => restrictions.map(({ text }) => text);
+
+const reasoning = (party: Party): string[] => {
+  const { rule, details } = party.presentation;
+  return [...(rule ? [rule] : []), ...details, ...obstacles(party)];
+};
 
 const withQuorum = (
   parties: readonly Party[],
@@ -141,7 +143,7 @@ const heldState = (
       headline: words.hold.headline[questions.length > 0 ? 'signature' : 'conditional'],
       details: [words.reviewDetail, ...signed],
     };
-  const next = reason === 'no_quorum' ? [...reasoning(party), words.hold.reopens] : [words.reviewDetail];
+  const next = reason === 'no_quorum' ? [...reasoning(party), words.hold.reopens] : [...obstacles(party), words.reviewDetail];
   return {
     tone: reason === 'no_quorum' ? 'bad' : 'warn',
     label,
@@ -257,7 +259,7 @@ const stateOf = (order: PresentedOrder, words: OrderWording): State => {
       tone: 'warn',
       label: words.label.needs_review,
       headline: headlineOf(party),
-      details: [words.reviewDetail],
+      details: [...obstacles(party), words.reviewDetail],
     };
   if (party.verdict === 'no_quorum')
     return {

@@ -144,12 +144,12 @@ export const explain = (input: QuorumInput, output: QuorumOutput, options: Expla
 
 const textOf = (facts: Facts, scene: Scene, presentation: Presentation): string => {
   const { words } = facts;
-  const { verdict, headline, rule, validity, people } = presentation;
+  const { verdict, headline, rule, validity, people, restrictions = [] } = presentation;
   const sections: Section[] = [
     { lines: [words.headline[verdict]] },
     { lines: [`${headline}.`, rule, validity].filter((line) => line !== null) },
     { lines: actLines(facts) },
-    { title: words.why, lines: [...lapsedLines(facts), ...reasonLines(facts)] },
+    { title: words.why, lines: [...lapsedLines(facts), ...reasonLines(facts), ...restrictions.map(({ text }) => bullet(text))] },
     ...peopleSections(facts, people.length > 0 ? people : presentPeople(scene)),
     ...coalitionSection(facts),
     ...signedSection(facts),

@@ -1,3 +1,4 @@
+import { given } from '../../shared/wording/mandates.ts';
 import { withFullStop } from '../../shared/written/sentence.ts';
 import type { Requirement } from '../contract.ts';
 import type { PresentationWording } from './presentation-pt-br.ts';
@@ -58,6 +59,24 @@ export const presentationEnglish: PresentationWording = {
     unread: (text) => withFullStop(`The rule was not interpreted${text ? `: ${text}` : ''}`),
     nobody: 'The rule authorises nobody.',
     otherAct: 'It does not apply to this act, amount or date.',
+  },
+
+  restriction: {
+    kind: {
+      prohibition: (people) => `Prohibition${people.length > 0 ? ` on ${all(people)}` : ''}`,
+      approval: (people) => `Required approval${people.length > 0 ? ` for ${all(people)}` : ''}`,
+      special_clause: (people) => `Special clause${people.length > 0 ? ` for ${all(people)}` : ''}`,
+      clause_in_words: () => 'Clause in words',
+      granted_acts: (people) => `Limit of the power of attorney of ${all(people)}`,
+    },
+    source: ({ instrument, issued, clause }) =>
+      given([instrument && `${instrument.replace('_', ' ')}${issued ? ` dated ${issued}` : ''}`, clause && `clause ${clause}`]).join(', '),
+    record: (facts) => `${all(facts)} must be put on record`,
+    refused: (facts) => `a refusal of ${all(facts)} is on record`,
+    review: 'a reviewer must read the clause',
+    sign: (alternatives) => `it must be signed by ${alternatives.join('; or ')}`,
+    anyOf: (options) => options.join('; or else '),
+    noWay: { company: 'only an amendment allows the act', grant: 'it does not cover this act or amount' },
   },
 
   forbidden: 'The company forbids this act',

@@ -1,3 +1,4 @@
+import { given, instrumentKinds, instrumentName } from '../../shared/wording/mandates.ts';
 import { withFullStop } from '../../shared/written/sentence.ts';
 import type { Requirement } from '../contract.ts';
 
@@ -72,6 +73,27 @@ export const presentationPtBr = {
     unread: (text: string | undefined) => withFullStop(`Regra não interpretada${text ? `: ${text}` : ''}`),
     nobody: 'A regra não autoriza ninguém.',
     otherAct: 'Não se aplica a este ato, valor ou data.',
+  },
+
+  restriction: {
+    kind: {
+      prohibition: (people: readonly string[]) => `Vedação${people.length > 0 ? ` a ${all(people)}` : ''}`,
+      approval: (people: readonly string[]) => `Aprovação exigida${people.length > 0 ? ` de ${all(people)}` : ''}`,
+      special_clause: (people: readonly string[]) => `Cláusula especial${people.length > 0 ? ` para ${all(people)}` : ''}`,
+      clause_in_words: (_people: readonly string[]) => 'Cláusula em texto',
+      granted_acts: (people: readonly string[]) => `Limite da procuração de ${all(people)}`,
+    },
+    source: ({ instrument = '', issued, clause }: Partial<Record<'instrument' | 'issued' | 'clause', string | undefined>>) =>
+      given([
+        Object.hasOwn(instrumentKinds, instrument) && instrumentName({ kind: instrument as keyof typeof instrumentKinds, ...(issued && { issued }) }),
+        clause && `cláusula ${clause}`,
+      ]).join(', '),
+    record: (facts: readonly string[]) => `falta registrar ${all(facts)}`,
+    refused: (facts: readonly string[]) => `consta recusa de ${all(facts)}`,
+    review: 'um revisor precisa ler a cláusula',
+    sign: (alternatives: readonly string[]) => `é preciso que assinem ${alternatives.join('; ou ')}`,
+    anyOf: (options: readonly string[]) => options.join('; ou, senão, '),
+    noWay: { company: 'só uma alteração do instrumento libera o ato', grant: 'ela não abrange este ato ou valor' },
   },
 
   forbidden: 'A empresa proíbe este ato',

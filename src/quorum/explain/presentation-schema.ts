@@ -16,6 +16,16 @@ const person = z
   })
   .meta({ title: 'PresentedPerson' });
 
+const restriction = z
+  .object({
+    id: z.string().describe('The id of the rule or restriction in the input and the certificate.'),
+    kind: z.enum(['special_clause', 'clause_in_words', 'approval', 'prohibition', 'granted_acts']),
+    source: z.string().nullable().describe('Its instrument and clause, if the mandate cites them.'),
+    remedy: z.string().nullable().describe('What would satisfy it; null if nothing can.'),
+    text: z.string().describe('All of the above in a sentence.'),
+  })
+  .meta({ title: 'PresentedRestriction' });
+
 /**
  * The human-readable form of a decision. Pages, documents, notifications and the explanation all render it.
  */
@@ -25,6 +35,10 @@ export const presentationSchema = z
     headline: z.string().describe('Who signs with whom, or what prevents it.'),
     rule: z.string().nullable().describe('The applicable rule in a sentence.'),
     details: z.array(z.string()),
+    restrictions: z
+      .array(restriction)
+      .optional()
+      .describe('Without a quorum: the restrictions of a stored mandate that stand in the way.'),
     combinations: z
       .array(z.object({ people: ids, text: z.string() }))
       .describe('Any one combination is sufficient. Sorted by size, then by name. Empty without a quorum.'),
@@ -74,4 +88,5 @@ export const presentationSchema = z
 
 export type Presentation = z.output<typeof presentationSchema>;
 export type PresentedPerson = Presentation['people'][number];
+export type PresentedRestriction = z.output<typeof restriction>;
 export type Standing = PresentedPerson['standing'];

@@ -5,6 +5,7 @@ import { companySummary } from './headline.ts';
 import { presentNaturalPerson } from './natural-person.ts';
 import type { Presentation } from './presentation-schema.ts';
 import { canBeFixed, nearestOf, type Remedy, remediesOf } from './remedies.ts';
+import { presentRestrictions } from './restrictions.ts';
 import { ruleSentence } from './rule-sentence.ts';
 import type { Scene } from './scene.ts';
 import { presentPeople } from './standing.ts';
@@ -83,6 +84,7 @@ const outcomeOf = ({ say, names, output, verdict }: Scene, { signers }: Remedy):
 export const presentScene = (scene: Scene): Presentation => {
   const people = presentPeople(scene);
   const combinations = combinationsOf(scene);
+  const restrictions = presentRestrictions(scene);
   const parts = scene.party.person
     ? presentNaturalPerson(scene, people)
     : {
@@ -93,6 +95,7 @@ export const presentScene = (scene: Scene): Presentation => {
   return {
     verdict: scene.verdict,
     ...parts,
+    ...(restrictions.length > 0 && { restrictions }),
     combinations,
     combinationsTotal: scene.coalitions.total,
     remedies: sufficientRemedies(scene).map((remedy) => ({

@@ -27,6 +27,7 @@ import { CompanyPeople } from './people.tsx';
 import { NewPaperMenu, useMayEdit } from './proposal/links.tsx';
 import { Approvals } from './record-sections.tsx';
 import { RejectedChanges } from './rejected.tsx';
+import { Rulebook } from './rulebook.tsx';
 import { SigningTable } from './signing-table.tsx';
 import { asStored, ReadingField, readingOf, readings, StatementButton } from './statement.tsx';
 import { namesWith } from './words/phrases.ts';
@@ -107,6 +108,7 @@ export const CompanyPage = () => {
           </Link>
         ))}
       </nav>
+      {aba === 'regras' && <Rulebook view={data} />}
       {aba === 'regras' && <RulesAndPapers view={data} names={names} />}
       {aba === 'ordens' && <Orders view={data} isClient={isClient} />}
       {aba === 'ordens' && !isClient && <CheckDocument cnpj={cnpj} />}

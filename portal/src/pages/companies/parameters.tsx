@@ -39,6 +39,7 @@ const parameterNames: Names = {
   kind: 'Tipo',
   guarantee: 'Garantia de pessoas',
   hasAmount: 'Sempre tem valor',
+  alsoIs: 'Também é',
   deceased: 'Falecimento',
   adultFrom: 'Maioridade',
   emancipated: 'Emancipação',

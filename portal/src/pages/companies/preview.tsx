@@ -10,7 +10,7 @@ import { RecordDifferences } from '../records/differences.tsx';
 import { useClauseNames } from './clause-names.ts';
 import { Differences } from './differences.tsx';
 import { Parameters } from './parameters.tsx';
-import { Combinations } from './signing-table.tsx';
+import { Combinations, SigningTable } from './signing-table.tsx';
 import { actWords, allButWords, withoutRepeats } from './words/acts.ts';
 import { findingWords } from './words/findings.ts';
 import { headlineOf, peopleWords } from './words/headline.ts';
@@ -148,6 +148,11 @@ export const RecordPreview = ({
               },
             ]}
           />
+        </Section>
+      )}
+      {preview.signing && preview.signing.length > 0 && (
+        <Section title="Quem assina com esta alteração">
+          <SigningTable signing={preview.signing} names={known} />
         </Section>
       )}
       <Section title={`O que muda no cadastro de ${preview.name}`}>

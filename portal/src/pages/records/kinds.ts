@@ -178,6 +178,11 @@ export const recordKinds: Readonly<Record<RecordKind, KindSpec>> = {
           unset: 'não',
           hint: 'Se sim, uma ordem sem valor não passa por nenhuma alçada.',
         }),
+        field('choices', 'alsoIs', 'Também é', {
+          options: 'powers',
+          unset: 'nenhum outro ato',
+          hint: 'As restrições desses atos valem também para este.',
+        }),
       ],
     },
   },

@@ -17,6 +17,14 @@ export type Stated = {
 /** Returns the ids of the single-role groups that a group combines. */
 export type RolesOf = (group: string) => readonly string[];
 
+/**
+ * The validity period for a rule that ends before it begins. The quorum engine rejects empty periods, so the
+ * rule gets one second in 1900, which matches no order.
+ */
+export const neverInForce = { from: '1900-01-01T00:00:00Z', to: '1900-01-01T00:00:01Z' };
+
+export const isEverInForce = ({ to }: Reach): boolean => to !== neverInForce.to;
+
 export const isSubset = (own: readonly string[] = [], other: readonly string[] = []): boolean =>
   own.every((one) => other.includes(one));
 
@@ -34,6 +42,7 @@ const listsMeet = (one?: string[], other?: string[]): boolean =>
 /** Whether two rules apply to a common act, amount and day. */
 export const overlaps = (one: Reach, other: Reach): boolean =>
   (coversAct(one, other.power) || coversAct(other, one.power)) &&
+  [one, other].every(isEverInForce) &&
   listsMeet(one.channels, other.channels) &&
   listsMeet(one.products, other.products) &&
   Math.max(minOf(one), minOf(other)) < Math.min(maxOf(one), maxOf(other)) &&

@@ -55,6 +55,9 @@ const ofGrant = (field: Field): Field => ({
   when: (values) => isGrant(values) || Boolean(values[field.name]?.length),
 });
 
+const flagOf = (kind: string, field: Omit<Field, 'control'>): Field =>
+  rare({ ...field, control: 'flag', sets: true, when: (values) => values.kind === kind });
+
 export const instrumentFields: readonly Field[] = [
   {
     name: 'kind',
@@ -97,6 +100,34 @@ export const instrumentFields: readonly Field[] = [
     control: 'several',
     options: 'people',
     other: 'Outro CPF…',
+  }),
+  flagOf('procuracao', {
+    name: 'grantorsConfirmed',
+    label: 'Quem outorgou podia outorgar estes atos e valores',
+    hint: 'Dispensa a revisão de cada ordem quando o cadastro não o comprova',
+  }),
+  flagOf('procuracao', { name: 'adJudicia', label: 'Ad judicia, fora do prazo máximo' }),
+  {
+    ...flagOf('substabelecimento', {
+      name: 'withoutReserve',
+      label: 'Sem reserva de poderes',
+      hint: 'Quem substabelece deixa de assinar',
+    }),
+    isRare: false,
+  },
+  rare({
+    name: 'formerHolders',
+    label: 'Outorgados retirados do cadastro',
+    control: 'list',
+    rows: { one: 'Outorgado retirado', fields: [role, rare({ name: 'title', label: 'Título', control: 'text' })] },
+    hint: 'Continuam contando para “todos” e “a maioria”',
+    when: isGrant,
+  }),
+  rare({
+    name: 'maxAttorneyMonths',
+    label: 'Prazo máximo das procurações, em meses',
+    control: 'number',
+    when: (values) => !isGrant(values),
   }),
   {
     name: 'delegatedFrom',

@@ -296,7 +296,7 @@ const precedenceHints: Readonly<Record<string, string>> = {
 
 const prevails: Field = {
   name: 'prevails',
-  label: 'Diante das outras regras do instrumento',
+  label: 'Diante das outras regras',
   control: 'choice',
   isWide: true,
   empty: 'Sem resposta',

@@ -91,6 +91,13 @@ export const grantWords = (paper: MandateInstrument, names: Names): string[] =>
   given([
     ...grantLimitWords(paper, names),
     paper.grantedBy && `outorgada por ${who(paper.grantedBy, names)}`,
+    paper.grantorsConfirmed && 'poderes de quem outorgou já conferidos',
+    paper.adJudicia && 'ad judicia',
+    paper.withoutReserve && 'sem reserva de poderes',
+    paper.formerHolders &&
+      `outorgados retirados que ainda contam: ${paper.formerHolders.map(({ role, title = role }) => title).join(', ') || 'nenhum'}`,
+    paper.maxAttorneyMonths !== undefined &&
+      `procurações por até ${paper.maxAttorneyMonths} ${paper.maxAttorneyMonths === 1 ? 'mês' : 'meses'}`,
   ]);
 
 export const instrumentWords = (one: MandateInstrument, names: Names): string =>

@@ -105,7 +105,7 @@ export const ruleWords = (rule: MandateRule, names: Names): string => {
   ]).join('; ');
   return given([
     `${upperFirst(scope.join(', '))}: ${effect}.`,
-    rule.prevails === true && 'Prevalece sobre as outras regras do instrumento.',
+    rule.prevails === true && 'Prevalece sobre as outras regras.',
     rule.prevails === false && 'É mais uma forma de assinar: as outras regras valem sem as exigências desta.',
     text && `“${text}”`,
     citationWords(rule, names) && `(${citationWords(rule, names)})`,
