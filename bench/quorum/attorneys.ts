@@ -26,16 +26,34 @@ const directors = [cpfNumber(1), cpfNumber(2)];
 /** The by-laws admit any two attorneys. With `hasOwnRules`, each procuração says "with a director" instead. */
 const companyOf = (attorneys: number, hasOwnRules: boolean): Company => {
   const ids = Array.from({ length: attorneys }, (_, index) => `p${index}`);
-  const ownRules = ids.map((id) => ({ instrument: id, power: loan, signers: [{ procurador: 1, diretor: 1 }] }));
+  const ownRules = ids.map((id) => ({
+    instrument: id,
+    power: loan,
+    signers: [{ procurador: 1, diretor: 1 }],
+  }));
   return {
     cnpj: cnpjNumber(1),
     name: 'Aurora',
-    instruments: ids.map((id) => ({ id, kind: 'procuracao', issued: '2026-01-01', powers: [loan], grantedBy: directors })),
+    instruments: ids.map((id) => ({
+      id,
+      kind: 'procuracao',
+      issued: '2026-01-01',
+      powers: [loan],
+      grantedBy: directors,
+    })),
     people: [
       ...directors.map((cpf) => ({ cpf, name: cpf, role: 'diretor' })),
-      ...ids.map((id, index) => ({ cpf: cpfNumber(10 + index), name: id, role: 'procurador', instrument: id })),
+      ...ids.map((id, index) => ({
+        cpf: cpfNumber(10 + index),
+        name: id,
+        role: 'procurador',
+        instrument: id,
+      })),
     ],
-    rules: [{ power: '*', signers: [{ diretor: 2 }, ...(hasOwnRules ? [] : [{ procurador: 2 }])] }, ...(hasOwnRules ? ownRules : [])],
+    rules: [
+      { power: '*', signers: [{ diretor: 2 }, ...(hasOwnRules ? [] : [{ procurador: 2 }])] },
+      ...(hasOwnRules ? ownRules : []),
+    ],
   };
 };
 
@@ -61,18 +79,25 @@ const millisecondsOf = (step: () => unknown): number => {
     const { user, system } = process.cpuUsage(start);
     return (user + system) / 1_000;
   });
-  return quantile(times.sort((a, b) => a - b), 0.5);
+  return quantile(
+    times.sort((a, b) => a - b),
+    0.5,
+  );
 };
 
 const measure = (attorneys: number, hasOwnRules: boolean) => {
   const company = companyOf(attorneys, hasOwnRules);
   const input = inputOf(company);
-  const signed = [input.people.at(hasOwnRules ? 0 : -2), input.people.at(-1)].map((person) => person?.id ?? '');
+  const signed = [input.people.at(hasOwnRules ? 0 : -2), input.people.at(-1)].map(
+    (person) => person?.id ?? '',
+  );
 
   const { coalitions, inexact } = decideUnhashed(input);
   const expected = 1 + (hasOwnRules ? 2 * attorneys : (attorneys * (attorneys - 1)) / 2);
   if (coalitions.total !== expected || inexact.length > 0 || !checkSigners(input, signed))
-    throw new Error(`${attorneys} attorneys were not decided exactly: ${coalitions.total} combinations, inexact ${inexact}`);
+    throw new Error(
+      `${attorneys} attorneys were not decided exactly: ${coalitions.total} combinations, inexact ${inexact}`,
+    );
 
   return {
     compile: millisecondsOf(() => inputOf(company)),
@@ -84,12 +109,19 @@ const measure = (attorneys: number, hasOwnRules: boolean) => {
 process.stdout.write(`${JSON.stringify(machine())}\n`);
 
 // A company has at most 200 rules.
-for (const [sizes, hasOwnRules] of [[[50, 100, 200, 400], false], [[25, 50, 100, 199], true]] as const) {
+for (const [sizes, hasOwnRules] of [
+  [[50, 100, 200, 400], false],
+  [[25, 50, 100, 199], true],
+] as const) {
   measure(sizes[1], hasOwnRules);
   const rows = sizes.map((attorneys) => ({ attorneys, ...measure(attorneys, hasOwnRules) }));
-  const perAttorney = rows.map(({ attorneys, compile, decide, check }) => (compile + decide + check) / attorneys);
+  const perAttorney = rows.map(
+    ({ attorneys, compile, decide, check }) => (compile + decide + check) / attorneys,
+  );
 
-  process.stdout.write(hasOwnRules ? 'Each procuração has a rule of its own\n' : 'Each procuração lists its powers\n');
+  process.stdout.write(
+    hasOwnRules ? 'Each procuração has a rule of its own\n' : 'Each procuração lists its powers\n',
+  );
   for (const [index, { attorneys, compile, decide, check }] of rows.entries()) {
     const ratio = (perAttorney[index] ?? 0) / (perAttorney[0] ?? 1);
     process.stdout.write(

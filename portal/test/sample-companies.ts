@@ -32,6 +32,7 @@ export const fullCompany: MandateCompany = {
       issued: '2019-12-01',
       ...term,
       registry: 'JUCESP 1',
+      maxAttorneyMonths: 12,
       document,
     },
     {
@@ -41,8 +42,12 @@ export const fullCompany: MandateCompany = {
       grantedBy: [ana],
       powers: ['open_account'],
       upTo: '7.50',
+      grantorsConfirmed: true,
+      adJudicia: true,
+      formerHolders: [{ role: 'procurador', title: 'Grupo A' }],
       revokedAt,
     },
+    { id: 'sem-reserva', kind: 'substabelecimento', delegatedFrom: 'procuracao', withoutReserve: true },
   ],
   people: [
     {

@@ -22,12 +22,18 @@ const misdeciding =
     return (order) => ({ ...inputOf(order), ...change(inputOf(order)) });
   };
 
-const isCounted = (people: Company['people'] = [], left: (entry: NonNullable<Company['people']>[number]) => unknown) =>
+const isCounted = (
+  people: Company['people'] = [],
+  left: (entry: NonNullable<Company['people']>[number]) => unknown,
+) =>
   people.filter((entry) => !left(entry) || people.some(({ delegatedBy }) => delegatedBy?.cpf === entry.cpf));
 
 /** One fault for each law, in their order. */
 const faults: [string, Desk][] = [
-  ['"all" leaves out the suspended', misreading(({ people }) => ({ people: isCounted(people, (one) => one.suspended === true) }))],
+  [
+    '"all" leaves out the suspended',
+    misreading(({ people }) => ({ people: isCounted(people, (one) => one.suspended === true) })),
+  ],
   [
     "an approval does not bind a procuração's own rules",
     misdeciding(({ rules }) => ({
@@ -38,16 +44,24 @@ const faults: [string, Desk][] = [
     "an instrument's revocation is ignored",
     misreading(({ instruments }) => ({ instruments: instruments?.map(({ revokedAt: _, ...rest }) => rest) })),
   ],
-  ['"all" leaves out the revoked', misreading(({ people }) => ({ people: isCounted(people, (one) => one.revokedAt) }))],
+  [
+    '"all" leaves out the revoked',
+    misreading(({ people }) => ({ people: isCounted(people, (one) => one.revokedAt) })),
+  ],
   [
     'a sub-delegate is a signer of their own',
     misdeciding(({ groups }) => ({
-      groups: groups.map((group) => ({ ...group, members: group.members.map(({ source: _, ...member }) => member) })),
+      groups: groups.map((group) => ({
+        ...group,
+        members: group.members.map(({ source: _, ...member }) => member),
+      })),
     })),
   ],
   [
     'only `prevails` makes a special clause',
-    misreading(({ rules }) => ({ rules: rules?.map((rule) => (rule.signers ? { prevails: false, ...rule } : rule)) })),
+    misreading(({ rules }) => ({
+      rules: rules?.map((rule) => (rule.signers ? { prevails: false, ...rule } : rule)),
+    })),
   ],
   ['a branch with a record stands alone', (record) => realDesk(record)],
 ];

@@ -8,7 +8,17 @@ import type { Company, Instrument, MandateRule, Representative } from '../../src
 import type { QuorumInput } from '../../src/quorum/contract.ts';
 import { decideUnhashed } from '../../src/quorum/quorum.ts';
 import { newRandom, type Random } from '../quorum/random.ts';
-import { type Asked, attorney, company, cpfOf, director, type Order, ordersOf, paper, rule } from './records.ts';
+import {
+  type Asked,
+  attorney,
+  company,
+  cpfOf,
+  director,
+  type Order,
+  ordersOf,
+  paper,
+  rule,
+} from './records.ts';
 
 const [loan, guarantee] = ['sign_credit_contract', 'sign_guarantee'];
 const acts = [loan, 'issue_credit_note', guarantee, 'encumber_real_estate', 'open_account'];
@@ -17,11 +27,19 @@ const revokedAt = '2026-06-01T12:00:00.000Z';
 
 const orders: Order[] = acts.flatMap((power) => [50, 500].map((reais) => ({ power, reais })));
 
-const maybe = <const T extends object>(random: Random, chance: number, fields: T): { -readonly [K in keyof T]?: T[K] } =>
-  random.chance(chance) ? fields : {};
+const maybe = <const T extends object>(
+  random: Random,
+  chance: number,
+  fields: T,
+): { -readonly [K in keyof T]?: T[K] } => (random.chance(chance) ? fields : {});
 
 const scopeOf = (random: Random): Pick<MandateRule, 'power' | 'above'> =>
-  random.pick([{ power: loan }, { power: guarantee }, { power: '*', above: limit }, { power: loan, above: limit }]);
+  random.pick([
+    { power: loan },
+    { power: guarantee },
+    { power: '*', above: limit },
+    { power: loan, above: limit },
+  ]);
 
 const stricter: Asked[] = [{ diretor: 'all' }, { 'Diretor-Presidente': 1, diretor: 1 }, { sócio: 'all' }];
 
@@ -58,8 +76,17 @@ const limitsOf = (random: Random): Partial<Representative> => ({
 });
 
 const procuracaoOf = (random: Random, id: string, holders: readonly string[]): Granted => {
-  const signers = random.pick<Asked>([{ procurador: 1 }, { procurador: 1 }, { procurador: 2 }, { procurador: 'all' }, { procurador: 1, diretor: 1 }]);
-  const own = rule(random.pick(['*', loan, [loan, guarantee]]), signers, { instrument: id, ...maybe(random, 0.2, { holdersOnly: true }) });
+  const signers = random.pick<Asked>([
+    { procurador: 1 },
+    { procurador: 1 },
+    { procurador: 2 },
+    { procurador: 'all' },
+    { procurador: 1, diretor: 1 },
+  ]);
+  const own = rule(random.pick(['*', loan, [loan, guarantee]]), signers, {
+    instrument: id,
+    ...maybe(random, 0.2, { holdersOnly: true }),
+  });
   const ban: MandateRule = { ...scopeOf(random), instrument: id, forbid: true, binds: 'holders' };
   const grantedBy = random.pick(['AB', 'BC', 'ABC', 'A']);
 
@@ -77,9 +104,15 @@ const procuracaoOf = (random: Random, id: string, holders: readonly string[]): G
 };
 
 const substabelecimentoOf = (random: Random): Granted => ({
-  instrument: paper('s', { kind: 'substabelecimento', delegatedFrom: 'p', ...maybe(random, 0.2, { withoutReserve: true }) }),
+  instrument: paper('s', {
+    kind: 'substabelecimento',
+    delegatedFrom: 'p',
+    ...maybe(random, 0.2, { withoutReserve: true }),
+  }),
   people: [attorney('S', 's', { delegatedBy: { cpf: cpfOf('P') }, ...limitsOf(random) })],
-  rules: random.chance(0.3) ? [rule('*', random.pick<Asked>([{ procurador: 1 }, { procurador: 1, diretor: 1 }]), { instrument: 's' })] : [],
+  rules: random.chance(0.3)
+    ? [rule('*', random.pick<Asked>([{ procurador: 1 }, { procurador: 1, diretor: 1 }]), { instrument: 's' })]
+    : [],
 });
 
 const adding = (record: Company, { instrument, people, rules }: Granted): Company => ({
@@ -97,7 +130,11 @@ const companyOf = (random: Random, byLaws = byLawsOf(random)): Company => {
     director('C', limitsOf(random)),
     ...['A', 'B'].map((name) => director(name, { role: 'sócio' })),
   ];
-  const granted = [procuracaoOf(random, 'p', ['P', 'Q']), procuracaoOf(random, 'q', ['R']), substabelecimentoOf(random)];
+  const granted = [
+    procuracaoOf(random, 'p', ['P', 'Q']),
+    procuracaoOf(random, 'q', ['R']),
+    substabelecimentoOf(random),
+  ];
   const record = granted.reduce(adding, company(officers, byLaws));
   const isApproved = JSON.stringify(byLaws).includes('conselho') && random.chance(0.4);
   return isApproved ? { ...record, approvals: [{ fact: 'conselho' }] } : record;
@@ -125,14 +162,18 @@ const answersOf = (desk: Desk, record: Company, headOffice?: Company): Answers =
 const signs = (sets: readonly string[][] = [], people: readonly string[]): boolean =>
   sets.some((set) => set.every((person) => people.includes(person)));
 
-const describe = (index: number, what: string): string => `${orders[index]?.power} of ${orders[index]?.reais}: ${what}`;
+const describe = (index: number, what: string): string =>
+  `${orders[index]?.power} of ${orders[index]?.reais}: ${what}`;
 
 const newSigners = (before: Answers, after: Answers): string[] =>
   after.flatMap((sets, index) =>
     sets.filter((set) => !signs(before[index], set)).map((set) => describe(index, `${set.join('+')} is new`)),
   );
 
-const differences = (one: Answers, other: Answers): string[] => [...newSigners(one, other), ...newSigners(other, one)];
+const differences = (one: Answers, other: Answers): string[] => [
+  ...newSigners(one, other),
+  ...newSigners(other, one),
+];
 
 const editing = <Item>(items: readonly Item[] = [], target: Item, fields: Partial<Item>): Item[] =>
   items.map((item) => (item === target ? { ...item, ...fields } : item));
@@ -145,7 +186,12 @@ const restricting: Law = (random, desk) => {
   const { people = [], rules = [] } = record;
   const [person, permission] = [random.pick(people), random.pick(rules.filter(({ signers }) => signers))];
   const changes: Partial<Company>[] = [
-    { rules: [...rules, { ...scopeOf(random), forbid: true, ...(random.chance(0.5) && { unless: ['assembleia'] }) }] },
+    {
+      rules: [
+        ...rules,
+        { ...scopeOf(random), forbid: true, ...(random.chance(0.5) && { unless: ['assembleia'] }) },
+      ],
+    },
     { rules: [...rules, { ...scopeOf(random), forbid: true, binds: 'holders', instrument: 'p' }] },
     { rules: editing(rules, permission, { needs: [...(permission?.needs ?? []), 'assembleia'] }) },
     { people: editing(people, person, random.pick([{ upTo: '10.00' }, { suspended: true }])) },
@@ -155,7 +201,9 @@ const restricting: Law = (random, desk) => {
   const approved = (change: Partial<Company>): Company => {
     const changed = { ...record, ...change };
     const isNamed = JSON.stringify(changed.rules).includes('assembleia') && random.chance(0.5);
-    return isNamed ? { ...changed, approvals: [...(record.approvals ?? []), { fact: 'assembleia' }] } : changed;
+    return isNamed
+      ? { ...changed, approvals: [...(record.approvals ?? []), { fact: 'assembleia' }] }
+      : changed;
   };
   return random.some(changes, 0.5).flatMap((change) => newSigners(before, answersOf(desk, approved(change))));
 };
@@ -168,12 +216,19 @@ const granting: Law = (random, desk) => {
   const withoutHolder = after.map((sets) => sets.filter((set) => !set.includes('N')));
 
   // If nobody signs only for lack of the board's approval, or because of a prohibition, the new attorney does not either.
-  const officers = company((record.people ?? []).filter(({ instrument }) => !instrument), (record.rules ?? []).filter(({ instrument }) => !instrument));
+  const officers = company(
+    (record.people ?? []).filter(({ instrument }) => !instrument),
+    (record.rules ?? []).filter(({ instrument }) => !instrument),
+  );
   const unrestricted = { ...officers, rules: officers.rules?.filter(({ forbid }) => !forbid) };
-  const approvals = unrestricted.rules?.some(({ needs }) => needs?.includes('conselho')) ? [{ fact: 'conselho' }] : [];
+  const approvals = unrestricted.rules?.some(({ needs }) => needs?.includes('conselho'))
+    ? [{ fact: 'conselho' }]
+    : [];
   const [bound, free] = [answersOf(desk, officers), answersOf(desk, { ...unrestricted, approvals })];
   const lifted = after.flatMap((sets, index) =>
-    sets.length > 0 && bound[index]?.length === 0 && free[index]?.length ? describe(index, 'a restriction is lifted') : [],
+    sets.length > 0 && bound[index]?.length === 0 && free[index]?.length
+      ? describe(index, 'a restriction is lifted')
+      : [],
   );
   return [...differences(before, withoutHolder), ...lifted];
 };
@@ -217,10 +272,20 @@ const ending: Law = (random, desk) => {
 /** Not covered: *sem reserva*, after which the delegator has no grant. */
 const delegating: Law = (random, desk) => {
   const generated = companyOf(random);
-  const record = { ...generated, instruments: generated.instruments?.map(({ withoutReserve: _, ...rest }) => rest) };
+  const record = {
+    ...generated,
+    instruments: generated.instruments?.map(({ withoutReserve: _, ...rest }) => rest),
+  };
   return answersOf(desk, record).flatMap((sets, index) =>
     sets
-      .filter((set) => set.includes('S') && !signs(sets, set.map((person) => (person === 'S' ? 'P' : person))))
+      .filter(
+        (set) =>
+          set.includes('S') &&
+          !signs(
+            sets,
+            set.map((person) => (person === 'S' ? 'P' : person)),
+          ),
+      )
       .map((set) => describe(index, `${set.join('+')} signs, but not with P for S`)),
   );
 };
@@ -232,13 +297,21 @@ const spellingsOf = (random: Random): [MandateRule[], MandateRule[]] => {
     rule('*', lower, { upTo: limit }),
     rule('*', upper, { above: limit, ...more }),
   ];
-  const template = (name: string, values: MandateRule['with'] = {}): MandateRule[] => [{ power: '*', template: name, with: values }];
+  const template = (name: string, values: MandateRule['with'] = {}): MandateRule[] => [
+    { power: '*', template: name, with: values },
+  ];
   const [act, administradores] = [random.pick([loan, guarantee]), 'diretor'];
 
   return random.pick<[MandateRule[], MandateRule[]]>([
     [template('isoladamente-ate-o-limite', { administradores, limite: limit }), banded(one, two)],
-    [template('com-aprovacao-acima-do-limite', { limite: limit }), banded(two, two, { needs: ['aprovacao-do-conselho'] })],
-    [template('acima-do-limite-com-o-presidente', { limite: limit }), banded(two, { 'Diretor-Presidente': 1, diretor: 1 })],
+    [
+      template('com-aprovacao-acima-do-limite', { limite: limit }),
+      banded(two, two, { needs: ['aprovacao-do-conselho'] }),
+    ],
+    [
+      template('acima-do-limite-com-o-presidente', { limite: limit }),
+      banded(two, { 'Diretor-Presidente': 1, diretor: 1 }),
+    ],
     [
       template('isoladamente-exceto', { administradores, excecoes: [act] }),
       [rule('*', one, { exceptPowers: [act] }), rule(act, { diretor: 'all' })],
@@ -254,7 +327,9 @@ const spellingsOf = (random: Random): [MandateRule[], MandateRule[]] => {
 /** Moves the acts of a procuração's only rule to the instrument. */
 const withPowersMoved = (record: Company): Company =>
   (record.instruments ?? []).reduce((moved, instrument) => {
-    const [own, second] = (moved.rules ?? []).filter((one) => one.instrument === instrument.id && one.signers);
+    const [own, second] = (moved.rules ?? []).filter(
+      (one) => one.instrument === instrument.id && one.signers,
+    );
     if (!own || second || own.power === '*' || instrument.powers) return moved;
     return {
       ...record,
@@ -271,7 +346,12 @@ const respelling: Law = (random, desk) => {
 
   const record = companyOf(random);
   const { people = [], rules = [], instruments = [] } = withPowersMoved(record);
-  const shuffled = { ...record, people: random.shuffle(people), rules: random.shuffle(rules), instruments: random.shuffle(instruments) };
+  const shuffled = {
+    ...record,
+    people: random.shuffle(people),
+    rules: random.shuffle(rules),
+    instruments: random.shuffle(instruments),
+  };
   return [
     ...differences(answersOf(desk, bare(spelled)), answersOf(desk, bare(respelled))),
     ...differences(answersOf(desk, record), answersOf(desk, shuffled)),

@@ -60,8 +60,13 @@ export const mergeRows = <Row extends ActKind>(rows: readonly Row[]): Merged<Row
   mergeBy(withoutRepeats(rows), 0) as Merged<Row>[];
 
 /** Spells out the acts of the rows for "every other power", unless those rows are the only ones. */
-export const withActsListed = <Row extends Scope>(rows: readonly Row[], catalog: readonly { key: string }[]): Row[] => {
+export const withActsListed = <Row extends Scope>(
+  rows: readonly Row[],
+  catalog: readonly { key: string }[],
+): Row[] => {
   const named = rows.flatMap(({ powers }) => powers ?? []);
   const others = catalog.map(({ key }) => key).filter((key) => !named.includes(key));
-  return rows.map((row) => (row.powers || named.length === 0 || others.length === 0 ? row : { ...row, powers: others }));
+  return rows.map((row) =>
+    row.powers || named.length === 0 || others.length === 0 ? row : { ...row, powers: others },
+  );
 };

@@ -70,7 +70,8 @@ export const addDraftRoutes = (app: App, deps: ChangeDeps): void => {
           issues.map(({ path, message }) => ({ pointer: jsonPointer(['company', ...path]), message })),
         );
       const draft = { content: entry.content, version: 0 };
-      const read = async (cnpj: string) => (cnpj === draft.content.cnpj ? draft : readVersionAt(deps.db, cnpj, null));
+      const read = async (cnpj: string) =>
+        cnpj === draft.content.cnpj ? draft : readVersionAt(deps.db, cnpj, null);
       const records = await withHoldingsAndDoubts(
         deps.db,
         (await readOwnOrHeadOffice(draft.content.cnpj, read)) ?? draft,

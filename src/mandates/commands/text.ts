@@ -46,17 +46,17 @@ const mergedAct = ({
 });
 
 const signingLines = (rows: CompanyView['mergedSigning']): string[] =>
-rows.flatMap((row) => [
-      `${actText(mergedAct(row), rows.some(({ powers }) => powers !== null) ? 'other powers' : 'all powers')}${row.orWithoutAmount ? ' or without an amount' : ''}:`,
-      ...row.combinations.map((names) => `  ${names.join(' + ')}`),
-      ...(row.total > row.combinations.length ? [`  and ${row.total - row.combinations.length} more`] : []),
-      ...row.subjectTo.flatMap(({ conditions, combinations }) =>
-        combinations.map(
-          (names) => `  ${names.join(' + ')}, with ${conditions.map(conditionText).join(' and ')}`,
-        ),
+  rows.flatMap((row) => [
+    `${actText(mergedAct(row), rows.some(({ powers }) => powers !== null) ? 'other powers' : 'all powers')}${row.orWithoutAmount ? ' or without an amount' : ''}:`,
+    ...row.combinations.map((names) => `  ${names.join(' + ')}`),
+    ...(row.total > row.combinations.length ? [`  and ${row.total - row.combinations.length} more`] : []),
+    ...row.subjectTo.flatMap(({ conditions, combinations }) =>
+      combinations.map(
+        (names) => `  ${names.join(' + ')}, with ${conditions.map(conditionText).join(' and ')}`,
       ),
-      ...(row.outcome === 'quorum' || row.outcome === 'needs_approval' ? [] : [`  ${outcomes[row.outcome]}`]),
-    ]);
+    ),
+    ...(row.outcome === 'quorum' || row.outcome === 'needs_approval' ? [] : [`  ${outcomes[row.outcome]}`]),
+  ]);
 
 export const companyText = ({
   record,

@@ -220,7 +220,8 @@ export const compile = (record: Company, options: CompileOptions): Compiled => {
       const doubts = hadTooFewGrantors(seated) ? [{ kind: 'other' as const, text: tooFewGrantors }] : [];
       const reservations = withImpliedActs([...(member.reservations ?? []), ...doubts], implied);
       const sourceRules =
-        member.source && sourceRulesOf(roles, split, reading.permissions.filter(isEverInForce), member.source.group);
+        member.source &&
+        sourceRulesOf(roles, split, reading.permissions.filter(isEverInForce), member.source.group);
       Object.assign(member, reservations.length > 0 && { reservations }, sourceRules && { sourceRules });
       origins.set(member, ['people', positions.get(impliedGrants.get(entry) ?? entry) ?? 0]);
       return member;

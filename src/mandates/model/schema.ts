@@ -179,7 +179,9 @@ const ruleSchema = z
     prevails: z
       .boolean()
       .optional()
-      .describe("true: a special clause, which all signers of these acts must meet. false: only adds signers."),
+      .describe(
+        'true: a special clause, which all signers of these acts must meet. false: only adds signers.',
+      ),
     holdersOnly: z
       .boolean()
       .optional()

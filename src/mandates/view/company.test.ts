@@ -14,7 +14,8 @@ const company = (more: object): Company => ({
   rules: [{ power: '*', signers: [{ diretor: 1 }], needs: ['conselho'] }],
   ...more,
 });
-const overview = (more: object) => overviewOf({ own: { content: company(more), version: 1 }, holdings: new Map(), implied: [] }, now, '');
+const overview = (more: object) =>
+  overviewOf({ own: { content: company(more), version: 1 }, holdings: new Map(), implied: [] }, now, '');
 const [approval, refusal] = [{ fact: 'conselho' }, { fact: 'conselho', holds: false }];
 
 it.each<[string, object[], boolean]>([

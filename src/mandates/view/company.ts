@@ -51,7 +51,10 @@ export const namesOf = (mandates: readonly Mandate[], idOf: (document: string) =
 };
 
 /** Replaces the person ids in a signing table with names. */
-export const withNames = (rows: readonly SigningRow[], named: ReturnType<typeof namesOf>['named']): SigningRow[] =>
+export const withNames = (
+  rows: readonly SigningRow[],
+  named: ReturnType<typeof namesOf>['named'],
+): SigningRow[] =>
   rows.map((row) => ({
     ...row,
     combinations: named(row.combinations),

@@ -2,11 +2,11 @@ import type { Pool } from 'pg';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay } from '../../shared/local-days.ts';
 import type { Versioned } from '../model/holdings.ts';
+import { type ImpliedAct, impliedActsOf } from '../model/reading/implied-acts.ts';
 import type { Company, Person } from '../model/schema.ts';
 import { capacityOf } from '../source/people.ts';
-import { readCompanyAsKnown } from '../store/as-known.ts';
-import { type ImpliedAct, impliedActsOf } from '../model/reading/implied-acts.ts';
 import { readCatalog } from '../source/stored-partners.ts';
+import { readCompanyAsKnown } from '../store/as-known.ts';
 import { readHoldings, readOwnOrHeadOffice, readRecord, readVersionAt } from '../store/records.ts';
 import type { Reading } from './schema.ts';
 

@@ -45,7 +45,9 @@ const actWords = ({ names }: Context, same: readonly (Reach & Pick<Rule, 'for'>)
 
   return sentence([
     company && `por ${named([company], names)}`,
-    general ? `todos os atos${excepted.length > 0 ? `, exceto ${named(excepted, names)}` : ''}` : named(powers, names),
+    general
+      ? `todos os atos${excepted.length > 0 ? `, exceto ${named(excepted, names)}` : ''}`
+      : named(powers, names),
     band?.minCents ? `acima de ${money(band.minCents - 1)}` : null,
     band?.maxCents ? `até ${money(band.maxCents - 1)}` : null,
     ...scopeWords({ channels, products }, names),
@@ -56,7 +58,10 @@ const signerWords = ({ names }: Context, { alternatives = [], coverage, text }: 
   if (coverage === 'unknown') return `quem um revisor indicar, ao ler “${text}”`;
 
   const worded = ({ requires = [], ...rest }: Alternative): string => {
-    const roles = requires.map(({ group, min, by }) => [names[`group ${group}`], by === 'weight' ? { weight: min } : min]);
+    const roles = requires.map(({ group, min, by }) => [
+      names[`group ${group}`],
+      by === 'weight' ? { weight: min } : min,
+    ]);
     return alternativeWords({ ...rest, roles: Object.fromEntries(roles) }, names);
   };
   return alternatives.map(worded).join('; ou ');
@@ -78,7 +83,10 @@ const holdersOf = (context: Context, instrument: string | undefined): string[] =
 /** Words what a restriction asks for. One that an act meets only as a guarantee says when it does not apply. */
 const demandWords = (context: Context, restriction: Restriction | Rule): string => {
   const { mandate, names } = context;
-  const ways = 'kind' in restriction ? (restriction.metBy ?? []) : [{ rule: undefined, needs: restriction.unless ?? [] }];
+  const ways =
+    'kind' in restriction
+      ? (restriction.metBy ?? [])
+      : [{ rule: undefined, needs: restriction.unless ?? [] }];
   const isOwnDebt = ({ needs }: (typeof ways)[number]): boolean => needs?.[0] === ownDebt.id;
   const [first, ...others] = ways.filter((way) => !isOwnDebt(way) && (way.rule ?? way.needs?.length));
   const ruleOf = (id: string | undefined): Rule | undefined => mandate.rules.find((rule) => rule.id === id);
@@ -114,11 +122,16 @@ const linesOf = <Item extends Rule | Restriction>(
     return [{ item, written, holders, effect: effectOf(item), index }];
   });
 
-  const groups = Map.groupBy(stated, ({ item, effect, index }) => JSON.stringify([index, effect, item.band, item.for]));
+  const groups = Map.groupBy(stated, ({ item, effect, index }) =>
+    JSON.stringify([index, effect, item.band, item.for]),
+  );
   return [...groups.values()].flatMap((same) =>
     same.slice(0, 1).map(({ written, holders, effect }) => ({
       people: holders ?? [],
-      text: `${actWords(context, same.map(({ item }) => item))}: ${effect}.`,
+      text: `${actWords(
+        context,
+        same.map(({ item }) => item),
+      )}: ${effect}.`,
       source: sourceOf(context, written),
     })),
   );
@@ -129,7 +142,9 @@ const instrumentLines = (context: Context): Line[] =>
     const { company, mandate, names } = context;
     const { id } = instrument;
     const { until } = termOf(company, { instrument: id });
-    const hasRules = mandate.parts[0]?.compiled.stated.some(({ written, rule }) => rule.under && written.instrument === id);
+    const hasRules = mandate.parts[0]?.compiled.stated.some(
+      ({ written, rule }) => rule.under && written.instrument === id,
+    );
     const limits = [
       ...grantLimitWords(instrument, names),
       hasRules && 'só como dizem as regras da própria procuração',
@@ -137,7 +152,9 @@ const instrumentLines = (context: Context): Line[] =>
     ];
 
     const [people, text] = [holdersOf(context, id), sentence(limits)];
-    return people.length > 0 && text ? [{ people, text: `${text}.`, source: sourceOf(context, { instrument: id }) }] : [];
+    return people.length > 0 && text
+      ? [{ people, text: `${text}.`, source: sourceOf(context, { instrument: id }) }]
+      : [];
   });
 
 const personLines = (context: Context): Line[] =>
@@ -147,7 +164,9 @@ const personLines = (context: Context): Line[] =>
       ...restrictionWords(entry, context.names),
       delegatedBy && `nunca mais do que ${named([delegatedBy.cpf], context.names)}, e os dois contam como um`,
     ]);
-    return text && isCurrent(context, entry) ? [{ people: [name], text: `${text}.`, source: sourceOf(context, entry) }] : [];
+    return text && isCurrent(context, entry)
+      ? [{ people: [name], text: `${text}.`, source: sourceOf(context, entry) }]
+      : [];
   });
 
 /**

@@ -33,13 +33,18 @@ export const questionsOf = (company: Company, now: Date): string[] => {
   const open = companyWarnings(company, now).filter(
     ({ code, path: [, index] }) => code in questions || (code === unlinked && linkOf(company, Number(index))),
   );
-  return [...new Map(open.map(({ code, path }) => [path.slice(0, 2).join(), `${String(path[1])}-${code}`])).values()];
+  return [
+    ...new Map(
+      open.map(({ code, path }) => [path.slice(0, 2).join(), `${String(path[1])}-${code}`]),
+    ).values(),
+  ];
 };
 
 export const questionWords = (ref: string, company: Company | undefined): string => {
   const [index, code = ''] = ref.split('-');
   if (code !== unlinked) return `Regra ${Number(index) + 1}: ${questions[code]}`;
 
-  const { name = 'Um procurador', instrument = 'a única da empresa' } = (company && linkOf(company, Number(index))) ?? {};
+  const { name = 'Um procurador', instrument = 'a única da empresa' } =
+    (company && linkOf(company, Number(index))) ?? {};
   return `${name} não cita procuração e só assina por ela com revisão. Se for ${instrument}, indique-a no cadastro da pessoa.`;
 };

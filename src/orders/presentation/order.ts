@@ -55,7 +55,8 @@ const headlineOf = ({ role, type, name, document, verdict, presentation }: Party
   return `${presentation.role}${who}: ${presentation.headline}`;
 };
 
-const obstacles = ({ presentation: { restrictions = [] } }: Party): string[] => restrictions.map(({ text }) => text);
+const obstacles = ({ presentation: { restrictions = [] } }: Party): string[] =>
+  restrictions.map(({ text }) => text);
 
 const reasoning = (party: Party): string[] => {
   const { rule, details } = party.presentation;
@@ -143,7 +144,10 @@ const heldState = (
       headline: words.hold.headline[questions.length > 0 ? 'signature' : 'conditional'],
       details: [words.reviewDetail, ...signed],
     };
-  const next = reason === 'no_quorum' ? [...reasoning(party), words.hold.reopens] : [...obstacles(party), words.reviewDetail];
+  const next =
+    reason === 'no_quorum'
+      ? [...reasoning(party), words.hold.reopens]
+      : [...obstacles(party), words.reviewDetail];
   return {
     tone: reason === 'no_quorum' ? 'bad' : 'warn',
     label,

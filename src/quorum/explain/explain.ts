@@ -149,7 +149,10 @@ const textOf = (facts: Facts, scene: Scene, presentation: Presentation): string 
     { lines: [words.headline[verdict]] },
     { lines: [`${headline}.`, rule, validity].filter((line) => line !== null) },
     { lines: actLines(facts) },
-    { title: words.why, lines: [...lapsedLines(facts), ...reasonLines(facts), ...restrictions.map(({ text }) => bullet(text))] },
+    {
+      title: words.why,
+      lines: [...lapsedLines(facts), ...reasonLines(facts), ...restrictions.map(({ text }) => bullet(text))],
+    },
     ...peopleSections(facts, people.length > 0 ? people : presentPeople(scene)),
     ...coalitionSection(facts),
     ...signedSection(facts),

@@ -70,7 +70,10 @@ export const presentationEnglish: PresentationWording = {
       granted_acts: (people) => `Limit of the power of attorney of ${all(people)}`,
     },
     source: ({ instrument, issued, clause }) =>
-      given([instrument && `${instrument.replace('_', ' ')}${issued ? ` dated ${issued}` : ''}`, clause && `clause ${clause}`]).join(', '),
+      given([
+        instrument && `${instrument.replace('_', ' ')}${issued ? ` dated ${issued}` : ''}`,
+        clause && `clause ${clause}`,
+      ]).join(', '),
     record: (facts) => `${all(facts)} must be put on record`,
     refused: (facts) => `a refusal of ${all(facts)} is on record`,
     review: 'a reviewer must read the clause',

@@ -78,14 +78,21 @@ export const presentationPtBr = {
   restriction: {
     kind: {
       prohibition: (people: readonly string[]) => `Vedação${people.length > 0 ? ` a ${all(people)}` : ''}`,
-      approval: (people: readonly string[]) => `Aprovação exigida${people.length > 0 ? ` de ${all(people)}` : ''}`,
-      special_clause: (people: readonly string[]) => `Cláusula especial${people.length > 0 ? ` para ${all(people)}` : ''}`,
+      approval: (people: readonly string[]) =>
+        `Aprovação exigida${people.length > 0 ? ` de ${all(people)}` : ''}`,
+      special_clause: (people: readonly string[]) =>
+        `Cláusula especial${people.length > 0 ? ` para ${all(people)}` : ''}`,
       clause_in_words: (_people: readonly string[]) => 'Cláusula em texto',
       granted_acts: (people: readonly string[]) => `Limite da procuração de ${all(people)}`,
     },
-    source: ({ instrument = '', issued, clause }: Partial<Record<'instrument' | 'issued' | 'clause', string | undefined>>) =>
+    source: ({
+      instrument = '',
+      issued,
+      clause,
+    }: Partial<Record<'instrument' | 'issued' | 'clause', string | undefined>>) =>
       given([
-        Object.hasOwn(instrumentKinds, instrument) && instrumentName({ kind: instrument as keyof typeof instrumentKinds, ...(issued && { issued }) }),
+        Object.hasOwn(instrumentKinds, instrument) &&
+          instrumentName({ kind: instrument as keyof typeof instrumentKinds, ...(issued && { issued }) }),
         clause && `cláusula ${clause}`,
       ]).join(', '),
     record: (facts: readonly string[]) => `falta registrar ${all(facts)}`,
@@ -93,7 +100,10 @@ export const presentationPtBr = {
     review: 'um revisor precisa ler a cláusula',
     sign: (alternatives: readonly string[]) => `é preciso que assinem ${alternatives.join('; ou ')}`,
     anyOf: (options: readonly string[]) => options.join('; ou, senão, '),
-    noWay: { company: 'só uma alteração do instrumento libera o ato', grant: 'ela não abrange este ato ou valor' },
+    noWay: {
+      company: 'só uma alteração do instrumento libera o ato',
+      grant: 'ela não abrange este ato ou valor',
+    },
   },
 
   forbidden: 'A empresa proíbe este ato',

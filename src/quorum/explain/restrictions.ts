@@ -11,7 +11,10 @@ import type { Scene } from './scene.ts';
 /** Where a stored mandate states a rule or restriction. An input lists these by id in `context.sources`. */
 type Source = { instrument?: string; issued?: string; clause?: string };
 
-type Obstacle = Pick<PresentedRestriction, 'id' | 'kind'> & { remedy: string | null; people?: readonly string[] };
+type Obstacle = Pick<PresentedRestriction, 'id' | 'kind'> & {
+  remedy: string | null;
+  people?: readonly string[];
+};
 
 /** More would bury the reason for the refusal. */
 const maxLimits = 3;
@@ -20,8 +23,15 @@ const sourcesOf = ({ input }: Scene): Record<string, Source | undefined> => Obje
 
 const sourceText = (scene: Scene, id: string): string | null => {
   const { instrument, issued, clause }: Record<string, unknown> = Object(sourcesOf(scene)[id]);
-  const text = (value: unknown): string | undefined => (typeof value === 'string' ? printable(value) : undefined);
-  return scene.say.restriction.source({ instrument: text(instrument), issued: text(issued), clause: text(clause) }) || null;
+  const text = (value: unknown): string | undefined =>
+    typeof value === 'string' ? printable(value) : undefined;
+  return (
+    scene.say.restriction.source({
+      instrument: text(instrument),
+      issued: text(issued),
+      clause: text(clause),
+    }) || null
+  );
 };
 
 /** Words the facts that are still to be recorded; undefined if they all hold. */
@@ -45,7 +55,9 @@ const ofProhibition = (scene: Scene, { id, unless = [], coverage }: Rule): Obsta
 /** A rule's own facts are an obstacle if its signers are otherwise at hand. */
 const ofPermissions = (scene: Scene, rules: readonly Rule[]): Obstacle[] =>
   scene.output.alternatives.flatMap(({ rule: id, alternative, missing, causes }): Obstacle[] => {
-    const own = scene.input.rules.find((rule) => rule.id === id)?.alternatives?.find((one) => one.id === alternative);
+    const own = scene.input.rules
+      .find((rule) => rule.id === id)
+      ?.alternatives?.find((one) => one.id === alternative);
     const isWaiting = missing.length === 0 && causes.some((cause) => cause.startsWith('fact_'));
     const isRepeated = rules.some(({ unless }) => own?.needs?.every((fact) => unless?.includes(fact)));
     const remedy = isWaiting && !isRepeated ? factsRemedy(scene, own?.needs ?? []) : undefined;
@@ -69,10 +81,18 @@ const holdersOf = ({ input, output }: Scene, { under }: Restriction): string[] =
   const isOver = (group: string, person: string): boolean =>
     (output.memberships ?? []).some(
       (one) =>
-        one.group === group && one.person === person && one.reasons.some(({ code }) => code === 'ended' || code === 'not_begun'),
+        one.group === group &&
+        one.person === person &&
+        one.reasons.some(({ code }) => code === 'ended' || code === 'not_begun'),
     );
   const held = input.groups.filter((group) => under !== undefined && group.under?.includes(under));
-  return [...new Set(held.flatMap(({ id, members }) => members.map(({ person }) => person).filter((person) => !isOver(id, person))))];
+  return [
+    ...new Set(
+      held.flatMap(({ id, members }) =>
+        members.map(({ person }) => person).filter((person) => !isOver(id, person)),
+      ),
+    ),
+  ];
 };
 
 const obstaclesOf = (scene: Scene): Obstacle[] => {
@@ -83,8 +103,12 @@ const obstaclesOf = (scene: Scene): Obstacle[] => {
 
   const unmet = new Set(output.restrictions?.flatMap(({ id, status }) => (status === 'met' ? [] : id)));
   // Others can meet a clause that the signers whom the order names do not.
-  const isShort = ({ kind }: Restriction): boolean => output.verdict === 'quorum' && kind === 'special_clause';
-  const obstacleOf = (active: ActiveRestriction): Obstacle => ({ ...active.restriction, remedy: remedyOf(scene, active) });
+  const isShort = ({ kind }: Restriction): boolean =>
+    output.verdict === 'quorum' && kind === 'special_clause';
+  const obstacleOf = (active: ActiveRestriction): Obstacle => ({
+    ...active.restriction,
+    remedy: remedyOf(scene, active),
+  });
   const ofCompany = restrictions
     .filter(({ restriction }) => !restriction.under && (unmet.has(restriction.id) || isShort(restriction)))
     .map(obstacleOf);
@@ -93,7 +117,10 @@ const obstaclesOf = (scene: Scene): Obstacle[] => {
   const limits = restrictions
     .values()
     .filter(({ restriction }) => restriction.under && unmet.has(restriction.id))
-    .map((active) => ({ active, people: holdersOf(scene, active.restriction).filter((id) => party.chosen?.includes(id) ?? true) }))
+    .map((active) => ({
+      active,
+      people: holdersOf(scene, active.restriction).filter((id) => party.chosen?.includes(id) ?? true),
+    }))
     .filter(({ people }) => people.length > 0)
     .take(maxLimits)
     .map(({ active, people }) => ({ ...obstacleOf(active), people }));
@@ -108,7 +135,9 @@ export const presentRestrictions = (scene: Scene): PresentedRestriction[] => {
   const presented = obstaclesOf(scene).map(({ id, kind, remedy, people = [] }) => {
     const source = sourceText(scene, id);
     const subject = `${say.restriction.kind[kind](scene.names(people))}${source ? ` (${source})` : ''}`;
-    const text = withFullStop(`${subject}: ${remedy ?? say.restriction.noWay[kind === 'granted_acts' ? 'grant' : 'company']}`);
+    const text = withFullStop(
+      `${subject}: ${remedy ?? say.restriction.noWay[kind === 'granted_acts' ? 'grant' : 'company']}`,
+    );
     return { id, kind, source, remedy: remedy && withFullStop(sentence(remedy)), text };
   });
   return [...new Map(presented.map((one) => [one.text, one])).values()];

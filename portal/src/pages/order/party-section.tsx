@@ -78,12 +78,24 @@ const titleOf = ({ order, party }: Props): string => {
 
 /** A party of an order: who signs with whom, or what prevents it and what would fix it. */
 export const PartySection = ({ order, party }: Props) => {
-  const { people, remedies, reviews, rule, spouseNote, headline, verdict, restrictions = [] } = party.presentation;
+  const {
+    people,
+    remedies,
+    reviews,
+    rule,
+    spouseNote,
+    headline,
+    verdict,
+    restrictions = [],
+  } = party.presentation;
   const isSaid = (text: string): boolean =>
     [order.presentation.headline, ...order.presentation.details].some((line) => line.includes(text));
-  const unsaid = [verdict !== 'quorum' && headline.replace(/\.?$/, '.'), rule, ...restrictions.map(({ text }) => text), spouseNote].filter(
-    (text) => text && !isSaid(text.slice(0, -1)),
-  );
+  const unsaid = [
+    verdict !== 'quorum' && headline.replace(/\.?$/, '.'),
+    rule,
+    ...restrictions.map(({ text }) => text),
+    spouseNote,
+  ].filter((text) => text && !isSaid(text.slice(0, -1)));
   if (people.length + reviews.length + unsaid.length === 0) return null;
   // A remedy is a set of steps that would give the party a quorum. If each remedy concerns one person, it is
   // shown in that person's row. Otherwise the remedies get their own table.

@@ -223,7 +223,14 @@ const readSpecialClause = (context: Context, stated: Stated, siblings: readonly 
 const permissionsOf = (context: Context, stated: Stated): Rule[] => {
   const { exceptPowers = [] } = stated.rule;
   const permitted = (act: string): boolean =>
-    context.familyOf(stated).some(({ rule }) => rule.effect !== 'forbid' && coversAct(rule, act) && overlaps(rule, { ...reachOf(stated.rule), power: act, exceptPowers: undefined }));
+    context
+      .familyOf(stated)
+      .some(
+        ({ rule }) =>
+          rule.effect !== 'forbid' &&
+          coversAct(rule, act) &&
+          overlaps(rule, { ...reachOf(stated.rule), power: act, exceptPowers: undefined }),
+      );
   const excepted = actsImplying(context.implied, exceptPowers).filter(({ also }) => !permitted(also));
   if (excepted.length === 0 || !stated.rule.alternatives) return stated.made;
 

@@ -102,7 +102,9 @@ const fewestAbsences = (sets: readonly string[][]): { fewest: number; isExact: b
   const uses = Map.groupBy(sets.flat(), (id) => id);
   const used = new Set<string>();
   const absent = new Set<string | undefined>();
-  for (const set of sets) {
+  const overlap = (set: readonly string[]) => set.reduce((sum, id) => sum + (uses.get(id)?.length ?? 0), 0);
+  const byOverlap = sets.map((set) => ({ set, shared: overlap(set) })).sort((a, b) => a.shared - b.shared);
+  for (const { set } of byOverlap) {
     if (set.some((id) => used.has(id))) continue;
     for (const id of set) used.add(id);
     absent.add(set.toSorted((a, b) => (uses.get(b)?.length ?? 0) - (uses.get(a)?.length ?? 0))[0]);

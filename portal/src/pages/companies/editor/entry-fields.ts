@@ -119,7 +119,10 @@ export const instrumentFields: readonly Field[] = [
     name: 'formerHolders',
     label: 'Outorgados retirados do cadastro',
     control: 'list',
-    rows: { one: 'Outorgado retirado', fields: [role, rare({ name: 'title', label: 'Título', control: 'text' })] },
+    rows: {
+      one: 'Outorgado retirado',
+      fields: [role, rare({ name: 'title', label: 'Título', control: 'text' })],
+    },
     hint: 'Continuam contando para “todos” e “a maioria”',
     when: isGrant,
   }),
