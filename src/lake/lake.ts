@@ -10,6 +10,7 @@ export { jdbcCatalog } from './catalog/jdbc.ts';
 export { declareViews } from './catalog/views.ts';
 export { alteredColumns, type Cluster } from './cluster/cluster.ts';
 export { newWorkPrefix, openWork } from './cluster/work-tables.ts';
+export { withFileReader } from './commands/sql-files.ts';
 export { type Change, type CommitDeps, commit } from './commit.ts';
 export { declareDescriptions } from './descriptions.ts';
 export { confineToFiles } from './engines/duckdb-confinement.ts';

@@ -60,7 +60,8 @@ Examples:
       repeated,
     )
     .option('--good <value>', 'its value for a repaid loan (repeatable; default: all others)', repeated)
-    .option('--id <column>', 'unique key column (default: id, if it exists)')
+    .option('--id <column>', 'unique key column (default: one named like a key, or else a hash of the row)')
+    .option('--weight <column>', 'sampling weight: the number of applications that a row stands for')
     .option('--date <column>', 'the application date, for out-of-time evaluation and monthly metrics')
     .option('--months <n>', 'outcome window of the target, in months', integerOption(1, 60), 12)
     .option('--area <id>', 'the area that owns the model', 'CRD01')
@@ -93,6 +94,7 @@ const addTraining = (model: Command, context: CliContext): void => {
     .argument('<name>', 'model name')
     .option(...asOf)
     .option('--check', 'exit with 1 if an alert is critical, or nothing was measured')
+    .option('--strict', 'as --check, and also exit with 1 if there was too little data to judge')
     .option(...jsonOption)
     .action(async (name, options) => (await training()).monitorCommand(context, name, options));
   model
@@ -106,12 +108,12 @@ const addTraining = (model: Command, context: CliContext): void => {
     );
   model
     .command('score')
-    .description('score a table or query in a batch, into a lake table')
+    .description('score a table, file or query in a batch, into a lake table')
     .argument('<name>', 'model name')
     .argument('[version]', `${versionHelp} (default: the champion)`)
     .requiredOption(
       '--from <source>',
-      "a table or a SQL query with the version's variables, or the customer's key",
+      "a table, a file or a SQL query with the version's variables, or the customer's key",
     )
     .requiredOption('--table <name>', 'the table to write; each run replaces its rows')
     .option(

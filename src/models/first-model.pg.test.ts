@@ -101,6 +101,18 @@ test('a batch uses an identifier column, or else numbers its rows and copies the
   ).toMatchObject({ key: 'idcliente' });
 });
 
+test('a batch reads a file as the load did, by its name or in a query', async () => {
+  const scoresFrom = async (from: string) => {
+    await desk.model('score', 'p', '--from', from, '--table', 'c.notas');
+    return desk.sql('SELECT count(*)::INT AS rows, sum(pontuacao)::INT AS points FROM c.notas');
+  };
+  const file = join(desk.home, 'c.p.csv');
+
+  const expected = await scoresFrom('c.p');
+  expect(await scoresFrom(file)).toEqual(expected);
+  expect(await scoresFrom(`SELECT * FROM '${file}'`)).toEqual(expected);
+});
+
 test('a reworded reason is promoted, and its report is in Portuguese', async () => {
   const { declaration } = await readProvenance(desk.db, await findVersion(desk.db, 'p', '1'));
   declaration.variables.uso.reason = 'Uso do limite';
@@ -151,5 +163,5 @@ test('a new model is found without a setting, and scheduled only once it has bee
 
   const { listed } = await loadModels(undefined, desk.home);
   expect(listed.map(({ model }) => model.name)).toEqual(expect.arrayContaining(['p', 'rascunho']));
-  expect(await scheduledModels(desk.db, listed)).toEqual(['p']);
+  expect(await scheduledModels(desk.db, { listed, broken: [] })).toEqual(['p']);
 });

@@ -12,7 +12,7 @@ import { withoutDrafts } from '../platform/jobs/runs.ts';
 import type { Metrics } from '../platform/metrics.ts';
 import { type Db, transaction } from '../platform/postgres/pool.ts';
 import { type RetentionDeps, removeExpiredDecisions } from './decisions/retention.ts';
-import { type Listed, loadModels } from './definition/registry.ts';
+import { type Catalogue, loadModels } from './definition/registry.ts';
 import { openModelMetrics } from './monitoring/metrics.ts';
 import { monitorKind, readMonitoringResult } from './monitoring/monitor.ts';
 import { trainKind } from './training/train.ts';
@@ -74,9 +74,20 @@ export const modelQueues: readonly Queue<object>[] = [dueQueue, runQueue(trainRu
 
 export const modelRetries = { [trainKind]: retryOf(trainRun), [monitorKind]: retryOf(monitorRun) };
 
-/** The names of the models to monitor. A registered file is a draft until its first successful training. */
-export const scheduledModels = async (db: Db, listed: readonly Listed[]): Promise<string[]> =>
-  (await withoutDrafts(db, trainKind, listed, ({ model }) => model.name)).map(({ model }) => model.name);
+/**
+ * The names of the models to monitor. A registered file is a draft until its first successful training. A file that
+ * does not load may declare any model, so all champions are monitored while there is one.
+ */
+export const scheduledModels = async (db: Db, { listed, broken }: Catalogue): Promise<string[]> => {
+  const declared = await withoutDrafts(db, trainKind, listed, ({ model }) => model.name);
+  const names = declared.map(({ model }) => model.name);
+  if (broken.length === 0) return names;
+
+  const { rows } = await db.query<{ model: string }>(
+    "SELECT model FROM model_roles WHERE role = 'champion' AND upper_inf(during) ORDER BY model",
+  );
+  return [...new Set([...names, ...rows.map(({ model }) => model)])];
+};
 
 /** Starts the workers that train models, monitor them daily, and delete expired decisions. */
 export const workOnModels = async (
@@ -93,7 +104,7 @@ export const workOnModels = async (
     const { listed, broken } = await loadModels(folder, home);
     for (const { file, error } of broken) log.error({ file }, `model file skipped: ${error}`);
     await transaction(db, async (tx) => {
-      for (const model of await scheduledModels(tx, listed))
+      for (const model of await scheduledModels(tx, { listed, broken }))
         await enqueueRun(jobs, tx, monitorRun, { model });
     });
     await removeExpiredDecisions(deps);

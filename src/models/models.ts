@@ -179,7 +179,14 @@ export const versionsSchema = z
             auc: z.number().nullable(),
             aucError: z.number().nullable(),
             ks: z.number().nullable(),
-            cutOffs: z.array(z.object({ score: z.int(), approvalRate: rate, defaultRate: rate })),
+            cutOffs: z.array(
+              z.object({
+                score: z.int(),
+                approvalRate: rate,
+                defaultRate: rate.describe('Predicted for the approved applicants, 0 to 1.'),
+                observedDefaultRate: rate.optional().describe('Observed among them, 0 to 1.'),
+              }),
+            ),
           })
           .describe('May have more fields, which depend on the training algorithm.'),
       }),

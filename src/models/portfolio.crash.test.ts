@@ -40,7 +40,7 @@ test('detects a jump in the default rate once outcomes mature, and retrains, ove
   const reasons: string[] = [];
   const learned: { asOf: string; ranksBetter: boolean }[] = [];
   for (const asOf of monthsFrom(2025, 11, 14)) {
-    const found = await monitorModel(deps, model, { asOf });
+    const found = await monitorModel(deps, model.name, { asOf });
     const ripe = found?.report.figures.filter(({ real }) => real !== null) ?? [];
     expect(ripe.every(({ month }) => month < sixMonthsBefore(asOf))).toBe(true);
     if (!found?.retrain) continue;
@@ -49,7 +49,7 @@ test('detects a jump in the default rate once outcomes mature, and retrains, ove
     if (role !== 'challenger') continue;
     // Compare with the champion on all applicants. Those approved below the cut-off for exploration represent
     // the refused ones.
-    const comparison = (await monitorModel(deps, model, { asOf }))?.report.comparison;
+    const comparison = (await monitorModel(deps, model.name, { asOf }))?.report.comparison;
     const { champion, challenger, error = 1 } = comparison ?? {};
     const gain = (challenger?.auc ?? 0) - (champion?.auc ?? 1);
     expect(gain).toBeGreaterThan(0);

@@ -44,7 +44,7 @@ test('reproduces a version from its tagged snapshots after the table has changed
 });
 
 test('raises a critical alert and asks for retraining once matured loans show a lasting rise in defaults', async () => {
-  const found = await monitorModel(deps, model, { asOf: '2026-08-01' });
+  const found = await monitorModel(deps, model.name, { asOf: '2026-08-01' });
   const { alerts = [], figures = [] } = found?.report ?? {};
   expect(alerts).toContainEqual(expect.objectContaining({ month: '2025-12-01', severity: 'critical' }));
   expect(found?.retrain).toMatch(/real/);

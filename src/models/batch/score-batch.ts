@@ -17,7 +17,7 @@ import { referralSql } from '../decisions/referral.ts';
 import { addFeatures, lacksKey } from '../features/add-features.ts';
 import { featureNames } from '../features/declaration.ts';
 import { isValidKeySql, keySql } from '../features/key-sql.ts';
-import { doubleSql, pointsSql, unknownSql, valueSql } from '../scorecard/score-sql.ts';
+import { doubleSql, outOfRangeSql, pointsSql, unknownSql, valueSql } from '../scorecard/score-sql.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { currentSnapshots, people, requireExactCategories } from '../training/people.ts';
 import { type QueryResult, readQuery, readWithKey, requireColumns } from '../training/queries.ts';
@@ -32,7 +32,7 @@ export const scoreKind = 'model_score';
 export type BatchRequest = {
   readonly version: Version;
   /**
-   * A lake query that returns each row's `key` column and the model version's variables. It may return the
+   * A query over lake tables or local files that returns each row's `key` column and the model version's variables. It may return the
    * customer's key instead of the variables that are computed as features.
    */
   readonly sql: string;
@@ -107,7 +107,7 @@ const scoredSql = ({ card, onnx }: Artefact, score: string): string => {
 
 const unknownNamesSql = ({ card, customer = '' }: Artefact): string => {
   const names = card.characteristics.map(
-    (each) => `CASE WHEN ${unknownSql(each)} THEN ${quoteText(each.variable)} END`,
+    (each) => `CASE WHEN ${unknownSql(each)} OR ${outOfRangeSql(each)} THEN ${quoteText(each.variable)} END`,
   );
   return `nullif(concat_ws(',', CASE WHEN ${lacksKey} THEN ${quoteText(customer)} END, ${names.join(', ')}), '')`;
 };
@@ -201,9 +201,10 @@ const readRows = async (
   signal: AbortSignal,
 ): Promise<QueryResult & { readonly snapshots?: Readonly<Record<string, string>> }> => {
   const query = { part: 'lote', sql, area };
-  if (customer === undefined) return readQuery(deps, query, { signal });
+  const options = { signal, localFiles: true };
+  if (customer === undefined) return readQuery(deps, query, options);
   const snapshots = await currentSnapshots(deps, { applications: 'SELECT 1', features: [...features] });
-  const { relation, columns } = await readWithKey(deps, query, { key: customer, id: key }, { signal });
+  const { relation, columns } = await readWithKey(deps, query, { key: customer, id: key }, options);
   const keyed = {
     relation: `(SELECT *, ${quoteName(key)} AS _id, ${keySql(quoteName(customer), {})} AS _cpf FROM ${relation})`,
     columns,

@@ -1,6 +1,7 @@
 import { minDecisions } from '../monitoring/live-alerts.ts';
 import type { MonitoringResult } from '../monitoring/monitor.ts';
 import type { Drift, Live, MonthFigures, Report } from '../monitoring/report.ts';
+import { sum } from '../scorecard/counts.ts';
 
 export const nothingMeasured =
   'nothing was measured: there are no dated applications, no rows loaded since training and no recent decisions';
@@ -51,12 +52,19 @@ const liveLines = (recent: Live['recent'] | undefined): string[] => {
   ];
 };
 
-const summaryOf = ({ alerts, measured, figures, live }: Report): string => {
+export const tooLittleMeasured = 'too little to measure, so neither drift nor performance was checked';
+
+/** Whether neither the lake's newest months nor the live decisions have enough applications to show a drift. */
+export const hasTooLittleData = ({ figures, live }: Report): boolean => {
+  const applications = sum(figures.slice(-newestMonths).map((month) => month.applications));
+  return Math.max(applications, live?.recent?.decisions ?? 0) < minDecisions;
+};
+
+const summaryOf = (report: Report): string => {
+  const { alerts, measured } = report;
   if (alerts.length > 0) return `${alerts.length} alerts`;
   if (!measured) return nothingMeasured;
-  return figures.length === 0 && (live?.recent?.decisions ?? 0) < minDecisions
-    ? 'too little to measure, so neither drift nor performance was checked'
-    : 'no alerts';
+  return hasTooLittleData(report) ? tooLittleMeasured : 'no alerts';
 };
 
 /** Formats a monitoring run: its alerts, then the figures behind them. */

@@ -38,10 +38,19 @@ const propose = async (context: CliContext, options: NewOptions): Promise<Propos
   });
 };
 
-const describe = ({ rows, defaultRate, variables, skipped, proxies, outcome, codes }: Proposal): string[] => {
+const weightName = /^(sampl(e|ing)_?)?weights?$|^peso(_amostral?)?$/;
+
+const describe = (proposal: Proposal): string[] => {
+  const { rows, defaultRate, id, weight, variables, skipped, proxies, outcome, codes } = proposal;
   const protectedNames = variables.filter(({ isProtected }) => isProtected).map(({ name }) => name);
   return [
-    `${rows} rows, default rate ${(defaultRate * 100).toFixed(1)} %, ${variables.length - protectedNames.length} variables`,
+    `${rows} rows, ${weight ? 'weighted ' : ''}default rate ${(defaultRate * 100).toFixed(1)} %, ${variables.length - protectedNames.length} variables`,
+    id === undefined
+      ? 'no column identifies an application, so proposta_id is computed from all columns (--id names one)'
+      : `proposta_id is ${id} (--id names another column)`,
+    ...variables
+      .filter(({ name }) => weightName.test(name))
+      .map(({ name }) => `if ${name} is a sampling weight, delete the file and repeat with --weight ${name}`),
     ...(outcome.bad.length + outcome.good.length > 2
       ? [`defaulted: ${outcome.bad.join(', ')}; repaid: ${outcome.good.join(', ')} (--good chooses these)`]
       : []),

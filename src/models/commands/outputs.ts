@@ -1,7 +1,10 @@
+import { existsSync } from 'node:fs';
 import { z } from 'zod';
-import { isTableName } from '../../lake/lake.ts';
+import { isTableName, withFileReader } from '../../lake/lake.ts';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { workFolder } from '../../platform/cli/temp-dir.ts';
+import { quoteText } from '../../platform/duckdb/session.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { requireReconciled } from '../../platform/journal/command-check.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
@@ -49,7 +52,16 @@ export const reportCommand = async (
 
 export type ScoreOptions = { from: string; table: string; key: string; at?: string; json?: boolean };
 
-/** Runs `lastro model score`, which scores a table or query into a lake table. */
+/** The query for `--from`. `novas.csv` is also a valid table name, so an existing file comes first. */
+const sourceSql = (from: string): string => {
+  if (existsSync(from)) return `SELECT * FROM ${quoteText(from)}`;
+  if (isTableName(from)) return `SELECT * FROM ${from}`;
+
+  const isPath = /^\S+\.\w+$/.test(from);
+  return isPath ? `SELECT * FROM ${quoteText(from)}` : from;
+};
+
+/** Runs `lastro model score`, which scores a table, file or query into a lake table. */
 export const scoreCommand = async (
   context: CliContext,
   name: string,
@@ -73,16 +85,26 @@ export const scoreCommand = async (
     const number = named ?? (await currentRoles(deps.pool, name)).champion;
     if (number === undefined) throw new NoChampionError(name);
     const version = await findVersion(deps.pool, name, String(number));
-    const sql = isTableName(from) ? `SELECT * FROM ${from}` : from;
-    const counts = await scoreBatch(deps, {
-      version,
-      sql,
-      key,
-      table,
-      personIdKey: Buffer.from(await installationSecret(context.config(), deps.pool, 'PERSON_ID_KEY'), 'hex'),
-      at: at === undefined ? undefined : new Date(at),
-      signal: context.signal,
+    const engine = withFileReader(deps.engine, {
+      workFolder: () => workFolder(context.config().LASTRO_HOME),
+      reader: {},
+      notice: (text) => void context.stderr.write(`${text}\n`),
     });
+    const counts = await scoreBatch(
+      { ...deps, engine },
+      {
+        version,
+        sql: sourceSql(from),
+        key,
+        table,
+        personIdKey: Buffer.from(
+          await installationSecret(context.config(), deps.pool, 'PERSON_ID_KEY'),
+          'hex',
+        ),
+        at: at === undefined ? undefined : new Date(at),
+        signal: context.signal,
+      },
+    );
 
     const keyNote =
       counts.key === null

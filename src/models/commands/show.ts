@@ -41,14 +41,17 @@ export const showVersion = (
   { model, number, versionId, asOf, evaluation }: Version,
   { objections, notices, settled }: Verdict,
 ): string => {
-  const { people, bad, unripe, outOfTime, recent } = evaluation;
+  const { people, bad, unripe, outOfTime, recent, weightedDefaultRate } = evaluation;
   return [
     `${model} version ${number} (${versionId.slice(0, 12)}), as of ${asOf}`,
     `  ${people} matured outcomes, ${bad} of them defaults; ${unripe} immature`,
+    ...(weightedDefaultRate === undefined
+      ? []
+      : [`  weighted default rate ${percent(weightedDefaultRate)}; the figures below are weighted`]),
     `  out of sample: ${figures(evaluation)}`,
     ...(outOfTime ? [`  out of time, after ${outOfTime.after.slice(0, 7)}: ${figures(outOfTime)}`] : []),
     ...(outOfTime && recent
-      ? [`  back-test: ${Math.round(recent.expected)} defaults predicted, ${recent.real} actual`]
+      ? [`  back-test: ${Math.round(recent.expected)} defaults predicted, ${Math.round(recent.real)} actual`]
       : []),
     ...objections.map((objection) => `  objection: ${objectionLine(objection)}`),
     ...noticeTexts({ notices, settled }).map((notice) => `  notice: ${notice}`),
@@ -70,11 +73,11 @@ const showCard = (
   onnx
     ? `  ONNX model, trained on applications until ${onnx.learnedUntil}. Inputs:`
     : `  score: ${base} points, plus one bin of each variable`,
-  ...characteristics.flatMap(({ variable, kind, value, bins, unknown }) => [
-    `  ${variable} (IV ${value.toFixed(3)}); an unknown value ${unknown ? unknownWords[unknown] : `scores ${kind === 'number' ? 'in the outermost bin' : 'as a rare one'}, or as the average`}`,
+  ...characteristics.flatMap(({ variable, kind, value, bins, unknown, refersOutOfRange }) => [
+    `  ${variable} (IV ${value.toFixed(3)}); an unknown value ${unknown ? unknownWords[unknown] : `scores ${kind === 'number' ? 'in the outermost bin' : 'as a rare one'}, or as the average`}${refersOutOfRange ? '; one far outside the training range is referred' : ''}`,
     ...bins.map(
       (bin, at) =>
-        `    ${String(bin.points).padStart(5)}  ${binLabel(bins, at, binWords)} (${bin.good} good, ${bin.bad} bad)`,
+        `    ${String(bin.points).padStart(5)}  ${binLabel(bins, at, binWords)} (${Math.round(bin.good)} good, ${Math.round(bin.bad)} bad)`,
     ),
   ]),
   ...Object.entries(left).map(([variable, reason]) => {
@@ -122,8 +125,8 @@ export const showCommand = async (
     const meaning = await cutOffMeaning(pool, name, version.number);
     const artefact = await loadArtefact(pool, name, version.number);
     const cutOffs = version.evaluation.cutOffs.map(
-      ({ score, approvalRate, defaultRate, probability }) =>
-        `    from ${score}${probability === undefined ? '' : ` (PD ${percent(probability)})`}: ${percent(approvalRate)} approved, ${percent(defaultRate)} of them default`,
+      ({ score, approvalRate, defaultRate, observedDefaultRate, probability }) =>
+        `    from ${score}${probability === undefined ? '' : ` (PD ${percent(probability)})`}: ${percent(approvalRate)} approved, ${percent(defaultRate)} of them predicted to default${observedDefaultRate === undefined ? '' : `, ${percent(observedDefaultRate)} observed`}`,
     );
     const text = [
       showVersion(version, verdict),

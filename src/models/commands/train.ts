@@ -3,15 +3,17 @@ import { type CliContext, withOpened, writeOutput } from '../../platform/cli/con
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { configuredServiceNow, reportOutcome } from '../../platform/jobs/incidents.ts';
 import { modelNamed } from '../definition/registry.ts';
-import { openModelDeps } from '../dependencies.ts';
+import { type ModelDeps, openModelDeps } from '../dependencies.ts';
+import { type Pairing, readPairing } from '../gate/comparisons.ts';
 import { judge, verdictJson } from '../gate/objections.ts';
 import { monitorModel } from '../monitoring/monitor.ts';
 import { reproduceVersion, trainModel } from '../training/train.ts';
 import { NoChampionError } from '../versions/changes.ts';
+import { changesBeyondWording } from '../versions/rewording.ts';
 import { currentRoles } from '../versions/roles.ts';
-import { findVersion } from '../versions/versions.ts';
+import { findVersion, loadTrained } from '../versions/versions.ts';
 import { cutOffMeaning, showCutOff } from './gate.ts';
-import { monitoringText, nothingMeasured } from './monitoring-text.ts';
+import { hasTooLittleData, monitoringText, nothingMeasured, tooLittleMeasured } from './monitoring-text.ts';
 import { showVersion } from './show.ts';
 
 const requireDay = (text: string | undefined): void => {
@@ -23,6 +25,9 @@ const requireDay = (text: string | undefined): void => {
       `--as-of: ${text} is in the future, so contracts that have not matured would count as good; omit it to use today`,
     );
 };
+
+const comparisonLine = (champion: number, { auc, error }: NonNullable<Pairing['ranking']>): string =>
+  `  on rows that neither was trained on: AUC ${auc[1].toFixed(3)}, against ${auc[0].toFixed(3)} for the champion, version ${champion} (± ${error.toFixed(3)})`;
 
 export type TrainCommandOptions = { asOf?: string; reason: string; json?: boolean };
 
@@ -54,12 +59,19 @@ export const trainCommand = async (
     const lines = [showVersion(version, verdict), `  it ${showCutOff(meaning)}`];
     const leftOut = Object.keys(version.evaluation.left);
     if (leftOut.length > 0) lines.push(`  left out, since they add nothing: ${leftOut.join(', ')}`);
-    if (champion !== undefined && champion !== version.number)
-      lines.push(`  version ${champion} ${showCutOff(await cutOffMeaning(deps.pool, name, champion))}`);
+
+    const other = champion === version.number ? undefined : champion;
+    const ranking = other && (await readPairing(deps.pool, name, other, version.number))?.ranking;
+    if (ranking) lines.push(comparisonLine(other, ranking));
+    if (other) lines.push(`  version ${other} ${showCutOff(await cutOffMeaning(deps.pool, name, other))}`);
+
+    const comparison = ranking
+      ? { champion: other, championAuc: ranking.auc[0], auc: ranking.auc[1], error: ranking.error }
+      : null;
     await writeOutput(
       context,
       json,
-      { ...version, ...verdictJson(verdict), isNew, role, ...meaning },
+      { ...version, ...verdictJson(verdict), isNew, role, ...meaning, comparison },
       [...lines, outcome].join('\n'),
     );
   });
@@ -93,23 +105,40 @@ export const rewordCommand = (
     );
   });
 
-export type MonitorCommandOptions = { asOf?: string; check?: boolean; json?: boolean };
+export type MonitorCommandOptions = { asOf?: string; check?: boolean; strict?: boolean; json?: boolean };
+
+/** Whether the model's file has been edited, beyond its wording, since a version was trained. */
+const isEditedSince = async (
+  { pool, catalogue }: ModelDeps,
+  name: string,
+  number: number,
+): Promise<boolean> => {
+  const current = catalogue.listed.find(({ model }) => model.name === name)?.model;
+  const { declaration } = await loadTrained(pool, name, number);
+  return current !== undefined && changesBeyondWording(declaration, current).length > 0;
+};
 
 /** Runs `lastro model monitor`, which measures the champion and prints its alerts and figures. */
 export const monitorCommand = async (
   context: CliContext,
   name: string,
-  { asOf, check, json }: MonitorCommandOptions,
+  { asOf, strict, check = strict, json }: MonitorCommandOptions,
 ): Promise<void> => {
   requireDay(asOf);
   await withOpened(openModelDeps(context), async (deps) => {
-    const model = modelNamed(deps.catalogue, name);
-    const watch = await monitorModel(deps, model, { asOf, signal: context.signal });
+    const watch = await monitorModel(deps, name, { asOf, signal: context.signal });
     if (!watch) {
+      // Throws for a misspelt name.
+      modelNamed(deps.catalogue, name);
       await writeOutput(context, json, null, `${name}: there is no champion to monitor`);
       if (check) throw new NoChampionError(name);
       return;
     }
+    if (await isEditedSince(deps, name, watch.number))
+      context.stderr.write(
+        `The file of ${name} has changed; version ${watch.number} was measured with the definition that it was trained from.\n`,
+      );
+
     const { alerts, measured } = watch.report;
     const critical = alerts.filter(({ severity }) => severity === 'critical').map((alert) => alert.words);
     await reportOutcome(
@@ -123,6 +152,7 @@ export const monitorCommand = async (
     await writeOutput(context, json, watch, monitoringText(name, watch));
     if (check && critical.length > 0) throw new ExpectedError(`${name}: ${critical.join('; ')}`, 1);
     if (check && !measured) throw new ExpectedError(`${name}: ${nothingMeasured}`, 1);
+    if (strict && hasTooLittleData(watch.report)) throw new ExpectedError(`${name}: ${tooLittleMeasured}`, 1);
   });
 };
 

@@ -1,9 +1,10 @@
 import { peopleOf, sum, totalOf } from '../scorecard/counts.ts';
-import { missingSql, unknownSql } from '../scorecard/score-sql.ts';
+import { missingSql, outOfRangeSql, unknownSql } from '../scorecard/score-sql.ts';
 import {
   binOf,
   type Characteristic,
   isMeasured,
+  isOutOfRange,
   isUnknown,
   type Person,
   scoreOf,
@@ -29,7 +30,7 @@ const referralRule = ({ card, approve }: Pick<Artefact, 'card' | 'approve'>): Re
 /**
  * A value that training did not see, and how it was treated. A model version with no policy for unknown
  * values gives it the points of the `rare` categories, of a numeric variable's `outermost` bin, or of the
- * average applicant.
+ * average applicant. A number far outside the training range also gets those of the `outermost` bin.
  */
 export type UnknownValue = {
   readonly variable: string;
@@ -46,13 +47,26 @@ const undeclaredTreatment = (
   return characteristic.kind === 'number' ? 'outermost' : 'rare';
 };
 
+const isReferredForRange = (characteristic: Characteristic, value: Person[string]): boolean =>
+  characteristic.refersOutOfRange === true && isOutOfRange(characteristic, value);
+
+/** How a value is treated; undefined for an ordinary one. */
+const treatmentOf = (
+  characteristic: Characteristic,
+  value: Person[string],
+): UnknownValue['treatment'] | undefined => {
+  if (isReferredForRange(characteristic, value)) return 'refer';
+  if (isUnknown(characteristic, value))
+    return characteristic.unknown ?? undeclaredTreatment(characteristic, value);
+  return isOutOfRange(characteristic, value) ? 'outermost' : undefined;
+};
+
 export const unknownValues = ({ card }: Pick<Artefact, 'card'>, person: Person): UnknownValue[] =>
-  card.characteristics
-    .filter((each) => isUnknown(each, person[each.variable]))
-    .map((each) => {
-      const value = person[each.variable] ?? null;
-      return { variable: each.variable, value, treatment: each.unknown ?? undeclaredTreatment(each, value) };
-    });
+  card.characteristics.flatMap((each) => {
+    const value = person[each.variable] ?? null;
+    const treatment = treatmentOf(each, value);
+    return treatment ? [{ variable: each.variable, value, treatment }] : [];
+  });
 
 type Rules = Pick<Artefact, 'card' | 'approve' | 'algorithm' | 'onnx'>;
 
@@ -69,13 +83,14 @@ const worstPoints: Bound = ({ bins }) => Math.min(0, ...bins.map(({ points }) =>
 const bestPoints: Bound = ({ bins }) => Math.max(0, ...bins.map(({ points }) => points));
 
 /**
- * Whether a person must decide the application: too many values are missing, or the decision depends on the bins
- * in which the unknown values with the policy `refer` belong.
+ * Whether a person must decide the application: too many values are missing, a variable refers a number that is far
+ * out of range, or the decision depends on the bins in which the unknown values with the policy `refer` belong.
  */
 export const needsReferral = (rules: Rules, person: Person): boolean => {
   const { variables, maxMissing } = referralRule(rules);
   if (variables.filter(({ variable }) => (person[variable] ?? null) === null).length > maxMissing)
     return true;
+  if (rules.card.characteristics.some((each) => isReferredForRange(each, person[each.variable]))) return true;
 
   const unknown = referable(rules).filter((each) => isUnknown(each, person[each.variable]));
   if (unknown.length === 0) return false;
@@ -94,6 +109,8 @@ export const needsReferral = (rules: Rules, person: Person): boolean => {
 export const referralSql = (rules: Rules, score: string): string => {
   const { variables, maxMissing } = referralRule(rules);
   const missing = ['0', ...variables.map((each) => `${missingSql(each)}::INT`)].join(' + ');
+  const ranged = rules.card.characteristics.filter(({ refersOutOfRange }) => refersOutOfRange);
+  const isCertain = [`${missing} > ${maxMissing}`, ...ranged.map(outOfRangeSql)].join(' OR ');
   const hasUnknown = ['false', ...referable(rules).map(unknownSql)].join(' OR ');
 
   const passes = (bound: Bound): string => {
@@ -104,7 +121,7 @@ export const referralSql = (rules: Rules, score: string): string => {
     ? 'true'
     : `${passes(bestPoints)} AND NOT ${passes(worstPoints)}`;
 
-  return `(${missing} > ${maxMissing} OR CASE WHEN ${hasUnknown} THEN ${isDecisive} ELSE false END)`;
+  return `(${isCertain} OR CASE WHEN ${hasUnknown} THEN ${isDecisive} ELSE false END)`;
 };
 
 /** Says in Portuguese why an application was referred. */

@@ -3,6 +3,9 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { applicants, csvOf, seeded } from '../../../test/models/applicants.ts';
 import { givenVersion } from '../../../test/models/given-version.ts';
 import { openModelDesk } from '../../../test/models/model-desk.ts';
+import { prepareRollback } from '../../entry/downgrade.ts';
+import { parseConfig } from '../../platform/config.ts';
+import { migrate, readMigrations } from '../../platform/postgres/migrations.ts';
 import { withUsualValues } from '../scorecard/onnx.ts';
 import { findVersion, loadArtefact, readProvenance } from '../versions/versions.ts';
 
@@ -73,6 +76,44 @@ test.each([
     });
   },
 );
+
+test('a number far outside the training range is named, and referred if the definition says so', async () => {
+  const { declaration } = await readProvenance(desk.db, await findVersion(desk.db, 'x', '1'));
+  declaration.variables.renda.outOfRange = 'refer';
+  await desk.define({ ...declaration, name: 'faixa' });
+  await desk.model('train', 'faixa');
+  await desk.model('promote', 'faixa', '1', '--reason', 'first');
+
+  expect(await apply({ renda: 12_000 }, 'faixa')).toMatchObject({ outcome: 'approved', unknown: [] });
+  expect(await apply({ renda: 71_200 })).toMatchObject({
+    outcome: 'approved',
+    unknown: [{ variable: 'renda', value: 71_200, treatment: 'outermost' }],
+  });
+  expect(await apply({ renda: 71_200 }, 'faixa')).toMatchObject({
+    outcome: 'pending',
+    explanation: expect.stringContaining('“Renda” não foi reconhecida'),
+    unknown: [{ variable: 'renda', treatment: 'refer' }],
+  });
+
+  const from = `SELECT renda AS proposta_id, 0 AS atrasos, renda, 'clt' AS vinculo, false AS restricao FROM (VALUES (12000), (71200)) t (renda)`;
+  for (const [model, decisao] of [
+    ['x', 'aprovada'],
+    ['faixa', 'encaminhada'],
+  ]) {
+    await desk.model('score', model, '--from', from, '--table', `faixas.${model}`);
+    expect(await desk.sql(`SELECT decisao, desconhecidas FROM faixas.${model} ORDER BY proposta_id`)).toEqual(
+      [
+        { decisao: 'aprovada', desconhecidas: null },
+        { decisao, desconhecidas: 'renda' },
+      ],
+    );
+  }
+
+  await expect(prepareRollback(parseConfig({ LASTRO_HOME: desk.home }), desk.db, '0.5.0')).rejects.toThrow(
+    'outOfRange: faixa 1',
+  );
+  await expect(migrate(desk.db, (await readMigrations()).slice(0, 73))).rejects.toThrow('allow-rollback');
+});
 
 test('a declared policy for unknown values gives the same score over HTTP and in a batch', async () => {
   const { declaration } = await readProvenance(desk.db, await findVersion(desk.db, 'x', '1'));

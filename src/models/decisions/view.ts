@@ -66,7 +66,7 @@ export const decisionSchema = z
         }),
       )
       .describe(
-        'Values that the version did not see in training. `rare`: scored as the rare categories are. `outermost`: scored in the first or last bin of a number.',
+        'Values that the version did not see in training, including numbers far outside its range. `rare`: scored as the rare categories are. `outermost`: scored in the first or last bin of a number.',
       ),
     snapshots: z
       .record(z.string(), z.string())

@@ -33,6 +33,11 @@ const variable = z.strictObject({
    * applicant.
    */
   unknown: z.enum(['refer', 'worst', 'average']).optional(),
+  /**
+   * How to treat a number that lies beyond the training range by more than that range's width: score it in the
+   * `outermost` bin (default), or also `refer` the application to a person.
+   */
+  outOfRange: z.enum(['outermost', 'refer']).optional(),
   /** The data source, such as `cadastro` or `bureau`. Customers may ask which data were used and where they came from. */
   source: text,
   /**
@@ -70,6 +75,8 @@ export const declarationSchema = z.strictObject({
    * `data_proposta` are optional.
    */
   contracts: text.optional(),
+  /** The column of `applications` with each row's sampling weight: the number of applications that it stands for. */
+  weight: name.optional(),
   /** Results of `defineFeatures`. Their values are joined to each application as they were known at `data_proposta`. */
   features: z.array(featuresSchema).min(1).optional(),
   /** With `features`: the column of `applications` that has the customer's key. */

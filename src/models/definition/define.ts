@@ -21,9 +21,11 @@ export const barredWord = (variable: string, barred: readonly string[] = []): st
 
 const usageError = (
   variable: Variable,
-  { barred, onnx, groups = [] }: ModelDeclaration,
+  { barred, onnx, weight, groups = [] }: ModelDeclaration,
 ): string | undefined => {
   if (groups.includes(variable.name)) return 'it is a group as well; groups are compared, never trained on';
+  if (variable.name === weight) return 'it is the `weight` as well; a weight is never a variable';
+  if (variable.outOfRange && variable.kind !== 'number') return '`outOfRange` is for numbers';
   if (onnx && variable.unknown === 'worst')
     return "an imported model has no bins, so `unknown` cannot be 'worst'";
   const word = barredWord(variable.name, barred);

@@ -5,6 +5,7 @@ import type { VariableKind } from '../scorecard/scorecard.ts';
 import type { QueryResult } from '../training/queries.ts';
 import {
   attributeOf,
+  hasIdentifierName,
   hasProtectedValues,
   isIdentifier,
   type NumberProfile,
@@ -15,6 +16,7 @@ import { readTarget, type Target, type TargetOptions } from './target.ts';
 export type ProposalOptions = TargetOptions & {
   readonly id?: string | undefined;
   readonly date?: string | undefined;
+  readonly weight?: string | undefined;
 };
 
 export type ProposedVariable = {
@@ -26,6 +28,10 @@ export type ProposedVariable = {
 export type Proposal = {
   /** The select-list items of the proposed definition's `applications` query, other than the variables. */
   readonly selected: readonly string[];
+  /** The column that identifies a row. Without one, `selected` computes a key from the row's values. */
+  readonly id: string | undefined;
+  /** The name under which `selected` has the sampling weight. */
+  readonly weight: string | undefined;
   readonly variables: readonly ProposedVariable[];
   readonly skipped: Readonly<Record<string, string>>;
   /** Variables that can stand in for a protected attribute. */
@@ -87,6 +93,31 @@ const skipReason = (profile: Profile, rows: number): string | undefined => {
     : undefined;
 };
 
+/** A customer may apply again, so a customer's id is no key of applications even while it is unique. */
+const customerName =
+  /cliente|client|customer|cust_|pessoa|person|member|borrower|user|cooperado|associado|matricula/;
+
+/** The column that identifies each application: one that is named like a key, and has no null or repeated value. */
+const recogniseId = (profiles: readonly Profile[], rows: number): string | undefined => {
+  const unique = profiles.filter(({ distinct }) => distinct === rows);
+  const isKey = ({ name, type }: Profile): boolean =>
+    hasIdentifierName(name) &&
+    (isInteger(type) || type === 'VARCHAR') &&
+    !customerName.test(name) &&
+    attributeOf(name) === undefined;
+
+  return (unique.find(({ name }) => idName.test(name)) ?? unique.find(isKey))?.name;
+};
+
+/** Select-list items that key a row by these columns of its table, whichever of them the query goes on to select. */
+const contentKeySql = (names: readonly string[]): string[] => [
+  `-- The key decides which rows are held out for testing. Leave it as it is when you edit the other columns.
+      md5(json_array(${names.map(quoteName).join(', ')})) AS _linha`,
+  `_linha || '-' || row_number() OVER (PARTITION BY _linha) AS proposta_id`,
+];
+
+const weightAlias = 'peso_amostral';
+
 const profileSql = (name: string, type = ''): string =>
   isNumber(type)
     ? numberProfileSql(`${quoteName(name)}::DOUBLE`)
@@ -122,12 +153,16 @@ export const proposeModel = async (
   if (date !== undefined && !/^(DATE|TIMESTAMP)/.test(columns.get(date) ?? ''))
     throw new ExpectedError(`--date: expected ${date} to be a date, found ${columns.get(date)}`);
 
+  const weight = options.weight && columnFor(columns, 'weight', options.weight);
+  if (weight !== undefined && !isNumber(columns.get(weight) ?? ''))
+    throw new ExpectedError(`--weight: expected ${weight} to be a number, found ${columns.get(weight)}`);
+
   const outcome = await readTarget(session, relation, { ...options, target });
   const isBad = outcome.sql;
   const names = [...columns.keys()].filter((name) => !name.startsWith('_'));
   const [counts = {}] = await allRows(
     session.connection,
-    `SELECT count(*) AS linhas, avg((${isBad})::INT) AS taxa, [${names.map((name) => profileSql(name, columns.get(name))).join(', ')}] AS valores FROM ${relation}`,
+    `SELECT count(*) AS linhas, weighted_avg((${isBad})::INT, ${weight ? `coalesce(${quoteName(weight)}, 1)` : 1}) AS taxa, [${names.map((name) => profileSql(name, columns.get(name))).join(', ')}] AS valores FROM ${relation}`,
   );
   const [rows, defaultRate] = [Number(counts['linhas']), Number(counts['taxa'])];
   const profiles = names.map((name, at) => ({
@@ -135,14 +170,12 @@ export const proposeModel = async (
     type: columns.get(name) ?? '',
     ...((counts['valores'] as unknown[])[at] as NumberProfile),
   }));
-  const id = options.id
-    ? columnFor(columns, 'id', options.id)
-    : profiles.find(({ name, distinct }) => idName.test(name) && distinct === rows)?.name;
+  const id = options.id ? columnFor(columns, 'id', options.id) : recogniseId(profiles, rows);
 
   const skipped: Record<string, string> = {};
   const variables: ProposedVariable[] = [];
   for (const profile of profiles.filter(
-    ({ name }) => ![target, id, date, ...decisionColumns].includes(name),
+    ({ name }) => ![target, id, date, weight, ...decisionColumns].includes(name),
   )) {
     const { name, type, distinct } = profile;
     const reason = skipReason(profile, rows);
@@ -164,13 +197,16 @@ export const proposeModel = async (
   );
 
   const selected = [
-    ...(id ? [`${quoteName(id)} AS proposta_id`] : []),
+    ...(id ? [`${quoteName(id)} AS proposta_id`] : contentKeySql(names)),
     ...(date ? [`${quoteName(date)} AS data_proposta`] : []),
     `${isBad} AS inadimplente`,
+    ...(weight ? [`${quoteName(weight)} AS ${weightAlias}`] : []),
     ...decisionColumns.filter((name) => columns.has(name) && name !== target),
   ];
   return {
     selected,
+    id,
+    weight: weight && weightAlias,
     variables,
     skipped,
     proxies: inputs.map(({ name }) => name).filter((name) => attributeOf(name)?.kind === 'proxy'),

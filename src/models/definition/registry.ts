@@ -1,4 +1,5 @@
-import { dirname, resolve } from 'node:path';
+import { readdir, readFile } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
 import {
   type BrokenFile,
   formatBrokenFile,
@@ -14,14 +15,36 @@ import { modelKit } from './define.ts';
 export type Listed = {
   readonly model: Model;
   readonly file: string;
-  /** True if the file was found only because `model new` registered it. */
+  /** True if the file was found without LASTRO_MODELS. */
   readonly isRegistered?: boolean;
 };
 export type Catalogue = { readonly listed: readonly Listed[]; readonly broken: readonly BrokenFile[] };
 
+/** The files of a folder that call `defineModel`. The others are not run: `./models` may hold an application's own code. */
+const definitionsIn = async (folder: string): Promise<string[]> => {
+  const names = await readdir(folder).catch(() => []);
+  const files: string[] = [];
+  for (const name of names.filter((each) => /(?<!\.test|\.d)\.m?[jt]s$/.test(each)).sort()) {
+    const file = join(folder, name);
+    if (/\bdefineModel\(/.test(await readFile(file, 'utf8').catch(() => ''))) files.push(file);
+  }
+  return files;
+};
+
+/** The files that `model new` registered and, if no folder is set, the definitions beside them and in `./models`. */
+const filesWithoutSetting = async (home: string, hasFolder: boolean): Promise<string[]> => {
+  const registered = await registeredFiles(home, 'models');
+  if (hasFolder) return registered;
+
+  const folders = new Set([resolve('models'), ...registered.map(dirname)]);
+  const beside = (await Promise.all([...folders].map(definitionsIn))).flat();
+  const files = [...registered, ...beside];
+  return files.filter((file, at) => files.findIndex((other) => basename(other) === basename(file)) === at);
+};
+
 /**
- * Loads every model declared in the LASTRO_MODELS folder, or registered in `home`. An invalid file is reported as
- * broken and does not affect the others.
+ * Loads every model declared in the LASTRO_MODELS folder (default: `./models`), or registered in `home`. An invalid
+ * file is reported as broken and does not affect the others.
  */
 export const loadModels = async (folder: string | undefined, home?: string): Promise<Catalogue> => {
   const about = {
@@ -34,7 +57,7 @@ export const loadModels = async (folder: string | undefined, home?: string): Pro
     fresh: true,
   };
   const configured = folder === undefined ? [] : await loadDeclared(resolve(folder), about);
-  const files = home === undefined ? [] : await registeredFiles(home, 'models');
+  const files = home === undefined ? [] : await filesWithoutSetting(home, folder !== undefined);
   const registered = await loadOtherFiles(files, configured, about);
 
   const listed: Listed[] = [];
@@ -70,13 +93,11 @@ const isModel = (value: unknown): value is Model =>
 export const modelNamed = ({ listed, broken }: Catalogue, name: string): Model => {
   const found = listed.find(({ model }) => model.name === name);
   if (found) return found.model;
-  const names =
-    listed.map(({ model }) => model.name).join(', ') ||
-    'none; set LASTRO_MODELS to the folder of model files';
+  const names = listed.map(({ model }) => model.name).join(', ') || 'none';
   const skipped = broken.map(
     (each) => `\n${each.file.includes(name) ? `${each.file}: ${each.error}` : formatBrokenFile(each)}`,
   );
   throw new ExpectedError(
-    `unknown model ${JSON.stringify(name)} (declared models: ${names})${skipped.join('')}`,
+    `unknown model ${JSON.stringify(name)} (declared models: ${names}); if its file is not in ./models, set LASTRO_MODELS to its folder${skipped.join('')}`,
   );
 };

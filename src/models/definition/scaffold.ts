@@ -55,7 +55,7 @@ export const labelOf = (name: string): string =>
 /** The definition that `lastro model new --from` writes. */
 export const proposedDefinition = (
   { name, area, table, months }: { name: string; area: string; table: string; months: number },
-  { selected, variables, skipped, proxies, defaultRate }: Proposal,
+  { selected, weight, variables, skipped, proxies, defaultRate }: Proposal,
 ): string => {
   const columns = [...selected, ...variables.map((each) => quoteName(each.name))];
   const lines = variables.map(
@@ -77,7 +77,7 @@ export default defineModel({
   area: ${literal(area)},
   applications: \`SELECT
       ${templateText(columns.join(',\n      '))}
-    FROM ${templateText(table)}\`,
+    FROM ${templateText(table)}\`,${weight ? `\n  weight: '${weight}',` : ''}
   // The outcome window that the label stands for.
   months: ${months},
   variables: {

@@ -26,16 +26,6 @@ export const redefinedFeatures = (
   );
 
 /**
- * Returns a model definition's features, except that any which the given model version computes differently
- * are taken from that version.
- */
-export const withFeaturesOf = (declared: readonly Features[], version: Defining): Features[] => {
-  const own = redefinedFeatures(version, { features: declared });
-  const kept = featureNames(declared).filter((name) => !own.includes(name));
-  return [...featuresFor(declared, kept), ...featuresFor(version.features ?? [], own)];
-};
-
-/**
  * The prefix that keeps a compared model version's features apart from different features of the same name.
  * Declared names have no spaces, so a prefixed name cannot collide with one.
  */

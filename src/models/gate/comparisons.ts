@@ -1,16 +1,18 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { asRival } from '../features/rivals.ts';
 import { type Comparison, compareScores } from '../scorecard/compare.ts';
-import type { Artefact } from '../training/artefact.ts';
 import { type Backtest, backtest, comparisonCells } from '../training/evaluation.ts';
 import { gatherPeople, type PeopleDeps } from '../training/people.ts';
-import { loadArtefact, readProvenance, type Version } from '../versions/versions.ts';
+import { loadTrained, type TrainedVersion, type Version } from '../versions/versions.ts';
+import { type TrainingRows, unseenRows } from './unseen-rows.ts';
 
 /** A comparison of two model versions on the applicants that the later one was evaluated on. */
 export type Pairing = {
   /** The AUC comparison, or null if the newest matured months lack good or bad outcomes. */
   readonly ranking: Comparison | null;
   readonly backtests: readonly [Backtest | null, Backtest | null];
+  /** Absent in comparisons stored before release 0.6. */
+  readonly trainingRows?: TrainingRows;
 };
 
 /**
@@ -19,13 +21,18 @@ export type Pairing = {
  */
 export const pairVersions = async (
   deps: PeopleDeps,
-  earlier: Artefact,
-  later: Artefact,
+  earlier: TrainedVersion,
+  later: TrainedVersion,
+  signal?: AbortSignal,
 ): Promise<Pairing> => {
-  const from = later.periods?.backtestFrom;
+  const rival = asRival(earlier.artefact, later.declaration);
+  const { isUnseen, trainingRows } = await unseenRows(deps, earlier, later, signal);
+
+  const from = later.artefact.periods?.backtestFrom;
   return {
-    ranking: compareScores(await comparisonCells(deps, earlier, later)) ?? null,
-    backtests: [await backtest(deps, earlier, from), await backtest(deps, later, from)],
+    ranking: compareScores(await comparisonCells(deps, rival, later.artefact, isUnseen)) ?? null,
+    backtests: [await backtest(deps, rival, from), await backtest(deps, later.artefact, from)],
+    trainingRows,
   };
 };
 
@@ -41,7 +48,8 @@ export const storePairing = async (
   );
 };
 
-const reversed = ({ ranking, backtests }: Pairing): Pairing => ({
+const reversed = ({ ranking, backtests, ...rest }: Pairing): Pairing => ({
+  ...rest,
   ranking: ranking && { ...ranking, auc: [ranking.auc[1], ranking.auc[0]], difference: -ranking.difference },
   backtests: [backtests[1], backtests[0]],
 });
@@ -73,20 +81,14 @@ export const compareStored = async (
 ): Promise<void> => {
   const [earlier, later] = one.number < other.number ? [one, other] : [other, one];
   const { model } = later;
-  const { declaration, moment } = await readProvenance(deps.pool, later);
-  const [before, after] = [
-    asRival(await loadArtefact(deps.pool, model, earlier.number), declaration),
-    await loadArtefact(deps.pool, model, later.number),
-  ];
-  await gatherPeople(deps, declaration, moment, {
-    rivals: [before],
-    algorithm: after.algorithm ?? 1,
+  const before = await loadTrained(deps.pool, model, earlier.number);
+  const after = await loadTrained(deps.pool, model, later.number);
+
+  await gatherPeople(deps, after.declaration, after.moment, {
+    rivals: [asRival(before.artefact, after.declaration)],
+    algorithm: after.artefact.algorithm ?? 1,
     signal,
   });
-  await storePairing(
-    deps.pool,
-    model,
-    [earlier.number, later.number],
-    await pairVersions(deps, before, after),
-  );
+  const pairing = await pairVersions(deps, before, after, signal);
+  await storePairing(deps.pool, model, [earlier.number, later.number], pairing);
 };

@@ -1,5 +1,5 @@
 import type { Db } from '../../platform/postgres/pool.ts';
-import { applicationsOf, approvalRate } from '../report/statistics.ts';
+import { approvalRate, sampleSizeOf } from '../report/statistics.ts';
 import { readValidation, type Segment, type Validation } from '../training/validation.ts';
 import type { Objection } from './wording.ts';
 
@@ -27,7 +27,7 @@ export const approvalBySegment = (segments: readonly Segment[], cutOff: number):
   const rated = segments.map((each) => ({
     ...each,
     rate: approvalRate(each.scores, cutOff),
-    count: applicationsOf(each.scores),
+    count: sampleSizeOf(each.scores),
   }));
   const [best] = rated.filter(({ count }) => count >= minSegment).sort((one, next) => next.rate - one.rate);
   const variance = ({ rate, count }: { rate: number; count: number }): number => (rate * (1 - rate)) / count;

@@ -26,6 +26,8 @@ export type Trial = {
    * is no champion; undefined if those months lack good or bad outcomes.
    */
   readonly againstChampion: Comparison | null | undefined;
+  /** Whether the champion's training rows now have other keys, which can leave no rows to compare on. */
+  readonly isRekeyed?: boolean;
   /** The champion's predicted and actual defaults on the candidate's back-test months. */
   readonly championBacktest?: Backtest | null | undefined;
   /**
@@ -48,11 +50,12 @@ const comparisonObjection = ({
   isAutomatic,
   evaluation,
   againstChampion,
+  isRekeyed,
   championBacktest,
   candidateBacktest: recent = evaluation.recent,
 }: Trial): Objection[] => {
   if (againstChampion === null) return [];
-  if (againstChampion === undefined) return [{ code: 'incomparable' }];
+  if (againstChampion === undefined) return [{ code: 'incomparable', ...(isRekeyed && { isRekeyed }) }];
 
   const { auc, difference, error } = againstChampion;
   const figures = { auc: auc[1], champion: auc[0], error };

@@ -46,6 +46,7 @@ export const objectionsTo = ({
     isAutomatic,
     evaluation,
     againstChampion: pairing ? (pairing.ranking ?? undefined) : null,
+    isRekeyed: pairing?.trainingRows === 'rekeyed',
     championBacktest: pairing?.backtests[0],
     candidateBacktest: pairing?.backtests[1],
   }),
@@ -80,6 +81,8 @@ const examine = async (db: Db, version: Version, isAutomatic: boolean): Promise<
   const artefact = await loadWithCutOff(db, model, number);
 
   const notices = variableNotices(artefact, declaration, evaluation);
+  if (pairing?.trainingRows === 'absent') notices.push({ code: 'other-rows' });
+
   const objections = objectionsTo({
     isAutomatic,
     artefact,

@@ -6,7 +6,8 @@ import { otherSegment } from '../training/validation.ts';
  * the promotions that overrule them, so codes and fields keep their names.
  */
 export type Objection =
-  | { readonly code: 'unexplored' | 'incomparable' | 'worse-calibration' }
+  | { readonly code: 'unexplored' | 'worse-calibration' | 'other-rows' }
+  | { readonly code: 'incomparable'; readonly isRekeyed?: true }
   | { readonly code: 'missing' | 'identifier' | 'protected' | 'constant' | 'empty'; readonly subject: string }
   /** `iv` is null if the evidence is a bin in which nearly everybody defaulted. */
   | { readonly code: 'leak'; readonly subject: string; readonly iv: number | null }
@@ -39,7 +40,12 @@ type Sentences = { readonly [Each in Code]: (objection: Objection & { code: Each
 const english: Sentences = {
   unexplored: () =>
     'no refused applicants were explored, so its performance on them is unknown: add `propensao` to `applications`',
-  incomparable: () => 'the newest matured months have no good or no bad outcomes',
+  incomparable: ({ isRekeyed }) =>
+    isRekeyed
+      ? "it cannot be compared with the champion, whose training rows are no longer recognised: select the champion's `proposta_id` or, if it had none, the champion's columns"
+      : 'the newest matured months have no good or no bad outcomes',
+  'other-rows': () =>
+    "the champion's training rows were not found, so the comparison takes these applications to be new ones",
   'worse-calibration': () => 'it predicts the number of recent defaults worse than the champion',
   missing: ({ subject }) =>
     `applicants without ${subject} default far more often than others: explain in \`missing\` why it is missing, or remove the variable`,
@@ -75,7 +81,12 @@ const english: Sentences = {
 
 const portuguese: Sentences = {
   unexplored: () => 'Ninguém que foi recusado teve crédito: não se sabe como o modelo acerta entre eles.',
-  incomparable: () => 'Os últimos meses conhecidos não bastam para comparar as versões.',
+  incomparable: ({ isRekeyed }) =>
+    isRekeyed
+      ? 'Não pode ser comparada com a versão que decide: a chave das propostas mudou, e não se sabe quais ela usou no treino.'
+      : 'Os últimos meses conhecidos não bastam para comparar as versões.',
+  'other-rows': () =>
+    'As propostas do treino da versão que decide não foram encontradas; a comparação supõe que estas são outras.',
   'worse-calibration': () => 'Prevê a inadimplência recente pior do que a versão que decide.',
   missing: ({ subject }) => `Quem não tem ${subject} paga muito pior, e o modelo não diz por que falta.`,
   identifier: ({ subject }) => `${subject} parece um identificador.`,

@@ -5,7 +5,7 @@ import { withSpellings } from '../scorecard/spelling.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { type PeopleDeps, people } from '../training/people.ts';
 import { dateSql } from '../training/periods.ts';
-import { countBins } from '../training/population.ts';
+import { countBins, effectiveSizeOf } from '../training/population.ts';
 import { psiWarningThreshold } from './figures.ts';
 import type { Drift } from './report.ts';
 
@@ -39,7 +39,7 @@ const countNewCategories = async (
   );
   const [row] = await allRows(
     session.connection,
-    `SELECT count(*) AS novas FROM ${relation}
+    `SELECT sum(_amostra)::DOUBLE AS novas FROM ${relation}
      WHERE ${column} IS NOT NULL AND NOT list_contains([${named.map(quoteText).join(', ')}]::VARCHAR[], ${column})
        AND ${column} NOT IN (SELECT ${column} FROM ${people} WHERE ${column} IS NOT NULL AND _mes < ${firstUnseenMonth(watched)})`,
   );
@@ -51,6 +51,8 @@ export const driftOf = async (deps: PeopleDeps, watched: Watched, relation: stri
   const { population, variables } = watched.artefact;
   const card = await withSpellings(deps.session.connection, watched.artefact.card, relation);
   const counts = await countBins(deps, card, relation);
+  const size = await effectiveSizeOf(deps, relation);
+
   const found: Drift[] = [];
   for (const characteristic of card.characteristics) {
     const { variable, kind } = characteristic;
@@ -64,7 +66,10 @@ export const driftOf = async (deps: PeopleDeps, watched: Watched, relation: stri
       variable,
       reason: variables[variable]?.reason ?? variable,
       psi: divergence(before, now) ?? 0,
-      psiLimit: Math.max(psiWarningThreshold, divergenceLimit(now.length, totalBefore, total)),
+      psiLimit: Math.max(
+        psiWarningThreshold,
+        divergenceLimit(now.length, population.size ?? totalBefore, size),
+      ),
       missing: missing / total,
       missingBefore: missingBefore / totalBefore,
       missingPsi: divergence([missingBefore, totalBefore - missingBefore], [missing, total - missing]) ?? 0,

@@ -5,6 +5,7 @@ import {
   byScore,
   divergence,
   divergenceLimit,
+  effectiveSize,
   ks,
   type ScoredBand,
   sum,
@@ -20,9 +21,11 @@ export type ScoredPeople = {
   readonly outcome: 'bom' | 'mau' | 'imaturo' | null;
   /** True if these applicants were not in the training data, so they can be used to evaluate the score. */
   readonly isFresh: boolean;
+  /** The sum of their sampling weights, and of the squares of those. Without weights, both are the count. */
   readonly people: number;
+  readonly squares?: number | undefined;
   /**
-   * The sampling weight. It exceeds 1 for applicants approved below the cut-off for exploration, who
+   * A further weight on their outcomes. It exceeds 1 for applicants approved below the cut-off for exploration, who
    * represent the refused ones.
    */
   readonly weight: number;
@@ -44,7 +47,7 @@ export const psiActionThreshold = 0.25;
 const share = (part: number, whole: number): number | null => (whole > 0 ? part / whole : null);
 
 export const scorePsi = (
-  people: readonly Pick<ScoredPeople, 'score' | 'people'>[],
+  people: readonly Pick<ScoredPeople, 'score' | 'people' | 'squares'>[],
   { population }: Artefact,
 ) => {
   const bands = population.scores.map(() => 0);
@@ -53,11 +56,12 @@ export const scorePsi = (
     bands[band] = (bands[band] ?? 0) + count;
   }
   const before = population.scores.map((band) => band.people);
+  const size = effectiveSize(sum(bands), sum(people.map((each) => each.squares ?? each.people)));
   return {
     psi: divergence(before, bands) ?? null,
     psiLimit: Math.max(
       psiWarningThreshold,
-      divergenceLimit(bands.length, sum(before), Math.max(1, sum(bands))),
+      divergenceLimit(bands.length, population.size ?? sum(before), Math.max(1, size)),
     ),
   };
 };
@@ -69,11 +73,11 @@ const qualityOf = (people: readonly ScoredBand[]) => {
 };
 
 const realOf = (people: readonly ScoredPeople[], { approve, calibration }: Artefact): Figures['real'] => {
-  const cells = people.map(({ score, outcome, people: count, weight }) => ({
+  const cells = people.map(({ score, outcome, people: count, squares = count, weight }) => ({
     scores: [0, score] as const,
     isBad: outcome === 'mau',
     weight: count * weight,
-    squares: count * weight ** 2,
+    squares: squares * weight ** 2,
   }));
   const bands = bandsOfCells(cells, 1);
   const { good, bad } = totalOf(bands);
@@ -118,7 +122,7 @@ export const figuresOf = (
   });
   const bad = contracts.filter(({ outcome }) => outcome === 'mau');
   return {
-    applications: count(people),
+    applications: Math.round(count(people)),
     approvalRate: count(approved) / count(people),
     conversion: hasContracts ? share(count(contracts), count(approved)) : null,
     amount: sum(people.map(({ amount }) => amount)),

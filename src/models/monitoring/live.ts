@@ -69,7 +69,7 @@ const variableDrift = async (
     columns: Object.fromEntries(columns),
     lines: rows.map(lineOf),
   });
-  return driftOf(deps, watched, 'decisoes');
+  return driftOf(deps, watched, '(SELECT *, 1 AS _amostra FROM decisoes)');
 };
 
 /**
@@ -84,7 +84,7 @@ const expectedApproval = async (
   const { artefact } = watched;
   const [row] = await allRows(
     session.connection,
-    `SELECT avg((${score} >= ${artefact.approve.from} AND NOT ${referralSql({ ...artefact, card }, score)})::INT) AS taxa
+    `SELECT weighted_avg((${score} >= ${artefact.approve.from} AND NOT ${referralSql({ ...artefact, card }, score)})::INT, _amostra) AS taxa
      FROM ${people} WHERE _mes < ${firstUnseenMonth(watched)}`,
   );
   return (row?.['taxa'] as number | null) ?? null;

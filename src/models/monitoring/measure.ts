@@ -1,12 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
-import { groupsOf, type ModelDeclaration } from '../definition/declaration.ts';
-import { asRival, withFeaturesOf } from '../features/rivals.ts';
-import { bandsOfCells, compareScores } from '../scorecard/compare.ts';
-import { ks, peopleOf, sum, totalOf } from '../scorecard/counts.ts';
-import type { Artefact } from '../training/artefact.ts';
-import { comparisonCells, newestMaturedSql } from '../training/evaluation.ts';
+import { groupsOf } from '../definition/declaration.ts';
+import { newestMaturedSql } from '../training/evaluation.ts';
 import {
+  currentSnapshots,
   gatherPeople,
   type PeopleDeps,
   people,
@@ -15,11 +12,12 @@ import {
 } from '../training/people.ts';
 import { dateSql } from '../training/periods.ts';
 import { type Scores, scoresOf } from '../training/scores.ts';
+import type { TrainedVersion } from '../versions/versions.ts';
 import { alertsOf } from './alerts.ts';
-import { driftOf, firstUnseenMonth, type Watched } from './drift.ts';
+import { driftOf, firstUnseenMonth } from './drift.ts';
 import { figuresOf, type ScoredPeople } from './figures.ts';
 import { portfolioAlerts } from './portfolio-alerts.ts';
-import type { Report, Side } from './report.ts';
+import type { Report } from './report.ts';
 
 /**
  * Counts applicants by the value of the SQL expression `key`, and within each value by score and repayment
@@ -34,8 +32,9 @@ const countBy = async (
   const rows = await allRows(
     session.connection,
     `SELECT CAST(${key} AS VARCHAR) AS chave, ${score} AS pontos, _aprovada AS aprovada, _resultado AS resultado,
-       ${isFresh} AS nova, _peso AS peso, count(*) AS pessoas, coalesce(sum(_valor), 0) AS valor,
-       coalesce(sum(_retorno), 0) AS retorno
+       ${isFresh} AS nova, round(_peso / _amostra)::DOUBLE AS peso, sum(_amostra)::DOUBLE AS pessoas,
+       sum(_amostra * _amostra)::DOUBLE AS quadrados, coalesce(sum(_valor * _amostra), 0) AS valor,
+       coalesce(sum(_retorno * _amostra), 0) AS retorno
      FROM ${people} WHERE ${where} GROUP BY ALL ORDER BY ALL`,
   );
   const found = new Map<string | null, ScoredPeople[]>();
@@ -49,6 +48,7 @@ const countBy = async (
       outcome: row['resultado'] as ScoredPeople['outcome'],
       isFresh: row['nova'] === true,
       people: Number(row['pessoas']),
+      squares: Number(row['quadrados']),
       weight: Number(row['peso']),
       amount: Number(row['valor']),
       result: Number(row['retorno']),
@@ -57,77 +57,40 @@ const countBy = async (
   return found;
 };
 
-const compareVersions = async (
-  deps: PeopleDeps,
-  champion: Artefact,
-  challenger: Artefact,
-): Promise<Report['comparison']> => {
-  const cells = await comparisonCells(deps, champion, challenger);
-  const compared = compareScores(cells);
-  if (!compared) return null;
-  const side = (which: 0 | 1, { approve }: Artefact): Side => {
-    const bands = bandsOfCells(cells, which);
-    const approved = totalOf(bands.filter(({ score }) => score >= approve.from));
-    const count = peopleOf(approved);
-    return {
-      auc: compared.auc[which],
-      ks: ks(bands) ?? 0,
-      approvalRate: count / peopleOf(totalOf(bands)),
-      defaultRate: count === 0 ? null : approved.bad / count,
-    };
-  };
-  return {
-    people: sum(cells.map(({ weight }) => weight)),
-    champion: side(0, champion),
-    challenger: side(1, challenger),
-    error: compared.error,
-  };
-};
-
-/** The definition, as-of date and snapshots that a version was trained with. */
-type Provenance = { readonly declaration: ModelDeclaration; readonly moment: TrainingAsOf };
-
 /**
- * Loads today's applicants into the DuckDB session. In a data set without dates, rows added since the
- * snapshots that the champion was trained on count as applications of this month.
+ * Loads today's applicants into the DuckDB session, with the definition that a version was trained from. In a data set
+ * without dates, rows added since its snapshots count as applications of this month.
  */
 const gatherCurrent = async (
   deps: PeopleDeps,
-  now: Provenance,
-  trained: Provenance,
-  options: Parameters<typeof gatherPeople>[3],
+  { artefact, declaration, moment: trained }: TrainedVersion,
+  now: TrainingAsOf,
+  signal?: AbortSignal,
 ): Promise<void> => {
   const { connection } = deps.session;
-  await gatherPeople(deps, now.declaration, now.moment, options);
+  const options = { algorithm: artefact.algorithm ?? 1, signal };
+  await gatherPeople(deps, declaration, now, options);
+
   const [row] = await allRows(connection, `SELECT max(_mes) = ${undatedMonth} AS sem_data FROM ${people}`);
-  if (row?.['sem_data'] !== true || isDeepStrictEqual(now.moment.snapshots, trained.moment.snapshots)) return;
-  await connection.run(`CREATE OR REPLACE TABLE atuais AS FROM ${people}`);
-  await gatherPeople(deps, trained.declaration, trained.moment, { ...options, rivals: [] });
-  await connection.run(`UPDATE atuais SET _mes = date_trunc('month', ${dateSql(now.moment.asOf)}) WHERE _chave NOT IN (SELECT _chave FROM ${people});
-    DROP TABLE ${people}; ALTER TABLE atuais RENAME TO ${people}`);
+  if (row?.['sem_data'] !== true || isDeepStrictEqual(now.snapshots, trained.snapshots)) return;
+
+  await gatherPeople(deps, declaration, trained, { ...options, into: 'conhecidas' });
+  await connection.run(
+    `UPDATE ${people} SET _mes = date_trunc('month', ${dateSql(now.asOf)}) WHERE _chave NOT IN (SELECT _chave FROM conhecidas)`,
+  );
 };
 
-/** Measures the champion, and any challenger, on the lake's applications as of a given day. */
+/** Measures the champion on the lake's applications as of a given day. */
 export const measure = async (
   deps: PeopleDeps,
-  declaration: ModelDeclaration,
-  {
-    champion,
-    challenger,
-    moment,
-    trained,
-  }: { champion: Watched; trained: Provenance; challenger?: Artefact | undefined; moment: TrainingAsOf },
+  version: TrainedVersion,
+  asOf: string,
   signal?: AbortSignal,
-): Promise<{ report: Report; scores: Scores }> => {
-  const { artefact } = champion;
-  const features = withFeaturesOf(declaration.features ?? [], artefact);
-  const rival = challenger && asRival(challenger, { features });
-  await gatherCurrent(deps, { declaration: { ...declaration, features }, moment }, trained, {
-    rivals: rival ? [artefact, rival] : [artefact],
-    algorithm: artefact.algorithm ?? 1,
-    signal,
-  });
-  const { asOf } = moment;
+): Promise<{ report: Omit<Report, 'comparison'>; scores: Scores }> => {
+  const { artefact, declaration } = version;
+  const champion = { artefact, trainedAsOf: version.moment.asOf };
+  await gatherCurrent(deps, version, { asOf, snapshots: await currentSnapshots(deps, declaration) }, signal);
+
   const { score, isFresh, card } = await scoresOf(deps, artefact);
   // Applicants whose outcome had not matured at training time also count as out of sample.
   const scores = {
@@ -158,7 +121,6 @@ export const measure = async (
     champion,
     `(FROM ${people} WHERE _mes > ${dateSql(asOf)} - INTERVAL 3 MONTH)`,
   );
-  const comparison = rival ? await compareVersions(deps, artefact, rival) : null;
   const alerts = [...alertsOf(figures, drift), ...portfolioAlerts(figures, asOf)];
-  return { scores, report: { asOf, hasApprovals, alerts, figures, drift, groups, comparison } };
+  return { scores, report: { asOf, hasApprovals, alerts, figures, drift, groups } };
 };

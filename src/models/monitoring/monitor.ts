@@ -3,14 +3,13 @@ import { runUnderLease } from '../../platform/jobs/runs.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay } from '../../shared/local-days.ts';
-import type { ModelDeclaration } from '../definition/declaration.ts';
 import { notifyArea } from '../events.ts';
-import { currentSnapshots } from '../training/people.ts';
 import type { TrainDeps } from '../training/train.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
 import { currentRoles } from '../versions/roles.ts';
-import { findVersion, listVersions, readProvenance } from '../versions/versions.ts';
+import { listVersions, loadTrained, type TrainedVersion } from '../versions/versions.ts';
 import { retrainReason } from './alerts.ts';
+import { compareChallenger } from './challenger.ts';
 import { currentReports } from './current-reports.ts';
 import { measureLive } from './live.ts';
 import { liveAlerts } from './live-alerts.ts';
@@ -39,53 +38,58 @@ export const readMonitoringResult = async (db: Db, model: string): Promise<Monit
 };
 
 /**
- * Measures the champion as of today and stores the result. The model's bank department (area) is notified of
- * new critical alerts.
+ * Measures the champion as of today, with the definition that it was trained from, and stores the result. The model's
+ * bank department (area) is notified of new critical alerts.
  * @returns undefined if the model has no champion, and so nothing to monitor
  */
 export const monitorModel = async (
   deps: TrainDeps,
-  declaration: ModelDeclaration,
-  { asOf, signal }: { asOf?: string | undefined; signal?: AbortSignal } = {},
+  model: string,
+  { asOf = dayInBrazil(deps.clock()), signal }: { asOf?: string | undefined; signal?: AbortSignal } = {},
 ): Promise<MonitoringResult | undefined> => {
   const { pool, clock } = deps;
-  const { name: model, area: areaId } = declaration;
   const { champion, challenger } = await currentRoles(pool, model);
   if (champion === undefined) return undefined;
+
+  const load = async (number: number): Promise<TrainedVersion> => ({
+    ...(await loadTrained(pool, model, number)),
+    artefact: await loadWithCutOff(pool, model, number),
+  });
   return runUnderLease(
     { pool, clock, signal },
     { kind: monitorKind, subject: model, source: 'lake', input: { model } },
     async (run) => {
       const versions = await listVersions(pool, model);
-      const moment = {
-        asOf: asOf ?? dayInBrazil(clock()),
-        snapshots: await currentSnapshots(deps, declaration),
-      };
-      const trained = await readProvenance(pool, await findVersion(pool, model, String(champion)));
+      const trained = await load(champion);
+      const { declaration } = trained;
+      const { area: areaId } = declaration;
       const trainedAsOf = trained.moment.asOf;
-      const watched = { artefact: await loadWithCutOff(pool, model, champion), trainedAsOf };
-      const rival = challenger === undefined ? undefined : await loadWithCutOff(pool, model, challenger);
-      const measured = await measure(
-        deps,
-        declaration,
-        { champion: watched, challenger: rival, moment, trained },
-        run.signal,
-      );
+      const watched = { artefact: trained.artefact, trainedAsOf };
+
+      // The comparison comes first, because the later steps need the champion's own applicants in the session.
+      const comparison =
+        challenger === undefined
+          ? null
+          : await compareChallenger(
+              deps,
+              { champion: trained, challenger: await load(challenger), asOf },
+              run.signal,
+            );
+      const measured = await measure(deps, trained, asOf, run.signal);
       const { scores } = measured;
-      const until = new Date(Math.min(clock().getTime() + 1, Date.parse(endOfDay(moment.asOf))));
+      const until = new Date(Math.min(clock().getTime() + 1, Date.parse(endOfDay(asOf))));
       const live = await measureLive(deps, { model, number: champion, until }, watched, scores);
-      const alerts = [
-        ...measured.report.alerts,
-        ...(live ? liveAlerts(`${moment.asOf.slice(0, 7)}-01`, live) : []),
-      ];
+      const alerts = [...measured.report.alerts, ...(live ? liveAlerts(`${asOf.slice(0, 7)}-01`, live) : [])];
       const isMeasured = measured.report.figures.length > 0 || Boolean(live?.recent);
-      const report = { ...measured.report, alerts, live, measured: isMeasured };
+      const report = { ...measured.report, comparison, alerts, live, measured: isMeasured };
+
       // Do not retrain twice in a month: outcomes mature monthly, so the second version would see the same
       // outcomes. An imported model is retrained externally.
       const isTrained =
         declaration.onnx !== undefined ||
-        versions.some((version) => version.asOf.slice(0, 7) === moment.asOf.slice(0, 7));
-      const retrain = isTrained ? null : retrainReason(report.alerts, { trainedAsOf, asOf: moment.asOf });
+        versions.some((version) => version.asOf.slice(0, 7) === asOf.slice(0, 7));
+      const retrain = isTrained ? null : retrainReason(report.alerts, { trainedAsOf, asOf });
+
       const counts = await writeScoreCounts(deps, declaration, { number: champion, scores });
       const known = (await readMonitoringResult(pool, model))?.report.alerts ?? [];
       const isNews = report.alerts.some((alert) => alert.severity === 'critical' && !isAmong(known, alert));

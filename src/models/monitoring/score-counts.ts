@@ -32,6 +32,16 @@ const definition = {
 } as const satisfies TableDefinition;
 
 /**
+ * Returns SQL for the weighted number of applicants with one score. The running total over the scores is rounded rather
+ * than each count, so that the integers still add up to the month's total.
+ */
+const countSql = (where = 'true'): string => {
+  const count = `coalesce(sum(_amostra) FILTER (${where}), 0)`;
+  const running = `sum(${count}) OVER (PARTITION BY _mes, _grupo ORDER BY _pontos)`;
+  return `(round(${running}) - round(${running} - ${count}))::BIGINT`;
+};
+
+/**
  * Writes the counts behind a model's monitoring metrics (applicants by month, demographic or other declared
  * group, and score) as lake files, for custom analyses.
  */
@@ -52,9 +62,10 @@ export const writeScoreCounts = async (
     (
       group,
     ) => `SELECT ${quoteText(area)} AS area_id, ${quoteText(name)} AS modelo, ${number} AS versao, _mes AS mes,
-      ${group} AS grupo, ${scores.score} AS pontuacao, count(*) AS pessoas, count(*) FILTER (_resultado = 'bom') AS bons,
-      count(*) FILTER (_resultado = 'mau') AS maus, count(*) FILTER (_resultado = 'imaturo') AS imaturos, sum(_valor) AS valor
-    FROM ${people} WHERE _mes > ${undatedMonth} GROUP BY ALL`,
+      _grupo AS grupo, _pontos AS pontuacao, ${countSql()} AS pessoas, ${countSql("_resultado = 'bom'")} AS bons,
+      ${countSql("_resultado = 'mau'")} AS maus, ${countSql("_resultado = 'imaturo'")} AS imaturos, sum(_valor * _amostra) AS valor
+    FROM (SELECT *, ${group} AS _grupo, ${scores.score} AS _pontos FROM ${people} WHERE _mes > ${undatedMonth})
+    GROUP BY _mes, _grupo, _pontos`,
   );
   return writeDataFiles(deps, table, `(${counts.join(' UNION ALL ')})`);
 };

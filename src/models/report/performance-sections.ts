@@ -118,7 +118,11 @@ export const calibration = (artefact: Artefact, validation: Validation): Html =>
 export const stability = (artefact: Artefact, { months }: Validation): Html => {
   const rows = months.flatMap(({ name, scores }) => {
     if (name === null) return [];
-    const counts = scores.map(({ score, applications }) => ({ score, people: applications }));
+    const counts = scores.map(({ score, applications, applicationSquares }) => ({
+      score,
+      people: applications,
+      squares: applicationSquares,
+    }));
     return [
       { name, scores, ...scorePsi(counts, artefact), outcomes: outcomesOf(scores, artefact.calibration) },
     ];

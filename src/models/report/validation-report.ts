@@ -74,6 +74,14 @@ const data = (
       'Contratos maturados',
       `${formatInteger(evaluation.people)}, dos quais ${formatInteger(evaluation.bad)} inadimplentes (${percent(evaluation.bad / evaluation.people)})`,
     ],
+    ...(evaluation.weightedDefaultRate === undefined
+      ? []
+      : [
+          [
+            'Peso amostral',
+            html`<code>${declaration.weight}</code>. A inadimplência ponderada é de ${percent(evaluation.weightedDefaultRate)}; as tabelas e os gráficos são ponderados.`,
+          ] as const,
+        ]),
     ['Contratos não maturados', formatInteger(evaluation.unripe)],
     [
       'Amostra de treino',
@@ -94,6 +102,7 @@ const variables = ({ evaluation }: Version, { card }: Artefact, declaration: Mod
     const notes = [
       variable.justification,
       variable.missing && `Ausência: ${variable.missing}`,
+      used?.refersOutOfRange && 'Valor muito fora da faixa do treino: encaminha a uma pessoa',
       used?.unknown && `Valor desconhecido: ${unknownWords[used.unknown]}`,
     ].filter(Boolean);
     return {
@@ -181,13 +190,14 @@ const approvals = async (db: Db, version: Version): Promise<Html> => {
 };
 
 const cutOffs = ({ evaluation }: Version, { approve, calibration: curve }: Artefact): Html =>
-  html`<p>O corte desta versão é de ${approve.from} pontos. ${evaluation.diagnostics ? 'A tabela usa as propostas dos últimos meses maturados e o nível atual de inadimplência.' : 'A tabela soma todos os meses fora do treino.'}</p>${table(
-    ['Corte', 'PD no corte', 'Aprovação', 'Inadimplência dos aprovados'],
-    evaluation.cutOffs.map(({ score, approvalRate, defaultRate }) => [
+  html`<p>O corte desta versão é de ${approve.from} pontos. ${evaluation.diagnostics ? 'A tabela usa as propostas dos últimos meses maturados e o nível atual de inadimplência.' : 'A tabela soma todos os meses fora do treino.'} A inadimplência é a dos aprovados.</p>${table(
+    ['Corte', 'PD no corte', 'Aprovação', 'Inadimplência prevista', 'Inadimplência observada'],
+    evaluation.cutOffs.map(({ score, approvalRate, defaultRate, observedDefaultRate }) => [
       score,
       percent(probabilityOf(curve, score)),
       percent(approvalRate),
       percent(defaultRate),
+      observedDefaultRate === undefined ? '–' : percent(observedDefaultRate),
     ]),
   )}`;
 

@@ -12,7 +12,11 @@ export type BinnedCharacteristic = Omit<Characteristic, 'weight'>;
  * The inputs to binning: the effective sample sizes of good and bad applicants, and the revision of the
  * training algorithm.
  */
-type Context = { readonly people: Band; readonly algorithm: Algorithm };
+type Context = {
+  readonly people: Band;
+  readonly algorithm: Algorithm;
+  readonly isWeighted?: boolean | undefined;
+};
 
 /**
  * The minimum number of applicants for a bin's default rate to be reliable. In a tiny sample, the minimum is
@@ -54,6 +58,8 @@ export const coarseBins = (
   const starts = variable.bins
     ? bands.map((_, at) => at)
     : bestBins(bands, total, { trend, ...rulesOf(fine, total, context) }).starts;
+  // A few rows with large sampling weights are still a few rows.
+  const minCount = context.isWeighted ? (minPeople * peopleOf(total)) / peopleOf(context.people) : minPeople;
   const woeFrom = (min: number, band: Band): number => (peopleOf(band) < min ? 0 : woe(band, total));
   const ranges = starts.map((from, at): Bin => {
     const members = bands.slice(from, starts[at + 1] ?? bands.length);
@@ -63,11 +69,11 @@ export const coarseBins = (
   });
   const bins: Bin[] = [
     ...ranges,
-    ...special.map((band) => ({ ...band, woe: woeFrom(minPeople, band), points: 0 })),
+    ...special.map((band) => ({ ...band, woe: woeFrom(minCount, band), points: 0 })),
     {
       ...missing,
       missing: true,
-      woe: woeFrom(Math.max(minPeople, peopleOf(total) * minShare), missing),
+      woe: woeFrom(Math.max(minCount, peopleOf(total) * minShare), missing),
       points: 0,
     },
   ];

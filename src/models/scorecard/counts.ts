@@ -2,8 +2,8 @@
 // arithmetic.
 
 /**
- * The numbers of good and bad applicants in a score band or a variable's bin. Observed counts are integers;
- * expected ones may be fractional.
+ * The numbers of good and bad applicants in a score band or a variable's bin. Weighted and expected counts
+ * may be fractional.
  */
 export type Band = { readonly good: number; readonly bad: number };
 
@@ -23,6 +23,13 @@ export const byScore = (people: readonly ScoredBand[]): ScoredBand[] =>
   [...Map.groupBy(people, ({ score }) => score)]
     .map(([score, some]) => ({ score, ...totalOf(some) }))
     .sort((one, next) => one.score - next.score);
+
+/**
+ * L. Kish's effective sample size, from the sum of a sample's weights and that of their squares. Without weights, it is
+ * the number of rows.
+ */
+export const effectiveSize = (weights: number, squares: number): number =>
+  squares > 0 ? weights * (weights / squares) : 0;
 
 /** Replaces a zero count with 0.5, which keeps logarithms finite without affecting other bands. */
 export const atLeastHalf = (count: number): number => (count > 0 ? count : 0.5);

@@ -10,7 +10,12 @@ import { fold } from './spelling.ts';
 /**
  * A training sample: a SQL relation with the boolean column `_mau` (defaulted) and the row weight `_peso`.
  */
-export type Sample = { readonly connection: DuckDBConnection; readonly relation: string };
+export type Sample = {
+  readonly connection: DuckDBConnection;
+  readonly relation: string;
+  /** Whether the definition has a `weight`. The relation then has that weight alone as `_amostra`. */
+  readonly isWeighted?: boolean;
+};
 
 /** A variable's finest bands, ordered so that adjacent ones can be merged into bins. */
 export type FineBands = {
@@ -55,8 +60,7 @@ type HistogramRow = { peso: unknown; mau: unknown; faltam: unknown; chaves: unkn
 
 /**
  * Counts applicants per histogram bucket of a variable's value. DuckDB's histogram cannot weight its rows, so
- * one is computed per sampling weight. That is cheap, because there is only one weight for each rate at which
- * applicants below the cut-off were approved.
+ * one is computed per weight. They are added in a fixed order, so that fractional sums have the same bits in every run.
  */
 const countBy = async (
   { connection, relation }: Sample,
@@ -67,7 +71,8 @@ const countBy = async (
     connection,
     `SELECT peso, mau, faltam, map_keys(contagem) AS chaves, map_values(contagem) AS pessoas
      FROM (SELECT peso, mau, count(*) - count(valor) AS faltam, ${histogram} FILTER (valor IS NOT NULL) AS contagem
-           FROM (SELECT _peso AS peso, _mau AS mau, ${value} AS valor FROM ${relation}) GROUP BY peso, mau)`,
+           FROM (SELECT _peso::DOUBLE AS peso, _mau AS mau, ${value} AS valor FROM ${relation}) GROUP BY peso, mau)
+     ORDER BY peso, mau`,
   )) as HistogramRow[];
   const found = new Map<string, Counted>();
   const missing = { good: 0, bad: 0 };
@@ -133,19 +138,27 @@ const specialCodes = async (
 };
 
 /**
- * Returns band edges at exact quantiles, because approximate ones differ between runs. A frequent value, such
- * as zero, gets its own band.
+ * Returns the query for a value's `quantis` and its maximum, `maior`. The quantiles are exact, because approximate ones
+ * differ between runs. Weighted ones are those that the rows would have if each were repeated by its weight.
  */
-const quantileEdges = async (
-  { connection, relation }: Sample,
+export const quantilesSql = (
+  { relation, isWeighted }: Sample,
   value: string,
   steps: readonly number[],
-): Promise<number[]> => {
-  const [row] = await allRows(
-    connection,
-    `SELECT quantile_disc(${value}, [${steps.map((step) => step.toFixed(4)).join(', ')}]) AS quantis, max(${value}) AS maior
-     FROM ${relation}`,
-  );
+): string => {
+  const shares = steps.map((step) => step.toFixed(4));
+  if (!isWeighted)
+    return `SELECT quantile_disc(${value}, [${shares.join(', ')}]) AS quantis, max(${value}) AS maior FROM ${relation}`;
+
+  const quantiles = shares.map((share) => `min(valor) FILTER (acumulado >= ${share} * total)`);
+  return `SELECT CASE WHEN count(*) > 0 THEN [${quantiles.join(', ')}] END AS quantis, max(valor) AS maior
+    FROM (SELECT valor, sum(sum(_amostra)) OVER (ORDER BY valor) AS acumulado, sum(sum(_amostra)) OVER () AS total
+          FROM (SELECT ${value} AS valor, _amostra FROM ${relation}) WHERE valor IS NOT NULL GROUP BY valor)`;
+};
+
+/** Returns band edges at quantiles. A frequent value, such as zero, gets its own band. */
+const quantileEdges = async (sample: Sample, value: string, steps: readonly number[]): Promise<number[]> => {
+  const [row] = await allRows(sample.connection, quantilesSql(sample, value, steps));
   const quantiles = ((row?.['quantis'] ?? []) as unknown[]).map(Number);
   return [...new Set(quantiles)].filter((edge) => edge < Number(row?.['maior']));
 };

@@ -1,7 +1,7 @@
 import { allRows } from '../../platform/duckdb/session.ts';
 import { type Algorithm, currentAlgorithm } from './algorithm.ts';
 import { type BinnedCharacteristic, coarseBins, exclusionOf } from './coarse-bins.ts';
-import type { Band } from './counts.ts';
+import { type Band, expectedDivergence, totalOf } from './counts.ts';
 import { type BinnedVariable, fineBands, type Sample } from './fine-bands.ts';
 import { correlationsOf, fitLogistic, type GroupedRows } from './logistic.ts';
 import { binSql } from './score-sql.ts';
@@ -48,7 +48,7 @@ const effectivePeople = async ({ connection, relation }: Sample): Promise<Band> 
 };
 
 /**
- * Counts good and bad applicants per combination of bins. The counts are integers in a fixed order, so the
+ * Counts good and bad applicants per combination of bins. The counts are exact sums in a fixed order, so the
  * scorecard is byte-identical on any number of threads.
  */
 const groupByBins = async (
@@ -58,7 +58,7 @@ const groupByBins = async (
   const keys = chosen.map((_, at) => `c${at}`).join(', ');
   const codes = chosen.map((each, at) => `${binSql(each)} AS c${at}`).join(', ');
   const result = await connection.runAndReadAll(
-    `SELECT ${keys}, coalesce(sum(peso) FILTER (NOT mau), 0)::BIGINT AS bons, coalesce(sum(peso) FILTER (mau), 0)::BIGINT AS maus
+    `SELECT ${keys}, coalesce(sum(peso) FILTER (NOT mau), 0)::DOUBLE AS bons, coalesce(sum(peso) FILTER (mau), 0)::DOUBLE AS maus
      FROM (SELECT ${codes}, _mau AS mau, _peso AS peso FROM ${relation}) GROUP BY ${keys} ORDER BY ${keys}`,
   );
   // Read the result as one array per column, because it may have as many rows as there are applicants.
@@ -86,7 +86,11 @@ export const describeVariables = async (
   // predicts little.
   for (const variable of variables)
     characteristics.push(
-      coarseBins(variable, await fineBands(sample, variable, algorithm), { people, algorithm: 1 }),
+      coarseBins(variable, await fineBands(sample, variable, algorithm), {
+        people,
+        algorithm: 1,
+        isWeighted: sample.isWeighted,
+      }),
     );
   return {
     card: { base: 0, characteristics: characteristics.map((each) => ({ ...each, weight: 0 })) },
@@ -104,7 +108,7 @@ export const fitScorecard = async (
   variables: readonly BinnedVariable[],
   algorithm: Algorithm = currentAlgorithm,
 ): Promise<FittedScorecard> => {
-  const context = { people: await effectivePeople(sample), algorithm };
+  const context = { people: await effectivePeople(sample), algorithm, isWeighted: sample.isWeighted };
   const candidates: Candidate[] = [];
   const chosen: BinnedCharacteristic[] = [];
   for (const variable of variables) {
@@ -115,7 +119,7 @@ export const fitScorecard = async (
     if (excluded === null) chosen.push(binned);
   }
   if (chosen.length === 0) return { card: { base: pointsOfOdds(0), characteristics: [] }, candidates };
-  const { card, regression } = combine(chosen, await groupByBins(sample, chosen));
+  const { card, regression } = combine(chosen, await groupByBins(sample, chosen), context.people);
   const isDropped = ({ variable, excluded }: Candidate): boolean =>
     excluded === null && !card.characteristics.some((each) => each.variable === variable);
   return {
@@ -125,10 +129,14 @@ export const fitScorecard = async (
   };
 };
 
-/** Fits the variables together, and drops those whose weight has the wrong sign. */
+/**
+ * Fits the variables together, and drops those whose weight has the wrong sign. The standard errors are those of the
+ * effective sample sizes, `people`, not of the weighted counts.
+ */
 const combine = (
   chosen: BinnedCharacteristic[],
   grouped: GroupedRows,
+  people: Band,
 ): { card: Scorecard; regression: Regression } => {
   let [kept, rows] = [chosen, grouped];
   let start: readonly number[] | undefined;
@@ -156,8 +164,11 @@ const combine = (
       }),
     };
     const nameOf = (at: number): string => kept[at]?.variable ?? '';
+    const counted = totalOf(kept[0]?.bins ?? []);
+    const designEffect =
+      expectedDivergence(2, people.good, people.bad) / expectedDivergence(2, counted.good, counted.bad);
     const regression = {
-      errors: Object.fromEntries(errors.map((error, at) => [nameOf(at), error])),
+      errors: Object.fromEntries(errors.map((error, at) => [nameOf(at), error * Math.sqrt(designEffect)])),
       correlations: correlationsOf(rows)
         .sort((one, next) => Math.abs(next.value) - Math.abs(one.value))
         .slice(0, maxCorrelations)

@@ -6,7 +6,7 @@ import {
   unknownPoints,
   type VariableKind,
 } from './scorecard.ts';
-import { fillerCodes, unseenKinds } from './unseen-numbers.ts';
+import { fillerCodes, plausibleRange, unseenKinds } from './unseen-numbers.ts';
 
 /**
  * Returns a SQL double with exactly this value. JavaScript's shortest decimal form parses back to the same
@@ -120,6 +120,21 @@ export const unknownSql = (characteristic: Binned): string => {
   const measured = characteristic.bins.map(isMeasured);
   const bin = (at: number): number => Number(!measured[at]);
   return `(${lookupSql(characteristic, { bin, rare: 0, unknown: 1, unseen: 1 })} = 1)`;
+};
+
+/** Returns a SQL condition that a number is far outside the training range. The SQL equivalent of `isOutOfRange`. */
+export const outOfRangeSql = (characteristic: Binned): string => {
+  const limits = plausibleRange(characteristic);
+  if (!limits) return 'false';
+
+  const value = valueSql(characteristic.variable, 'number');
+  const conditions = [
+    `${value} NOT BETWEEN ${doubleSql(limits.min)} AND ${doubleSql(limits.max)}`,
+    ...characteristic.bins.flatMap((bin) =>
+      'special' in bin ? `${value} <> ${doubleSql(bin.special)}` : [],
+    ),
+  ];
+  return `coalesce(${conditions.join(' AND ')}, false)`;
 };
 
 /** Whether a row has no value, as SQL. */

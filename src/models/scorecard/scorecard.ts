@@ -1,6 +1,6 @@
 import type { Algorithm } from './algorithm.ts';
 import { type Band, peopleOf } from './counts.ts';
-import { isOfUnseenKind } from './unseen-numbers.ts';
+import { isOfUnseenKind, plausibleRange } from './unseen-numbers.ts';
 
 export type VariableKind = 'number' | 'category';
 
@@ -48,6 +48,8 @@ export type Characteristic = {
    * scorecards from revisions 1 and 2 of the training algorithm.
    */
   readonly range?: readonly [min: number, max: number];
+  /** Whether a number far outside `range` refers the application to a person. */
+  readonly refersOutOfRange?: true;
   /**
    * Variant spellings, each with its category (null means missing). SQL needs them because it compares text
    * exactly.
@@ -118,6 +120,15 @@ export const isUnknown = (characteristic: Characteristic, value: Person[string])
   if (kind === 'number') return isOfUnseenKind(characteristic, Number(value));
   const text = String(value);
   return !namedCategories(characteristic).includes(text) && !rare.includes(text);
+};
+
+/** Whether a number, other than a special code, is far outside the training range. `outOfRangeSql` is the SQL equivalent. */
+export const isOutOfRange = (characteristic: Characteristic, value: Person[string]): boolean => {
+  const limits = plausibleRange(characteristic);
+  const bin = characteristic.bins[binOf(characteristic, value)];
+  if (!limits || !bin || !('upTo' in bin)) return false;
+
+  return Number(value) < limits.min || Number(value) > limits.max;
 };
 
 /**

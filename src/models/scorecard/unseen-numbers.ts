@@ -53,3 +53,12 @@ export const isOfUnseenKind = (characteristic: Ranged, value: number): boolean =
     (size > codesAbove && fillerCodes.includes(size))
   );
 };
+
+/** The training range, extended on each side by its own width. Undefined if the scorecard records no range. */
+export const plausibleRange = ({ range }: Ranged): { min: number; max: number } | undefined => {
+  if (!range) return undefined;
+
+  const [min, max] = range;
+  const width = max - min || Math.abs(max);
+  return { min: min - width, max: max + width };
+};

@@ -15,6 +15,8 @@ export type Population = {
   readonly scores: readonly { readonly upTo: number | null; readonly people: number }[];
   /** The number of applicants in each bin of each variable, in scorecard order. */
   readonly bins: Readonly<Record<string, readonly number[]>>;
+  /** The effective sample size, if the counts are weighted. */
+  readonly size?: number;
 };
 
 /** Exactly the data needed to make a decision. A version's id is the hash of this object's canonical JSON. */

@@ -69,8 +69,8 @@ export const calibrateVersion = async (
   const usable = backtestFrom === undefined ? isFresh : `${isFresh} AND _mes < ${dateSql(backtestFrom)}`;
   const rows = await allRows(
     session.connection,
-    `SELECT _mes::VARCHAR AS month, ${score} AS score, coalesce(sum(_peso) FILTER (NOT _mau), 0)::BIGINT AS good,
-       coalesce(sum(_peso) FILTER (_mau), 0)::BIGINT AS bad, count(*) AS people, sum(_peso * _peso)::BIGINT AS squares
+    `SELECT _mes::VARCHAR AS month, ${score} AS score, coalesce(sum(_peso) FILTER (NOT _mau), 0)::DOUBLE AS good,
+       coalesce(sum(_peso) FILTER (_mau), 0)::DOUBLE AS bad, count(*) AS people, sum(_peso * _peso)::DOUBLE AS squares
      FROM ${maturedSql} WHERE ${usable} AND _mes >= (SELECT max(_mes) - INTERVAL 5 MONTH FROM ${maturedSql} WHERE ${usable})
      GROUP BY 1, 2 ORDER BY 1, 2`,
   );

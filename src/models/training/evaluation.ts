@@ -21,6 +21,8 @@ export type CutOff = {
   readonly approvalRate: number;
   readonly defaultRate: number;
   readonly probability?: number;
+  /** The share of the approved applicants who did default. Absent in versions trained before release 0.6. */
+  readonly observedDefaultRate?: number;
 };
 
 /**
@@ -70,6 +72,8 @@ export type Evaluation = {
   readonly people: number;
   readonly bad: number;
   readonly unripe: number;
+  /** The default rate under the definition's `weight`, if it has one. The three counts above are of rows. */
+  readonly weightedDefaultRate?: number;
   readonly auc: number | null;
   readonly aucError: number | null;
   readonly ks: number | null;
@@ -118,8 +122,8 @@ const freshCells = async (
   const isFresh = versions.flatMap((version) => version?.isFresh ?? []).join(' AND ');
   const rows = await allRows(
     session.connection,
-    `SELECT ${first.score} AS um, ${second?.score ?? '0'} AS outro, _mau, sum(_peso)::BIGINT AS peso,
-       sum(_peso * _peso)::BIGINT AS quadrados FROM ${maturedSql} WHERE ${isFresh} AND ${where} GROUP BY ALL ORDER BY ALL`,
+    `SELECT ${first.score} AS um, ${second?.score ?? '0'} AS outro, _mau, sum(_peso)::DOUBLE AS peso,
+       sum(_peso * _peso)::DOUBLE AS quadrados FROM ${maturedSql} WHERE ${isFresh} AND ${where} GROUP BY ALL ORDER BY ALL`,
   );
   return rows.map((row) => ({
     scores: [Number(row['um']), Number(row['outro'])],
@@ -148,13 +152,21 @@ export const sampleFigures = async (
   };
 };
 
-/** The scores of two versions on the same applicants of the newest matured months, on whom neither was trained. */
+/**
+ * The scores of two versions on the same applicants of the newest matured months, on whom neither was trained. Each
+ * version's hold-out is found by today's keys; `isUnseen` excludes the training rows whose keys have changed.
+ */
 export const comparisonCells = async (
   deps: PeopleDeps,
   champion: Artefact,
   other: Artefact,
+  isUnseen = 'true',
 ): Promise<Cell[]> =>
-  freshCells(deps, [await scoresOf(deps, champion), await scoresOf(deps, other)], newestMaturedSql);
+  freshCells(
+    deps,
+    [await scoresOf(deps, champion), await scoresOf(deps, other)],
+    `${newestMaturedSql} AND ${isUnseen}`,
+  );
 
 /** Lists candidate cut-offs every ten points, for approval rates between 5 % and 95 %. */
 const cutOffsOf = (bands: readonly ScoredBand[], calibration: Calibration): CutOff[] => {
@@ -171,6 +183,7 @@ const cutOffsOf = (bands: readonly ScoredBand[], calibration: Calibration): CutO
       score,
       approvalRate,
       defaultRate: defaults / count,
+      observedDefaultRate: totalOf(approved).bad / count,
       probability: probabilityOf(calibration, score),
     });
   }

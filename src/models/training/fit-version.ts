@@ -34,16 +34,20 @@ const exclusionText: Record<Exclusion, string> = {
  */
 const countOutcomes = async (
   { session }: PeopleDeps,
-  { months }: ModelDeclaration,
-): Promise<Pick<Evaluation, 'people' | 'bad' | 'unripe' | 'blind'>> => {
+  { months, weight }: ModelDeclaration,
+): Promise<Pick<Evaluation, 'people' | 'bad' | 'unripe' | 'blind' | 'weightedDefaultRate'>> => {
   const [row] = await allRows(
     session.connection,
     `SELECT count(*) FILTER (_resultado = 'bom') AS bons, count(*) FILTER (_resultado = 'mau') AS maus,
        count(*) FILTER (_resultado = 'imaturo') AS imaturos,
+       sum(_amostra) FILTER (_mau)::DOUBLE / sum(_amostra) FILTER (_resultado IN ('bom', 'mau'))::DOUBLE AS taxa,
        bool_or(NOT _aprovada) AND NOT bool_or(_explorada AND _resultado IS NOT NULL) AS cego FROM ${people}`,
   );
   const [good, bad, unripe] = [row?.['bons'], row?.['maus'], row?.['imaturos']].map(Number);
-  if (good && bad) return { people: good + bad, bad, unripe: unripe ?? 0, blind: row?.['cego'] === true };
+  const weighted = weight === undefined ? {} : { weightedDefaultRate: Number(row?.['taxa']) };
+  if (good && bad)
+    return { people: good + bad, bad, unripe: unripe ?? 0, blind: row?.['cego'] === true, ...weighted };
+
   throw new ExpectedError(
     `expected good and bad outcomes to train on, found ${good} good, ${bad} bad and ${unripe} immature ones: an outcome matures ${months} months after its contract`,
     1,
@@ -71,6 +75,7 @@ const withPolicies = (card: Scorecard, { variables }: ModelDeclaration, algorith
     ...each,
     unknown: variables[each.variable]?.unknown ?? 'refer',
     ...(algorithm > 3 && { algorithm }),
+    ...(variables[each.variable]?.outOfRange === 'refer' && { refersOutOfRange: true }),
   })),
 });
 
@@ -119,6 +124,7 @@ export const fitVersion = async (
   const sample = {
     connection: deps.session.connection,
     relation: `(FROM ${maturedSql} WHERE NOT _retida${inTime})`,
+    isWeighted: declaration.weight !== undefined,
   };
   // Sort the variables by name, so that their order in the definition does not affect the result.
   const variables = inputsOf(declaration).sort((one, next) => (one.name < next.name ? -1 : 1));

@@ -3,7 +3,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows } from '../../platform/duckdb/session.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { inputsOf, type ModelDeclaration } from '../definition/declaration.ts';
-import type { Sample } from '../scorecard/fine-bands.ts';
+import { quantilesSql, type Sample } from '../scorecard/fine-bands.ts';
 import { type OnnxModel, onnxInputNames } from '../scorecard/onnx.ts';
 import { valueSql } from '../scorecard/score-sql.ts';
 import type { Person } from '../scorecard/scorecard.ts';
@@ -58,15 +58,15 @@ export const importedModelOf = ({ onnx }: Artefact): ImportedModel | undefined =
 /**
  * Returns the query for a variable's typical value: the median of a number, or the most frequent category.
  */
-const usualSql = (variable: string, kind: 'number' | 'category', relation: string): string => {
+const usualSql = (variable: string, kind: 'number' | 'category', sample: Sample): string => {
   const value = valueSql(variable, kind);
   return kind === 'number'
-    ? `SELECT quantile_disc(${value}, 0.5) AS usual FROM ${relation}`
-    : `SELECT ${value} AS usual FROM ${relation} WHERE ${value} IS NOT NULL GROUP BY 1 ORDER BY count(*) DESC, 1 LIMIT 1`;
+    ? `SELECT quantis[1] AS usual FROM (${quantilesSql(sample, value, [0.5])})`
+    : `SELECT ${value} AS usual FROM ${sample.relation} WHERE ${value} IS NOT NULL GROUP BY 1 ORDER BY sum(_amostra) DESC, 1 LIMIT 1`;
 };
 
 export const describeOnnx = async (
-  { connection, relation }: Sample,
+  sample: Sample,
   { onnx, variables }: Pick<ModelDeclaration, 'onnx' | 'variables'>,
   imported: ImportedModel,
 ): Promise<OnnxModel> => {
@@ -76,7 +76,7 @@ export const describeOnnx = async (
   }));
   const usual: Record<string, Person[string]> = {};
   for (const { variable, kind } of inputs) {
-    const [row] = await allRows(connection, usualSql(variable, kind, relation));
+    const [row] = await allRows(sample.connection, usualSql(variable, kind, sample));
     usual[variable] = (row?.['usual'] ?? null) as Person[string];
   }
   return { file: imported.file, inputs, usual, learnedUntil: onnx?.learnedUntil ?? '' };

@@ -156,16 +156,16 @@ const readSources = async (
   declaration: ModelDeclaration,
   options: { snapshots: Snapshots; signal: AbortSignal | undefined },
 ): Promise<[applications: QueryResult, contracts: QueryResult]> => {
-  const { area, applications, contracts, customer, features = [] } = declaration;
+  const { area, applications, contracts, customer, weight = [], features = [] } = declaration;
   const read = async (part: string, sql: string, needed: readonly string[]): Promise<QueryResult> => {
     const result = await readQuery(deps, { part, sql, area }, options);
     requireColumns(part, result.columns, needed);
     if (result.columns.has('proposta_id')) await requireOnce(deps.session, part, result.relation);
     return result;
   };
-  const own = [...new Set([...Object.keys(declaration.variables), ...groupsOf(declaration)])].filter(
-    (name) => !featureNames(features).includes(name),
-  );
+  const own = [
+    ...new Set([...Object.keys(declaration.variables), ...groupsOf(declaration), weight].flat()),
+  ].filter((name) => !featureNames(features).includes(name));
   const readApplications = async (needed: readonly string[]): Promise<QueryResult> => {
     const part = 'applications';
     if (customer === undefined) return read(part, applications, needed);
@@ -243,7 +243,36 @@ const inLocalTime = async (
   };
 };
 
+/**
+ * Returns SQL for a row's sampling weight, which is 1 if it has none. Only the ratios of weights matter, so they are
+ * scaled until none is below 1. They are decimals, whose sums do not depend on the order of the rows, and have four
+ * significant digits, because binning counts each distinct weight separately.
+ */
+const samplingWeightSql = ({ weight }: ModelDeclaration): string => {
+  if (weight === undefined) return '1::BIGINT';
+
+  const given = `CAST(${quoteName(weight)} AS DOUBLE)`;
+  const scaled = `${given} / least(1, min(${given}) OVER ())`;
+  return `CAST(CASE WHEN ${given} IS NULL THEN 1 ELSE round(${scaled}, 3 - CAST(floor(log10(${scaled})) AS INTEGER)) END AS DECIMAL(24, 3))`;
+};
+
+/** @throws ExpectedError if a sampling weight is not a positive number */
+const requireWeights = async ({ connection }: DuckSession, relation: string, name: string): Promise<void> => {
+  const [column, value] = [quoteName(name), `TRY_CAST(${quoteName(name)} AS DOUBLE)`];
+  const [wrong] = await allRows(
+    connection,
+    `SELECT ${column}::VARCHAR AS peso FROM ${relation}
+     WHERE ${column} IS NOT NULL AND NOT coalesce(${value} > 0 AND isfinite(${value}), false) ORDER BY 1 LIMIT 1`,
+  );
+  if (wrong)
+    throw new ExpectedError(
+      `applications: expected the weight ${name} to be a number above 0, found ${wrong['peso']}. Correct those rows, or exclude them with WHERE.`,
+    );
+};
+
 type GatherOptions = {
+  /** The table to create. Default: `pessoas`. */
+  readonly into?: string;
   /** The revision of the training algorithm. Revisions 1 and 2 use UTC days instead of São Paulo's. */
   readonly algorithm?: Algorithm | undefined;
   /**
@@ -257,8 +286,9 @@ type GatherOptions = {
 /**
  * Creates the DuckDB table `pessoas`, with one row per application: `_chave` (id), `_mes` (month), `_valor`
  * (amount), `_aprovada` (approved), `_explorada` (approved below the cut-off for exploration), `_resultado`
- * (outcome; null without a contract), `_mau` (defaulted), `_peso` (how many refused applicants an explored
- * one stands for), `_retorno` (profit or loss), `_retida`, and the variables and groups under their names.
+ * (outcome; null without a contract), `_mau` (defaulted), `_amostra` (the sampling weight), `_peso` (that, times the
+ * refused applicants that an explored one stands for), `_retorno` (profit or loss), `_retida`, and the variables and
+ * groups under their names.
  * `_retida` marks the hold-out, 30 % by the hash of the id: no scorecard is trained on it, so all versions
  * can be compared on it.
  * @throws ExpectedError if a column is personal or missing, an id is repeated, or the SQL is invalid
@@ -267,7 +297,7 @@ export const gatherPeople = async (
   deps: PeopleDeps,
   declaration: ModelDeclaration,
   { asOf, snapshots }: TrainingAsOf,
-  { rivals = [], algorithm = currentAlgorithm, signal }: GatherOptions = {},
+  { into = people, rivals = [], algorithm = currentAlgorithm, signal }: GatherOptions = {},
 ): Promise<void> => {
   const { session } = deps;
   const features = [...(declaration.features ?? []), ...rivals.flatMap(rivalFeatures)];
@@ -282,6 +312,8 @@ export const gatherPeople = async (
       await inLocalTime(session, contractRows),
     ];
   requireExactCategories(declaration, applicationRows.columns);
+  if (declaration.weight) await requireWeights(session, applicationRows.relation, declaration.weight);
+
   const optional = ({ columns }: QueryResult, name: string): string => (columns.has(name) ? name : 'NULL');
   const values = new Map([
     ...inputsOf(declaration).map(({ name, kind }) => [name, valueSql(name, kind)] as const),
@@ -299,7 +331,7 @@ export const gatherPeople = async (
   }
   const own = [...values].map(([name, sql]) => `${sql} AS ${quoteName(name)}`);
   const day = `DATE ${quoteText(asOf)}`;
-  await session.connection.run(`CREATE OR REPLACE TABLE ${people} AS
+  await session.connection.run(`CREATE OR REPLACE TABLE ${into} AS
     WITH contratos AS (
       SELECT CAST(proposta_id AS VARCHAR) AS _chave, ${outcomeSql({ ...declaration, asOf })} AS _resultado,
         CAST(${optional(contractRows, 'resultado')} AS DOUBLE) AS _retorno
@@ -308,12 +340,13 @@ export const gatherPeople = async (
       SELECT CAST(proposta_id AS VARCHAR) AS _chave, CAST(date_trunc('month', data_proposta) AS DATE) AS _mes,
         CAST(${optional(applicationRows, 'valor')} AS DOUBLE) AS _valor,
         CAST(${optional(applicationRows, 'aprovada')} AS BOOLEAN) AS _decidida,
-        coalesce(CAST(${optional(applicationRows, 'propensao')} AS DOUBLE), 1) AS _propensao, ${own.join(', ')}
+        coalesce(CAST(${optional(applicationRows, 'propensao')} AS DOUBLE), 1) AS _propensao,
+        ${samplingWeightSql(declaration)} AS _amostra, ${own.join(', ')}
       FROM ${applicationRows.relation} WHERE CAST(data_proposta AS DATE) <= ${day}
     )
     SELECT propostas.* EXCLUDE (_decidida, _propensao), _resultado, _retorno, _resultado = 'mau' AS _mau,
       coalesce(_decidida, _resultado IS NOT NULL) AS _aprovada, _propensao < 1 AS _explorada,
-      CASE WHEN _resultado IS NULL THEN 1 WHEN _propensao > 0 AND _propensao <= 1 THEN CAST(round(1 / _propensao) AS BIGINT)
+      _amostra * CASE WHEN _resultado IS NULL THEN 1 WHEN _propensao > 0 AND _propensao <= 1 THEN CAST(round(1 / _propensao) AS BIGINT)
         ELSE error('applications: expected propensao above 0 and at most 1, found ' || _propensao) END AS _peso,
       md5_number_lower(_chave) % 100 < 30 AS _retida
     FROM propostas LEFT JOIN contratos USING (_chave)`);

@@ -1,10 +1,19 @@
 import { allRows } from '../../platform/duckdb/session.ts';
-import { sum } from '../scorecard/counts.ts';
+import { effectiveSize, sum } from '../scorecard/counts.ts';
 import { binSql } from '../scorecard/score-sql.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';
 import type { Population } from './artefact.ts';
 import { maturedSql, type PeopleDeps, people } from './people.ts';
 import type { Scores } from './scores.ts';
+
+/** The effective sample size of a relation with the sampling weight `_amostra`. */
+export const effectiveSizeOf = async ({ session }: PeopleDeps, relation: string): Promise<number> => {
+  const [row] = await allRows(
+    session.connection,
+    `SELECT sum(_amostra)::DOUBLE AS pesos, sum(_amostra * _amostra)::DOUBLE AS quadrados FROM ${relation}`,
+  );
+  return effectiveSize(Number(row?.['pesos']), Number(row?.['quadrados']));
+};
 
 /**
  * Counts the applicants in each bin of each variable, in scorecard order. An extra last entry counts unseen
@@ -19,7 +28,7 @@ export const countBins = async (
     characteristics.map(({ variable, bins }) => [variable, new Array<number>(bins.length + 1).fill(0)]),
   );
   const each = characteristics.map(
-    (one, at) => `SELECT ${at} AS variavel, ${binSql(one)} AS faixa, count(*) AS pessoas
+    (one, at) => `SELECT ${at} AS variavel, ${binSql(one)} AS faixa, sum(_amostra)::DOUBLE AS pessoas
        FROM ${relation} GROUP BY 2`,
   );
   for (const { variavel, faixa, pessoas } of await allRows(session.connection, each.join(' UNION ALL '))) {
@@ -37,7 +46,7 @@ const tenBands = (scores: readonly { score: number; people: number }[]): Populat
   for (const { score, people: count } of scores) {
     inBand += count;
     passed += count;
-    if (passed < ((bands.length + 1) * total) / 10) continue;
+    if (passed < ((bands.length + 1) * total) / 10 && score !== scores.at(-1)?.score) continue;
     bands.push({ upTo: score, people: inBand });
     inBand = 0;
   }
@@ -52,13 +61,15 @@ export const describePopulation = async (deps: PeopleDeps, { score, card }: Scor
   const learnedFrom = `_mes <= (SELECT max(_mes) FROM ${maturedSql})`;
   const rows = await allRows(
     deps.session.connection,
-    `SELECT ${score} AS score, count(*) AS people FROM ${people} WHERE ${learnedFrom} GROUP BY 1 ORDER BY 1`,
+    `SELECT ${score} AS score, sum(_amostra)::DOUBLE AS people FROM ${people} WHERE ${learnedFrom} GROUP BY 1 ORDER BY 1`,
   );
   const bins = [...(await countBins(deps, card, `(FROM ${people} WHERE ${learnedFrom})`))].map(
     ([variable, counts]) => [variable, counts.slice(0, -1)],
   );
-  return {
-    scores: tenBands(rows.map((row) => ({ score: Number(row['score']), people: Number(row['people']) }))),
-    bins: Object.fromEntries(bins),
-  };
+  const scores = tenBands(
+    rows.map((row) => ({ score: Number(row['score']), people: Number(row['people']) })),
+  );
+  const size = await effectiveSizeOf(deps, `(FROM ${people} WHERE ${learnedFrom})`);
+  const isWeighted = size !== sum(scores.map((band) => band.people));
+  return { scores, bins: Object.fromEntries(bins), ...(isWeighted && { size }) };
 };

@@ -84,6 +84,8 @@ export type Query = Rights & { readonly part: string; readonly sql: string };
 export type QueryOptions = {
   readonly snapshots?: Readonly<Record<string, string>>;
   readonly parameters?: readonly string[];
+  /** Whether the query may read this machine's files. Only for SQL that was typed at the command line. */
+  readonly localFiles?: boolean;
   readonly signal?: AbortSignal | undefined;
 };
 

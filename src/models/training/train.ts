@@ -21,8 +21,10 @@ import { addChallenger, currentRoles, lockRoles, promote, type Role } from '../v
 import {
   listVersions,
   loadArtefact,
+  loadTrained,
   readProvenance,
   storeVersion,
+  type TrainedVersion,
   type Version,
 } from '../versions/versions.ts';
 import type { Artefact } from './artefact.ts';
@@ -55,33 +57,35 @@ const recentVersions = 3;
 /** Compares a new version with the champion, and with the newest versions whose variables the definition still has. */
 const compareWithOthers = async (
   deps: TrainDeps,
-  { artefact }: FittedVersion,
-  { declaration, moment }: { declaration: ModelDeclaration; moment: TrainingAsOf },
+  trained: TrainedVersion,
   champion: number | undefined,
+  signal: AbortSignal,
 ): Promise<Map<number, Pairing>> => {
   const { pool } = deps;
-  const { model } = artefact;
+  const { declaration, moment } = trained;
+  const { model } = trained.artefact;
   const isGathered = ({ card }: Artefact): boolean =>
     card.characteristics.every(({ variable, kind }) =>
       inputsOf(declaration).some((each) => each.name === variable && each.kind === kind),
     );
   const pairings = new Map<number, Pairing>();
   for (const { number } of (await listVersions(pool, model)).slice(0, recentVersions)) {
-    const other = asRival(await loadArtefact(pool, model, number), declaration);
-    if (number !== champion && !other.onnx && isGathered(other))
-      pairings.set(number, await pairVersions(deps, other, artefact));
+    const other = await loadTrained(pool, model, number);
+    if (number !== champion && !other.artefact.onnx && isGathered(asRival(other.artefact, declaration)))
+      pairings.set(number, await pairVersions(deps, other, trained, signal));
   }
   if (champion === undefined) return pairings;
-  const stored = await loadArtefact(pool, model, champion);
-  const other = asRival(stored, declaration);
+
+  const stored = await loadTrained(pool, model, champion);
+  const other = asRival(stored.artefact, declaration);
   try {
     if (!isGathered(other)) await gatherPeople(deps, declaration, moment, { rivals: [other] });
   } catch (error) {
     // A champion whose feature table is gone must stay replaceable. The gate objects to the missing comparison.
-    if (other === stored || !(error instanceof ExpectedError)) throw error;
+    if (other === stored.artefact || !(error instanceof ExpectedError)) throw error;
     return pairings;
   }
-  return pairings.set(champion, await pairVersions(deps, other, artefact));
+  return pairings.set(champion, await pairVersions(deps, stored, trained, signal));
 };
 
 /**
@@ -181,7 +185,8 @@ export const trainModel = (
         : fitAnew(deps, day, declaration, run.signal));
       const { champion } = await currentRoles(pool, model);
       const validation = await validate(deps, declaration, await scoresOf(deps, fitted.artefact));
-      const pairings = await compareWithOthers(deps, fitted, { declaration, moment }, champion);
+      const trained = { artefact: fitted.artefact, declaration, moment };
+      const pairings = await compareWithOthers(deps, trained, champion, run.signal);
       const objections = objectionsTo({
         isAutomatic: declaration.promote === 'gate' && !rewords,
         artefact: await withInheritedCutOff(pool, fitted.artefact, champion),

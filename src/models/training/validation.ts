@@ -10,7 +10,12 @@ import type { Scores } from './scores.ts';
  * The counts of the applicants who share a score. `good` and `bad` count, with sampling weights, the matured
  * outcomes outside the training data; `squares` is the sum of their squared weights.
  */
-export type ScoreCount = ScoredBand & { readonly applications: number; readonly squares: number };
+export type ScoreCount = ScoredBand & {
+  readonly applications: number;
+  readonly squares: number;
+  /** The sum of the applications' squared sampling weights. Absent before release 0.6, which had no such weights. */
+  readonly applicationSquares?: number;
+};
 
 export type Segment = { readonly name: string | null; readonly scores: readonly ScoreCount[] };
 
@@ -34,10 +39,11 @@ const segmentsBy = async (
 ): Promise<Segment[]> => {
   const rows = await allRows(
     session.connection,
-    `SELECT ${key} AS nome, ${score} AS score, count(*) AS applications,
-       coalesce(sum(_peso) FILTER (${isFresh} AND _resultado = 'bom'), 0)::BIGINT AS good,
-       coalesce(sum(_peso) FILTER (${isFresh} AND _resultado = 'mau'), 0)::BIGINT AS bad,
-       coalesce(sum(_peso * _peso) FILTER (${isFresh} AND _resultado IN ('bom', 'mau')), 0)::BIGINT AS squares
+    `SELECT ${key} AS nome, ${score} AS score, sum(_amostra)::DOUBLE AS applications,
+       sum(_amostra * _amostra)::DOUBLE AS application_squares,
+       coalesce(sum(_peso) FILTER (${isFresh} AND _resultado = 'bom'), 0)::DOUBLE AS good,
+       coalesce(sum(_peso) FILTER (${isFresh} AND _resultado = 'mau'), 0)::DOUBLE AS bad,
+       coalesce(sum(_peso * _peso) FILTER (${isFresh} AND _resultado IN ('bom', 'mau')), 0)::DOUBLE AS squares
      FROM ${relation} GROUP BY 1, 2 ORDER BY 1, 2`,
   );
   return [...Map.groupBy(rows, (row) => row['nome'] as string | null)].map(([name, some]) => ({
@@ -48,6 +54,7 @@ const segmentsBy = async (
       good: Number(row['good']),
       bad: Number(row['bad']),
       squares: Number(row['squares']),
+      applicationSquares: Number(row['application_squares']),
     })),
   }));
 };

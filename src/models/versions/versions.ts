@@ -102,11 +102,12 @@ export const storeVersion = async (
 const plain = ({ checked: _, ...declaration }: ModelDeclaration & { checked?: true }): unknown =>
   JSON.parse(JSON.stringify(declaration));
 
-/** Reads the definition, as-of date and snapshots that a version was trained with. */
-export const readProvenance = async (
-  db: Db,
-  { model, number, asOf }: Version,
-): Promise<{ declaration: ModelDeclaration; moment: TrainingAsOf }> => {
+/** The definition, as-of date and snapshots that a version was trained with. */
+export type Provenance = { readonly declaration: ModelDeclaration; readonly moment: TrainingAsOf };
+
+export type TrainedVersion = Provenance & { readonly artefact: Artefact };
+
+export const readProvenance = async (db: Db, { model, number, asOf }: Version): Promise<Provenance> => {
   const { rows } = await db.query<{ declaration: string; snapshots: Record<string, string> }>(
     'SELECT declaration, snapshots FROM model_versions WHERE model = $1 AND number = $2',
     [model, number],
@@ -116,6 +117,12 @@ export const readProvenance = async (
   const declaration = declarationSchema.parse(JSON.parse(row.declaration));
   return { declaration, moment: { asOf, snapshots: row.snapshots } };
 };
+
+/** Reads a version's artefact and what it was trained with. */
+export const loadTrained = async (db: Db, model: string, number: number): Promise<TrainedVersion> => ({
+  ...(await readProvenance(db, await findVersion(db, model, String(number)))),
+  artefact: await loadArtefact(db, model, number),
+});
 
 /**
  * The artefact cache. Versions are immutable, so entries never go stale. It is keyed by database, because a

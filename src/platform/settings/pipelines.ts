@@ -8,7 +8,10 @@ export const pipelinesTopic = {
       about: 'Folder with your own pipeline files, loaded in addition to the built-in ones.',
       schema: z.string().optional(),
     },
-    LASTRO_MODELS: { about: 'Folder with credit model definitions.', schema: z.string().optional() },
+    LASTRO_MODELS: {
+      about: 'Folder with credit model definitions. If unset, those in `./models` are read.',
+      schema: z.string().optional(),
+    },
     PIPELINE_CONCURRENCY: {
       about: 'Number of pipelines that a worker process runs concurrently.',
       schema: count(1, 16).default(2),

@@ -1,0 +1,70 @@
+import { ExpectedError } from '../../platform/cli/errors.ts';
+import { asRival } from '../features/rivals.ts';
+import { unseenRows } from '../gate/unseen-rows.ts';
+import { bandsOfCells, type Cell, compareScores } from '../scorecard/compare.ts';
+import { ks, peopleOf, sum, totalOf } from '../scorecard/counts.ts';
+import { comparisonCells } from '../training/evaluation.ts';
+import { currentSnapshots, gatherPeople, type PeopleDeps } from '../training/people.ts';
+import type { TrainedVersion } from '../versions/versions.ts';
+import type { Report, Side } from './report.ts';
+
+type Contest = {
+  readonly champion: TrainedVersion;
+  readonly challenger: TrainedVersion;
+  readonly asOf: string;
+};
+
+/** Scores today's applications, as the challenger's definition selects them, with both versions. */
+const scoreBoth = async (
+  deps: PeopleDeps,
+  { champion, challenger, asOf }: Contest,
+  signal: AbortSignal,
+): Promise<Cell[]> => {
+  const { declaration, artefact } = challenger;
+  const rival = asRival(champion.artefact, declaration);
+  const features = [...(declaration.features ?? []), ...(rival.features ?? [])];
+  const moment = { asOf, snapshots: await currentSnapshots(deps, { ...declaration, features }) };
+  await gatherPeople(deps, declaration, moment, {
+    rivals: [rival],
+    algorithm: artefact.algorithm ?? 1,
+    signal,
+  });
+
+  const { isUnseen } = await unseenRows(deps, champion, { declaration, moment }, signal);
+  return comparisonCells(deps, rival, artefact, isUnseen);
+};
+
+/**
+ * Compares the challenger with the champion on today's applications that neither was trained on. Returns null if there
+ * are none, or if the challenger's definition no longer fits its tables, which must not stop the champion's monitoring.
+ */
+export const compareChallenger = async (
+  deps: PeopleDeps,
+  contest: Contest,
+  signal: AbortSignal,
+): Promise<Report['comparison']> => {
+  const cells = await scoreBoth(deps, contest, signal).catch((error: unknown) => {
+    if (error instanceof ExpectedError && !signal.aborted) return [];
+    throw error;
+  });
+  const compared = compareScores(cells);
+  if (!compared) return null;
+
+  const side = (which: 0 | 1, { artefact }: TrainedVersion): Side => {
+    const bands = bandsOfCells(cells, which);
+    const approved = totalOf(bands.filter(({ score }) => score >= artefact.approve.from));
+    const count = peopleOf(approved);
+    return {
+      auc: compared.auc[which],
+      ks: ks(bands) ?? 0,
+      approvalRate: count / peopleOf(totalOf(bands)),
+      defaultRate: count === 0 ? null : approved.bad / count,
+    };
+  };
+  return {
+    people: Math.round(sum(cells.map(({ weight }) => weight))),
+    champion: side(0, contest.champion),
+    challenger: side(1, contest.challenger),
+    error: compared.error,
+  };
+};
