@@ -79,35 +79,46 @@ const referencesAt = (nodes: readonly Node[], at: number): Partial<DeclaredConst
 const nameBefore = (nodes: readonly Node[], at: number): string | undefined =>
   isWord(nodes[at - 2], 'constraint') ? unquoted(sourceText(nodes[at - 1] ?? missing)) : undefined;
 
+const keywords = ['primary', 'unique', 'check', 'foreign'];
+
+/** Whether one comma-separated element of a table definition starts with a constraint rather than a column. */
+const isConstraint = (part: readonly Node[]): boolean =>
+  isWord(part[isWord(part[0], 'constraint') ? 2 : 0], ...keywords);
+
+/** Whether a constraint begins at index `at`. A foreign key in a column definition may begin with REFERENCES. */
+const beginsConstraint = (nodes: readonly Node[], at: number): boolean =>
+  isWord(nodes[at], ...keywords) ||
+  (isWord(nodes[at], 'references') &&
+    !nodes.slice(Math.max(0, at - 3), at).some((node) => isWord(node, 'foreign')));
+
 /**
- * Parses one comma-separated element of a table definition as a constraint. Returns undefined if it declares
- * a column.
+ * Returns the constraints in one comma-separated element of a table definition. SQL Server needs no comma before a table
+ * constraint, so one with a list of columns is on those; only one without is on the element's own `column`.
  */
-const constraintOf = (part: readonly Node[]): DeclaredConstraint | undefined => {
-  const named = isWord(part[0], 'constraint');
-  const name = named ? unquoted(sourceText(part[1] ?? missing)) : undefined;
-  const nodes = named ? part.slice(2) : part;
-  const group = nodes.find(({ kind }) => kind === 'group');
-  if (isWord(nodes[0], 'primary')) return { name, kind: 'primary key', columns: namesIn(group) };
-  if (isWord(nodes[0], 'unique')) return { name, kind: 'unique', columns: namesIn(group) };
-  if (isWord(nodes[0], 'check')) return { name, kind: 'check', columns: [], check: inner(group) };
-  if (!isWord(nodes[0], 'foreign')) return undefined;
-  const at = nodes.findIndex((node) => isWord(node, 'references'));
-  return { name, kind: 'foreign key', columns: namesIn(group), ...referencesAt(nodes, at + 1) };
+const constraintsOf = (part: readonly Node[], column?: string): DeclaredConstraint[] => {
+  const starts = [...part.keys()].filter((at) => beginsConstraint(part, at));
+
+  return starts.map((start, at): DeclaredConstraint => {
+    const name = nameBefore(part, start);
+    const nodes = part.slice(start, starts[at + 1]);
+    if (isWord(nodes[0], 'check'))
+      return { name, kind: 'check', columns: [], check: inner(nodes.find(({ kind }) => kind === 'group')) };
+
+    const list = nodes.find((node) => !isWord(node, ...keywords, 'key', 'clustered', 'nonclustered', 'hash'));
+    const columns = list?.kind === 'group' || column === undefined ? namesIn(list) : [column];
+    if (isWord(nodes[0], 'primary')) return { name, kind: 'primary key', columns };
+    if (isWord(nodes[0], 'unique')) return { name, kind: 'unique', columns };
+
+    const references = nodes.findIndex((node) => isWord(node, 'references'));
+    return { name, kind: 'foreign key', columns, ...referencesAt(nodes, references + 1) };
+  });
 };
 
-/** Returns the constraints declared inline in a column definition. */
-const ownConstraints = (column: string, nodes: readonly Node[]): DeclaredConstraint[] =>
-  nodes.flatMap((node, at): DeclaredConstraint[] => {
-    const named = nameBefore(nodes, isWord(nodes[at - 2], 'foreign') ? at - 2 : at);
-    if (isWord(node, 'primary')) return [{ name: named, kind: 'primary key', columns: [column] }];
-    if (isWord(node, 'unique')) return [{ name: named, kind: 'unique', columns: [column] }];
-    if (isWord(node, 'check'))
-      return [{ name: named, kind: 'check', columns: [], check: inner(nodes[at + 1]) }];
-    if (isWord(node, 'references'))
-      return [{ name: named, kind: 'foreign key', columns: [column], ...referencesAt(nodes, at + 1) }];
-    return [];
-  });
+const isInPrimaryKey = (constraints: readonly DeclaredConstraint[], column: string): boolean =>
+  constraints.some(
+    ({ kind, columns }) =>
+      kind === 'primary key' && columns.some((name) => name.toLowerCase() === column.toLowerCase()),
+  );
 
 /** Returns a column's DEFAULT expression, which ends where the next column option begins. */
 const valueAt = (nodes: readonly Node[], start: number): string => {
@@ -160,9 +171,9 @@ const columnOf = (part: readonly Node[]): { column: DeclaredColumn; constraints:
   const size = sizes?.kind === 'group' && base !== 'xml' ? sourceText(sizes) : '';
   const identity = after('identity');
   const [seed = '1', increment = '1'] = identity?.kind === 'group' ? inner(identity).split(/\s*,\s*/) : [];
-  const at = part.findIndex((node) => isWord(node, 'default'));
-  const constraints = ownConstraints(name, part);
-  const isKey = constraints.some(({ kind }) => kind === 'primary key');
+  const at = part.findIndex((node, index) => isWord(node, 'default') && !isWord(part[index - 1], 'set'));
+  const constraints = constraintsOf(part, name);
+  const isKey = isInPrimaryKey(constraints, name);
   return {
     column: {
       name,
@@ -194,23 +205,21 @@ export const parseCreateTable = (statement: string): DeclaredTable => {
   for (const part of parts.filter(
     (each) => each.length > 0 && !(isWord(each[0], 'period') && isWord(each[1], 'for')),
   )) {
-    const constraint = constraintOf(part);
-    if (constraint) {
-      constraints.push(constraint);
+    if (isConstraint(part)) {
+      constraints.push(...constraintsOf(part));
       continue;
     }
     const own = columnOf(part);
     columns.push(own.column);
     constraints.push(...own.constraints);
   }
-  const keys = new Set(
-    constraints.filter(({ kind }) => kind === 'primary key').flatMap((each) => each.columns),
-  );
   const [, history] = /history_table\s*=\s*([^\s,)]+)/i.exec(statement) ?? [];
   return {
     path,
     history: history === undefined ? undefined : pathAt(treeOf(history), 0).path,
-    columns: columns.map((column) => (keys.has(column.name) ? { ...column, nullable: false } : column)),
+    columns: columns.map((column) =>
+      isInPrimaryKey(constraints, column.name) ? { ...column, nullable: false } : column,
+    ),
     constraints,
   };
 };
@@ -233,8 +242,8 @@ export const parseAdditions = (statement: string): Additions => {
   const additions: Additions = { path: pathAt(nodes, 2).path, columns: [], constraints: [], defaults: [] };
 
   for (const part of splitAtCommas(nodes.slice(add + 1))) {
-    const constraint = constraintOf(part);
-    if (constraint) additions.constraints.push({ ...constraint, isUnchecked });
+    if (isConstraint(part))
+      additions.constraints.push(...constraintsOf(part).map((each) => ({ ...each, isUnchecked })));
     else if (isWord(part[0], 'constraint', 'default')) {
       const at = part.findIndex((node) => isWord(node, 'default'));
       const column = unquoted(sourceText(part.at(-1) ?? missing));

@@ -1,5 +1,7 @@
+import { placeholderColumn } from '../../src/migrate/plan/names.ts';
 import { identitySql } from '../../src/migrate/plan/tables.ts';
-import { partsOf } from '../../src/migrate/plan/types.ts';
+import { partsOf, targetType } from '../../src/migrate/plan/types.ts';
+import { ignoresCase, targetCollation } from '../../src/migrate/tsql/collations.ts';
 import type { Db } from '../../src/platform/postgres/pool.ts';
 import { defaultCollation, typeNumbers } from './catalogue.ts';
 import { addConstraint } from './constraints.ts';
@@ -118,9 +120,23 @@ export const setDefault = async (
     await tryToEmulate(db, `ALTER TABLE ${pathSql(path)} ALTER ${nameSql(name)} SET DEFAULT ${value.sql}`);
 };
 
+/** A column's PostgreSQL type and collation. Text has the length and the rules for case that the catalog reports. */
+const columnType = ({ type, collation = defaultCollation, computed }: DeclaredColumn) => {
+  const isText = /^n?((var)?char|text)\b/.test(type);
+  return {
+    // The length of a computed column is only inferred.
+    type: (isText && computed === undefined && targetType(type)) || storageType(type),
+    collate: isText && ignoresCase(collation) ? ` COLLATE ${targetCollation('sys', collation)}` : '',
+  };
+};
+
 const columnSql = (column: DeclaredColumn, all: readonly StoredColumn[]): string => {
   const { name, type, nullable, identity, computed } = column;
-  const parts = [nameSql(name), identity && /^(numeric|decimal)/.test(type) ? 'bigint' : storageType(type)];
+  const stored = columnType(column);
+  const parts = [
+    nameSql(name),
+    identity && /^(numeric|decimal)/.test(type) ? 'bigint' : stored.type + stored.collate,
+  ];
   // A computed column whose expression cannot be translated to PostgreSQL is always NULL.
   const value = computed === undefined ? undefined : expressionSql(computed, all, { isImmutable: true });
   if (identity) parts.push(identitySql(identity));
@@ -185,10 +201,13 @@ export const alterColumn = async (
   declared: DeclaredColumn,
 ): Promise<void> => {
   const [column = declared] = await typedColumns(db, [declared]);
-  const [name, type] = [nameSql(column.name), storageType(column.type)];
+  const name = nameSql(column.name);
+  const { type, collate } = columnType(column);
+  // A cast to a type with a length would cut longer values silently.
+  const value = `${name}::${/char/.test(type) ? 'text' : type}`;
 
   await db.query(
-    `ALTER TABLE ${pathSql(path)} ALTER ${name} TYPE ${type} USING ${name}::${type}, ALTER ${name} ${column.nullable ? 'DROP' : 'SET'} NOT NULL`,
+    `ALTER TABLE ${pathSql(path)} ALTER ${name} TYPE ${type}${collate} USING ${value}, ALTER ${name} ${column.nullable ? 'DROP' : 'SET'} NOT NULL`,
   );
   await replaceColumn(db, await objectId(db, path), column);
 };
@@ -224,7 +243,7 @@ export const createTable = async (db: Db, table: DeclaredTable): Promise<void> =
  */
 const createRoughView = async (db: Db, path: readonly string[], body: string): Promise<StoredColumn[]> => {
   if (!(await tryToEmulate(db, `CREATE VIEW ${pathSql(path)} AS ${translate(body)}`)))
-    await db.query(`CREATE VIEW ${pathSql(path)} AS SELECT 0 AS unknown WHERE false`);
+    await db.query(`CREATE VIEW ${pathSql(path)} AS SELECT 0 AS ${placeholderColumn} WHERE false`);
   const { rows } = await db.query<{ name: string; type: string }>(
     'SELECT attname AS name, format_type(atttypid, atttypmod) AS type FROM pg_attribute WHERE attrelid = $1::regclass AND attnum > 0 ORDER BY attnum',
     [pathSql(path)],

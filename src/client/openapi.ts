@@ -3209,7 +3209,7 @@ export type CreditModelVersions = {
       auc: number | null;
       aucError: number | null;
       ks: number | null;
-      cutOffs: { score: number; approvalRate: number; defaultRate: number }[];
+      cutOffs: { score: number; approvalRate: number; defaultRate: number; observedDefaultRate?: number }[];
     };
   }[];
 };
@@ -3234,6 +3234,7 @@ export type CreditDecision = {
     value: string | number | boolean | null;
     treatment: 'refer' | 'worst' | 'average' | 'rare' | 'outermost';
   }[];
+  outOfRange?: { variable: string; value: number }[];
   snapshots: Record<string, string> | null;
   withheld?: string[];
   reasons: { variable: string; points: number; text: string }[];

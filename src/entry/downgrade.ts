@@ -161,6 +161,12 @@ const addedAfterFifthRelease: Restriction[] = [
     advice: 'Undo those runs with `lastro pipeline rollback`',
     sql: `SELECT DISTINCT pipeline AS name FROM pipeline_sets WHERE state <> 'left' AND progress ? 'removes'`,
   },
+  {
+    what: 'Champions and challengers whose definition has weight or outOfRange',
+    advice: 'Train and promote a version without that field',
+    sql: `SELECT model || ' ' || number AS name FROM model_roles JOIN model_versions USING (model, number)
+      WHERE upper_inf(during) AND has_model_field_after_0_5(declaration)`,
+  },
 ];
 
 /** The restrictions that each release is the last to ignore. */

@@ -60,8 +60,8 @@ const cardOf = async (name: string, number: number) =>
   (await loadTrained(desk.db, name, number)).artefact.card;
 
 test.each([
-  ['com_id', first, 'proposta_id is app_id'],
-  ['sem_id', withoutId([...first, ...first.slice(0, 20)]), 'proposta_id is computed from all columns'],
+  ['comid', first, 'proposta_id is app_id'],
+  ['semid', withoutId([...first, ...first.slice(0, 20)]), 'proposta_id is computed from all columns'],
 ])(
   'in %s, deleting an unused column changes neither the test sample nor the card',
   async (name, rows, key) => {
@@ -201,8 +201,8 @@ test('a champion stays on the daily schedule while its file does not load', asyn
 });
 
 test('a copy of a definition is found without a setting, and other code beside it is not run', async () => {
-  await copyFile(fileOf('com_id'), fileOf('copia'));
-  await edit('copia', (text) => text.replace("name: 'com_id'", "name: 'copia'"));
+  await copyFile(fileOf('comid'), fileOf('copia'));
+  await edit('copia', (text) => text.replace("name: 'comid'", "name: 'copia'"));
   await writeFile(fileOf('usuario'), "throw new Error('not a model');");
 
   const { listed, broken } = await loadModels(undefined, desk.home);

@@ -124,6 +124,49 @@ it('lists what it skips by line, without passwords, and goes on', async () => {
   expect(await rowsOf('fim')).toEqual([]);
 });
 
+it('puts a constraint on the columns that it lists, also without a comma before it', async () => {
+  const skipped = await skippedBy(`CREATE TABLE Agencia (Numero int, Regiao int NULL
+      CONSTRAINT PK_Agencia PRIMARY KEY CLUSTERED (numero) WITH (FILLFACTOR = 90))
+    CREATE TABLE Conta (Id int PRIMARY KEY WITH (FILLFACTOR = 90), Agencia int, Matriz int FOREIGN KEY REFERENCES Agencia, Abertura date
+      CONSTRAINT FK_Conta FOREIGN KEY (Agencia) REFERENCES Agencia (Numero),
+      UNIQUE (Agencia, Abertura) CONSTRAINT FK_Id FOREIGN KEY (Id) REFERENCES Agencia ON DELETE CASCADE)`);
+  const { tables } = await model();
+
+  expect(skipped).toEqual([]);
+  expect(tables.find(({ name }) => name === 'Agencia')).toMatchObject({
+    columns: [{ nullable: false }, { nullable: true }],
+    indexes: [{ name: 'PK_Agencia', columns: [{ name: 'Numero' }] }],
+  });
+  const conta = tables.find(({ name }) => name === 'Conta');
+  expect(conta.indexes.map(({ columns }) => columns.map(({ name }) => name))).toEqual([
+    ['Id'],
+    ['Agencia', 'Abertura'],
+  ]);
+  expect(
+    conta.foreignKeys.map(({ name, columns, onDelete }) => `${name} ${columns} ${onDelete}`).sort(),
+  ).toEqual(['FK_Conta Agencia NO ACTION', 'FK_Id Id CASCADE', 'foreign_key_Conta_Matriz Matriz NO ACTION']);
+});
+
+it('gives text columns the length and the collation that the catalog reports', async () => {
+  const skipped =
+    await skippedBy(`CREATE TABLE Plano (Codigo varchar(4) PRIMARY KEY, Nome varchar(8), Sigla char(2) COLLATE Latin1_General_CS_AS)
+    CREATE TABLE Adesao (Id int PRIMARY KEY, Plano varchar(4) REFERENCES Plano (Codigo))
+    INSERT Plano VALUES ('AUTO', 'Carros', 'CA'), ('TMP', 'Teste', NULL), ('OLD', 'Antigo', NULL)
+    INSERT Adesao VALUES (1, 'auto')
+    DELETE Plano WHERE Nome = 'teste' OR Nome LIKE 'ant%' OR Sigla = 'ca'
+    INSERT Plano VALUES ('CASA', 'Casas e apartamentos', NULL)
+    INSERT Plano VALUES ('Auto', 'Repetido', NULL)
+    ALTER TABLE Plano ALTER COLUMN Nome varchar(3)`);
+
+  expect(skipped).toMatchObject([
+    { line: 6, reason: expect.stringContaining('too long') },
+    { line: 7, reason: expect.stringContaining('duplicate key') },
+    { line: 8, reason: expect.stringContaining('too long') },
+  ]);
+  expect(await rowsOf('plano')).toEqual([{ codigo: 'AUTO', nome: 'Carros', sigla: 'CA' }]);
+  expect(await rowsOf('adesao')).toEqual([{ id: 1, plano: 'auto' }]);
+});
+
 it('converts strings to bits and integers to binary values, as SQL Server does', async () => {
   const script = `CREATE TABLE Flags (Ativo bit, Curto binary, Longo binary(2), Nota varchar(5))
     INSERT Flags VALUES ('True', 1, 258, 'true'), (N'false', 0, 1, NULL)`;

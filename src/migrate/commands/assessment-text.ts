@@ -17,9 +17,13 @@ const topicOf = ({ id }: Finding): string => id.slice(0, id.indexOf(':'));
 
 /** A finding's words without the list of columns that differs from table to table. */
 const commonWords = (finding: Finding): string =>
-  topicOf(finding) === 'case'
-    ? 'Queries compare text outside keys case-sensitively in the target, unlike in the source'
-    : finding.words;
+  ({
+    case: 'Queries compare text outside keys case-sensitively in the target, unlike in the source',
+    padding: "LIKE 'abc' does not find a char value that is padded with blanks, unlike in the source",
+  })[topicOf(finding)] ?? finding.words;
+
+const collationAdvice =
+  "The source ignores case: assess and plan with --collation all, or nome = 'maria' will no longer find MARIA.";
 
 const findingText = ({ id, words, values, sql, advice }: Finding): string =>
   `  ${id}${values === undefined ? '' : `: ${values} values`}\n    ${words}\n    → ${advice}${sql ? `\n    ${sql}` : ''}`;
@@ -71,6 +75,7 @@ export const assessmentText = (assessment: Assessment, { all = false }: { all?: 
   });
 
   return [
+    ...(findings.some((each) => topicOf(each) === 'case') ? [collationAdvice] : []),
     `${database} on ${server}: ${tables} tables, ${views} views, about ${rows} rows${maxLobKb > 0 ? `, large objects of up to ${maxLobKb} kB` : ''}`,
     ...(assessment.caveats ?? []).map((caveat) => `Warning: ${caveat}`),
     inventoryText(assessment),

@@ -2,21 +2,15 @@ import { hash } from 'node:crypto';
 import pg, { type Pool } from 'pg';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { type Fence, FenceLostError } from '../../platform/ledger/leases.ts';
-import { copyInto } from '../../platform/postgres/copy.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { codeOf } from '../../shared/errors.ts';
 import { quotedPath } from '../plan/names.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
 import { recordCreated } from '../state/objects.ts';
+import { copyRows, type RowsText } from './copy-rows.ts';
 import { deleteRows } from './delete-rows.ts';
 import type { StagedRange } from './journal.ts';
-import {
-  type KeyPosition,
-  keysCondition,
-  type Span,
-  targetColumns,
-  targetCondition,
-} from './key-position.ts';
+import { type KeyPosition, keysCondition, type Span, targetCondition } from './key-position.ts';
 
 // Writes to the target database. The target records each range in the transaction that loads it, so neither a
 // lost response nor a crash can make the journal and the target disagree.
@@ -75,7 +69,7 @@ export type LoadableRange = {
    * True if the target may have rows with keys in this range, although it has no record of loading the range.
    */
   readonly mayHaveRows?: boolean;
-  readonly text: () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+  readonly text: RowsText;
 };
 
 /**
@@ -123,12 +117,11 @@ const replaceRanges = (target: Target, table: PlanTable, ranges: readonly Loadab
       [target.migration, table.source],
     );
     const there = new Set(rows.map(({ number }) => number));
-    const path = quotedPath(table.target);
     for (const { range, span, mayHaveRows } of ranges)
       if (mayHaveRows || there.has(range.number))
         await deleteRows(tx, target.migration, table, targetCondition(table, span));
     for (const { range, text } of ranges) {
-      const taken = await copyInto(tx, `COPY ${path} (${targetColumns(table)}) FROM STDIN`, text());
+      const taken = await copyRows(tx, table, text);
       if (taken !== range.rows)
         throw new ExpectedError(
           `${table.target}: expected ${range.rows} rows in range ${range.number}, ` +
@@ -187,9 +180,8 @@ export const replaceRows = async (
 ): Promise<boolean> => {
   try {
     await changeTarget(target, async (tx) => {
-      const path = quotedPath(table.target);
       await deleteRows(tx, target.migration, table, keysCondition(table, keys));
-      await copyInto(tx, `COPY ${path} (${targetColumns(table)}) FROM STDIN`, text);
+      await copyRows(tx, table, () => text);
       for (const range of ranges) await recordRangeIn(tx, target, table, range);
     });
     return true;

@@ -1,9 +1,9 @@
-import { ignoresCase } from '../tsql/collations.ts';
+import { ignoresCase, sortingCollation, targetCollation } from '../tsql/collations.ts';
 import { familyOf, type OutputColumn } from '../tsql/typed.ts';
 import { nameOf, parentOf, type SourceColumn, type SourceIndex, type SourceTable } from './model.ts';
 import { bracketed, type Naming, quoted, targetName } from './names.ts';
 import type { PlanColumn } from './plan-file.ts';
-import { hasHundredNanoseconds, partsOf, targetType } from './types.ts';
+import { hasHundredNanoseconds, isText, partsOf, targetType } from './types.ts';
 
 const baseTypeOf = (column: string): string =>
   `CONVERT(nvarchar(128), SQL_VARIANT_PROPERTY(${column}, 'BaseType'))`;
@@ -139,6 +139,16 @@ export const keepsCollation = (table: SourceTable, column: SourceColumn, choice:
       ({ kind, columns }) => kind !== 'index' && columns.some(({ name }) => name === column.name),
     ));
 
+/** The collation of a text column in the target. `isCollated` is the result of `keepsCollation`. */
+export const columnCollation = (
+  schema: string,
+  { type, collation }: SourceColumn,
+  isCollated: boolean,
+): string | undefined => {
+  if (!collation || !isText(type)) return undefined;
+  return isCollated ? targetCollation(schema, collation) : sortingCollation(collation);
+};
+
 /**
  * Returns a column's type, collation and SQL reference, for translating T-SQL expressions that use it.
  * `prefix` qualifies its name.
@@ -146,12 +156,13 @@ export const keepsCollation = (table: SourceTable, column: SourceColumn, choice:
 export const typedColumn = (
   column: SourceColumn,
   [own, companion]: readonly PlanColumn[],
-  { prefix, isCollated }: { prefix: string; isCollated: boolean },
+  { prefix, isCollated, collation }: { prefix: string; isCollated: boolean; collation: string | undefined },
 ): OutputColumn => {
   const type = own?.type ?? column.type;
   const cast = own?.targetType === 'bigint' && familyOf(type) === 'decimal' ? '::numeric' : '';
   return {
     ...{ name: column.name, type, collation: column.collation ?? undefined, isCollated },
+    columnCollations: collation === undefined ? [] : [collation],
     sql: `${prefix}${quoted(own?.target ?? '')}${cast}`,
     companion: companion && `${prefix}${quoted(companion.target)}`,
   };

@@ -88,7 +88,21 @@ const collationFindings = ({ source, table, columns }: TableDesign): Finding[] =
     differs(
       `case:${table.source}`,
       `Queries compare these columns case-sensitively in the target, unlike in the source: ${sensitive.join(', ')}`,
-      'Plan with --collation all to keep them case-insensitive (LIKE on them then needs PostgreSQL 18)',
+      'Plan with --collation all to keep them case-insensitive (LIKE on them then needs PostgreSQL 18). Otherwise, comparing one with a text key needs a COLLATE clause',
+    ),
+  ];
+};
+
+/** In `LIKE`, SQL Server ignores the blanks that pad a `char` value, though not those of an `nchar` one. */
+const paddingFindings = ({ table }: TableDesign): Finding[] => {
+  const padded = [...table.columns, ...table.computed].filter(({ type }) => /^char\((?!1\))/.test(type));
+  if (padded.length === 0) return [];
+
+  return [
+    differs(
+      `padding:${table.source}`,
+      `LIKE 'abc' does not find a char value that is padded with blanks, unlike in the source: ${padded.map(({ source }) => source).join(', ')}`,
+      "In the application's queries, write rtrim(column) LIKE, or use =",
     ),
   ];
 };
@@ -103,6 +117,7 @@ const tableFindings = (design: TableDesign, model: SourceModel, naming: Naming):
       naming,
     ),
     ...collationFindings(design),
+    ...paddingFindings(design),
   ];
   if (source.temporal === 'current')
     findings.push(

@@ -6,6 +6,9 @@ export const maxNameBytes = 63;
 /** The database name under which `lastro sandbox sqlserver` serves every script. */
 export const scriptDatabase = 'sandbox_sqlserver';
 
+/** The only column with which the stand-in serves a view that it cannot evaluate. */
+export const placeholderColumn = 'unknown';
+
 /** With `keepCase`, names keep the source's spelling, and queries must quote them. */
 export type Naming = { readonly keepCase?: boolean | undefined };
 

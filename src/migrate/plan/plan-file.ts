@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { placeholderColumn } from './names.ts';
 
 const planColumn = z.strictObject({
   /** The column's name in the source database. */
@@ -80,6 +81,10 @@ export type Plan = z.output<typeof planShape>;
 export type PlanTable = z.output<typeof planTable>;
 export type PlanColumn = z.output<typeof planColumn>;
 export type PlanView = z.output<typeof planView>;
+
+/** Whether the stand-in serves a view without its columns and rows, so that there is nothing to compare it with. */
+export const isUnevaluated = ({ manual, columns }: PlanView): boolean =>
+  manual === true && columns.length === 1 && columns[0]?.source === placeholderColumn;
 
 export const planFile = 'plan.json';
 

@@ -34,7 +34,7 @@ const missing = ({ leftBehind = [] }: Certificate): string[] =>
 
 it('summarises similar findings, with the manual work first', async () => {
   const assessment = await fixture.assess({ keepCase: true });
-  const [manual, differs] = assessmentText(assessment).split('\n\n').slice(3);
+  const [manual, differs] = assessmentText(assessment).split('\n\n').slice(4);
 
   expect(manual).toMatch(/^Manual work.*procedures \(6\): .* and 1 more/s);
   expect(manual).toContain('converting varchar(10) to date in `CAST(Dia AS date)`');

@@ -1,4 +1,3 @@
-import { targetCollation } from '../tsql/collations.ts';
 import { assign } from '../tsql/convert.ts';
 import { clockTypes } from '../tsql/date-functions.ts';
 import { translate } from '../tsql/expression.ts';
@@ -9,6 +8,7 @@ import { tokenize } from '../tsql/tokens.ts';
 import type { Environment, OutputColumn, Typed, Volatility } from '../tsql/typed.ts';
 import {
   type CollationChoice,
+  columnCollation,
   draftColumn,
   effectiveType,
   keepsCollation,
@@ -168,28 +168,36 @@ export const designTable = (drafting: Drafting, source: SourceTable): TableDesig
   const name = nameOf(source);
   const kept = source.columns
     .filter((column) => !isVolatile(column))
-    .map((column) => ({
-      column,
-      planned: draftColumn(column, { keepCase, asBigint: drafting.bigints.has(`${name}.${column.name}`) }),
-      isCollated: keepsCollation(source, column, drafting.collation),
-    }));
+    .map((column) => {
+      const isCollated = keepsCollation(source, column, drafting.collation);
+      const planned = draftColumn(column, {
+        keepCase,
+        asBigint: drafting.bigints.has(`${name}.${column.name}`),
+      });
+      return { column, planned, isCollated, collation: columnCollation(schema, column, isCollated) };
+    });
   const draft: Draft = {
     ...{ source, translations: [], volatility: new Set() },
     items: source.columns.filter(isVolatile).map((column) => volatileItem(source, column)),
     columns: (prefix) =>
-      kept.map(({ column, planned, isCollated }) => typedColumn(column, planned, { prefix, isCollated })),
+      kept.map(({ column, planned, ...collated }) => typedColumn(column, planned, { prefix, ...collated })),
   };
   const [stored, computed]: [PlanColumn[], PlanColumn[]] = [[], []];
-  const lines = kept.flatMap(({ column, planned, isCollated }) => {
+  const lines = kept.flatMap(({ column, planned, collation }) => {
     const clauses = valueClauses(drafting, draft, column, planned);
     (column.computed !== null && clauses.length > 0 ? computed : stored).push(...planned);
-    const collation = isCollated ? `COLLATE ${targetCollation(schema, column.collation ?? '')}` : '';
     // Columns that SQL Server computes or sets itself stay nullable, because applications supply no value for
     // them.
     const isSetBySource = column.computed !== null || column.isPeriod || column.type === 'rowversion';
     const required = column.nullable || isSetBySource ? '' : 'NOT NULL';
     return planned.map(({ target, targetType }, at) =>
-      [`  ${quoted(target)}`, targetType, at === 0 ? collation : '', required, clauses[at]]
+      [
+        `  ${quoted(target)}`,
+        targetType,
+        at === 0 && collation ? `COLLATE ${collation}` : '',
+        required,
+        clauses[at],
+      ]
         .filter(Boolean)
         .join(' '),
     );

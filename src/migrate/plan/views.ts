@@ -1,13 +1,14 @@
+import { unicodeCollation } from '../tsql/collations.ts';
 import { queryOf } from '../tsql/parse.ts';
 import { type Relation, type TranslatedQuery, translateQuery } from '../tsql/query.ts';
 import { attempt, UntranslatableError, unsupported } from '../tsql/syntax.ts';
-import type { Environment, Volatility } from '../tsql/typed.ts';
+import type { Environment, OutputColumn, Volatility } from '../tsql/typed.ts';
 import { draftColumn, typedColumn } from './columns.ts';
 import { differs, type Item } from './finding.ts';
 import { objectHash } from './fingerprint.ts';
 import { nameOf, type SourceColumn, type SourceModel, type SourceTable, type SourceView } from './model.ts';
 import { fileName, quoted, quotedPath, targetPath } from './names.ts';
-import type { PlanView } from './plan-file.ts';
+import { isUnevaluated, type PlanColumn, type PlanView } from './plan-file.ts';
 import { waitComment } from './plan-folder.ts';
 import type { TableDesign } from './tables.ts';
 
@@ -54,6 +55,27 @@ const requireSameColumns = (view: SourceView, { columns }: TranslatedQuery): voi
       unsupported(`the ${column.type} value of ${column.name}`);
 };
 
+/** The collation of a view's column: that of its table columns, of which a case-insensitive one comes first. */
+const resultCollation = ({ columnCollations = [] }: Partial<OutputColumn> = {}): string | undefined =>
+  columnCollations.find((each) => each !== unicodeCollation) ?? columnCollations[0];
+
+/**
+ * Returns a view's query, with a COLLATE clause for each column that PostgreSQL would give the database's collation, or
+ * none at all because it is computed from columns with different ones.
+ */
+const collatedSql = ({ sql, columns }: TranslatedQuery, planned: readonly PlanColumn[][]): string => {
+  const clauses = columns.map((column) => {
+    const collation = resultCollation(column);
+    const isLost = (column.columnCollations?.length ?? 0) > 1 || column.sql.includes('COLLATE "default"');
+    return collation && isLost ? ` COLLATE ${collation}` : '';
+  });
+  if (!clauses.some(Boolean)) return sql;
+
+  const names = planned.flat().map(({ target }) => quoted(target));
+  const list = planned.flatMap((own, at) => own.map(({ target }) => `${quoted(target)}${clauses[at]}`));
+  return `SELECT ${list.join(', ')} FROM (\n${sql}\n) AS result (${names.join(', ')})`;
+};
+
 const asComment = (text: string): string =>
   text
     .trim()
@@ -74,16 +96,23 @@ const designOf = (
   const planned = columns.map((column) => draftColumn(column, environment));
   const view = { source: name, target, model: objectHash(source), columns: planned.flat() };
   const path = `views/${String(10 * number).padStart(3, '0')}-${fileName(source.name)}.sql`;
-  const head = `CREATE VIEW ${quotedPath(target)} (${view.columns.map((each) => quoted(each.target)).join(', ')}) AS`;
+  const hasNoRows = isUnevaluated({ ...view, manual: query instanceof Error });
+  const names = hasNoRows ? '' : ` (${view.columns.map((each) => quoted(each.target)).join(', ')})`;
+  const head = `CREATE VIEW ${quotedPath(target)}${names} AS`;
   const original = asComment(`In the source:\n${source.definition?.trim() ?? '(encrypted)'}`);
   const relation: Relation = {
     sql: quotedPath(target),
     columns: (prefix) =>
-      columns.map((column, at) => typedColumn(column, planned[at] ?? [], { prefix, isCollated: false })),
+      columns.map((column, at) => {
+        const collation = query instanceof Error ? undefined : resultCollation(query.columns[at]);
+        return typedColumn(column, planned[at] ?? [], { prefix, isCollated: false, collation });
+      }),
   };
 
   if (query instanceof Error) {
-    const advice = 'Write it in its file in views/. Its rows are then compared like those of any other view';
+    const advice = hasNoRows
+      ? 'Write it in its file in views/. The stand-in cannot compute its rows, so the certificate lists it as not proven'
+      : 'Write it in its file in views/. Its rows are then compared like those of any other view';
     return {
       item: {
         kind: 'view',
@@ -101,7 +130,7 @@ const designOf = (
       unwritten: [path],
     };
   }
-  const sql = `${head}\n${query.sql};`;
+  const sql = `${head}\n${collatedSql(query, planned)};`;
   const isCompared = query.volatility.size === 0;
   const uncompared = differs(
     `view:${name}`,

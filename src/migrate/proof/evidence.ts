@@ -5,7 +5,7 @@ import { targetColumns } from '../copy/key-position.ts';
 import { addLosses } from '../copy/source-text.ts';
 import { textOf } from '../copy/target-text.ts';
 import { quotedPath } from '../plan/names.ts';
-import type { Plan, PlanTable, PlanView } from '../plan/plan-file.ts';
+import { isUnevaluated, type Plan, type PlanTable, type PlanView } from '../plan/plan-file.ts';
 import { retryDeadlocks } from '../sqlserver/errors.ts';
 import { type ControlTotalDifference, type ControlTotals, compareControlTotals } from './control-totals.ts';
 import { type Difference, findDifferences } from './differences.ts';
@@ -197,7 +197,10 @@ const comparedViews = async (target: Pool, { views }: Plan): Promise<PlanView[]>
     [views.filter(({ manual }) => manual).map((view) => quotedPath(view.target))],
   );
   return views.filter(
-    (view) => view.compare !== false && !rows.some(({ name }) => name === quotedPath(view.target)),
+    (view) =>
+      view.compare !== false &&
+      !isUnevaluated(view) &&
+      !rows.some(({ name }) => name === quotedPath(view.target)),
   );
 };
 

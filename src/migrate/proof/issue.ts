@@ -7,12 +7,12 @@ import type { MigrateDeps } from '../copy/deps.ts';
 import { sizeOf } from '../copy/journal.ts';
 import { countLosses } from '../losses.ts';
 import { byName, type SourceModel } from '../plan/model.ts';
-import type { Plan } from '../plan/plan-file.ts';
+import { isUnevaluated, type Plan } from '../plan/plan-file.ts';
 import { sourceName } from '../sqlserver/address.ts';
 import { type Certificate, signCertificate } from './certificate.ts';
 import { collisionsOf } from './collisions.ts';
 import type { Evidence } from './evidence.ts';
-import { leftBehindOf } from './left-behind.ts';
+import { type LeftBehind, leftBehindOf } from './left-behind.ts';
 import { constraintsOf, identitiesOf, sequencesOf } from './target-facts.ts';
 
 export type ValidateDeps = MigrateDeps & { readonly keys: SigningKeys };
@@ -48,7 +48,10 @@ export const acceptedLosses = (plan: Plan, { tables }: Evidence): Certificate['l
     },
   );
 
-const notProvenOf = ({ plan, model, evidence, freeze }: Facts): string[] => {
+const notProvenOf = (
+  { plan, model, evidence, freeze }: Facts,
+  leftBehind: readonly LeftBehind[],
+): string[] => {
   const tables = byName(model.tables);
   const listed = (words: string, names: readonly string[]): string[] =>
     names.length > 0 ? [`${words}: ${names.join(', ')}.`] : [];
@@ -75,6 +78,12 @@ const notProvenOf = ({ plan, model, evidence, freeze }: Facts): string[] => {
       'The rows of these views were not compared',
       sources(plan.views.filter(({ compare }) => compare === false)),
     ),
+    ...listed(
+      'These views were written by hand, and not compared because the stand-in cannot compute their rows',
+      sources(plan.views.filter(isUnevaluated)).filter(
+        (view) => !leftBehind.some(({ name }) => name === view),
+      ),
+    ),
     ...listed('These views were compared before the last changes to the tables', evidence.earlierViews),
     ...listed(
       'The sums and the hash of computed columns date from before the last changes, which were compared separately, and the counts of losses are upper bounds, for',
@@ -97,6 +106,8 @@ export const issueCertificate = async (deps: ValidateDeps, facts: Facts): Promis
   // time, and nothing later has been verified.
   const now = deps.clock();
   const { rows } = await deps.target.query<{ version: string }>('SELECT version()');
+  const leftBehind = await leftBehindOf(deps.target, plan, model);
+
   const certificate: Certificate = {
     certificateId: newId('cert', now),
     migration: plan.name,
@@ -121,11 +132,11 @@ export const issueCertificate = async (deps: ValidateDeps, facts: Facts): Promis
     constraints: await constraintsOf(deps.target, plan),
     identities: await identitiesOf(deps.target, plan),
     sequences: await sequencesOf(deps.target, plan),
-    leftBehind: await leftBehindOf(deps.target, plan, model),
+    leftBehind,
     notProven: [
       ...(model.caveats ?? []),
       ...(await collisionsOf(deps.target, plan, facts.counters)),
-      ...notProvenOf(facts),
+      ...notProvenOf(facts, leftBehind),
     ],
     freeze: freeze
       ? { from: freeze.from.toISOString(), to: now.toISOString(), readOnly: freeze.readOnly }

@@ -30,10 +30,23 @@ export const targetCollation = (schema: string, collation: string): string => {
   return /_CS_AS/i.test(collation) ? unicodeCollation : unsupported(`the collation ${collation}`);
 };
 
+/**
+ * Returns the target collation that sorts as a SQL Server collation does, but under which only identical strings are
+ * equal. The target database's own may sort by code point, which puts `Zeca` before `ana`.
+ */
+export const sortingCollation = (collation: string): string =>
+  isBinaryCollation(collation) ? '"C"' : unicodeCollation;
+
 /** The collation of a result: a COLLATE clause wins over a column, and a column over a constant. */
-export const collationOf = (values: readonly Typed[]): Pick<Typed, 'collation' | 'isExplicit'> => {
+export const collationOf = (
+  values: readonly Typed[],
+): Pick<Typed, 'collation' | 'isExplicit' | 'columnCollations'> => {
   const winner = values.find(({ isExplicit }) => isExplicit) ?? values.find(({ collation }) => collation);
-  return { collation: winner?.collation, isExplicit: winner?.isExplicit ?? false };
+  return {
+    collation: winner?.collation,
+    isExplicit: winner?.isExplicit ?? false,
+    columnCollations: [...new Set(values.flatMap(({ columnCollations = [] }) => columnCollations))],
+  };
 };
 
 /** The SQL Server collation under which these strings are compared. */

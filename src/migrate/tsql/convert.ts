@@ -1,6 +1,6 @@
 import { escapeLiteral } from 'pg';
 import { partsOf, targetType } from '../plan/types.ts';
-import { uncollatedSql } from './collations.ts';
+import { collationOf, uncollatedSql } from './collations.ts';
 import { inRangeSql, styledDateSql, tryNumberSql } from './parse-text.ts';
 import { unsupported } from './syntax.ts';
 import {
@@ -298,10 +298,8 @@ export const convert = (scope: Scope, value: Typed, type: string, style?: number
     return { type, sql: `NULL::${targetType(type) ?? 'text'}`, companion: 'NULL::smallint' };
   const family = familyOf(type);
   if (family === 'date' || family === 'time') return toDate(scope, value, type, { style }) ?? fail();
-  if (family === 'text') {
-    const { collation, isExplicit = false } = value;
-    return { type, collation, isExplicit, sql: toText(scope, value, type, style) ?? fail() };
-  }
+  if (family === 'text')
+    return { type, ...collationOf([value]), sql: toText(scope, value, type, style) ?? fail() };
   const sql = family === 'bit' ? toBit(value) : isNumber(type) ? toNumber(value, type) : toOther(value, type);
   if (sql === undefined) return fail();
   const mayOverflow =

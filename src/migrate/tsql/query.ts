@@ -124,6 +124,7 @@ const relationOf = ({ sql, columns }: TranslatedQuery, names: readonly string[] 
       name: names[at] ?? column.name,
       type: column.type,
       collation: column.collation,
+      columnCollations: column.columnCollations,
       sql: `${prefix}c${at + 1}`,
       companion: hasCompanion(column) ? `${prefix}c${at + 1}_companion` : undefined,
     }));

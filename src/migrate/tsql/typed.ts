@@ -17,6 +17,8 @@ export type Typed = {
    * collation, so it needs no COLLATE clause.
    */
   readonly isCollated?: boolean;
+  /** The PostgreSQL collations of the table columns that a string is computed from. */
+  readonly columnCollations?: readonly string[] | undefined;
   /** The value of a constant. */
   readonly literal?: string | undefined;
   /**

@@ -25,7 +25,7 @@ import { scoresOf } from '../training/scores.ts';
 import type { TrainDeps } from '../training/train.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
 import { readProvenance, type Version } from '../versions/versions.ts';
-import { type CopiedColumn, copiedColumns, keyOf, withNumbers } from './source-rows.ts';
+import { type CopiedColumn, copiedColumns, keyOf, withNumbers, withVariableNames } from './source-rows.ts';
 
 export const scoreKind = 'model_score';
 
@@ -75,6 +75,11 @@ const columns = [
     type: 'string',
     doc: 'Variáveis com valores que o treino não viu, separadas por vírgula',
   },
+  {
+    name: 'fora_da_faixa',
+    type: 'string',
+    doc: 'Variáveis com números muito fora da faixa do treino, separadas por vírgula',
+  },
 ] as const satisfies TableDefinition['columns'];
 
 /**
@@ -107,9 +112,16 @@ const scoredSql = ({ card, onnx }: Artefact, score: string): string => {
 
 const unknownNamesSql = ({ card, customer = '' }: Artefact): string => {
   const names = card.characteristics.map(
-    (each) => `CASE WHEN ${unknownSql(each)} OR ${outOfRangeSql(each)} THEN ${quoteText(each.variable)} END`,
+    (each) => `CASE WHEN ${unknownSql(each)} THEN ${quoteText(each.variable)} END`,
   );
   return `nullif(concat_ws(',', CASE WHEN ${lacksKey} THEN ${quoteText(customer)} END, ${names.join(', ')}), '')`;
+};
+
+const outOfRangeNamesSql = ({ card }: Artefact): string => {
+  const names = card.characteristics.map(
+    (each) => `CASE WHEN ${outOfRangeSql(each)} THEN ${quoteText(each.variable)} END`,
+  );
+  return `nullif(concat_ws(',', ${names.join(', ')}), '')`;
 };
 
 /**
@@ -162,7 +174,9 @@ const openOutput = async (
   const present = fields.map((field) => field.name);
 
   // A copy gets a suffix if a score column has its name, or if an earlier batch gave that name another type.
-  const copies = copied.map((each) => {
+  const copies = copied.map((copy) => {
+    // Column names ignore case, and a file's titles may have another.
+    const each = { ...copy, name: present.find((known) => known === copy.name.toLowerCase()) ?? copy.name };
     const isTaken =
       wanted.some((column) => column.name === each.name) ||
       fields.some((field) => field.name === each.name && field.type !== each.type);
@@ -281,7 +295,8 @@ export const scoreBatch = (deps: TrainDeps, request: BatchRequest): Promise<Batc
       const artefact = await loadWithCutOff(pool, model, number);
       const { approve, calibration } = artefact;
       const at = request.at ?? run.at;
-      const source = await readRows(deps, artefact, { ...request, at }, run.signal);
+      const read = await readRows(deps, artefact, { ...request, at }, run.signal);
+      const source = withVariableNames(artefact.card, read);
       const { declaration } = await readProvenance(pool, version);
       const key = await keyOf(session, source, declaration, request.key);
       const copied = key === undefined ? copiedColumns(source) : [];
@@ -299,7 +314,7 @@ export const scoreBatch = (deps: TrainDeps, request: BatchRequest): Promise<Batc
       await session.connection.run(`CREATE OR REPLACE TABLE pontuadas AS
       SELECT _chave AS proposta_id, ${evidence.join('')} _pontos::INT AS pontuacao,
         1 / (1 + exp(-${doubleSql(calibration.intercept)} - ${doubleSql(calibration.slope)} * _pontos)) AS probabilidade,
-        _motivos AS motivos, ${unknownNamesSql(spelled)} AS desconhecidas,
+        _motivos AS motivos, ${unknownNamesSql(spelled)} AS desconhecidas, ${outOfRangeNamesSql(spelled)} AS fora_da_faixa,
         CASE WHEN ${lacksKey} OR ${referralSql(spelled, '_pontos')} THEN 'encaminhada' WHEN _pontos >= ${approve.from} THEN 'aprovada' ELSE 'recusada' END AS decisao
       FROM ${scoredSql(spelled, score)}`);
       const [row] = await allRows(
@@ -324,7 +339,7 @@ export const scoreBatch = (deps: TrainDeps, request: BatchRequest): Promise<Batc
         { fence: run.fence, runId: run.runId },
         [{ table, replace: 'all', with: files }],
         (tx) =>
-          run.finish(tx, { counts, details: { at: at.toISOString(), snapshots: source.snapshots ?? {} } }),
+          run.finish(tx, { counts, details: { at: at.toISOString(), snapshots: read.snapshots ?? {} } }),
       );
       return { ...counts, key: key ?? null };
     },

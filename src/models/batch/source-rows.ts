@@ -1,5 +1,5 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { titleKey } from '../../platform/columns/names.ts';
+import { columnName, titleKey } from '../../platform/columns/names.ts';
 import { allRows, type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { hasIdentifierName } from '../definition/attributes.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
@@ -22,17 +22,23 @@ export const keyOf = async (
   requested: string,
 ): Promise<string | undefined> => {
   const names = [...columns.keys()].filter((name) => !name.startsWith('_'));
-  const named = columns.has(requested)
-    ? requested
-    : names.find((name) => titleKey(name) === titleKey(requested));
+  const find = (wanted: string): string | undefined =>
+    columns.has(wanted)
+      ? wanted
+      : names.find((name) => titleKey(columnName(name)) === titleKey(columnName(wanted)));
+
+  const named = find(requested);
   if (named !== undefined) return named;
   if (requested !== defaultKey)
     throw new ExpectedError(`--key: there is no column ${requested}. The columns are ${names.join(', ')}.`);
 
   const declared = /(\w+)"?\s+AS\s+proposta_id\b/i.exec(applications)?.[1];
-  if (declared !== undefined && columns.has(declared)) return declared;
+  const selected = declared && find(declared);
+  if (selected) return selected;
 
-  for (const name of names.filter((each) => hasIdentifierName(each) && !Object.hasOwn(variables, each))) {
+  for (const name of names.filter(
+    (each) => hasIdentifierName(columnName(each)) && !Object.hasOwn(variables, each),
+  )) {
     const [row] = await allRows(
       connection,
       `SELECT count(*) = count(DISTINCT ${quoteName(name)}) AS unica FROM ${relation}`,
@@ -40,6 +46,24 @@ export const keyOf = async (
     if (row?.['unica'] === true) return name;
   }
   return undefined;
+};
+
+/** Gives a file's titles, such as `VlRenda`, the names that the variables got when such a file was loaded. */
+export const withVariableNames = ({ characteristics }: Scorecard, source: QueryResult): QueryResult => {
+  const renamed = new Map<string, string>();
+  for (const { variable } of characteristics.filter((each) => !source.columns.has(each.variable))) {
+    const title = [...source.columns.keys()].find(
+      (name) => titleKey(columnName(name)) === titleKey(variable),
+    );
+    if (title !== undefined) renamed.set(title, variable);
+  }
+  if (renamed.size === 0) return source;
+
+  const list = [...renamed].map(([title, variable]) => `${quoteName(title)} AS ${quoteName(variable)}`);
+  return {
+    relation: `(SELECT * RENAME (${list.join(', ')}) FROM ${source.relation})`,
+    columns: new Map([...source.columns].map(([name, type]) => [renamed.get(name) ?? name, type])),
+  };
 };
 
 const copyTypes = [

@@ -196,6 +196,9 @@ export const explainCommand = async (
       ({ variable, value, treatment }) =>
         `  unknown value of ${variable}: ${JSON.stringify(value)} (${treatment})`,
     ),
+    ...(decision.outOfRange ?? []).map(
+      ({ variable, value }) => `  ${variable} is far outside the training range: ${value}`,
+    ),
     ...(review
       ? [
           review.outcome

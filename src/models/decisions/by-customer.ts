@@ -76,6 +76,7 @@ const without = (decision: DecisionView, hidden: readonly string[]): DecisionVie
     ...decision,
     parts: decision.parts.map(blank),
     unknown: decision.unknown.map(blank),
+    outOfRange: decision.outOfRange?.filter((each) => !isHidden(each)),
     reasons,
     explanation,
     withheld: [...hidden],

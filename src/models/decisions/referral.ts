@@ -30,7 +30,7 @@ const referralRule = ({ card, approve }: Pick<Artefact, 'card' | 'approve'>): Re
 /**
  * A value that training did not see, and how it was treated. A model version with no policy for unknown
  * values gives it the points of the `rare` categories, of a numeric variable's `outermost` bin, or of the
- * average applicant. A number far outside the training range also gets those of the `outermost` bin.
+ * average applicant.
  */
 export type UnknownValue = {
   readonly variable: string;
@@ -56,9 +56,8 @@ const treatmentOf = (
   value: Person[string],
 ): UnknownValue['treatment'] | undefined => {
   if (isReferredForRange(characteristic, value)) return 'refer';
-  if (isUnknown(characteristic, value))
-    return characteristic.unknown ?? undeclaredTreatment(characteristic, value);
-  return isOutOfRange(characteristic, value) ? 'outermost' : undefined;
+  if (!isUnknown(characteristic, value)) return undefined;
+  return characteristic.unknown ?? undeclaredTreatment(characteristic, value);
 };
 
 export const unknownValues = ({ card }: Pick<Artefact, 'card'>, person: Person): UnknownValue[] =>
@@ -67,6 +66,15 @@ export const unknownValues = ({ card }: Pick<Artefact, 'card'>, person: Person):
     const treatment = treatmentOf(each, value);
     return treatment ? [{ variable: each.variable, value, treatment }] : [];
   });
+
+/** The numbers that are far outside the training range, whether or not they refer the application. */
+export const outOfRangeValues = (
+  { card }: Pick<Artefact, 'card'>,
+  person: Person,
+): { variable: string; value: number }[] =>
+  card.characteristics
+    .filter((each) => isOutOfRange(each, person[each.variable]))
+    .map(({ variable }) => ({ variable, value: Number(person[variable]) }));
 
 type Rules = Pick<Artefact, 'card' | 'approve' | 'algorithm' | 'onnx'>;
 

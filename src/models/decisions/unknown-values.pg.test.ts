@@ -84,10 +84,10 @@ test('a number far outside the training range is named, and referred if the defi
   await desk.model('train', 'faixa');
   await desk.model('promote', 'faixa', '1', '--reason', 'first');
 
-  expect(await apply({ renda: 12_000 }, 'faixa')).toMatchObject({ outcome: 'approved', unknown: [] });
+  expect(await apply({ renda: 12_000 }, 'faixa')).toMatchObject({ outcome: 'approved', outOfRange: [] });
   expect(await apply({ renda: 71_200 })).toMatchObject({
     outcome: 'approved',
-    unknown: [{ variable: 'renda', value: 71_200, treatment: 'outermost' }],
+    outOfRange: [{ variable: 'renda', value: 71_200 }],
   });
   expect(await apply({ renda: 71_200 }, 'faixa')).toMatchObject({
     outcome: 'pending',
@@ -101,10 +101,10 @@ test('a number far outside the training range is named, and referred if the defi
     ['faixa', 'encaminhada'],
   ]) {
     await desk.model('score', model, '--from', from, '--table', `faixas.${model}`);
-    expect(await desk.sql(`SELECT decisao, desconhecidas FROM faixas.${model} ORDER BY proposta_id`)).toEqual(
+    expect(await desk.sql(`SELECT decisao, fora_da_faixa FROM faixas.${model} ORDER BY proposta_id`)).toEqual(
       [
-        { decisao: 'aprovada', desconhecidas: null },
-        { decisao, desconhecidas: 'renda' },
+        { decisao: 'aprovada', fora_da_faixa: null },
+        { decisao, fora_da_faixa: 'renda' },
       ],
     );
   }

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Person, Scored } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { explain, outcomeOf, reasonsOf } from './reasons.ts';
-import { referralCause, unknownValues } from './referral.ts';
+import { outOfRangeValues, referralCause, unknownValues } from './referral.ts';
 
 const instant = z.string().describe('RFC 3339, UTC.');
 
@@ -16,6 +16,7 @@ const decisionExample = {
   decision: 'refused' as const,
   outcome: 'refused' as const,
   unknown: [],
+  outOfRange: [],
   snapshots: null,
   reasons: [
     {
@@ -66,8 +67,12 @@ export const decisionSchema = z
         }),
       )
       .describe(
-        'Values that the version did not see in training, including numbers far outside its range. `rare`: scored as the rare categories are. `outermost`: scored in the first or last bin of a number.',
+        'Values that the version did not see in training. `rare`: scored as the rare categories are. `outermost`: scored in the first or last bin of a number.',
       ),
+    outOfRange: z
+      .array(z.object({ variable: z.string(), value: z.number() }))
+      .optional()
+      .describe("Numbers that lie beyond the training range by more than that range's width."),
     snapshots: z
       .record(z.string(), z.string())
       .nullable()
@@ -192,6 +197,7 @@ export const decisionView = (
       })),
     outcome: outcomeOf(course),
     unknown: unknownValues(artefact, variables),
+    outOfRange: outOfRangeValues(artefact, variables),
     reasons,
     explanation: explain(course, reasons, referralCause(artefact, variables)),
   };

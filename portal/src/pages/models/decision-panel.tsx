@@ -111,6 +111,16 @@ const Decision = ({ decision: data }: { decision: CreditDecision }) => {
             .
           </p>
         )}
+        {data.outOfRange && data.outOfRange.length > 0 && (
+          <p className="soft">
+            Valores muito fora do que o modelo viu no treino:{' '}
+            {data.parts
+              .filter((part) => data.outOfRange?.some(({ variable }) => variable === part.variable))
+              .map(({ reason }) => reason)
+              .join(', ')}
+            .
+          </p>
+        )}
       </div>
       <Parts decision={data} />
       <Section

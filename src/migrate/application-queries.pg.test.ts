@@ -1,0 +1,100 @@
+// @module-tag slow
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { openMigrationFixture, type StandInFixture, withMigration } from '../../test/services/sqlserver.ts';
+import { assessmentText } from './commands/assessment-text.ts';
+import type { Certificate } from './proof/certificate.ts';
+
+const script = `CREATE TABLE Pessoa (Id int PRIMARY KEY, Nome varchar(20), Login varchar(9) UNIQUE, Situacao char(10), Sexo char(1),
+    Binario varchar(20) COLLATE Latin1_General_BIN2)
+  INSERT Pessoa (Id, Nome, Login, Situacao) VALUES (1, 'ZILDA', 'z', 'Ativo'), (2, 'ana', 'a', 'Ativo'), (3, 'Ângela', 'an', 'Ativo'), (4, 'Bruno', 'b', 'Ativo')
+  UPDATE Pessoa SET Binario = Nome
+  GO
+  CREATE VIEW vRotulo AS SELECT Nome, LOWER(Nome) AS Minusculo, Nome + ' ' + Login AS Rotulo, ISNULL(Login, Nome) AS Apelido FROM Pessoa
+  GO
+  CREATE VIEW vNomes AS SELECT Minusculo AS Texto FROM vRotulo UNION ALL SELECT Login FROM Pessoa
+  GO
+  CREATE VIEW vLista AS SELECT (SELECT Nome + ',' FROM Pessoa FOR XML PATH('')) AS Nomes`;
+
+let fixture: StandInFixture;
+let certificate: Certificate;
+beforeAll(async () => {
+  fixture = await openMigrationFixture(script);
+  certificate = await fixture.move();
+});
+afterAll(() => fixture.close());
+
+const valuesOf = async (text: string) =>
+  (await fixture.target.pool.query({ text, rowMode: 'array' })).rows.flat();
+
+it('sorts the text of tables and views as the source does', async () => {
+  const sorted = ['ana', 'Ângela', 'Bruno', 'ZILDA'];
+
+  expect(await valuesOf('SELECT nome FROM p.pessoa ORDER BY nome')).toEqual(sorted);
+  expect(await valuesOf('SELECT nome FROM p.pessoa ORDER BY binario')).toEqual([
+    'Bruno',
+    'ZILDA',
+    'ana',
+    'Ângela',
+  ]);
+  for (const column of ['nome', 'minusculo', 'rotulo', 'apelido'])
+    expect(await valuesOf(`SELECT nome FROM p.vrotulo ORDER BY ${column}`), column).toEqual(sorted);
+});
+
+it('keeps equality case-sensitive outside keys, and compares views that mix both kinds of column', async () => {
+  expect(
+    await valuesOf(
+      "SELECT id FROM p.pessoa WHERE nome = 'zilda' OR login = 'B' OR nome ILIKE 'A_A' ORDER BY id",
+    ),
+  ).toEqual([2, 4]);
+  expect(await valuesOf("SELECT nome FROM p.vrotulo WHERE apelido = 'B'")).toEqual(['Bruno']);
+  expect(certificate.computed.map(({ source }) => source).sort()).toEqual(['dbo.vNomes', 'dbo.vRotulo']);
+});
+
+it('opens the assessment with the advice to keep all columns case-insensitive, unless that was asked for', async () => {
+  const firstLine = async (options = {}) =>
+    assessmentText(await fixture.assess({ name: 'q', ...options })).split('\n')[0];
+
+  expect(await firstLine()).toContain('--collation all');
+  expect(await firstLine({ collation: 'all' })).toContain('1 tables');
+});
+
+it('reports that LIKE misses padded char values, with advice that finds them', async () => {
+  const { findings } = await fixture.assess({ name: 'q', collation: 'all' });
+
+  expect(findings.find(({ id }) => id === 'padding:dbo.Pessoa')?.words).toMatch(/: Situacao$/);
+  expect(await valuesOf("SELECT id FROM p.pessoa WHERE situacao LIKE 'Ativo'")).toEqual([]);
+  expect(await valuesOf("SELECT id FROM p.pessoa WHERE rtrim(situacao) LIKE 'Ativo'")).toHaveLength(4);
+});
+
+it('lists a hand-written view that the stand-in cannot evaluate as not proven', async () => {
+  const { migrate, plan } = fixture;
+  expect(certificate.leftBehind).toEqual([{ kind: 'view', name: 'dbo.vLista' }]);
+  expect(certificate.notProven.join()).not.toContain('vLista');
+
+  const file = (await readdir(join(plan, 'views'))).find((name) => /vlista/i.test(name));
+  await writeFile(
+    join(plan, 'views', file),
+    "CREATE VIEW p.vlista AS SELECT string_agg(nome, ',') AS nomes FROM p.pessoa",
+  );
+  await migrate('run', plan);
+
+  expect((await migrate<{ certificate: Certificate }>('validate', plan)).certificate).toMatchObject({
+    leftBehind: [],
+    notProven: expect.arrayContaining([expect.stringMatching(/written by hand.*dbo\.vLista/)]),
+  });
+});
+
+it.for([
+  ['varchar(5)', 'p.pessoa, column nome, id = 3: PostgreSQL error: value too long'],
+  ["varchar(20) CHECK (nome <> 'Bruno')", 'p.pessoa, id = 4: PostgreSQL error: new row'],
+])('names the row whose value does not fit a column of %s', ([type, message]) =>
+  withMigration(script.split('GO')[0], async ({ migrate, plan }) => {
+    await migrate('plan', '--into', plan, '--name', 'p');
+    const file = join(plan, 'ddl/10-tables.sql');
+    await writeFile(file, (await readFile(file, 'utf8')).replace(/(?<=nome"? )varchar\(20\)/, type));
+
+    await expect(migrate('run', plan)).rejects.toThrow(message);
+  }),
+);
