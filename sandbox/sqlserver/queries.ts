@@ -18,6 +18,8 @@ const ownWords = (sql: string): string =>
     .replaceAll(/@@version/gi, `'${version}'`)
     .replaceAll(/\bDATEPART\s*\(\s*tz\s*,/gi, 'offset_minutes(')
     .replaceAll(/ WITH \(FORCESEEK\)|\.(ToString|STAsText|AsTextZM)\(\)/g, '')
+    // Case cannot matter to a blank, and under a case-insensitive collation PostgreSQL replaces in quadratic time.
+    .replaceAll("), N' ', N'_'))", ") COLLATE Latin1_General_BIN2, N' ', N'_'))")
     .replaceAll(new RegExp(`${column}\\.STSrid`, 'g'), 'srid($1)');
 
 /** Rewrites CHANGETABLE as a subquery with one row per changed key. */

@@ -102,6 +102,7 @@ export const newCommand = async (context: CliContext, name: string, options: New
   const result = {
     file,
     request,
+    id: proposal?.id,
     variables: proposal?.variables,
     skipped: proposal?.skipped,
     proxies: proposal?.proxies,

@@ -75,10 +75,7 @@ describe('the variables of a version', () => {
   });
 
   test('a model generated from a table skips identifier columns, marks protected attributes and lists the columns that may be proxies for them', () => {
-    expect(proposal.skipped).toMatchObject({
-      numero_contrato: 'it is an identifier',
-      column_1: 'it is an identifier',
-    });
+    expect(proposal).toMatchObject({ id: 'numero_contrato', skipped: { column_1: 'it is an identifier' } });
     expect(proposal.variables.filter(({ isProtected }) => isProtected).map(({ name }) => name)).toEqual([
       'sexo',
       ...flags,
