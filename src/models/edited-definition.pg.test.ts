@@ -194,10 +194,10 @@ describe.each([
 });
 
 test('a champion stays on the daily schedule while its file does not load', async () => {
-  await edit('chave', (text) => text.replace('});', ''));
+  await edit('semid', (text) => text.replace('});', ''));
 
-  expect(await scheduledModels(desk.db, await loadModels(desk.folder))).toContain('chave');
-  await rm(fileOf('chave'));
+  expect(await scheduledModels(desk.db, await loadModels(desk.folder))).toContain('semid');
+  await rm(fileOf('semid'));
 });
 
 test('a copy of a definition is found without a setting, and other code beside it is not run', async () => {
