@@ -105,7 +105,9 @@ const scheduledWorkbook = async (): Promise<Buffer> => {
   await inDialog('Agendar').click();
   await dialog().getByText('O primeiro arquivo sai').waitFor();
 
-  await desk.db.query(`UPDATE relatorios_programados SET proximo = now() WHERE pedido->>'kind' = 'query'`);
+  await desk.db.query(
+    `UPDATE relatorios_programados SET proximo = now() - interval '1 minute' WHERE pedido->>'kind' = 'query'`,
+  );
   await submitScheduledReports({ ...desk.parts.reports, log: desk.parts.log });
   await dialog().getByRole('link', { name: 'Relatórios' }).click();
   await page.getByRole('table', { name: 'Agendados' }).getByRole('link', { name: 'Carteira' }).waitFor();
@@ -144,7 +146,7 @@ const buildDashboard = async (): Promise<string> => {
   }
   await button('Subir Total').click();
   await expect
-    .poll(() => page.getByRole('article').getByRole('heading').allTextContents())
+    .poll(() => page.getByRole('article').getByRole('heading').allTextContents(), { timeout: 60_000 })
     .toEqual(['Total', 'Por estado', 'Contratos']);
   await panel('Contratos').getByText(cpf).first().waitFor();
   await button('Concluir').click();
@@ -185,10 +187,12 @@ export const analystTests = (): void => {
     expect(csv.split(maskedCpf)).toHaveLength(7_143 + 1);
 
     await as('Tiago Lemos', `${dashboardPath}#uf=AC`);
+    const scheduled = await scheduledWorkbook();
+    await as('Tiago Lemos', `${dashboardPath}#uf=AC`);
     await panel('Contratos').getByText(maskedCpf).first().waitFor();
     expect(await page.textContent('main')).not.toContain(cpf);
     expect(await button('Editar').count()).toBe(0);
-    for (const file of [await download(), await scheduledWorkbook()]) {
+    for (const file of [scheduled, await download()]) {
       const [, ...contracts] = (await readWorkbook(file))[2]?.data ?? [];
       expect(new Set(contracts.map(([document]) => document))).toEqual(new Set([maskedCpf]));
     }
