@@ -72,7 +72,7 @@ if (loaded?.totals !== expected?.['totals'])
   throw new Error(`expected ${expected?.['totals']}, loaded ${loaded?.totals}`);
 
 for (const backend of backends) {
-  const programs = await pythonPrograms('dlt', '1.31.0', '[parquet,sql_database]', [
+  const programs = await pythonPrograms('dlt', '1.31.0', '[parquet,sql-database]', [
     'connectorx==0.4.6',
     'pymysql==1.2.4',
   ]);

@@ -75,6 +75,7 @@ it.each([
   ],
   ['a wrong password', (url: string) => url.replace('secreta', 'errada'), /^(?!.*errada).*Access denied/],
   ['a server without TLS', (url: string) => `${url}?ssl-mode=required`, /does not support secure conn/],
+  ['an identity that cannot be verified', (url: string) => `${url}?ssl-mode=VERIFY_IDENTITY`, /host name/],
   ['a misspelled parameter', (url: string) => `${url}?sslmode=verify-full`, /unknown parameter sslmode/],
 ])('explains %s', async (_, address, message) => {
   await expect(t.load(address(mysql.url), 'loja.nada', '--source-table', 'nada')).rejects.toThrow(message);

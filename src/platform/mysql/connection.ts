@@ -1,6 +1,6 @@
 /** Read-only connections to MySQL and MariaDB. The driver is imported on first use. */
 import { readFile } from 'node:fs/promises';
-import { connect as connectSocket } from 'node:net';
+import { connect as connectSocket, isIP } from 'node:net';
 import { Readable } from 'node:stream';
 import type { Connection, ConnectionOptions, FieldPacket, SslOptions } from 'mysql2';
 import { codeOf } from '../../shared/errors.ts';
@@ -28,6 +28,12 @@ const tlsOptions = async ({ searchParams, hostname }: URL): Promise<{ mode: stri
   if (!sslModes.includes(mode)) throw new Error(`ssl-mode: expected ${sslModes.join(', ')}, found ${mode}`);
   if (mode === 'DISABLED') return { mode };
   if (!mode.startsWith('VERIFY')) return { mode, ssl: { rejectUnauthorized: false } };
+
+  // The driver would compare the certificate with the name `localhost` instead.
+  if (mode === 'VERIFY_IDENTITY' && (isIP(hostname) || hostname.startsWith('[')))
+    throw new Error(
+      "ssl-mode=VERIFY_IDENTITY needs the server's host name; for an IP address, use VERIFY_CA",
+    );
 
   const ssl: SslOptions = { rejectUnauthorized: true, verifyIdentity: mode === 'VERIFY_IDENTITY' };
   if (authorityFile !== null) ssl.ca = await readFile(authorityFile, 'utf8');
