@@ -10,7 +10,12 @@ export type DatabaseSource = { readonly url: string } & (
 
 /** A query's result as a CSV file without a header, whose first column is the row's number. */
 export type DatabaseFile = LocalFile & {
-  readonly fields: readonly { readonly title: string; readonly type: DatabaseType }[];
+  readonly fields: readonly {
+    readonly title: string;
+    readonly type: DatabaseType;
+    /** True if every value is known to fit the type, so that none needs checking. */
+    readonly fits?: boolean;
+  }[];
   /** The comment of the table, and of each field that is a column of a table or view. */
   readonly comments: { readonly table: string | null; readonly fields: readonly (string | null)[] };
   /** Whether a date column may have MySQL's `0000-00-00`. */

@@ -31,6 +31,19 @@ it('loads a MySQL table with its exact values and types', async () => {
   expect(JSON.stringify(summary)).not.toContain('secreta');
 });
 
+it('reads the same values if no date is doubtful, and finds a day that its month lacks', async () => {
+  await t.load(mysql.url, 'loja.validos', '--query', "SELECT * FROM valores WHERE vence > '2000-01-01'");
+  expect(await t.rows(`SELECT ${valuesAsText} FROM loja.validos`)).toEqual(expectedRows.slice(1));
+
+  await mysql.run(
+    `SET sql_mode = 'ALLOW_INVALID_DATES'; CREATE TABLE dias (dia date); INSERT INTO dias VALUES ('2024-02-29'), ('2023-02-29')`,
+  );
+  expect(await t.load(mysql.url, 'loja.dias', '--source-table', 'dias')).toMatchObject({
+    rows: 1,
+    quarantined: 1,
+  });
+});
+
 it('streams a query, keeps bytes, and quarantines a date that does not exist', async () => {
   await mysql.run(
     `CREATE TABLE muitos (id int PRIMARY KEY, chave varbinary(4), dia date);

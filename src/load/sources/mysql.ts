@@ -14,6 +14,15 @@ const cellSql = ({ name, type, exactSql }: MysqlColumn): string => {
   return `IF(${mysqlName(name)} IS NULL, '', ${cell})`;
 };
 
+/** A cell that starts with a zero year, month or day, or with a day that its month may not have. */
+const doubtfulDate = /,(0000-\d\d-\d\d|\d{4}-(?:00-\d\d|\d\d-00|02-(?:29|3\d)|(?:0[469]|11)-31))/g;
+
+/** Whether lines of CSV may have a date that MySQL stores but the calendar lacks. */
+const hasOddDate = (lines: string): boolean =>
+  lines
+    .matchAll(doubtfulDate)
+    .some(([, date = '']) => date.startsWith('0000') || !new Date(date).toJSON()?.startsWith(date));
+
 /**
  * Copies a table or a query's result with one statement, so from one snapshot. The server formats each row as a line
  * of CSV, because decoding every value in the driver takes several times as long.
@@ -24,7 +33,7 @@ export const copyFromMysql = async (scratch: Scratch, source: DatabaseSource): P
   const columns = (await session.query(`SELECT * FROM ${rows} LIMIT 0`)).fields.map(mysqlColumn);
   const lines = `SELECT CONCAT(${columns.map((column) => `',', ${cellSql(column)}`).join(', ')}) FROM ${rows}`;
 
-  let mayHaveZeroDates = false;
+  let hasOddDates = false;
   async function* chunks(): AsyncGenerator<Uint8Array> {
     let number = 0;
     for await (const batch of session.stream(lines)) {
@@ -34,7 +43,7 @@ export const copyFromMysql = async (scratch: Scratch, source: DatabaseSource): P
         if (line === null) throw new Error(`row ${number} is larger than the server's max_allowed_packet`);
         text += `${number}${line}\n`;
       }
-      mayHaveZeroDates ||= text.includes(',0000-00-00');
+      hasOddDates ||= hasOddDate(text);
       yield Buffer.from(text);
     }
   }
@@ -47,10 +56,10 @@ export const copyFromMysql = async (scratch: Scratch, source: DatabaseSource): P
       ({ name }) => described?.columns.find((column) => column.name === name)?.comment ?? null,
     ),
   };
-  return {
-    ...file,
-    fields: columns.map(({ name, type }) => ({ title: name, type })),
-    comments,
-    mayHaveZeroDates,
-  };
+  const fields = columns.map(({ name, type }) => {
+    const fits =
+      /^(int|long|float|double|decimal)/.test(type) || (/^(date|timestamp)/.test(type) && !hasOddDates);
+    return { title: name, type, fits };
+  });
+  return { ...file, fields, comments, mayHaveZeroDates: hasOddDates };
 };

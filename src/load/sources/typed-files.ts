@@ -90,14 +90,19 @@ export const openTypedFile = async (
 };
 
 /**
- * Describes the CSV copy of a database's result. Values stay text, so that those the lake cannot store, such
- * as a `NaN` amount, are quarantined.
+ * Describes the CSV copy of a database's result. Values stay text unless they are known to fit, so that those the
+ * lake cannot store, such as a `NaN` amount, are quarantined.
  */
 export const openDatabaseFile = async (
   { connection }: DuckSession,
   { path, fields, mayHaveZeroDates }: DatabaseFile,
 ): Promise<TypedFile> => {
-  const declared = fields.map((_, at) => `c${at}: 'VARCHAR'`);
+  // An instant that fits is in UTC, and is read as a plain timestamp because that is much faster.
+  const declared = fields.map(({ type, fits }, at) => {
+    const stored =
+      fits && type !== 'numeric' ? duckType(type === 'timestamptz' ? 'timestamp' : type) : 'VARCHAR';
+    return `c${at}: '${stored}'`;
+  });
   const rows = `read_csv(${literalPath(path)}, auto_detect = false, header = false, delim = ',', quote = '"', escape = '"',
     new_line = '\\n', allow_quoted_nulls = false, hive_partitioning = false, max_line_size = ${2 * tableLimits.rowLength},
     buffer_size = ${4 * tableLimits.rowLength}, columns = {line: 'BIGINT', ${declared.join(', ')}})`;
@@ -105,7 +110,10 @@ export const openDatabaseFile = async (
     Object.values((await allRows(connection, `SELECT ${select} FROM ${rows}`))[0] ?? {}).map(Number);
 
   const columns: TypedFile['columns'][number][] = [];
-  const values = fields.map(({ type }, at) => (type === 'binary' ? `unhex(c${at}) AS c${at}` : `c${at}`));
+  const values = fields.map(({ type, fits }, at) => {
+    if (type === 'binary') return `unhex(c${at}) AS c${at}`;
+    return type === 'timestamptz' && fits ? `make_timestamptz(epoch_us(c${at})) AS c${at}` : `c${at}`;
+  });
   for (const [at, { title, type }] of fields.entries()) {
     if (type === 'numeric') {
       const [whole = 0, scale = 0] = await figures(
@@ -124,6 +132,6 @@ export const openDatabaseFile = async (
   return {
     columns,
     relation: `(SELECT line, ${values.join(', ')} FROM ${rows})`,
-    asText: fields.map(({ type }) => type !== 'binary'),
+    asText: fields.map(({ type, fits }) => type !== 'binary' && !fits),
   };
 };
