@@ -46,6 +46,8 @@ const ambiguous = company(directors, [
   { ...one, upTo: '100.00' },
   { ...two, needs: ['conselho'] },
 ]);
+const onlyExpired = company(of('diretor', 'A', ended), [one]);
+const onlyFormer = company(of('diretor', 'A', { until: '2015-01-31' }), [one]);
 const withFormer = company(
   [
     ...of('diretor', 'A'),
@@ -166,6 +168,17 @@ describe('order details from stored mandates', () => {
     expect(JSON.stringify(rows)).toContain(cpf('A'));
     expect(JSON.stringify(rows)).not.toContain(cpf('P'));
   });
+
+  it.each([onlyExpired, onlyFormer])(
+    "says that the only director's term has ended, however long ago",
+    async (cnpj) => {
+      expect(await place(cnpj)).toMatchObject({
+        failureReason: 'all_reserved',
+        parties: [{ people: [{ name: 'A' }] }],
+        presentation: { headline: expect.stringContaining('mandato') },
+      });
+    },
+  );
 
   it('reports a company that is not stored as unknown', async () => {
     expect(await place(cnpjNumber(999))).toMatchObject({

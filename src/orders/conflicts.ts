@@ -6,6 +6,7 @@ export type ConflictReason =
   | 'not_decided'
   | 'no_quorum'
   | 'signed'
+  | 'already_signed'
   | 'withdrawn'
   | 'expired'
   | 'needs_review'

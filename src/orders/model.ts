@@ -150,6 +150,8 @@ export type OpenOrder = {
   decideBy: Date;
   attempts: number;
   wait: WaitReason | null;
+  /** The ids of the people who will not sign it. */
+  declined?: readonly string[];
 };
 
 /**

@@ -96,6 +96,7 @@ type OpenOrderRow = {
   motivo_espera: WaitReason | null;
   /** The order's evidence, with timestamps in PostgreSQL's format. */
   evidencias: EvidenceItem[];
+  declined: string[];
   acertos: BoundResolution[][] | null;
   revisoes: ReviewRecord[];
 };
@@ -107,10 +108,16 @@ export type LoadedOrder = {
   reviews: ReviewRecord[];
 };
 
+/** SQL for the ids of the people who declined to sign the order `e`, and have not signed it since. */
+export const declinedSql = `ARRAY(SELECT v.detalhe->>'person' FROM eventos_envelope v
+  WHERE v.envelope_id = e.envelope_id AND v.tipo_evento = 'declined' AND NOT EXISTS (SELECT FROM assinaturas a
+    WHERE a.envelope_id = e.envelope_id AND a.pessoa_id = v.detalhe->>'person' AND a.informada_em >= v.data_evento))`;
+
 const loadOrdersSql = prepared(
   'orders.load',
   `SELECT q.n::int, e.area_id, e.status_envelope, e.pedido, e.parametros, e.data_criacao, e.prazo_decisao,
        e.criado_por, e.tentativas, e.motivo_espera,
+       CASE WHEN e.decidido_em IS NULL THEN '{}' ELSE ${declinedSql} END AS declined,
        to_json(ARRAY(SELECT json_build_object('partner', v.parceiro, 'query', v.consulta, 'raw', v.corpo, 'sha256', v.hash_sha256,
            'receivedAt', v.recebida_em) FROM evidence_receipts v
         WHERE v.envelope_id = e.envelope_id AND v.recebida_em >= q.agora - make_interval(
@@ -164,6 +171,7 @@ const loadedOrder = (orderKey: string, row: OpenOrderRow): LoadedOrder => ({
     decideBy: row.prazo_decisao,
     attempts: row.tentativas,
     wait: row.motivo_espera,
+    declined: row.declined,
   },
   evidence: row.evidencias.map((item) => ({ ...item, receivedAt: new Date(item.receivedAt).toISOString() })),
   // Newest first, so that a later answer to the same review question overrides an earlier answer.

@@ -22,6 +22,7 @@ export {
 } from './engine/version-3/in-play.ts';
 export { describeRules, type Explained, type Language, present } from './explain/explain.ts';
 export { namesIn } from './explain/named-ids.ts';
+export { isOutOfOffice } from './explain/out-of-office.ts';
 export { type Presentation, presentationSchema } from './explain/presentation-schema.ts';
 export { forecast } from './forecast/forecast.ts';
 export { decisionExample, inputExample } from './http-schema.ts';

@@ -13,16 +13,22 @@ export type ActKind = {
   amount: { from: number; upTo: number | null } | null;
 };
 
+/** Processor time, so that a busy machine makes an analysis slower but not shorter. */
+const threadCpuMs = (): number => {
+  const { user, system } = process.threadCpuUsage();
+  return (user + system) / 1_000;
+};
+
 /**
  * Creates a time budget for an analysis. If `isSpent` is true, the analysis ran out of time and is
  * incomplete.
  */
 export const openBudget = (milliseconds: number) => {
-  const end = performance.now() + milliseconds;
+  const end = threadCpuMs() + milliseconds;
   let isSpent = false;
   return {
     hasTime: (): boolean => {
-      isSpent ||= performance.now() > end;
+      isSpent ||= threadCpuMs() > end;
       return !isSpent;
     },
     isSpent: (): boolean => isSpent,

@@ -12,7 +12,9 @@ const keptMs = 365 * 86_400_000;
 export const withoutFormerPeople = (powers: CompanyPowers, now: Date): CompanyPowers => {
   const { groups, rules, representatives } = powers;
   const offices = groups.flatMap(({ id, members }) => officesOf(members).map((one) => ({ ...one, id })));
-  const isOld = ({ end }: { end: number }): boolean => end <= now.getTime() - keptMs;
+  // Those who left last always stay, so that a refusal can say whose term has ended.
+  const lastEnd = offices.reduce((latest, { end }) => Math.max(latest, end), -Infinity);
+  const isOld = ({ end }: { end: number }): boolean => end <= now.getTime() - keptMs && end < lastEnd;
   if (!offices.some(isOld)) return powers;
   const hasLeft = (office: (typeof offices)[number]): boolean => {
     const { source } = office.member;

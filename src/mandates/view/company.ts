@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import type { Approval } from '../../partners/contract.ts';
+import { Problem } from '../../platform/http/problem.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { analyse } from '../analysis/analyse.ts';
@@ -173,6 +174,7 @@ const isOnRecord = ({ approvals }: Mandate, fact: string, at: Date): boolean => 
 /**
  * Returns who may sign which acts for a company at an instant, and what in its mandate expires in the
  * following 90 days.
+ * @throws Problem `unavailable` if the machine is too busy, since an empty list would say that nobody may sign
  */
 export const overviewOf = async (
   { own, holdings, implied }: Pick<Records, 'own' | 'holdings' | 'implied'>,
@@ -190,9 +192,18 @@ export const overviewOf = async (
   const idOf = openIds();
   const input = caseOf(mandate, at.toISOString(), idOf);
   const found = await analyse(caller, 'overview', { input, ends: [...new Set(ending.map((end) => end.at))] });
+  if (!found)
+    throw new Problem(
+      'unavailable',
+      'Listing who may sign for this company took too long. Try again shortly.',
+      {
+        headers: { 'retry-after': '5' },
+      },
+    );
+
   const { named } = namesOf([mandate], idOf);
-  const signing = withNames(found?.rows ?? [], named);
-  const isWhole = found?.isWhole ?? false;
+  const signing = withNames(found.rows, named);
+  const { isWhole } = found;
   const renewals = new Map(
     [own, ...holdings.values()].map(({ content }) => [content, renewalsOf(content, at)]),
   );
@@ -213,7 +224,7 @@ export const overviewOf = async (
               name,
               role,
               ...(kind === 'rule' && { what: ruleName(content, index) }),
-              losesQuorum: kind !== 'approval' && (found?.losses.includes(end) ?? false),
+              losesQuorum: kind !== 'approval' && (found.losses.includes(end) ?? false),
             },
           ],
     ),

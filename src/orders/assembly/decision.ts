@@ -2,7 +2,7 @@ import { withoutAlias } from '../../partners/partners.ts';
 import { yieldAfter } from '../../platform/event-loop.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
-import { type Decided, type Decisions, isInside, namesIn } from '../../quorum/quorum.ts';
+import { type Decided, type Decisions, isInside, isOutOfOffice, namesIn } from '../../quorum/quorum.ts';
 import {
   decidingParty,
   type FailureReason,
@@ -29,6 +29,7 @@ type DecisionFacts = {
   uses: readonly LimitUse[];
   at: Date;
   idOf: PersonIds;
+  declined?: readonly string[] | undefined;
 };
 
 /** The quorum engine, and the `client` key by which it shares its capacity fairly among callers. */
@@ -147,27 +148,38 @@ const participantOf = (
   };
 };
 
+/** Returns whom the order may ask: those that it names, or everybody, less those who declined. Null: anybody. */
+const availableSigners = (
+  { request, idOf, declined = [] }: DecisionFacts,
+  { people }: QuorumInput,
+): Set<string> | null => {
+  if (!request.signers && declined.length === 0) return null;
+
+  const named = request.signers?.map(idOf) ?? people.map(({ id }) => id);
+  return new Set(named.filter((id) => !declined.includes(id)));
+};
+
 const partyDecision = async (
   decide: Decide,
-  { request, idOf, facts }: DecisionFacts,
+  order: DecisionFacts,
   party: PartyDecision['party'],
   { input, decided }: { input: QuorumInput; decided: Decided | null },
   people: Pick<Participant, 'id' | 'document' | 'name' | 'email' | 'phone'>[],
 ): Promise<PartyDecision> => {
   if (!decided) throw new UndecidableOrder(`the engine rejected the input built for party ${party.index}`);
   const { output } = decided;
-  const chosen = request.signers ? new Set(request.signers.map(idOf)) : null;
+  const chosen = availableSigners(order, input);
   const signers = await signersOf(decide, input, output, chosen);
   // If the company has a quorum but the chosen signers do not, a review may still give them one.
   const isShort = output.verdict === 'quorum' && signers.size === 0;
   const { verdict } = isShort ? await decideAmong(decide, input, chosen) : output;
-  const failureReason = isShort ? 'signers_not_enough' : failureReasonOf(output);
+  const failureReason = isShort ? 'signers_not_enough' : failureReasonOf(input, output);
 
   const lapsed = withoutUsableGrant(input, output);
   const status = new Map(output.people.map((person) => [person.id, person]));
   return {
     party,
-    name: facts.names.get(party.document) ?? null,
+    name: order.facts.names.get(party.document) ?? null,
     verdict,
     reasons: output.reasons,
     failureReason: verdict === 'no_quorum' ? failureReason : null,
@@ -222,10 +234,11 @@ const isReserved = ({ reasons }: EnginePerson): boolean => reasons.some(({ code 
  * Returns the first applicable reason for a missing quorum, in this order: no representatives, all blocked by
  * restrictions (reservations), none with channel access, and reasons from the signing rules.
  */
-export const failureReasonOf = ({ people, reasons }: QuorumOutput): FailureReason => {
+const failureReasonOf = (input: QuorumInput, output: QuorumOutput): FailureReason => {
+  const { people, reasons } = output;
   if (people.length === 0) return 'no_representatives';
   const unreserved = people.filter((person) => !isReserved(person));
-  if (unreserved.length === 0) return 'all_reserved';
+  if (unreserved.every(({ id }) => isOutOfOffice(input, output, id))) return 'all_reserved';
   if (unreserved.every(({ status }) => status === 'blocked')) return 'no_channel_access';
   if (reasons.includes('forbidden')) return 'forbidden';
   return reasons.includes('no_rule') ? 'no_rule' : 'no_grouping';

@@ -182,7 +182,7 @@ const withMessages = async (
       name: party.people.find(({ document }) => document === party.document)?.name ?? party.name,
       presentation: await decisions.present(
         order.areaId,
-        { ...toPresent(party, order.request), language: 'pt-BR' },
+        { ...toPresent(party, order), language: 'pt-BR' },
         signal,
       ),
     })),

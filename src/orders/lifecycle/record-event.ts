@@ -20,6 +20,8 @@ type Entry = Actor & {
   detail: object;
   /** The opaque id of the person concerned, for the timeline only. */
   person?: string;
+  /** Free text, for the timeline only. */
+  reason?: string | undefined;
 };
 
 /**
@@ -29,8 +31,8 @@ type Entry = Actor & {
 export const recordEvent = async (
   tx: Tx,
   { orderKey, areaId }: { orderKey: string; areaId: string },
-  { type, action, at, detail, person, author, requestId }: Entry,
+  { type, action, at, detail, person, reason, author, requestId }: Entry,
 ): Promise<void> => {
-  const [inTimeline, audited] = [{ ...detail, person }, JSON.stringify(detail)];
+  const [inTimeline, audited] = [{ ...detail, person, ...(reason && { reason }) }, JSON.stringify(detail)];
   await tx.query(recordSql([orderKey, type, at, author, inTimeline, action, areaId, requestId, audited]));
 };

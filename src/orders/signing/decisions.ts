@@ -3,7 +3,7 @@ import type { AssemblyDeps } from '../assembly/assembly.ts';
 import { certify } from '../assembly/certify.ts';
 import { insertUses } from '../assembly/limit-charges.ts';
 import { replaceParties } from '../assembly/outcome.ts';
-import type { Actor, OrderDecision, StoredParty } from '../model.ts';
+import type { Actor, OpenOrder, OrderDecision, StoredParty } from '../model.ts';
 import { loadInputs } from '../store.ts';
 import { partiesAsStored } from '../view/stored-parties.ts';
 import type { Checked } from './check-signatures.ts';
@@ -33,6 +33,17 @@ export const isFromOtherData = async (
     parties.map(({ input }) => JSON.parse(input)),
     withoutIncidentals,
   );
+
+/** Whether the order's stored decision still asks somebody who has declined. */
+export const asksDeclined = async (db: Db, { orderKey, declined = [] }: OpenOrder): Promise<boolean> => {
+  if (declined.length === 0) return false;
+
+  const { rowCount } = await db.query(
+    'SELECT FROM participantes WHERE envelope_id = $1 AND signatario AND pessoa_id = ANY ($2) LIMIT 1',
+    [orderKey, declined],
+  );
+  return rowCount === 1;
+};
 
 /** Updates participants' names and contact details, so that corrections reach reminders without a new decision. */
 export const updateContacts = async (tx: Tx, orderKey: string, { parties }: OrderDecision): Promise<void> => {

@@ -9,6 +9,7 @@ import { assertAwaiting, assertNotHeld, readSigning } from '../lifecycle/signing
 import { getOrder, requireOrder } from '../view/find-orders.ts';
 import { orderKeyParams, orderSchema } from '../view/schema.ts';
 import type { OrderView } from '../view/view.ts';
+import { declineOrder, declineSchema } from './decline.ts';
 import { remind } from './reminder.ts';
 import { revalidate } from './revalidation.ts';
 import { reportSignatures, signatureReportSchema } from './signatures.ts';
@@ -33,6 +34,13 @@ const notSignedSchema = z
   .nullable()
   .catch(null)
   .meta({ examples: [{ reason: 'Os sócios recusaram a taxa.' }] });
+
+const ignoredDocument =
+  "`document` was ignored: this route ends the whole order. For one person's refusal, use POST /v1/orders/{orderKey}/decline.";
+
+const notSignedOrderSchema = orderSchema
+  .extend({ notice: z.string().optional().describe('Says that a `document` in the request was ignored.') })
+  .meta({ title: 'UnsignedOrder', examples: orderSchema.meta()?.examples });
 
 const reportSchema = signatureReportSchema.meta({
   title: 'SignatureReport',
@@ -77,18 +85,37 @@ const addEndings = (app: Parameters<Routes>[0], deps: CertifyingDeps): void => {
     '/v1/orders/:orderKey/not-signed',
     operation('orders:write', {
       ...onOrder,
+      response: { 200: notSignedOrderSchema },
       body: notSignedSchema,
       'x-optional-body': true,
       operationId: 'reportUnsigned',
       problems,
       summary: 'Report that a completed order was not signed',
-      description: "Ends the whole order, for every signer. One person's refusal needs no call.",
+      description: "Ends the whole order, for every signer. For one person's refusal, use `decline`.",
     }),
-    async (request) =>
-      withdrawOrder(deps, readerOf(deps, request), request.params.orderKey, {
-        cause: 'not_signed',
-        reason: request.body?.reason || null,
-      }),
+    async (request) => {
+      const { body, params } = request;
+      const withdrawal = { cause: 'not_signed', reason: body?.reason || null } as const;
+      const order = await withdrawOrder(deps, readerOf(deps, request), params.orderKey, withdrawal);
+      return body?.['document'] === undefined ? order : { ...order, notice: ignoredDocument };
+    },
+  );
+  app.post(
+    '/v1/orders/:orderKey/decline',
+    operation(
+      'orders:write',
+      {
+        ...onOrder,
+        body: declineSchema,
+        operationId: 'declineOrder',
+        problems,
+        summary: 'Report that one person will not sign',
+        description:
+          'The order is decided again without that person, and is withdrawn as not signed only if no combination is left. Repeating the request changes nothing.',
+      },
+      { serialPerClient: true },
+    ),
+    async (request) => declineOrder(deps, readerOf(deps, request), request.params.orderKey, request.body),
   );
   app.post(
     '/v1/orders/:orderKey/signatures',

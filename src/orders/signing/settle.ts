@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { namesErasedPerson } from '../../mandates/mandates.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
@@ -11,6 +12,7 @@ import { type ConditionalSigners, isOutdated } from '../lifecycle/signing-state.
 import { type CountedSignature, stableUntilOf } from '../lifecycle/transitions.ts';
 import { type CheckDeps, checkSignatures, type SignatureCheck, storeCheck } from './check-signatures.ts';
 import {
+  asksDeclined,
   isFromOtherData,
   keepRefusal,
   type Redecision,
@@ -18,6 +20,7 @@ import {
   updateContacts,
 } from './decisions.ts';
 import { scheduleRecheck } from './recheck-queue.ts';
+import { withoutRepeats } from './repeats.ts';
 
 export type SettleDeps = LifecycleDeps & CheckDeps & Pick<AssemblyDeps, 'jobs' | 'keys'>;
 
@@ -38,13 +41,25 @@ const judgeSignatures = async (
 
 type Rejections = SignatureCheck['rejections'];
 
-const countedSignatures = ({ signatures }: Settling, rejections: Rejections): CountedSignature[] =>
-  signatures
-    .filter((_, index) => rejections[index] === null)
-    .map(({ person, document, signedAt }) => ({ person, document, signedAt: signedAt.toISOString() }));
+/** Returns the signatures that count, given each one's rejection, without repeats. */
+const counting = ({ signatures }: Settling, rejections: Rejections): Settling['signatures'] =>
+  withoutRepeats(
+    signatures.flatMap((signature, index) =>
+      rejections[index] === null ? { ...signature, counts: true } : [],
+    ),
+  );
 
-const haveCountedChanged = ({ signatures }: Settling, rejections: Rejections): boolean =>
-  signatures.some(({ rejection }, index) => (rejection === null) !== (rejections[index] === null));
+const countedSignatures = (settling: Settling, rejections: Rejections): CountedSignature[] =>
+  counting(settling, rejections).map(({ person, document, signedAt }) => ({
+    person,
+    document,
+    signedAt: signedAt.toISOString(),
+  }));
+
+const haveCountedChanged = (settling: Settling, rejections: Rejections): boolean => {
+  const stored = settling.signatures.map(({ rejection }) => rejection);
+  return !isDeepStrictEqual(countedSignatures(settling, stored), countedSignatures(settling, rejections));
+};
 
 /**
  * Marks the order as signed if its signatures are sufficient. Otherwise announces those that count, if they have
@@ -237,6 +252,18 @@ export const settleOpen = async (deps: SettleDeps, tx: Tx, settling: Settling): 
     return true;
   }
 
+  const isNewlyDeclined = await asksDeclined(tx, settling.loaded.order);
+  if (isNewlyDeclined && decision.failureReason === 'signers_not_enough') {
+    await applyEvent(
+      deps,
+      tx,
+      signing,
+      { type: 'withdrawn', cause: 'not_signed', reason: null },
+      settling.actor,
+    );
+    return false;
+  }
+
   const upgrade = upgradeReviewOf(settling, replay, check);
   const isReadDifferently = replay.outcome !== 'same' && signing.hold === null;
   const questions = [...upgrade.questions, ...(check?.questions ?? [])];
@@ -248,7 +275,11 @@ export const settleOpen = async (deps: SettleDeps, tx: Tx, settling: Settling): 
   const plan = planRecheck(cause, {
     hold: signing.hold,
     verdict: decision.verdict,
-    isChanged: isReadDifferently || needsRenewal || (await isFromOtherData(tx, signing.orderKey, decision)),
+    isChanged:
+      isReadDifferently ||
+      needsRenewal ||
+      isNewlyDeclined ||
+      (await isFromOtherData(tx, signing.orderKey, decision)),
     isOutdated: isOutdated(signing, at),
     hasQuestions: questions.length + conditionalSigners.length > 0,
     mustStayOpen: keepsOpen || hasCompleteParty,

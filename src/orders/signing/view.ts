@@ -1,6 +1,7 @@
 import type { QuorumInput } from '../../quorum/contract.ts';
 import type { SigningState, StoredHold } from '../lifecycle/signing-state.ts';
 import type { StoredParty } from '../model.ts';
+import { withoutRepeats } from './repeats.ts';
 import type { Signing } from './schema.ts';
 
 /** Whether signature `a` cites a scan that has no digital signature or seal, or cites no file and has only a day. */
@@ -73,7 +74,7 @@ export const signingOf = (row: SigningColumns, facts: Facts): Signing => {
     },
     contradictedAt: row.contradicted_at?.toISOString() ?? null,
     sufficient: state === 'signed',
-    signatures: row.assinaturas.map((one) => ({
+    signatures: withoutRepeats(row.assinaturas).map((one) => ({
       ...one,
       signedAt: new Date(one.signedAt).toISOString(),
       reportedAt: new Date(one.reportedAt).toISOString(),

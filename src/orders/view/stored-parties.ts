@@ -1,6 +1,5 @@
 import type { DecisionToExplain } from '../../quorum/quorum.ts';
-import { type OrderDecision, partyRole, personType, type StoredParty } from '../model.ts';
-import type { OrderRequest } from '../request/request.ts';
+import { type OpenOrder, type OrderDecision, partyRole, personType, type StoredParty } from '../model.ts';
 
 /** The parties of the order `e`, as a JSON array of `StoredParty`. */
 export const storedPartiesSql = `to_json(ARRAY(SELECT json_build_object(
@@ -38,16 +37,21 @@ const personState = ({ type, failureReason }: StoredParty): 'known' | 'unknown' 
 /** Builds the input for presenting a party's decision. All renderers use it. */
 export const toPresent = (
   party: StoredParty,
-  { signers }: Pick<OrderRequest, 'signers'>,
+  { request: { signers }, declined = [] }: Pick<OpenOrder, 'request' | 'declined'>,
 ): Omit<DecisionToExplain, 'language'> => {
   const { input, output, people } = party;
+  const available = people.filter(
+    ({ id, document }) => !declined.includes(id) && (signers?.includes(document) ?? true),
+  );
+
   return {
     input,
     output,
     names: Object.fromEntries(people.flatMap(({ id, name }) => (name === null ? [] : [[id, name]]))),
     party: {
       person: personState(party),
-      chosen: signers && people.filter(({ document }) => signers.includes(document)).map(({ id }) => id),
+      chosen: signers || declined.length > 0 ? available.map(({ id }) => id) : undefined,
+      declined,
       signers: people.filter(({ signer }) => signer).map(({ id }) => id),
     },
   };

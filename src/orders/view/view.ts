@@ -22,6 +22,7 @@ import { reviewSentences } from '../presentation/reviews.ts';
 import { orderWordings } from '../presentation/wording.ts';
 import { doubtsOf } from '../review/doubts.ts';
 import { type SigningColumns, signingColumns, signingOf } from '../signing/view.ts';
+import { declinedSql } from '../store.ts';
 import { type CitingEvidence, citingEvidenceSql, readCitedMandates } from './cited-mandates.ts';
 import type { OrderView } from './schema.ts';
 import { partiesAsStored, storedPartiesSql, toPresent } from './stored-parties.ts';
@@ -40,6 +41,7 @@ type Voice = { explain: Explain; language: Language };
 type WholeRow = SummaryRow &
   SigningColumns & {
     parametros: OrderTerms;
+    declined: string[];
     revisoes: ReviewRecord[];
     tentativas: number;
     outras: number;
@@ -75,7 +77,7 @@ const readRow = async (
   areas: readonly string[] | null,
 ): Promise<WholeRow | undefined> => {
   const { rows } = await db.query<WholeRow>(
-    `SELECT ${summaryColumns}, e.pedido, e.parametros, e.tentativas,
+    `SELECT ${summaryColumns}, e.pedido, e.parametros, e.tentativas, ${declinedSql} AS declined,
        (SELECT count(*)::int FROM (SELECT FROM order_states o WHERE o.wait_reason IS NOT NULL
           AND o.parceiro_esperado = e.parceiro_esperado AND o.envelope_id <> e.envelope_id LIMIT ${maxOthers}) o) AS outras,
        coalesce(e.held_parties, ${storedPartiesSql}) AS partes, ${reviewRecordsSql} AS revisoes, ${signingColumns},
@@ -102,6 +104,7 @@ const orderOf = async (db: Db, row: WholeRow, voice: Voice, now: Date): Promise<
     ...voice,
     request: row.pedido,
     terms: row.parametros,
+    declined: row.declined,
     reviews: row.revisoes,
     mandatesOf: (party: StoredParty, power: string) => readCitedMandates(db, party, row.citacoes, power),
     reviewers: Object.fromEntries(row.eventos.flatMap(({ by, name }) => (name === null ? [] : [[by, name]]))),
@@ -199,7 +202,7 @@ const waitingOf = (row: WholeRow): OrderView['waiting'] => {
 };
 
 type PartyContext = Voice &
-  Pick<OpenOrder, 'request' | 'terms'> & {
+  Pick<OpenOrder, 'request' | 'terms' | 'declined'> & {
     reviews: readonly ReviewRecord[];
     reviewers: Record<string, string>;
     /**
@@ -212,7 +215,7 @@ const partyView = async (stored: StoredParty, index: number, context: PartyConte
   const { input, output, people, checked: _, ...party } = stored;
   const words = orderWordings[context.language];
   const found = new Map(output.people.map((person) => [person.id, person]));
-  const decision = toPresent(stored, context.request);
+  const decision = toPresent(stored, context);
   const explained = await context.explain(decision);
   const decided = JSON.parse(input) as QuorumInput;
   const names = { ...context.reviewers, ...decision.names };

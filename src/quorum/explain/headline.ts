@@ -2,6 +2,7 @@ import type { AlternativeResult } from '../contract.ts';
 import { ruleApplies } from '../engine/rule-scope.ts';
 import { missingFacts, printable } from './facts.ts';
 import { namesIn } from './named-ids.ts';
+import { isOutOfOffice } from './out-of-office.ts';
 import type { Presentation } from './presentation-schema.ts';
 import { alternativeOf, barredPairs, type Scene } from './scene.ts';
 
@@ -128,7 +129,10 @@ const withoutQuorum = (scene: Scene, parts: Parts): Summary => {
     return { headline: say.barredPair(one, other), details: [say.barredPairDetail] };
   }
   const able = parts.people.filter(({ standing }) => standing === 'eligible').map(({ name }) => name);
-  if (able.length === 0) return { headline: say.nobody, details: [] };
+  if (able.length === 0) {
+    const isVacant = output.people.every(({ id }) => isOutOfOffice(input, output, id));
+    return { headline: isVacant ? say.nobodyInOffice : say.nobody, details: [] };
+  }
   return { headline: obstacle(scene, parts), details: able.length > 5 ? [] : [say.onlyThese(able)] };
 };
 

@@ -119,6 +119,7 @@ export const presentationPtBr = {
   approvalRefused: (facts: readonly string[]) => `Autorização negada: ${all(facts)}`,
   approvalRefusedDetail: 'Há uma recusa registrada. Enquanto ela valer, o ato não pode ser assinado.',
   nobody: 'Hoje ninguém pode assinar por esta empresa',
+  nobodyInOffice: 'Hoje ninguém pode assinar por esta empresa: nenhum mandato está em vigor',
   onlyThese: (names: readonly string[]) =>
     `Hoje só ${all(names)} ${names.length > 1 ? 'podem' : 'pode'} assinar.`,
   barredPair: (one: string, other: string) => `${one} e ${other} não podem assinar juntos`,
@@ -156,6 +157,7 @@ export const presentationPtBr = {
     eligible: 'Pode assinar, mas falta quórum',
     notNeeded: 'Sem impedimento; a assinatura não é necessária',
     unlisted: 'Sem impedimento, mas fora das combinações listadas',
+    declined: 'Avisou que não vai assinar',
     notChosen: 'Não está entre os signatários indicados na ordem',
     outside: 'A regra não lhe dá poderes para este ato',
     requester: 'Pediu o ato e por isso não pode assiná-lo',

@@ -15,6 +15,8 @@ export type PartyContext = {
   person?: 'known' | 'unknown' | 'deceased' | undefined;
   /** The signers that the order names. If absent, anyone in a combination may sign. */
   chosen?: readonly string[] | undefined;
+  /** Those who are not `chosen` because they will not sign. */
+  declined?: readonly string[] | undefined;
   /** Everybody who is asked to sign, including people whose combinations are not listed. */
   signers?: readonly string[] | undefined;
 };

@@ -113,6 +113,7 @@ export const presentPeople = (scene: Scene): PresentedPerson[] => {
     if (verdict === 'undetermined' && !isLeftOut && mayCount) return ['uncertain', say.note.pending];
     if (reach(id) === 'outside') return ['not_needed', say.note.outside];
     if (companies.has(id)) return ['not_needed', say.note.company];
+    if (party.declined?.includes(id)) return ['not_needed', say.note.declined];
     if (party.chosen && !party.chosen.includes(id)) return ['not_needed', say.note.notChosen];
     if (awaited.has(id)) return ['uncertain', say.note.conditional];
     if (verdict === 'quorum')

@@ -23,6 +23,7 @@ const byPerson: Readonly<Record<string, string>> = {
   document_accepted: 'revisou e aceitou o PDF assinado',
   document_rejected: 'recusou o PDF assinado',
   reminded: 'pediu um aviso',
+  declined: 'avisou que uma pessoa não vai assinar',
 };
 
 const byTheDesk: Readonly<Record<string, string>> = {
@@ -76,6 +77,7 @@ export const eventWords = ({ type, who, signer, detail }: Event): string | undef
       : `O sistema de ${systemNames[text('partner')] ?? 'um parceiro'} não respondeu; nova tentativa marcada`;
   if (type === 'signatures_reported')
     return `${who} informou ${detail['count'] === 1 ? 'uma assinatura' : `${detail['count']} assinaturas`}`;
+  if (type === 'declined' && signer) return `${who} avisou que ${signer} não vai assinar`;
   if (type === 'signature_corrected') {
     const [from, to] = ['from', 'to'].map((name) => text(name).split('-').reverse().join('/'));
     return `${who} corrigiu a data ${signer ? `da assinatura de ${signer}` : 'de uma assinatura'}, de ${from} para ${to}`;

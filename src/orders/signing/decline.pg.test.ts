@@ -1,0 +1,105 @@
+// @module-tag slow
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { type Desk, openDesk } from '../../../test/services/desk.ts';
+import { declaredOrder, declaredPeople } from '../../../test/services/signing.ts';
+
+let desk: Desk;
+beforeAll(async () => {
+  desk = await openDesk();
+});
+afterAll(() => desk.close());
+
+const people = declaredPeople;
+const [first, second, third] = Object.keys(people);
+
+/** Places an order that any two of three people sign. */
+const place = async (): Promise<string> =>
+  (await desk.decide(declaredOrder({ [first]: {}, [second]: {}, [third]: {} }, 2))).orderKey;
+
+const post = (orderKey: string, action: string, body: object) =>
+  desk.call('POST', `/v1/orders/${orderKey}/${action}`, { body });
+const decline = (orderKey: string, who: string) =>
+  post(orderKey, 'decline', { document: people[who], reason: 'Viagem' });
+const sign = (orderKey: string, who: string, laterMs = 0) =>
+  post(orderKey, 'signatures', {
+    signatures: [{ document: people[who], signedAt: new Date(Date.now() + laterMs).toISOString() }],
+  });
+
+const messagesOf = async (orderKey: string) => {
+  const sql = 'SELECT corpo FROM mensagens WHERE envelope_id = $1 ORDER BY sequencia';
+  return (await desk.db.query(sql, [orderKey])).rows.map(({ corpo }) => JSON.parse(corpo));
+};
+const askedIn = ({ parties }) =>
+  parties[0].people
+    .filter(({ signer }) => signer)
+    .map(({ document }) => document)
+    .sort();
+
+describe('a signer who declines', () => {
+  it('is no longer asked or missing, and the others complete the order', async () => {
+    const orderKey = await place();
+
+    const { body } = await decline(orderKey, first);
+    expect(body.state).toBe('awaiting_signatures');
+    expect(askedIn(body)).toEqual([people[second], people[third]].sort());
+    expect([body.signing.missing[0].anyOf.length, body.progress.missing.length]).toEqual([1, 1]);
+    expect(body.timeline).toContainEqual(
+      expect.objectContaining({ type: 'declined', detail: expect.objectContaining({ reason: 'Viagem' }) }),
+    );
+
+    expect((await decline(orderKey, first)).body.timeline).toEqual(body.timeline);
+    expect((await sign(orderKey, second)).body.signing.missing[0].anyOf).toHaveLength(1);
+    expect((await decline(orderKey, second)).body.reason).toBe('already_signed');
+    expect((await sign(orderKey, third)).body.state).toBe('signed');
+  });
+
+  it('ends the order as not signed once no combination is left', async () => {
+    const orderKey = await place();
+    await sign(orderKey, third);
+    await decline(orderKey, first);
+
+    for (const _ of ['first try', 'retry'])
+      expect((await decline(orderKey, second)).body).toMatchObject({
+        state: 'withdrawn',
+        signing: { withdrawal: { cause: 'not_signed' } },
+      });
+    expect((await messagesOf(orderKey)).filter(({ type }) => type === 'envelope.withdrawn')).toHaveLength(1);
+  });
+
+  it('may still sign, and then counts when another declines', async () => {
+    const orderKey = await place();
+    await decline(orderKey, first);
+    await sign(orderKey, first);
+
+    expect((await decline(orderKey, second)).body.state).toBe('awaiting_signatures');
+    expect((await sign(orderKey, third)).body.state).toBe('signed');
+  });
+
+  it('must be one of the order, and of an area that the caller may use', async () => {
+    const orderKey = await place();
+    const as = await desk.token('CRD02', 'orders:read orders:write');
+
+    expect((await post(orderKey, 'decline', { document: '52998224725' })).status).toBe(422);
+    const body = { document: people[first] };
+    expect((await desk.call('POST', `/v1/orders/${orderKey}/decline`, { body, as })).status).toBe(404);
+  });
+});
+
+it('not-signed still ends the whole order, and says that it ignored a document', async () => {
+  const { body } = await post(await place(), 'not-signed', { document: people[first] });
+  expect(body).toMatchObject({ state: 'withdrawn', notice: expect.stringContaining('/decline') });
+});
+
+it('a signer who is reported twice counts once in the order and its messages', async () => {
+  const orderKey = await place();
+  await sign(orderKey, first);
+  expect((await sign(orderKey, first, 5)).body.signing.signatures).toHaveLength(1);
+
+  expect((await sign(orderKey, second, 10)).body.signing.signatures).toHaveLength(2);
+  expect(
+    (await messagesOf(orderKey)).slice(1).map(({ type, signatures }) => [type, signatures.length]),
+  ).toEqual([
+    ['envelope.partially_signed', 1],
+    ['envelope.signed', 2],
+  ]);
+});
