@@ -106,7 +106,7 @@ const scheduledWorkbook = async (): Promise<Buffer> => {
   await dialog().getByText('O primeiro arquivo sai').waitFor();
 
   await desk.db.query(
-    `UPDATE relatorios_programados SET proximo = now() - interval '1 minute' WHERE pedido->>'kind' = 'query'`,
+    `UPDATE relatorios_programados SET proximo = date_trunc('minute', now()) - interval '1 minute' WHERE pedido->>'kind' = 'query'`,
   );
   await submitScheduledReports({ ...desk.parts.reports, log: desk.parts.log });
   await dialog().getByRole('link', { name: 'Relatórios' }).click();
