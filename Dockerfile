@@ -8,7 +8,7 @@ COPY portal/package.json portal/
 # Without `--ignore-scripts`, `prepare` would build before the source is here. The build uses the base image's Node.
 RUN npm ci --ignore-scripts && rm -f node_modules/.bin/node
 COPY . .
-RUN npm run build
+RUN npm run build && node infra/image/rds-authorities.js > rds.pem
 RUN sh infra/image/prune.sh && sh infra/image/forward.sh forwarding
 
 FROM ${NODE_IMAGE}
@@ -17,7 +17,7 @@ RUN rm -rf /usr/local/lib/node_modules /usr/local/bin/npm /usr/local/bin/npx /us
   && install -d -o 1000 -g 1000 /var/lib/lastro
 WORKDIR /app
 # The authorities of Amazon's databases, which no system knows.
-ADD --chmod=444 https://truststore.pki.rds.amazonaws.com/global/global-bundle.pem rds.pem
+COPY --from=build /build/rds.pem ./
 COPY --from=build /build/package.json ./
 COPY --from=build /build/node_modules node_modules
 COPY --from=build /build/bin bin

@@ -10,4 +10,4 @@ rm -r dist/sandbox dist/examples
 find node_modules -type f \( -name '*.map' -o -name '*.d.ts' -o -name '*.d.[cm]ts' \
   -o -name '*.md' ! -iname 'license*' ! -iname 'notice*' \) -delete
 # The build's umask must not keep the image's user out.
-chmod -R a+rX package.json bin dist node_modules
+chmod -R a+rX package.json rds.pem bin dist node_modules

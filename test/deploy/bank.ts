@@ -30,7 +30,7 @@ export default definePipeline({
 const routes = `receivers:
   operations: { name: Operations, addresses: [{ slack: SLACK_OPERATIONS }] }
 routes:
-  - { match: { severity: critical }, tell: operations }
+  - { match: { severity: [critical, warning] }, tell: operations, repeat: 1h }
 `;
 
 const identity = `issuers:
@@ -63,9 +63,12 @@ export const startBank = async (checkout: string, home: string) => {
   const certificates = await makeCertificates();
   const { publicKey, privateKey } = await generateKeyPair('ES256');
   const keys = [{ ...(await exportJWK(publicKey)), kid: 'key', use: 'sig' }];
-  const slack: string[] = [];
+  const slack: { title: string; body: string; at: number }[] = [];
   const server = createServer(certificates.server, async (request, response) => {
-    if (request.method === 'POST' && request.url === '/services/operations') slack.push(await text(request));
+    if (request.method === 'POST' && request.url === '/services/operations') {
+      const body = await text(request);
+      slack.push({ title: JSON.parse(body).text, body, at: Date.now() });
+    }
     const bodies: Record<string, unknown> = {
       '/.well-known/openid-configuration': {
         issuer: url,

@@ -1,62 +1,51 @@
-// A stand-in for the `docker` commands of the production guide. Docker Compose resolves the Compose file; each service
-// then runs as a local process, with the host's paths and free ports in place of the container's.
+// A stand-in for the `docker` commands of the production guide. Each service of the Compose file is a local process on a
+// free port. One whose image has a root file system runs inside it, with its mounts; any other gets the host's paths in
+// place of the container's. There is no container network, and no restart policy.
 import { execFileSync, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Image } from './replay-dockerfile.ts';
+import { type Mount, readServices, type Service } from './compose-file.ts';
+import type { Image } from './image.ts';
 
 /** The host settings that the test passes as JSON in the variable LOCAL_DOCKER. */
 export type Host = {
-  readonly image: Image;
+  /** The images that the test has prepared, by tag. */
+  readonly images: Record<string, Image>;
   /** A folder for process ids and logs, in which every user may write. */
   readonly state: string;
-  /** The folder of `docker-compose` and `caddy`. */
-  readonly tools: string;
+  /** The path of Caddy. Without it, the proxy is not started. */
+  readonly caddy?: string | undefined;
   /** The folder of `initdb` and `postgres`. */
   readonly postgres: string;
   readonly ports: Record<'postgres' | 'rehearsal' | 'api' | 'worker' | 'proxy', number>;
 };
 
-type Service = {
-  image: string;
-  command?: string[] | null;
-  environment?: Record<string, string>;
-  volumes?: { source: string; target: string }[];
-  working_dir?: string;
-  profiles?: string[];
-  healthcheck?: { test?: string[]; disable?: boolean };
-};
-
 type Launch = { argv: string[]; options: SpawnOptions; check?: string[] | undefined };
 
-const { image, state, tools, postgres, ports }: Host = JSON.parse(process.env['LOCAL_DOCKER'] ?? '');
+const { images, state, caddy, postgres, ports }: Host = JSON.parse(process.env['LOCAL_DOCKER'] ?? '');
 /** The uid of `nobody`. PostgreSQL needs an existing user other than the one that runs Lastro. */
 const postgresUid = 65_534;
 
-const readServices = (): Record<string, Service> => {
-  const args = ['--profile', '*', 'config', '--format', 'json'];
-  const text = execFileSync(join(tools, 'docker-compose'), args, { encoding: 'utf8' });
-  return JSON.parse(text.replaceAll('$$', '$')).services;
-};
-
-/**
- * Returns a function that replaces a container's paths and network addresses in a text with their local
- * equivalents.
- */
-const translator = ({ volumes = [] }: Service): ((text: string) => string) => {
-  const missing = volumes.find(({ source }) => !existsSync(source));
-  if (missing) throw new Error(`bind source path does not exist: ${missing.source}`);
-  const places: Record<string, string | number> = {
-    '/app/': `${image.root}/app/`,
-    '/var/lib/lastro': join(state, 'anonymous-volume'),
+/** Returns a function that replaces a container's addresses in a text, and the paths of `mounts`, with the host's. */
+const translator = (mounts: readonly Mount[]): ((text: string) => string) => {
+  const places: Record<string, string> = {
     'postgres:5432': `127.0.0.1:${ports.postgres}`,
     'api:8080': `127.0.0.1:${ports.api}`,
     '127.0.0.1:8080': `127.0.0.1:${ports.api}`,
     '127.0.0.1:8082': `127.0.0.1:${ports.worker}`,
     '0.0.0.0': '127.0.0.1',
     ':443 {': `:${ports.proxy} {\nbind 127.0.0.1`,
-    ...Object.fromEntries(volumes.map(({ source, target }) => [target, source])),
+    ...Object.fromEntries(mounts.map(({ source, target }) => [target, source])),
   };
   const pattern = new RegExp(Object.keys(places).join('|').replaceAll(/[.{]/g, '\\$&'), 'g');
   return (text) => text.replaceAll(pattern, (found) => String(places[found]));
@@ -65,32 +54,69 @@ const translator = ({ volumes = [] }: Service): ((text: string) => string) => {
 const translated = (env: Record<string, string>, local: (text: string) => string): Record<string, string> =>
   Object.fromEntries(Object.entries(env).map(([name, value]) => [name, local(value)]));
 
+const imageNamed = (tag: string): Image => {
+  const image = images[tag];
+  if (!image) throw new Error(`no image ${tag}`);
+  return image;
+};
+
+/**
+ * Returns the start of a command line that runs a program as the image's user, in its root file system and a private
+ * mount namespace. Each step replaces its process, so a signal reaches the program itself.
+ */
+const entering = (
+  root: string,
+  { uid, workdir }: Image,
+  service: Service,
+  mounts: readonly Mount[],
+): string[] => {
+  for (const path of ['/dev', '/proc', ...mounts.map(({ target }) => target)])
+    mkdirSync(join(root, path), { recursive: true });
+  const bind = ({ source, target, read_only }: Mount): string =>
+    `mount --bind ${read_only ? '-o ro' : ''} '${source}' '${join(root, target)}'`;
+
+  const script = [
+    bind({ source: root, target: '/', read_only: service.read_only === true }),
+    `mount --rbind /dev '${root}/dev'`,
+    `mount --rbind /proc '${root}/proc'`,
+    ...(service.tmpfs ?? []).map((path) => `mount -t tmpfs tmpfs '${join(root, path)}'`),
+    ...mounts.map(bind),
+    `exec setpriv --no-new-privs unshare --root '${root}' --wd '${service.working_dir ?? workdir}' --setgid ${uid} --setuid ${uid} "$@"`,
+  ];
+  return ['unshare', '--mount', 'sh', '-ec', script.join('\n'), 'sh'];
+};
+
 const lastro = (name: string, service: Service, args: string[]): Launch => {
-  if (readFileSync(join(state, 'tag'), 'utf8') !== service.image)
-    throw new Error(`no image ${service.image}`);
-  const local = translator(service);
+  const image = imageNamed(service.image);
+  const { root, uid } = image;
+  const anonymousHome = { source: join(state, 'anonymous-volume'), target: '/var/lib/lastro' };
+  const mounts = [...image.mounts, ...(service.volumes ?? [])];
+  const local = translator(root ? [] : [anonymousHome, ...mounts]);
   const env = {
-    PATH: `${image.root}/usr/local/bin:/usr/bin:/bin`,
-    TMPDIR: state,
+    ...(!root && { TMPDIR: state }),
     LASTRO_PORT: String(ports.api),
     LASTRO_WORKER_PORT: String(ports.worker),
     ...translated({ ...image.env, ...service.environment }, local),
   };
+
   // In Docker the worker has its own container, where nothing listens on the API's port. Locally the API
   // does, so point the worker's health check at the worker's port.
   const check = (service.healthcheck?.test?.slice(1) ?? image.healthCheck).map((word) =>
-    local(name === 'worker' ? word.replace('8080', '8082') : word),
+    name === 'worker' ? word.replace('8080', '8082') : word,
   );
+  const command = [...image.entrypoint, ...(args.length > 0 ? args : (service.command ?? image.command))];
+  const prefix = root ? entering(root, image, service, mounts) : [];
+
   return {
-    argv: [...image.entrypoint, ...(args.length > 0 ? args : (service.command ?? image.command))].map(local),
-    options: { env, uid: image.uid, gid: image.uid, cwd: local(service.working_dir ?? '/app/') },
-    check: service.healthcheck?.disable ? undefined : check,
+    argv: [...prefix, ...command.map(local)],
+    options: root ? { env } : { env, uid, cwd: local(service.working_dir ?? image.workdir) },
+    check: [...prefix, ...check.map(local)],
   };
 };
 
 /** Emulates the official PostgreSQL image: takes ownership of PGDATA, and initialises it if it is empty. */
 const database = (service: Service, port: number): Launch => {
-  const local = translator(service);
+  const local = translator(service.volumes ?? []);
   const given = translated(service.environment ?? {}, local);
   const data = given['PGDATA'] ?? '';
   const env = { ...given, PATH: `${postgres}:/usr/bin:/bin`, PGPORT: String(port), PGHOST: state };
@@ -115,13 +141,15 @@ const database = (service: Service, port: number): Launch => {
 };
 
 const proxy = (service: Service): Launch => {
-  const local = translator(service);
+  const local = translator(service.volumes ?? []);
   const home = mkdtempSync(join(state, 'caddy-'));
   writeFileSync(join(home, 'Caddyfile'), local(readFileSync(local('/etc/caddy/Caddyfile'), 'utf8')));
-  return { argv: [join(tools, 'caddy'), 'run'], options: { cwd: home, env: { HOME: home } } };
+  return { argv: [caddy ?? 'caddy', 'run'], options: { cwd: home, env: { HOME: home } } };
 };
 
 const pidFile = (name: string): string => join(state, `${name}.pid`);
+
+const definitionFile = (name: string): string => join(state, `${name}.json`);
 
 /** The id of a service's process, if it is running. */
 const pidOf = (name: string): number | undefined => {
@@ -148,8 +176,9 @@ const start = async (name: string, service: Service): Promise<void> => {
   const child = spawn(argv[0] ?? '', argv.slice(1), { ...options, stdio: ['ignore', output, output] });
   child.unref();
   writeFileSync(pidFile(name), String(child.pid));
+  writeFileSync(definitionFile(name), JSON.stringify(service));
   do {
-    await sleep(2_000);
+    await sleep(1_000);
     if (!pidOf(name)) throw new Error(`${name} exited:\n${readFileSync(log, 'utf8').slice(-3_000)}`);
   } while (check && spawnSync(check[0] ?? '', check.slice(1), options).status !== 0);
 };
@@ -172,15 +201,19 @@ const runOnce = ({ argv: [program = '', ...args], options }: Launch): void => {
 };
 
 const compose = async ([verb = '', ...args]: string[]): Promise<void> => {
-  const services = readServices();
+  const services = readServices('.', process.env);
+  if (!caddy) delete services['proxy'];
   // A local process needs permission to traverse the folders above a mount's source, which a container does
   // not.
   chmodSync('.', 0o711);
   const serviceOf = (name: string): Service => {
     const service = services[name];
     if (!service) throw new Error(`no such service: ${name}`);
+    const missing = service.volumes?.find(({ source }) => !existsSync(source));
+    if (missing) throw new Error(`bind source path does not exist: ${missing.source}`);
     return service;
   };
+
   if (verb === 'run' && args[0] === '--rm') {
     const [, name = '', ...command] = args;
     return runOnce(lastro(name, serviceOf(name), command));
@@ -190,21 +223,29 @@ const compose = async ([verb = '', ...args]: string[]): Promise<void> => {
     const { options } = launchOf(name, serviceOf(name));
     return runOnce({ argv, options: { ...options, env: { ...options.env, PGUSER: user } } });
   }
-  if (!['up', 'stop', 'down'].includes(verb)) throw new Error(`unsupported: docker compose ${verb}`);
+  if (!['up', 'stop', 'down', 'restart'].includes(verb))
+    throw new Error(`unsupported: docker compose ${verb}`);
+
   const named = args.filter((arg) => !['--wait', '--force-recreate', '--no-deps'].includes(arg));
   named.forEach(serviceOf);
-  const names = named.length > 0 ? named : Object.keys(services).filter((name) => !serviceOf(name).profiles);
-  if (verb !== 'up' || args.includes('--force-recreate'))
-    for (const group of inOrder(names).reverse()) await Promise.all(group.map(stop));
-  if (verb !== 'up') return;
+  const names = named.length > 0 ? named : Object.keys(services).filter((name) => !services[name]?.profiles);
+  // `up` replaces a running service only if its definition has changed, as by a new image.
+  const mustStop = (name: string): boolean =>
+    verb !== 'up' ||
+    args.includes('--force-recreate') ||
+    (pidOf(name) !== undefined &&
+      readFileSync(definitionFile(name), 'utf8') !== JSON.stringify(services[name]));
+
+  for (const group of inOrder(names.filter(mustStop)).reverse()) await Promise.all(group.map(stop));
+  if (verb === 'stop' || verb === 'down') return;
   for (const group of inOrder(names.filter((name) => !pidOf(name))))
     await Promise.all(group.map((name) => start(name, serviceOf(name))));
 };
 
 const [command, ...args] = process.argv.slice(2);
 if (command === 'compose') await compose(args);
-// The test has already built the image by replaying the Dockerfile, so `docker build` only records the tag.
-else if (command === 'build' && args[0] === '--tag') writeFileSync(join(state, 'tag'), args[1] ?? '');
+// The test has already built the image, so `docker build` only checks the tag.
+else if (command === 'build' && args[0] === '--tag') imageNamed(args[1] ?? '');
 else if (command === 'run' && args[0] === '--rm')
   runOnce(lastro('', { image: args[1] ?? '' }, args.slice(2)));
 else throw new Error(`unsupported: docker ${command}`);
