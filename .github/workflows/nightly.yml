@@ -17,7 +17,8 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       image: node:20-bookworm
-      options: --init --shm-size=2g
+      # Building and running the image needs mount namespaces.
+      options: --init --shm-size=2g ${{ matrix.script == 'test:peers' && '--privileged' || '' }}
     timeout-minutes: 300
     steps:
       - uses: actions/checkout@v4
@@ -35,7 +36,7 @@ jobs:
       - if: matrix.script == 'test:peers'
         name: Install the programs that the tests do not install themselves
         run: |
-          apt-get install -y -qq default-jdk-headless jq maven pgbouncer postgresql-15 prometheus python3-venv
+          apt-get install -y -qq buildah default-jdk-headless jq maven pgbouncer postgresql-15 prometheus python3-venv
           conda() { micromamba create -q -y -c conda-forge -p "$@"; }
           conda ~/.cache/lastro/opentofu opentofu=1.11.5 terraform-provider-aws=6.46.0
           conda ~/.cache/lastro/compose docker-compose=5.5.1 caddy=2.11.2

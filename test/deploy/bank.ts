@@ -44,7 +44,7 @@ const identity = `issuers:
  * requires two.
  */
 const mandates = `areas:
-  - { id: CRD01, name: Crédito }
+  - { id: CRD01, name: Crédito, notify: false }
 companies:
   - cnpj: 12.ABC.345/01DE-35
     name: Aurora Alimentos Ltda.

@@ -29,8 +29,8 @@ export const cannotBuild = (): string | undefined => {
   return succeeds('unshare', '--mount', 'true') ? undefined : 'needs the right to create mount namespaces';
 };
 
-/** The programs that the Dockerfile and its scripts expect of the base image, besides Node and npm. */
-const basePrograms = ['sh', 'env', 'rm', 'install', 'mkdir', 'chmod', 'ln', 'sed', 'find'];
+/** The programs that the Dockerfile, its scripts and a restore expect of the base image, besides Node and npm. */
+const basePrograms = ['sh', 'env', 'rm', 'install', 'mkdir', 'chmod', 'ln', 'sed', 'find', 'tar'];
 
 /** Native modules need these, although Node itself may not. */
 const baseLibraries = ['librt.so.1', 'libutil.so.1', 'libresolv.so.2'];

@@ -1,16 +1,18 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { chmod, cp, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect } from 'vitest';
+import { expect, type TestContext } from 'vitest';
 import { findPostgresBinaries } from '../../src/platform/postgres/embedded-binaries.ts';
 import { freePort } from '../services/free-port.ts';
 import { startBank } from './bank.ts';
 import type { Host } from './local-docker.ts';
 
 export const checkout = join(import.meta.dirname, '../..');
+
+/** The test run's own temporary folder may be in memory, and ends with the run. */
+export const onDisk = '/tmp';
 
 /** Why this machine cannot follow the production guide, if so. */
 export const cannotInstall = (): string | undefined => {
@@ -65,7 +67,7 @@ export type Server = Awaited<ReturnType<typeof openServer>>;
 
 /** Prepares a bank's empty server in a temporary folder: its files in `~/bank`, its other systems, and `docker`. */
 export const openServer = async (given: Pick<Host, 'images' | 'caddy'>) => {
-  const scratch = await mkdtemp(join(tmpdir(), 'lastro-production-'));
+  const scratch = await mkdtemp(join(onDisk, 'lastro-production-'));
   const folder = join(scratch, 'srv');
   const host = await prepareHost(scratch, given);
   const bank = await startBank(checkout, scratch);
@@ -114,10 +116,16 @@ export const openServer = async (given: Pick<Host, 'images' | 'caddy'>) => {
       (await shell(`docker compose exec --user postgres postgres psql lastro -Atc "${sql}"`))
         .trimEnd()
         .split('\n'),
+    /** Prints the end of each service's log, without its routine lines, if a test has failed. */
+    explainFailure: async (task: TestContext['task']): Promise<void> => {
+      if (task.result?.state !== 'fail') return;
+      const script = `for log in *.log; do echo "== $log"; grep -v '"level":"info"' "$log" | tail -n 20 | cut -c 1-400; done`;
+      console.log(await shell(script, host.state));
+    },
     close: async (): Promise<void> => {
       if (existsSync(join(folder, 'secrets.env'))) await shell('docker compose down');
       await bank[Symbol.asyncDispose]();
-      if (!process.env['LASTRO_TEST_KEEP']) await rm(scratch, { recursive: true, force: true });
+      await rm(scratch, { recursive: true, force: true });
     },
   };
 };

@@ -1,14 +1,14 @@
 // Runs what a bank runs: the built image, the Compose file's services and roles, and the commands of the manual.
-// LASTRO_TEST_IMAGE=FOLDER keeps the image there for the next run, and LASTRO_TEST_KEEP=1 keeps the services' logs.
+// LASTRO_TEST_IMAGE=FOLDER keeps the image there for the next run.
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { homedir, tmpdir } from 'node:os';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent, fetch } from 'undici';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { version } from '../../src/platform/version.ts';
 import { exampleOrder } from '../services/example-partner.ts';
 import { installRelease } from '../upgrade/releases.ts';
@@ -24,7 +24,7 @@ import {
   pagesSince,
 } from './expectations.ts';
 import { buildImage, cannotBuild, type Image, withRelease } from './image.ts';
-import { cannotInstall, checkout, openServer, type Server } from './installation.ts';
+import { cannotInstall, checkout, onDisk, openServer, type Server } from './installation.ts';
 import { startTraffic, type Traffic } from './traffic.ts';
 
 const prefix = process.env['LASTRO_COMPOSE_PREFIX'] ?? join(homedir(), '.cache/lastro/compose');
@@ -36,7 +36,7 @@ const previous = '0.5.0';
 const quietMs = 10 * 60_000;
 
 const keptFolder = process.env['LASTRO_TEST_IMAGE'];
-const imageFolder = keptFolder ?? join(tmpdir(), `lastro-image-${randomUUID()}`);
+const imageFolder = keptFolder ?? join(onDisk, `lastro-image-${randomUUID()}`);
 let image: Image;
 
 beforeAll(async () => {
@@ -95,6 +95,8 @@ describe.skipIf(missing)(`a new installation (${missing ?? 'from the image'})`, 
     server = await openServer({ images: { [`lastro:${version}`]: image }, caddy });
     dispatcher = new Agent({ connect: { ca: await readFile(server.bank.authority) } });
   });
+
+  afterEach(({ task }) => server.explainFailure(task));
 
   afterAll(async () => {
     await dispatcher.close();
@@ -183,78 +185,77 @@ describe.skipIf(missing)(`a new installation (${missing ?? 'from the image'})`, 
   });
 });
 
-describe.skipIf(missing)(
-  `an installation of ${previous} that takes orders throughout (${missing ?? 'from the image'})`,
-  () => {
-    let release: string;
-    let server: Server;
-    let traffic: Traffic;
+describe.skipIf(missing)(`an installation of ${previous} in use (${missing ?? 'from the image'})`, () => {
+  let release: string;
+  let server: Server;
+  let traffic: Traffic;
 
-    beforeAll(async () => {
-      release = installRelease(previous);
-      const images = { [`lastro:${previous}`]: withRelease(image, release), [`lastro:${version}`]: image };
-      server = await openServer({ images, caddy });
-      await server.follow('Installing', release);
-      // Orders go straight to the API, because the proxy would hold them while it is down.
-      traffic = startTraffic(server.apiUrl, server.bank.token);
-    }, 1_800_000);
+  beforeAll(async () => {
+    release = installRelease(previous, onDisk);
+    const images = { [`lastro:${previous}`]: withRelease(image, release), [`lastro:${version}`]: image };
+    server = await openServer({ images, caddy });
+    await server.follow('Installing', release);
+    // Orders go straight to the API, because the proxy would hold them while it is down.
+    traffic = startTraffic(server.apiUrl, server.bank.token);
+  }, 1_800_000);
 
-    afterAll(async () => {
-      await traffic?.stop();
-      await server?.close();
-    });
+  afterEach(({ task }) => server.explainFailure(task));
 
-    it('gets a second copy of its orders, and a wait that it can lift, from the upgrade in the manual', async () => {
-      // That release's own upgrade sets a wait that its API and worker cannot lift.
-      await server.follow('Upgrading', release);
-      await expectOrdersToWaitForBackup(server);
+  afterAll(async () => {
+    await traffic?.stop();
+    await server?.close();
+  });
+
+  it('gets a second copy of its orders, and a wait that it can lift, from the upgrade in the manual', async () => {
+    // That release's own upgrade sets a wait that its API and worker cannot lift.
+    await server.follow('Upgrading', release);
+    await expectOrdersToWaitForBackup(server);
+    await expectMoreOrders(traffic);
+
+    const output = await server.follow('Upgrading');
+
+    expect(output).toContain('orders do not wait for lastro backup until');
+    expect(output).toContain('GRANT ALTER SYSTEM ON PARAMETER synchronous_standby_names TO "lastro_desk";');
+    await expectOrdersToWaitForBackup(server);
+    await expectMoreOrders(traffic);
+    await expectNoAlert(server);
+  });
+
+  it('pages nobody for a restart of each service, nor in the ten minutes that follow', async () => {
+    const since = Date.now();
+    for (const service of Object.keys(outagePages)) {
+      await server.shell(`docker compose restart ${service}`);
       await expectMoreOrders(traffic);
+    }
 
-      const output = await server.follow('Upgrading');
+    await sleep(quietMs);
 
-      expect(output).toContain('orders do not wait for lastro backup until');
-      expect(output).toContain('GRANT ALTER SYSTEM ON PARAMETER synchronous_standby_names TO "lastro_desk";');
-      await expectOrdersToWaitForBackup(server);
-      await expectMoreOrders(traffic);
-      await expectNoAlert(server);
-    });
+    expect(pagesSince(server, since).filter((title) => !title.startsWith('[Resolvido]'))).toEqual([]);
+    await expectOrdersToWaitForBackup(server);
+  });
 
-    it('pages nobody for a restart of each service, nor in the ten minutes that follow', async () => {
-      const since = Date.now();
-      for (const service of Object.keys(outagePages)) {
-        await server.shell(`docker compose restart ${service}`);
-        await expectMoreOrders(traffic);
+  it.each(Object.entries(outagePages))(
+    'pages within a minute if %s stops, and again once it is back',
+    async (service, title) => {
+      const stoppedAt = Date.now();
+      await server.shell(`docker compose stop ${service}`);
+      try {
+        if (service === 'backup' || service === 'worker') await expectMoreOrders(traffic);
+        await expectPage(server, title, stoppedAt);
+      } finally {
+        await server.shell(`docker compose up --wait ${service}`);
       }
 
-      await sleep(quietMs);
-
-      expect(pagesSince(server, since).filter((title) => !title.startsWith('[Resolvido]'))).toEqual([]);
+      await expectMoreOrders(traffic);
+      await expect
+        .poll(() => pagesSince(server, stoppedAt), { timeout: 180_000 })
+        .toContain(`[Resolvido] ${title}`);
+      await expectNoAlert(server);
       await expectOrdersToWaitForBackup(server);
-    });
+    },
+  );
 
-    it.each(Object.entries(outagePages))(
-      'pages within a minute if %s stops, and again once it is back',
-      async (service, title) => {
-        const stoppedAt = Date.now();
-        await server.shell(`docker compose stop ${service}`);
-        try {
-          if (service === 'backup' || service === 'worker') await expectMoreOrders(traffic);
-          await expectPage(server, title, stoppedAt);
-        } finally {
-          await server.shell(`docker compose up --wait ${service}`);
-        }
+  it('has lost no accepted order', () => expectNoOrderLost(server, traffic));
 
-        await expectMoreOrders(traffic);
-        await expect
-          .poll(() => pagesSince(server, stoppedAt), { timeout: 180_000 })
-          .toContain(`[Resolvido] ${title}`);
-        await expectNoAlert(server);
-        await expectOrdersToWaitForBackup(server);
-      },
-    );
-
-    it('has lost no accepted order', () => expectNoOrderLost(server, traffic));
-
-    it('has kept no request waiting for more than 10 s', () => expectNoSlowRequest(traffic));
-  },
-);
+  it('has kept no request waiting for more than 10 s', () => expectNoSlowRequest(traffic));
+});

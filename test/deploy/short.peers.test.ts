@@ -2,7 +2,7 @@
 // LASTRO_TEST_RELEASE=0.5.0 runs that release instead, with its own Compose files and manual.
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { version } from '../../src/platform/version.ts';
 import { installRelease, type Version } from '../upgrade/releases.ts';
 import {
@@ -16,7 +16,7 @@ import {
   pagesSince,
 } from './expectations.ts';
 import { sourceImage } from './image.ts';
-import { cannotInstall, checkout, guideSection, openServer, type Server } from './installation.ts';
+import { cannotInstall, checkout, guideSection, onDisk, openServer, type Server } from './installation.ts';
 import { startTraffic, type Traffic } from './traffic.ts';
 
 const missing = cannotInstall();
@@ -29,7 +29,7 @@ describe.skipIf(missing)(`the Compose installation (${missing ?? 'from source'})
   let installedAt: number;
 
   beforeAll(async () => {
-    release = earlier ? installRelease(earlier) : checkout;
+    release = earlier ? installRelease(earlier, onDisk) : checkout;
     server = await openServer({ images: { [`lastro:${earlier ?? version}`]: sourceImage(release) } });
     await rm(join(server.scratch, 'bank/config/pipelines'), { recursive: true });
 
@@ -37,6 +37,8 @@ describe.skipIf(missing)(`the Compose installation (${missing ?? 'from source'})
     installedAt = Date.now();
     traffic = startTraffic(server.apiUrl, server.bank.token);
   }, 600_000);
+
+  afterEach(({ task }) => server.explainFailure(task));
 
   afterAll(async () => {
     await traffic?.stop();

@@ -3,7 +3,7 @@ import { exampleOrder } from '../services/example-partner.ts';
 
 export type Traffic = ReturnType<typeof startTraffic>;
 
-const pauseMs = 500;
+const pauseMs = 1_000;
 
 /** Long enough to tell a slow answer from none. */
 const giveUpMs = 30_000;

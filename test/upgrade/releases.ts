@@ -35,8 +35,8 @@ export const hasRelease = (version: Version): boolean => {
  * Extracts a release from git and installs its own dependencies, once per machine. Returns its folder, which is
  * outside the checkout so that the release cannot find today's `node_modules`.
  */
-export const installRelease = (version: Version): string => {
-  const folder = join(tmpdir(), `lastro-releases-${userInfo().uid}`, releases[version]);
+export const installRelease = (version: Version, parent = tmpdir()): string => {
+  const folder = join(parent, `lastro-releases-${userInfo().uid}`, releases[version]);
   const done = join(folder, '.installed');
   if (existsSync(done)) return folder;
   rmSync(folder, { recursive: true, force: true });
