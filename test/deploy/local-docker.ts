@@ -99,10 +99,11 @@ const lastro = (name: string, service: Service, args: string[]): Launch => {
     ...translated({ ...image.env, ...service.environment }, local),
   };
 
-  // In Docker the worker has its own container, where nothing listens on the API's port. Locally the API
-  // does, so point the worker's health check at the worker's port.
+  // The image's check tries the API's port and then the worker's. In a container only the service's own can answer,
+  // but here the other service would.
+  const ownPort = name === 'worker' ? ':8082' : ':8080';
   const check = (service.healthcheck?.test?.slice(1) ?? image.healthCheck).map((word) =>
-    name === 'worker' ? word.replace('8080', '8082') : word,
+    word.replaceAll(/:808[02]/g, ownPort),
   );
   const command = [...image.entrypoint, ...(args.length > 0 ? args : (service.command ?? image.command))];
   const prefix = root ? entering(root, image, service, mounts) : [];
