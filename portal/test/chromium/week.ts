@@ -245,7 +245,7 @@ const attorneyTasks = (): void => {
   it("revokes all of the attorney's papers at once; Nova ordem warns meanwhile, and the open order is decided again", async () => {
     const { orderKey } = await desk.decide(orderFor(steelworks));
     await as('Ana Moreira', `/ordens/${orderKey}`);
-    await page.getByText(/^Dois entre .*Paulo/).waitFor();
+    await verdict(/^Podem assinar: dois entre .*Paulo/).waitFor();
     expect.soft(await inaccessible()).toEqual([]);
 
     await go(pageOf(steelworks));

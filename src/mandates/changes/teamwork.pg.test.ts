@@ -212,6 +212,19 @@ describe('an attorney with a renewed procuração', () => {
   });
 });
 
+it("a person's powers name the acts that they cannot sign as exceptions", async () => {
+  const sole = person(40, 'Davi Reis');
+  const barred = [
+    { power: '*', signers: [{ diretor: 1 }] },
+    { power: 'sell_real_estate', forbid: true },
+  ];
+  await desk.apply({ companies: [company(40, { people: [sole], rules: barred })] });
+
+  expect((await post('/mandates/people/powers', { cpf: sole.cpf })).body).toMatchObject({
+    companies: [{ acts: [{ act: 'Demais atos, exceto Alienar imóvel', signers: ['isoladamente'] }] }],
+  });
+});
+
 it('a clerk attaches an authorisation to a waiting order, and a reviewer takes its review', async () => {
   await desk.apply({
     companies: [company(30, { rules: [{ power: '*', needs: ['sócios'], signers: [{ diretor: 1 }] }] })],

@@ -15,6 +15,7 @@ import {
   grantLimitWords,
   instrumentName,
   type Names,
+  named,
   restrictionWords,
   rowActWords,
 } from '../../shared/wording/mandates.ts';
@@ -75,8 +76,8 @@ const cosignerWords = (name: string, combinations: readonly string[][]): string 
   return `com ${cosigners.every((others) => others.length === 1) ? or.format(options) : options.join('; ou com ')}`;
 };
 
-const actsOf = (name: string, rows: CompanyView['mergedSigning'], names: Names): CompanyPowers['acts'] =>
-  rows.flatMap((row) => {
+const actsOf = (name: string, rows: CompanyView['mergedSigning'], names: Names): CompanyPowers['acts'] => {
+  const signed = rows.flatMap((row) => {
     const signers = given([
       cosignerWords(name, row.combinations),
       ...row.subjectTo.map(({ conditions, combinations }) => {
@@ -84,10 +85,22 @@ const actsOf = (name: string, rows: CompanyView['mergedSigning'], names: Names):
         return words && `${words}, só com ${conditionWords(conditions)}`;
       }),
     ]);
-    return signers.length > 0
-      ? [{ act: rowActWords(row, rows, names), amount: amountWords(row), signers }]
-      : [];
+    return signers.length > 0 ? [{ row, signers }] : [];
   });
+
+  // The person's list has no row for an act that they cannot sign, so "all other acts" must exclude it by name.
+  const listed = signed.flatMap(({ row }) => row.powers ?? []);
+  const barred = [...new Set(rows.flatMap(({ powers }) => powers ?? []))].filter(
+    (power) => !listed.includes(power),
+  );
+  const exception = barred.length > 0 ? `, exceto ${named(barred, names)}` : '';
+
+  return signed.map(({ row, signers }) => ({
+    act: rowActWords(row, rows, names) + (row.powers ? '' : exception),
+    amount: amountWords(row),
+    signers,
+  }));
+};
 
 const readCompanyPowers = async (
   { db, clock }: Deps,

@@ -17,7 +17,7 @@ import { Inquiries } from './inquiries.tsx';
 import { isOpen, OrderActions } from './order-actions.tsx';
 import { OrderPanel } from './order-panel.tsx';
 import { Papers } from './papers.tsx';
-import { PartySection } from './party-section.tsx';
+import { PartySection, withRuleHeadline } from './party-section.tsx';
 import { Progress } from './progress.tsx';
 import { Redone } from './redone.tsx';
 import { SignedDocuments } from './signed-documents.tsx';
@@ -52,6 +52,8 @@ export const OrderPage = () => {
         {error && <Elsewhere orderKey={orderKey} problem={error} retry={refetch} />}
       </Page>
     );
+
+  const verdict = verdictOf(order);
   return (
     <Page
       key={orderKey}
@@ -76,7 +78,7 @@ export const OrderPage = () => {
       panel={<OrderPanel order={order} />}
     >
       <div role="status">
-        <Verdict {...verdictOf(order)} />
+        <Verdict {...verdict} title={withRuleHeadline(verdict.title, order)} />
       </div>
       <Redone order={order} />
       <Progress order={order} />

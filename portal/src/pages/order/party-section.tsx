@@ -9,6 +9,7 @@ import { type Column, Table } from '../../parts/table.tsx';
 import { remedyText } from '../../words/decision.ts';
 import { partyName } from '../../words/words.ts';
 import { Combinations } from '../companies/signing-table.tsx';
+import { combinationLines } from '../companies/words/combinations.ts';
 import { MandateLink } from './company-links.tsx';
 import { Grounds } from './grounds.tsx';
 import './party-section.css';
@@ -17,6 +18,19 @@ import './party-section.css';
 const maxOptions = 3;
 
 type Props = { order: Order; party: OrderParty };
+
+const namedCombinations = ({ people, presentation }: OrderParty): string[][] =>
+  presentation.combinations.map((combination) =>
+    combination.people.map((id) => people.find((person) => person.id === id)?.name ?? 'pessoa sem nome'),
+  );
+
+/** Returns "Assinam dois entre…" in place of a headline that only counts the combinations, if one line covers them all. */
+export const withRuleHeadline = (title: string, { parties: [party, another] }: Order): string => {
+  if (!party || another || !/^Há [\d.]+ combinações que podem assinar$/.test(title)) return title;
+
+  const [line] = combinationLines(namedCombinations(party));
+  return line?.covers === party.presentation.combinationsTotal ? `Podem assinar: ${line.text}` : title;
+};
 
 /** Whether a person's signature can still help. The server lists at most five of the ways to complete a party. */
 export const isAwaited = ({ signing, parties }: Order, id: string, party?: OrderParty): boolean =>
@@ -155,16 +169,11 @@ const Signers = ({ order, party }: Props) => {
   const { people, combinations, combinationsTotal } = party.presentation;
   const { signable } = order.presentation;
   const options = signable && combinationsTotal <= maxOptions ? combinations : [];
-  const nameOf = (id: string): string =>
-    party.people.find((person) => person.id === id)?.name ?? 'pessoa sem nome';
 
   return (
     <>
       {signable && combinationsTotal > maxOptions && (
-        <Combinations
-          sets={combinations.map(({ people: set }) => set.map(nameOf))}
-          total={combinationsTotal}
-        />
+        <Combinations sets={namedCombinations(party)} total={combinationsTotal} />
       )}
       <Table
         className="signers"

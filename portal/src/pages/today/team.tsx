@@ -100,7 +100,7 @@ export const useTeamWork = (): TaskList => {
   return {
     name: 'equipe',
     title: 'Trabalho da equipe',
-    scope: 'o mais antigo primeiro',
+    scope: 'na fila, por ordem de chegada',
     tasks,
     isCut,
     queries: [changes, reviews],

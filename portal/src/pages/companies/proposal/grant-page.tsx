@@ -47,19 +47,20 @@ export const AddedRules = ({ view, record }: { view: CompanyMandate; record: Man
   );
 };
 
-/** Gives the quotation to the paper's first rule that says who signs. If the by-laws say that, its holders get it. */
+/**
+ * Gives the quotation to the paper's rules that say who signs, in place of any that a renewal copied from the earlier
+ * paper. If the by-laws say who signs, its holders get the quotation.
+ */
 const quoted = (before: MandateCompany, record: MandateCompany, text: string | undefined): MandateCompany => {
   const { rules = [], people = [] } = record;
-  if (!text) return record;
+  const signing = rules.slice(before.rules?.length).filter(({ signers, review }) => signers && !review);
+  const holders = people.slice(before.people?.length);
 
-  const first = rules.findIndex(({ signers }, index) => index >= (before.rules?.length ?? 0) && signers);
-  if (first >= 0)
-    return { ...record, rules: rules.map((rule, index) => (index === first ? { ...rule, text } : rule)) };
+  if (signing.length > 0)
+    return { ...record, rules: rules.map((rule) => (signing.includes(rule) ? { ...rule, text } : rule)) };
   return {
     ...record,
-    people: people.map((entry, index) =>
-      index >= (before.people?.length ?? 0) ? { ...entry, text } : entry,
-    ),
+    people: people.map((entry) => (text && holders.includes(entry) ? { ...entry, text } : entry)),
   };
 };
 

@@ -96,7 +96,7 @@ export const PaperSentences = ({ paper, record, takers: { quote } }: Props) => {
   const open = unquoted(marked, record.rules?.flatMap(({ text }) => text ?? []) ?? []);
   const actionOf = (sentence: Sentence) =>
     open.includes(sentence) ? (
-      <Button variant="default" size="compact-xs" onClick={() => quote(sentence)}>
+      <Button variant="default" size="xs" onClick={() => quote(sentence)}>
         Citar na regra
       </Button>
     ) : (
