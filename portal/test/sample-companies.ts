@@ -48,6 +48,13 @@ export const fullCompany: MandateCompany = {
       revokedAt,
     },
     { id: 'sem-reserva', kind: 'substabelecimento', delegatedFrom: 'procuracao', withoutReserve: true },
+    {
+      id: 'nova',
+      kind: 'contrato_social',
+      issued: '2029-06-01',
+      replaces: ['contrato'],
+      replacesRules: ['geral'],
+    },
   ],
   people: [
     {

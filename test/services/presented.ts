@@ -16,9 +16,12 @@ export const pagesOf = (pdf: Buffer): string[] =>
     .slice(0, -1)
     .map((page) => page.replace(/\s+/g, ' '));
 
-export const pdfOf = async (desk: Desk, orderKey: string): Promise<Buffer> => {
+export const pdfOf = async (desk: Desk, orderKey: string, as?: string): Promise<Buffer> => {
   const response = await fetch(`${desk.url}/v1/orders/${orderKey}/document`, {
-    headers: { authorization: `Bearer ${await desk.token('CRD01', 'orders:read')}`, 'accept-language': 'en' },
+    headers: {
+      authorization: `Bearer ${as ?? (await desk.token('CRD01', 'orders:read'))}`,
+      'accept-language': 'en',
+    },
   });
   if (!response.ok) throw new Error(`expected a PDF, found ${await response.text()}`);
   return Buffer.from(await response.arrayBuffer());

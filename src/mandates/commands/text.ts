@@ -118,8 +118,10 @@ export const previewText = ({
       ...act.gained.map((names) => `    can sign: ${names.join(' + ')}`),
       ...act.lost.map((names) => `    can no longer sign: ${names.join(' + ')}`),
     ]),
-    ...(signing.length > 0 ? ['  who can sign after this change:'] : []),
-    ...signingLines(signing).map((line) => `    ${line}`),
+    // For a new company, the lines above already list everybody.
+    ...(basedOn > 0 && signing.length > 0
+      ? ['  who can sign after this change:', ...signingLines(signing).map((line) => `    ${line}`)]
+      : []),
     ...(isWhole ? [] : ['  (too large to list in full)']),
     ...findings
       .filter(({ severity }) => severity !== 'info')
