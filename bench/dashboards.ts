@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
+import { demoCompanies } from '../sandbox/demo-companies.ts';
 import { mintToken } from '../sandbox/token.ts';
 import type { Dashboard } from '../src/client/openapi.ts';
 import { openConfiguredLake, openEngine } from '../src/lake/lake.ts';
@@ -9,7 +10,6 @@ import { parseConfig } from '../src/platform/config.ts';
 import { openDuckDb, quoteText } from '../src/platform/duckdb/session.ts';
 import { machine, quantile } from './machine.ts';
 import { openDesk } from './orders/desk.ts';
-import { fillOrders } from './orders/many-orders.ts';
 
 // Times the shipped six-panel dashboard as the portal loads it, beside its queries on the engine of `lastro sql`,
 // both without start-up. Then it times another area's order reads while the dashboard is loaded again and again.
@@ -28,7 +28,6 @@ if (values.help) {
 const [rows, runs] = [Number(values.rows), Number(values.runs)];
 
 await using desk = await openDesk({});
-await fillOrders(desk.db, { orders: 2_000, companies: 200 });
 
 const lastro = (...args: string[]) =>
   promisify(execFile)(process.execPath, ['src/entry/lastro.ts', ...args], {
@@ -66,8 +65,7 @@ const clientOf = async (area: string, scope: string) => {
   };
 };
 const analyst = await clientOf('CRD01', 'lake:read');
-// The orders belong to areas that the sandbox has no client for.
-const clerk = await clientOf('*', 'orders:read');
+const clerk = await clientOf('CRD02', 'orders:read orders:write');
 
 const loadDashboard = async (): Promise<unknown[]> => {
   const { queries } = await analyst<Dashboard>('/v1/dashboards/credito');
@@ -109,16 +107,23 @@ for (let run = 0; run < runs; run++) {
 await engine.close();
 await close();
 
-const { items } = await clerk<{ items: { orderKey: string }[] }>('/v1/orders');
-const readOrder = (n: number) => clerk(`/v1/orders/${items[n % items.length]?.orderKey}`);
-await readOrder(0);
+const { orderKey } = await clerk<{ orderKey: string }>('/v1/orders?wait=10', {
+  areaId: 'CRD02',
+  platform: 'bankline',
+  signatureMethod: 'digital',
+  power: 'sign_credit_contract',
+  amountCents: 12_500_000,
+  requester: { type: 'company', document: demoCompanies().get('joint')?.company.cnpj },
+});
+const readOrder = () => clerk(`/v1/orders/${orderKey}`);
+await readOrder();
 
 const done = new AbortController();
 const loading = (async () => {
   for (let run = 0; run < runs; run++) await loadDashboard();
 })().finally(() => done.abort());
 while (!done.signal.aborted) {
-  times.reads.push(await timed(() => readOrder(times.reads.length)));
+  times.reads.push(await timed(readOrder));
   await sleep(20);
 }
 await loading;
