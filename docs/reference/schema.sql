@@ -119,13 +119,24 @@ CREATE TABLE alteracoes_mandato (
   decidida_em timestamp with time zone,
   justificativa text,
   afrouxa_area boolean NOT NULL DEFAULT false,
+  owner text,
+  contributors text[] NOT NULL DEFAULT '{}'::text[],
+  resubmits text,
   PRIMARY KEY (alteracao_id),
   CHECK (situacao = ANY (ARRAY['pending'::text, 'approved'::text, 'rejected'::text]))
 );
 CREATE INDEX alteracoes_mandato_por_situacao ON alteracoes_mandato USING btree (situacao, alteracao_id);
 CREATE CONSTRAINT TRIGGER forbid_rollback AFTER INSERT ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_new_restriction(new.registros)) EXECUTE FUNCTION forbid_rollback_on_write();
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_restriction_after_0_4(new.registros)) EXECUTE FUNCTION forbid_rollback_before('62');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_history AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_replacement_or_correction(new.registros)) EXECUTE FUNCTION forbid_rollback_before('74');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_restrictions AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_restriction_after_0_5(new.registros)) EXECUTE FUNCTION forbid_rollback_before('74');
+CREATE CONSTRAINT TRIGGER forbid_rollback_contributors AFTER INSERT OR UPDATE OF contributors ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND new.contributors <> '{}'::text[]) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE TRIGGER journal AFTER UPDATE OF situacao ON alteracoes_mandato FOR EACH ROW WHEN (old.situacao = 'pending'::text AND new.situacao = 'rejected'::text) EXECUTE FUNCTION journal_rejected_change();
+
+CREATE TABLE analysed_releases (
+  release text NOT NULL,
+  PRIMARY KEY (release)
+);
 
 CREATE TABLE archive_areas (
   area_id text NOT NULL,
@@ -135,10 +146,12 @@ CREATE TABLE archive_areas (
   hold_since timestamp with time zone,
   hold_by text,
   updated_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
+  confirmed_days integer,
   PRIMARY KEY (area_id),
   CHECK ((hold_reason IS NULL) = (hold_since IS NULL)),
   CHECK (retention_months > 0)
 );
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER INSERT OR UPDATE OF confirmed_days ON archive_areas DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.confirmed_days IS NOT NULL) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE TRIGGER journal AFTER INSERT OR UPDATE ON archive_areas FOR EACH ROW EXECUTE FUNCTION journal_row('archive.area');
 
 CREATE TABLE archive_batches (
@@ -250,6 +263,7 @@ CREATE TABLE areas (
   sigla_area text NOT NULL,
   centro_custo text NOT NULL,
   nome_area text NOT NULL,
+  source_retention_days integer,
   PRIMARY KEY (area_id)
 );
 
@@ -266,10 +280,12 @@ CREATE TABLE assinaturas (
   recebida_em timestamp with time zone,
   assinada_no_dia date,
   informada_por text,
+  partes integer[],
   PRIMARY KEY (envelope_id, pessoa_id, assinada_em),
   FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
 );
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT OR UPDATE OF assinada_no_dia ON assinaturas DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.assinada_no_dia IS NOT NULL) EXECUTE FUNCTION forbid_rollback_before('62');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_capacity AFTER INSERT ON assinaturas DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.partes IS NOT NULL) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE TRIGGER journal AFTER INSERT ON assinaturas FOR EACH ROW EXECUTE FUNCTION journal_signature();
 CREATE TRIGGER journal_removed AFTER DELETE ON assinaturas FOR EACH ROW EXECUTE FUNCTION journal_removed_signature();
 
@@ -495,6 +511,7 @@ CREATE TABLE emails (
   ultimo_erro text,
   criado_em timestamp with time zone NOT NULL,
   enviado_em timestamp with time zone,
+  documento text,
   PRIMARY KEY (email_id),
   CHECK (status_envio = ANY (ARRAY['pendente'::text, 'enviado'::text, 'morto'::text]))
 );
@@ -614,6 +631,7 @@ CREATE TRIGGER envelopes_sem_suspensao BEFORE UPDATE OF desfecho_assinatura ON e
 CREATE TRIGGER erase_receipts AFTER DELETE ON envelopes REFERENCING OLD TABLE AS deleted FOR EACH STATEMENT EXECUTE FUNCTION erase_desk_receipts();
 CREATE CONSTRAINT TRIGGER forbid_rollback AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao IS NOT NULL) EXECUTE FUNCTION forbid_rollback_on_write();
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao ? 'isFromUpgrade'::text) EXECUTE FUNCTION forbid_rollback_before('62');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_upgrade AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao ? 'heldBy'::text) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE CONSTRAINT TRIGGER forbid_rollback_guarantor_details AFTER INSERT ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.pedido ? 'guarantorDetails'::text) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE TRIGGER journal AFTER INSERT ON envelopes REFERENCING NEW TABLE AS placed FOR EACH STATEMENT EXECUTE FUNCTION journal_placed_orders();
 
@@ -630,6 +648,20 @@ CREATE TABLE epocas (
   inicio timestamp with time zone NOT NULL DEFAULT now(),
   PRIMARY KEY (epoca)
 );
+
+CREATE TABLE erasure_receipts (
+  receipt_id text NOT NULL,
+  reference text NOT NULL,
+  person_ids text[] NOT NULL,
+  erased_by text NOT NULL,
+  erased_at timestamp with time zone NOT NULL,
+  hold_ids text[] NOT NULL,
+  outcome jsonb NOT NULL,
+  PRIMARY KEY (receipt_id)
+);
+CREATE INDEX erasure_receipts_by_reference ON erasure_receipts USING btree (reference);
+CREATE INDEX erasure_receipts_by_person ON erasure_receipts USING gin (person_ids);
+CREATE TRIGGER journal AFTER INSERT ON erasure_receipts FOR EACH ROW EXECUTE FUNCTION journal_row('privacy.receipt');
 
 CREATE TABLE etapas_por_dia (
   dia date NOT NULL,
@@ -778,6 +810,7 @@ CREATE TABLE lake_views (
   name text NOT NULL,
   about text NOT NULL,
   sql text NOT NULL,
+  unmasks text[] NOT NULL DEFAULT '{}'::text[],
   PRIMARY KEY (name)
 );
 
@@ -801,6 +834,23 @@ CREATE TABLE leases (
   CHECK (token > 0)
 );
 CREATE TRIGGER wait_for_fenced_commits BEFORE UPDATE OF token, holder ON leases FOR EACH ROW EXECUTE FUNCTION wait_for_fenced_commits();
+
+CREATE TABLE legal_holds (
+  hold_id text NOT NULL,
+  kind text NOT NULL,
+  subject text,
+  person_ids text[] NOT NULL,
+  reason text NOT NULL,
+  placed_by text NOT NULL,
+  placed_at timestamp with time zone NOT NULL,
+  released_at timestamp with time zone,
+  PRIMARY KEY (hold_id),
+  CHECK ((subject IS NULL) = (released_at IS NOT NULL)),
+  CHECK (kind = ANY (ARRAY['order'::text, 'company'::text, 'person'::text]))
+);
+CREATE UNIQUE INDEX legal_holds_active ON legal_holds USING btree (kind, subject, md5(reason)) WHERE subject IS NOT NULL;
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER INSERT ON legal_holds DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION forbid_rollback_before('74');
+CREATE TRIGGER journal AFTER INSERT OR UPDATE OF released_at ON legal_holds FOR EACH ROW EXECUTE FUNCTION journal_row('privacy.hold');
 
 CREATE TABLE loaded_files (
   seq bigint NOT NULL GENERATED ALWAYS AS IDENTITY,
@@ -843,6 +893,16 @@ CREATE TABLE mandate_analyses (
   PRIMARY KEY (cnpj)
 );
 CREATE INDEX mandate_analyses_by_due ON mandate_analyses USING btree (due, cnpj);
+
+CREATE TABLE mandate_drafts (
+  owner text NOT NULL,
+  name text NOT NULL,
+  title text NOT NULL,
+  page text NOT NULL,
+  content text NOT NULL,
+  saved_at timestamp with time zone NOT NULL,
+  PRIMARY KEY (owner, name)
+);
 
 CREATE TABLE mandate_subscriptions (
   client_id text NOT NULL,
@@ -1056,6 +1116,7 @@ CREATE TABLE model_versions (
   FOREIGN KEY (run_id) REFERENCES runs(run_id),
   CHECK (version_id ~ '^[0-9a-f]{64}$'::text)
 );
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER INSERT ON model_versions DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_model_field_after_0_5(new.declaration)) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE TRIGGER model_versions_append_only BEFORE DELETE OR UPDATE OR TRUNCATE ON model_versions FOR EACH STATEMENT EXECUTE FUNCTION recusar_alteracao();
 
 CREATE TABLE mudancas_a_propagar (
@@ -1115,6 +1176,13 @@ CREATE TABLE ordens_por_dia (
   PRIMARY KEY (dia, area_id, plataforma_id, meio_assinatura_id, status_envelope, motivo_falha)
 );
 
+CREATE TABLE order_authorisations (
+  envelope_id text NOT NULL,
+  sha256 text NOT NULL,
+  PRIMARY KEY (envelope_id, sha256),
+  FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
+);
+
 CREATE TABLE outras_decisoes (
   envelope_id text NOT NULL,
   decisao integer NOT NULL,
@@ -1167,6 +1235,7 @@ CREATE TABLE partes (
   CHECK (veredito = ANY (ARRAY['quorum'::text, 'no_quorum'::text, 'undetermined'::text]))
 );
 CREATE INDEX partes_por_documento ON partes USING btree (documento) WHERE papel = 'garantidor'::text;
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_restrictions AFTER INSERT OR UPDATE OF entrada ON partes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.veredito <> 'no_quorum'::text AND is_quorum_version_3(new.entrada)) EXECUTE FUNCTION forbid_rollback_before('74');
 
 CREATE TABLE participantes (
   envelope_id text NOT NULL,
@@ -1301,6 +1370,8 @@ CREATE TABLE pipeline_sets (
 );
 CREATE UNIQUE INDEX pipeline_sets_open ON pipeline_sets USING btree (pipeline, source, window_from, window_to) WHERE state = 'open'::text;
 CREATE INDEX pipeline_sets_waiting ON pipeline_sets USING btree (pipeline, state) WHERE state = ANY (ARRAY['open'::text, 'complete'::text]);
+CREATE INDEX pipeline_sets_latest ON pipeline_sets USING btree (pipeline, completed_at) WHERE state = 'merged'::text;
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER INSERT ON pipeline_sets DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.progress ? 'removes'::text) EXECUTE FUNCTION forbid_rollback_before('74');
 
 CREATE TABLE pipeline_silver (
   pipeline text NOT NULL,
@@ -1373,6 +1444,7 @@ CREATE TABLE relatorios (
   expira_em timestamp with time zone,
   aviso_lido_em timestamp with time zone,
   nome_arquivo text,
+  leituras jsonb,
   PRIMARY KEY (relatorio_id),
   CHECK ((status_relatorio = 'falha'::text) = (motivo_falha IS NOT NULL)),
   CHECK (status_relatorio <> 'concluido'::text OR objeto IS NOT NULL AND hash_sha256 IS NOT NULL AND bytes IS NOT NULL AND expira_em IS NOT NULL AND linhas IS NOT NULL AND cobertura IS NOT NULL),
@@ -1388,6 +1460,7 @@ CREATE INDEX relatorios_a_expirar ON relatorios USING btree (expira_em) WHERE st
 CREATE INDEX relatorios_por_objeto ON relatorios USING btree (objeto) WHERE status_relatorio = 'concluido'::text;
 CREATE INDEX relatorios_por_codigo ON relatorios USING btree (codigo_verificacao);
 CREATE INDEX relatorios_terminados ON relatorios USING btree (terminado_em) WHERE terminado_em IS NOT NULL;
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER UPDATE OF leituras ON relatorios DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.leituras IS NOT NULL) EXECUTE FUNCTION forbid_rollback_before('74');
 
 CREATE TABLE relatorios_programados (
   programa_id text NOT NULL,
@@ -1440,6 +1513,13 @@ CREATE INDEX respostas_revisao_por_validade ON respostas_revisao USING btree (va
 CREATE TRIGGER journal AFTER UPDATE OF revogada_em ON respostas_revisao FOR EACH ROW WHEN (old.revogada_em IS NULL AND new.revogada_em IS NOT NULL) EXECUTE FUNCTION journal_revoked_approval();
 CREATE TRIGGER journal_replaced AFTER INSERT ON respostas_revisao FOR EACH ROW WHEN (new.valida_ate IS NOT NULL) EXECUTE FUNCTION journal_replaced_answers();
 CREATE TRIGGER propagar AFTER UPDATE OF revogada_em ON respostas_revisao FOR EACH ROW EXECUTE FUNCTION propagar_documento('parte');
+
+CREATE TABLE review_owners (
+  envelope_id text NOT NULL,
+  owner text NOT NULL,
+  PRIMARY KEY (envelope_id),
+  FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
+);
 
 CREATE TABLE revisoes (
   revisao_id text NOT NULL,
@@ -1517,6 +1597,21 @@ CREATE INDEX runs_by_start ON runs USING btree (seq DESC);
 CREATE INDEX runs_by_subject ON runs USING btree (kind, subject, seq DESC);
 CREATE INDEX runs_running ON runs USING btree (lease) WHERE state = 'running'::text;
 CREATE INDEX runs_by_job ON runs USING btree (job_id) WHERE job_id IS NOT NULL;
+
+CREATE TABLE saved_analyses (
+  kind text NOT NULL,
+  id text NOT NULL,
+  client_id text NOT NULL,
+  subject text NOT NULL,
+  shared_with text,
+  definition jsonb NOT NULL,
+  changed_at timestamp with time zone NOT NULL,
+  PRIMARY KEY (kind, id),
+  CHECK (kind = ANY (ARRAY['query'::text, 'dashboard'::text]))
+);
+CREATE INDEX saved_analyses_by_owner ON saved_analyses USING btree (client_id, subject);
+CREATE TRIGGER journal_delete AFTER DELETE ON saved_analyses FOR EACH ROW WHEN (old.shared_with IS NOT NULL) EXECUTE FUNCTION journal_unshared_analysis();
+CREATE TRIGGER journal_update AFTER UPDATE OF shared_with ON saved_analyses FOR EACH ROW WHEN (old.shared_with IS NOT NULL AND old.shared_with IS DISTINCT FROM new.shared_with) EXECUTE FUNCTION journal_unshared_analysis();
 
 CREATE TABLE segredos_instalacao (
   nome text NOT NULL,
@@ -1640,6 +1735,8 @@ CREATE TABLE usuarios_portal (
   usuario_id text NOT NULL,
   nome text NOT NULL,
   ultima_entrada timestamp with time zone NOT NULL,
+  staff_scopes text[],
+  staff_areas text[],
   PRIMARY KEY (usuario_id)
 );
 
@@ -1662,6 +1759,7 @@ CREATE TABLE versoes_mandato (
   motivo text,
   documento text,
   apagado_em timestamp with time zone,
+  correcao boolean NOT NULL DEFAULT false,
   PRIMARY KEY (tipo, chave, versao)
 );
 CREATE INDEX versoes_mandato_por_alteracao ON versoes_mandato USING btree (alteracao_id);
@@ -1671,6 +1769,8 @@ CREATE TRIGGER analyse_rewritten AFTER UPDATE ON versoes_mandato REFERENCING NEW
 CREATE TRIGGER analyse_stored AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION analyse_changed_mandates();
 CREATE CONSTRAINT TRIGGER forbid_rollback AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_new_restriction(new.conteudo)) EXECUTE FUNCTION forbid_rollback_on_write();
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_restriction_after_0_4(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('62');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_history AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.correcao OR has_replacement_or_correction(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('74');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_restrictions AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_restriction_after_0_5(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE TRIGGER identify AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS stored FOR EACH STATEMENT EXECUTE FUNCTION identify_stored_people();
 CREATE TRIGGER journal AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS stored FOR EACH STATEMENT EXECUTE FUNCTION journal_mandates();
 CREATE TRIGGER propagar AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS novas FOR EACH STATEMENT EXECUTE FUNCTION propagar_mandatos();
@@ -1681,6 +1781,32 @@ CREATE TABLE vez_relatorios (
   ultima_vez timestamp with time zone NOT NULL,
   PRIMARY KEY (cliente_id, solicitante)
 );
+
+CREATE VIEW active_holds AS
+ SELECT legal_holds.hold_id,
+    legal_holds.kind,
+    legal_holds.subject,
+        CASE
+            WHEN legal_holds.kind = 'company'::text THEN "left"(legal_holds.subject, 8)
+            ELSE legal_holds.subject
+        END AS key,
+    legal_holds.person_ids,
+    legal_holds.reason,
+    legal_holds.placed_by,
+    legal_holds.placed_at
+   FROM legal_holds
+  WHERE legal_holds.subject IS NOT NULL
+UNION ALL
+ SELECT archive_areas.area_id AS hold_id,
+    'area'::text AS kind,
+    archive_areas.area_id AS subject,
+    archive_areas.area_id AS key,
+    '{}'::text[] AS person_ids,
+    archive_areas.hold_reason AS reason,
+    COALESCE(archive_areas.hold_by, ''::text) AS placed_by,
+    archive_areas.hold_since AS placed_at
+   FROM archive_areas
+  WHERE archive_areas.hold_reason IS NOT NULL;
 
 CREATE VIEW archived_orders AS
  SELECT archived_at,
@@ -1695,6 +1821,45 @@ CREATE VIEW archived_orders AS
     codes
    FROM archived_copies
   WHERE archived_at IS NOT NULL;
+
+CREATE VIEW area_retention AS
+ SELECT area_id,
+    months,
+    confirmed_days,
+    is_stored,
+    evidence_days,
+    confirmed_days IS NOT NULL AND months IS NOT NULL AND COALESCE(evidence_days, 0) <= confirmed_days AS is_confirmed
+   FROM ( SELECT known.area_id,
+            rules.retention_months AS months,
+            rules.confirmed_days,
+            record.conteudo IS NOT NULL AS is_stored,
+                CASE
+                    WHEN record.conteudo IS NOT NULL THEN (record.conteudo::json ->> 'evidenceRetentionDays'::text)::integer
+                    ELSE GREATEST(areas.source_retention_days, ( SELECT (e.parametros ->> 'evidenceRetentionDays'::text)::integer AS int4
+                       FROM envelopes e
+                      WHERE e.area_id = known.area_id
+                      ORDER BY e.envelope_id DESC
+                     LIMIT 1))
+                END AS evidence_days
+           FROM ( SELECT areas_1.area_id
+                   FROM areas areas_1
+                UNION
+                 SELECT archive_areas.area_id
+                   FROM archive_areas
+                UNION
+                 SELECT archive_batches.area_id
+                   FROM archive_batches
+                UNION
+                 SELECT mandatos.chave COLLATE "default" AS chave
+                   FROM mandatos
+                  WHERE mandatos.tipo = 'areas'::text) known
+             LEFT JOIN areas USING (area_id)
+             LEFT JOIN archive_areas rules USING (area_id)
+             LEFT JOIN ( SELECT mandatos.chave,
+                    versoes_mandato.conteudo
+                   FROM mandatos
+                     JOIN versoes_mandato USING (tipo, chave, versao)
+                  WHERE mandatos.tipo = 'areas'::text) record ON record.chave = known.area_id) settings;
 
 CREATE VIEW consolidated_objects AS
  SELECT consolidate_objects.table_name,
@@ -1910,7 +2075,11 @@ CREATE VIEW orders_held_by_upgrade AS
     COALESCE(( SELECT p.value ->> 'document'::text
            FROM json_array_elements(order_states.held_parties) p(value)
           WHERE (p.value ->> 'type'::text) = 'company'::text AND (p.value ->> 'verdict'::text) <> 'quorum'::text
-         LIMIT 1), ''::text) AS cnpj
+         LIMIT 1),
+        CASE
+            WHEN length(requisitante_id) = 14 THEN requisitante_id COLLATE "default"
+            ELSE NULL::text
+        END, ''::text) AS cnpj
    FROM order_states
   WHERE recorded_hold IS NOT NULL AND recorded_hold ? 'isFromUpgrade'::text;
 
@@ -2134,6 +2303,16 @@ BEGIN
   RETURN NULL;
 END $function$;
 
+CREATE OR REPLACE FUNCTION public.has_model_field_after_0_5(declaration text)
+ RETURNS boolean
+ LANGUAGE sql
+ IMMUTABLE
+AS $function$
+  SELECT CASE WHEN declaration ~ '"(weight|outOfRange)"'
+    THEN jsonb_path_exists(declaration::jsonb, '$ ? (exists(@.weight) || exists(@.variables.*.outOfRange))')
+  ELSE false END
+$function$;
+
 CREATE OR REPLACE FUNCTION public.has_new_restriction(records text)
  RETURNS boolean
  LANGUAGE sql
@@ -2141,6 +2320,16 @@ CREATE OR REPLACE FUNCTION public.has_new_restriction(records text)
 AS $function$
   SELECT CASE WHEN records ~ '"(revokedAt|instruments|hasAmount)"' THEN jsonb_path_exists(records::jsonb,
     '$.** ? (exists(@.revokedAt) || exists(@.instruments.from) || exists(@.instruments.until) || @.hasAmount == true)')
+  ELSE false END
+$function$;
+
+CREATE OR REPLACE FUNCTION public.has_replacement_or_correction(records text)
+ RETURNS boolean
+ LANGUAGE sql
+ IMMUTABLE
+AS $function$
+  SELECT CASE WHEN records ~ '"(replaces|replacesRules|isCorrection)"' THEN jsonb_path_exists(records::jsonb,
+    '$.** ? (exists(@.instruments.replaces) || exists(@.instruments.replacesRules) || @.isCorrection == true)')
   ELSE false END
 $function$;
 
@@ -2152,6 +2341,17 @@ AS $function$
   SELECT CASE WHEN records ~ '"(prevails|title|instruments)"' THEN jsonb_path_exists(records::jsonb,
     '$.** ? (@.rules.prevails == true || exists(@.people.title) || exists(@.instruments.powers) || exists(@.instruments.upTo)
       || @.rules.holdersOnly == true || @.rules.binds == "holders")')
+  ELSE false END
+$function$;
+
+CREATE OR REPLACE FUNCTION public.has_restriction_after_0_5(records text)
+ RETURNS boolean
+ LANGUAGE sql
+ IMMUTABLE
+AS $function$
+  SELECT CASE WHEN records ~ '"(withoutReserve|formerHolders|maxAttorneyMonths|alsoIs)"' THEN jsonb_path_exists(records::jsonb,
+    '$.** ? (@.instruments.withoutReserve == true || exists(@.instruments.formerHolders[0])
+      || exists(@.instruments.maxAttorneyMonths) || exists(@.alsoIs))')
   ELSE false END
 $function$;
 
@@ -2183,6 +2383,14 @@ BEGIN
   END IF;
   RETURN NULL;
 END $function$;
+
+CREATE OR REPLACE FUNCTION public.is_quorum_version_3(input text)
+ RETURNS boolean
+ LANGUAGE sql
+ IMMUTABLE
+AS $function$
+  SELECT right(input, 12) = '"version":3}'
+$function$;
 
 CREATE OR REPLACE FUNCTION public.journal_champion()
  RETURNS trigger
@@ -2389,6 +2597,16 @@ AS $function$
 BEGIN
   INSERT INTO journal_entries (kind, body)
   VALUES ('desk.signature', jsonb_build_object('order', NEW.envelope_id, 'person', NEW.pessoa_id, 'signedAt', NEW.assinada_em));
+  RETURN NULL;
+END $function$;
+
+CREATE OR REPLACE FUNCTION public.journal_unshared_analysis()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+BEGIN
+  INSERT INTO journal_entries (kind, body)
+  VALUES ('desk.analysis-unshared', jsonb_build_object('kind', OLD.kind, 'id', OLD.id, 'sharedWith', OLD.shared_with));
   RETURN NULL;
 END $function$;
 

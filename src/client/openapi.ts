@@ -858,6 +858,100 @@ export type StoredRequest = { request: Record<string, unknown> };
 
 export type Withdrawal = { reason: string };
 
+export type UnsignedOrder = {
+  orderKey: string;
+  areaId: string;
+  contractId: string | null;
+  state:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
+  status: 'draft' | 'processing' | 'completed' | 'failed';
+  verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
+  failureReason:
+    | 'no_representatives'
+    | 'all_reserved'
+    | 'no_channel_access'
+    | 'no_grouping'
+    | 'forbidden'
+    | 'no_rule'
+    | 'signers_not_enough'
+    | 'person_unknown'
+    | 'person_deceased'
+    | 'person_incapable'
+    | 'undetermined'
+    | 'abandoned'
+    | 'cancelada'
+    | null;
+  waiting: {
+    reason: 'waiting_partner' | 'needs_review';
+    partner: string | null;
+    cause?: 'unconfirmed_mandate';
+    since: string;
+    attempts: number;
+    nextAttemptAt: string | null;
+    others: number;
+  } | null;
+  platform: string;
+  signatureMethod: string;
+  power: string;
+  amountCents: number | null;
+  requester:
+    | { type: 'company'; document: string; name: string | null }
+    | { type: 'person'; document: string; name: string | null };
+  guarantors: (
+    | { type: 'company'; document: string; name: string | null }
+    | { type: 'person'; document: string; name: string | null }
+  )[];
+  createdAt: string;
+  decideBy: string;
+  decidedAt: string | null;
+  archivedAt: string | null;
+  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | null;
+  outdated: boolean;
+  hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
+  contradicted: boolean;
+  combinations: number | null;
+  progress: SigningProgress | null;
+  createdBy: { id: string; name: string | null };
+  updatedAt: string;
+  presentation: OrderPresentation;
+  signing: Signing | null;
+  remindable: boolean;
+  metadata: Record<string, unknown>;
+  signingUrl?: string;
+  contract?: { sha256: string; length: number };
+  certificate: string | null;
+  parties: OrderParty[];
+  evidence: { partner: string; receivedAt: string; sha256: string }[];
+  notifications: {
+    person: string | null;
+    template:
+      | 'signature_requested'
+      | 'order_refused'
+      | 'quorum_missing'
+      | 'order_withdrawn'
+      | 'order_expired'
+      | 'order_held';
+    channel: string | null;
+    sentAt: string;
+    status: 'sent' | 'delivered' | 'returned';
+    statusAt: string | null;
+  }[];
+  timeline: { type: string; at: string; by: string; name: string | null; detail: Record<string, unknown> }[];
+  notice?: string;
+};
+
+export type Decline = { document: string; reason?: string | null };
+
 export type SignatureReport = {
   signatures: {
     document: string;
@@ -4168,7 +4262,11 @@ export type Api = {
   'GET /v1/orders/{orderKey}/contacts': { answer: SignerContacts };
   'GET /v1/orders/{orderKey}/request': { answer: StoredRequest };
   'POST /v1/orders/{orderKey}/withdraw': { body: Withdrawal; answer: Order };
-  'POST /v1/orders/{orderKey}/not-signed': { body?: { reason?: string | null } | null; answer: Order };
+  'POST /v1/orders/{orderKey}/not-signed': {
+    body?: { reason?: string | null } | null;
+    answer: UnsignedOrder;
+  };
+  'POST /v1/orders/{orderKey}/decline': { body: Decline; answer: Order };
   'POST /v1/orders/{orderKey}/signatures': { body: SignatureReport; answer: Order };
   'GET /v1/orders/{orderKey}/remind': { answer: ReminderPreview };
   'POST /v1/orders/{orderKey}/remind': { answer: Order };
