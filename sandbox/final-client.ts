@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { isCnpj, isCpf } from '../src/shared/cpf-cnpj.ts';
+import { isCnpj } from '../src/shared/cpf-cnpj.ts';
+import { isCpf } from '../src/shared/wording/check-digits.ts';
 
 /** The OAuth scopes of a bank customer: access to reports of its own orders, and to its own mandate. */
 export const finalClientScopes = ['reports:read', 'reports:write', 'mandates:read', 'mandates:write'];

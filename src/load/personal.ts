@@ -10,7 +10,7 @@ import {
 } from '../lake/lake.ts';
 import { ExpectedError } from '../platform/cli/errors.ts';
 import { allRows, type DuckSession, quoteName, quoteText } from '../platform/duckdb/session.ts';
-import { isCpf } from '../shared/cpf-cnpj.ts';
+import { isCpf } from '../shared/wording/check-digits.ts';
 import type { LoadRequest } from './request.ts';
 import type { Work } from './work.ts';
 

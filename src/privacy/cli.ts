@@ -4,7 +4,7 @@ import { type CliContext, type RegisterCommands, withOpened, writeOutput } from 
 import { ExpectedError } from '../platform/cli/errors.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { localUser } from '../platform/cli/local-user.ts';
-import { isCpf } from '../shared/cpf-cnpj.ts';
+import { isCpf } from '../shared/wording/check-digits.ts';
 import { plainDocument } from '../shared/written/document.ts';
 import { erasePerson } from './erase.ts';
 import { erasureText, shellWord } from './erasure-text.ts';

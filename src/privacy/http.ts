@@ -12,7 +12,7 @@ import { isMessageCursor } from '../platform/messaging/outbox.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import { openConfiguredStore } from '../platform/store/configured-store.ts';
 import { purposeSchema } from '../reports/reports.ts';
-import { isCpf } from '../shared/cpf-cnpj.ts';
+import { isCpf } from '../shared/wording/check-digits.ts';
 import { plainDocument } from '../shared/written/document.ts';
 import type { DocumentSigner, TableDocument } from '../signed-pdf/signed-pdf.ts';
 import {

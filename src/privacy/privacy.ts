@@ -66,13 +66,12 @@ export const registerRecord = (access: Command, context: CliContext): void => {
     .action(async (options) => (await import('./record/command.ts')).recordCommand(context, options));
 };
 
-/** Adds `hold` to the program, or to `lastro archive`. */
-export const registerHold = (parent: Command, context: CliContext): void => {
-  const isArchive = parent.name() === 'archive';
-  parent
+/** Adds `lastro hold`. */
+export const registerHold = (program: Command, context: CliContext): void => {
+  program
     .command('hold')
     .description('place, list or lift legal holds, which keep records from erasure and retention')
-    .argument(isArchive ? '<id>' : '[id]', "an order's id, a CNPJ, a CPF, an area's id, or the id of a hold")
+    .argument('[id]', "an order's id, a CNPJ, a CPF, an area's id, or the id of a hold")
     .option('--reason <text>', 'place a hold, with this reason')
     .option('--release', 'lift the hold, and list the erasures that it left incomplete')
     .addOption(
@@ -91,8 +90,23 @@ Examples:
   lastro hold
   lastro hold 11.444.777/0001-61 --release`,
     )
+    .action(async (id, options) => (await import('./holds/command.ts')).holdCommand(context, id, options));
+};
+
+/** Adds `lastro archive hold`. */
+export const registerAreaHold = (archive: Command, context: CliContext): void => {
+  archive
+    .command('hold')
+    .description(
+      'set or release a legal hold on an area; `lastro hold` also takes orders, companies and people',
+    )
+    .argument('<id>', 'area id')
+    .option('--reason <text>', 'set the hold, with this reason')
+    .option('--release', 'release the hold')
+    .option('--dry-run', 'validate the options without changing anything')
+    .option(...jsonOption)
     .action(async (id, options) =>
-      (await import('./holds/command.ts')).holdCommand(context, id, options, isArchive),
+      (await import('./holds/command.ts')).areaHoldCommand(context, id, options),
     );
 };
 
@@ -119,7 +133,7 @@ Examples:
 Exit codes: 0 success, 1 a shorter period needs --confirm, 2 invalid usage.`,
     )
     .action(async (area, options) =>
-      (await import('./retention.ts')).retentionCommand(context, area, options),
+      (await import('./retention-command.ts')).retentionCommand(context, area, options),
     );
 };
 

@@ -6,7 +6,7 @@ import type { Log } from '../platform/log.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import type { Store } from '../platform/store/store.ts';
-import { isCpf } from '../shared/cpf-cnpj.ts';
+import { isCpf } from '../shared/wording/check-digits.ts';
 import { ownerOfKey, reportFolder, reportKind } from './report.ts';
 import type { ReportLimits } from './requests/limits.ts';
 import { enqueueReportJob, runningReportsSql } from './requests/queue.ts';

@@ -2,7 +2,8 @@ import { readFile } from 'node:fs/promises';
 import { cpf } from 'cpf-cnpj-validator';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { isCnpj, isCpf } from './cpf-cnpj.ts';
+import { isCnpj } from './cpf-cnpj.ts';
+import { isCpf } from './wording/check-digits.ts';
 
 const vectors = JSON.parse(
   await readFile(new URL('../../test/fixtures/documents/cpf-cnpj.json', import.meta.url), 'utf8'),

@@ -1,8 +1,6 @@
 import { cnpj } from 'cpf-cnpj-validator';
 import { withCnpjDigits } from './wording/check-digits.ts';
 
-export { isCpf } from './wording/check-digits.ts';
-
 // CPFs and CNPJs are handled as upper-case strings that may contain letters, never as numbers. Since 2026 a
 // CNPJ may have letters in its first twelve positions (Receita Federal, IN RFB 2.229/2024), and a number
 // would lose leading zeros.

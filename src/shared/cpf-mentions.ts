@@ -1,4 +1,4 @@
-import { isCpf } from './cpf-cnpj.ts';
+import { isCpf } from './wording/check-digits.ts';
 
 const separators = ['', '.', ' ', '-', '/'];
 

@@ -35,6 +35,9 @@ const basePrograms = ['sh', 'env', 'rm', 'install', 'mkdir', 'chmod', 'ln', 'sed
 /** Native modules need these, although Node itself may not. */
 const baseLibraries = ['librt.so.1', 'libutil.so.1', 'libresolv.so.2'];
 
+/** Where the build finds this machine's npm cache. */
+const npmCache = '/var/cache/npm';
+
 /** Makes a root file system like that of `node:slim` from this machine's files, so that no registry of images is needed. */
 const writeBaseRoot = async (root: string): Promise<void> => {
   const copy = (from: string, to = from): Promise<void> =>
@@ -58,12 +61,16 @@ const writeBaseRoot = async (root: string): Promise<void> => {
   await chmod(join(root, 'tmp'), 0o1777);
   await writeFile(
     join(root, 'etc/passwd'),
-    'root:x:0:0::/root:/bin/sh\nnode:x:1000:1000::/home/node:/bin/sh\n',
+    'root:x:0:0::/root:/bin/sh\nnode:x:1000:1000::/nonexistent:/bin/sh\n',
   );
   await writeFile(join(root, 'etc/group'), 'root:x:0:\nnode:x:1000:\n');
 
   // npm uses this machine's registry and authorities.
-  const settings = [`registry=${await run('npm', 'config', 'get', 'registry')}`, 'prefer-offline=true'];
+  const settings = [
+    `registry=${await run('npm', 'config', 'get', 'registry')}`,
+    `cache=${npmCache}`,
+    'prefer-offline=true',
+  ];
   const authorities = '/etc/ssl/certs/ca-certificates.crt';
   if (existsSync(authorities)) {
     await copy(authorities);
@@ -101,7 +108,7 @@ export const buildImage = async (checkout: string, folder: string): Promise<Imag
   await writeFile(join(base, 'Dockerfile'), `FROM scratch\nCOPY root /\nENV PATH=${path}\n`);
   await build('localhost/node', base);
 
-  const cache = `${await run('npm', 'config', 'get', 'cache')}:/root/.npm`;
+  const cache = `${await run('npm', 'config', 'get', 'cache')}:${npmCache}`;
   await build('localhost/lastro', '--build-arg', 'NODE_IMAGE=localhost/node', '--volume', cache, checkout);
 
   const config: ImageConfig = JSON.parse(await buildah('inspect', '--type', 'image', 'localhost/lastro'))

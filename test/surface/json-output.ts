@@ -87,6 +87,7 @@ const ancestorsOf = (node: Node): Node[] => (node.parent ? [node.parent, ...ance
 const printedBy = (call: CallExpression): Node | undefined => {
   const name = calleeName(call);
   if (name === 'writeOutput') return call.arguments[2];
+  if (name === 'jsonReport') return call.arguments[0];
   if (name === 'writeRows') return call.arguments[1];
   // A generator that yields `batchOf(rows)` streams those rows to the command's output.
   if (name === 'batchOf' && isYieldExpression(call.parent)) return call.arguments[0];

@@ -54,7 +54,9 @@ it('refuses a retention period for a customer instead of an area', async () => {
   expect(JSON.parse((await archive('area', '43464097000104', '--json')).stdout)).toEqual([]);
 });
 
-it('`archive hold` also takes a company', async () => {
-  const { stdout } = await archive('hold', '43.464.097/0001-04', '--reason', 'Processo 123');
-  expect(stdout).toMatch(/^hld_\w+ +company 43464097000104 .*Processo 123/);
+it('`archive hold` refuses a company, and names the command that holds one', async () => {
+  await expect(archive('hold', '43.464.097/0001-04', '--reason', 'Processo 123')).rejects.toThrow(
+    'For this company, run `lastro hold`',
+  );
+  expect(JSON.parse((await archive('area', '43.464.097/0001-04', '--json')).stdout)).toEqual([]);
 });

@@ -14,6 +14,7 @@ import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-ta
 import { type CommandRun, runCommand } from '../../../test/services/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
 import { register } from '../../entry/commands/archive.ts';
+import { registerHold } from '../../privacy/privacy.ts';
 
 let database: TestDatabase;
 let standIn: OrdersStandIn;
@@ -42,6 +43,9 @@ const archive = (table: string, ...args: string[]): Promise<CommandRun> =>
     pool: database.pool,
     env: { LASTRO_HOME: folder, AWS_ENDPOINT_URL_DYNAMODB: standIn.url },
   });
+
+const hold = (...args: string[]): Promise<CommandRun> =>
+  runCommand(registerHold, ['hold', ...args], { pool: database.pool, env: { LASTRO_HOME: folder } });
 
 const createTable = async (TableName: string): Promise<void> => {
   await client.send(
@@ -136,7 +140,7 @@ it('a legal hold on an archived order keeps it from an erasure', async () => {
   await createTable('first');
   await archiveOrders('first', { 'OA-1': 1 });
 
-  await archive('first', 'hold', 'OA-1', '--reason', 'Processo 123');
+  await hold('OA-1', '--reason', 'Processo 123');
   const { stdout } = await archive('first', 'erase', '--order', 'OA-1', '--reference', 'LGPD-1');
   process.exitCode = undefined;
   expect(stdout).toMatch(/OA-1 .* is kept during the hold: .*legal hold on the order.*nothing was erased/s);
@@ -156,7 +160,7 @@ it('shows an order that an erasure anonymised, and says why it has no receipt an
   expect(shown.stderr).toContain('an erasure anonymised');
 
   await expect(archive('first', 'receipt', 'kept')).rejects.toThrow('is archived, but an erasure anonymised');
-  expect((await archive('first', 'hold', 'kept', '--reason', 'Processo 1')).stdout).toContain('order kept');
+  expect((await hold('kept', '--reason', 'Processo 1')).stdout).toContain('order kept');
   const { stderr } = await archive('first', 'restore', '--order', 'kept', '--order', 'gone');
   expect(process.exitCode).toBe(1);
   process.exitCode = undefined;

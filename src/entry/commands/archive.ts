@@ -1,6 +1,6 @@
 import { registerWith } from '../../archive/cli.ts';
 import type { RegisterCommands } from '../../platform/cli/context.ts';
-import { registerHold } from '../../privacy/privacy.ts';
+import { registerAreaHold } from '../../privacy/privacy.ts';
 
 /** The reports module, which finds the issued reports that may contain given orders, is loaded on first use. */
 const registerArchive = registerWith({
@@ -13,5 +13,5 @@ export const register: RegisterCommands = (program, context) => {
   registerArchive(program, context);
 
   const archive = program.commands.find((command) => command.name() === 'archive');
-  if (archive) registerHold(archive, context);
+  if (archive) registerAreaHold(archive, context);
 };

@@ -27,6 +27,6 @@ export const register: RegisterCommands = (program, context) => {
       '\nExit code 1 if something could not be checked. See docs/operations/upgrading.md.',
     )
     .action(async (options) =>
-      (await import('../order/check-upgrade.ts')).checkUpgradeCommand(context, options),
+      (await import('../order/check-upgrade-command.ts')).checkUpgradeCommand(context, options),
     );
 };

@@ -1,8 +1,9 @@
 import { z } from 'zod';
-import { isCnpj, isCpf } from '../../shared/cpf-cnpj.ts';
+import { isCnpj } from '../../shared/cpf-cnpj.ts';
 import { decimalOf, decimalText } from '../../shared/decimal.ts';
 import { isLocalDate } from '../../shared/local-days.ts';
 import { isStorableText } from '../../shared/storable-text.ts';
+import { isCpf } from '../../shared/wording/check-digits.ts';
 import { plainDocument } from '../../shared/written/document.ts';
 
 // Each field is normalised as it is parsed, so two spellings of one mandate have the same hash.

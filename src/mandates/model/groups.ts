@@ -14,7 +14,6 @@ import {
 } from './members.ts';
 import { paperIdOf } from './papers/attorneys.ts';
 import { type Company, documentOf, type Representative } from './schema.ts';
-import type { TemplateTarget } from './templates.ts';
 import { officesOf, united } from './terms.ts';
 import type { OfficesOf } from './whole-pools.ts';
 
@@ -27,6 +26,16 @@ export type GroupOptions = {
   /** Whether a representative's limits apply to the person in every role, rather than to one group membership. */
   limitsPerson: (entry: Representative) => boolean;
 };
+
+/**
+ * Adds a group that only one rule uses, named after its first role, and returns its id. `isLimited` is true if the rule
+ * adds limits to the members.
+ */
+export type AddGroup = (
+  id: string,
+  of: { roles: string[]; isLimited: boolean },
+  members: Membership[],
+) => string;
 
 /** Returns the group that a subgroup was split from, or the group itself. */
 export const wholeGroupOf = (id: string): string => id.split('@')[0] ?? id;
@@ -97,7 +106,7 @@ export const openGroups = (company: Company, { prefix, limitsPerson }: GroupOpti
     addGroup: ((id, { roles, isLimited }, members) => {
       if (isLimited) limited.add(id);
       return add(id, [...new Set(roles.map(groupOf))], members);
-    }) satisfies TemplateTarget['addGroup'],
+    }) satisfies AddGroup,
     widened: (group: string, named: readonly string[]): string => {
       const roles = [group, ...held.filter((id) => !named.includes(id) && stemOf(id) === stemOf(group))];
       return roles.length === 1 ? group : add(roles.join('+'), roles, united(roles.flatMap(membersOf)));

@@ -2,7 +2,7 @@ import type { Fact, Membership, Rule } from '../../quorum/contract.ts';
 import { expandTemplate, templateParameters } from '../../quorum/quorum.ts';
 import { roleId } from '../../shared/wording/roles.ts';
 import { amount, centsOf, keys } from './fields.ts';
-import { holds } from './groups.ts';
+import { type AddGroup, holds } from './groups.ts';
 import { type Company, documentOf, type Issue, type MandateRule, type Representative } from './schema.ts';
 import { united } from './terms.ts';
 
@@ -90,11 +90,7 @@ export type TemplateTarget = {
   company: Company;
   /** The id of a role's group. */
   groupOf: (role: string) => string;
-  /**
-   * Adds a group that only this rule uses, named after its first role, and returns its id. `isLimited` is
-   * true if the rule adds limits to the members.
-   */
-  addGroup: (id: string, of: { roles: string[]; isLimited: boolean }, members: Membership[]) => string;
+  addGroup: AddGroup;
   /**
    * Returns a representative's group membership, or an empty list if their term of office is never in force.
    */

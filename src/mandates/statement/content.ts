@@ -1,6 +1,6 @@
 import { dayInBrazil } from '../../shared/brazil-time.ts';
-import { isCpf } from '../../shared/cpf-cnpj.ts';
 import { maskCpf } from '../../shared/mask.ts';
+import { isCpf } from '../../shared/wording/check-digits.ts';
 import {
   amountWords,
   boundNames,

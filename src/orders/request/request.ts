@@ -1,11 +1,12 @@
 import { z } from 'zod';
 import { type FieldViolation, maxViolations } from '../../platform/http/problem.ts';
-import { isCnpj, isCpf, withoutPunctuation } from '../../shared/cpf-cnpj.ts';
+import { isCnpj, withoutPunctuation } from '../../shared/cpf-cnpj.ts';
 import { expectedBy } from '../../shared/expected.ts';
 import { formatPointer, valueAt } from '../../shared/json-pointer.ts';
 import { optional, withDefault } from '../../shared/optional-field.ts';
 import { signingUrl } from '../../shared/signing-url.ts';
 import { isStorableText } from '../../shared/storable-text.ts';
+import { isCpf } from '../../shared/wording/check-digits.ts';
 
 const text = (max: number) => z.string().min(1).max(max);
 /** Areas, platforms, signature methods and powers are named by keys. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { storableText as text } from '../../platform/http/text-schema.ts';
-import { isCpf } from '../../shared/cpf-cnpj.ts';
+import { isCpf } from '../../shared/wording/check-digits.ts';
 import { plainDocument } from '../../shared/written/document.ts';
 
 const id = text(200).min(1);

@@ -1,6 +1,6 @@
 import type { Db } from '../../platform/postgres/pool.ts';
-import { isCpf } from '../../shared/cpf-cnpj.ts';
 import { searchWords } from '../../shared/search-words.ts';
+import { isCpf } from '../../shared/wording/check-digits.ts';
 
 /** The possible interpretations of a search text. */
 export type SearchTerms = {

@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import type { Fact, Reservation } from '../../quorum/contract.ts';
 import { parseInput } from '../../quorum/quorum.ts';
-import { isCnpj, isCpf } from '../../shared/cpf-cnpj.ts';
+import { isCnpj } from '../../shared/cpf-cnpj.ts';
 import { signingHosts, signingUrl } from '../../shared/signing-url.ts';
+import { isCpf } from '../../shared/wording/check-digits.ts';
 import type { CompanyPowers } from '../contract.ts';
 import { withPersonIds } from '../person-ids.ts';
 import { assertConsistent, representativeName } from '../powers/powers.ts';

@@ -1,4 +1,5 @@
-import { isCnpj, isCpf } from '../../shared/cpf-cnpj.ts';
+import { isCnpj } from '../../shared/cpf-cnpj.ts';
+import { isCpf } from '../../shared/wording/check-digits.ts';
 import { type CliContext, write } from '../cli/context.ts';
 import { ExpectedError } from '../cli/errors.ts';
 import { everyClient, subjectsNamed, wasSeen } from '../identity/known-callers.ts';

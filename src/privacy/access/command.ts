@@ -1,7 +1,7 @@
 import { buffer } from 'node:stream/consumers';
 import { type CliContext, write } from '../../platform/cli/context.ts';
 import { checkOutputPath, operatorOf, withReportDeps } from '../../reports/reports.ts';
-import { writeDocument } from '../documents.ts';
+import { jsonReport, writeDocument } from '../command-output.ts';
 import { parseSubjectRequest, subjectReport } from './answer.ts';
 import { answerDocument } from './document.ts';
 
@@ -19,7 +19,7 @@ export const subjectCommand = async (
     const request = parseSubjectRequest({ document, purpose });
     const found = await subjectReport(deps, operatorOf(purpose), request, context.signal);
 
-    const text = `${JSON.stringify(found, null, 2)}\n`;
+    const text = jsonReport(found);
     if (out === '-') return write(context.stdout, text);
     await writeDocument(
       context,

@@ -124,15 +124,11 @@ const changeHolds = async (context: CliContext, journal: Journal, target: Target
   await writeOutput(context, json, { holds, released, incompleteErasures }, lines.join('\n'));
 };
 
-/**
- * Implements `lastro hold` and `lastro archive hold`.
- * @param isArchive the latter takes an unknown id for an area's, and prints an area's archive rules
- */
+/** Implements `lastro hold`. */
 export const holdCommand = async (
   context: CliContext,
   id: string | undefined,
   options: HoldOptions,
-  isArchive: boolean,
 ): Promise<void> => {
   const [config, db] = [context.config(), await context.postgres()];
   if (id === undefined) {
@@ -144,11 +140,26 @@ export const holdCommand = async (
 
   await withOpened(openConfiguredLake({ config, pool: db }), async ({ lake }) => {
     const target = await findTarget({ db, lake }, id, options.kind);
-    if (!isArchive || (target.kind ?? 'area') !== 'area')
-      return changeHolds(context, openJournal(config, db, lake.store), target, options);
-
-    await (await loadAreaCommands()).holdCommand(context, id, options);
-    const incomplete = options.release ? incompleteText(await erasuresLeftBy(db, id)) : [];
-    await write(context.stderr, incomplete.map((line) => `${line}\n`).join(''));
+    await changeHolds(context, openJournal(config, db, lake.store), target, options);
   });
+};
+
+/** Implements `lastro archive hold`, which prints an area's archive rules and takes an unknown id for an area's. */
+export const areaHoldCommand = async (
+  context: CliContext,
+  id: string,
+  options: HoldOptions,
+): Promise<void> => {
+  const [config, db] = [context.config(), await context.postgres()];
+  const { kind = 'area', holds } = await withOpened(openConfiguredLake({ config, pool: db }), ({ lake }) =>
+    findTarget({ db, lake }, id),
+  );
+  if (kind !== 'area' && (options.reason !== undefined || holds.length > 0))
+    throw new ExpectedError(
+      `nothing was changed: this command takes an area's id. For this ${kind}, run \`lastro hold\` with the same arguments`,
+    );
+
+  await (await loadAreaCommands()).holdCommand(context, id, options);
+  const incomplete = options.release ? incompleteText(await erasuresLeftBy(db, id)) : [];
+  await write(context.stderr, incomplete.map((line) => `${line}\n`).join(''));
 };

@@ -2,9 +2,9 @@ import { type CliContext, write } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { openJournal } from '../../platform/journal/journal.ts';
 import { withReportDeps } from '../../reports/reports.ts';
-import { isCpf } from '../../shared/cpf-cnpj.ts';
+import { isCpf } from '../../shared/wording/check-digits.ts';
 import { plainDocument } from '../../shared/written/document.ts';
-import { type OutOptions, writeDocument } from '../documents.ts';
+import { jsonReport, type OutOptions, writeDocument } from '../command-output.ts';
 import { receiptDocument } from './document.ts';
 import { findReceipt } from './receipts.ts';
 
@@ -21,7 +21,7 @@ export const receiptCommand = async (
   await withReportDeps(context, { addsJobs: false }, async ({ config, db, store }) => {
     const receipt = await findReceipt(openJournal(config, db, store), reference, cpf);
 
-    const text = `${JSON.stringify(receipt, null, 2)}\n`;
+    const text = jsonReport(receipt);
     if (out === '-') return write(context.stdout, text);
     await writeDocument(
       context,

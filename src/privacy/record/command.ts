@@ -1,7 +1,7 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import type { TableDocument } from '../../signed-pdf/signed-pdf.ts';
-import { type OutOptions, writeDocument } from '../documents.ts';
-import { archivePeriodText, deskPeriodText } from '../retention.ts';
+import { type OutOptions, writeDocument } from '../command-output.ts';
+import { archivePeriodText, deskPeriodText } from '../retention-command.ts';
 import type { Language } from '../wording.ts';
 import { recordDocument } from './document.ts';
 import { type ProcessingRecord, readProcessingRecord } from './record.ts';

@@ -1,4 +1,5 @@
-import { isCnpj, isCpf, withoutPunctuation } from '../../shared/cpf-cnpj.ts';
+import { isCnpj, withoutPunctuation } from '../../shared/cpf-cnpj.ts';
+import { isCpf } from '../../shared/wording/check-digits.ts';
 
 /**
  * Whether a string is a CPF or CNPJ with valid check digits, plain or with the usual punctuation. Ids in the

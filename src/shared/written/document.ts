@@ -1,4 +1,5 @@
-import { isCnpj, isCpf } from '../cpf-cnpj.ts';
+import { isCnpj } from '../cpf-cnpj.ts';
+import { isCpf } from '../wording/check-digits.ts';
 
 export type DocumentKind = 'cpf' | 'cnpj';
 

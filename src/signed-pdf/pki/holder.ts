@@ -1,5 +1,6 @@
 import { ObjectIdentifier } from 'asn1js';
-import { isCnpj, isCpf } from '../../shared/cpf-cnpj.ts';
+import { isCnpj } from '../../shared/cpf-cnpj.ts';
+import { isCpf } from '../../shared/wording/check-digits.ts';
 import type { Holder } from '../contract.ts';
 import { childrenOf, contentsOf, taggedChild } from './asn1.ts';
 import { type Certificate, commonName, extensionIds, extensionOf, subjectAttribute } from './certificate.ts';
