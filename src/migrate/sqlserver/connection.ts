@@ -31,27 +31,23 @@ export class SourceUnavailableError extends ExpectedError {
   }
 }
 
+/** Words tedious's refusal to log in without TLS in terms of the address, not of its own options. */
+const causeOf = ({ message }: Error): string =>
+  message.includes('did not negotiate encryption')
+    ? 'the server offers no TLS, so the login was not sent. Add ?encrypt=false to connect unencrypted'
+    : message;
+
 const logIn = async (address: string): Promise<Connection> => {
   // Imported lazily, because tedious would be a sixth of the code that `lastro up` loads.
   const { Connection } = await import('tedious');
-  const configuration = configurationOf(address);
-  /** If the server offers no TLS, tedious sends the password in the clear, whatever `encrypt` says. */
-  class StrictConnection extends Connection {
-    override sendLogin7Packet(): void {
-      if (configuration.options?.encrypt && !this.messageIo.tlsNegotiationComplete)
-        throw new Error(
-          'the server offers no TLS, so the login was not sent. Add ?encrypt=false to connect unencrypted',
-        );
-      super.sendLogin7Packet();
-    }
-  }
+
   return new Promise((resolve, reject) => {
-    const connection = new StrictConnection(configuration);
+    const connection = new Connection(configurationOf(address));
     connection.once('connect', (error) => {
       if (!error) return resolve(connection);
       reject(
         new SourceUnavailableError(
-          `Cannot connect to the source ${sourceName(address)}: ${error.message}`,
+          `Cannot connect to the source ${sourceName(address)}: ${causeOf(error)}`,
           error,
         ),
       );
