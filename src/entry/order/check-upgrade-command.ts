@@ -46,7 +46,7 @@ const openReadOnly = (url: string, schema: ReadonlySet<string>): Pool => {
     );
   const setUp = [...views, 'SET default_transaction_read_only = on'].join('; ');
 
-  return openPool({ url, max: 4, onConnect: (client) => client.query(setUp) });
+  return openPool({ url, max: 4, setUp });
 };
 
 const effects: Record<UpgradeEffect, (people: string) => string> = {

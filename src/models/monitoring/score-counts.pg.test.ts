@@ -11,7 +11,7 @@ afterAll(() => desk.close());
 
 it('the monitoring table counts each applicant once in the total and once in their segment, even if the segment column is null', async () => {
   await desk.session.connection.run(`CREATE TABLE pessoas AS SELECT DATE '2026-01-01' AS _mes, 'bom' AS _resultado,
-    10::DOUBLE AS _valor, uf FROM (VALUES ('SP'), ('SP'), (NULL)) p (uf)`);
+    10::DOUBLE AS _valor, 1::DOUBLE AS _amostra, uf FROM (VALUES ('SP'), ('SP'), (NULL)) p (uf)`);
   const deps = desk as unknown as Parameters<typeof writeScoreCounts>[0];
   const model = { name: 'giro', area: 'CRD01', groups: ['uf'], variables: {} } as unknown as Parameters<
     typeof writeScoreCounts

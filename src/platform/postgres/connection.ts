@@ -53,6 +53,8 @@ export type ConnectionLimits = {
   keepTimeZone?: boolean;
   /** Commits do not wait for the WAL receiver or a standby, so a failover may lose them. */
   commitsLocally?: boolean;
+  /** Statements that each new connection runs before its first use. */
+  setUp?: string;
 };
 
 /**
@@ -62,7 +64,7 @@ export type ConnectionLimits = {
  */
 export const connectionOptions = (
   url: string,
-  { statementSeconds, idleCheckMs, keepTimeZone, commitsLocally }: ConnectionLimits = {},
+  { statementSeconds, idleCheckMs, keepTimeZone, commitsLocally, setUp }: ConnectionLimits = {},
 ): pg.PoolConfig => {
   const address = parseIntoClientConfig(url);
   const { searchParams } = new URL(url);
@@ -87,6 +89,7 @@ export const connectionOptions = (
       ]);
       if (rows[0]?.read_only) throw readOnlyError();
       if (commitsLocally) await client.query('SET synchronous_commit = local');
+      if (setUp) await client.query(setUp);
     },
   };
 };

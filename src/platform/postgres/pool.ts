@@ -79,8 +79,6 @@ export type PoolOptions = ConnectionLimits & {
   /** Idle connections that stay open. */
   min?: number;
   name?: string;
-  /** Sets up each new connection before its first use. */
-  onConnect?: (client: pg.ClientBase) => Promise<unknown>;
 };
 
 const addresses = new WeakMap<pg.Pool, string>();
@@ -89,21 +87,8 @@ const addresses = new WeakMap<pg.Pool, string>();
  * Opens a pool. An idle client's error (a restarted server) is swallowed: the next query gets a new client. No wait is
  * unlimited: see `connectionOptions`.
  */
-export const openPool = ({
-  url,
-  max = 10,
-  min = 0,
-  name = 'lastro',
-  onConnect,
-  ...limits
-}: PoolOptions): pg.Pool => {
-  const pool = new pg.Pool({
-    ...connectionOptions(url, limits),
-    max,
-    min,
-    application_name: name,
-    onConnect,
-  });
+export const openPool = ({ url, max = 10, min = 0, name = 'lastro', ...limits }: PoolOptions): pg.Pool => {
+  const pool = new pg.Pool({ ...connectionOptions(url, limits), max, min, application_name: name });
   pool.on('error', () => {});
   // A fatal server error can arrive together with the previous response, before the client's next user has
   // added a listener. An unhandled `error` event would crash the process.
