@@ -35,6 +35,7 @@ const tinyRuns: Record<string, string> = {
     '--rows 5000 --runs 1 --dlt-rows 2000 --tables narrow:5000 --beside-dlt narrow:5000 --days 2 --parts layers,dlt,growth,worker,first-load',
   'portal.ts': '--orders 2000 --times 1',
   'portal-paper.ts': '--pages 3 --times 1',
+  'publish.ts': '--rows 2000 --runs 1',
   'quorum/attorneys.ts': '--rounds 1',
   'quorum/quorum.ts': '',
   'reports.ts': '--orders 20000 --runs 1',
@@ -46,6 +47,7 @@ const missingParts: Record<string, () => string | undefined> = {
   'portal.ts': chromiumMissing,
   'load/load-mysql.ts': mariadbMissing,
   'portal-paper.ts': chromiumMissing,
+  'publish.ts': () => (spawnSync('psql', ['--version']).error ? 'psql is not installed' : undefined),
   'models/scorecards.ts': () => (process.env.LASTRO_TEST_DATA ? undefined : 'LASTRO_TEST_DATA is not set'),
   'migrate/migrate-pgloader.ts': () =>
     spawnSync('pgloader', ['--version']).error ? 'pgloader is not installed' : undefined,

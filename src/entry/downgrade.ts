@@ -142,6 +142,11 @@ const addedAfterFifthRelease: Restriction[] = [
     sql: "SELECT relatorio_id AS name FROM relatorios WHERE leituras IS NOT NULL AND status_relatorio = 'concluido'",
   },
   {
+    what: 'Publications, whose copies its erasure would miss',
+    advice: 'Remove them with `lastro publish remove`',
+    sql: 'SELECT name FROM publications WHERE removed_at IS NULL',
+  },
+  {
     what: 'Pending changes that others than their author wrote or owned',
     advice: 'Approve or reject them',
     sql: "SELECT alteracao_id AS name FROM alteracoes_mandato WHERE situacao = 'pending' AND contributors <> '{}'",

@@ -13,6 +13,7 @@ import type { Queue } from '../platform/jobs/jobs.ts';
 import { type RetryRun, retryOf, retryRules } from '../platform/jobs/run-kinds.ts';
 import { mailQueues } from '../platform/messaging/mail-worker.ts';
 import { auditCheckQueue } from '../platform/security/audit-check.ts';
+import { publishQueues, publishRun } from '../publish/jobs.ts';
 import { backupRun, drillRun, recoveryQueues } from '../recovery/jobs.ts';
 import { reportQueues, retryReport } from '../reports/jobs.ts';
 
@@ -34,6 +35,7 @@ export const allQueues: readonly Queue<object>[] = [
   mandateRetentionQueue,
   workListQueue,
   ...modelQueues,
+  ...publishQueues,
 ];
 
 /** The retry handlers of `lastro runs retry`, by run kind. */
@@ -45,6 +47,7 @@ export const runRetries: Readonly<Record<string, RetryRun>> = {
   [backupRun.name]: retryOf(backupRun),
   [drillRun.name]: retryOf(drillRun),
   [migrateRun.name]: retryOf(migrateRun),
+  [publishRun.name]: retryOf(publishRun),
   ...pipelineRetries,
   ...modelRetries,
   report: retryReport,

@@ -26,6 +26,7 @@ import { subscribersOf } from '../platform/messaging/outbox.ts';
 import { openSqs } from '../platform/messaging/sqs.ts';
 import { reportRunning } from '../platform/metrics.ts';
 import { workOnAuditChecks } from '../platform/security/audit-check.ts';
+import { workOnPublications } from '../publish/jobs.ts';
 import { openDecisions } from '../quorum/quorum.ts';
 import { workOnRecovery } from '../recovery/jobs.ts';
 import { setRegionActiveMetric } from '../recovery/recovery.ts';
@@ -109,6 +110,7 @@ export const startWorker = async (
     openLake,
     workFolder: () => workFolder(config.LASTRO_HOME),
   });
+  await workOnPublications({ ...runDeps, config, clock, openLake });
   await workOnArchive({ ...runDeps, config });
   await workOnRecovery({ ...runDeps, config });
   await workOnMigrations(runDeps);

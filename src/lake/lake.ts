@@ -7,7 +7,7 @@
  */
 
 export { jdbcCatalog } from './catalog/jdbc.ts';
-export { declareViews } from './catalog/views.ts';
+export { declareViews, tablesOfView } from './catalog/views.ts';
 export { alteredColumns, type Cluster } from './cluster/cluster.ts';
 export { newWorkPrefix, openWork } from './cluster/work-tables.ts';
 export { withFileReader } from './commands/sql-files.ts';
@@ -105,7 +105,7 @@ export {
 } from './iceberg/tables.ts';
 export { daysOf, type Literal, microsOf, parseValue } from './iceberg/values.ts';
 export { openSession } from './limits.ts';
-export { savedResultOwner } from './lineage/lineage.ts';
+export { originOf, savedResultOwner } from './lineage/lineage.ts';
 export { completeLineage, hasLineage, traceColumns } from './lineage/model-lineage.ts';
 export { createBranch, createTag, dropBranch, dropExpiredBranches } from './maintenance/branches.ts';
 export { checkTable, checkTables } from './maintenance/check-table.ts';

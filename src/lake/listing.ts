@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import { foldText } from '../shared/wording/accents.ts';
+import { tablesOfView } from './catalog/views.ts';
 import type { Column } from './engines/engine.ts';
 import type { tablePageSchema } from './http-schema.ts';
 import type { LakeView } from './iceberg/catalog.ts';
@@ -22,10 +23,6 @@ const readersOf = ({ readers, area }: TablePolicy): ListedTable['readers'] =>
     : area === undefined && readers === 'lake'
       ? 'everyone'
       : 'own_areas';
-
-/** The tables that a view reads. Only Lastro declares views, and it writes each table's full name after FROM or JOIN. */
-const sourcesOf = ({ sql }: LakeView): string[] =>
-  [...sql.matchAll(/\b(?:FROM|JOIN)\s+(\w+\.\w+)/gi)].map(([, name = '']) => name);
 
 /** A view has no policy of its own: it applies the reader's access to the underlying tables. */
 const listedView = ({ name, about }: LakeView) =>
@@ -105,7 +102,7 @@ export const listLake = async (
   const names = new Set(readable.map(({ name }) => name));
   const views = ((await lake.catalog.views?.()) ?? [])
     .filter(({ name }) => namespace === undefined || name.startsWith(`${namespace}.`))
-    .filter((view) => !reader || sourcesOf(view).every((source) => names.has(source)))
+    .filter((view) => !reader || tablesOfView(view).every((source) => names.has(source)))
     // A view's columns are known only once it is planned, but its SQL has their names.
     .filter(
       ({ name, about, sql }) => search === undefined || searchIn(search, `${name} ${about} ${sql}`, []),
@@ -126,7 +123,7 @@ export const showView = async (
   const view = (await lake.catalog.views?.())?.find((one) => one.name === name);
   if (!view) return null;
 
-  for (const source of sourcesOf(view)) {
+  for (const source of tablesOfView(view)) {
     const table = await findTable(lake, source);
     if (!table || !mayRead(await policyOfTable(lake, policies, table), reader)) return null;
   }

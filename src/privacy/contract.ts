@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { Lake } from '../lake/lake.ts';
+import type { Lake, LakeErasure } from '../lake/lake.ts';
 import type { CliContext } from '../platform/cli/context.ts';
 import type { Config } from '../platform/config.ts';
 import type { ErasureHolds } from './holds/holds.ts';
@@ -47,7 +47,8 @@ export type StageInputs = {
   readonly archive: Omit<ErasureRequest, 'at'> & { readonly context: CliContext; readonly client: string };
   readonly database: DatabaseErasure;
   readonly lake: LakeErasureRequest;
-  readonly rest: Omit<DatabaseErasure, 'reports'> & Omit<Search, 'archivedRows'>;
+  readonly rest: Omit<DatabaseErasure, 'reports'> &
+    Omit<Search, 'archivedRows'> & { readonly inLake: LakeErasure };
 };
 
 /** A place that holds personal data. */

@@ -64,8 +64,8 @@ export const erasePerson = async (
   for (const { table: resource, rows, files } of dryRun ? [] : inLake.erased)
     await recordAudit(db, { at, by, action: 'lake.erase', resource, detail: { reference, rows, files } });
 
-  const { store, columns } = await eraseStage('rest', erasure);
-  const leftovers = leftoversOf({ dryRun, isHeld, desk, files, mandates, lake: inLake, store, columns });
+  const rest = await eraseStage('rest', { ...erasure, inLake });
+  const leftovers = leftoversOf({ dryRun, isHeld, desk, files, mandates, lake: inLake, ...rest });
 
   const result: ErasureResult = {
     dryRun,
@@ -75,7 +75,7 @@ export const erasePerson = async (
     mail: { unsent: mail.unsent, sent: mail.sent },
     reports: [...new Set([...reports, ...queryResults])],
     lake: inLake,
-    database: columns.found,
+    database: rest.columns.found,
     ...leftovers,
   };
   const kept = keptRecords(result, holds.personHold);

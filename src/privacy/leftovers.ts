@@ -5,7 +5,7 @@ import type { OrderFiles } from '../orders/orders.ts';
 import type { DatabaseFinding } from '../platform/privacy/search.ts';
 import type { Erased } from './stages.ts';
 
-/** A location that contains the person's data: `database TABLE.COLUMN`, `lake TABLE` or `store PREFIX`. */
+/** A location that contains the person's data: `database TABLE.COLUMN`, `lake TABLE`, `store PREFIX` or `publication NAME`. */
 type Location = { readonly place: string; readonly rows: number | null };
 
 /**
@@ -45,6 +45,28 @@ const lakeGround = ({ ground, columns, until, ref, table }: LakeRemainder): stri
     deleted_rows: `a file still has deleted rows; run \`lastro table compact ${table}\``,
   })[ground];
 
+/** Grounds on which the person is not in a table's current rows, and so not in a copy of them. */
+const pastGrounds: readonly LakeRemainder['ground'][] = ['pinned', 'dropped', 'deleted_rows'];
+
+const inPublications = (
+  publications: Searched['publications'],
+  inLake: readonly LakeRemainder[],
+): Leftovers['remaining'] =>
+  publications.flatMap(({ name, isPending, tables }) => {
+    const kept = tables.filter((table) =>
+      inLake.some((each) => each.table === table && !pastGrounds.includes(each.ground)),
+    );
+    const reasons = [
+      ...(isPending
+        ? [
+            `its copy awaits a refresh; wait for a worker or run \`lastro publish refresh ${name}\`, and erase again`,
+          ]
+        : []),
+      ...(kept.length > 0 ? [`it copies ${kept.join(', ')}, where the person stays`] : []),
+    ];
+    return reasons.map((why) => ({ place: `publication ${name}`, rows: null, why }));
+  });
+
 /** Classifies the search results into data that remains and data that will expire. */
 export const leftoversOf = ({
   dryRun,
@@ -55,6 +77,7 @@ export const leftoversOf = ({
   columns: { found: database, wereMembersSearched },
   store,
   lake,
+  publications,
 }: Searched): Leftovers => {
   const placeOf = ({ table, column, rows }: DatabaseFinding): Location => ({
     place: `database ${table}.${column}`,
@@ -94,6 +117,7 @@ export const leftoversOf = ({
         rows,
         why: 'a copy of the credit decisions, which goes when they do',
       })),
+      ...inPublications(publications, inLake),
       ...store.map(({ folder, retention }) => ({
         place: `store ${folder}`,
         rows: null,

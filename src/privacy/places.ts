@@ -11,6 +11,7 @@ import {
 } from '../orders/orders.ts';
 import { redactMentions } from '../platform/privacy/redact.ts';
 import { searchDatabase, searchStore } from '../platform/privacy/search.ts';
+import { eraseFromPublications } from '../publish/publish.ts';
 import {
   blankReportsOnPerson,
   expireQueryResults,
@@ -113,6 +114,15 @@ const lake = {
   },
 } satisfies PlaceIn<'lake'>;
 
+/** Copies of lake tables in other databases. `lake` finds their rows; erasing makes their refresh due. */
+const publications = {
+  find: async () => ({}),
+  erase: ({ personIds: [personId = ''], orders, inLake, dryRun, ...deps }) => {
+    const hasErasedOrders = orders.some(({ kept }) => kept === null);
+    return eraseFromPublications(deps, { personId, inLake, hasErasedOrders, dryRun });
+  },
+} satisfies PlaceIn<'rest'>;
+
 /** Objects outside the lake's tables. Erasing returns the folders that still mention the person. */
 const store = {
   find: async ({ db, lake, cpf, personIds }) => {
@@ -175,5 +185,5 @@ export const places = {
   // Only after the erasure is in the recovery journal, so that a restore cannot partly undo it.
   lake: { lake },
   // A restore does not bring these back, so they are not replayed.
-  rest: { store, columns },
+  rest: { publications, store, columns },
 } satisfies { [Stage in keyof StageInputs]: Record<string, PlaceIn<Stage>> };

@@ -96,6 +96,10 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
       },
     },
     dashboard: { about: 'list, export and apply dashboards', load: () => import('../../queries/cli.ts') },
+    publish: {
+      about: 'copy tables to a PostgreSQL database for BI tools',
+      load: () => import('../../publish/cli.ts'),
+    },
     pipeline: {
       about: 'run pipelines into bronze, silver and gold tables',
       load: () => import('../../pipelines/cli.ts'),

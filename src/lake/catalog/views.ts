@@ -12,3 +12,7 @@ export const declareViews = async (db: Db, views: readonly LakeView[]): Promise<
     [JSON.stringify(views)],
   );
 };
+
+/** The tables that a view reads. Only Lastro declares views, and it writes each table's full name after FROM or JOIN. */
+export const tablesOfView = ({ sql }: LakeView): string[] =>
+  [...sql.matchAll(/\b(?:FROM|JOIN)\s+(\w+\.\w+)/gi)].map(([, name = '']) => name);

@@ -72,7 +72,7 @@ export const mayRepeatRead = async (lake: Lake, guard: Guard, read: KeptRead): P
 export const mayHaveRead = async (
   lake: Lake,
   { erased, remaining, expiring, inSnapshots }: LakeErasure,
-  { table: name, sequence }: KeptRead,
+  { table: name, sequence }: Pick<KeptRead, 'table' | 'sequence'>,
   at: Date,
 ): Promise<boolean> => {
   const found = [...[...erased, ...remaining].map(({ table }) => table), ...expiring, ...inSnapshots];

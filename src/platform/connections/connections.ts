@@ -23,7 +23,7 @@ const checkAreaWebhooks = (webhooks: Record<string, WebhookReceiver>, context: z
 };
 
 const fileSchema = (folder: string) => {
-  const { http, partner, webhook, serviceNow, smtp, kafka, revocation } = connectionSchemas(folder);
+  const { http, partner, webhook, serviceNow, smtp, kafka, database, revocation } = connectionSchemas(folder);
   const name = z.string().regex(/^[a-z][\w-]*$/, 'expected a name in lower case');
   const partnerName = z.enum([
     'default',
@@ -40,6 +40,7 @@ const fileSchema = (folder: string) => {
     webhooks: z.record(name, webhook).superRefine(checkAreaWebhooks).default({}),
     alerts: z.record(name, http).default({}),
     kafka: z.record(name, kafka).default({}),
+    databases: z.record(name, database).default({}),
     servicenow: serviceNow.optional(),
     smtp: smtp.optional(),
     signatures: z

@@ -110,6 +110,16 @@ export const connectionSchemas = (folder: string) => {
       tls: tls.optional(),
       timeoutMs: milliseconds.optional(),
     }),
+    database: z.strictObject({
+      url: z
+        .string()
+        .refine(
+          (text) => /^postgres(ql)?:\/\/[^/]/.test(text) && URL.canParse(text),
+          'expected postgres://HOST/DATABASE',
+        )
+        .refine((text) => !URL.parse(text)?.password, 'expected a URL without a password; put it in auth'),
+      auth: z.strictObject({ type: z.literal('basic'), ...login }).optional(),
+    }),
     kafka: z.strictObject({
       brokers: z.array(z.string().regex(/^[^\s,:/@]+:\d+$/, 'expected host:port')).min(1),
       tls: z.union([z.boolean(), tls]).optional(),

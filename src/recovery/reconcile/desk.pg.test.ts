@@ -80,6 +80,8 @@ beforeAll(async () => {
      INSERT INTO relatorios_programados VALUES
        ('sch_1', 'portal', 'bia', '{}', '{}', 'day', 1, now() + interval '1 day', now() + interval '9 days');
      INSERT INTO saved_analyses VALUES ('query', 'qry_1', 'portal', 'bia', 'CRD01', '{}', now());
+     INSERT INTO publications VALUES ('bi', 'pub_1', 'bi', 'CRD01', '{}', '{}', 15, now());
+     INSERT INTO publication_copies VALUES ('bi', 'postgres://bi/bi', '[]', now());
      INSERT INTO usuarios_portal VALUES ('bia', 'Bia', now());
      INSERT INTO sessoes_portal VALUES ('session', 'bia', 'x', now(), now() + interval '1 day')`,
   );
@@ -104,6 +106,7 @@ beforeAll(async () => {
   await area.sign(signed.orderKey, other);
   await site.pool().query(`UPDATE acessos_dados SET situacao = 'encerrado';
     UPDATE saved_analyses SET shared_with = NULL;
+    UPDATE publications SET changed_at = now(), removed_at = now();
     DELETE FROM relatorios_programados; DELETE FROM sessoes_portal`);
   const lostOpen = await area.order(limited, 30_000);
   await applyMandates(site, mandatesOf({ suspended: true }));
@@ -193,6 +196,13 @@ describe('a process that starts on a restored database', () => {
     expect(await grantedTables(site.pool(), { clientId: 'portal', subject: 'bia' }, new Date())).toEqual(
       new Set(),
     );
+  });
+
+  it('a removed publication stays so after a restore, and the record of its copy is forgotten', async () => {
+    expect((await site.pool().query('SELECT FROM publications WHERE removed_at IS NOT NULL')).rowCount).toBe(
+      1,
+    );
+    expect((await site.pool().query('SELECT FROM publication_copies')).rowCount).toBe(0);
   });
 
   it('a query that is no longer shared stays so after a restore', async () => {

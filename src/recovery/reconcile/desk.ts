@@ -19,6 +19,7 @@ import { type GaugeDeps, queriedGauge } from '../../platform/postgres/queried-ga
 import { personIdsFromKeys } from '../../platform/privacy/person-ids.ts';
 import { openConfiguredLinks } from '../../platform/store/configured-links.ts';
 import { replayDroppedMail } from '../../privacy/privacy.ts';
+import { replayPublications } from '../../publish/publish.ts';
 import { replayUnshared } from '../../queries/queries.ts';
 import { replayDeletedSchedules } from '../../reports/reports.ts';
 
@@ -42,6 +43,7 @@ export const replayDesk = async (
   await replayDeletedSchedules(journal.db, backlog);
   await replayDroppedMail(journal.db, backlog);
   await replayUnshared(journal.db, backlog);
+  await replayPublications(journal.db, backlog);
   await replayEndedSilences(journal.db, backlog);
   return [
     ...rotations,

@@ -22,6 +22,7 @@ reapplied:
   mandate_subscriptions: [desk.unsubscribed]
   model_cut_offs: [model.cut-off]
   model_roles: [model.champion]
+  publications: [lake.publication]
   relatorios: [person.erasure]
   relatorios_programados: [desk.schedule-deleted]
   respostas_revisao: [desk.revoked, desk.answer-replaced]
@@ -36,6 +37,7 @@ reported:
 
 # Every row is deleted.
 cleared:
+  - publication_copies
   - sessoes_portal
 
 # The table goes back to the restored time. Erasures are still applied again, as `personal-data.yaml` declares.
@@ -119,6 +121,7 @@ back:
   - pipeline_sets
   - pipeline_silver
   - plataformas
+  - publication_erasures
   - reconferencias
   - recovery_state
   - released_files

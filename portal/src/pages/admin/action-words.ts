@@ -66,6 +66,8 @@ const words: Record<string, string> = {
   'query.delete': 'Excluiu consulta',
   'dashboard.save': 'Salvou painel',
   'dashboard.delete': 'Excluiu painel',
+  'publication.set': 'Publicou tabelas para BI',
+  'publication.remove': 'Removeu publicação',
   'lake.read_personal': 'Leu dados pessoais no lake',
   'person.erase': 'Atendeu pedido de eliminação de dados',
   'hold.place': 'Pôs registros sob guarda legal',

@@ -1,0 +1,115 @@
+import { type LakeErasure, mayHaveRead } from '../lake/lake.ts';
+import type { Db, Tx } from '../platform/postgres/pool.ts';
+import { type Plan, type PlanDeps, planPublication } from './plan.ts';
+import { listPublications, type StoredPublication, type TableCopy } from './publications.ts';
+
+/** The table that follows an erasure of orders only with the next export. */
+const exportedOrders = 'gold.envelopes';
+
+export type PublicationErasure = {
+  readonly name: string;
+  /** Whether the copy may have the person until its next refresh. */
+  readonly isPending: boolean;
+  /** The lake tables behind the copy. */
+  readonly tables: readonly string[];
+};
+
+type Erasure = {
+  readonly personId: string;
+  readonly inLake: LakeErasure;
+  readonly hasErasedOrders: boolean;
+  readonly dryRun: boolean;
+};
+
+const mayHavePerson = async (
+  { lake }: PlanDeps,
+  { copy }: StoredPublication,
+  plan: Plan,
+  { inLake, dryRun }: Erasure,
+): Promise<boolean> => {
+  if (!copy) return true;
+
+  const isCurrent = ({ source, version }: Pick<TableCopy, 'source' | 'version'>): boolean =>
+    [copy, plan].every(({ tables }) =>
+      tables.some((each) => each.source === source && each.version === version),
+    );
+  const wouldChange = (table: string): boolean =>
+    dryRun && inLake.erased.some((each) => each.table === table);
+
+  for (const table of copy.tables)
+    for (const read of table.reads)
+      if (
+        isCurrent(table) ? wouldChange(read.table) : await mayHaveRead(lake, inLake, read, copy.refreshedAt)
+      )
+        return true;
+
+  // A refresh that is running, or was killed, may be copying a table that is not on record yet.
+  const recorded = copy.tables.filter(({ withheld }) => withheld === null).map(({ source }) => source);
+  return plan.tables.some(({ source, withheld }) => withheld === null && !recorded.includes(source));
+};
+
+/**
+ * Makes a refresh due for each publication that may have an erased person. Call it after the lake's erasure. It does
+ * not connect to the copies, so that an erasure never waits for another database.
+ */
+export const eraseFromPublications = async (
+  deps: PlanDeps,
+  erasure: Erasure,
+): Promise<PublicationErasure[]> => {
+  const { db } = deps;
+  const results: PublicationErasure[] = [];
+
+  for (const publication of await listPublications(db)) {
+    const { name, copy } = publication;
+    const plan = await planPublication(deps, publication);
+    const reads = [...plan.tables, ...(copy?.tables ?? [])].flatMap((table) => table.reads);
+    const tables = [...new Set(reads.map(({ table }) => table))];
+
+    const isAffected =
+      (erasure.hasErasedOrders && tables.includes(exportedOrders)) ||
+      (await mayHavePerson(deps, publication, plan, erasure));
+    if (isAffected && !erasure.dryRun)
+      await db.query(
+        `INSERT INTO publication_erasures (name, person_id, erased_at) VALUES ($1, $2, clock_timestamp())
+         ON CONFLICT (name, person_id) DO UPDATE SET erased_at = excluded.erased_at`,
+        [name, erasure.personId],
+      );
+
+    const earlier = await db.query('SELECT FROM publication_erasures WHERE name = $1 AND person_id = $2', [
+      name,
+      erasure.personId,
+    ]);
+    results.push({ name, isPending: isAffected || earlier.rowCount === 1, tables });
+  }
+  return results;
+};
+
+type PendingErasure = { readonly personId: string; readonly at: string; readonly isExported: boolean };
+
+/** The pending erasures that a refresh which reads the lake from now on will carry into the copy. */
+export const erasuresInLake = async (db: Db, name: string): Promise<PendingErasure[]> => {
+  const { rows } = await db.query<PendingErasure>(
+    `SELECT person_id AS "personId", to_json(erased_at) AS at,
+       NOT EXISTS (SELECT FROM envelopes_a_exportar WHERE desde <= erased_at) AS "isExported"
+     FROM publication_erasures WHERE name = $1`,
+    [name],
+  );
+  return rows;
+};
+
+/** Records that a refresh has carried these erasures into the copy, except those that still awaited the export. */
+export const clearErasures = async (
+  tx: Tx,
+  name: string,
+  erasures: readonly PendingErasure[],
+  copies: readonly TableCopy[],
+): Promise<void> => {
+  const hasOrders = copies.some(({ reads }) => reads.some(({ table }) => table === exportedOrders));
+
+  for (const { personId, at } of erasures.filter(({ isExported }) => isExported || !hasOrders))
+    await tx.query('DELETE FROM publication_erasures WHERE name = $1 AND person_id = $2 AND erased_at = $3', [
+      name,
+      personId,
+      at,
+    ]);
+};

@@ -1,0 +1,160 @@
+import { hash } from 'node:crypto';
+import {
+  configuredPolicies,
+  currentSchema,
+  currentSnapshot,
+  findTable,
+  type GovernedTable,
+  type Lake,
+  type LakeView,
+  mayRead,
+  type Policies,
+  policyOfTable,
+  tablesOfView,
+} from '../lake/lake.ts';
+import type { Config } from '../platform/config.ts';
+import type { Principal } from '../platform/http/auth.ts';
+import { readWithdrawals, withoutWithdrawn } from '../platform/http/withdrawals.ts';
+import type { Db } from '../platform/postgres/pool.ts';
+import { clientOf, type Publication, type StoredPublication, type TableCopy } from './publications.ts';
+
+export type PlanDeps = { readonly db: Db; readonly lake: Lake; readonly config: Config };
+
+/** What one table of a copy should hold now. */
+export type PlannedTable = Omit<TableCopy, 'rows'> & {
+  /** Its name in the target database. */
+  readonly name: string;
+  readonly about: string;
+  readonly view: LakeView | undefined;
+  /** The table itself, or those that the view reads. */
+  readonly tables: readonly GovernedTable[];
+  /** The personal columns to include, in lower case. */
+  readonly personal: readonly string[];
+  /** Why it must be empty, if so. */
+  readonly withheld: string | null;
+  /** A hash of the rules that decide which rows and values the area sees. */
+  readonly access: string;
+  /** A hash of everything that the copy depends on. */
+  readonly version: string;
+};
+
+export type Plan = {
+  readonly reader: Principal;
+  readonly policies: Policies;
+  readonly tables: readonly PlannedTable[];
+};
+
+export const targetName = (source: string): string => source.replaceAll('.', '_');
+
+const digest = (...parts: unknown[]): string => hash('sha256', JSON.stringify(parts), 'base64url');
+
+const readerOf = async (db: Db, publication: Publication): Promise<Principal> => {
+  const client = clientOf(publication);
+  const withdrawals = (await readWithdrawals(db)).filter(({ reportsOnly }) => !reportsOnly);
+  const rights = {
+    scopes: new Set(['lake:read']),
+    areas: new Set([publication.area]),
+    clients: new Set<string>(),
+  };
+
+  return withoutWithdrawn({ clientId: client, subject: client, ...rights }, withdrawals);
+};
+
+const whyWithheld = (
+  reader: Principal,
+  names: readonly string[],
+  tables: readonly GovernedTable[],
+): string | null => {
+  if (!reader.scopes.has('lake:read'))
+    return `the access of ${reader.clientId} was withdrawn; see \`lastro access list\``;
+
+  const missing = names.find((name) => !tables.some((table) => table.name === name));
+  if (missing) return `${missing} does not exist; see \`lastro tables\``;
+
+  const closed = tables.find(({ policy }) => !mayRead(policy, reader));
+  return closed ? `the area ${[...reader.areas].join()} may not read ${closed.name}` : null;
+};
+
+const planTable = async (
+  { lake, policies, reader }: Omit<Plan, 'tables'> & { readonly lake: Lake },
+  publication: Publication,
+  source: string,
+  view: LakeView | undefined,
+): Promise<PlannedTable> => {
+  const names = view ? [...new Set(tablesOfView(view))] : [source];
+  const tables: GovernedTable[] = [];
+  for (const name of names) {
+    const table = await findTable(lake, name);
+    if (table) tables.push({ name, table, policy: await policyOfTable(lake, policies, table) });
+  }
+
+  const withheld = whyWithheld(reader, names, tables);
+  const about = view?.about ?? tables[0]?.policy.about ?? '';
+  const personal = publication.personal
+    .filter((column) => column.startsWith(`${source}.`))
+    .map((column) => column.slice(source.length + 1).toLowerCase());
+  const readable = withheld === null ? tables : [];
+
+  const rules = readable.map(({ policy }) => [
+    policy.area,
+    [...policy.personal].map(([column, { shown }]) => `${column} ${shown}`).sort(),
+  ]);
+  const access = digest(publication.area, withheld, personal, view?.unmasks, rules);
+  const contents = readable.map(({ table: { metadata } }) => [
+    metadata['table-uuid'],
+    metadata['current-snapshot-id'],
+    currentSchema(metadata),
+  ]);
+  const reads = readable.map(({ name, table }) => ({
+    table: name,
+    sequence: currentSnapshot(table.metadata)?.['sequence-number'] ?? null,
+  }));
+
+  const version = digest(access, about, view?.sql, contents);
+  return {
+    source,
+    name: targetName(source),
+    about,
+    view,
+    tables,
+    personal,
+    withheld,
+    access,
+    version,
+    reads,
+  };
+};
+
+/** Decides what a publication's copy should hold, from the lake's metadata alone. */
+export const planPublication = async (
+  { db, lake, config }: PlanDeps,
+  publication: Publication,
+): Promise<Plan> => {
+  const policies = await configuredPolicies(config, db);
+  const reader = await readerOf(db, publication);
+  const views = (await lake.catalog.views?.()) ?? [];
+
+  const tables: PlannedTable[] = [];
+  for (const source of publication.tables) {
+    const view = views.find(({ name }) => name === source);
+    tables.push(await planTable({ lake, policies, reader }, publication, source, view));
+  }
+  return { reader, policies, tables };
+};
+
+/** Whether a worker should refresh a publication. New rows wait for its interval; erasures and access rules do not. */
+export const isDue = (
+  { copy, pendingErasures, everyMinutes }: StoredPublication,
+  { tables }: Plan,
+  now: Date,
+): boolean => {
+  if (!copy || pendingErasures > 0 || tables.length !== copy.tables.length) return true;
+
+  const differsIn = (field: 'access' | 'version'): boolean =>
+    tables.some(
+      (table) => copy.tables.find(({ source }) => source === table.source)?.[field] !== table[field],
+    );
+  const hasWaited = now.getTime() - copy.refreshedAt.getTime() >= everyMinutes * 60_000;
+
+  return differsIn('access') || (hasWaited && differsIn('version'));
+};

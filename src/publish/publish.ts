@@ -1,0 +1,9 @@
+/**
+ * Publications: copies of lake tables and views in another PostgreSQL database, for BI tools.
+ *
+ * The commit point is one transaction in that database, which also records what it holds. The desk's own record is
+ * written afterwards, and only says when a refresh is due and what an erasure must list.
+ */
+
+export { eraseFromPublications, type PublicationErasure } from './erasure.ts';
+export { replayPublications } from './publications.ts';
