@@ -16,7 +16,9 @@ export const register: RegisterCommands = (program, context) => {
       `
 Examples:
   lastro dashboard apply examples/dashboards/credito.yaml
-  lastro dashboard export credito > credito.yaml`,
+  lastro dashboard list
+  lastro dashboard export credito > credito.yaml
+  lastro dashboard delete credito`,
     );
 
   dashboard
