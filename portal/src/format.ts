@@ -1,3 +1,5 @@
+import { dayWords } from '../../src/shared/wording/formats.ts';
+
 const zone = 'America/Sao_Paulo';
 
 const timeFormat = new Intl.DateTimeFormat('pt-BR', { timeStyle: 'short', timeZone: zone });
@@ -8,7 +10,6 @@ const dayOfYearFormat = new Intl.DateTimeFormat('pt-BR', {
   timeZone: zone,
 });
 const isoDayFormat = new Intl.DateTimeFormat('en-CA', { dateStyle: 'short', timeZone: zone });
-const moneyFormat = new Intl.NumberFormat('pt-BR', { style: 'currency', currency: 'BRL' });
 const limitFormat = new Intl.NumberFormat('pt-BR', {
   style: 'currency',
   currency: 'BRL',
@@ -26,7 +27,7 @@ export const isoDay = (at: Date): string => isoDayFormat.format(at);
 export const day = (iso: string): string => dayFormat.format(new Date(iso));
 
 /** Formats a calendar date without time zone conversion: `2026-11-25` becomes `25/11/2026`. */
-export const date = (isoDate: string): string => isoDate.slice(0, 10).split('-').reverse().join('/');
+export const date = (isoDate: string): string => dayWords(isoDate.slice(0, 10));
 
 /** Formats a calendar date for a chart axis: `25/11`. */
 export const shortDate = (isoDate: string): string => date(isoDate).slice(0, 5);
@@ -58,9 +59,6 @@ export const instantInWords = (iso: string, now = new Date()): string => {
   const brief = shortInstant(iso, now);
   return `${brief === time(iso) ? 'hoje' : brief} às ${time(iso)}`;
 };
-
-/** Formats cents as BRL, with a non-breaking space: `R$ 125.000,00`. */
-export const money = (cents: number): string => moneyFormat.format(cents / 100);
 
 /** Formats cents compactly, for limits, which are usually round: `R$ 200 mil`, `R$ 1 mi`. */
 export const limitMoney = (cents: number): string => limitFormat.format(cents / 100);

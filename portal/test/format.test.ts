@@ -1,19 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { startOfDay as startOfDayOnServer } from '../../src/shared/local-days.ts';
-import {
-  centsOf,
-  counted,
-  day,
-  document,
-  instantAfterVerb,
-  instantInWords,
-  money,
-  plainDocument,
-  shortInstant,
-  size,
-  startOfDay,
-} from '../src/format.ts';
+import { centsOf, counted, day, document, instantAfterVerb, instantInWords, plainDocument, shortInstant, size, startOfDay } from '../src/format.ts';
+import { money } from '../../src/shared/wording/formats.ts';
 
 describe('amounts', () => {
   it.each([

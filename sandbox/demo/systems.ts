@@ -7,6 +7,7 @@ import { type Demo, lastro } from './run-command.ts';
 import { signIn } from './session.ts';
 import { applyCreditDashboard, migrateConsorcio, steps, trainCreditModel } from './steps.ts';
 import { waitForDecision } from './today.ts';
+import { plainMoney } from '../../src/shared/wording/formats.ts';
 
 export type System = {
   readonly name: string;
@@ -28,10 +29,13 @@ const linesOf = (output: string): string[] =>
 const jsonOf = async <Result>(demo: Demo, args: string[], env?: NodeJS.ProcessEnv): Promise<Result> =>
   JSON.parse(await lastro(demo, [...args, '--json'], env));
 
+/** Formats a decimal amount in reais, such as `585.00`. */
+const amountText = (reais: string): string => plainMoney(Math.round(Number(reais) * 100));
+
 /** Runs a query with the columns `label` and `value`, and returns its rows as one line. */
-const queryLine = async (demo: Demo, sql: string): Promise<string> => {
+const queryLine = async (demo: Demo, sql: string, show = (value: string) => value): Promise<string> => {
   const rows = await jsonOf<{ label: string; value: string }[]>(demo, ['sql', sql]);
-  return rows.map(({ label, value }) => `${label} ${value}`).join(', ');
+  return rows.map(({ label, value }) => `${label} ${show(value)}`).join(', ');
 };
 
 type Named = { name: string | null };
@@ -41,12 +45,13 @@ const byName = (one: Named, other: Named): number => (one.name ?? '').localeComp
 const signOrder: System['run'] = async (demo) => {
   await steps.companies(demo);
   const clara = await signIn(demo.api, 'clara.supervisora');
+  const amountCents = 12_500_000;
   const { orderKey } = await clara<OrderView>('POST', '/v1/orders', {
     areaId: 'JUR01',
     platform: 'bankline',
     signatureMethod: 'digital',
     power: 'sign_credit_contract',
-    amountCents: 12_500_000,
+    amountCents,
     requester: { type: 'company', document: '11222333000181' },
   });
 
@@ -59,7 +64,7 @@ const signOrder: System['run'] = async (demo) => {
     .map((signers) => ({ signers, name: signers.map(({ name }) => name).join(' + ') }))
     .sort(byName);
   const lines = [
-    `Padaria Aurora borrows R$ 125,000: ${verdict}`,
+    `Padaria Aurora borrows ${plainMoney(amountCents)}: ${verdict}`,
     `May sign: ${groups.map(({ name }) => name).join(', or ')}`,
   ];
 
@@ -104,8 +109,9 @@ const consolidateFiles: System['run'] = async (demo) => {
   const output = await lastro(demo, ['consolidate', 'examples/inbox', '--table', 'exemplo.pagamentos']);
   const totals = await queryLine(
     demo,
-    `SELECT document->>'tipo' AS label, 'R$ ' || sum((document->>'valor')::DECIMAL(18, 2)) AS value
+    `SELECT document->>'tipo' AS label, sum((document->>'valor')::DECIMAL(18, 2))::VARCHAR AS value
      FROM exemplo.pagamentos GROUP BY ALL ORDER BY ALL`,
+    amountText,
   );
 
   return [...linesOf(output).slice(0, 1), `SQL on exemplo.pagamentos: ${totals}`];
@@ -131,14 +137,18 @@ const runPipeline: System['run'] = async (demo) => {
 
 type Simulation = { credito: string; prazo: number; parcela: { total: string } };
 
+/** Puts into words a certificate's line on a `cut:` finding. */
+const explainCut = (line: string): string =>
+  line.replace(/cut:(\S+): (\d+ values?)/, 'the seventh decimal of the seconds in $2 of $1');
+
 const migrateDatabase: System['run'] = async (demo) => {
   const certificate = await migrateConsorcio(demo);
   const simulate = ['consorcio', 'simulate', '--segmento', 'Veículo leve', '--credito', '30000'];
   const { credito, prazo, parcela } = await jsonOf<Simulation>(demo, simulate);
 
   return [
-    ...linesOf(certificate).slice(0, 2),
-    `Consórcio simulation on the copy: a car of R$ ${credito} costs ${prazo} × R$ ${parcela.total}`,
+    ...linesOf(certificate).slice(0, 2).map(explainCut),
+    `Consórcio simulation on the copy: a car of ${amountText(credito)} costs ${prazo} × ${amountText(parcela.total)}`,
   ];
 };
 

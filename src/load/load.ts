@@ -43,6 +43,7 @@ import { planColumns, retypedRows, type SchemaPlan } from './writing/retype.ts';
 import { type Schema, zoneIn } from './writing/schema.ts';
 import { dropIfNeverWritten, findTarget, prepareTable } from './writing/target.ts';
 import { checkTotals } from './writing/totals.ts';
+import { sum } from '../shared/sum.ts';
 
 export type { LoadDeps, LoadRequest } from './request.ts';
 export { rollbackLoad } from './rollback.ts';
@@ -73,8 +74,6 @@ const withWork = async <Result>(
     throw error;
   }
 };
-
-const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
 
 const summaryOf = (
   { request, target, notices }: Work,

@@ -6,6 +6,7 @@ import { countLosses } from './losses.ts';
 import type { Plan } from './plan/plan-file.ts';
 import { certificateIn } from './proof/certificate.ts';
 import { type Phase, phases } from './state/phases.ts';
+import { sumOf } from '../shared/sum.ts';
 
 const instant = z.iso.datetime();
 
@@ -189,13 +190,11 @@ export const readMigration = async (db: Db, name: string): Promise<MigrationView
       proven: current?.tables.some((table) => table.source === source) ?? false,
     };
   });
-  const sum = (of: 'columns' | 'identicalColumns'): number =>
-    tables.reduce((total, table) => total + table[of], 0);
   const time = (text: string | undefined): string | null => (text ? new Date(text).toISOString() : null);
   return {
     ...toSummary(row),
-    columns: sum('columns'),
-    identicalColumns: sum('identicalColumns'),
+    columns: sumOf(tables, (table) => table.columns),
+    identicalColumns: sumOf(tables, (table) => table.identicalColumns),
     losses,
     stages: stages.map((stage) => ({
       stage,

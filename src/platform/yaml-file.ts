@@ -4,13 +4,15 @@ import type { z } from 'zod';
 import { messageOf } from '../shared/errors.ts';
 import { ExpectedError } from './cli/errors.ts';
 import { decodeText } from './io/text-file.ts';
+import { YamlTooDeepError, isOverflow, withinYamlDepth } from './yaml-nesting.ts';
 
-/** Parses YAML that may hold secrets. @throws Error that quotes none of the text */
-export const parseYaml = (text: string): unknown => {
+const readYaml = (text: string): unknown => {
   // Loaded on first use: most commands read no YAML, and its 72 modules add to their start-up time.
   const yaml = createRequire(import.meta.url)('yaml') as typeof import('yaml');
   // The parser's own errors and warnings quote the text, which may be a secret that starts with `*`, `!` or `|`.
   const document = yaml.parseDocument(text);
+  if (document.errors.some(isOverflow)) throw new YamlTooDeepError();
+
   const [fault] = [
     ...document.errors,
     ...document.warnings.filter(({ code }) => code === 'TAG_RESOLVE_FAILED'),
@@ -25,10 +27,13 @@ export const parseYaml = (text: string): unknown => {
   }
   try {
     return document.toJS();
-  } catch {
-    throw new Error(`a value starts with * but is not a valid alias; ${advice}`);
+  } catch (error) {
+    throw isOverflow(error) ? error : new Error(`a value starts with * but is not a valid alias; ${advice}`);
   }
 };
+
+/** Parses YAML that may hold secrets. @throws Error that quotes none of the text */
+export const parseYaml = (text: string): unknown => withinYamlDepth(() => readYaml(text));
 
 /**
  * Describes a validation error without quoting a value that may be a secret. In `{ token:abc }` and `{ token:

@@ -2,14 +2,10 @@ import type { Config } from '../platform/config.ts';
 import { type Activity, readCatalogue } from '../platform/privacy/catalogue.ts';
 import { dayInBrazil } from '../shared/brazil-time.ts';
 import { counted } from '../shared/wording/counted.ts';
-import { dayWords } from '../shared/wording/mandates.ts';
 import { documentSpellings } from '../shared/written/document.ts';
+import { quantity, dayWords } from '../shared/wording/formats.ts';
 
 export type Language = 'en' | 'pt';
-
-/** A count with its noun, as Brazilians write numbers. */
-export const quantity = (count: number, noun: string, plural = `${noun}s`): string =>
-  `${count.toLocaleString('pt-BR')} ${count === 1 ? noun : plural}`;
 
 /** Replaces the names of settings such as BACKUP_KEEP_DAYS with the periods in force. */
 export const withPeriods = (text: string, config: Config, language: Language = 'en'): string =>

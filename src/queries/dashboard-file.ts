@@ -15,6 +15,7 @@ import {
   sharedWithSchema,
 } from './definitions.ts';
 import { type Change, listSaved, putSaved, type User } from './store.ts';
+import { withinYamlDepth } from '../platform/yaml-nesting.ts';
 
 const fileSchema = dashboardDefinitionSchema.extend({
   id: idSchema,
@@ -39,7 +40,7 @@ export const parseDashboardFile = (text: string): DashboardFile => {
   let content: unknown;
   try {
     // Every value of the file is text, so `value: 1250.50` keeps its digits without quotes.
-    content = parse(text, { schema: 'failsafe', customTags: ['null'], logLevel: 'error' });
+    content = withinYamlDepth(() => parse(text, { schema: 'failsafe', customTags: ['null'], logLevel: 'error' }));
   } catch (error) {
     throw refused([{ pointer: '', message: `expected YAML: ${messageOf(error).split('\n')[0]}` }]);
   }

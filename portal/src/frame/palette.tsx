@@ -4,7 +4,7 @@ import IconSearch from '@tabler/icons-react/icons/IconSearch';
 import { useNavigate } from '@tanstack/react-router';
 import { type KeyboardEvent, type ReactNode, useEffect, useRef } from 'react';
 import type { OrderSummary } from '../../../src/client/openapi.ts';
-import { counted, document, money } from '../format.ts';
+import { counted, document } from '../format.ts';
 import { useApiQuery } from '../parts/api-query.ts';
 import { type FoundCompany, useFound } from '../parts/found.ts';
 import { useNames } from '../parts/names.ts';
@@ -15,6 +15,7 @@ import { partyName } from '../words/words.ts';
 import type { Search } from './search.ts';
 import { useSections } from './sections.ts';
 import '@mantine/spotlight/styles.layer.css';
+import { money } from '../../../src/shared/wording/formats.ts';
 
 const [store, spotlight] = createSpotlight();
 

@@ -1,4 +1,5 @@
-import { maxOf, minOf, type Point, sum } from './values.ts';
+import { maxOf, minOf, type Point } from './values.ts';
+import { sum } from '../../shared/sum.ts';
 
 type Told = readonly [ms: number, value: number];
 type Range = { readonly from: number; readonly to: number };

@@ -44,8 +44,6 @@ export const unnamed = (labels: Labels): Labels => without(labels, ['__name__'])
 export const labelsKey = (labels: Labels): string =>
   JSON.stringify(Object.entries(labels).sort(([one], [next]) => (one < next ? -1 : 1)));
 
-export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
-
 /** The minimum. As in Prometheus, NaN counts only if there is no other value. */
 export const minOf = (values: readonly number[]): number => extreme(values, Math.min);
 export const maxOf = (values: readonly number[]): number => extreme(values, Math.max);

@@ -8,6 +8,7 @@ import { compileQuery, type Lookbacks, maxLookbacks } from '../promql/query.ts';
 import { durationMs } from '../promql/syntax.ts';
 import type { Vector } from '../promql/values.ts';
 import { type Template, templateOf } from './template.ts';
+import { withinYamlDepth } from '../../platform/yaml-nesting.ts';
 
 const duration = z
   .string()
@@ -92,7 +93,7 @@ export const readRules = (text: string, file: string): RuleSet => {
 /** Parses YAML. @throws ExpectedError with the position of a syntax error */
 const yamlOf = (text: string, file: string): unknown => {
   try {
-    return parse(text);
+    return withinYamlDepth(() => parse(text));
   } catch (error) {
     throw new ExpectedError(`${file}: ${messageOf(error)}`);
   }

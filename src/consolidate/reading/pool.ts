@@ -12,6 +12,7 @@ import { type Batch, enumerate, type PlannedFile, type PlannedFiles } from '../p
 import { listDirectory } from './list-directory.ts';
 import { type ChunkResult, fileStates, type ReadChunk, type ReadLimits, type ToWorker } from './protocol.ts';
 import { exchange, startReadingThread, unexpected } from './thread.ts';
+import { sum } from '../../shared/sum.ts';
 
 /** The result of reading a batch. The per-file arrays are indexed like the batch's files. */
 export type BatchReading = {
@@ -246,8 +247,6 @@ const toChunk = (
   }
   return { ...chunk, folders: [...folders.keys()] };
 };
-
-const sum = (numbers: Uint32Array): number => numbers.reduce((total, number) => total + number, 0);
 
 const gather = ({ files }: Batch) => {
   const states = new Uint8Array(files.length).fill(fileStates.unread);

@@ -12,6 +12,7 @@ import { type BatchFacts, writeEvents, writeQuarantine } from './parquet.ts';
 import { storeIngested } from './processed-objects.ts';
 import { rewrittenKeys } from './repeated-lines.ts';
 import { quarantineTable } from './tables.ts';
+import { sumOf } from '../../shared/sum.ts';
 
 /**
  * Writes a batch as Parquet files for the events and quarantine tables. The files are stored but not yet
@@ -69,19 +70,17 @@ export const summarize = (
   batches: readonly BatchCounts[],
   { ms, ...read }: Pick<Summary, 'files' | 'skipped' | 'gaps' | 'snapshotId'> & { readonly ms: number },
 ): Summary => {
-  const sum = (of: (counts: BatchCounts) => number): number =>
-    batches.reduce((total, counts) => total + of(counts), 0);
   return {
     files: read.files,
-    skipped: read.skipped + sum(({ unchanged }) => unchanged),
-    documents: sum(({ documents }) => documents),
-    rows: sum(({ rows }) => rows),
-    quarantined: sum(({ quarantined }) => quarantined),
-    duplicates: sum(({ duplicates }) => duplicates),
+    skipped: read.skipped + sumOf(batches, ({ unchanged }) => unchanged),
+    documents: sumOf(batches, ({ documents }) => documents),
+    rows: sumOf(batches, ({ rows }) => rows),
+    quarantined: sumOf(batches, ({ quarantined }) => quarantined),
+    duplicates: sumOf(batches, ({ duplicates }) => duplicates),
     gaps: read.gaps,
-    bytesIn: sum(({ bytesIn }) => bytesIn),
-    bytesOut: sum(({ bytesOut }) => bytesOut),
-    dataFiles: sum(({ dataFiles }) => dataFiles),
+    bytesIn: sumOf(batches, ({ bytesIn }) => bytesIn),
+    bytesOut: sumOf(batches, ({ bytesOut }) => bytesOut),
+    dataFiles: sumOf(batches, ({ dataFiles }) => dataFiles),
     seconds: Math.round(ms) / 1000,
     snapshotId: read.snapshotId,
   };

@@ -1,14 +1,14 @@
 import type { Result } from '../../client/client.ts';
 import { printable, printableTable } from '../../platform/cli/table.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
+import { dayWords, plainMoney } from '../../shared/wording/formats.ts';
 
 export type Order = Result<'GET /v1/orders/{orderKey}'>;
 export type OrderPage = Result<'GET /v1/orders'>;
 export type Delivery = Result<'GET /v1/deliveries'>['items'][number];
 
-const reais = new Intl.NumberFormat('pt-BR', { style: 'currency', currency: 'BRL' });
 const amountText = (cents: number | null): string =>
-  cents === null ? '' : reais.format(cents / 100).replace(/\s/, ' ');
+  cents === null ? '' : plainMoney(cents);
 const timeText = (instant: string): string => timeInBrazil.format(new Date(instant));
 
 const partyLines = (
@@ -43,7 +43,7 @@ const signatureLine = ({
   counts,
   reason,
 }: Signature): string => {
-  const when = signedOn ? signedOn.split('-').reverse().join('/') : timeText(signedAt);
+  const when = signedOn ? dayWords(signedOn) : timeText(signedAt);
   const parts = [when, name ?? document, onPaper && 'on paper', !counts && `does not count: ${reason}`];
 
   return `  ${parts.filter(Boolean).join('  ')}`;

@@ -3,6 +3,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import type { adoptionSchema } from '../schema.ts';
 import { type Period, periodBefore } from './period.ts';
 import { quantile, type Steps } from './steps.ts';
+import { sumOf } from '../../shared/sum.ts';
 
 /** Maps the stage names in the tables to those in the API. */
 const stageNames = {
@@ -103,9 +104,6 @@ type CallRow = {
   count: number;
   cost: number | null;
 };
-
-const sumOf = <Row>(rows: readonly Row[], of: (row: Row) => number): number =>
-  rows.reduce((sum, row) => sum + of(row), 0);
 
 /** Sums the cost of calls in cents. Returns null if none of them had a price. */
 const costOf = (rows: readonly Pick<CallRow, 'cost'>[]): number | null =>

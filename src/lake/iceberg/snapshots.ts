@@ -15,6 +15,7 @@ import {
   summarizePartitions,
 } from './manifests/manifests.ts';
 import { currentSnapshot, newSnapshotId, type Snapshot, type TableMetadata } from './metadata.ts';
+import { sumOf } from '../../shared/sum.ts';
 
 export type FileToAdd = DataFile & {
   /**
@@ -291,10 +292,8 @@ const countSummary = (
   added: readonly DataFile[],
   removed: readonly DataFile[],
 ): Record<string, string> => {
-  const sum = (files: readonly DataFile[], of: (file: DataFile) => number): number =>
-    files.reduce((total, file) => total + of(file), 0);
-  const records = (files: readonly DataFile[]): number => sum(files, (file) => file.records);
-  const bytes = (files: readonly DataFile[]): number => sum(files, (file) => file.bytes);
+  const records = (files: readonly DataFile[]): number => sumOf(files, (file) => file.records);
+  const bytes = (files: readonly DataFile[]): number => sumOf(files, (file) => file.bytes);
   const partitions = new Set(
     [...added, ...removed].map((file) => `${file.specId}/${file.partition.map(String).join('/')}`),
   );

@@ -4,6 +4,7 @@ import { messageOf } from '../../shared/errors.ts';
 import { readJsonText } from '../../shared/json-text.ts';
 import { type Issue, type Kind, kinds, type Path } from '../model/schema.ts';
 import { type Part, partsOf, wholeFileChars } from './parts.ts';
+import { YamlTooDeepError, isOverflow, withinYamlDepth } from '../../platform/yaml-nesting.ts';
 
 /** An error or warning about a file. `field` is the path within the entry, such as `people[2].cpf`. */
 export type FileIssue = { line: number; field: string; message: string };
@@ -69,10 +70,17 @@ function* entriesOf(part: Part): Generator<RawEntry | FileIssue> {
   const json = part.lines ? readJsonText(part.text, { refusedKey: '__proto__' }) : undefined;
   let value = json?.value;
   if (!json?.readable || json.violations.length > 0) {
-    yaml = parseYaml(part);
-    const read = plainValue(yaml);
-    if ('issues' in read) return yield* read.issues;
-    value = read.value;
+    try {
+      const read = withinYamlDepth(() => {
+        yaml = parseYaml(part);
+        return plainValue(yaml);
+      });
+      if ('issues' in read) return yield* read.issues;
+      value = read.value;
+    } catch (error) {
+      if (!(error instanceof YamlTooDeepError)) throw error;
+      return yield { line: part.offset + 1, field: '', message: error.message };
+    }
   }
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return yield {
@@ -101,6 +109,8 @@ const plainValue = ({
   document,
   lineAt,
 }: ReturnType<typeof parseYaml>): { value: unknown } | { issues: FileIssue[] } => {
+  if (document.errors.some(isOverflow)) throw new YamlTooDeepError();
+
   const issues = document.errors.map(({ pos, code, message }) => ({
     line: lineAt(pos[0]),
     field: '',
@@ -125,6 +135,7 @@ const plainValue = ({
   try {
     return { value: document.toJS({ maxAliasCount: 10_000 }) };
   } catch (error) {
+    if (isOverflow(error)) throw error;
     return { issues: [{ line: lineAt(0), field: '', message: messageOf(error) }] };
   }
 };

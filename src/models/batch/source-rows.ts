@@ -3,11 +3,11 @@ import { columnName, titleKey } from '../../platform/columns/names.ts';
 import { allRows, type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { hasIdentifierName } from '../definition/attributes.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
-import { sum } from '../scorecard/counts.ts';
 import { doubleSql } from '../scorecard/score-sql.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';
 import { readNumeric } from '../scorecard/spelling.ts';
 import type { QueryResult } from '../training/queries.ts';
+import { sum } from '../../shared/sum.ts';
 
 const defaultKey = 'proposta_id';
 

@@ -1,7 +1,7 @@
 import { minDecisions } from '../monitoring/live-alerts.ts';
 import type { MonitoringResult } from '../monitoring/monitor.ts';
 import type { Drift, Live, MonthFigures, Report } from '../monitoring/report.ts';
-import { sum } from '../scorecard/counts.ts';
+import { sum } from '../../shared/sum.ts';
 
 export const nothingMeasured =
   'nothing was measured: there are no dated applications, no rows loaded since training and no recent decisions';

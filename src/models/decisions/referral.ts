@@ -1,4 +1,4 @@
-import { peopleOf, sum, totalOf } from '../scorecard/counts.ts';
+import { peopleOf, totalOf } from '../scorecard/counts.ts';
 import { missingSql, outOfRangeSql, unknownSql } from '../scorecard/score-sql.ts';
 import {
   binOf,
@@ -12,6 +12,7 @@ import {
 } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { lacksData, unrecognised } from './reasons.ts';
+import { sum } from '../../shared/sum.ts';
 
 /** An application is referred to a person if more than `maxMissing` of these variables have no value. */
 type ReferralRule = { readonly variables: readonly Characteristic[]; readonly maxMissing: number };

@@ -2,11 +2,12 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { asRival } from '../features/rivals.ts';
 import { unseenRows } from '../gate/unseen-rows.ts';
 import { bandsOfCells, type Cell, compareScores } from '../scorecard/compare.ts';
-import { ks, peopleOf, sum, totalOf } from '../scorecard/counts.ts';
+import { ks, peopleOf, totalOf } from '../scorecard/counts.ts';
 import { comparisonCells } from '../training/evaluation.ts';
 import { currentSnapshots, gatherPeople, type PeopleDeps } from '../training/people.ts';
 import type { TrainedVersion } from '../versions/versions.ts';
 import type { Report, Side } from './report.ts';
+import { sum } from '../../shared/sum.ts';
 
 type Contest = {
   readonly champion: TrainedVersion;

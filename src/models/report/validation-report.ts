@@ -21,6 +21,7 @@ import { featureTable } from './features.ts';
 import { type Content, Html, html, table } from './html.ts';
 import { calibration, discrimination, fairness, stability } from './performance-sections.ts';
 import { bar } from './plot.ts';
+import { dayWords } from '../../shared/wording/formats.ts';
 
 const style = `
 :root{color-scheme:light dark;--line:light-dark(#d9dde3,#3a4048);--soft:light-dark(#555e6b,#a9b1bc);--first:light-dark(#1d5fbf,#7db1ff);--second:light-dark(#a85400,#ffb066);--bad:light-dark(#b3261e,#ff8f87)}
@@ -58,7 +59,7 @@ const data = (
   const { onnx, periods, algorithm = 1, months } = artefact;
   const until = onnx?.learnedUntil ?? periods?.trainedUntil;
   return html`${facts([
-    ['Data de referência', asOf.split('-').reverse().join('/')],
+    ['Data de referência', dayWords(asOf)],
     [
       'Método',
       onnx ? 'Modelo externo (ONNX)' : `Scorecard: WOE e regressão logística, algoritmo ${algorithm}`,

@@ -1,13 +1,13 @@
 // Every credit model metric is a function of counts per band. SQL does the counting, and this file the
 // arithmetic.
 
+import { sum } from '../../shared/sum.ts';
+
 /**
  * The numbers of good and bad applicants in a score band or a variable's bin. Weighted and expected counts
  * may be fractional.
  */
 export type Band = { readonly good: number; readonly bad: number };
-
-export const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
 
 export const totalOf = (bands: readonly Band[]): Band => ({
   good: sum(bands.map(({ good }) => good)),

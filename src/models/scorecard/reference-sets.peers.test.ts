@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { referenceSets, scoreSplits } from '../../../test/models/reference-sets.ts';
 import { testData } from '../../../test/services/test-data.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
-import { sum } from './counts.ts';
+import { sum } from '../../shared/sum.ts';
 
 describe.each(referenceSets)('$name', (set) => {
   const data = testData(`credit/${set.file}`);

@@ -2,13 +2,14 @@ import { allRows } from '../../platform/duckdb/session.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
 import { type Calibration, probabilityOf } from '../scorecard/calibration.ts';
 import { bandsOfCells, type Cell, compareScores } from '../scorecard/compare.ts';
-import { ks, peopleOf, type ScoredBand, sum, totalOf } from '../scorecard/counts.ts';
+import { ks, peopleOf, type ScoredBand, totalOf } from '../scorecard/counts.ts';
 import type { Candidate, Regression } from '../scorecard/fit-scorecard.ts';
 import { type Bin, type Characteristic, isMeasured } from '../scorecard/scorecard.ts';
 import type { Artefact } from './artefact.ts';
 import { maturedSql, type PeopleDeps, people } from './people.ts';
 import { dateSql } from './periods.ts';
 import { type Scores, scoresOf } from './scores.ts';
+import { sum } from '../../shared/sum.ts';
 
 /**
  * The effect of a cut-off at `score` on the applicants of the newest matured months. Those approved below the

@@ -1,7 +1,6 @@
 import { buffer } from 'node:stream/consumers';
-import PDFDocument from 'pdfkit';
 import type { ReferenceData } from '../../partners/partners.ts';
-import { type Cell, colours, margins, openSheet, type Sheet } from '../../platform/io/writers/pdf-sheet.ts';
+import { newDocument, type Cell, colours, margins, openSheet, type Sheet } from '../../platform/io/writers/pdf-sheet.ts';
 import { maskCpf } from '../../shared/mask.ts';
 import { withFullStop } from '../../shared/written/sentence.ts';
 import { signaturePlaceholder } from '../../signed-pdf/signed-pdf.ts';
@@ -11,6 +10,7 @@ import type { OrderView, PartyView } from '../view/view.ts';
 import { writeAnnex } from './annex.ts';
 import type { Attachment } from './attachments.ts';
 import { writeSignatures } from './signatures.ts';
+import { quantity, money } from '../../shared/wording/formats.ts';
 
 export type DecisionDocument = {
   readonly order: OrderView;
@@ -26,7 +26,6 @@ export type DecisionDocument = {
 };
 
 const words = orderWordings['pt-BR'];
-const money = new Intl.NumberFormat('pt-BR', { style: 'currency', currency: 'BRL' });
 const qrSide = 72;
 
 /** Maximum list lengths, so that one party fits on one page. The annex lists the remaining items. */
@@ -47,7 +46,7 @@ const numberOf = ({ type, document }: Pick<PartyView, 'type' | 'document'>): str
 
 const inAnnex = (sheet: Sheet, count: number, one: string, many: string): void => {
   if (count > 0)
-    sheet.text('P', `Há mais ${count.toLocaleString('pt-BR')} ${count === 1 ? one : many}; veja o anexo.`, {
+    sheet.text('P', `Há mais ${quantity(count, one, many)}; veja o anexo.`, {
       size: 8.5,
       colour: colours.faint,
     });
@@ -66,7 +65,7 @@ const writeFacts = (sheet: Sheet, { order, domains, area }: DecisionDocument): v
   const { requester, amountCents, decidedAt } = order;
   const redecidedAt = order.timeline.findLast(({ type }) => type === 'redecided')?.at;
   const heldAt = order.verdict === 'quorum' ? undefined : order.signing?.otherDecisions.at(-1)?.decidedAt;
-  const amount = amountCents === null ? '' : `, no valor de ${money.format(amountCents / 100)}`;
+  const amount = amountCents === null ? '' : `, no valor de ${money(amountCents)}`;
   const rows: [string, string | null][] = [
     ['Requisitante', [requester.name, numberOf(requester)].filter(Boolean).join(', ')],
     ['Ato', nameIn(domains.powers, order.power) + amount],
@@ -256,16 +255,7 @@ const writeFirstPage = (document: PDFKit.PDFDocument, sheet: Sheet, content: Dec
 export const decisionPages = (content: DecisionDocument): Promise<Buffer> => {
   const { order, bank, verification, attachments, at } = content;
   const title = `Comprovante de quórum ${order.orderKey}`;
-  const document = new PDFDocument({
-    size: 'A4',
-    margins,
-    pdfVersion: '1.7',
-    tagged: true,
-    bufferPages: true,
-    displayTitle: true,
-    lang: 'pt-BR',
-    info: { Title: title, Author: bank, Producer: 'Lastro', Creator: 'Lastro', CreationDate: at },
-  });
+  const document = newDocument({ title, bank, at });
   const sheet = openSheet(document);
   writeFirstPage(document, sheet, content);
   // The cited clauses can be long, so they come after the content that must stay on the first page.

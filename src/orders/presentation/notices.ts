@@ -5,9 +5,9 @@ import { withFullStop } from '../../shared/written/sentence.ts';
 import type { StoredParty } from '../model.ts';
 import { decidingParty, type OpenOrder } from '../model.ts';
 import { orderWordings } from './wording.ts';
+import { money } from '../../shared/wording/formats.ts';
 
 const words = orderWordings['pt-BR'];
-const money = new Intl.NumberFormat('pt-BR', { style: 'currency', currency: 'BRL' });
 
 /** Maximum number of signer combinations listed in a notification. Any others are only counted. */
 const maxCombinations = 20;
@@ -136,7 +136,7 @@ export const noticeMessage = (
   const order = [parties[0]?.name, request.contractId && `contrato ${request.contractId}`]
     .filter(Boolean)
     .join(', ');
-  const act = [terms.powerName, request.amountCents !== null && money.format(request.amountCents / 100)]
+  const act = [terms.powerName, request.amountCents !== null && money(request.amountCents)]
     .filter(Boolean)
     .join(', ');
   const instructions = template === 'signature_requested' ? instructionLines(subject) : [];

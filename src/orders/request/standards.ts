@@ -3,6 +3,7 @@ import { hasAmount } from '../../partners/partners.ts';
 import type { FieldViolation } from '../../platform/http/problem.ts';
 import { signingHostsOf } from '../../shared/signing-url.ts';
 import type { PartialRequest, Party } from './request.ts';
+import { money } from '../../shared/wording/formats.ts';
 
 type Refuse = (pointer: string, message: string) => void;
 
@@ -70,8 +71,6 @@ const checkKeys = (
   check('/power', power, domains.powers, powers);
 };
 
-const inReais = new Intl.NumberFormat('pt-BR', { style: 'currency', currency: 'BRL' });
-const reais = (cents: number): string => inReais.format(cents / 100);
 
 const checkAmount = (
   { amountCents, openAmount, power }: PartialRequest,
@@ -86,13 +85,13 @@ const checkAmount = (
   if (amountCents === null) {
     if (required) refuse(pointer, 'required: this area does not accept orders without an amount');
     else if (maxCents !== null && !openAmount && powers.some((one) => one.key === power && hasAmount(one)))
-      refuse(pointer, `required: this act has an amount, and the area's limit is ${reais(maxCents)}`);
+      refuse(pointer, `required: this act has an amount, and the area's limit is ${money(maxCents)}`);
     return;
   }
   const refuseBeyond = (limit: string): void =>
-    refuse(pointer, `expected ${limit}, the area's limit, found ${reais(amountCents)}`);
-  if (minCents !== null && amountCents < minCents) refuseBeyond(`at least ${reais(minCents)}`);
-  if (maxCents !== null && amountCents > maxCents) refuseBeyond(`at most ${reais(maxCents)}`);
+    refuse(pointer, `expected ${limit}, the area's limit, found ${money(amountCents)}`);
+  if (minCents !== null && amountCents < minCents) refuseBeyond(`at least ${money(minCents)}`);
+  if (maxCents !== null && amountCents > maxCents) refuseBeyond(`at most ${money(maxCents)}`);
 };
 
 const checkParties = (

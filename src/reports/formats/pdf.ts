@@ -9,6 +9,7 @@ import { statusWords } from '../kinds/words.ts';
 import type { OutputColumn } from '../rendering/query.ts';
 import { jsonInWords } from './json-words.ts';
 import type { PdfHead } from './pages.ts';
+import { quantity } from '../../shared/wording/formats.ts';
 
 /**
  * Maximum rows in a PDF: several hundred pages. Nobody reads more on paper, and a PDF viewer must load all
@@ -140,12 +141,10 @@ const totals = async ({ connection, rows, columns, expectedRows }: OutputFile): 
   );
   if (found.length === 0) return ['Nenhuma ordem atende ao pedido.'];
   const orders = found.reduce((sum, row) => sum + Number(row.orders), 0);
-  const number = (count: number, one: string, more: string): string =>
-    `${count.toLocaleString('pt-BR')} ${count === 1 ? one : more}`;
   const shares = found.map(({ status_ordem: status, orders: count }) => {
     const key = String(status);
     return `${statusWords[key] ?? key}: ${Number(count).toLocaleString('pt-BR')}`;
   });
-  const lines = expectedRows === orders ? '' : `, em ${number(expectedRows, 'linha', 'linhas')}`;
-  return [`Total: ${number(orders, 'ordem', 'ordens')}${lines}`, `Por situação: ${shares.join(' · ')}`];
+  const lines = expectedRows === orders ? '' : `, em ${quantity(expectedRows, 'linha', 'linhas')}`;
+  return [`Total: ${quantity(orders, 'ordem', 'ordens')}${lines}`, `Por situação: ${shares.join(' · ')}`];
 };

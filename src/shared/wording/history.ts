@@ -1,5 +1,7 @@
 // The Portuguese phrases of an order's history, which the portal and reports share.
 
+import { dayWords } from './formats.ts';
+
 /** The names of the partner systems in Portuguese. */
 export const systemNames: Readonly<Record<string, string>> = {
   parameters: 'parâmetros',
@@ -79,7 +81,7 @@ export const eventWords = ({ type, who, signer, detail }: Event): string | undef
     return `${who} informou ${detail['count'] === 1 ? 'uma assinatura' : `${detail['count']} assinaturas`}`;
   if (type === 'declined' && signer) return `${who} avisou que ${signer} não vai assinar`;
   if (type === 'signature_corrected') {
-    const [from, to] = ['from', 'to'].map((name) => text(name).split('-').reverse().join('/'));
+    const [from, to] = ['from', 'to'].map((name) => dayWords(text(name)));
     return `${who} corrigiu a data ${signer ? `da assinatura de ${signer}` : 'de uma assinatura'}, de ${from} para ${to}`;
   }
   if (type === 'withdrawn' && text('cause') === 'quorum_lost')

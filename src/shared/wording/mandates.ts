@@ -1,4 +1,5 @@
 import { pluralRole } from './roles.ts';
+import { dayWords, money } from './formats.ts';
 
 /** The Portuguese phrases about signing powers that the portal, statements and explanations share. */
 
@@ -8,13 +9,9 @@ export type Names = Readonly<Record<string, string>>;
 type Part = string | false | null | undefined;
 
 export const and = new Intl.ListFormat('pt-BR');
-const currency = new Intl.NumberFormat('pt-BR', { style: 'currency', currency: 'BRL' });
-const money = (cents: number): string => currency.format(cents / 100);
 
 /** Formats an amount of a mandates file, such as "50000.00". */
 export const reais = (amount: string): string => money(Math.round(Number(amount) * 100));
-
-export const dayWords = (day: string): string => day.split('-').reverse().join('/');
 
 export const named = (keys: readonly string[], names: Names): string =>
   and.format(keys.map((key) => (Object.hasOwn(names, key) ? String(names[key]) : key)));

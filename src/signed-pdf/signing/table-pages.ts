@@ -1,6 +1,5 @@
 import { buffer } from 'node:stream/consumers';
-import PDFDocument from 'pdfkit';
-import { colours, margins, openSheet, type Sheet } from '../../platform/io/writers/pdf-sheet.ts';
+import { newDocument, colours, openSheet, type Sheet } from '../../platform/io/writers/pdf-sheet.ts';
 import { signaturePlaceholder } from './placeholder.ts';
 
 /** A table under a heading. Column widths are fractions of the page's width. */
@@ -36,16 +35,7 @@ export const tablePages = (
   { title, facts, sections, notes }: TableDocument,
   { bank, at, attachment }: { bank: string; at: Date; attachment?: Attachment },
 ): Promise<Buffer> => {
-  const document = new PDFDocument({
-    size: 'A4',
-    margins,
-    pdfVersion: '1.7',
-    tagged: true,
-    bufferPages: true,
-    displayTitle: true,
-    lang: 'pt-BR',
-    info: { Title: title, Author: bank, Producer: 'Lastro', Creator: 'Lastro', CreationDate: at },
-  });
+  const document = newDocument({ title, bank, at });
   const sheet = openSheet(document);
   sheet.text('P', bank, { font: 'small', colour: colours.faint });
   sheet.text('H1', title, { font: 'bold', size: 16, gap: 8 });

@@ -2,7 +2,7 @@ import { getRouteApi, Link } from '@tanstack/react-router';
 import { useEffect, useState } from 'react';
 import type { CompanyMandate, OrderSummary } from '../../../../src/client/openapi.ts';
 import type { Names } from '../../../../src/shared/wording/mandates.ts';
-import { date, day, document, isoDay, money, shortInstant } from '../../format.ts';
+import { date, day, document, isoDay, shortInstant } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Documents, useUpload } from '../../parts/documents.tsx';
 import { TextField } from '../../parts/field.tsx';
@@ -33,6 +33,7 @@ import { asStored, ReadingField, readingOf, readings, StatementButton } from './
 import { namesWith } from './words/phrases.ts';
 import { ruleWords } from './words/rules.ts';
 import './companies.css';
+import { money } from '../../../../src/shared/wording/formats.ts';
 
 const route = getRouteApi('/empresas/$cnpj');
 

@@ -2,13 +2,14 @@ import { Button } from '@mantine/core';
 import { useState } from 'react';
 import type { CompanyMandate } from '../../../../src/client/openapi.ts';
 import type { Names } from '../../../../src/shared/wording/mandates.ts';
-import { date, money } from '../../format.ts';
+import { date } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { Confirm } from '../../parts/confirm.tsx';
 import { Section } from '../../parts/section.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { EntryLines } from './entry-state.tsx';
 import { approvalWords } from './words/entries.ts';
+import { money } from '../../../../src/shared/wording/formats.ts';
 
 type Props = { view: CompanyMandate; names: Names };
 

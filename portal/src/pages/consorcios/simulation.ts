@@ -4,7 +4,8 @@ import type {
   NewConsorcioSimulation,
 } from '../../../../src/client/openapi.ts';
 import type { Violation } from '../../api/problem.ts';
-import { centsOf, money } from '../../format.ts';
+import { centsOf } from '../../format.ts';
+import { money } from '../../../../src/shared/wording/formats.ts';
 
 export type ConsorcioPlan = ConsorcioPlans['items'][number];
 

@@ -2,7 +2,7 @@ import { SegmentedControl } from '@mantine/core';
 import { getRouteApi, Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import type { OrdersInsight, PartnersInsight, SigningInsight } from '../../../../src/client/openapi.ts';
-import { amount, count, money } from '../../format.ts';
+import { amount, count } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { useAreas } from '../../parts/areas.ts';
 import { SelectField } from '../../parts/field.tsx';
@@ -20,6 +20,7 @@ import { chosenPeriod, duration, growth, movement, percent, periodOf, periodsOf 
 import { ReasonPanel } from './reason-panel.tsx';
 import { Backlog, Figure, SigningFigures } from './signing.tsx';
 import './insights.css';
+import { money } from '../../../../src/shared/wording/formats.ts';
 
 const route = getRouteApi('/indicadores');
 

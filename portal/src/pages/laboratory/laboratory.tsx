@@ -3,7 +3,7 @@ import { useDebouncedValue } from '@mantine/hooks';
 import IconLink from '@tabler/icons-react/icons/IconLink';
 import { useSearch } from '@tanstack/react-router';
 import { type ReactNode, useState } from 'react';
-import { limitMoney, money } from '../../format.ts';
+import { limitMoney } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { AddButton, CopyText } from '../../parts/buttons.tsx';
 import { SelectField, TextField } from '../../parts/field.tsx';
@@ -34,6 +34,7 @@ import { CompanyAct, LinkedCompany, LoadCompany } from './load-company.tsx';
 import { ResultPanel } from './result-panel.tsx';
 import { Rules } from './rules.tsx';
 import './laboratory.css';
+import { money } from '../../../../src/shared/wording/formats.ts';
 
 /** Fetches the quorum engine's verdicts for the selected amount and for each amount range on the slider. */
 const useVerdicts = (state: LabCase) => {

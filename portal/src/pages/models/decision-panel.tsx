@@ -2,7 +2,7 @@ import { Button } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { useState } from 'react';
 import type { CreditDecision } from '../../../../src/client/openapi.ts';
-import { count, instantInWords, money, shortInstant } from '../../format.ts';
+import { count, instantInWords, shortInstant } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { CopyText } from '../../parts/buttons.tsx';
@@ -14,6 +14,7 @@ import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
 import { useDesk } from '../../session/session.tsx';
+import { money } from '../../../../src/shared/wording/formats.ts';
 
 const outcome = {
   approved: { tone: 'good', word: 'Aprovada' },

@@ -1,6 +1,6 @@
 import { getRouteApi, Link } from '@tanstack/react-router';
 import type { CreditModel } from '../../../../src/client/openapi.ts';
-import { count, day, instantInWords, money } from '../../format.ts';
+import { count, day, instantInWords } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Page } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
@@ -14,6 +14,7 @@ import { decimal, ks, lineOf, modelWords } from './model-figures.ts';
 import { MonthChart } from './month-chart.tsx';
 import { Versions } from './versions.tsx';
 import './models.css';
+import { money } from '../../../../src/shared/wording/formats.ts';
 
 const route = getRouteApi('/modelos/$model');
 

@@ -2,7 +2,7 @@ import { Checkbox } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import type { QuorumRules, QuorumTemplate } from '../../../../src/client/openapi.ts';
 import type { ApiProblem } from '../../api/problem.ts';
-import { document, money } from '../../format.ts';
+import { document } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { SelectField, TextField } from '../../parts/field.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
@@ -20,6 +20,7 @@ import {
   representativesOf,
   rulesRequest,
 } from './form.ts';
+import { money } from '../../../../src/shared/wording/formats.ts';
 
 /**
  * Loads the clause templates that an order can declare, and the rules that the API generates from the

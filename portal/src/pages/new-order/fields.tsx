@@ -1,12 +1,13 @@
 import type { ReactNode } from 'react';
 import type { AreaStandards, Company } from '../../../../src/client/openapi.ts';
-import { amount, centsOf, instantAfterVerb, money } from '../../format.ts';
+import { amount, centsOf, instantAfterVerb } from '../../format.ts';
 import type { useAreas } from '../../parts/areas.ts';
 import { type fieldsOf, MoneyField, SegmentField, SelectField, TextField } from '../../parts/field.tsx';
 import { useNames } from '../../parts/names.ts';
 import type { NewOrderState } from './form.ts';
 import { PartyField } from './party-field.tsx';
 import './new-order.css';
+import { money } from '../../../../src/shared/wording/formats.ts';
 
 export type Fields = {
   state: NewOrderState;

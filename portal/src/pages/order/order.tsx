@@ -1,5 +1,5 @@
 import { getRouteApi, Link } from '@tanstack/react-router';
-import { document, money } from '../../format.ts';
+import { document } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { ButtonLink } from '../../parts/links.tsx';
 import { useNames } from '../../parts/names.ts';
@@ -22,6 +22,7 @@ import { Progress } from './progress.tsx';
 import { Redone } from './redone.tsx';
 import { SignedDocuments } from './signed-documents.tsx';
 import './order.css';
+import { money } from '../../../../src/shared/wording/formats.ts';
 
 const route = getRouteApi('/ordens/$orderKey');
 

@@ -1,5 +1,5 @@
 import { Link } from '@tanstack/react-router';
-import { counted, money } from '../../format.ts';
+import { counted } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Panel } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
@@ -8,6 +8,7 @@ import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { together } from '../../words/decision.ts';
+import { money } from '../../../../src/shared/wording/formats.ts';
 
 /** Lists the areas that come from a partner system, which cannot be edited here. */
 export const PartnerAreas = ({

@@ -1,7 +1,7 @@
 import { Button } from '@mantine/core';
 import type { Order } from '../../../../src/client/openapi.ts';
 import type { ResponseOf } from '../../api/client.ts';
-import { centsOf, money } from '../../format.ts';
+import { centsOf } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { useUpload } from '../../parts/documents.tsx';
@@ -30,6 +30,7 @@ import {
   type ReviewState,
   reviewBody,
 } from './review-form.ts';
+import { money } from '../../../../src/shared/wording/formats.ts';
 
 type Asked = ResponseOf<'GET /v1/orders/{orderKey}/review'>;
 

@@ -2,7 +2,7 @@ import { EmptyState } from '@mantine/core';
 import IconChecklist from '@tabler/icons-react/icons/IconChecklist';
 import { Link, useNavigate, useParams } from '@tanstack/react-router';
 import type { ResponseOf } from '../../api/client.ts';
-import { counted, money } from '../../format.ts';
+import { counted } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { colleagueName } from '../../parts/owner.tsx';
 import { Page, WithList } from '../../parts/page.tsx';
@@ -16,6 +16,7 @@ import { Ceilings } from './ceilings.tsx';
 import { Review } from './review.tsx';
 import { WaitingDocuments } from './waiting-documents.tsx';
 import './reviews.css';
+import { money } from '../../../../src/shared/wording/formats.ts';
 
 type Item = ResponseOf<'GET /v1/reviews'>['items'][number];
 

@@ -1,6 +1,6 @@
 import { Button } from '@mantine/core';
 import { Link } from '@tanstack/react-router';
-import { instantAfterVerb, money } from '../../format.ts';
+import { instantAfterVerb } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { colleagueName } from '../../parts/owner.tsx';
@@ -10,6 +10,7 @@ import { partyName } from '../../words/words.ts';
 import { useIsClient } from '../companies/links.tsx';
 import { changeLink, joined, type Task, type TaskList } from './tasks.tsx';
 import { FormAddress } from './unsent.tsx';
+import { money } from '../../../../src/shared/wording/formats.ts';
 
 const RowAction = ({ label, run }: { label: string; run: () => Promise<unknown> }) => {
   const action = useChange(async () => void (await run()));

@@ -18,6 +18,7 @@ import { childrenOf, type Field, fieldsById, type Schema } from '../schema/schem
 import type { Lake, Table } from '../table.ts';
 import { bindPredicate, type Predicate } from './predicate.ts';
 import { fileMayMatch, manifestMayMatch } from './pruning.ts';
+import { sumOf } from '../../../shared/sum.ts';
 
 export type ScanOptions = {
   /** Time travel: this snapshot, or the one that was current at `at`, with its schema. Default: the current state. */
@@ -83,7 +84,6 @@ export const planFiles = async (
     metadata,
     live.filter((file) => file.content !== 'data'),
   );
-  const sum = (of: (file: LiveFile) => number): number => data.reduce((total, file) => total + of(file), 0);
   return {
     table,
     snapshotId: snapshot?.['snapshot-id'] ?? null,
@@ -91,7 +91,7 @@ export const planFiles = async (
     files: data
       .filter((file) => fileMayMatch(file, specColumns(metadata, file.specId), conditions))
       .map((file) => ({ file, deletes: deletesOf(file) })),
-    total: { files: data.length, bytes: sum((file) => file.bytes), records: sum((file) => file.records) },
+    total: { files: data.length, bytes: sumOf(data, (file) => file.bytes), records: sumOf(data, (file) => file.records) },
   };
 };
 

@@ -1,4 +1,5 @@
 import { fileURLToPath } from 'node:url';
+import PDFDocument from 'pdfkit';
 import { encode } from 'uqr';
 
 export const colours = {
@@ -38,6 +39,19 @@ const visible = (text: string): string =>
     /[\p{Cc}\p{Default_Ignorable_Code_Point}\p{Zl}\p{Zp}]/gu,
     (character) => `‹U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}›`,
   );
+
+/** Starts an A4 document in Portuguese, tagged for screen readers, for `openSheet` to lay out. */
+export const newDocument = ({ title, bank, at }: { title: string; bank: string; at: Date }): PDFKit.PDFDocument =>
+  new PDFDocument({
+    size: 'A4',
+    margins,
+    pdfVersion: '1.7',
+    tagged: true,
+    bufferPages: true,
+    displayTitle: true,
+    lang: 'pt-BR',
+    info: { Title: title, Author: bank, Producer: 'Lastro', Creator: 'Lastro', CreationDate: at },
+  });
 
 type Element = PDFKit.PDFStructureElement;
 
