@@ -7,6 +7,7 @@ import { openConfiguredLake } from '../src/lake/open-lake.ts';
 import { type CliContext, writeOutput } from '../src/platform/cli/context.ts';
 import { integerOption } from '../src/platform/cli/numbers.ts';
 import { openDuckDb } from '../src/platform/duckdb/session.ts';
+import { plainCount } from '../src/shared/wording/counted.ts';
 import { makeArchivedOrders } from './archived-orders.ts';
 
 const examples = `
@@ -57,7 +58,7 @@ export const registerArchivedOrders = (sandbox: Command, context: CliContext): v
             ...wanted,
             signal: context.signal,
             onProgress: ({ orders, of }) => {
-              context.stderr.write(`${orders} of ${of} orders\n`);
+              context.stderr.write(`${orders} of ${plainCount(of, 'order')}\n`);
             },
           },
         );
@@ -65,7 +66,7 @@ export const registerArchivedOrders = (sandbox: Command, context: CliContext): v
         const text =
           made.orders === 0
             ? 'nothing added: ordens.ordens_arquivadas already has the orders for these options'
-            : `${made.orders} orders in ordens.ordens_arquivadas, in ${seconds} s`;
+            : `${plainCount(made.orders, 'order')} in ordens.ordens_arquivadas, in ${seconds} s`;
         await writeOutput(context, json, { ...made, seconds }, text);
       } finally {
         await session.close();

@@ -3,6 +3,7 @@ import { type CliContext, type RegisterCommands, write, writeOutput } from '../s
 import { ExpectedError } from '../src/platform/cli/errors.ts';
 import { alwaysJsonOption, jsonOption } from '../src/platform/cli/json-option.ts';
 import { integerOption } from '../src/platform/cli/numbers.ts';
+import { plainCount } from '../src/shared/wording/counted.ts';
 import { registerArchivedOrders } from './archived-orders-command.ts';
 import type { Calls } from './calls.ts';
 import type { Expectation } from './case.ts';
@@ -78,7 +79,13 @@ const registerCases = (sandbox: Command, context: CliContext): void => {
 };
 
 const describe = ({ id, partner, kind, company, times }: Fault): string =>
-  [`#${id}`, partner, kind, company && `for ${company}`, times !== undefined && `${times} more times`]
+  [
+    `#${id}`,
+    partner,
+    kind,
+    company && `for ${company}`,
+    times !== undefined && `${plainCount(times, 'more time')}`,
+  ]
     .filter((part) => part)
     .join(' ');
 

@@ -4,6 +4,7 @@ import { type CliContext, writeOutput } from '../src/platform/cli/context.ts';
 import { ExpectedError } from '../src/platform/cli/errors.ts';
 import { integerOption } from '../src/platform/cli/numbers.ts';
 import { messageOf } from '../src/shared/errors.ts';
+import { plainCount } from '../src/shared/wording/counted.ts';
 import { sandboxOrder } from './orders.ts';
 
 const examples = `
@@ -47,7 +48,7 @@ export const registerOrders = (sandbox: Command, context: CliContext): void => {
             sandboxOrder(from + at, { count, until, seed }),
           );
           await standIn.load(part);
-          context.stderr.write(`${from + part.length} of ${count} orders\n`);
+          context.stderr.write(`${from + part.length} of ${plainCount(count, 'order')}\n`);
         }
         const { url } = standIn;
         const seconds = Math.round((performance.now() - started) / 100) / 10;
@@ -55,7 +56,7 @@ export const registerOrders = (sandbox: Command, context: CliContext): void => {
           context,
           json,
           { url, table, orders: count, seconds },
-          `${count} orders in table ${table} at ${url}, loaded in ${seconds} s`,
+          `${plainCount(count, 'order')} in table ${table} at ${url}, loaded in ${seconds} s`,
         );
         if (!context.signal.aborted) await once(context.signal, 'abort');
       } finally {

@@ -5,10 +5,10 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { currentAlgorithm } from '../../src/models/scorecard/algorithm.ts';
 import { openDuckDb, quoteText } from '../../src/platform/duckdb/session.ts';
+import { sum } from '../../src/shared/sum.ts';
 import { holdOutSql, referenceSets, scoreSplits } from '../../test/models/reference-sets.ts';
 import { pythonPrograms } from '../../test/services/python.ts';
 import { testData } from '../../test/services/test-data.ts';
-import { sum } from '../../src/shared/sum.ts';
 
 type Split = { auc: number; seconds: number };
 

@@ -1,8 +1,19 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { startOfDay as startOfDayOnServer } from '../../src/shared/local-days.ts';
-import { centsOf, counted, day, document, instantAfterVerb, instantInWords, plainDocument, shortInstant, size, startOfDay } from '../src/format.ts';
 import { money } from '../../src/shared/wording/formats.ts';
+import {
+  centsOf,
+  counted,
+  day,
+  document,
+  instantAfterVerb,
+  instantInWords,
+  plainDocument,
+  shortInstant,
+  size,
+  startOfDay,
+} from '../src/format.ts';
 
 describe('amounts', () => {
   it.each([

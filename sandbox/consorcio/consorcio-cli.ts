@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { type CliContext, write, writeOutput } from '../../src/platform/cli/context.ts';
 import { ExpectedError } from '../../src/platform/cli/errors.ts';
 import { integerOption } from '../../src/platform/cli/numbers.ts';
+import { plainCount } from '../../src/shared/wording/counted.ts';
 import { emulateSqlServer } from '../sqlserver/sqlserver-cli.ts';
 import type { DatabaseSize } from './rows.ts';
 
@@ -40,7 +41,7 @@ const serve = async (
         context,
         json,
         { url: server.url },
-        `Serving a SQL Server emulator with ${size.parcelas} instalments; press Ctrl-C to stop. In another terminal:\nexport MIGRATE_SOURCE='${server.url}'`,
+        `Serving a SQL Server emulator with ${plainCount(size.parcelas, 'instalment')}; press Ctrl-C to stop. In another terminal:\nexport MIGRATE_SOURCE='${server.url}'`,
       ),
   );
 };

@@ -8,6 +8,7 @@ import { ExpectedError } from '../../src/platform/cli/errors.ts';
 import { jsonOption } from '../../src/platform/cli/json-option.ts';
 import { addressOf } from '../../src/platform/postgres/pool.ts';
 import { dayInBrazil } from '../../src/shared/brazil-time.ts';
+import { plainCount } from '../../src/shared/wording/counted.ts';
 import { sandboxCustomers } from './customers.ts';
 
 const name = 'sandbox_propostas';
@@ -79,7 +80,7 @@ export const registerCustomers = (sandbox: Command, context: CliContext): void =
         context,
         json,
         result,
-        `${result.customers} customers: wrote ${result.files.join(', ')}`,
+        `${plainCount(result.customers, 'customer')}: wrote ${result.files.join(', ')}`,
       );
     });
 };

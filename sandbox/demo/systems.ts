@@ -1,13 +1,13 @@
 // What `lastro demo` runs in each system. Every result comes from a command's output or an API response.
 import type { Dashboard, LakeAnswer } from '../../src/client/openapi.ts';
 import type { OrderView } from '../../src/orders/view/view.ts';
+import { plainMoney } from '../../src/shared/wording/formats.ts';
 import { sandboxOrder } from '../orders.ts';
 import { startOrdersTable } from '../orders-table.ts';
 import { type Demo, lastro } from './run-command.ts';
 import { signIn } from './session.ts';
 import { applyCreditDashboard, migrateConsorcio, steps, trainCreditModel } from './steps.ts';
 import { waitForDecision } from './today.ts';
-import { plainMoney } from '../../src/shared/wording/formats.ts';
 
 export type System = {
   readonly name: string;

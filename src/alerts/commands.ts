@@ -6,6 +6,7 @@ import { runOrigin } from '../platform/jobs/runs.ts';
 import { openSenders } from '../platform/messaging/senders.ts';
 import { usesSandbox } from '../platform/real-systems.ts';
 import { installationSecret } from '../platform/security/installation-secrets.ts';
+import { plainCount } from '../shared/wording/counted.ts';
 import { undoAction } from './actions/run.ts';
 import { configuredRoutes, configuredRules, exampleRoutes, sendDepsOf } from './alerts.ts';
 import type { AlertType, Severity, Silence } from './contract.ts';
@@ -164,7 +165,7 @@ export const checkCommand = async (context: CliContext, { json }: Json): Promise
     context,
     json,
     found,
-    `${rules.length} rules and ${routes.routes.length} routes are valid. On call: ${people || 'nobody'}.`,
+    `${plainCount(rules.length, 'rule')} and ${plainCount(routes.routes.length, 'route')} are valid. On call: ${people || 'nobody'}.`,
   );
 };
 

@@ -72,7 +72,7 @@ describe('a scheduled run', () => {
       `UPDATE intervals SET state = 'hole', error = 'lost' WHERE source = 'dynamodb:ordens CRD09'`,
     );
     await expect(run('ordens', 'CRD01')).rejects.toThrow(
-      /still has 1 holes: dynamodb:ordens CRD09 2024-01 \(lost\)/,
+      /still has 1 hole: dynamodb:ordens CRD09 2024-01 \(lost\)/,
     );
   });
 

@@ -259,7 +259,7 @@ describe('deduplication', () => {
     const notices: string[] = [];
     const first = await fixture.run({ report: { notice: (message) => notices.push(message) } });
     expect(first.summary).toMatchObject({ documents: 7, rows: 6, duplicates: 1, gaps: 0 });
-    expect(notices.join()).toContain('1 documents share a Kafka offset with a different document');
+    expect(notices.join()).toContain('1 document shares a Kafka offset with a different document');
     await fixture.put('three/t+0+0000000002.json', '{"n":2}\n{"n":3}\n{"n":4}');
     await fixture.put('four/t+0+0000000009.json', '{"n":9}');
     await fixture.put('five/t+0+0000000009.json', '{"n":9}\n{"n":10}');

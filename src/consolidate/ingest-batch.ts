@@ -3,6 +3,7 @@ import type { Pool } from 'pg';
 import { type FileCache, type Lake, loadTable } from '../lake/lake.ts';
 import type { DuckSession } from '../platform/duckdb/session.ts';
 import type { Tx } from '../platform/postgres/pool.ts';
+import { nounFor, plainCount } from '../shared/wording/counted.ts';
 import type { Domain } from './domains/models.ts';
 import { type Limits, watchLimits } from './limits.ts';
 import type { Batch, Plan } from './plan.ts';
@@ -144,18 +145,21 @@ const reportProblems = (
   for (const { file, message } of unread.slice(0, 20)) {
     notice(`${file.folder}${file.name} was deferred to the next run: ${message}`);
   }
-  if (unread.length > 20) notice(`${unread.length - 20} more files were deferred to the next run`);
+  if (unread.length > 20)
+    notice(`${plainCount(unread.length - 20, 'more file was', 'more files were')} deferred to the next run`);
   if (wrapped > 0 && !domains.some(({ unwrap }) => unwrap)) {
     notice(
-      `${wrapped} documents are JSON strings or arrays, and each is stored as one row; to read the events inside them, use a domain with the line \`-- unwrap: true\` (docs/data/consolidate.md)`,
+      `${plainCount(wrapped, 'document is a JSON string or array', 'documents are JSON strings or arrays')}, and each is stored as one row; to read the events inside them, use a domain with the line \`-- unwrap: true\` (docs/data/consolidate.md)`,
     );
   }
   if (counts.rewritten > 0) {
     notice(
-      `${counts.rewritten} files were overwritten with different content after they were loaded: their new documents were loaded`,
+      `${plainCount(counts.rewritten, 'file was', 'files were')} overwritten with different content after ${nounFor(counts.rewritten, 'it was', 'they were')} loaded: ${nounFor(counts.rewritten, 'its', 'their')} new documents were loaded`,
     );
   }
   if (counts.conflicts > 0) {
-    notice(`${counts.conflicts} documents share a Kafka offset with a different document: all are kept`);
+    notice(
+      `${plainCount(counts.conflicts, 'document shares', 'documents share')} a Kafka offset with a different document: all are kept`,
+    );
   }
 };

@@ -1,8 +1,8 @@
+import { sumOf } from '../shared/sum.ts';
 import { type ListedFolder, versionAt } from './listing/listing.ts';
 import { isKeysOrHeaders, type KafkaPosition, parseObjectName } from './listing/object-name.ts';
 import { compareTexts, textAt } from './listing/packed-strings.ts';
 import { weightOf } from './listing/spool.ts';
-import { sumOf } from '../shared/sum.ts';
 
 /**
  * The versions and content hashes that earlier runs ingested under one name. An overwritten object has
@@ -277,7 +277,12 @@ const cutBatches = (
     if (isToWait(kept, indexes, options)) deferred += indexes.length;
     else batches.push(...cutGroup(kept, group, indexes, options));
   }
-  return { batches, files: sumOf(batches, ({ files }) => files.length), bytes: sumOf(batches, ({ bytes }) => bytes), deferred };
+  return {
+    batches,
+    files: sumOf(batches, ({ files }) => files.length),
+    bytes: sumOf(batches, ({ bytes }) => bytes),
+    deferred,
+  };
 };
 
 type Group = { readonly group: Batch['group']; readonly indexes: Uint32Array };

@@ -1,5 +1,6 @@
 import { openProgressLine, type ProgressStream } from '../platform/cli/progress-line.ts';
 import { showBytes } from '../shared/bytes.ts';
+import { counted, plainCount } from '../shared/wording/counted.ts';
 import type { Plan } from './plan.ts';
 
 const barWidth = 24;
@@ -23,7 +24,7 @@ export const openProgress = (stream: ProgressStream, now: () => number = () => p
     const rate = done.files / seconds;
     const part = total.bytes > 0 ? done.bytes / total.bytes : 0;
     const left = part > 0 && part < 1 ? `, ${showSeconds((seconds / part) * (1 - part))} left` : '';
-    const counts = `${showCount(done.files)} of ${showCount(total.files)} files, ${showCount(Math.round(rate))}/s, ${showBytes(done.bytes / seconds)}/s${left}`;
+    const counts = `${showCount(done.files)} of ${counted(total.files, 'file')}, ${showCount(Math.round(rate))}/s, ${showBytes(done.bytes / seconds)}/s${left}`;
     if (!line.isTerminal) return `read ${counts}`;
     const filled = Math.min(barWidth, Math.round(part * barWidth));
     return `[${'='.repeat(filled)}${' '.repeat(barWidth - filled)}] ${counts}`;
@@ -39,7 +40,7 @@ export const openProgress = (stream: ProgressStream, now: () => number = () => p
         ignored > 0 ? `${showCount(ignored)} of other types ignored` : '',
       ].filter((part) => part !== '');
       line.notice(
-        `${showCount(files)} files, ${showBytes(bytes)}, in ${batches.length} ${batches.length === 1 ? 'batch' : 'batches'}` +
+        `${counted(files, 'file')}, ${showBytes(bytes)}, in ${plainCount(batches.length, 'batch', 'batches')}` +
           `${also.length > 0 ? ` (${also.join(', ')})` : ''}`,
       );
       if (keysAndHeaders)

@@ -1,3 +1,4 @@
+import { plainCount } from '../shared/wording/counted.ts';
 import { type Plan, type PlanCriteria, plansFor } from './plans.ts';
 import { reais } from './simulate.ts';
 
@@ -39,7 +40,7 @@ export const availability = (plans: readonly Plan[], criteria: PlanCriteria): st
   return [
     offers.length > 0 ? ` Available in ${place}: ${offersText(offers)}.` : '',
     inTerm.length > 0 && inTerm.length < offers.length
-      ? ` Within ${prazo} months: ${offersText(inTerm)}.`
+      ? ` Within ${plainCount(prazo, 'month')}: ${offersText(inTerm)}.`
       : '',
     ` Try another amount, term or segment. On sale: ${segments.join(', ')}.`,
   ].join('');

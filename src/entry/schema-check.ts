@@ -7,6 +7,7 @@ import { readApplied, schemaStatus } from '../platform/postgres/migrations.ts';
 import { type Db, openPool } from '../platform/postgres/pool.ts';
 import { isFirstRelease } from '../platform/postgres/upgrade/first-release.ts';
 import { copiesFolder } from '../platform/postgres/upgrade/upgrade.ts';
+import { plainCount } from '../shared/wording/counted.ts';
 import { compatibilitySettings } from './compatibility.ts';
 
 type Finding = { status: 'ok' | 'warn' | 'fail'; found: string; advice?: string };
@@ -31,7 +32,9 @@ export const schemaFinding = async (config: Config, db: Db): Promise<Finding> =>
     const isAutomatic = config.MIGRATE_AT_START && (isEmbedded || !isOld);
     return {
       status: isAutomatic ? 'warn' : 'fail',
-      found: isOld ? 'created by lastro 0.1.0, needs an upgrade' : `${missing} migrations to apply`,
+      found: isOld
+        ? 'created by lastro 0.1.0, needs an upgrade'
+        : `${plainCount(missing, 'migration')} to apply`,
       advice: `${isAutomatic ? 'The next start upgrades it' : 'Run `lastro schema upgrade`'}; see ${guide}.`,
     };
   }

@@ -1,5 +1,6 @@
 import { ExpectedError } from '../platform/cli/errors.ts';
 import { titleKey } from '../platform/columns/names.ts';
+import { nounFor } from '../shared/wording/counted.ts';
 import type { Column, ColumnOptions } from './tables/columns.ts';
 import type { SkipReason } from './tables/layout.ts';
 import type { Assumptions } from './tables/table.ts';
@@ -70,7 +71,7 @@ const totalTexts = (checks: readonly TotalCheck[]): string[] => {
 
   const lines = [...new Set(agreeing.map(({ line }) => line))];
   return [
-    `${agreeing.length} totals on line${lines.length > 1 ? 's' : ''} ${lines.join(', ')} agree with the rows`,
+    `${agreeing.length} totals on ${nounFor(lines.length, 'line')} ${lines.join(', ')} agree with the rows`,
     ...checks.filter((check) => !agreeing.includes(check)).map(totalText),
   ];
 };
@@ -92,8 +93,8 @@ export const checkedTexts = ({ totals = [], notes = [], sheets = [] }: Assumptio
 export const skippedTexts = ({ skipped }: Assumptions): string[] =>
   skipped.map(({ reason, count, lines }) => {
     const [what, option] = skipWords[reason];
-    const where = `line${count > 1 ? 's' : ''} ${lines.join(', ')}${count > lines.length ? ', …' : ''}`;
-    return `skipped ${count} ${what} row${count > 1 ? 's' : ''} (${where})${option ? `; see ${option}` : ''}`;
+    const where = `${nounFor(count, 'line')} ${lines.join(', ')}${count > lines.length ? ', …' : ''}`;
+    return `skipped ${count} ${what} ${nounFor(count, 'row')} (${where})${option ? `; see ${option}` : ''}`;
   });
 
 /**

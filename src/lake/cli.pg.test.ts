@@ -88,7 +88,7 @@ describe('lastro sql', () => {
     const file = join(home, 'ordens.csv');
     expect(
       (await lastro(['sql', 'SELECT ordem_id FROM desk.ordens WHERE ordem_id = 5', '--output', file])).stderr,
-    ).toMatch(/^1 rows, /);
+    ).toMatch(/^1 row, /);
     expect(await readFile(file, 'utf8')).toBe('ordem_id\n5\n');
     await expect(lastro(['sql', 'SELECT 1', '--output', join(home, 'x.docx')])).rejects.toMatchObject({
       exitCode: 2,

@@ -15,6 +15,7 @@ import { ExpectedError } from '../platform/cli/errors.ts';
 import { allRows } from '../platform/duckdb/session.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { messageOf } from '../shared/errors.ts';
+import { sum } from '../shared/sum.ts';
 import { loadKind, recordFiles, recordInterval } from './journal.ts';
 import { addPersonal, noteUndeclared, noteUndeclaredIn, requirePersonalColumns } from './personal.ts';
 import { openSteps } from './progress.ts';
@@ -43,7 +44,6 @@ import { planColumns, retypedRows, type SchemaPlan } from './writing/retype.ts';
 import { type Schema, zoneIn } from './writing/schema.ts';
 import { dropIfNeverWritten, findTarget, prepareTable } from './writing/target.ts';
 import { checkTotals } from './writing/totals.ts';
-import { sum } from '../shared/sum.ts';
 
 export type { LoadDeps, LoadRequest } from './request.ts';
 export { rollbackLoad } from './rollback.ts';

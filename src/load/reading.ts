@@ -5,6 +5,7 @@ import { ExpectedError } from '../platform/cli/errors.ts';
 import { allRows, type DuckSession } from '../platform/duckdb/session.ts';
 import { FileError } from '../platform/io/file-error.ts';
 import { findRun } from '../platform/jobs/runs.ts';
+import { plainCount } from '../shared/wording/counted.ts';
 import type { LoadedFile } from './journal.ts';
 import { followRecipe, readableType } from './recipe/follow.ts';
 import { learnFrom, withTypes } from './recipe/learn.ts';
@@ -88,7 +89,7 @@ const sameNameNotices = async (
     // The rollback of a replacement or an upsert would bring older rows back.
     const undo =
       run?.details['mode'] === 'append'
-        ? `. If this is a correction, lastro load rollback ${runId} removes the earlier rows (${rows.toLocaleString('en-US')}${files > 1 ? `, of ${files} files` : ''})`
+        ? `. If this is a correction, lastro load rollback ${runId} removes the earlier rows (${rows.toLocaleString('en-US')}${files > 1 ? `, of ${plainCount(files, 'file')}` : ''})`
         : '';
     notices.set(
       runId,

@@ -57,7 +57,7 @@ it('opens the assessment with the advice to keep all columns case-insensitive, u
     assessmentText(await fixture.assess({ name: 'q', ...options })).split('\n')[0];
 
   expect(await firstLine()).toContain('--collation all');
-  expect(await firstLine({ collation: 'all' })).toContain('1 tables');
+  expect(await firstLine({ collation: 'all' })).toContain('1 table,');
 });
 
 it('reports that LIKE misses padded char values, with advice that finds them', async () => {

@@ -1,3 +1,4 @@
+import { plainCount } from '../shared/wording/counted.ts';
 import type { LossesByColumn } from './copy/journal.ts';
 import type { Plan } from './plan/plan-file.ts';
 import { targetType } from './plan/types.ts';
@@ -38,4 +39,4 @@ export const countLosses = (
 };
 
 export const lossText = ({ finding, values, acceptedBy }: Omit<CountedLoss, 'reason'>): string =>
-  `  ${finding}${values === null ? '' : `: ${values} values`}, accepted by ${acceptedBy ?? 'nobody'}`;
+  `  ${finding}${values === null ? '' : `: ${plainCount(values, 'value')}`}, accepted by ${acceptedBy ?? 'nobody'}`;

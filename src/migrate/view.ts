@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import type { Db } from '../platform/postgres/pool.ts';
+import { sumOf } from '../shared/sum.ts';
 import { phaseOf, readJournal, sizeOf } from './copy/journal.ts';
 import { addLosses } from './copy/source-text.ts';
 import { countLosses } from './losses.ts';
 import type { Plan } from './plan/plan-file.ts';
 import { certificateIn } from './proof/certificate.ts';
 import { type Phase, phases } from './state/phases.ts';
-import { sumOf } from '../shared/sum.ts';
 
 const instant = z.iso.datetime();
 

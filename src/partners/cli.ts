@@ -6,6 +6,7 @@ import { ExpectedError } from '../platform/cli/errors.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import type { Config } from '../platform/config.ts';
 import { codeOf, messageOf } from '../shared/errors.ts';
+import { plainCount } from '../shared/wording/counted.ts';
 import { type AdapterExample, type Operation, type PartnerAdapter, partnerOf } from './adapters/adapter.ts';
 import { type AdapterViolation, checkPartnerAdapter } from './adapters/conformance.ts';
 import { loadAdapters } from './adapters/load.ts';
@@ -73,7 +74,7 @@ const check = async (context: CliContext, only: Operation | undefined, { json }:
     }
   }
   const lines = results.flatMap(({ operation, example, passed, requests, violations }) => [
-    `${passed ? 'ok  ' : 'FAIL'}  ${operation}, example ${example}${requests > 0 ? ` (${requests} ${requests === 1 ? 'request' : 'requests'})` : ''}`,
+    `${passed ? 'ok  ' : 'FAIL'}  ${operation}, example ${example}${requests > 0 ? ` (${plainCount(requests, 'request')})` : ''}`,
     ...violations.map(({ severity, check, message }) => `      ${severity} ${check}: ${message}`),
   ]);
   await writeOutput(context, json, results, lines.join('\n'));

@@ -157,7 +157,7 @@ describe('API failures', () => {
     api.handler = (_, response) => json(response, []);
     const { windows } = await api.run(pipeline, {}, 2);
     expect(windows).toMatchObject([
-      { state: 'failed', error: expect.stringContaining('expected at least 1 records, found 0') },
+      { state: 'failed', error: expect.stringContaining('expected at least 1 record, found 0') },
       { state: 'done' },
     ]);
     expect(await api.states(pipeline)).toEqual(['failed', 'done']);

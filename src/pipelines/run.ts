@@ -4,6 +4,7 @@ import { type Fence, holderName, withLease } from '../platform/ledger/leases.ts'
 import * as ledger from '../platform/ledger/ledger.ts';
 import { frontier, listIntervals } from '../platform/ledger/queries.ts';
 import { type Tx, transaction } from '../platform/postgres/pool.ts';
+import { plainCount } from '../shared/wording/counted.ts';
 import { abandonOutdatedSets, dueOrChanged } from './changed-source.ts';
 import type { Pipeline } from './definition/declaration.ts';
 import { type CadenceName, returnsChanges } from './definition/windows.ts';
@@ -388,7 +389,7 @@ const pageProgress = (
     run.progress({ done: pages, unit: 'pages' });
     if (performance.now() - shownAt < progressEveryMs) return;
     shownAt = performance.now();
-    deps.notice?.(`${pipeline.name}: ${pages} pages of a ${cadence} window`);
+    deps.notice?.(`${pipeline.name}: ${plainCount(pages, 'page')} of a ${cadence} window`);
   };
 };
 

@@ -4,7 +4,7 @@ import type { z } from 'zod';
 import { messageOf } from '../shared/errors.ts';
 import { ExpectedError } from './cli/errors.ts';
 import { decodeText } from './io/text-file.ts';
-import { YamlTooDeepError, isOverflow, withinYamlDepth } from './yaml-nesting.ts';
+import { isOverflow, withinYamlDepth, YamlTooDeepError } from './yaml-nesting.ts';
 
 const readYaml = (text: string): unknown => {
   // Loaded on first use: most commands read no YAML, and its 72 modules add to their start-up time.

@@ -3,6 +3,7 @@ import { membersColumn } from '../consorcio/consorcio.ts';
 import type { LakeRemainder } from '../lake/lake.ts';
 import type { OrderFiles } from '../orders/orders.ts';
 import type { DatabaseFinding } from '../platform/privacy/search.ts';
+import { plainCount } from '../shared/wording/counted.ts';
 import type { Erased } from './stages.ts';
 
 /** A location that contains the person's data: `database TABLE.COLUMN`, `lake TABLE`, `store PREFIX` or `publication NAME`. */
@@ -142,8 +143,7 @@ export const leftoversOf = ({
   };
 };
 
-const rowsText = (rows: number | null): string =>
-  rows === null ? '' : ` (${rows} ${rows === 1 ? 'row' : 'rows'})`;
+const rowsText = (rows: number | null): string => (rows === null ? '' : ` (${plainCount(rows, 'row')})`);
 
 /** One line for each reason, since one kept order is in many columns. */
 const linesOf = <Item extends Location>(

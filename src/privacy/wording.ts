@@ -2,8 +2,8 @@ import type { Config } from '../platform/config.ts';
 import { type Activity, readCatalogue } from '../platform/privacy/catalogue.ts';
 import { dayInBrazil } from '../shared/brazil-time.ts';
 import { counted } from '../shared/wording/counted.ts';
+import { dayWords, quantity } from '../shared/wording/formats.ts';
 import { documentSpellings } from '../shared/written/document.ts';
-import { quantity, dayWords } from '../shared/wording/formats.ts';
 
 export type Language = 'en' | 'pt';
 

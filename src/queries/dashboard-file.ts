@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { Problem } from '../platform/http/problem.ts';
 import { readBySchema } from '../platform/http/violations.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
+import { withinYamlDepth } from '../platform/yaml-nesting.ts';
 import { messageOf } from '../shared/errors.ts';
 import { openDashboard, putDashboard } from './dashboards.ts';
 import {
@@ -15,7 +16,6 @@ import {
   sharedWithSchema,
 } from './definitions.ts';
 import { type Change, listSaved, putSaved, type User } from './store.ts';
-import { withinYamlDepth } from '../platform/yaml-nesting.ts';
 
 const fileSchema = dashboardDefinitionSchema.extend({
   id: idSchema,
@@ -40,7 +40,9 @@ export const parseDashboardFile = (text: string): DashboardFile => {
   let content: unknown;
   try {
     // Every value of the file is text, so `value: 1250.50` keeps its digits without quotes.
-    content = withinYamlDepth(() => parse(text, { schema: 'failsafe', customTags: ['null'], logLevel: 'error' }));
+    content = withinYamlDepth(() =>
+      parse(text, { schema: 'failsafe', customTags: ['null'], logLevel: 'error' }),
+    );
   } catch (error) {
     throw refused([{ pointer: '', message: `expected YAML: ${messageOf(error).split('\n')[0]}` }]);
   }

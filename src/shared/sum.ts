@@ -6,4 +6,5 @@ export const sum = (numbers: Iterable<number>): number => {
 };
 
 /** Adds one figure of each item. */
-export const sumOf = <Item>(items: readonly Item[], figure: (item: Item) => number): number => sum(items.map(figure));
+export const sumOf = <Item>(items: readonly Item[], figure: (item: Item) => number): number =>
+  sum(items.map(figure));

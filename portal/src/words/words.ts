@@ -1,7 +1,7 @@
 import type { OrderPerson, OrderSummary } from '../../../src/client/openapi.ts';
+import { money } from '../../../src/shared/wording/formats.ts';
 import { systemNames } from '../../../src/shared/wording/history.ts';
 import { document as written } from '../format.ts';
-import { money } from '../../../src/shared/wording/formats.ts';
 
 export const partner = systemNames;
 

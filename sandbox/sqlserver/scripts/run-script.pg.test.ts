@@ -114,7 +114,7 @@ it('lists what it skips by line, without passwords, and goes on', async () => {
 
   expect(
     skippedText('a.sql', skipped),
-  ).toBe(`Skipped 6 statement(s) of a.sql. A certificate covers only what is served.
+  ).toBe(`Skipped 6 statements of a.sql. A certificate covers only what is served.
   line 1: CREATE LOGIN ana WITH PASSWORD: logins, users and roles are not emulated
   line 4: CREATE TABLE Talvez: the condition of its IF cannot be evaluated
   line 5, 6: INSERT Talvez VALUES: relation "dbo.talvez" does not exist

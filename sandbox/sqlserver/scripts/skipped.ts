@@ -1,3 +1,4 @@
+import { plainCount } from '../../../src/shared/wording/counted.ts';
 import type { SimpleStatement } from './statements.ts';
 
 /** A statement of a script that had no effect on the stand-in. */
@@ -28,7 +29,7 @@ export const skippedText = (file: string, skipped: readonly Skipped[]): string =
   const groups = Map.groupBy(skipped, ({ statement, reason }) => `${statement}: ${reason}`);
   const entries = [...groups].map(([words, own]) => `  ${linesOf(own)}: ${words}\n`);
 
-  return `Skipped ${skipped.length} statement(s) of ${file}. A certificate covers only what is served.\n${entries.join('')}`;
+  return `Skipped ${plainCount(skipped.length, 'statement')} of ${file}. A certificate covers only what is served.\n${entries.join('')}`;
 };
 
 const isAboutAccess = ({ statement }: Skipped): boolean =>
@@ -44,5 +45,5 @@ export const skippedSentence = (skipped: readonly Skipped[]): string => {
   );
   const entries = [...groups].map(([statement, own]) => `${statement} (${linesOf(own)})`);
 
-  return `The source is incomplete: the stand-in skipped ${skipped.length} statement(s) of its script: ${listText(entries, '; ')}.`;
+  return `The source is incomplete: the stand-in skipped ${plainCount(skipped.length, 'statement')} of its script: ${listText(entries, '; ')}.`;
 };

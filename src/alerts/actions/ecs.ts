@@ -4,6 +4,7 @@ import {
   type ECSClientConfig,
   UpdateServiceCommand,
 } from '@aws-sdk/client-ecs';
+import { plainCount } from '../../shared/wording/counted.ts';
 
 /** Operations on ECS services. `service` is the value of an alert's label, such as `api` or `worker`. */
 export type Services = {
@@ -35,9 +36,10 @@ export const openServices = (place: string, settings: ECSClientConfig): Services
       const { services } = await client.send(new DescribeServicesCommand({ cluster, services: [name] }));
       const tasks = services?.[0]?.desiredCount;
       if (tasks === undefined) throw new Error(`ECS service ${name} not found in cluster ${cluster}`);
-      if (tasks >= maxTasks) throw new Error(`${name} already has ${tasks} tasks; scale it further manually`);
+      if (tasks >= maxTasks)
+        throw new Error(`${name} already has ${plainCount(tasks, 'task')}; scale it further manually`);
       await client.send(new UpdateServiceCommand({ cluster, service: name, desiredCount: tasks + 1 }));
-      return `scaled ${name} from ${tasks} to ${tasks + 1} tasks`;
+      return `scaled ${name} from ${tasks} to ${plainCount(tasks + 1, 'task')}`;
     },
   };
 };

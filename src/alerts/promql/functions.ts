@@ -1,4 +1,5 @@
 import type { SyntaxNode } from '@lezer/common';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { histogramQuantile } from './histogram-quantile.ts';
 import { overTime, valuePoints } from './over-time.ts';
 import type { Selector } from './selector.ts';
@@ -49,7 +50,7 @@ export const callOf = (source: Source, node: SyntaxNode, { compile, select }: Pa
   const body = node.getChild('FunctionCallBody');
   const given = body ? children(body) : [];
   const argument = (index: number): SyntaxNode =>
-    given[index] ?? source.refuse(node, `needs more than ${given.length} arguments`);
+    given[index] ?? source.refuse(node, `needs more than ${plainCount(given.length, 'argument')}`);
   const scalar = (index: number): Scalar => {
     const found = compile(argument(index));
     return found.kind === 'scalar' ? found : source.refuse(argument(index), 'is a vector, expected a scalar');
@@ -62,7 +63,7 @@ export const callOf = (source: Source, node: SyntaxNode, { compile, select }: Pa
     if (given.length < least || given.length > most)
       source.refuse(
         node,
-        `has ${given.length} arguments, expected ${given.length < least ? `at least ${least}` : `at most ${most}`}`,
+        `has ${plainCount(given.length, 'argument')}, expected ${given.length < least ? `at least ${least}` : `at most ${most}`}`,
       );
   };
 

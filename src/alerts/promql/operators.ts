@@ -1,7 +1,19 @@
 import type { SyntaxNode } from '@lezer/common';
-import { children, labelNames, type Source } from './syntax.ts';
-import { type Labels, labelsKey, maxOf, minOf, only, type Query, type Sample, type Scalar, unnamed, type Vector, without } from './values.ts';
 import { sum } from '../../shared/sum.ts';
+import { children, labelNames, type Source } from './syntax.ts';
+import {
+  type Labels,
+  labelsKey,
+  maxOf,
+  minOf,
+  only,
+  type Query,
+  type Sample,
+  type Scalar,
+  unnamed,
+  type Vector,
+  without,
+} from './values.ts';
 
 type Compile = (node: SyntaxNode) => Query;
 

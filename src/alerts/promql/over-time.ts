@@ -1,5 +1,5 @@
-import { maxOf, minOf, type Point } from './values.ts';
 import { sum } from '../../shared/sum.ts';
+import { maxOf, minOf, type Point } from './values.ts';
 
 type Told = readonly [ms: number, value: number];
 type Range = { readonly from: number; readonly to: number };

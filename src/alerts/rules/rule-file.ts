@@ -2,13 +2,13 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import { ExpectedError, expectedError } from '../../platform/cli/errors.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
+import { withinYamlDepth } from '../../platform/yaml-nesting.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { alertTypes, severities } from '../contract.ts';
 import { compileQuery, type Lookbacks, maxLookbacks } from '../promql/query.ts';
 import { durationMs } from '../promql/syntax.ts';
 import type { Vector } from '../promql/values.ts';
 import { type Template, templateOf } from './template.ts';
-import { withinYamlDepth } from '../../platform/yaml-nesting.ts';
 
 const duration = z
   .string()

@@ -12,6 +12,7 @@ import { recordAudit } from '../../platform/security/audit.ts';
 import { parsePublicJwks, publicJwks } from '../../platform/security/signing-keys.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { maskJsonText } from '../../shared/mask.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { withArchive } from '../dependencies.ts';
 import { deskSource } from '../desk/copy.ts';
 import type { Item } from '../dynamodb/item.ts';
@@ -62,7 +63,7 @@ export const statusCommand = (
       Object.entries(counts)
         .map(
           ([name, count]) =>
-            `${typeof count === 'number' ? count : `${count.batches} (${count.orders} orders)`} ${name}`,
+            `${typeof count === 'number' ? count : `${count.batches} (${plainCount(count.orders, 'order')})`} ${name}`,
         )
         .join(', ') || 'none';
     const lines = [
@@ -74,9 +75,9 @@ export const statusCommand = (
       `orders     ${counted(orders)}`,
       `waiting    ${waiting.orders} for deletion${waiting.next ? `, the next at ${waiting.next}` : ''}`,
       table
-        ? `table      ${table.rows} rows in ${table.files} files (${(table.bytes / 1e6).toFixed(1)} MB), ${table.smallFiles} below 128 KB`
+        ? `table      ${plainCount(table.rows, 'row')} in ${plainCount(table.files, 'file')} (${(table.bytes / 1e6).toFixed(1)} MB), ${table.smallFiles} below 128 KB`
         : 'table      not created yet',
-      `desk       ${desk.orders} orders in ${desk.files} files (${(desk.bytes / 1e6).toFixed(1)} MB), ${desk.waiting} waiting for removal`,
+      `desk       ${plainCount(desk.orders, 'order')} in ${plainCount(desk.files, 'file')} (${(desk.bytes / 1e6).toFixed(1)} MB), ${desk.waiting} waiting for removal`,
       ...holes.map((hole) => `hole       ${hole.source} ${hole.from.slice(0, 7)}: ${hole.error}`),
       ...(databaseBehind ? ['database   older than the object store: run `lastro database restored`'] : []),
     ];
@@ -149,7 +150,7 @@ export const verifyCommand = async (
 };
 
 const archivedText = (orderId: string, { archivedAt, batch, areaId, month, orders }: Statement): string =>
-  `order ${orderId} was archived at ${archivedAt} in batch ${batch} (${areaId} ${month}, ${orders} orders)`;
+  `order ${orderId} was archived at ${archivedAt} in batch ${batch} (${areaId} ${month}, ${plainCount(orders, 'order')})`;
 
 type RestoreOptions = Json & {
   order?: string[];
@@ -164,7 +165,7 @@ type RestoreOptions = Json & {
 const leftOutText = (table: string, count: number): string =>
   count === 1
     ? `1 order archived from table ${table} was left out; --from-table ${table} restores it\n`
-    : `${count} orders archived from table ${table} were left out; --from-table ${table} restores them\n`;
+    : `${plainCount(count, 'order')} archived from table ${table} were left out; --from-table ${table} restores them\n`;
 
 /** Implements `lastro archive restore`. */
 export const restoreCommand = (context: CliContext, options: RestoreOptions): Promise<void> =>
@@ -261,7 +262,7 @@ export const compactCommand = (
         context,
         json,
         { files, smallFiles },
-        `${files} files, ${smallFiles} of them below 128 KB`,
+        `${plainCount(files, 'file')}, ${smallFiles} of them below 128 KB`,
       );
     }
     if (!(await findTable(archive.lake, archivedOrdersTable)))
@@ -271,11 +272,12 @@ export const compactCommand = (
       {
         which: 'all',
         signal: context.signal,
-        onProgress: ({ partitions }) => void context.stderr.write(`${partitions} partitions compacted\n`),
+        onProgress: ({ partitions }) =>
+          void context.stderr.write(`${plainCount(partitions, 'partition')} compacted\n`),
       },
     );
     const { committed: _committed, ...counts } = done;
-    const text = `${done.filesBefore} files compacted into ${done.filesAfter} in ${done.partitions} partitions`;
+    const text = `${plainCount(done.filesBefore, 'file')} compacted into ${done.filesAfter} in ${plainCount(done.partitions, 'partition')}`;
     await writeOutput(context, json, counts, text);
   });
 
@@ -337,7 +339,7 @@ export const areaCommand = (
     const areas = (await listAreas(pool)).filter((rules) => areaId === undefined || rules.areaId === areaId);
     const lines = areas.map(
       ({ areaId: id, olderThan, retentionMonths, hold }) =>
-        `${id.padEnd(14)} age ${olderThan ?? 'default'}, retention ${retentionMonths === null ? 'none' : `${retentionMonths} months`}${hold ? `, LEGAL HOLD since ${hold.since.toISOString().slice(0, 10)}: ${hold.reason}` : ''}`,
+        `${id.padEnd(14)} age ${olderThan ?? 'default'}, retention ${retentionMonths === null ? 'none' : plainCount(retentionMonths, 'month')}${hold ? `, LEGAL HOLD since ${hold.since.toISOString().slice(0, 10)}: ${hold.reason}` : ''}`,
     );
     await writeOutput(context, options.json, areas, lines.join('\n') || 'No area-specific rules.');
     if (warning) await write(context.stderr, `warning: ${warning}\n`);

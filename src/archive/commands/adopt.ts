@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { type Adoption, assessMapping } from '../adopt/assess.ts';
 import { proposeMapping } from '../adopt/propose.ts';
 import { dynamoDbOptions } from '../dependencies.ts';
@@ -61,7 +62,7 @@ const textOf = (adoption: Adoption): string => {
     adoption.doubts[name] ? `  CHECK: ${adoption.doubts[name]}` : '';
   return [
     // DynamoDB's own count is up to six hours old.
-    `${table}: about ${Math.max(items, sample)} items, ${sample} sampled`,
+    `${table}: about ${plainCount(Math.max(items, sample), 'item')}, ${sample} sampled`,
     line('ordem_id', `${key.name}${key.prefix ? ` with the prefix ${JSON.stringify(key.prefix)}` : ''}`),
     ...(sortKey ? [line('', `with ${sortKey.name} ${JSON.stringify(sortKey.value)}`)] : []),
     ...attributeKeys.map((name) =>

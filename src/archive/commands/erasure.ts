@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import { findTable, keyOf } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { type OpenedArchive, withArchive } from '../dependencies.ts';
 import { copyPurger } from '../erasure/copies.ts';
 import { type Erased, erase } from '../erasure/erase.ts';
@@ -92,15 +93,16 @@ const openOwnBucket = ({ lake, config }: OpenedArchive): Bucket =>
 
 const erasedText = (result: Erased): string => {
   const { erasureId, found, retained, reports, refs } = result;
-  const lines = [`${found.length} orders found`];
+  const lines = [`${plainCount(found.length, 'order')} found`];
   for (const { orderId, areaId, ground, until } of retained.slice(0, 20))
     lines.push(
       `  ${orderId} (${areaId}) is kept ${until === null ? 'during the hold' : `until ${until}`}: ${ground}`,
     );
-  if (retained.length > 0) lines.push(`refused: ${retained.length} orders must be kept; nothing was erased`);
+  if (retained.length > 0)
+    lines.push(`refused: ${plainCount(retained.length, 'order')} must be kept; nothing was erased`);
   if (erasureId)
     lines.push(
-      `${erasureId}: ${result.erased} orders erased, ${result.anonymised} anonymised, ${result.files} files rewritten, ${result.snapshots} snapshots and ${result.versions} object versions removed`,
+      `${erasureId}: ${plainCount(result.erased, 'order')} erased, ${result.anonymised} anonymised, ${plainCount(result.files, 'file')} rewritten, ${plainCount(result.snapshots, 'snapshot')} and ${result.versions} object versions removed`,
     );
   lines.push(...otherCopiesText(result));
   if (refs.length > 0)
@@ -148,7 +150,7 @@ export const lifecycleCommand = (context: CliContext, options: LifecycleOptions)
       const { table } = await archiveStatus({ db: archive.pool, lake: archive.lake }, archive.request.table);
       if (table && table.smallFiles > 0) {
         context.stderr.write(
-          `warning: ${table.smallFiles} of ${table.files} data files are below 128 KB: S3 does not move them to a colder class, and bills each as 128 KB there; run \`lastro archive compact\` first\n`,
+          `warning: ${table.smallFiles} of ${plainCount(table.files, 'data file is', 'data files are')} below 128 KB: S3 does not move them to a colder class, and bills each as 128 KB there; run \`lastro archive compact\` first\n`,
         );
       }
       if (!options.dryRun && planned.changed) await bucket.applyRules(rules);
@@ -157,7 +159,7 @@ export const lifecycleCommand = (context: CliContext, options: LifecycleOptions)
         context,
         options.json,
         { ...planned, applied: !options.dryRun && planned.changed },
-        `${planned.rules.map((rule) => `${rule.ID}: ${JSON.stringify(rule)}`).join('\n')}\n${planned.rules.length} rules ${what}`,
+        `${planned.rules.map((rule) => `${rule.ID}: ${JSON.stringify(rule)}`).join('\n')}\n${plainCount(planned.rules.length, 'rule')} ${what}`,
       );
     } finally {
       bucket.close();

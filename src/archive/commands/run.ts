@@ -1,5 +1,6 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { lacksOrdersTable, type OpenedArchive, withArchive } from '../dependencies.ts';
 import { parseAge } from '../eligibility.ts';
 import type { ArchiveInput } from '../jobs.ts';
@@ -41,7 +42,10 @@ export const planCommand = (
       prices: { readUnits: readPrice, writeUnits: writePrice },
       pace: { readUnits: config.ARCHIVE_READ_UNITS, writeUnits: config.ARCHIVE_WRITE_UNITS },
     });
-    const lines = [...(request.withoutTable ? [] : [planText(plan)]), `desk: ${plan.deskDue} orders are due`];
+    const lines = [
+      ...(request.withoutTable ? [] : [planText(plan)]),
+      `desk: ${plainCount(plan.deskDue, 'order is', 'orders are')} due`,
+    ];
     await writeOutput(context, options.json, plan, lines.join('\n'));
   });
 
@@ -60,7 +64,7 @@ const planText = ({ windows, total, unknownStatuses, bytes, objects, expected }:
   const unknown = Object.entries(unknownStatuses).map(
     ([status, count]) => `${count} ${JSON.stringify(status)}`,
   );
-  return `${total.due} of ${total.read} orders read are due, ${megabytes(bytes)}, in ${objects} objects; not due: ${stayText(total)}
+  return `${total.due} of ${plainCount(total.read, 'order')} read are due, ${megabytes(bytes)}, in ${plainCount(objects, 'object')}; not due: ${stayText(total)}
 ${unknown.length > 0 ? `  in a status that is neither final nor open: ${unknown.join(', ')}\n` : ''}${lines.join('\n')}${lines.length > 0 ? '\n' : ''}expected: ${Math.ceil(expected.readUnits)} read and ${expected.writeUnits} write units, US$ ${expected.dollars.toFixed(4)} on demand, at least ${expected.seconds} s at the configured rate`;
 };
 
@@ -113,14 +117,14 @@ const requireNoHoles = async ({ pool, lake, request: { table } }: OpenedArchive)
   if (holes.length === 0) return;
   const windows = holes.map(({ source, from, error }) => `${source} ${from.slice(0, 7)} (${error})`);
   throw new ExpectedError(
-    `the run succeeded, but the ledger still has ${holes.length} holes: ${windows.join('; ')}; see docs/desk/archive.md`,
+    `the run succeeded, but the ledger still has ${plainCount(holes.length, 'hole')}: ${windows.join('; ')}; see docs/desk/archive.md`,
     1,
   );
 };
 
 const deskText = ({ deskArchived, deskBytes, deskChanged, deskWaiting }: Counts): string =>
-  `${deskArchived} desk orders archived and verified (${megabytes(deskBytes)}), ${deskChanged} changed during the run, ${deskWaiting} waiting for removal`;
+  `${plainCount(deskArchived, 'desk order')} archived and verified (${megabytes(deskBytes)}), ${deskChanged} changed during the run, ${deskWaiting} waiting for removal`;
 
 const countsText = (runId: string, counts: Counts): string =>
-  `${runId}: ${counts.archived} orders archived and verified in ${counts.batches} files (${megabytes(counts.bytes)}), ${counts.removed} removed, ${counts.changed} changed during the run, ${counts.gone} already deleted, ${counts.unprovable} not safe to delete (unprovable)
-${counts.read} orders read in ${counts.seconds.toFixed(1)} s; ${stayText(counts)}`;
+  `${runId}: ${plainCount(counts.archived, 'order')} archived and verified in ${plainCount(counts.batches, 'file')} (${megabytes(counts.bytes)}), ${counts.removed} removed, ${counts.changed} changed during the run, ${counts.gone} already deleted, ${counts.unprovable} not safe to delete (unprovable)
+${plainCount(counts.read, 'order')} read in ${counts.seconds.toFixed(1)} s; ${stayText(counts)}`;

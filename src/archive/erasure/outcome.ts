@@ -1,3 +1,4 @@
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Erased, ReportedMention } from './erase.ts';
 
 const maxListedMentions = 50;
@@ -25,7 +26,7 @@ export const otherCopiesText = ({
     lines.push(`  and ${mentions.length - maxListedMentions} more; see --json`);
   if (completed > 0)
     lines.push(
-      `completed earlier erasures in ${completed} orders, where only the person's id had been replaced`,
+      `completed earlier erasures in ${plainCount(completed, 'order')}, where only the person's id had been replaced`,
     );
   if (found.length + mentions.length > 0) lines.push(unsearchedText);
 

@@ -7,6 +7,7 @@ import {
   verifyJws,
 } from '../../platform/security/signing-keys.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { hashBytes, type Item, itemHash, textOf } from '../dynamodb/item.ts';
 import { saltBytes } from '../journal/receipts.ts';
 import { leafHash, rootFromProof } from './merkle.ts';
@@ -123,7 +124,9 @@ export const verifyReceipt = async (
   const statement = await readStatement(jwks, receipt.statement);
   if (typeof statement === 'string') return no(`the statement cannot be trusted: ${statement}`);
   if (statement.orders !== proof.size)
-    return no(`the statement covers ${statement.orders} orders, but the proof covers ${proof.size}`);
+    return no(
+      `the statement covers ${plainCount(statement.orders, 'order')}, but the proof covers ${proof.size}`,
+    );
   if (statement.archivedAt !== order.archivedAt) return no('the archive time does not match the statement');
   const leaf = leafOf(order);
   const root = rootFromProof(leaf, { ...proof, path: proof.path.map(bytesOf) });

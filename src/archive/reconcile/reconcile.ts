@@ -6,6 +6,7 @@ import { LeaseHeldError } from '../../platform/ledger/leases.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { publicJwks } from '../../platform/security/signing-keys.ts';
 import { readText } from '../../platform/store/store.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { missingDeskFiles } from '../desk/files.ts';
 import { dropLookup, finishErasures, type PurgeDeps } from '../erasure/purge.ts';
 import { finishedEntry, rejectBatch } from '../journal/batches.ts';
@@ -166,7 +167,7 @@ const recoverBatches = async (
   const signed = await readRoots(deps, unknownBatches, total.problems);
   if (!(await findTable(deps.lake, archivedOrdersTable).catch(() => null))) {
     total.problems.push(
-      `the object store has ${signed.length} signed batches, but the table ${archivedOrdersTable} is missing`,
+      `the object store has ${plainCount(signed.length, 'signed batch', 'signed batches')}, but the table ${archivedOrdersTable} is missing`,
     );
     return total;
   }
@@ -182,7 +183,7 @@ const recoverBatches = async (
         if (rolledForward === 'journal') total.deletedOrders += found.missing;
         else if (found.missing > 0)
           total.problems.push(
-            `${found.missing} orders of batch ${statement.batch} are missing from the table`,
+            `${plainCount(found.missing, 'order')} of batch ${statement.batch} are missing from the table`,
           );
         return rolledForward === 'journal' || found.missing === 0;
       };

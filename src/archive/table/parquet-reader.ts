@@ -1,5 +1,6 @@
 import { type AsyncBuffer, parquetMetadataAsync, parquetReadObjects } from 'hyparquet';
 import { compressors } from 'hyparquet-compressors';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { OrderRow } from './row-codec.ts';
 
 // Worker threads load this module, so it imports nothing from `src/lake`, whose code each thread would hold
@@ -29,7 +30,7 @@ export const openArchivedFile = async (file: AsyncBuffer, name: string) => {
       for (const row of rows) row['cliente_participante_id'] ??= null;
       if (rows.length !== rowEnd - rowStart)
         throw new Error(
-          `${name}: expected ${rowEnd - rowStart} rows in row group ${group}, found ${rows.length}`,
+          `${name}: expected ${plainCount(rowEnd - rowStart, 'row')} in row group ${group}, found ${rows.length}`,
         );
       return rows as ArchivedRow[];
     },

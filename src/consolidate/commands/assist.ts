@@ -1,5 +1,6 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { withDeps } from '../dependencies.ts';
 import { openSource, s3Options } from '../listing/source.ts';
 import { assistRun } from '../shared-batches.ts';
@@ -17,5 +18,10 @@ export const assistCommand = (
       { ...deps, report, stagingFolder: await workFolder(config.LASTRO_HOME) },
       { runId, signal: context.signal, openSource: (url) => openSource(url, s3Options(config)) },
     );
-    await writeOutput(context, json, { runId, batches }, `${runId}: ${batches} batches processed`);
+    await writeOutput(
+      context,
+      json,
+      { runId, batches },
+      `${runId}: ${plainCount(batches, 'batch', 'batches')} processed`,
+    );
   });

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { findTable } from '../../lake/lake.ts';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { type CommandDeps, withDeps } from '../dependencies.ts';
 import { replayQuarantine } from '../replay.ts';
 import {
@@ -33,7 +34,7 @@ export const listCommand = (context: CliContext, options: QuarantineOptions): Pr
     await checkEvents(deps, options.table);
     const found = await listQuarantine(deps, options.table, options, options.limit);
     const line = ({ id, reason, faultAt, rawBytes, objectKey, position }: Quarantined): string =>
-      `${id}  ${reason.padEnd(13)}  ${rawBytes} bytes  ${objectKey}#${position} at byte ${faultAt}`;
+      `${id}  ${reason.padEnd(13)}  ${plainCount(rawBytes, 'byte')}  ${objectKey}#${position} at byte ${faultAt}`;
     await writeOutput(context, options.json, found, found.map(line).join('\n') || 'The quarantine is empty.');
   });
 
@@ -60,7 +61,7 @@ export const replayCommand = (context: CliContext, options: QuarantineOptions): 
     const replayed = await replayQuarantine(deps, { ...request, replacement });
     await deps.deliver?.(context.signal);
     const { pieces, rows, stillBad, runId } = replayed;
-    const text = `Replayed ${pieces} entries into ${rows} rows${runId === null ? '' : ` (${runId})`}; ${stillBad.length} remain in quarantine`;
+    const text = `Replayed ${plainCount(pieces, 'entry', 'entries')} into ${plainCount(rows, 'row')}${runId === null ? '' : ` (${runId})`}; ${stillBad.length} remain in quarantine`;
     await writeOutput(context, options.json, replayed, text);
     if (stillBad.length > 0) process.exitCode = 1;
   });

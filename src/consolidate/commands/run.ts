@@ -3,6 +3,7 @@ import { parseTableName } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { showBytes } from '../../shared/bytes.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { type ConsolidateRequest, planOnly } from '../consolidate.ts';
 import { type CommandDeps, withDeps } from '../dependencies.ts';
 import type { Limits } from '../limits.ts';
@@ -89,9 +90,9 @@ const showPlan = (
     const group = [topic, kafkaPartition === null ? null : `partition ${kafkaPartition}`]
       .filter(Boolean)
       .join(', ');
-    return `  ${index + 1}. ${batch.files} files, ${showBytes(batch.bytes)} → one Parquet file of about ${showBytes(expectedBytesOut)}${group && ` (${group})`}`;
+    return `  ${index + 1}. ${plainCount(batch.files, 'file')}, ${showBytes(batch.bytes)} → one Parquet file of about ${showBytes(expectedBytesOut)}${group && ` (${group})`}`;
   });
-  const head = `${files} files to load, ${showBytes(bytes)}; ${skipped} already loaded, ${deferred} deferred, ${ignored} ignored (other file types)`;
+  const head = `${plainCount(files, 'file')} to load, ${showBytes(bytes)}; ${skipped} already loaded, ${deferred} deferred, ${ignored} ignored (other file types)`;
   const plan = { files: files + skipped + deferred, skipped, ignored, deferred, bytes, batches: shown };
   return writeOutput(context, json, plan, [head, ...lines].join('\n'));
 };
@@ -104,9 +105,9 @@ const showSummary = (
 ): Promise<void> => {
   const { files, skipped, documents, rows, quarantined, duplicates, gaps } = summary;
   const lines = [
-    `${runId}: ${documents} documents from ${files - skipped} files → ${rows} rows, ${quarantined} quarantined, ${duplicates} duplicates`,
-    `${skipped} files already loaded; ${gaps} gaps in the Kafka offsets`,
-    `${showBytes(summary.bytesIn)} → ${showBytes(summary.bytesOut)} in ${summary.dataFiles} data files, ${summary.seconds} s, snapshot ${summary.snapshotId ?? 'none'}`,
+    `${runId}: ${plainCount(documents, 'document')} from ${plainCount(files - skipped, 'file')} → ${plainCount(rows, 'row')}, ${quarantined} quarantined, ${plainCount(duplicates, 'duplicate')}`,
+    `${plainCount(skipped, 'file')} already loaded; ${plainCount(gaps, 'gap')} in the Kafka offsets`,
+    `${showBytes(summary.bytesIn)} → ${showBytes(summary.bytesOut)} in ${plainCount(summary.dataFiles, 'data file')}, ${summary.seconds} s, snapshot ${summary.snapshotId ?? 'none'}`,
   ];
   return writeOutput(context, json, summary, lines.join('\n'));
 };

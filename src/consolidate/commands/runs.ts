@@ -1,6 +1,7 @@
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { listRuns, type Run } from '../../platform/jobs/runs.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { withDeps } from '../dependencies.ts';
 import { rollbackRun } from '../rollback.ts';
 import { consolidateKinds, type Summary } from '../runs.ts';
@@ -25,7 +26,7 @@ const tableRun = (run: Run) => {
 
 const showRun = ({ runId, state, table, startedAt, counts, error }: ReturnType<typeof tableRun>): string => {
   const outcome = counts
-    ? `${counts.rows} rows, ${counts.quarantined} quarantined, ${counts.duplicates} duplicates`
+    ? `${plainCount(counts.rows, 'row')}, ${counts.quarantined} quarantined, ${plainCount(counts.duplicates, 'duplicate')}`
     : (error ?? '');
   return [runId, state.padEnd(11), startedAt.toISOString(), table, outcome].join('  ');
 };
@@ -39,7 +40,7 @@ export const rollbackCommand = (
   withDeps(context, { domains }, async (deps) => {
     const undone = await rollbackRun(deps, { runId, signal: context.signal });
     await deps.deliver?.(context.signal);
-    const text = `Rolled back ${runId}: removed ${undone.rows} rows from ${undone.table} and ${undone.quarantined} quarantine entries.`;
+    const text = `Rolled back ${runId}: removed ${plainCount(undone.rows, 'row')} from ${undone.table} and ${plainCount(undone.quarantined, 'quarantine entry', 'quarantine entries')}.`;
     await writeOutput(context, json, undone, text);
   });
 

@@ -16,6 +16,7 @@ import {
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { type Feedback, queueFeedback } from '../feedback/queue.ts';
 import type { TableRun } from '../runs.ts';
 import { eventsInput, grouping, isByIngestionDay } from './events.ts';
@@ -86,9 +87,9 @@ export const refreshDomains = async (
   }
   if (failures.length === 0) return;
 
-  const current = `${domains.length - failures.length} of ${domains.length} domains are up to date`;
+  const current = `${domains.length - failures.length} of ${plainCount(domains.length, 'domain is', 'domains are')} up to date`;
   throw new ExpectedError(
-    `${failures.join('; ')}. Run ${run.runId} committed ${rows} new events to ${run.table}, and ${current}`,
+    `${failures.join('; ')}. Run ${run.runId} committed ${plainCount(rows, 'new event')} to ${run.table}, and ${current}`,
     1,
   );
 };

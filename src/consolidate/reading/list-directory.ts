@@ -1,4 +1,5 @@
 import type { Worker } from 'node:worker_threads';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { type ListedFolder, receivedFolder } from '../listing/listing.ts';
 import { listingError } from '../listing/source.ts';
 import { exchange, unexpected } from './thread.ts';
@@ -39,7 +40,7 @@ export const listDirectory = async (
         if (message.unnamed !== undefined) {
           const where = message.folder.path || 'the source';
           notice(
-            `${message.unnamed} files in ${where} have names that are not UTF-8: rename them so that they can be loaded`,
+            `${plainCount(message.unnamed, 'file')} in ${where} have names that are not UTF-8: rename them so that they can be loaded`,
           );
         }
         if (message.folder.sizes.length > 0) add(receivedFolder(message.folder));

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Worker } from 'node:worker_threads';
 import { openOnce } from '../../platform/concurrency.ts';
 import type { AwsCredentials } from '../../platform/store/sigv4.ts';
+import { sum } from '../../shared/sum.ts';
 import { listObjects } from '../listing/bucket.ts';
 import type { ListedFolder } from '../listing/listing.ts';
 import type { Source } from '../listing/source.ts';
@@ -12,7 +13,6 @@ import { type Batch, enumerate, type PlannedFile, type PlannedFiles } from '../p
 import { listDirectory } from './list-directory.ts';
 import { type ChunkResult, fileStates, type ReadChunk, type ReadLimits, type ToWorker } from './protocol.ts';
 import { exchange, startReadingThread, unexpected } from './thread.ts';
-import { sum } from '../../shared/sum.ts';
 
 /** The result of reading a batch. The per-file arrays are indexed like the batch's files. */
 export type BatchReading = {

@@ -1,5 +1,6 @@
 import { type CommitDeps, commit, type RewriteDeps, type Table } from '../../lake/lake.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import { sumOf } from '../../shared/sum.ts';
 import { changedDay } from '../domains/events.ts';
 import { queueFeedback } from '../feedback/queue.ts';
 import type { BatchBody } from '../feedback/schemas.ts';
@@ -12,7 +13,6 @@ import { type BatchFacts, writeEvents, writeQuarantine } from './parquet.ts';
 import { storeIngested } from './processed-objects.ts';
 import { rewrittenKeys } from './repeated-lines.ts';
 import { quarantineTable } from './tables.ts';
-import { sumOf } from '../../shared/sum.ts';
 
 /**
  * Writes a batch as Parquet files for the events and quarantine tables. The files are stored but not yet

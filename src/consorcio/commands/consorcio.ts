@@ -4,6 +4,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { addressOf } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { type Comparison, compareDatabases, type Difference } from '../compare.ts';
 import { type OpenedDatabase, openDatabase } from '../database/open-database.ts';
 import { quotaParamsSchema, simulationBodySchema } from '../http-schema.ts';
@@ -111,7 +112,7 @@ const maxShown = 20;
 
 const comparisonText = ({ simulations, quotas, differences }: Comparison): string =>
   [
-    `${simulations} simulations and ${quotas} quotas compared: ${differences.length || 'no'} results differ`,
+    `${plainCount(simulations, 'simulation')} and ${quotas} quotas compared: ${differences.length || 'no'} results differ`,
     ...differences.slice(0, maxShown).map(differenceText),
     ...(differences.length > maxShown
       ? [`and ${differences.length - maxShown} more; use --json to list all`]

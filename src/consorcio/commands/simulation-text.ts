@@ -1,3 +1,4 @@
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { listPlans, simulateFor } from '../queries.ts';
 
 type Plans = Awaited<ReturnType<typeof listPlans>>['items'];
@@ -7,7 +8,7 @@ const lines = (rows: readonly (readonly [label: string, value: string | number])
   rows.map(([label, value]) => `  ${label.padEnd(28)}${String(value).padStart(12)}`).join('\n');
 
 const title = (plan: Pick<Simulation, 'bem' | 'segmento' | 'grupo' | 'credito' | 'prazo'>): string =>
-  `${plan.bem} (${plan.segmento}), group ${plan.grupo}: R$ ${plan.credito} in ${plan.prazo} months`;
+  `${plan.bem} (${plan.segmento}), group ${plan.grupo}: R$ ${plan.credito} in ${plainCount(plan.prazo, 'month')}`;
 
 const bidLines = (heading: string, bid: NonNullable<Simulation['lance']>): string[] => [
   `${heading} of R$ ${bid.valor} in month ${bid.mes}:`,

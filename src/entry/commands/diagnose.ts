@@ -14,6 +14,7 @@ import { awsRequests } from '../../platform/proxy.ts';
 import { requireSetting, usesSandbox } from '../../platform/real-systems.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import { codeOf, messageOf } from '../../shared/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { checkTableReaders } from '../diagnose-lake.ts';
 import { checkBackup } from '../doctor/backup-check.ts';
 import { configFileChecks } from '../doctor/config-files.ts';
@@ -140,7 +141,7 @@ const checkOptional = async (program: string, args: string[], use: string): Prom
 
 const checkMachine = (): Finding => {
   const memory = Math.round(totalmem() / megabyte);
-  const found = `${cpus().length} cores, ${memory} MB of memory`;
+  const found = `${plainCount(cpus().length, 'core')}, ${memory} MB of memory`;
   return memory < 1_500 ? warn(found, 'PostgreSQL and DuckDB need at least 2 GB of memory.') : ok(found);
 };
 

@@ -14,6 +14,7 @@ import { checkAudit } from '../../platform/security/audit-check.ts';
 import { installationKeys } from '../../platform/security/installation-secrets.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import { maskText } from '../../shared/mask.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { allQueues } from '../queues.ts';
 
 /** Opens the job queue, runs `work`, and closes the queue. */
@@ -79,7 +80,7 @@ export const registerJobs: RegisterCommands = (program, context) => {
           context,
           command.optsWithGlobals().json,
           { queue, moved },
-          `${moved} job(s) moved back to ${queue}.`,
+          `${plainCount(moved, 'job')} moved back to ${queue}.`,
         );
       },
     );
@@ -107,9 +108,11 @@ export const registerAudit: RegisterCommands = (program, context) => {
       try {
         const keys = await installationKeys(config, db);
         const verdict = await checkAudit({ db, store: store.store, keys, clock: () => new Date() });
-        const summary = `${verdict.records} rows in ${verdict.batches} seals, ${verdict.unsealed} not sealed yet.`;
+        const summary = `${plainCount(verdict.records, 'row')} in ${plainCount(verdict.batches, 'seal')}, ${verdict.unsealed} not sealed yet.`;
         const lost = verdict.lostByRestore
-          ? [`${verdict.lostByRestore} more seals cover rows that were lost in a database restore.`]
+          ? [
+              `${plainCount(verdict.lostByRestore, 'more seal covers', 'more seals cover')} rows that were lost in a database restore.`,
+            ]
           : [];
         const faults = verdict.faults.map(({ batch, fault }) => `seal ${batch}: ${fault}`);
         await writeOutput(

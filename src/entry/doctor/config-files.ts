@@ -15,6 +15,7 @@ import { readTextFile } from '../../platform/io/text-file.ts';
 import { webhookPolicy } from '../../platform/messaging/webhooks.ts';
 import { requireSetting } from '../../platform/real-systems.ts';
 import { loadSigningKeys } from '../../platform/security/signing-keys.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { type FolderSetting, readLayout } from '../installation/config-layout.ts';
 import { checkPartnerSources } from './connection-checks.ts';
 import { checkCredentials } from './credentials.ts';
@@ -47,7 +48,7 @@ const checkAuthorities: FileCheck = async (path) => {
   const authorities = readAuthorities(path);
   const expired = authorities.filter(({ validToDate }) => validToDate.getTime() < Date.now());
   return expired.length === 0
-    ? ok(`${authorities.length} certificates`)
+    ? ok(`${plainCount(authorities.length, 'certificate')}`)
     : warn(
         `expired: ${expired.map(({ subject }) => subject.replaceAll('\n', ' ')).join('; ')}`,
         'Replace them.',

@@ -29,6 +29,7 @@ import { openMailer } from '../../platform/messaging/smtp.ts';
 import { callbackProblem, signersOf, webhookPolicy } from '../../platform/messaging/webhooks.ts';
 import { usesSandbox } from '../../platform/real-systems.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { readUpRecord } from '../home-lock.ts';
 import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
 
@@ -233,7 +234,7 @@ const checkAlertRoutes = async (config: Config, { alerts }: Connections): Promis
     const finding = await checkHttp(connectionFor(Object.values(alerts), address) ?? { url: address.origin });
     if (finding.status !== 'ok') return finding;
   }
-  return ok(`${receivers.size} receivers; \`lastro alerts test\` sends a message`);
+  return ok(`${plainCount(receivers.size, 'receiver')}; \`lastro alerts test\` sends a message`);
 };
 
 const checkPort = async (url: string): Promise<Finding> => {

@@ -6,6 +6,7 @@ import { type Identity, readIdentity } from '../../platform/identity/identity-fi
 import { discoverIssuer } from '../../platform/identity/issuer-keys.ts';
 import { publicUrl } from '../../platform/public-url.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
 
 const docs = 'See docs/operations/identity.md.';
@@ -52,9 +53,7 @@ const checkIssuer = async (trusted: TrustedIssuer): Promise<Finding> => {
     const { keys }: { keys?: unknown } = { ...((await response.json().catch(() => ({}))) as object) };
     if (!Array.isArray(keys) || keys.length === 0)
       throw new Error(`${found.jwksUrl} has no keys (status ${response.status})`);
-    return (
-      missingPreset(trusted) ?? ok(`${issuer} publishes ${keys.length} ${keys.length === 1 ? 'key' : 'keys'}`)
-    );
+    return missingPreset(trusted) ?? ok(`${issuer} publishes ${plainCount(keys.length, 'key')}`);
   } catch (error) {
     return fail(`${issuer}: ${reasonOf(error)}`, `No token of this issuer is accepted. ${docs}`);
   }
@@ -106,8 +105,7 @@ export const portalTokenFault = ({ issuers: [main], portal }: Identity): Finding
 
 const checkPortalRights = async ({ issuers: [main] }: Identity): Promise<Finding> => {
   if (main.tokenScopes === 'all') return ok('from scopes; the issuer is declared to filter them by person');
-  if (main.roles?.size)
-    return ok(`from ${main.roles.size} mapped ${main.roles.size === 1 ? 'role' : 'roles'}`);
+  if (main.roles?.size) return ok(`from ${plainCount(main.roles.size, 'mapped role')}`);
   const { claims } = await discoverIssuer(main.issuer).catch(() => ({ claims: [] as unknown[] }));
   if (claims.includes('scopes_filtered')) return ok('from scopes, which the issuer filters by person');
   const advice = `Map roles in OIDC_IDENTITY_FILE, or set OIDC_FILTERS_SCOPES if the issuer filters scopes by person. ${docs}`;

@@ -1,6 +1,7 @@
 import type { Config } from '../../platform/config.ts';
 import { connectionsOf } from '../../platform/connections/connections.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import {
   openDocumentTimestamps,
   readIdentity,
@@ -41,7 +42,7 @@ export const checkTrustStore = async (config: Config, path: string, now = new Da
     ...(lacksCrls ? [`${withoutCrl} without a current CRL`] : []),
   ];
   const found = [
-    `${roots} root(s), ${authorities} other CA(s), ${store.crls.length} CRL(s)`,
+    `${plainCount(roots, 'root')}, ${plainCount(authorities, 'other CA')}, ${plainCount(store.crls.length, 'CRL')}`,
     ...problems,
   ].join('; ');
   if (problems.length === 0) return ok(found);

@@ -7,8 +7,7 @@ export type Order = Result<'GET /v1/orders/{orderKey}'>;
 export type OrderPage = Result<'GET /v1/orders'>;
 export type Delivery = Result<'GET /v1/deliveries'>['items'][number];
 
-const amountText = (cents: number | null): string =>
-  cents === null ? '' : plainMoney(cents);
+const amountText = (cents: number | null): string => (cents === null ? '' : plainMoney(cents));
 const timeText = (instant: string): string => timeInBrazil.format(new Date(instant));
 
 const partyLines = (

@@ -3,7 +3,7 @@
 
 import { decimalText } from '../../shared/decimal.ts';
 import { foldText } from '../../shared/wording/accents.ts';
-import { counted } from '../../shared/wording/counted.ts';
+import { counted, nounFor } from '../../shared/wording/counted.ts';
 
 /** An entry of a statement. `day` is an ISO date, and `labels` are its NAME and MEMO. */
 export type Entry = {
@@ -107,7 +107,7 @@ export const openBalanceCheck = (): BalanceCheck => {
 
   const notes = (areKept: boolean): string[] => {
     const more = lines.length > maxLinesNamed ? ', …' : '';
-    const where = `line${lines.length > 1 ? 's' : ''} ${lines.slice(0, maxLinesNamed).join(', ')}${more}`;
+    const where = `${nounFor(lines.length, 'line')} ${lines.slice(0, maxLinesNamed).join(', ')}${more}`;
     const skipped = `skipped ${counted(lines.length, 'balance row')} (${where}); see --keep-totals`;
 
     return [

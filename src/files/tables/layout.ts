@@ -1,4 +1,5 @@
 import { FileError } from '../../platform/io/file-error.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { extentOf, filledCount, findStart, type KnownHeader, type Start } from './header.ts';
 import { cellText, isEmpty, mode, type Row, tableLimits } from './rows.ts';
 import { stackedHeader } from './stacked-header.ts';
@@ -123,7 +124,7 @@ export const findLayout = (
     throw new FileError(
       'header',
       { name, line },
-      `--columns has ${columns.length} names, but the file has ${found.length} columns`,
+      `--columns has ${plainCount(columns.length, 'name')}, but the file has ${plainCount(found.length, 'column')}`,
     );
 
   const endsWithSeparator = usualLength > headLength && body.every((row) => extentOf(row) <= headLength);

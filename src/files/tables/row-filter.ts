@@ -1,3 +1,4 @@
+import { plainCount } from '../../shared/wording/counted.ts';
 import { extentOf, isUnits } from './header.ts';
 import type { Layout, LayoutOptions, Skipped, SkipReason } from './layout.ts';
 import { cellText, isEmpty, isPlainLines, type PlainLines, type Row, type RowProblem } from './rows.ts';
@@ -43,12 +44,12 @@ const widthProblem = ({ header, offset, rawWidth, shortRows }: Layout, row: Row)
   if (isOutside || found > rawWidth)
     return {
       code: 'extra-cells',
-      message: `expected ${width} cells, found ${found}; put values that contain the separator in quotes`,
+      message: `expected ${plainCount(width, 'cell')}, found ${found}; put values that contain the separator in quotes`,
     };
   if (found >= width || shortRows) return undefined;
   return {
     code: 'missing-cells',
-    message: `expected ${width} cells, found ${found}; pass --short-rows if the missing ones are empty`,
+    message: `expected ${plainCount(width, 'cell')}, found ${found}; pass --short-rows if the missing ones are empty`,
   };
 };
 

@@ -1,9 +1,9 @@
 import type { z } from 'zod';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { sumOf } from '../../shared/sum.ts';
 import type { adoptionSchema } from '../schema.ts';
 import { type Period, periodBefore } from './period.ts';
 import { quantile, type Steps } from './steps.ts';
-import { sumOf } from '../../shared/sum.ts';
 
 /** Maps the stage names in the tables to those in the API. */
 const stageNames = {

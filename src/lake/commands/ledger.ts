@@ -19,6 +19,7 @@ import {
   readHistory,
 } from '../../platform/ledger/queries.ts';
 import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { typedInstant } from '../../shared/written/date.ts';
 import type { Batch, SqlValue } from '../engines/engine.ts';
 import { batchOf, writers } from './sql-output.ts';
@@ -118,7 +119,7 @@ const showLedger = async (
   await writers[json ? 'json' : 'table'](batches(), (text) => write(context.stdout, text));
   if (found > limit) await write(context.stderr, `(showing the first ${limit}; use --limit for more)\n`);
   if (found === 0 && !json) await write(context.stderr, '(no intervals)\n');
-  if (check && bad > 0) throw new ExpectedError(`${bad} windows failed or are missing`, 1);
+  if (check && bad > 0) throw new ExpectedError(`${plainCount(bad, 'window')} failed or are missing`, 1);
 };
 
 /**

@@ -7,6 +7,7 @@ import { integerOption } from '../../platform/cli/numbers.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
 import { openOnce } from '../../platform/concurrency.ts';
 import { runUnderLease } from '../../platform/jobs/runs.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { hiveLocation, hiveStatements, setHiveManifests } from '../catalog/hive-manifests.ts';
 import { openFileCache } from '../file-cache.ts';
 import type { Lake } from '../iceberg/table.ts';
@@ -49,7 +50,7 @@ export const addMaintenanceCommands = (table: Command, context: CliContext): voi
       (name: string, { olderThan, keepLast, json }: { olderThan: Age; keepLast?: number; json?: boolean }) =>
         withTable(context, name, async (lake) => {
           const done = await expireSnapshots(lake, name, { olderThan: olderThan(lake.clock()), keepLast });
-          const text = `${done.snapshots} snapshots expired, ${done.files} files deleted${retainedText(done)}`;
+          const text = `${plainCount(done.snapshots, 'snapshot')} expired, ${plainCount(done.files, 'file')} deleted${retainedText(done)}`;
           await writeOutput(context, json, done, text);
         }),
     );
@@ -110,7 +111,7 @@ wrote to the table ends, and within a minute of any commit if a worker is runnin
             );
           const done = await removeOrphans(lake, name, { dryRun, guardMs });
           const names = dryRun ? done.keys.map((key) => `${key}\n`).join('') : '';
-          const text = `${names}${done.files} files (${done.bytes} bytes) ${dryRun ? 'would be removed' : 'removed'}${retainedText(done)}`;
+          const text = `${names}${plainCount(done.files, 'file')} (${plainCount(done.bytes, 'byte')}) ${dryRun ? 'would be removed' : 'removed'}${retainedText(done)}`;
           await writeOutput(context, json, done, text);
         }),
     );
@@ -125,7 +126,7 @@ wrote to the table ends, and within a minute of any commit if a worker is runnin
       withTable(context, name, async (lake) => {
         const moved = await relocateTable(lake, name);
         const text = moved
-          ? `Relocated ${moved.files} files of ${name} to ${moved.to} (was ${moved.from})`
+          ? `Relocated ${plainCount(moved.files, 'file')} of ${name} to ${moved.to} (was ${moved.from})`
           : `${name} already uses the store's current address`;
         await writeOutput(context, json, moved, text);
       }),
@@ -204,13 +205,13 @@ const maintain = async (
   );
   const lines = done.map(
     ({ table, snapshots, removedFiles, joinedFiles, error }) =>
-      `${table}: ${error ?? `${snapshots} snapshots expired, ${removedFiles} files removed, ${joinedFiles} small files compacted`}`,
+      `${table}: ${error ?? `${plainCount(snapshots, 'snapshot')} expired, ${plainCount(removedFiles, 'file')} removed, ${plainCount(joinedFiles, 'small file')} compacted`}`,
   );
   await writeOutput(context, json, done, lines.join('\n') || 'no tables');
   const failed = done.filter(({ error }) => error !== undefined);
   if (failed.length > 0)
     throw new ExpectedError(
-      `maintenance failed for ${failed.length} of ${done.length} tables: ${failed.map(({ table, error }) => `${table}: ${error}`).join('; ')}`,
+      `maintenance failed for ${failed.length} of ${plainCount(done.length, 'table')}: ${failed.map(({ table, error }) => `${table}: ${error}`).join('; ')}`,
       1,
     );
 };
@@ -226,11 +227,13 @@ const compact = (
       targetFileBytes: options.target,
       signal: context.signal,
       onProgress: ({ partitions, files: count }) =>
-        context.stderr.write(`${partitions} partitions, ${count} files compacted\n`),
+        context.stderr.write(
+          `${plainCount(partitions, 'partition')}, ${plainCount(count, 'file')} compacted\n`,
+        ),
     });
     const { filesBefore, bytesBefore, filesAfter, bytesAfter, partitions } = counts;
     const text = committed
-      ? `Compacted ${filesBefore} files (${bytesBefore} bytes) into ${filesAfter} (${bytesAfter} bytes) in ${partitions} partitions, snapshot ${committed.snapshotId}`
+      ? `Compacted ${plainCount(filesBefore, 'file')} (${plainCount(bytesBefore, 'byte')}) into ${filesAfter} (${plainCount(bytesAfter, 'byte')}) in ${plainCount(partitions, 'partition')}, snapshot ${committed.snapshotId}`
       : 'Nothing to compact.';
     await writeOutput(context, options.json, { ...counts, snapshotId: committed?.snapshotId ?? null }, text);
   });

@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline/promises';
 import { type CliContext, write } from '../../platform/cli/context.ts';
 import { expectedError } from '../../platform/cli/errors.ts';
 import { maskText } from '../../shared/mask.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { LakeEngine, QueryOptions } from '../engines/engine.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
@@ -102,7 +103,7 @@ export const runShell = async (context: CliContext, deps: ShellDeps): Promise<vo
       });
       await page(context, text);
       const took = state.timer ? `, ${((performance.now() - begun) / 1_000).toFixed(3)} s` : '';
-      await write(stderr, `(${rows} rows${truncated ? ', truncated' : ''}${took})\n`);
+      await write(stderr, `(${plainCount(rows, 'row')}${truncated ? ', truncated' : ''}${took})\n`);
     } catch (error) {
       const stopped = running.signal.aborted;
       await write(stderr, `${stopped ? 'cancelled' : (expectedError(error)?.message ?? String(error))}\n`);

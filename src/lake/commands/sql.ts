@@ -11,6 +11,7 @@ import { workFolder } from '../../platform/cli/temp-dir.ts';
 import type { Config } from '../../platform/config.ts';
 import { produceOutputFile } from '../../platform/io/output-file.ts';
 import { readTextStream } from '../../platform/io/text-file.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { isTimeZone } from '../../shared/zones.ts';
 import type { CopyTarget, QueryOptions } from '../engines/engine.ts';
 import type { Guard } from '../engines/guard.ts';
@@ -188,7 +189,7 @@ const runSql = async (context: CliContext, query: string | undefined, options: O
       );
       await write(
         stderr,
-        `${rows} rows, ${bytes} bytes written to ${options.output}${truncation(truncated)}\n`,
+        `${plainCount(rows, 'row')}, ${plainCount(bytes, 'byte')} written to ${options.output}${truncation(truncated)}\n`,
       );
     } else if (format === 'parquet' || excel) {
       await printFile(context, exporting, sql, excel ? 'excel-csv' : 'parquet', exportLimits);
@@ -212,7 +213,7 @@ const exportTo = async (deps: ExportDeps, sql: string, { file, format }: Target,
 const truncation = (truncated: boolean): string => (truncated ? ', truncated; use --max-rows for more' : '');
 
 const rowCount = (rows: number, truncated: boolean): string =>
-  `(${rows} ${rows === 1 ? 'row' : 'rows'}${truncation(truncated)})\n`;
+  `(${plainCount(rows, 'row')}${truncation(truncated)})\n`;
 
 const terminalGuard = async (context: CliContext): Promise<Guard> => {
   const policies = await configuredPolicies(context.config());

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { type CliContext, write } from '../../platform/cli/context.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { SqlValue } from '../engines/engine.ts';
 import { describeTable, type TableDescription } from '../table-description.ts';
 import { withTable } from './dependencies.ts';
@@ -48,7 +49,7 @@ const writeText = async (context: CliContext, description: TableDescription): Pr
     ['location', location],
     ['uuid', uuid],
     ['rows', String(rows)],
-    ['files', `${files} (${bytes} bytes)`],
+    ['files', `${files} (${plainCount(bytes, 'byte')})`],
     ['snapshot', snapshotId ?? '(none)'],
     ['health', healthText(description)],
     ['partitions', partitionBy.join(', ') || '(none)'],
@@ -68,7 +69,7 @@ const writeText = async (context: CliContext, description: TableDescription): Pr
 
 /** Summarises the two causes of a slow table: many small files and a long snapshot history. */
 const healthText = ({ files, smallFiles, snapshots, partitions }: TableDescription): string =>
-  `${smallFiles} of ${files} files are small, ${snapshots.length} snapshots since ${snapshots[0]?.at ?? 'never'}` +
+  `${smallFiles} of ${plainCount(files, 'file is', 'files are')} small, ${plainCount(snapshots.length, 'snapshot')} since ${snapshots[0]?.at ?? 'never'}` +
   (smallFiles > 8 * Math.max(1, partitions.length) ? '; run `lastro table compact`' : '');
 
 const section = async (

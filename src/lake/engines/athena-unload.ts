@@ -6,6 +6,7 @@ import type { QueryExecution } from '@aws-sdk/client-athena';
 import { mapSettled } from '../../platform/concurrency.ts';
 import { openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
 import type { StoredObject } from '../../platform/store/store.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { keyOf } from '../iceberg/io.ts';
 import { QueryError, type Scratch } from './engine.ts';
 import { textLiteral } from './trino-types.ts';
@@ -74,7 +75,7 @@ const checkManifest = async (
   const missing = named.filter((name) => !found.has(keyOf(store, name) ?? ''));
   if (missing.length > 0 || named.length !== found.size)
     throw new QueryError(
-      `expected the ${named.length} files listed in Athena's manifest, found ${found.size} (${missing.length} missing)`,
+      `expected the ${plainCount(named.length, 'file')} listed in Athena's manifest, found ${found.size} (${missing.length} missing)`,
       { fault: 'engine' },
     );
 };

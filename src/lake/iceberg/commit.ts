@@ -4,6 +4,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { type Catalog, type CatalogEntry, formatTableName, type TableName } from './catalog.ts';
 import { cacheMetadata, readMetadata, writeLocation } from './io.ts';
 import { formatMetadata, type TableMetadata } from './metadata.ts';
@@ -73,9 +74,12 @@ export const commitTable = async (
     if (landed) return { ...landed, changed: true };
   }
   const reason = messageOf(failure);
-  throw new Error(`could not commit to ${formatTableName(name)} in ${attempts} attempts: ${reason}`, {
-    cause: failure,
-  });
+  throw new Error(
+    `could not commit to ${formatTableName(name)} in ${plainCount(attempts, 'attempt')}: ${reason}`,
+    {
+      cause: failure,
+    },
+  );
 };
 
 /**

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { mapSettled } from '../../platform/concurrency.ts';
 import type { Store } from '../../platform/store/store.ts';
+import { sumOf } from '../../shared/sum.ts';
 import { keyOf, readManifest, readManifestList, writeLocation } from './io.ts';
 import { hasLiveFiles, manifestConcurrency } from './live-files.ts';
 import type { DataFile } from './manifests/data-file.ts';
@@ -15,7 +16,6 @@ import {
   summarizePartitions,
 } from './manifests/manifests.ts';
 import { currentSnapshot, newSnapshotId, type Snapshot, type TableMetadata } from './metadata.ts';
-import { sumOf } from '../../shared/sum.ts';
 
 export type FileToAdd = DataFile & {
   /**

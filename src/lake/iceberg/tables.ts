@@ -3,6 +3,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { mapSettled } from '../../platform/concurrency.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import type { Store } from '../../platform/store/store.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { type Catalog, formatTableName, isLakeTable, parseTableName, type TableName } from './catalog.ts';
 import { type Change, commitChange, committedAs, removeNothing, rewriteFiles, toTable } from './changes.ts';
 import { commitTable, loadCurrent, requireCurrent, writeMetadata } from './commit.ts';
@@ -153,7 +154,9 @@ export const replaceFiles = async (
   // A position delete removes at most one row, an equality delete any number.
   const min = deletes.some(({ content }) => content === 'equality-deletes') ? 0 : before - rowsIn(deletes);
   if (after < min || after > before) {
-    throw new Error(`compaction of ${name} would replace ${before} rows with ${after}; nothing was changed`);
+    throw new Error(
+      `compaction of ${name} would replace ${plainCount(before, 'row')} with ${after}; nothing was changed`,
+    );
   }
   return rewriteFiles(lake, name, 'replace', change, options);
 };

@@ -1,5 +1,6 @@
 import { mapSettled } from '../../platform/concurrency.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
 import { keyOf, readLocation } from '../iceberg/io.ts';
 import type { LiveFile } from '../iceberg/manifests/data-file.ts';
@@ -60,5 +61,5 @@ const checkFooter = async ({ store }: Lake, { path, bytes, records }: LiveFile):
     },
   );
   if (Number(footer.num_rows) !== records)
-    throw new Error(`${path} has ${footer.num_rows} rows, but its manifest says ${records}`);
+    throw new Error(`${path} has ${plainCount(footer.num_rows, 'row')}, but its manifest says ${records}`);
 };

@@ -3,6 +3,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { assertFence, type Fence } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { alteredColumns } from '../cluster/cluster.ts';
 import { hasPartitionKeys } from '../cluster/trino-sql.ts';
 import { openWork, type Work } from '../cluster/work-tables.ts';
@@ -250,7 +251,7 @@ const rewriteOnCluster = async (deps: RewriteDeps, work: Work, plan: ScanPlan): 
   const [before, after] = [await checksumOf(deps, plan), await checksumOf(deps, { ...plan, files })];
   if (before.rows !== after.rows || before.sum !== after.sum)
     throw new ExpectedError(
-      `compaction of ${formatTableName(plan.table.name)} would change the data: the engine wrote ${after.rows} rows for ${before.rows}, with another checksum. Nothing was committed. Compact this table with TRANSFORM_ENGINE=duckdb`,
+      `compaction of ${formatTableName(plan.table.name)} would change the data: the engine wrote ${plainCount(after.rows, 'row')} for ${before.rows}, with another checksum. Nothing was committed. Compact this table with TRANSFORM_ENGINE=duckdb`,
       1,
     );
   return written;

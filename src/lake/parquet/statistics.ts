@@ -2,6 +2,7 @@ import { open } from 'node:fs/promises';
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { deserializeTCompactProtocol } from 'hyparquet/src/thrift.js';
 import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { decodeValue, lowerBound, upperBound } from '../iceberg/scan/bounds.ts';
 import { decimalOf, type FoundField, fieldsById, type Schema, type Type } from '../iceberg/schema/schema.ts';
 import { compareValues, type Value } from '../iceberg/values.ts';
@@ -159,7 +160,8 @@ const requireValues = (schema: Schema, stats: FileStats, path: string): void => 
     if (!stats.valueCounts.has(field.id) && stats.records > 0)
       throw new Error(`${path} lacks the required column ${field.name}`);
     const nulls = stats.nullCounts.get(field.id) ?? 0;
-    if (nulls > 0) throw new Error(`${path} has ${nulls} rows without the required column ${field.name}`);
+    if (nulls > 0)
+      throw new Error(`${path} has ${plainCount(nulls, 'row')} without the required column ${field.name}`);
   }
 };
 

@@ -1,6 +1,7 @@
 import { mkdtempDisposable, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { quoteText } from '../../platform/duckdb/session.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { rowsIn } from '../iceberg/deletes.ts';
 import type { DataFile } from '../iceberg/manifests/data-file.ts';
 import { currentSchema, defaultSpec } from '../iceberg/metadata.ts';
@@ -41,6 +42,8 @@ export const streamDataFiles = async (deps: WriterDeps, table: Table, rows: stri
   for (const name of await readdir(folder.path))
     files.push(await importDataFile(deps, table, join(folder.path, name)));
   if (rowsIn(files) !== count)
-    throw new Error(`expected to write ${count} rows, wrote ${rowsIn(files)}; nothing was committed`);
+    throw new Error(
+      `expected to write ${plainCount(count, 'row')}, wrote ${rowsIn(files)}; nothing was committed`,
+    );
   return files.filter(({ records }) => records > 0);
 };

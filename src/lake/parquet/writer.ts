@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { allRows, type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import type { Store } from '../../platform/store/store.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { rowsIn } from '../iceberg/deletes.ts';
 import { writeLocation } from '../iceberg/io.ts';
 import type { DataFile, PartitionValue } from '../iceberg/manifests/data-file.ts';
@@ -303,7 +304,7 @@ const writePartition = async (
   }
   const written = rowsIn(files);
   if (written !== rows)
-    throw new Error(`expected to write ${rows} rows, wrote ${written}; nothing was committed`);
+    throw new Error(`expected to write ${plainCount(rows, 'row')}, wrote ${written}; nothing was committed`);
   return files;
 };
 

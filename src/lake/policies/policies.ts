@@ -5,6 +5,7 @@ import { openOnce } from '../../platform/concurrency.ts';
 import type { Config } from '../../platform/config.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { nounFor } from '../../shared/wording/counted.ts';
 import { personalSchema } from '../iceberg/governance.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
 
@@ -133,5 +134,5 @@ export const missingColumnsMessage = (
   const names = new Set(known.map((name) => name.toLowerCase()));
   const missing = Object.keys(tables[table]?.personal ?? {}).filter((name) => !names.has(name.toLowerCase()));
   if (missing.length === 0) return undefined;
-  return `expected ${table} to have the personal ${missing.length === 1 ? 'column' : 'columns'} ${missing.join(', ')}; correct "personal" in the table's entry in LAKE_POLICIES`;
+  return `expected ${table} to have the personal ${nounFor(missing.length, 'column')} ${missing.join(', ')}; correct "personal" in the table's entry in LAKE_POLICIES`;
 };

@@ -1,6 +1,7 @@
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Change } from '../commit.ts';
 import { declareDescriptions, withDescriptions } from '../descriptions.ts';
 import { parseStatement } from '../engines/duckdb-statement.ts';
@@ -109,7 +110,7 @@ export const buildModel = async (
   const files = await result.write(table);
   if (rowsIn(files) !== rows)
     throw new Error(
-      `${model.label}: expected ${rows} rows in its files, found ${rowsIn(files)}; nothing was committed`,
+      `${model.label}: expected ${plainCount(rows, 'row')} in its files, found ${rowsIn(files)}; nothing was committed`,
     );
   return {
     rows,

@@ -7,6 +7,7 @@ import { openProgressLine } from '../../platform/cli/progress-line.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
 import { isInline } from '../../platform/yaml-file.ts';
 import { databaseKind } from '../../shared/database-url.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { type LoadDeps, type LoadRequest, load, previewLoad, rollbackLoad } from '../load.ts';
 import { type PersonalFlags, personalOf } from '../personal.ts';
 import { readRecipe } from '../recipe/recipe.ts';
@@ -135,5 +136,10 @@ export const rollbackCommand = async (
   { json }: { json?: boolean },
 ): Promise<void> => {
   const undone = await withDeps(context, (deps) => rollbackLoad(deps, { runId, signal: context.signal }));
-  await writeOutput(context, json, undone, `Rolled back ${runId}: ${undone.rows} rows of ${undone.table}.`);
+  await writeOutput(
+    context,
+    json,
+    undone,
+    `Rolled back ${runId}: ${plainCount(undone.rows, 'row')} of ${undone.table}.`,
+  );
 };

@@ -1,13 +1,11 @@
 import { checkedTexts, formatText, skippedTexts } from '../../files/files.ts';
 import { printable, table } from '../../platform/cli/table.ts';
 import type { Progress } from '../../platform/jobs/runs.ts';
+import { counted } from '../../shared/wording/counted.ts';
 import type { FileSummary, LoadSummary } from '../summary.ts';
 import { quarantineOf } from '../writing/quarantine.ts';
 
 const maxFilesShown = 20;
-
-const counted = (count: number, noun: string): string =>
-  `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`;
 
 const fileLines = ({ name, rows, quarantined, assumptions, rejects }: FileSummary): string[] => [
   `${name}: ${counted(rows, 'row')}${assumptions ? `; ${formatText(assumptions)}` : ''}`,

@@ -4,6 +4,7 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { table as textTable } from '../../platform/cli/table.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { alterTable } from '../changes/alter.ts';
 import { dropLoadedTable } from '../changes/drop.ts';
 import { requireLoadedTable } from '../changes/owned-table.ts';
@@ -38,7 +39,7 @@ export const alterCommand = async (
     context,
     json,
     altered,
-    `${columns}\n\nAltered ${table}; ${altered.rewrittenRows} rows rewritten.`,
+    `${columns}\n\nAltered ${table}; ${plainCount(altered.rewrittenRows, 'row')} rewritten.`,
   );
 };
 

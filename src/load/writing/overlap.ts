@@ -4,6 +4,7 @@
 import { randomUUID } from 'node:crypto';
 import { loadTable, scan } from '../../lake/lake.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Work } from '../work.ts';
 import type { Part } from './relations.ts';
 
@@ -54,7 +55,7 @@ export const openOverlapFilter = ({ deps, request, target, session, notices }: W
     const count = Number(found?.['n']);
     if (count > 0)
       notices.push(
-        `${part.input.file.name}: left out ${count} row${count > 1 ? 's' : ''} that an earlier file had, with the same ${identity.join(', ')}`,
+        `${part.input.file.name}: left out ${plainCount(count, 'row')} that an earlier file had, with the same ${identity.join(', ')}`,
       );
 
     const rows = `(SELECT * EXCLUDE ("__at", "__known") FROM ${marked} WHERE NOT "__known")`;

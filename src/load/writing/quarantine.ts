@@ -1,6 +1,7 @@
 import { type Change, ensureTable, type TableDefinition, writeDataFiles } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, type DuckSession, quoteText } from '../../platform/duckdb/session.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { loadKind } from '../journal.ts';
 import type { LoadDeps, LoadRequest } from '../request.ts';
 import type { Part } from './relations.ts';
@@ -69,7 +70,7 @@ export const checkRejects = (
   if (!bad || !first) return;
   const count = bad.quarantined;
   throw new ExpectedError(
-    `${bad.name}: ${count} of ${count + bad.rows} rows do not fit, so nothing was loaded (see --max-quarantined). Line ${first.line}: ${first.message}${advice && first.reason === 'value' && first.message.includes(': expected ') ? `. ${advice}` : ''}`,
+    `${bad.name}: ${count} of ${plainCount(count + bad.rows, 'row does', 'rows do')} not fit, so nothing was loaded (see --max-quarantined). Line ${first.line}: ${first.message}${advice && first.reason === 'value' && first.message.includes(': expected ') ? `. ${advice}` : ''}`,
     1,
   );
 };

@@ -7,6 +7,7 @@ import { chunksOf } from '../../platform/io/source.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { readRetention } from '../../platform/privacy/retention.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { type ApplyOptions, applyEntries } from '../apply.ts';
 import { type Proposed, previewRecords } from '../changes/preview.ts';
 import { type FileIssue, readEntries } from '../file/read.ts';
@@ -161,7 +162,7 @@ const store = async (
     if (json) await writeOutput(context, true, { errors, errorCount }, '');
     const shown = errorCount > errors.length ? ` (the first ${errors.length} are shown)` : '';
     throw new ExpectedError(
-      `nothing was stored: ${errorCount} ${errorCount === 1 ? 'error' : 'errors'}${shown}\n${lines(errors, '').trimEnd()}`,
+      `nothing was stored: ${plainCount(errorCount, 'error')}${shown}\n${lines(errors, '').trimEnd()}`,
     );
   }
   const { counts, warnings } = result;

@@ -1,17 +1,17 @@
+import { plainMoney } from '../../shared/wording/formats.ts';
 import type { ActKind } from '../analysis/acts.ts';
 import type { Condition } from '../analysis/conditions.ts';
 import { withoutRepeats } from '../analysis/merge.ts';
 import type { CompanyView, Preview } from '../view/schema.ts';
-import { plainMoney } from '../../shared/wording/formats.ts';
 
 /** Mandates and changes as text for a terminal. */
-
 
 const amountText = (amount: ActKind['amount']): string => {
   if (amount === null) return 'without an amount';
   const above = amount.from > 0 ? [`above ${plainMoney(amount.from - 1)}`] : [];
   return (
-    [...above, ...(amount.upTo === null ? [] : [`up to ${plainMoney(amount.upTo)}`])].join(' and ') || 'any amount'
+    [...above, ...(amount.upTo === null ? [] : [`up to ${plainMoney(amount.upTo)}`])].join(' and ') ||
+    'any amount'
   );
 };
 

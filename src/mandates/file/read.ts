@@ -1,10 +1,10 @@
 import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
 import { openDecoder } from '../../platform/io/encoding.ts';
+import { isOverflow, withinYamlDepth, YamlTooDeepError } from '../../platform/yaml-nesting.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { readJsonText } from '../../shared/json-text.ts';
 import { type Issue, type Kind, kinds, type Path } from '../model/schema.ts';
 import { type Part, partsOf, wholeFileChars } from './parts.ts';
-import { YamlTooDeepError, isOverflow, withinYamlDepth } from '../../platform/yaml-nesting.ts';
 
 /** An error or warning about a file. `field` is the path within the entry, such as `people[2].cpf`. */
 export type FileIssue = { line: number; field: string; message: string };

@@ -6,7 +6,19 @@ import { callerKey } from '../../platform/http/auth.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { principalOf } from '../../platform/http/server.ts';
-import { amountWords, and, conditionWords, given, grantLimitWords, instrumentName, type Names, named, restrictionWords, rowActWords } from '../../shared/wording/mandates.ts';
+import { dayWords } from '../../shared/wording/formats.ts';
+import {
+  amountWords,
+  and,
+  conditionWords,
+  given,
+  grantLimitWords,
+  instrumentName,
+  type Names,
+  named,
+  restrictionWords,
+  rowActWords,
+} from '../../shared/wording/mandates.ts';
 import { audit, auditReads } from '../audit.ts';
 import { isStaff } from '../changes/access.ts';
 import { downloadResponse, sendDownload } from '../download.ts';
@@ -15,7 +27,6 @@ import { overviewOf, readKeyNames, statesWithDoubts } from '../view/company.ts';
 import { momentOf, readRecordsAt } from '../view/reading.ts';
 import { type CompanyView, entryStateSchema } from '../view/schema.ts';
 import { cnpjWords } from '../view/words.ts';
-import { dayWords } from '../../shared/wording/formats.ts';
 
 /** What one person can sign, in every company that the caller may see. */
 

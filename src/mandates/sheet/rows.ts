@@ -10,6 +10,7 @@ import {
 } from '../../files/files.ts';
 import { FileError, quoted } from '../../platform/io/file-error.ts';
 import type { Source } from '../../platform/io/source.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { readDate } from '../../shared/written/date.ts';
 import {
   type ColumnChoices,
@@ -41,7 +42,8 @@ export const questionText = (question: SheetQuestion): string => {
     return `several sheets may list representatives: ${question.sheets.map(quoted).join(', ')}. Choose one with --sheet.`;
   if (question.about === 'hidden-rows') {
     const { count, lines } = question;
-    const rows = count === 1 ? `line ${lines[0]} is` : `${count} rows, from line ${lines[0]}, are`;
+    const rows =
+      count === 1 ? `line ${lines[0]} is` : `${plainCount(count, 'row')}, from line ${lines[0]}, are`;
     return `${rows} hidden or filtered out. Pass --hidden-rows to read hidden rows, or --skip-hidden-rows to leave them out.`;
   }
   const { title, suggests } = question;

@@ -5,6 +5,7 @@ import type { Source } from '../../platform/io/source.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { valueAt } from '../../shared/json-pointer.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { RawEntry } from '../file/read.ts';
 import { grantTermOf } from '../model/members.ts';
 import { proposedRole } from '../model/papers/titles.ts';
@@ -87,7 +88,7 @@ export const rowTexts = ({ rows }: Sheet): string[] => [
       ...read('upTo', 'up to R$', 'no ceiling'),
     ].join(', ');
   }),
-  ...(rows.length > maxRowsShown ? [`and ${rows.length - maxRowsShown} more rows`] : []),
+  ...(rows.length > maxRowsShown ? [`and ${plainCount(rows.length - maxRowsShown, 'more row')}`] : []),
 ];
 
 /** Returns the spreadsheet field that corresponds to a path in a company's record. */

@@ -1,8 +1,16 @@
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { maskCpf } from '../../shared/mask.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
-import { amountWords, boundNames, instrumentName, type Names, named, rowActWords, sentence } from '../../shared/wording/mandates.ts';
-
+import { dayWords } from '../../shared/wording/formats.ts';
+import {
+  amountWords,
+  boundNames,
+  instrumentName,
+  type Names,
+  named,
+  rowActWords,
+  sentence,
+} from '../../shared/wording/mandates.ts';
 import type { Section, TableDocument } from '../../signed-pdf/signed-pdf.ts';
 import { type Company, documentOf, type Representative } from '../model/schema.ts';
 import { statesOf } from '../view/ends.ts';
@@ -18,7 +26,6 @@ import {
   signersWords,
   termWords,
 } from './words.ts';
-import { dayWords } from '../../shared/wording/formats.ts';
 
 /** A table of a statement. Column widths are fractions of the page's width. */
 export type { Section };

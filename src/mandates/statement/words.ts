@@ -1,10 +1,24 @@
 import { listTemplates } from '../../quorum/quorum.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
-import { alternativeWords, combinationWords, conditionWords, everyActWords, holdersOnlyWords, type Names, named, outcomeWords, prohibitionWords, reais, restrictionWords, scopeWords, sentence } from '../../shared/wording/mandates.ts';
+import { dayWords } from '../../shared/wording/formats.ts';
+import {
+  alternativeWords,
+  combinationWords,
+  conditionWords,
+  everyActWords,
+  holdersOnlyWords,
+  type Names,
+  named,
+  outcomeWords,
+  prohibitionWords,
+  reais,
+  restrictionWords,
+  scopeWords,
+  sentence,
+} from '../../shared/wording/mandates.ts';
 import { amount as amountField } from '../model/fields.ts';
 import { type Company, type MandateRule, type Representative, signersOf } from '../model/schema.ts';
 import type { CompanyView, EntryState } from '../view/schema.ts';
-import { dayWords } from '../../shared/wording/formats.ts';
 
 /** Builds the Portuguese sentences of a statement of powers. */
 

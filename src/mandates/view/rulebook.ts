@@ -1,7 +1,19 @@
 import type { Alternative, Restriction, Rule } from '../../quorum/contract.ts';
 import { isInside, type Reach } from '../../quorum/quorum.ts';
 import { decimalText } from '../../shared/decimal.ts';
-import { alternativeWords, given, grantLimitWords, instrumentName, type Names, named, reais, restrictionWords, scopeWords, sentence } from '../../shared/wording/mandates.ts';
+import { dayWords } from '../../shared/wording/formats.ts';
+import {
+  alternativeWords,
+  given,
+  grantLimitWords,
+  instrumentName,
+  type Names,
+  named,
+  reais,
+  restrictionWords,
+  scopeWords,
+  sentence,
+} from '../../shared/wording/mandates.ts';
 import { isOfHeadOffice } from '../model/branches.ts';
 import { chainOf, isPowerOfAttorney, termOf } from '../model/instruments.ts';
 import { boundsOf, grantTermOf, validityOf } from '../model/members.ts';
@@ -9,7 +21,6 @@ import type { Mandate } from '../model/powers.ts';
 import { ownDebt } from '../model/reading/implied-acts.ts';
 import { type Company, documentOf, type MandateRule, type Representative } from '../model/schema.ts';
 import type { Rulebook } from './schema.ts';
-import { dayWords } from '../../shared/wording/formats.ts';
 
 /** Puts the three lists that a record is read into in plain Portuguese, as they stand at an instant. */
 

@@ -3,6 +3,7 @@ import { localUser } from '../../platform/cli/local-user.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { formatOf } from '../commands/options.ts';
 import { analyseCompanies } from './analyse-companies.ts';
 import { exportWorkList } from './export.ts';
@@ -23,11 +24,13 @@ const textOf = (
   [
     `Work list up to ${until}`,
     ...(notAnalysed > 0
-      ? [`Incomplete: ${notAnalysed} companies await analysis. Run the command again.`]
+      ? [
+          `Incomplete: ${plainCount(notAnalysed, 'company awaits', 'companies await')} analysis. Run the command again.`,
+        ]
       : []),
     ...(unconfirmed > 0
       ? [
-          `Incomplete: a restore undid changes to ${unconfirmed} records; see \`lastro mandates unconfirmed\`.`,
+          `Incomplete: a restore undid changes to ${plainCount(unconfirmed, 'record')}; see \`lastro mandates unconfirmed\`.`,
         ]
       : []),
     ...lists.flatMap((list) => [

@@ -1,7 +1,7 @@
+import { dayWords } from '../../shared/wording/formats.ts';
 import { cnpjWords } from '../view/words.ts';
 import type { List, WorkItem, WorkSummary } from './schema.ts';
 import type { WorkList } from './work-list.ts';
-import { dayWords } from '../../shared/wording/formats.ts';
 
 export const listWords: Record<List, string> = {
   lapses: 'Vencimentos',

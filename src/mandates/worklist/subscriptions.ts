@@ -7,6 +7,7 @@ import { planMail } from '../../platform/messaging/mail.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { maskText } from '../../shared/mask.ts';
+import { dayWords } from '../../shared/wording/formats.ts';
 import { isStaff } from '../changes/access.ts';
 import { addDays } from '../model/instruments.ts';
 import { cnpjWords } from '../view/words.ts';
@@ -14,7 +15,6 @@ import { kindWords } from './describe.ts';
 import { afterWords, caveatsOf, listWords } from './export.ts';
 import { lists, type Subscription } from './schema.ts';
 import { readerOf, type WorkList, withWorkList } from './work-list.ts';
-import { dayWords } from '../../shared/wording/formats.ts';
 
 /**
  * Days until a subscription must be renewed, so that it does not continue long after the subscriber has left.

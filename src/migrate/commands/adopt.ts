@@ -2,6 +2,7 @@ import { type CliContext, withOpened, write, writeOutput } from '../../platform/
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { adoptRows } from '../copy/adopt.ts';
 import type { DmsFiles } from '../dms/files.ts';
 import { openMigration } from './open.ts';
@@ -25,7 +26,7 @@ export const adoptCommand = async (
           context.stderr,
           `No full load was found for ${withoutLoad.join(', ')}. These tables were not emptied, and the next run copies what they lack.\n`,
         );
-      const text = `Adopted ${adopted.rows} rows of ${adopted.tables} tables. Next: lastro migrate run ${folder}, which compares them with the source`;
+      const text = `Adopted ${plainCount(adopted.rows, 'row')} of ${plainCount(adopted.tables, 'table')}. Next: lastro migrate run ${folder}, which compares them with the source`;
       await writeOutput(context, json, adopted, text);
     };
     if (dms === undefined) return adopt();

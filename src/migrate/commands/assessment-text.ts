@@ -1,3 +1,4 @@
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Assessment } from '../assess/assess.ts';
 import type { Finding } from '../plan/finding.ts';
 
@@ -26,7 +27,7 @@ const collationAdvice =
   "The source ignores case: assess and plan with --collation all, or nome = 'maria' will no longer find MARIA.";
 
 const findingText = ({ id, words, values, sql, advice }: Finding): string =>
-  `  ${id}${values === undefined ? '' : `: ${values} values`}\n    ${words}\n    → ${advice}${sql ? `\n    ${sql}` : ''}`;
+  `  ${id}${values === undefined ? '' : `: ${plainCount(values, 'value')}`}\n    ${words}\n    → ${advice}${sql ? `\n    ${sql}` : ''}`;
 
 /** Returns one paragraph for each set of findings that differ only in their object. */
 const summaries = (findings: readonly Finding[]): string[] => {
@@ -76,11 +77,11 @@ export const assessmentText = (assessment: Assessment, { all = false }: { all?: 
 
   return [
     ...(findings.some((each) => topicOf(each) === 'case') ? [collationAdvice] : []),
-    `${database} on ${server}: ${tables} tables, ${views} views, about ${rows} rows${maxLobKb > 0 ? `, large objects of up to ${maxLobKb} kB` : ''}`,
+    `${database} on ${server}: ${plainCount(tables, 'table')}, ${plainCount(views, 'view')}, about ${plainCount(rows, 'row')}${maxLobKb > 0 ? `, large objects of up to ${maxLobKb} kB` : ''}`,
     ...(assessment.caveats ?? []).map((caveat) => `Warning: ${caveat}`),
     inventoryText(assessment),
     rehearsal
-      ? `Rehearsed ${rehearsal.statements} statements on the target and evaluated ${rehearsal.expressions} expressions and ${rehearsal.views} views in both databases.`
+      ? `Rehearsed ${plainCount(rehearsal.statements, 'statement')} on the target and evaluated ${plainCount(rehearsal.expressions, 'expression')} and ${plainCount(rehearsal.views, 'view')} in both databases.`
       : 'Nothing was rehearsed on a target.',
     ...groups,
   ].join('\n\n');

@@ -5,6 +5,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { assess } from '../assess/assess.ts';
 import { accessFindings, requireNone } from '../plan/access.ts';
 import { type Design, type DesignOptions, designMigration } from '../plan/design.ts';
@@ -85,7 +86,8 @@ export const assessCommand = (
       .finally(opened?.end);
     await writeOutput(context, options.json, assessment, assessmentText(assessment, options));
     const refused = assessment.findings.filter(({ kind }) => kind === 'refused').length;
-    if (refused > 0) throw new ExpectedError(`Resolve the ${refused} refused finding(s) before migrating`, 1);
+    if (refused > 0)
+      throw new ExpectedError(`Resolve the ${plainCount(refused, 'refused finding')} before migrating`, 1);
   });
 
 /** `lastro migrate plan` */
@@ -128,10 +130,10 @@ export const planCommand = (
     const lines = routines.reduce((sum, routine) => sum + routine.lines, 0);
     const code =
       routines.length > 0
-        ? `\nProcedures, functions and triggers to rewrite: ${routines.length}, with ${lines} lines (see manual/).`
+        ? `\nProcedures, functions and triggers to rewrite: ${routines.length}, with ${plainCount(lines, 'line')} (see manual/).`
         : '';
     const unmoved = items.filter(({ status }) => status !== 'moved').length;
-    const text = `Wrote ${Object.keys(files).length} files to ${into}: ${plan.tables.length} tables, ${plan.views.length} views. Objects not moved: ${unmoved} (see model.md).${code}
+    const text = `Wrote ${plainCount(Object.keys(files).length, 'file')} to ${into}: ${plainCount(plan.tables.length, 'table')}, ${plainCount(plan.views.length, 'view')}. Objects not moved: ${unmoved} (see model.md).${code}
 Review the files and accept any losses in ${planFile}, then run: lastro migrate run ${into}`;
     for (const caveat of model.caveats ?? []) context.stderr.write(`Warning: ${caveat}\n`);
     await writeOutput(context, json, { name: plan.name, files: Object.keys(files) }, text);

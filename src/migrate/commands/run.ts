@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { MigrateRequest } from '../copy/deps.ts';
 import { ConflictError, runMigration } from '../copy/run.ts';
 import { readPlan } from '../plan/plan-file.ts';
@@ -54,7 +55,7 @@ export const runCommand = async (context: CliContext, folder: string, options: R
       context,
       options.json,
       copied,
-      `${runId}: ${tables} tables, ${rows} rows, ${(bytes / 1e6).toFixed(1)} MB are in the target.${next}`,
+      `${runId}: ${plainCount(tables, 'table')}, ${plainCount(rows, 'row')}, ${(bytes / 1e6).toFixed(1)} MB are in the target.${next}`,
     );
   });
 };

@@ -1,10 +1,11 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { lossText } from '../losses.ts';
 import { listMigrations, type MigrationSummary, type MigrationView, readMigration } from '../view.ts';
 
 const summaryText = ({ id, source, target, phase, tables, rows, certifiedAt }: MigrationSummary): string =>
-  `${id}: ${phase}, ${rows} rows of ${tables} tables from ${source} to ${target}${certifiedAt ? `, last certified ${certifiedAt}` : ''}`;
+  `${id}: ${phase}, ${plainCount(rows, 'row')} of ${plainCount(tables, 'table')} from ${source} to ${target}${certifiedAt ? `, last certified ${certifiedAt}` : ''}`;
 
 const viewText = ({ tables, losses, stages, ...view }: MigrationView): string =>
   [
@@ -14,7 +15,7 @@ const viewText = ({ tables, losses, stages, ...view }: MigrationView): string =>
     ),
     ...tables.map(
       ({ source, target, rows, columns, identicalColumns }) =>
-        `  ${source} → ${target}: ${rows} rows, ${identicalColumns} of ${columns} columns identical`,
+        `  ${source} → ${target}: ${plainCount(rows, 'row')}, ${identicalColumns} of ${plainCount(columns, 'column')} identical`,
     ),
     ...losses.map(lossText),
   ].join('\n');

@@ -9,6 +9,7 @@ import {
   publicJwks,
   signingKeysFile,
 } from '../../platform/security/signing-keys.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { lossText } from '../losses.ts';
 import { type Certificate, readCertificate } from '../proof/certificate.ts';
 import type { Difference } from '../proof/differences.ts';
@@ -29,7 +30,7 @@ const unequalText = ({ values, computed, witnesses }: Mismatches): string =>
     ...values.map(differenceText),
     ...computed.map(
       ({ source, rows, difference }) =>
-        `  ${source}: ${rows} rows in the source, in the target ${difference}`,
+        `  ${source}: ${plainCount(rows, 'row')} in the source, in the target ${difference}`,
     ),
     ...witnesses.map(
       ({ table, column, source, target }) =>
@@ -54,7 +55,7 @@ export const certificateText = ({
     lines.length > 0 ? [title, ...lines.map((line) => `  ${line}`)] : [];
   const frozen = freeze ? (Date.parse(freeze.to) - Date.parse(freeze.from)) / 1_000 : undefined;
   return [
-    `${certificateId}, ${issuedAt}: ${rows} rows of ${tables.length} tables with ${columns} columns, and ${views} views, are equal${losses.length > 0 ? ', except for' : ''}`,
+    `${certificateId}, ${issuedAt}: ${plainCount(rows, 'row')} of ${plainCount(tables.length, 'table')} with ${plainCount(columns, 'column')}, and ${plainCount(views, 'view')}, are equal${losses.length > 0 ? ', except for' : ''}`,
     ...losses.map(lossText),
     ...(frozen === undefined ? [] : [`The source was frozen for ${frozen.toFixed(1)} s.`]),
     ...section(

@@ -4,6 +4,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { type Fence, FenceLostError } from '../../platform/ledger/leases.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { codeOf } from '../../shared/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { quotedPath } from '../plan/names.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
 import { recordCreated } from '../state/objects.ts';
@@ -124,7 +125,7 @@ const replaceRanges = (target: Target, table: PlanTable, ranges: readonly Loadab
       const taken = await copyRows(tx, table, text);
       if (taken !== range.rows)
         throw new ExpectedError(
-          `${table.target}: expected ${range.rows} rows in range ${range.number}, ` +
+          `${table.target}: expected ${plainCount(range.rows, 'row')} in range ${range.number}, ` +
             `but the target inserted ${taken}. Run the command again`,
           1,
         );

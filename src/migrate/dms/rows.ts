@@ -1,3 +1,4 @@
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { PlanColumn, PlanTable } from '../plan/plan-file.ts';
 import { hasHundredNanoseconds, isText, partsOf } from '../plan/types.ts';
 import { lengthOf } from '../tsql/typed.ts';
@@ -95,7 +96,7 @@ const placesIn = (first: readonly string[], { table, isChange }: Layout): Places
   // does not record the positions of computed columns.
   if (extra !== leading || (table.computed.length > 0 && extra > Number(isChange)))
     throw new LineError(
-      `expected a header or the ${names.length} columns of ${table.source}, found ${first.length} fields. ` +
+      `expected a header or the ${plainCount(names.length, 'column')} of ${table.source}, found ${plainCount(first.length, 'field')}. ` +
         'Set AddColumnName to true and CsvDelimiter to a comma in DMS',
     );
   return {
@@ -116,7 +117,9 @@ export const lineWriter = (first: readonly string[], layout: Layout) => {
   const isAmbiguous = table.columns.map((column) => canBeValue(column, nullMarker));
   const write = (line: readonly string[]): string => {
     if (line.length !== first.length)
-      throw new LineError(`expected ${first.length} fields, found ${line.length}. ${csvRemedy}`);
+      throw new LineError(
+        `expected ${plainCount(first.length, 'field')}, found ${line.length}. ${csvRemedy}`,
+      );
     const operation = hasOperation ? line[0] : 'I';
     if (isChange && !isOperation(operation))
       throw new LineError(`expected I, U or D in the first field. ${csvRemedy}`);

@@ -1,3 +1,4 @@
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Design } from './design.ts';
 import type { SourceModel, SourceTable } from './model.ts';
 import type { PlanTable } from './plan-file.ts';
@@ -41,7 +42,7 @@ const tableText = (table: PlanTable, source: SourceTable): string => {
   });
   return `### ${table.source} → \`${table.target}\`
 
-About ${source.rows} rows.
+About ${plainCount(source.rows, 'row')}.
 
 | source | type | target | type | |
 |---|---|---|---|---|
@@ -62,7 +63,8 @@ export const modelDocument = (
       ({ kind, name, status, finding }) => `- ${kind} ${name} (${status}): ${finding?.words ?? 'Excluded'}`,
     );
   const code = routines.map(
-    ({ name, path, lines }) => `- [${name}](${path}): ${lines === 0 ? 'not readable' : `${lines} line(s)`}`,
+    ({ name, path, lines }) =>
+      `- [${name}](${path}): ${lines === 0 ? 'not readable' : `${plainCount(lines, 'line')}`}`,
   );
 
   const section = (title: string, lines: readonly string[]): string =>

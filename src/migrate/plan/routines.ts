@@ -1,3 +1,4 @@
+import { plainCount } from '../../shared/wording/counted.ts';
 import { fileName } from './names.ts';
 
 export type SourceRoutine = {
@@ -26,7 +27,7 @@ export const routineFiles = (routines: readonly SourceRoutine[]): RoutineFile[] 
       const text =
         lines === 0
           ? '-- The source does not show this definition: it is encrypted, or not T-SQL.\n'
-          : `-- ${lines} line(s) of T-SQL, to be rewritten by hand. This file is never run.\n\n${definition.trim()}\n`;
+          : `-- ${plainCount(lines, 'line')} of T-SQL, to be rewritten by hand. This file is never run.\n\n${definition.trim()}\n`;
       return { name, lines, text, path: `${stem}${at === 0 ? '' : `-${at + 1}`}.sql` };
     }),
   );

@@ -1,4 +1,5 @@
 import pg, { type Pool } from 'pg';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { keyColumns } from '../copy/key-position.ts';
 import { textOf } from '../copy/target-text.ts';
 import { bracketed, quoted } from '../plan/names.ts';
@@ -50,7 +51,7 @@ export const compareView = async (
       if (found.sha256 === expected.sha256) return null;
       return found.rows === expected.rows
         ? 'the same number of rows, with different values'
-        : `${found.rows} rows`;
+        : `${plainCount(found.rows, 'row')}`;
     },
     (error: unknown) => {
       // SQLSTATE class 22 means that a value cannot be computed; class 42, that a view or column is missing.

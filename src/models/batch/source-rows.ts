@@ -1,13 +1,14 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { columnName, titleKey } from '../../platform/columns/names.ts';
 import { allRows, type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { sum } from '../../shared/sum.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { hasIdentifierName } from '../definition/attributes.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
 import { doubleSql } from '../scorecard/score-sql.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';
 import { readNumeric } from '../scorecard/spelling.ts';
 import type { QueryResult } from '../training/queries.ts';
-import { sum } from '../../shared/sum.ts';
 
 const defaultKey = 'proposta_id';
 
@@ -121,7 +122,7 @@ export const withNumbers = async (
     );
     if (unreadable > 0)
       throw new ExpectedError(
-        `--from: expected ${variable} to be a number, found other text in ${unreadable} rows. Correct or exclude them.`,
+        `--from: expected ${variable} to be a number, found other text in ${plainCount(unreadable, 'row')}. Correct or exclude them.`,
       );
 
     const pairs = written.map(

@@ -1,7 +1,8 @@
+import { sum } from '../../shared/sum.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { minDecisions } from '../monitoring/live-alerts.ts';
 import type { MonitoringResult } from '../monitoring/monitor.ts';
 import type { Drift, Live, MonthFigures, Report } from '../monitoring/report.ts';
-import { sum } from '../../shared/sum.ts';
 
 export const nothingMeasured =
   'nothing was measured: there are no dated applications, no rows loaded since training and no recent decisions';
@@ -21,14 +22,17 @@ const monthText = (figures: MonthFigures): string => {
     expected && real
       ? `AUC ${figure(real.auc)} (predicted ${figure(expected.auc)}), defaults ${percent(real.defaultRate)} (predicted ${percent(expected.defaultRate)})`
       : 'outcomes not known yet';
-  return `${month.slice(0, 7)}: ${applications} applications, ${percent(approvalRate)} approved, ${psiText(figures)}; ${outcomes}`;
+  return `${month.slice(0, 7)}: ${plainCount(applications, 'application')}, ${percent(approvalRate)} approved, ${psiText(figures)}; ${outcomes}`;
 };
 
 const driftLines = (drift: readonly Drift[]): string[] =>
   drift
     .toSorted((one, other) => other.psi - one.psi)
     .slice(0, 1)
-    .map((each) => `  most shifted of ${drift.length} variables: ${each.variable}, ${psiText(each)}`);
+    .map(
+      (each) =>
+        `  most shifted of ${plainCount(drift.length, 'variable')}: ${each.variable}, ${psiText(each)}`,
+    );
 
 /** The newest months, and the newest ones with outcomes, which may be a year older. */
 const lakeLines = ({ figures, drift }: Report): string[] => {
@@ -42,7 +46,7 @@ const liveLines = (recent: Live['recent'] | undefined): string[] => {
   if (!recent) return ['live: no recent decisions'];
 
   const { decisions, days, approvalRate, expectedApprovalRate: expected, referralRate, drift } = recent;
-  const count = `live: ${decisions} decision(s) in ${days} day(s)`;
+  const count = `live: ${plainCount(decisions, 'decision')} in ${plainCount(days, 'day')}`;
   if (decisions < minDecisions) return [`${count}, too few to measure (${minDecisions} are needed)`];
 
   const approved = `${percent(approvalRate)} approved${expected === null ? '' : ` (predicted ${percent(expected)})`}`;
@@ -62,7 +66,7 @@ export const hasTooLittleData = ({ figures, live }: Report): boolean => {
 
 const summaryOf = (report: Report): string => {
   const { alerts, measured } = report;
-  if (alerts.length > 0) return `${alerts.length} alerts`;
+  if (alerts.length > 0) return `${plainCount(alerts.length, 'alert')}`;
   if (!measured) return nothingMeasured;
   return hasTooLittleData(report) ? tooLittleMeasured : 'no alerts';
 };

@@ -6,6 +6,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { registerFile } from '../../platform/cli/registered-files.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { codeOf } from '../../shared/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { type Proposal, type ProposalOptions, proposeModel } from '../definition/propose.ts';
 import { exampleDefinition, exampleVariables, proposedDefinition } from '../definition/scaffold.ts';
 import { openModelDeps } from '../dependencies.ts';
@@ -44,7 +45,7 @@ const describe = (proposal: Proposal): string[] => {
   const { rows, defaultRate, id, weight, variables, skipped, proxies, outcome, codes } = proposal;
   const protectedNames = variables.filter(({ isProtected }) => isProtected).map(({ name }) => name);
   return [
-    `${rows} rows, ${weight ? 'weighted ' : ''}default rate ${(defaultRate * 100).toFixed(1)} %, ${variables.length - protectedNames.length} variables`,
+    `${plainCount(rows, 'row')}, ${weight ? 'weighted ' : ''}default rate ${(defaultRate * 100).toFixed(1)} %, ${plainCount(variables.length - protectedNames.length, 'variable')}`,
     id === undefined
       ? 'no column identifies an application, so proposta_id is computed from all columns (--id names one)'
       : `proposta_id is ${id} (--id names another column)`,

@@ -9,6 +9,7 @@ import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { requireReconciled } from '../../platform/journal/command-check.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { installationSecret } from '../../platform/security/installation-secrets.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { scoreBatch } from '../batch/score-batch.ts';
 import { openModelDeps } from '../dependencies.ts';
 import { validationReport } from '../report/validation-report.ts';
@@ -114,7 +115,7 @@ export const scoreCommand = async (
       context,
       json,
       { model: name, version: version.number, table, ...counts },
-      `${table}: ${counts.rows} rows scored by version ${version.number}; ${counts.approved} approved, ${counts.referred} referred for too little data or an unknown value${counts.key === key ? '' : `\n${keyNote}`}`,
+      `${table}: ${plainCount(counts.rows, 'row')} scored by version ${version.number}; ${counts.approved} approved, ${counts.referred} referred for too little data or an unknown value${counts.key === key ? '' : `\n${keyNote}`}`,
     );
   });
 };

@@ -1,6 +1,7 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { explainBrokenFile } from '../../platform/cli/declared-files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { findDecision } from '../decisions/decisions.ts';
 import { loadModels } from '../definition/registry.ts';
 import { judge, noticeTexts, type Verdict, verdictJson } from '../gate/objections.ts';
@@ -51,7 +52,9 @@ export const showVersion = (
     `  out of sample: ${figures(evaluation)}`,
     ...(outOfTime ? [`  out of time, after ${outOfTime.after.slice(0, 7)}: ${figures(outOfTime)}`] : []),
     ...(outOfTime && recent
-      ? [`  back-test: ${Math.round(recent.expected)} defaults predicted, ${Math.round(recent.real)} actual`]
+      ? [
+          `  back-test: ${plainCount(Math.round(recent.expected), 'default')} predicted, ${Math.round(recent.real)} actual`,
+        ]
       : []),
     ...objections.map((objection) => `  objection: ${objectionLine(objection)}`),
     ...noticeTexts({ notices, settled }).map((notice) => `  notice: ${notice}`),
@@ -103,7 +106,7 @@ export const listCommand = async (context: CliContext, { json }: { json?: boolea
   );
   const lines = rows.map(
     ({ name, about, champion, challenger, alerts }) =>
-      `${name.padEnd(22)} ${champion === undefined ? 'no champion' : `champion ${champion}`}${challenger === undefined ? '' : `, challenger ${challenger}`}${alerts > 0 ? `, ${alerts} alerts` : ''}  ${about}`,
+      `${name.padEnd(22)} ${champion === undefined ? 'no champion' : `champion ${champion}`}${challenger === undefined ? '' : `, challenger ${challenger}`}${alerts > 0 ? `, ${plainCount(alerts, 'alert')}` : ''}  ${about}`,
   );
   const text =
     [...lines, ...broken.map(explainBrokenFile)].join('\n') || 'no models: set LASTRO_MODELS to their folder';

@@ -1,3 +1,4 @@
+import { sum } from '../../shared/sum.ts';
 import { peopleOf, totalOf } from '../scorecard/counts.ts';
 import { missingSql, outOfRangeSql, unknownSql } from '../scorecard/score-sql.ts';
 import {
@@ -12,7 +13,6 @@ import {
 } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { lacksData, unrecognised } from './reasons.ts';
-import { sum } from '../../shared/sum.ts';
 
 /** An application is referred to a person if more than `maxMissing` of these variables have no value. */
 type ReferralRule = { readonly variables: readonly Characteristic[]; readonly maxMissing: number };

@@ -1,3 +1,4 @@
+import { plainCount } from '../../shared/wording/counted.ts';
 import { decimal } from '../monitoring/wording.ts';
 import { otherSegment } from '../training/validation.ts';
 
@@ -61,7 +62,7 @@ const english: Sentences = {
     `applicants whose ${subject} is ${segment === otherSegment ? 'rare' : (segment ?? 'missing')} are approved ${ratio.toFixed(2)} times as often as the most approved group; at least ${min.toFixed(2)} is required`,
   'few-defaults': ({ found, min }) => `it was trained on ${found} bad outcomes; at least ${min} are required`,
   backtest: ({ expected, real }) =>
-    `in the newest matured months it predicts ${expected} defaults, but there were ${real}`,
+    `in the newest matured months it predicts ${plainCount(expected, 'default')}, but there were ${real}`,
   worse: ({ auc, champion, error }) =>
     `it is worse than the champion: AUC ${auc.toFixed(3)} against ${champion.toFixed(3)} (± ${error.toFixed(3)})`,
   'not-better': ({ auc, champion, error }) =>

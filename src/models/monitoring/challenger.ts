@@ -1,4 +1,5 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { sum } from '../../shared/sum.ts';
 import { asRival } from '../features/rivals.ts';
 import { unseenRows } from '../gate/unseen-rows.ts';
 import { bandsOfCells, type Cell, compareScores } from '../scorecard/compare.ts';
@@ -7,7 +8,6 @@ import { comparisonCells } from '../training/evaluation.ts';
 import { currentSnapshots, gatherPeople, type PeopleDeps } from '../training/people.ts';
 import type { TrainedVersion } from '../versions/versions.ts';
 import type { Report, Side } from './report.ts';
-import { sum } from '../../shared/sum.ts';
 
 type Contest = {
   readonly champion: TrainedVersion;

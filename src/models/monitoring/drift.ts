@@ -1,4 +1,5 @@
 import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { sum } from '../../shared/sum.ts';
 import { divergence, divergenceLimit } from '../scorecard/counts.ts';
 import { type Characteristic, namedCategories } from '../scorecard/scorecard.ts';
 import { withSpellings } from '../scorecard/spelling.ts';
@@ -8,7 +9,6 @@ import { dateSql } from '../training/periods.ts';
 import { countBins, effectiveSizeOf } from '../training/population.ts';
 import { psiWarningThreshold } from './figures.ts';
 import type { Drift } from './report.ts';
-import { sum } from '../../shared/sum.ts';
 
 export type Watched = {
   readonly artefact: Artefact;

@@ -1,9 +1,18 @@
+import { sum } from '../../shared/sum.ts';
 import { probabilityOf } from '../scorecard/calibration.ts';
 import { bandsOfCells, compareScores } from '../scorecard/compare.ts';
-import { auc, byScore, divergence, divergenceLimit, effectiveSize, ks, type ScoredBand, totalOf } from '../scorecard/counts.ts';
+import {
+  auc,
+  byScore,
+  divergence,
+  divergenceLimit,
+  effectiveSize,
+  ks,
+  type ScoredBand,
+  totalOf,
+} from '../scorecard/counts.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Figures } from './report.ts';
-import { sum } from '../../shared/sum.ts';
 
 /** A group of applicants with the same score and outcome. `outcome` is null if they have no contract. */
 export type ScoredPeople = {

@@ -1,8 +1,8 @@
+import { sum } from '../../shared/sum.ts';
 import { type Calibration, probabilityOf } from '../scorecard/calibration.ts';
 import { auc, byScore, effectiveSize, peopleOf, totalOf } from '../scorecard/counts.ts';
 import type { ScoreCount } from '../training/validation.ts';
 import type { Point } from './plot.ts';
-import { sum } from '../../shared/sum.ts';
 
 /** The ROC curve: the shares of good (x) and bad (y) applicants that each cut-off refuses. */
 export const rocCurve = (scores: readonly ScoreCount[]): Point[] => {

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
+import { dayWords } from '../../shared/wording/formats.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
 import { judge } from '../gate/objections.ts';
 import { objectionWords } from '../gate/wording.ts';
@@ -21,7 +22,6 @@ import { featureTable } from './features.ts';
 import { type Content, Html, html, table } from './html.ts';
 import { calibration, discrimination, fairness, stability } from './performance-sections.ts';
 import { bar } from './plot.ts';
-import { dayWords } from '../../shared/wording/formats.ts';
 
 const style = `
 :root{color-scheme:light dark;--line:light-dark(#d9dde3,#3a4048);--soft:light-dark(#555e6b,#a9b1bc);--first:light-dark(#1d5fbf,#7db1ff);--second:light-dark(#a85400,#ffb066);--bad:light-dark(#b3261e,#ff8f87)}

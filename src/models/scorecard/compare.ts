@@ -1,5 +1,5 @@
-import { type Band, byScore, type ScoredBand, totalOf } from './counts.ts';
 import { sum } from '../../shared/sum.ts';
+import { type Band, byScore, type ScoredBand, totalOf } from './counts.ts';
 
 /**
  * A group of applicants who share an outcome and a score under each of two compared models, with the sum of

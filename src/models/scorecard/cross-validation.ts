@@ -2,8 +2,8 @@
 // on applicants who did not choose them. Applicants with the same band and outcome are interchangeable, so the folds are
 // drawn from the counts, without reading a row again.
 
-import { type Band, peopleOf, totalOf } from './counts.ts';
 import { sum } from '../../shared/sum.ts';
+import { type Band, peopleOf, totalOf } from './counts.ts';
 
 const folds = 5;
 const repeats = 4;

@@ -1,12 +1,12 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { allRows } from '../../platform/duckdb/session.ts';
+import { sum } from '../../shared/sum.ts';
 import type { Algorithm } from './algorithm.ts';
 import type { Trend } from './binning.ts';
 import { type Band, peopleOf, totalOf } from './counts.ts';
 import { doubleSql, isFillerSql, valueSql } from './score-sql.ts';
 import type { BinRange, Characteristic, VariableKind } from './scorecard.ts';
 import { fold } from './spelling.ts';
-import { sum } from '../../shared/sum.ts';
 
 /**
  * A training sample: a SQL relation with the boolean column `_mau` (defaulted) and the row weight `_peso`.

@@ -1,4 +1,5 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import {
   isUnknown,
   type Person,
@@ -107,7 +108,7 @@ export const openOnnx = async (
   const shown = given.map(({ name, type }) => `${name} (${type})`).join(', ');
   if (given.length !== 1 && given.length !== inputs.length)
     throw new ExpectedError(
-      `expected an ONNX model with one input, or one for each of the ${inputs.length} variables, found ${shown}`,
+      `expected an ONNX model with one input, or one for each of the ${plainCount(inputs.length, 'variable')}, found ${shown}`,
     );
   const other = given.find(({ type = '' }) => !['float32', 'float64', 'string'].includes(type));
   if (other)
@@ -144,7 +145,7 @@ export const openOnnx = async (
     const width = (answer?.data.length ?? 0) / people.length;
     if (width !== 1 && width !== 2)
       throw new ExpectedError(
-        `expected one default probability or two class probabilities per applicant, found ${width} values in ${output.name}`,
+        `expected one default probability or two class probabilities per applicant, found ${plainCount(width, 'value')} in ${output.name}`,
       );
     return people.map((_, at) => pointsOfChance(Number(answer?.data[(at + 1) * width - 1])));
   };

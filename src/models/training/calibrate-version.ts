@@ -1,12 +1,12 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows } from '../../platform/duckdb/session.ts';
+import { sum } from '../../shared/sum.ts';
 import type { Algorithm } from '../scorecard/algorithm.ts';
 import { type Calibration, calibrate, probabilityOf } from '../scorecard/calibration.ts';
 import { byScore, peopleOf, type ScoredBand } from '../scorecard/counts.ts';
 import { maturedSql, type PeopleDeps } from './people.ts';
 import { dateSql, type Periods } from './periods.ts';
 import type { Scores } from './scores.ts';
-import { sum } from '../../shared/sum.ts';
 
 /**
  * The applicants of one month who share a score. `rows` is their unweighted number, and `squares` the sum of

@@ -1,4 +1,5 @@
 import { allRows } from '../../platform/duckdb/session.ts';
+import { sum } from '../../shared/sum.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
 import { type Calibration, probabilityOf } from '../scorecard/calibration.ts';
 import { bandsOfCells, type Cell, compareScores } from '../scorecard/compare.ts';
@@ -9,7 +10,6 @@ import type { Artefact } from './artefact.ts';
 import { maturedSql, type PeopleDeps, people } from './people.ts';
 import { dateSql } from './periods.ts';
 import { type Scores, scoresOf } from './scores.ts';
-import { sum } from '../../shared/sum.ts';
 
 /**
  * The effect of a cut-off at `score` on the applicants of the newest matured months. Those approved below the

@@ -1,5 +1,6 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows } from '../../platform/duckdb/session.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { inputsOf, type ModelDeclaration } from '../definition/declaration.ts';
 import { featuresFor } from '../features/declaration.ts';
 import { type Algorithm, currentAlgorithm } from '../scorecard/algorithm.ts';
@@ -49,7 +50,7 @@ const countOutcomes = async (
     return { people: good + bad, bad, unripe: unripe ?? 0, blind: row?.['cego'] === true, ...weighted };
 
   throw new ExpectedError(
-    `expected good and bad outcomes to train on, found ${good} good, ${bad} bad and ${unripe} immature ones: an outcome matures ${months} months after its contract`,
+    `expected good and bad outcomes to train on, found ${good} good, ${bad} bad and ${unripe} immature ones: an outcome matures ${plainCount(months, 'month')} after its contract`,
     1,
   );
 };

@@ -1,7 +1,7 @@
 import { allRows, quoteText } from '../../platform/duckdb/session.ts';
+import { sum } from '../../shared/sum.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
 import { type PeopleDeps, people } from './people.ts';
-import { sum } from '../../shared/sum.ts';
 
 /**
  * How the matured months are divided into training, out-of-time and back-test periods. Each month is given by

@@ -1,11 +1,11 @@
 import { allRows } from '../../platform/duckdb/session.ts';
+import { sum } from '../../shared/sum.ts';
 import { effectiveSize } from '../scorecard/counts.ts';
 import { binSql } from '../scorecard/score-sql.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';
 import type { Population } from './artefact.ts';
 import { maturedSql, type PeopleDeps, people } from './people.ts';
 import type { Scores } from './scores.ts';
-import { sum } from '../../shared/sum.ts';
 
 /** The effective sample size of a relation with the sampling weight `_amostra`. */
 export const effectiveSizeOf = async ({ session }: PeopleDeps, relation: string): Promise<number> => {

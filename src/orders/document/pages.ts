@@ -1,7 +1,15 @@
 import { buffer } from 'node:stream/consumers';
 import type { ReferenceData } from '../../partners/partners.ts';
-import { newDocument, type Cell, colours, margins, openSheet, type Sheet } from '../../platform/io/writers/pdf-sheet.ts';
+import {
+  type Cell,
+  colours,
+  margins,
+  newDocument,
+  openSheet,
+  type Sheet,
+} from '../../platform/io/writers/pdf-sheet.ts';
 import { maskCpf } from '../../shared/mask.ts';
+import { money, quantity } from '../../shared/wording/formats.ts';
 import { withFullStop } from '../../shared/written/sentence.ts';
 import { signaturePlaceholder } from '../../signed-pdf/signed-pdf.ts';
 import { orderWordings } from '../presentation/wording.ts';
@@ -10,7 +18,6 @@ import type { OrderView, PartyView } from '../view/view.ts';
 import { writeAnnex } from './annex.ts';
 import type { Attachment } from './attachments.ts';
 import { writeSignatures } from './signatures.ts';
-import { quantity, money } from '../../shared/wording/formats.ts';
 
 export type DecisionDocument = {
   readonly order: OrderView;

@@ -1,11 +1,11 @@
 import type { Notification } from '../../partners/partners.ts';
 import type { Presentation } from '../../quorum/quorum.ts';
 import { fillSigningUrl } from '../../shared/signing-url.ts';
+import { money } from '../../shared/wording/formats.ts';
 import { withFullStop } from '../../shared/written/sentence.ts';
 import type { StoredParty } from '../model.ts';
 import { decidingParty, type OpenOrder } from '../model.ts';
 import { orderWordings } from './wording.ts';
-import { money } from '../../shared/wording/formats.ts';
 
 const words = orderWordings['pt-BR'];
 

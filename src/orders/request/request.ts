@@ -7,6 +7,7 @@ import { optional, withDefault } from '../../shared/optional-field.ts';
 import { signingUrl } from '../../shared/signing-url.ts';
 import { isStorableText } from '../../shared/storable-text.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 
 const text = (max: number) => z.string().min(1).max(max);
 /** Areas, platforms, signature methods and powers are named by keys. */
@@ -171,7 +172,7 @@ export type PartialRequest = Readonly<Partial<OrderRequest>>;
 const found = (value: unknown): string => {
   if (value === undefined) return 'nothing';
   // Describe only the length: a CPF or e-mail address in an error message would end up in logs and pages.
-  if (typeof value === 'string') return `a string of ${value.length} characters`;
+  if (typeof value === 'string') return `a string of ${plainCount(value.length, 'character')}`;
   if (value === null || typeof value === 'number' || typeof value === 'boolean') return String(value);
   return Array.isArray(value) ? `a list of ${value.length}` : 'an object';
 };

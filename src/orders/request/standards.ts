@@ -2,8 +2,8 @@ import type { AreaParameters, ReferenceData } from '../../partners/partners.ts';
 import { hasAmount } from '../../partners/partners.ts';
 import type { FieldViolation } from '../../platform/http/problem.ts';
 import { signingHostsOf } from '../../shared/signing-url.ts';
-import type { PartialRequest, Party } from './request.ts';
 import { money } from '../../shared/wording/formats.ts';
+import type { PartialRequest, Party } from './request.ts';
 
 type Refuse = (pointer: string, message: string) => void;
 
@@ -70,7 +70,6 @@ const checkKeys = (
   check('/signatureMethod', signatureMethod, domains.signatureMethods, area.signatureMethods);
   check('/power', power, domains.powers, powers);
 };
-
 
 const checkAmount = (
   { amountCents, openAmount, power }: PartialRequest,

@@ -113,7 +113,7 @@ describe('diffSnapshots', () => {
           { id: 1, nome: 'b' },
         ],
       ),
-    ).rejects.toThrow('1 keys are duplicated');
+    ).rejects.toThrow('1 key is duplicated');
   });
 
   it('compares snapshots that exceed the memory limit', async () => {

@@ -1,4 +1,5 @@
 import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { FullSnapshot } from '../definition/declaration.ts';
 import { PipelineError } from '../errors.ts';
 import { count, countEach } from '../transform/workspace.ts';
@@ -26,7 +27,7 @@ export const guardSnapshot = (
   const requiredRows = Math.max(minRows, Math.ceil(before * minShare));
   if (after < requiredRows)
     throw new PipelineError(
-      `${what} has ${after} rows, expected at least ${requiredRows} (the previous one had ` +
+      `${what} has ${plainCount(after, 'row')}, expected at least ${requiredRows} (the previous one had ` +
         `${before}); no row was deleted. If this is correct, lower the guard for one run`,
     );
 };
@@ -48,7 +49,7 @@ export const diffSnapshots = async (
   );
   if (twice > 0)
     throw new PipelineError(
-      `the key (${key.join(', ')}) is not unique in the snapshot: ${twice} keys are duplicated; no changes were derived`,
+      `the key (${key.join(', ')}) is not unique in the snapshot: ${plainCount(twice, 'key is', 'keys are')} duplicated; no changes were derived`,
     );
 
   const all = columns.map(quoteName);

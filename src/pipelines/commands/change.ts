@@ -2,7 +2,7 @@ import { ancestry, loadTable } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
-import { counted } from '../../shared/wording/counted.ts';
+import { counted, plainCount } from '../../shared/wording/counted.ts';
 import { typedDate, typedInstant } from '../../shared/written/date.ts';
 import { startOf } from '../../shared/zones.ts';
 import type { Pipeline } from '../definition/declaration.ts';
@@ -76,15 +76,21 @@ const showPlan = (
   const { pipeline, windows, calls, expectedPages, cost, rebuild, goldChanged, changes } = plan;
   const lines = windows
     .slice(0, shownWindows)
-    .map(({ cadence, from, to, reason, calls: n }) => `  ${cadence} [${from}, ${to}): ${reason}, ${n} calls`);
-  if (windows.length > shownWindows) lines.push(`  … and ${windows.length - shownWindows} more windows`);
+    .map(
+      ({ cadence, from, to, reason, calls: n }) =>
+        `  ${cadence} [${from}, ${to}): ${reason}, ${plainCount(n, 'call')}`,
+    );
+  if (windows.length > shownWindows)
+    lines.push(`  … and ${plainCount(windows.length - shownWindows, 'more window')}`);
   if (windows.length > 0) {
-    lines.push(`  ${calls} calls, about ${expectedPages} with pagination${cost > 0 ? `, cost ${cost}` : ''}`);
+    lines.push(
+      `  ${plainCount(calls, 'call')}, about ${expectedPages} with pagination${cost > 0 ? `, cost ${cost}` : ''}`,
+    );
   }
   if (rebuild.length > 0) {
     const [first] = rebuild;
     lines.push(
-      `  ${isForced ? '--rebuild' : 'silver model changed'}: ${rebuild.length} windows from ${first?.from} will be rebuilt from bronze, without calling the source`,
+      `  ${isForced ? '--rebuild' : 'silver model changed'}: ${plainCount(rebuild.length, 'window')} from ${first?.from} will be rebuilt from bronze, without calling the source`,
     );
   }
   if (hasStaleGold) lines.push('  stale gold tables will be refreshed');

@@ -75,7 +75,7 @@ describe('pipeline run --dry-run', () => {
       { cadence: 'daily', from: expect.stringContaining('2024-01-01') },
     ]);
     const { stdout } = await call('run', 'rates', '--dry-run', '--rebuild');
-    expect(stdout).toContain('--rebuild: 1 windows');
+    expect(stdout).toContain('--rebuild: 1 window from');
     expect(stdout).not.toContain('model changed');
   });
 

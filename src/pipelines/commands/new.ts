@@ -6,6 +6,7 @@ import { registerFile } from '../../platform/cli/registered-files.ts';
 import { connectionsOf } from '../../platform/connections/connections.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { databaseKind } from '../../shared/database-url.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { proposeForTable } from '../database/propose.ts';
 import { openTransport } from '../extract/http.ts';
 import { probeApi } from '../sample/probe.ts';
@@ -119,7 +120,7 @@ const proposeFrom = async (
 /** Says what was proposed, and what is left to do before the first run. */
 const describe = ({ request, paging, count, key }: Proposal, env: NodeJS.ProcessEnv): string[] => {
   const keyLine = key
-    ? `key: ${key.map(({ name }) => name).join(', ')}, unique in ${count} records; check that it is unique in the whole list`
+    ? `key: ${key.map(({ name }) => name).join(', ')}, unique in ${plainCount(count, 'record')}; check that it is unique in the whole list`
     : 'no key was found: name the columns that identify a row in silver.key';
   if (!request)
     return [keyLine, 'set its base and path, and check the pagination; with --from URL, Lastro does both'];
@@ -131,7 +132,7 @@ const describe = ({ request, paging, count, key }: Proposal, env: NodeJS.Process
   return [
     paging
       ? `pagination, tested on two pages: ${literal(paging.pagination)}`
-      : `no second page was found: check that the list has only ${count} records`,
+      : `no second page was found: check that the list has only ${plainCount(count, 'record')}`,
     keyLine,
     ...unset.map(([variable]) => `credentials are not written to the file: set ${variable}, for workers too`),
     ...exposed.map(

@@ -80,7 +80,7 @@ describe('lastro pipeline', () => {
     const [plan] = await json<{ calls: number; windows: unknown[] }[]>('plan', 'rates');
     expect(plan).toMatchObject({ calls: 1, windows: [{ cadence: 'daily', reason: 'due' }] });
     expect(calls).toEqual([]);
-    expect((await call('run', 'rates', '--dry-run')).stdout).toContain('1 calls');
+    expect((await call('run', 'rates', '--dry-run')).stdout).toContain('1 call,');
 
     const [run] = await json<RunResult>('run', 'rates');
     expect(run).toMatchObject({

@@ -3,6 +3,7 @@ import { explainBrokenFile } from '../../platform/cli/declared-files.ts';
 import { ExpectedError, expectedError } from '../../platform/cli/errors.ts';
 import { mapSettled } from '../../platform/concurrency.ts';
 import { RunCancelledError, runOrigin } from '../../platform/jobs/runs.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { type Listed, loadPipelines, pipelineNamed } from '../definition/registry.ts';
 import { type CadenceName, cadenceNames, cadencesOf, returnsChanges } from '../definition/windows.ts';
@@ -34,7 +35,12 @@ export const assistCommand = (
     const groups = await withSession(deps, (session) =>
       assistTyping({ ...deps, session }, runId, context.signal),
     );
-    await writeOutput(context, json, { runId, groups }, `${runId}: parsed ${groups} groups of responses`);
+    await writeOutput(
+      context,
+      json,
+      { runId, groups },
+      `${runId}: parsed ${plainCount(groups, 'group')} of responses`,
+    );
   });
 
 /** `lastro pipeline list` */
@@ -134,7 +140,7 @@ export const requireDone = (results: readonly (PipelineRun & { error?: string })
     .flatMap(({ error, windows }) => [error, ...windows.map((window) => window.error)])
     .filter((error) => error !== undefined);
   if (first === undefined) return;
-  const more = others.length === 0 ? '' : ` (and ${others.length} more failures)`;
+  const more = others.length === 0 ? '' : ` (and ${plainCount(others.length, 'more failure')})`;
   throw new ExpectedError(`${first.replaceAll(/\s*\n\s*/g, ' ')}${more}`, 1);
 };
 
@@ -145,11 +151,11 @@ const showWindow = ({ cadence, from, to, state, report, error }: WindowOutcome):
   const place = from === null ? 'rebuild from bronze' : `${cadence} [${day(from)}, ${day(to)})`;
   if (state === 'failed') return `  ${place}: failed: ${error}`;
   const { calls = 0, records = 0, added = 0, restated = 0, removed = 0, quarantined = 0 } = report;
-  const asked = calls > 0 ? `${calls} calls, ` : '';
+  const asked = calls > 0 ? `${plainCount(calls, 'call')}, ` : '';
   if (state === 'skipped') return `  ${place}: ${asked}nothing new`;
   const notices = (report.notices ?? []).map((notice) => `\n    ${notice}`).join('');
   // `added` counts versions, including the new version of each restated row.
-  return `  ${place}: ${asked}${records} records → ${added - restated} new, ${restated} restated, ${removed} removed, ${quarantined} quarantined${notices}`;
+  return `  ${place}: ${asked}${plainCount(records, 'record')} → ${added - restated} new, ${restated} restated, ${removed} removed, ${quarantined} quarantined${notices}`;
 };
 
 /** The command that fetches again what a pipeline has already loaded. */
@@ -164,7 +170,7 @@ export const showRun = (run: PipelineRun & { error?: string }, pipeline?: Pipeli
     .filter(({ state }) => state !== 'current')
     .map(
       ({ gold: name, state, rows }) =>
-        `  gold.${name}: ${state === 'waiting' ? 'waiting for its input tables' : `${rows} rows, ${state}`}`,
+        `  gold.${name}: ${state === 'waiting' ? 'waiting for its input tables' : `${plainCount(rows, 'row')}, ${state}`}`,
     );
   const windows = run.windows.map(showWindow);
   const others = (run.goldFailures ?? []).map(
@@ -212,7 +218,7 @@ const showTables = ({ tables, hold, holdError }: PipelineStatus): string[] => {
   return [
     ...stale.slice(0, staleShown).map((each) => `  STALE: ${formatAge(each)}`),
     ...(stale.length > staleShown ? [`  … and ${stale.length - staleShown} more`] : []),
-    ...(fresh > 0 ? [`  ${fresh} tables or groups meet their freshness targets`] : []),
+    ...(fresh > 0 ? [`  ${plainCount(fresh, 'table')} or groups meet their freshness targets`] : []),
     ...(hold === null
       ? []
       : [`  ${isRetentionCritical(hold) ? 'OVER LIMIT: ' : ''}${formatRetention(hold)}`]),
@@ -223,7 +229,7 @@ const showTables = ({ tables, hold, holdError }: PipelineStatus): string[] => {
 const showStatus = (status: PipelineStatus): string => {
   const { pipeline, cadences, age, freshness, stale, modelChanged, quarantined, goldOwed, lastRuns } = status;
   const lines = cadences.flatMap(({ cadence, doneTo, due, failed, holes }) => [
-    `  ${cadence}: ${doneTo ? `loaded up to ${doneTo}` : 'not loaded yet'}, ${due} due, ${failed} failed, ${holes.length} holes`,
+    `  ${cadence}: ${doneTo ? `loaded up to ${doneTo}` : 'not loaded yet'}, ${due} due, ${failed} failed, ${plainCount(holes.length, 'hole')}`,
     ...holes.map(({ from, to, reason }) => `    hole [${from}, ${to}): ${reason}`),
   ]);
   if (age !== null) {

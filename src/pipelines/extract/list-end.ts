@@ -1,4 +1,6 @@
 /** How far the end of a list can be trusted. */
+
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Pagination } from '../definition/declaration.ts';
 import { flagsMore, type Page, possibleTotal, unfollowedLink, unreachedTotal } from './more-pages.ts';
 import {
@@ -28,7 +30,7 @@ export const endNotice = (
     return total && `${total}: declare the pagination, or { kind: 'none' } if one response is all`;
   }
   return state.page === 1 && isRepeated(pagination, state, page)
-    ? `page 2 repeats page 1, so only its ${state.offset} records were loaded: if there are more, check the name of the page parameter`
+    ? `page 2 repeats page 1, so only its ${plainCount(state.offset, 'record was', 'records were')} loaded: if there are more, check the name of the page parameter`
     : undefined;
 };
 

@@ -1,3 +1,4 @@
+import { plainCount } from '../../shared/wording/counted.ts';
 import { counter, membersOf, totalNames } from './envelope.ts';
 import { nextLink } from './link-header.ts';
 import { type ParsedResponse, valueAt } from './response.ts';
@@ -28,7 +29,9 @@ export const unreachedTotal = (
 ): string | undefined => {
   const total =
     records.length === 0 || records[0] === json ? undefined : counter(membersOf(json), names, count + 1);
-  return total && `${count} records were read, but "${total.path}" is ${total.value}`;
+  return (
+    total && `${plainCount(count, 'record was', 'records were')} read, but "${total.path}" is ${total.value}`
+  );
 };
 
 /** Like `unreachedTotal`, for a field that may also mean something else, such as a sum. */

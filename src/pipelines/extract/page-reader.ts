@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { unlessAborted } from '../../platform/concurrency.ts';
 import { FileError } from '../../platform/io/file-error.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { BaseUrl, CustomSource, HttpSource, Secret } from '../definition/declaration.ts';
 import {
   fillTemplate,
@@ -230,7 +231,7 @@ export const openPageReader = (source: HttpSource | CustomSource, deps: ReaderDe
       if (attempt >= tries || !retryableReasons.has(capture.refused)) {
         const place = `${capture.method} ${capture.address}, page ${state.page + 1}`;
         throw new PipelineError(
-          `${place}: ${capture.refused} (${capture.detail}) after ${attempt} ${attempt === 1 ? 'try' : 'tries'}`,
+          `${place}: ${capture.refused} (${capture.detail}) after ${plainCount(attempt, 'try', 'tries')}`,
         );
       }
       const retryAfterMs = Number(capture.headers['retry-after'] ?? Number.NaN) * 1000;

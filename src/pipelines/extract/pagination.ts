@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Pagination } from '../definition/declaration.ts';
 import { PipelineError } from '../errors.ts';
 import { nextLink } from './link-header.ts';
@@ -297,7 +298,7 @@ export const pageAfter = (
   const { total, hasMore } = declaredBy(pagination, state, page);
   const lowest = state.before?.total === undefined ? total : Math.min(state.before.total, total ?? Infinity);
   const end = (why: string): undefined => {
-    const ended = `the list ended after ${offset} records (${why})`;
+    const ended = `the list ended after ${plainCount(offset, 'record')} (${why})`;
     if (lowest !== undefined && offset < lowest)
       throw new PaginationLostError(`${ended}, but its total is ${lowest}`);
     if (hasMore) throw new PaginationLostError(`${ended}, but the API says that it has more`);
@@ -307,7 +308,7 @@ export const pageAfter = (
     const lacks = `the request has no {${pagination.kind}}`;
     if (count >= Math.min(pagination.size ?? Infinity, facts.knownSize ?? Infinity))
       throw new PaginationLostError(
-        `the page is full (${count} records), and ${lacks}: add it to the path or body`,
+        `the page is full (${plainCount(count, 'record')}), and ${lacks}: add it to the path or body`,
       );
     requireNoLink(page);
     return end(lacks);
@@ -386,7 +387,7 @@ const requireLastPage = (
     );
   if (count < (size ?? facts.knownSize ?? Infinity)) return;
   throw new PaginationLostError(
-    `the first page is full (${count} records) and has nothing at "${at}": correct pagination.at, or declare total or hasMore`,
+    `the first page is full (${plainCount(count, 'record')}) and has nothing at "${at}": correct pagination.at, or declare total or hasMore`,
   );
 };
 

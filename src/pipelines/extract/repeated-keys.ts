@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import { canonicalJson } from '../../shared/canonical-json.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Pagination, Pipeline, Slice } from '../definition/declaration.ts';
 import type { PageRead, PageRequest } from './page-reader.ts';
 import { PaginationLostError } from './pagination.ts';
@@ -114,7 +115,7 @@ export const watchRepeatedKeys = (pipeline: Pipeline): RepeatedKeys => {
       if (found === '' || found === earlier) return;
       earlier = found;
       throw new PaginationLostError(
-        `${pipeline.name}: ${repeats.length} keys are on more than one page, so rows changed places during pagination and some may have been missed; request a fixed order, such as by id`,
+        `${pipeline.name}: ${plainCount(repeats.length, 'key is', 'keys are')} on more than one page, so rows changed places during pagination and some may have been missed; request a fixed order, such as by id`,
       );
     },
   };

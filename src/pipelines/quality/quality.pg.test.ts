@@ -123,9 +123,9 @@ it("stores quality check results and failing rows once per run, atomically with 
       `SELECT execucao_id, verificacao, resultado, linhas_verificadas, linhas_reprovadas, encontrado FROM ${resultsTable} ORDER BY 1, 2`,
     ),
   ).toEqual([
-    ['run_1', 'not_null moeda', 'fail', 6, 1, '1 rows'],
+    ['run_1', 'not_null moeda', 'fail', 6, 1, '1 row'],
     ['run_1', 'row_count', 'pass', 6, 0, '6'],
-    ['run_2', 'not_null moeda', 'fail', 6, 1, '1 rows'],
+    ['run_2', 'not_null moeda', 'fail', 6, 1, '1 row'],
     ['run_2', 'row_count', 'pass', 6, 0, '6'],
   ]);
   expect(

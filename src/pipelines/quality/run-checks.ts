@@ -1,6 +1,7 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { type Batch, type Column, QueryError, type SqlValue } from '../../lake/lake.ts';
 import { maskText } from '../../shared/mask.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Check } from '../definition/declaration.ts';
 import {
   CheckError,
@@ -140,7 +141,7 @@ const runCheck = async (check: Check, checkRun: CheckRun): Promise<Found> => {
     }
     const failing = await writeFailing(check, expected, compiled.rows, checkRun);
     const { failingRows } = failing;
-    const found = failingRows === 0 ? null : `${failingRows} rows`;
+    const found = failingRows === 0 ? null : `${plainCount(failingRows, 'row')}`;
     return { outcome: failingRows === 0 ? 'pass' : 'fail', expected, found, ...failing };
   } catch (error) {
     const isOwn = error instanceof CheckError || (error instanceof QueryError && error.fault === 'query');

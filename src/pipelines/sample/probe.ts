@@ -1,5 +1,6 @@
 /** Finds an API's pagination by trying it, with the page reader that runs use. */
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { HttpSource } from '../definition/declaration.ts';
 import { PipelineError } from '../errors.ts';
 import { counter, isNamed, sizeNames } from '../extract/envelope.ts';
@@ -198,7 +199,7 @@ export const probeApi = async (
   if (more === undefined) return { records, rows: split?.rows ?? rows, paging: split?.paging };
 
   throw new ExpectedError(
-    `--from: ${address} returned ${rows.length} records and ${more}, but no usual parameter led to a second page; nothing was written. ` +
+    `--from: ${address} returned ${plainCount(rows.length, 'record')} and ${more}, but no usual parameter led to a second page; nothing was written. ` +
       'Save the response, use --from FILE, and set the pagination as in docs/reference/http-sources.md',
     1,
   );

@@ -1,3 +1,4 @@
+import { plainCount } from '../../shared/wording/counted.ts';
 import { isObject, type SampleColumn, sampleColumns, sampleKey } from './columns.ts';
 import { likelyPaging, type Paging } from './paging.ts';
 import { type SampleRequest, withQuery } from './request.ts';
@@ -73,7 +74,7 @@ export const definitionFor = (name: string, proposal: Proposal): string => {
   return `${[
     "import { definePipeline, secret } from 'lastro';",
     '',
-    `// Proposed from a sample of ${count} records. docs/data/pipelines.md explains every field.`,
+    `// Proposed from a sample of ${plainCount(count, 'record')}. docs/data/pipelines.md explains every field.`,
     'export default definePipeline({',
     `  name: '${name}',`,
     "  about: 'one-line description of the source',",

@@ -325,7 +325,7 @@ describe('IBGE and BrasilAPI', () => {
 
     await writeFile(file, 'uf,dia,nome,desde,ate\nSP,7/9,x,,\n');
     expect((await run(feriadosUf, '2024-06-03T03:00:00Z', own)).windows).toMatchObject([
-      { state: 'failed', error: expect.stringContaining('1 of 1 rows go to quarantine') as string },
+      { state: 'failed', error: expect.stringContaining('1 of 1 row goes to quarantine') as string },
     ]);
     expect(await fixture.rows('silver.feriados_uf', 'uf')).toHaveLength(4);
   });

@@ -6,6 +6,7 @@ import { assertFence } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { appendChanges, type StagedChanges, stageChanges } from '../cdc/change-table.ts';
 import { diffSnapshots, guardSnapshot } from '../cdc/snapshot-diff.ts';
 import { silverHash } from '../definition/code-hash.ts';
@@ -111,7 +112,7 @@ const requireExpected = async (
       const minRecords = expects({ from, to, slice });
       if (found < minRecords) {
         throw new ExpectationError(
-          `${pipeline.name} ${JSON.stringify(slice)} [${from.toISOString()}, ${to.toISOString()}): expected at least ${minRecords} records, ` +
+          `${pipeline.name} ${JSON.stringify(slice)} [${from.toISOString()}, ${to.toISOString()}): expected at least ${plainCount(minRecords, 'record')}, ` +
             `found ${found} in a successful response; the window stays open`,
         );
       }
@@ -383,7 +384,7 @@ const budgetNotices = async (
   if (counts.quarantined === 0) return [];
   const budget = silver.budget ?? { share: 0.05 };
   const maxQuarantined = 'rows' in budget ? budget.rows : Math.floor(budget.share * counts.records);
-  const shown = `${counts.quarantined} of ${counts.records} rows go to quarantine`;
+  const shown = `${counts.quarantined} of ${plainCount(counts.records, 'row goes', 'rows go')} to quarantine`;
   if (counts.quarantined <= maxQuarantined) return [`${shown}; the budget allows ${maxQuarantined}`];
   const [first] = await allRows(
     session.connection,

@@ -1,5 +1,6 @@
 import ipaddr from 'ipaddr.js';
 import { Webhook } from 'standardwebhooks';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Config } from '../config.ts';
 import { connectionFor, connectionsOf } from '../connections/connections.ts';
 import type { WebhookReceiver } from '../connections/definition.ts';
@@ -122,7 +123,7 @@ const openCircuitBreaker = (clock: () => Date) => {
       const now = clock().getTime();
       if (now < found.until)
         throw new Error(
-          `${origin} did not respond ${found.attempts} times in a row; the next attempt is after ${new Date(found.until).toISOString()}`,
+          `${origin} did not respond ${plainCount(found.attempts, 'time')} in a row; the next attempt is after ${new Date(found.until).toISOString()}`,
         );
       // Keep other deliveries paused while this delivery probes the receiver.
       found.until = now + silent.pauseMs;

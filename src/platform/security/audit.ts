@@ -1,6 +1,7 @@
 import { createHash, hash } from 'node:crypto';
 import type { Pool } from 'pg';
 import { canonicalJson } from '../../shared/canonical-json.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { mapSettled } from '../concurrency.ts';
 import { type Db, transaction } from '../postgres/pool.ts';
 import { ObjectExistsError, ObjectNotFoundError, type Store } from '../store/store.ts';
@@ -235,7 +236,8 @@ export const verifyAudit = async ({
     );
     if (seal.previousHash !== previousHash)
       fault('the chain is broken: the seal does not refer to the previous seal');
-    if (rows.length !== seal.records) fault(`expected ${seal.records} rows, found ${rows.length}`);
+    if (rows.length !== seal.records)
+      fault(`expected ${plainCount(seal.records, 'row')}, found ${rows.length}`);
     else if (hashOf(rows, seal.previousHash) !== seal.hash) fault('a row was changed after it was sealed');
     if (publishedError !== undefined) fault(publishedError);
     from = seal.through;

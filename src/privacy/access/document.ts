@@ -2,12 +2,12 @@ import type { Config } from '../../platform/config.ts';
 import { statusWords } from '../../reports/reports.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
 import { cpfsIn } from '../../shared/cpf-mentions.ts';
+import { quantity } from '../../shared/wording/formats.ts';
 import { instrumentKinds, reais } from '../../shared/wording/mandates.ts';
 import type { Section, TableDocument } from '../../signed-pdf/signed-pdf.ts';
 import { activityInPortuguese, dateWords, documentWords } from '../wording.ts';
 import type { SubjectReport } from './answer.ts';
 import { readActions } from './readers.ts';
-import { quantity } from '../../shared/wording/formats.ts';
 
 // The answer as the person receives it. It takes only fields that are the person's own: no free text, file name or
 // name of staff, since each can be somebody else's personal data.

@@ -1,9 +1,9 @@
 import type { Config } from '../../platform/config.ts';
+import { quantity } from '../../shared/wording/formats.ts';
 import type { Section, TableDocument } from '../../signed-pdf/signed-pdf.ts';
 import { activityInPortuguese, dateWords, documentWords } from '../wording.ts';
 import type { KeptRecord, Outcome } from './outcome.ts';
 import type { Receipt } from './receipts.ts';
-import { quantity } from '../../shared/wording/formats.ts';
 
 const erasedWords: Record<keyof Outcome['erased'], string> = {
   orders: 'Ordens de assinatura',

@@ -1,9 +1,9 @@
 import type { Config } from '../../platform/config.ts';
 import { type AreaRetention, deskEvidenceDays } from '../../platform/privacy/retention.ts';
+import { quantity } from '../../shared/wording/formats.ts';
 import type { TableDocument } from '../../signed-pdf/signed-pdf.ts';
 import { activityInPortuguese, dateWords } from '../wording.ts';
 import { type ProcessingRecord, recipientKinds } from './record.ts';
-import { quantity } from '../../shared/wording/formats.ts';
 
 const monthsWords = (months: number): string =>
   months % 12 === 0 ? quantity(months / 12, 'ano') : quantity(months, 'mês', 'meses');

@@ -9,6 +9,7 @@ import { withOpened } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
 import { readCatalogue, treatments } from '../../platform/privacy/catalogue.ts';
 import { readRetention } from '../../platform/privacy/retention.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { withPeriods } from '../wording.ts';
 
 type Deps = { readonly config: Config; readonly db: Pool };
@@ -35,7 +36,7 @@ const columnOf = (column: string, { shown, erase, retain, ground }: PersonalColu
   column,
   shown,
   erase: erase ?? null,
-  retention: retain ? `${retain.days} days after ${retain.from}` : null,
+  retention: retain ? `${plainCount(retain.days, 'day')} after ${retain.from}` : null,
   retain: retain ?? null,
   ground: ground ?? null,
 });

@@ -5,6 +5,7 @@ import { type CliContext, withOpened, write } from '../../platform/cli/context.t
 import { integerOption } from '../../platform/cli/numbers.ts';
 import { table } from '../../platform/cli/table.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Violation } from '../contract.ts';
 import { english } from '../explain/wording-en.ts';
 import { type Forecast, forecast, type LossCause } from '../forecast/forecast.ts';
@@ -51,7 +52,7 @@ export const addForecastCommand = (quorum: Command, context: CliContext): void =
         ? [...found.map((one) => canonicalJson(one)), canonicalJson({ summary })]
         : [
             ...(found.length > 0 ? [table(found.map(rowOf))] : []),
-            `${summary.cases} cases, ${days} days from ${english.instant(from)}: ${summary.lost} lose quorum, ${summary.none} already have none, ${summary.errors} invalid`,
+            `${plainCount(summary.cases, 'case')}, ${plainCount(days, 'day')} from ${english.instant(from)}: ${summary.lost} lose quorum, ${summary.none} already have none, ${summary.errors} invalid`,
           ];
       await write(context.stdout, `${lines.join('\n')}\n`);
       if (summary.errors > 0) process.exitCode = 1;
@@ -101,7 +102,7 @@ const announce = async (context: CliContext, area: string, found: readonly Found
       losses,
     ),
   );
-  notice(`notified ${area} of ${posted} new losses (${losses.length} in total)`);
+  notice(`notified ${area} of ${plainCount(posted, 'new loss', 'new losses')} (${losses.length} in total)`);
 };
 
 /** Sort key: cases without quorum first, then future losses by date, then invalid cases. */

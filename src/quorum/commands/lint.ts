@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { type CliContext, write } from '../../platform/cli/context.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { integerOption } from '../../platform/cli/numbers.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Finding } from '../lint/finding.ts';
 import { lintRules, parseLintSubject } from '../lint/lint.ts';
 import { nameOf, readInstant, readSource, refuseInput } from './source.ts';
@@ -55,5 +56,5 @@ const reportOf = (findings: readonly Finding[], name: string): string => {
     ({ severity, code, pointer, message, remedy }) =>
       `${severity} ${code} ${pointer}\n  ${message}\n  remedy: ${remedy}\n`,
   );
-  return `${lines.join('')}${name}: ${count('error')} errors, ${count('warning')} warnings, ${count('info')} notes\n`;
+  return `${lines.join('')}${name}: ${plainCount(count('error'), 'error')}, ${plainCount(count('warning'), 'warning')}, ${plainCount(count('info'), 'note')}\n`;
 };

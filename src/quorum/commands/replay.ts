@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import type { CliContext } from '../../platform/cli/context.ts';
 import { integerOption } from '../../platform/cli/numbers.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { english } from '../explain/wording-en.ts';
 import { newReplaySummary, parseChange, type ReplayResult, type ReplaySummary } from '../replay/replay.ts';
 import { replay } from '../replay/replay-batches.ts';
@@ -106,7 +107,7 @@ const peopleOf = ({ combinations }: Extract<ReplayResult, { effect: string }>): 
 
 const summaryOf = ({ cases, gained, lost, combinations, errors, transitions }: ReplaySummary): string =>
   [
-    `${cases} cases: ${gained} gain quorum, ${lost} lose it, ${combinations} keep it with different signers, ${errors} could not be decided`,
+    `${plainCount(cases, 'case')}: ${gained} gain quorum, ${lost} lose it, ${combinations} keep it with different signers, ${errors} could not be decided`,
     ...Object.entries(transitions)
       .sort(([, a], [, b]) => b - a)
       .map(([transition, count]) => `  ${transition}: ${count}`),

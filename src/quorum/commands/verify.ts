@@ -13,6 +13,7 @@ import {
 } from '../../platform/security/signing-keys.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { readJsonText } from '../../shared/json-text.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { type Certificate, verifyCertificate } from '../certificate/certificate.ts';
 import { type Verification, verify } from '../certificate/verify.ts';
 import type { OrderVerification } from '../certificate/verify-order.ts';
@@ -154,7 +155,11 @@ const orderReport = ({
     ? [
         `the PDF is unchanged since ${document.signedBy} issued it at ${document.issuedAt}`,
         `verdict ${document.verdict}${document.signingState ? `, ${document.signingState} at that time` : ''}`,
-        ...(document.reviews > 0 ? [`${document.reviews} attached review(s) match the certificates`] : []),
+        ...(document.reviews > 0
+          ? [
+              `${plainCount(document.reviews, 'attached review matches', 'attached reviews match')} the certificates`,
+            ]
+          : []),
       ]
     : ['only the certificates and inputs were checked, not other fields such as names and states'];
   const headline = `${status === 'verified' ? 'VERIFIED' : 'NOT VERIFIED'}: order ${orderKey}`;

@@ -1,3 +1,4 @@
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Rule } from '../contract.ts';
 import { isAbout, isInside } from '../engine/rule-scope.ts';
 import { actOf, describeRange, describeScope, powersOf, scopesOf } from './acts.ts';
@@ -7,7 +8,7 @@ type Band = { index: number; rule: Rule; min: number; max: number };
 
 const scopeList = (scopes: readonly string[]): string => {
   const shown = scopes.slice(0, 3).join('; ');
-  return scopes.length > 3 ? `${shown}; and ${scopes.length - 3} more scopes` : shown;
+  return scopes.length > 3 ? `${shown}; and ${plainCount(scopes.length - 3, 'more scope')}` : shown;
 };
 
 /**

@@ -1,3 +1,4 @@
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Validity } from '../contract.ts';
 import type { Decision } from '../engine/engine.ts';
 import { compareTexts } from '../engine/rule-scope.ts';
@@ -201,7 +202,10 @@ const quorumEnds = ({ instant, what, side, pointer }: Edge, losses: readonly Los
     const reasons = after.reasons.length > 0 ? `: ${after.reasons.join(', ')}` : '';
     return `${describeRange(actClass.range)} (${describeScope(actClass)}) get ${after.verdict}${reasons}`;
   });
-  const more = losses.length > shown.length ? `; and ${losses.length - shown.length} more kinds of acts` : '';
+  const more =
+    losses.length > shown.length
+      ? `; and ${plainCount(losses.length - shown.length, 'more kind')} of acts`
+      : '';
   return {
     severity: 'error',
     code: 'quorum_ends',

@@ -1,3 +1,4 @@
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Alternative, Group, Requirement, Rule } from '../contract.ts';
 import { compareTexts, isInside } from '../engine/rule-scope.ts';
 import type { Finding, LintCode, LintSubject, Severity } from './finding.ts';
@@ -129,7 +130,7 @@ const checkSize = (
       'error',
       'group_too_small',
       `${pointer}/min`,
-      `${name} requires ${min} people of group ${group}, which has ${size} at ${at}`,
+      `${name} requires ${plainCount(min, 'person', 'people')} of group ${group}, which has ${size} at ${at}`,
       `lower the minimum to at most ${size}, or add ${min - size} to group ${group}`,
     );
 };

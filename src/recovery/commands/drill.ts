@@ -6,6 +6,7 @@ import { runUnderLease } from '../../platform/jobs/runs.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { installationKeys } from '../../platform/security/installation-secrets.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { openBackupStore } from '../backup-store.ts';
 import type { Reconcile } from '../contract.ts';
 import { drill } from '../drill.ts';
@@ -65,7 +66,7 @@ const runDrill = async (context: CliContext, options: DrillOptions, reconcile: R
   );
   const { recoverySeconds, lostSeconds, earlier } = drilled;
   const read = ({ rows, tables, lakeTables }: { rows: number; tables: number; lakeTables: number }): string =>
-    `${rows} rows in ${tables} database tables, ${lakeTables} lake tables`;
+    `${plainCount(rows, 'row')} in ${plainCount(tables, 'database table')}, ${plainCount(lakeTables, 'lake table')}`;
   const loss = lostSeconds === 0 ? 'nothing is lost' : `the last ${lostSeconds.toFixed(1)} s are lost`;
   const lines = [
     `Restored to the present in ${recoverySeconds.toFixed(1)} s: ${read(drilled)}; ${loss}.`,

@@ -37,6 +37,7 @@ import { recordAudit } from '../../platform/security/audit.ts';
 import { installationKeys } from '../../platform/security/installation-secrets.ts';
 import { loadErasureReplay } from '../../privacy/privacy.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { ReconcileRequest } from '../contract.ts';
 import { narrowReaders, replayDesk } from './desk.ts';
 import { type Reconciliation, reconciliationText } from './reconciliation.ts';
@@ -174,7 +175,9 @@ const journalProblems = async (
   const hasGap = segments.length > 0 && (await predatesRecentEntries(journal.db, days));
   return [
     ...(hasGap
-      ? [`the journal keeps changes to orders and mandates for ${days} days, and this database is older`]
+      ? [
+          `the journal keeps changes to orders and mandates for ${plainCount(days, 'day')}, and this database is older`,
+        ]
       : []),
     ...(foreign === undefined ? [] : [foreign]),
     ...unreadable.map(unreadableText),

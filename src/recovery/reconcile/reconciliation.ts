@@ -1,6 +1,7 @@
 import type { ArchiveReconciled } from '../../archive/archive.ts';
 import { type Undone, undoneText } from '../../platform/journal/undone.ts';
 import type { ErasuresReplayed } from '../../privacy/privacy.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Reconciled, ReconcileRequest } from '../contract.ts';
 
 /** What `lastro database restored --json` and `lastro restore --json` print under `reconciliation`. */
@@ -31,19 +32,19 @@ export const reconciliationText = (result: Reconciliation, mode: ReconcileReques
   const noted = (count: number, text: string): string[] =>
     count > 0 ? [`             ${count} ${text}`] : [];
   const lines = [
-    `archive      ${archive.orders} orders recovered in ${archive.batches} batches, ${archive.erasures} erasures reapplied`,
+    `archive      ${plainCount(archive.orders, 'order')} recovered in ${plainCount(archive.batches, 'batch', 'batches')}, ${plainCount(archive.erasures, 'erasure')} reapplied`,
     ...noted(archive.reissuedBatches, 'batches got new receipts, because the store had no copy of their own'),
     ...noted(archive.undoneBatches, 'unsigned batches were undone; their orders are still in DynamoDB'),
     ...noted(archive.deletedOrders, 'orders of these batches were deleted or anonymised since'),
     ...noted(archive.putBackOrders, 'orders are marked as put back into DynamoDB'),
-    `erasures     ${erasures.references.length} reapplied${references}, ${erasures.orders} orders of the desk erased`,
+    `erasures     ${erasures.references.length} reapplied${references}, ${plainCount(erasures.orders, 'order')} of the desk erased`,
     ...erasures.keptByMandates.map(
       (reference) =>
         `             ${reference}: a mandate needs the person; if their term has ended, enter that and erase again`,
     ),
-    `legal holds  ${archive.areas} areas updated`,
+    `legal holds  ${plainCount(archive.areas, 'area')} updated`,
     `withdrawals  ${result.withdrawals} reapplied`,
-    `tables       ${tables.readable} readable, with ${tables.rows} rows`,
+    `tables       ${tables.readable} readable, with ${plainCount(tables.rows, 'row')}`,
     ...noted(
       result.undoneTables.length,
       'newer tables were undone; their files are deleted after the recovery window',

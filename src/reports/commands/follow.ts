@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openProgressLine, type ProgressStream } from '../../platform/cli/progress-line.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { counted } from '../../shared/wording/counted.ts';
 import { isEnded, type Report } from '../report.ts';
 import { findReport } from '../requests/requests.ts';
 
@@ -15,7 +16,7 @@ const line = ({ status, progress }: Report): string => {
   const part = expectedRows === 0 ? 1 : Math.min(1, done / expectedRows);
   const filled = Math.round(part * barWidth);
   const bar = `[${'='.repeat(filled)}${' '.repeat(barWidth - filled)}]`;
-  return `${bar} ${done.toLocaleString('en-US')} of ${expectedRows.toLocaleString('en-US')} rows`;
+  return `${bar} ${done.toLocaleString('en-US')} of ${counted(expectedRows, 'row')}`;
 };
 
 /** Shows a report's progress until it finishes or `signal` aborts, and returns its latest state. */

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { isLocalDate, startOfDay } from '../../shared/local-days.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { typedDate } from '../../shared/written/date.ts';
 import type { Coverage } from '../contract.ts';
 import { type CommandDeps, operatorOf, withDeps } from '../dependencies.ts';
@@ -91,13 +92,15 @@ const show = (view: ReportView): string => {
     `  purpose   ${purpose}`,
     ...(rows === null
       ? []
-      : [`  file      ${rows} rows, ${bytes} bytes, SHA-256 ${sha256}, expires ${expiresAt}`]),
+      : [
+          `  file      ${plainCount(rows, 'row')}, ${plainCount(bytes, 'byte')}, SHA-256 ${sha256}, expires ${expiresAt}`,
+        ]),
     ...(coverage === null
       ? []
       : [`  covers    orders created until ${coverage.until}, from ${coverage.sources.join(', ')}`]),
     ...(coverage?.omitted ? [`  omits     ${omittedText(coverage)}`] : []),
     ...(rows === null && progress.expectedRows !== null
-      ? [`  progress  ${progress.rows ?? 0} of ${progress.expectedRows} rows`]
+      ? [`  progress  ${progress.rows ?? 0} of ${plainCount(progress.expectedRows, 'row')}`]
       : []),
     ...(failure === null ? [] : [`  failure   ${failure.reason}: ${failure.message}`]),
   ];
@@ -199,7 +202,7 @@ export const listCommand = async (
   await withDeps(context, { addsJobs: false }, async (deps) => {
     const { items } = await listReports(deps, null, filter);
     const line = ({ reportId, status: state, request, rows, createdAt }: ReportView): string =>
-      `${reportId}  ${state.padEnd(9)}  ${createdAt}  ${request.kind} (${request.format})${rows === null ? '' : `, ${rows} rows`}`;
+      `${reportId}  ${state.padEnd(9)}  ${createdAt}  ${request.kind} (${request.format})${rows === null ? '' : `, ${plainCount(rows, 'row')}`}`;
     await writeOutput(context, json, items, items.map(line).join('\n') || 'No reports.');
   });
 };
@@ -257,6 +260,6 @@ const downloadFile = async (
     return undefined;
   }
   const { bytes } = await writeOut(out, stream, { force, sha256: file.sha256 });
-  context.stderr.write(`${out}: ${bytes} bytes, SHA-256 verified\n`);
+  context.stderr.write(`${out}: ${plainCount(bytes, 'byte')}, SHA-256 verified\n`);
   return { file: out, bytes, sha256: file.sha256 };
 };

@@ -3,13 +3,14 @@ import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { type OutputFile, rowTexts } from '../../platform/io/writers/report-file.ts';
 import { ReportTooLargeError } from '../../platform/io/writers/too-large.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
+import { quantity } from '../../shared/wording/formats.ts';
 import type { Coverage, DocumentNumber, Letterhead } from '../contract.ts';
 import { area, requester } from '../kinds/columns.ts';
 import { statusWords } from '../kinds/words.ts';
 import type { OutputColumn } from '../rendering/query.ts';
 import { jsonInWords } from './json-words.ts';
 import type { PdfHead } from './pages.ts';
-import { quantity } from '../../shared/wording/formats.ts';
 
 /**
  * Maximum rows in a PDF: several hundred pages. Nobody reads more on paper, and a PDF viewer must load all
@@ -39,7 +40,7 @@ export type ReportHead = {
 export const writePdf = async (file: OutputFile, head: ReportHead): Promise<number> => {
   if (file.expectedRows > pdfRowLimit) {
     throw new ReportTooLargeError(
-      `the report has ${file.expectedRows} rows, but the PDF limit is ${pdfRowLimit}; request CSV, which has no limit, or a shorter period`,
+      `the report has ${plainCount(file.expectedRows, 'row')}, but the PDF limit is ${pdfRowLimit}; request CSV, which has no limit, or a shorter period`,
     );
   }
   // Imported lazily: the font and shaping code is large, and only PDF needs it.

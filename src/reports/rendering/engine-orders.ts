@@ -15,6 +15,7 @@ import {
   type Table,
 } from '../../lake/lake.ts';
 import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { ClientCondition } from '../kinds/parameters.ts';
 import type { OrderConditions } from './conditions.ts';
 
@@ -75,7 +76,9 @@ export const stageEngineOrders = async (
     { ...options, expectedRows },
   );
   if (rows !== expectedRows)
-    throw new Error(`the query engine counted ${expectedRows} archived orders but returned ${rows}`);
+    throw new Error(
+      `the query engine counted ${plainCount(expectedRows, 'archived order')} but returned ${rows}`,
+    );
   const columns = schema.fields.map((field) => {
     const value = chosen.includes(field) ? fromText(field) : `CAST(NULL AS ${duckType(field.type)})`;
     return `${value} AS ${quoteName(field.name)}`;
@@ -97,7 +100,7 @@ const countRows = async (
   const rows = (await Array.fromAsync(engine.query(sql, options))).flatMap((batch) => batch.rows);
   const count = rows[0]?.[0];
   if (rows.length !== 1 || typeof count !== 'number')
-    throw new Error(`expected one count from the engine, found ${rows.length} rows`);
+    throw new Error(`expected one count from the engine, found ${plainCount(rows.length, 'row')}`);
   return count;
 };
 

@@ -2,6 +2,7 @@ import type { DuckDBConnection } from '@duckdb/node-api';
 import { allRows, quoteText } from '../../platform/duckdb/session.ts';
 import { ReportTooLargeError } from '../../platform/io/writers/too-large.ts';
 import { jsonPointer } from '../../shared/json-pointer.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 
 /** A flattened JSON member: its column name, its PDF heading and its JSON pointer. */
 export type FlatColumn = { readonly name: string; readonly title: string; readonly pointer: string };
@@ -26,7 +27,7 @@ export const flatColumns = async (
   const paths = leaves(structure, []);
   if (paths.length > maxColumns) {
     throw new ReportTooLargeError(
-      `the JSON in ${column} has ${paths.length} distinct fields, but a flattened report allows at most ${maxColumns}; set options.json = "kept", or request fewer orders`,
+      `the JSON in ${column} has ${plainCount(paths.length, 'distinct field')}, but a flattened report allows at most ${maxColumns}; set options.json = "kept", or request fewer orders`,
     );
   }
   const taken = new Set<string>();

@@ -13,6 +13,7 @@ import { writeXlsx } from '../../platform/io/writers/xlsx.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
 import { codeOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type {
   ParameterName,
   ProduceDeps,
@@ -126,7 +127,7 @@ export const produceReport = async (
     signal.throwIfAborted();
     if (written.rows !== expectedRows)
       throw new ExpectedError(
-        `counted ${expectedRows} rows but wrote ${written.rows}; the file was deleted. Request the report again`,
+        `counted ${plainCount(expectedRows, 'row')} but wrote ${written.rows}; the file was deleted. Request the report again`,
         1,
       );
     const path = join(folder, `${kind.name}.${request.format}`);

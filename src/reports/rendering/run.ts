@@ -12,6 +12,7 @@ import type { Log } from '../../platform/log.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { maskText } from '../../shared/mask.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { ProducedReport, ReportMaker, ReportViewer } from '../contract.ts';
 import { ReportDeniedError, ReportQueryError } from '../errors.ts';
 import {
@@ -148,7 +149,7 @@ const makeReport = async (deps: RunDeps, report: Report, run: LeasedRun): Promis
     );
     run.signal.throwIfAborted();
     run.progress({ done: produced.rows, total: produced.expectedRows, unit: 'rows' });
-    run.note(`generated: ${produced.rows} rows, ${produced.bytes} bytes`);
+    run.note(`generated: ${plainCount(produced.rows, 'row')}, ${plainCount(produced.bytes, 'byte')}`);
     await deps.reached?.('report-produced');
     const file = await upload(deps, report, produced, run.signal);
     run.note(`stored as ${file.key}`);
@@ -211,7 +212,7 @@ const upload = async (
   signal: AbortSignal,
 ): Promise<ReportFile> => {
   if (produced.rows !== produced.expectedRows)
-    throw new Error(`counted ${produced.expectedRows} rows, but the file has ${produced.rows}`);
+    throw new Error(`counted ${plainCount(produced.expectedRows, 'row')}, but the file has ${produced.rows}`);
   const key = fileKey(report.id, report.execution, report.request.format);
   const hash = createHash('sha256');
   const hashed = async function* (): AsyncGenerator<Uint8Array> {
@@ -225,7 +226,7 @@ const upload = async (
   if (size !== produced.bytes || sha256 !== produced.sha256) {
     await store.remove(key);
     throw new Error(
-      `the file changed between writing and storing: expected ${produced.bytes} bytes ${produced.sha256}, found ${size} bytes ${sha256}`,
+      `the file changed between writing and storing: expected ${produced.bytes} bytes ${produced.sha256}, found ${plainCount(size, 'byte')} ${sha256}`,
     );
   }
   const { rows, contentType, snapshotId, coverage, reads } = produced;

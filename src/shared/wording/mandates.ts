@@ -1,5 +1,5 @@
-import { pluralRole } from './roles.ts';
 import { dayWords, money } from './formats.ts';
+import { pluralRole } from './roles.ts';
 
 /** The Portuguese phrases about signing powers that the portal, statements and explanations share. */
 

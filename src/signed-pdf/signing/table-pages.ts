@@ -1,5 +1,5 @@
 import { buffer } from 'node:stream/consumers';
-import { newDocument, colours, openSheet, type Sheet } from '../../platform/io/writers/pdf-sheet.ts';
+import { colours, newDocument, openSheet, type Sheet } from '../../platform/io/writers/pdf-sheet.ts';
 import { signaturePlaceholder } from './placeholder.ts';
 
 /** A table under a heading. Column widths are fractions of the page's width. */

@@ -1,11 +1,11 @@
 import { Link } from '@tanstack/react-router';
 import type { MandateChange } from '../../../../src/client/openapi.ts';
+import { money } from '../../../../src/shared/wording/formats.ts';
 import { count, counted } from '../../format.ts';
 import { Notice } from '../../parts/notice.tsx';
 import { Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
-import { money } from '../../../../src/shared/wording/formats.ts';
 
 type Named = { orderKey: string; requester: string | null; contractId: string | null };
 

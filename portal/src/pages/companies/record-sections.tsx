@@ -1,6 +1,7 @@
 import { Button } from '@mantine/core';
 import { useState } from 'react';
 import type { CompanyMandate } from '../../../../src/client/openapi.ts';
+import { money } from '../../../../src/shared/wording/formats.ts';
 import type { Names } from '../../../../src/shared/wording/mandates.ts';
 import { date } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
@@ -9,7 +10,6 @@ import { Section } from '../../parts/section.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { EntryLines } from './entry-state.tsx';
 import { approvalWords } from './words/entries.ts';
-import { money } from '../../../../src/shared/wording/formats.ts';
 
 type Props = { view: CompanyMandate; names: Names };
 

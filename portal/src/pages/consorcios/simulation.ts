@@ -3,9 +3,9 @@ import type {
   ConsorcioSimulation,
   NewConsorcioSimulation,
 } from '../../../../src/client/openapi.ts';
+import { money } from '../../../../src/shared/wording/formats.ts';
 import type { Violation } from '../../api/problem.ts';
 import { centsOf } from '../../format.ts';
-import { money } from '../../../../src/shared/wording/formats.ts';
 
 export type ConsorcioPlan = ConsorcioPlans['items'][number];
 

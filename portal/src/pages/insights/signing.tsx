@@ -1,11 +1,11 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import type { SigningInsight } from '../../../../src/client/openapi.ts';
+import { money } from '../../../../src/shared/wording/formats.ts';
 import { count, counted, day } from '../../format.ts';
 import { Section } from '../../parts/section.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { duration, growth, roundMoney } from './period.ts';
-import { money } from '../../../../src/shared/wording/formats.ts';
 
 export const Figure = ({ name, value, about }: { name: string; value: string; about: ReactNode }) => (
   <div>

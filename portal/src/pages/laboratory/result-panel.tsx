@@ -1,11 +1,11 @@
 import { UnstyledButton } from '@mantine/core';
 import type { Presentation } from '../../../../src/client/openapi.ts';
+import { money } from '../../../../src/shared/wording/formats.ts';
 import { Panel } from '../../parts/page.tsx';
 import { Section } from '../../parts/section.tsx';
 import { StateWord, Verdict } from '../../parts/state.tsx';
 import { together } from '../../words/decision.ts';
 import { type Decision, type LabCase, nameIn, repaired, stepWords } from './case.ts';
-import { money } from '../../../../src/shared/wording/formats.ts';
 
 /** Maximum number of signer combinations listed. The heading gives the total. */
 const maxNamed = 8;

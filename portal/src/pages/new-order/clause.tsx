@@ -1,6 +1,7 @@
 import { Checkbox } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import type { QuorumRules, QuorumTemplate } from '../../../../src/client/openapi.ts';
+import { money } from '../../../../src/shared/wording/formats.ts';
 import type { ApiProblem } from '../../api/problem.ts';
 import { document } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
@@ -20,7 +21,6 @@ import {
   representativesOf,
   rulesRequest,
 } from './form.ts';
-import { money } from '../../../../src/shared/wording/formats.ts';
 
 /**
  * Loads the clause templates that an order can declare, and the rules that the API generates from the

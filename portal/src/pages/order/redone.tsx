@@ -1,11 +1,11 @@
 import { Link } from '@tanstack/react-router';
 import type { Order, OrderSummary } from '../../../../src/client/openapi.ts';
+import { money } from '../../../../src/shared/wording/formats.ts';
 import { instantInWords } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Notice } from '../../parts/notice.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { orderState } from '../../words/order-state.ts';
-import { money } from '../../../../src/shared/wording/formats.ts';
 
 /** Whether the order has ended without signatures, so that its contract needs a new order. */
 const isUnsignable = ({ hold, presentation }: Order): boolean =>

@@ -1,4 +1,5 @@
 import { Link } from '@tanstack/react-router';
+import { money } from '../../../../src/shared/wording/formats.ts';
 import { counted } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Panel } from '../../parts/page.tsx';
@@ -8,7 +9,6 @@ import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { together } from '../../words/decision.ts';
-import { money } from '../../../../src/shared/wording/formats.ts';
 
 /** Lists the areas that come from a partner system, which cannot be edited here. */
 export const PartnerAreas = ({

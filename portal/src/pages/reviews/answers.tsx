@@ -1,5 +1,6 @@
 import { Button } from '@mantine/core';
 import type { Order } from '../../../../src/client/openapi.ts';
+import { money } from '../../../../src/shared/wording/formats.ts';
 import type { ResponseOf } from '../../api/client.ts';
 import { centsOf } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
@@ -30,7 +31,6 @@ import {
   type ReviewState,
   reviewBody,
 } from './review-form.ts';
-import { money } from '../../../../src/shared/wording/formats.ts';
 
 type Asked = ResponseOf<'GET /v1/orders/{orderKey}/review'>;
 

@@ -2,6 +2,7 @@ import { Button } from '@mantine/core';
 import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import type { ReviewCeiling } from '../../../../src/client/openapi.ts';
+import { money } from '../../../../src/shared/wording/formats.ts';
 import { date, document, isoDay } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
@@ -9,7 +10,6 @@ import { Confirm } from '../../parts/confirm.tsx';
 import { Facts, Section } from '../../parts/section.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { groupName } from '../../words/decision.ts';
-import { money } from '../../../../src/shared/wording/formats.ts';
 
 const outcomeWords: Readonly<Record<string, string>> = {
   applies: 'aplica-se',

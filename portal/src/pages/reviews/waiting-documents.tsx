@@ -1,9 +1,9 @@
 import { Link } from '@tanstack/react-router';
+import { money } from '../../../../src/shared/wording/formats.ts';
 import type { ResponseOf } from '../../api/client.ts';
 import { useAreaNames } from '../../parts/names.ts';
 import { Section } from '../../parts/section.tsx';
 import { partyName } from '../../words/words.ts';
-import { money } from '../../../../src/shared/wording/formats.ts';
 
 const stepWords = { acceptance: 'Falta aceitar', confirmation: 'Falta confirmar' };
 

@@ -1,6 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import type { MandateChangeSummary, OrderSummary } from '../../../../src/client/openapi.ts';
+import { money } from '../../../../src/shared/wording/formats.ts';
 import type { Query } from '../../api/client.ts';
 import type { ApiProblem } from '../../api/problem.ts';
 import { date, document, instantAfterVerb, isoDay, startOfDay } from '../../format.ts';
@@ -13,7 +14,6 @@ import { CompanyLink, useIsClient } from '../companies/links.tsx';
 import { flowState, problemSentences } from '../flows/flow-words.ts';
 import { FlowLink, useFlows } from '../flows/links.tsx';
 import { type OrderSearch, orderQuery } from '../orders/order-query.ts';
-import { money } from '../../../../src/shared/wording/formats.ts';
 
 export type Task = { key: string; link: ReactNode; about: string; state: State; action?: ReactNode };
 

@@ -1,5 +1,6 @@
 import { Button } from '@mantine/core';
 import { Link } from '@tanstack/react-router';
+import { money } from '../../../../src/shared/wording/formats.ts';
 import { instantAfterVerb } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
@@ -10,7 +11,6 @@ import { partyName } from '../../words/words.ts';
 import { useIsClient } from '../companies/links.tsx';
 import { changeLink, joined, type Task, type TaskList } from './tasks.tsx';
 import { FormAddress } from './unsent.tsx';
-import { money } from '../../../../src/shared/wording/formats.ts';
 
 const RowAction = ({ label, run }: { label: string; run: () => Promise<unknown> }) => {
   const action = useChange(async () => void (await run()));

@@ -3,6 +3,7 @@
 import { ExpectedError } from '../../../platform/cli/errors.ts';
 import { columnNames } from '../../../platform/columns/names.ts';
 import { quoteName } from '../../../platform/duckdb/session.ts';
+import { plainCount } from '../../../shared/wording/counted.ts';
 import { type CommitDeps, commit } from '../../commit.ts';
 import type { QueryOptions } from '../../engines/engine.ts';
 import type { Guard } from '../../engines/guard.ts';
@@ -129,7 +130,7 @@ export const saveResult = async (
   if (readers) await claimTable(lake, await loadTable(lake, into), { owner, readers, adopts: () => false });
 
   return [
-    `Saved ${result.rows} ${result.rows === 1 ? 'row' : 'rows'} into ${into} (${names.join(', ')}).`,
+    `Saved ${plainCount(result.rows, 'row')} into ${into} (${names.join(', ')}).`,
     ...(closed ? [`It is closed over the API, because ${closed}.`] : []),
     ...(personal.size > 0 && !closed
       ? [`Personal, as in its sources: ${[...personal.keys()].join(', ')}.`]

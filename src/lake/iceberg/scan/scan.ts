@@ -1,4 +1,5 @@
 import { quoteName, quoteText } from '../../../platform/duckdb/session.ts';
+import { sumOf } from '../../../shared/sum.ts';
 import { indexDeletes, positionFields } from '../deletes.ts';
 import { liveFiles } from '../live-files.ts';
 import type { LiveFile } from '../manifests/data-file.ts';
@@ -18,7 +19,6 @@ import { childrenOf, type Field, fieldsById, type Schema } from '../schema/schem
 import type { Lake, Table } from '../table.ts';
 import { bindPredicate, type Predicate } from './predicate.ts';
 import { fileMayMatch, manifestMayMatch } from './pruning.ts';
-import { sumOf } from '../../../shared/sum.ts';
 
 export type ScanOptions = {
   /** Time travel: this snapshot, or the one that was current at `at`, with its schema. Default: the current state. */
@@ -91,7 +91,11 @@ export const planFiles = async (
     files: data
       .filter((file) => fileMayMatch(file, specColumns(metadata, file.specId), conditions))
       .map((file) => ({ file, deletes: deletesOf(file) })),
-    total: { files: data.length, bytes: sumOf(data, (file) => file.bytes), records: sumOf(data, (file) => file.records) },
+    total: {
+      files: data.length,
+      bytes: sumOf(data, (file) => file.bytes),
+      records: sumOf(data, (file) => file.records),
+    },
   };
 };
 

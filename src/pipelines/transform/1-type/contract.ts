@@ -2,6 +2,7 @@ import { Ajv } from 'ajv';
 import { z } from 'zod';
 import { type JsonKind, plainNumber } from '../../../platform/columns/json.ts';
 import { ruleReader } from '../../../platform/columns/read.ts';
+import { plainCount } from '../../../shared/wording/counted.ts';
 import { silverRule } from '../../definition/column-rules.ts';
 import type { ContractMode, Pipeline, RecordSchema, SilverColumn } from '../../definition/declaration.ts';
 import { formatInstant } from '../../definition/url-template.ts';
@@ -284,7 +285,7 @@ export class Contract {
     this.#fault(
       null,
       'campos_demais',
-      `${left} fields exceed the limit of ${maxNewColumns} new columns`,
+      `${plainCount(left, 'field exceeds', 'fields exceed')} the limit of ${maxNewColumns} new columns`,
       'valor',
     );
   }

@@ -1,6 +1,7 @@
 import { INTEGER, TIMESTAMPTZ, timestampTZValue, VARCHAR } from '@duckdb/node-api';
 import { duckType } from '../../../lake/lake.ts';
 import { type DuckSession, quoteName, quoteText } from '../../../platform/duckdb/session.ts';
+import { plainCount } from '../../../shared/wording/counted.ts';
 import type { Pipeline } from '../../definition/declaration.ts';
 import { ContractError } from '../../errors.ts';
 import type { IndexedCapture } from '../../extract/capture-sets.ts';
@@ -258,7 +259,7 @@ const noticesOf = (
       .map((field) => `new field ${JSON.stringify(field)}: added as a text column`),
     ...(tooMany > 0
       ? [
-          `${tooMany} more fields were quarantined: a table accepts at most ${maxNewColumns} undeclared fields`,
+          `${plainCount(tooMany, 'more field was', 'more fields were')} quarantined: a table accepts at most ${maxNewColumns} undeclared fields`,
         ]
       : []),
   ];

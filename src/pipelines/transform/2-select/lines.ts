@@ -1,6 +1,7 @@
 import { currentSchema, duckType, findTable, type PrimitiveType } from '../../../lake/lake.ts';
 import { ExpectedError } from '../../../platform/cli/errors.ts';
 import { type DuckSession, quoteName } from '../../../platform/duckdb/session.ts';
+import { plainCount } from '../../../shared/wording/counted.ts';
 import { type Pipeline, reservedColumns } from '../../definition/declaration.ts';
 import { type CaptureSet, capturesOf, type IndexedCapture } from '../../extract/capture-sets.ts';
 import { fieldsOf } from '../1-type/new-columns.ts';
@@ -94,7 +95,7 @@ export const readLines = async (
   }
   const emptying = await stageEmptied(session, pipeline, found);
   if (!emptying) return found;
-  const notice = `the source was truncated ${emptying.times} times: its earlier rows were removed`;
+  const notice = `the source was truncated ${plainCount(emptying.times, 'time')}: its earlier rows were removed`;
   return { ...found, emptied: emptying.emptied, notices: [...found.notices, notice] };
 };
 

@@ -41,7 +41,15 @@ const visible = (text: string): string =>
   );
 
 /** Starts an A4 document in Portuguese, tagged for screen readers, for `openSheet` to lay out. */
-export const newDocument = ({ title, bank, at }: { title: string; bank: string; at: Date }): PDFKit.PDFDocument =>
+export const newDocument = ({
+  title,
+  bank,
+  at,
+}: {
+  title: string;
+  bank: string;
+  at: Date;
+}): PDFKit.PDFDocument =>
   new PDFDocument({
     size: 'A4',
     margins,

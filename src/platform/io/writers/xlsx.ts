@@ -2,6 +2,7 @@ import { createWriteStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import yazl from 'yazl';
+import { plainCount } from '../../../shared/wording/counted.ts';
 import { allRows, quoteName, quoteText } from '../../duckdb/session.ts';
 import { type OutputColumn, type OutputFile, rowTexts } from './report-file.ts';
 import { ReportTooLargeError } from './too-large.ts';
@@ -29,7 +30,7 @@ export const writeWorkbook = async (
   const expectedRows = Math.max(...sheets.map(({ file }) => file.expectedRows));
   if (expectedRows > xlsxRowLimit) {
     throw new ReportTooLargeError(
-      `the report has ${expectedRows} rows, but the XLSX limit is ${xlsxRowLimit}; request CSV, which has no limit, or a shorter period`,
+      `the report has ${plainCount(expectedRows, 'row')}, but the XLSX limit is ${xlsxRowLimit}; request CSV, which has no limit, or a shorter period`,
     );
   }
 

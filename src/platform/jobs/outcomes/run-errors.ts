@@ -16,7 +16,7 @@ export const briefCause = (error: string): string => {
   const cause = line
     .replace(/(?<=:\/\/)[^\s/]*@/g, '')
     .replace(/\?\S+/g, '?…')
-    .replace(/\b(found|campo_novo,) (?!no |nothing\b|\d+ rows\b|a row: \{).*/, '$1 …')
+    .replace(/\b(found|campo_novo,) (?!no |nothing\b|\d+ rows?\b|a row: \{).*/, '$1 …')
     .replace(/\{.*\}|\[".*\]/, '…')
     .replace(/"(?:[^"\\]|\\.)*(?:"|$)|(?<!\w)'.*?(?:'(?!\p{L})|$)/gu, '"…"')
     .replace(/(?:[{<]|\["|=\().*/, '…');
