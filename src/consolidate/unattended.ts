@@ -3,6 +3,7 @@ import { incidentOf } from '../platform/jobs/run-kinds.ts';
 import { failedEnd, runOrigin } from '../platform/jobs/runs.ts';
 import { LeaseHeldError } from '../platform/ledger/leases.ts';
 import { messageOf } from '../shared/errors.ts';
+import { plainCount } from '../shared/wording/counted.ts';
 import {
   type ConsolidateDeps,
   type Consolidated,
@@ -60,8 +61,14 @@ const deliverAndReport = async (
 ): Promise<void> => {
   try {
     const { dead, pending, error } = await deliver();
-    if (error !== undefined) notice(`${pending} feedback messages are waiting for Kafka: ${error}`);
-    else if (dead > 0) notice(`${dead} feedback messages are invalid and were sent to the dead-letter topic`);
+    if (error !== undefined)
+      notice(
+        `${plainCount(pending, 'feedback message is', 'feedback messages are')} waiting for Kafka: ${error}`,
+      );
+    else if (dead > 0)
+      notice(
+        `${plainCount(dead, 'feedback message is invalid and was', 'feedback messages are invalid and were')} sent to the dead-letter topic`,
+      );
   } catch (error) {
     notice(messageOf(error));
   }

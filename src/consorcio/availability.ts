@@ -40,7 +40,7 @@ export const availability = (plans: readonly Plan[], criteria: PlanCriteria): st
   return [
     offers.length > 0 ? ` Available in ${place}: ${offersText(offers)}.` : '',
     inTerm.length > 0 && inTerm.length < offers.length
-      ? ` Within ${plainCount(prazo, 'month')}: ${offersText(inTerm)}.`
+      ? ` Within ${plainCount(Number(prazo), 'month')}: ${offersText(inTerm)}.`
       : '',
     ` Try another amount, term or segment. On sale: ${segments.join(', ')}.`,
   ].join('');

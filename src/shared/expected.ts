@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import { plainCount } from './wording/counted.ts';
 
 const nouns: Readonly<Record<string, string>> = {
   string: 'a string',
@@ -17,7 +18,11 @@ const formats: Readonly<Record<string, string>> = {
   datetime: 'an RFC 3339 instant',
 };
 
-const units: Readonly<Record<string, string>> = { string: ' characters', array: ' entries' };
+/** A bound with the unit of what it bounds: `1 entry`, `40 characters`. */
+const boundText = (bound: number | bigint, origin: string): string => {
+  if (origin === 'string') return plainCount(bound, 'character');
+  return origin === 'array' ? plainCount(bound, 'entry', 'entries') : `${bound}`;
+};
 
 /**
  * Describes what a Zod schema expected, to follow "expected" in a message. Used if the schema has no message
@@ -36,9 +41,9 @@ export const expectedBy = (issue: z.core.$ZodRawIssue): string => {
     case 'invalid_format':
       return formats[issue.format] ?? 'another form';
     case 'too_small':
-      return `at least ${issue.minimum}${units[issue.origin] ?? ''}`;
+      return `at least ${boundText(issue.minimum, issue.origin)}`;
     case 'too_big':
-      return `at most ${issue.maximum}${units[issue.origin] ?? ''}`;
+      return `at most ${boundText(issue.maximum, issue.origin)}`;
     default:
       return 'another value';
   }

@@ -17,6 +17,10 @@ const reworded: Record<string, string> = {
     'database backups and older snapshots of the lake keep the person until they expire; see docs/desk/erasure.md',
 };
 
+/** Releases up to 0.5.0 printed a plural after every count. */
+const withSingulars = (line: string): string =>
+  line.replace(/(?<![\d.,])1 (base backup|call|file|row|table)s\b/g, '1 $1');
+
 const git = (...args: string[]): Buffer => execFileSync('git', args, { cwd: checkout, maxBuffer: 64 << 20 });
 
 /** The tutorial runs whole, and of a guide the first example. */
@@ -68,7 +72,7 @@ describe.each(versions)('the manual of %s', (version) => {
       });
       const wanted = examples.map(({ script, expected }) => ({
         script,
-        expected: expected.map((line) => reworded[line] ?? line),
+        expected: expected.map((line) => reworded[line] ?? withSingulars(line)),
       }));
 
       await (basename(page) === basename(tutorial) ? expectToRun : expectToRunBesideUp)(place, wanted);

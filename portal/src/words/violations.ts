@@ -1,3 +1,4 @@
+import { quantity } from '../../../src/shared/wording/formats.ts';
 import { type Patterns, translated } from './words.ts';
 
 /** Portuguese translations of the API's validation messages, by pattern. */
@@ -150,8 +151,11 @@ const patterns: Patterns = [
   [/^expected at least (?:minAmount|minGuarantors)/, () => 'O máximo não pode ser menor que o mínimo.'],
   [/^expected the CPF of the spouse/, () => 'Informe o CPF do cônjuge.'],
   [/^expected text without/, () => 'O texto tem caracteres que não podem ser gravados.'],
-  [/^expected at least (\d+) entries/, (least) => `Inclua pelo menos ${least}.`],
-  [/^expected at least (\d+) characters/, (least) => `Escreva pelo menos ${least} caracteres.`],
+  [/^expected at least (\d+) entr(?:y|ies)/, (least) => `Inclua pelo menos ${least}.`],
+  [
+    /^expected at least (\d+) characters?/,
+    (least) => `Escreva pelo menos ${quantity(Number(least), 'caractere')}.`,
+  ],
   [/^expected at most (\d+) characters/, (most) => `Escreva no máximo ${most} caracteres.`],
   [/found nothing$|^expected 1 to 64 letters/, () => 'Preencha este campo.'],
   [/^expected at least (\d+)(?:,|$)/, (least) => `O mínimo é ${least}.`],

@@ -4,6 +4,7 @@ import { automatic, isStartedByCommand } from '../../platform/jobs/retry-policy.
 import type { RetryRun } from '../../platform/jobs/run-kinds.ts';
 import { listRuns } from '../../platform/jobs/runs.ts';
 import { isPublicAddress } from '../../platform/messaging/webhooks.ts';
+import { nounFor, plainCount } from '../../shared/wording/counted.ts';
 import type { Labels } from '../promql/values.ts';
 import type { Services } from './ecs.ts';
 
@@ -43,7 +44,10 @@ export const openActions = ({ db, jobs, retries, services }: Deps): Actions => (
   scale: { targetOf: ({ service }) => service, run: (service) => onAws(services).scale(service) },
   redrive: {
     targetOf: ({ queue }) => queue?.replace(/_dead$/, ''),
-    run: async (queue) => `${await jobs.redrive(queue, 'repeatable')} dead jobs of ${queue} were requeued`,
+    run: async (queue) => {
+      const count = await jobs.redrive(queue, 'repeatable');
+      return `${plainCount(count, 'dead job')} of ${queue} ${nounFor(count, 'was', 'were')} requeued`;
+    },
   },
   retry: {
     targetOf: ({ kind, subject }) => (kind && subject ? `${kind} ${subject}` : undefined),

@@ -116,7 +116,7 @@ it('retries and redrives a scheduled job only until its subject has a newer run'
   await work();
   await run('late', script, 'done');
 
-  expect(await actions.redrive.run('copy')).toBe('1 dead jobs of copy were requeued');
+  expect(await actions.redrive.run('copy')).toBe('1 dead job of copy was requeued');
   await expect.poll(() => history('never')).toEqual(Array(3).fill('schedule failed'));
   expect(await history('early')).toEqual(['schedule failed', 'terminal done']);
   expect(await history('late')).toEqual(['schedule failed', 'schedule failed', 'terminal done']);

@@ -1,4 +1,5 @@
 import { type Journal, subjectHasher, subjectHashes } from '../../platform/journal/journal.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { readDocument } from '../../shared/written/document.ts';
 import type { OrderRow } from '../table/row-codec.ts';
 import type { Subject } from './find-subject.ts';
@@ -50,7 +51,7 @@ export const openReturns = async (journal: Journal, notice: (message: string) =>
   const warn = (): void => {
     for (const [reference, ids] of returned)
       notice(
-        `warning: ${ids.length} due orders may bring back what request ${reference} erased: ${ids.slice(0, maxNamed).join(', ')}${ids.length > maxNamed ? ', …' : ''}. Once they are archived, repeat \`lastro erase CPF --reference ${reference}\`, or that request's \`lastro archive erase\``,
+        `warning: ${plainCount(ids.length, 'due order')} may bring back what request ${reference} erased: ${ids.slice(0, maxNamed).join(', ')}${ids.length > maxNamed ? ', …' : ''}. Once they are archived, repeat \`lastro erase CPF --reference ${reference}\`, or that request's \`lastro archive erase\``,
       );
     returned.clear();
   };

@@ -119,7 +119,8 @@ const showLedger = async (
   await writers[json ? 'json' : 'table'](batches(), (text) => write(context.stdout, text));
   if (found > limit) await write(context.stderr, `(showing the first ${limit}; use --limit for more)\n`);
   if (found === 0 && !json) await write(context.stderr, '(no intervals)\n');
-  if (check && bad > 0) throw new ExpectedError(`${plainCount(bad, 'window')} failed or are missing`, 1);
+  if (check && bad > 0)
+    throw new ExpectedError(`${plainCount(bad, 'window failed or is', 'windows failed or are')} missing`, 1);
 };
 
 /**

@@ -1,3 +1,4 @@
+import { plainCount } from '../../shared/wording/counted.ts';
 import { draftColumn } from '../plan/columns.ts';
 import { differs, type Finding } from '../plan/finding.ts';
 import { nameOf } from '../plan/model.ts';
@@ -138,7 +139,7 @@ const queriesOf = (
 const shown = (rows: string[] | Error, others: string[] | Error): string => {
   if (rows instanceof Error) return 'an error';
   const row = rows.find((each) => others instanceof Error || !others.includes(each));
-  return `${rows.length} rows${row === undefined ? '' : `, such as ${row.slice(0, 200)},`}`;
+  return `${plainCount(rows.length, 'row')}${row === undefined ? '' : `, such as ${row.slice(0, 200)},`}`;
 };
 
 /**

@@ -1,6 +1,7 @@
 import type { CliContext } from '../../platform/cli/context.ts';
 import { openProgressLine } from '../../platform/cli/progress-line.ts';
 import type { Progress } from '../../platform/jobs/runs.ts';
+import { nounFor } from '../../shared/wording/counted.ts';
 
 const clockText = (seconds: number): string =>
   seconds < 100
@@ -18,7 +19,7 @@ export const openRowProgress = (stream: CliContext['stderr']) => {
     line.show(() => {
       const rate = done / ((performance.now() - began) / 1_000);
       const left = total === undefined ? '' : `, about ${clockText((total - done) / rate)} left`;
-      return `${done}${total === undefined ? '' : ` of ${total}`} rows, ${Math.round(rate)} rows/s${left}`;
+      return `${done}${total === undefined ? '' : ` of ${total}`} ${nounFor(total ?? done, 'row')}, ${Math.round(rate)} rows/s${left}`;
     });
   return {
     show,

@@ -12,6 +12,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { runUnderLease } from '../../platform/jobs/runs.ts';
 import { personIdSql } from '../../platform/privacy/person-ids.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { maxReasons, minReasonPoints } from '../decisions/reasons.ts';
 import { referralSql } from '../decisions/referral.ts';
 import { addFeatures, lacksKey } from '../features/add-features.ts';
@@ -274,7 +275,7 @@ const gatherRows = async (
   );
   if (Number(keys?.['repetidas']) > 0)
     throw new ExpectedError(
-      `--key: ${key} is null or repeated in ${keys?.['repetidas']} rows. Name a unique column.`,
+      `--key: ${key} is null or repeated in ${plainCount(Number(keys?.['repetidas']), 'row')}. Name a unique column.`,
     );
 };
 

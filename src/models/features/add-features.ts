@@ -1,5 +1,6 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import {
   columnsOf,
   type Query,
@@ -69,7 +70,7 @@ const requireMostKeys = async ({ session }: QueryDeps, customer: string, keyType
   );
   if (Number(row?.['invalidas']) <= maxInvalidShare * Number(row?.['linhas'])) return;
   throw new ExpectedError(
-    `applications: ${customer} is empty or is no valid ${keyType} in ${row?.['invalidas']} of ${row?.['linhas']} rows, such as proposta_id ${row?.['exemplo']}. ` +
+    `applications: ${customer} is empty or is no valid ${keyType} in ${row?.['invalidas']} of ${plainCount(Number(row?.['linhas']), 'row')}, such as proposta_id ${row?.['exemplo']}. ` +
       'Correct them, exclude them by another column, or change `keyType`.',
     1,
   );

@@ -218,7 +218,11 @@ const showTables = ({ tables, hold, holdError }: PipelineStatus): string[] => {
   return [
     ...stale.slice(0, staleShown).map((each) => `  STALE: ${formatAge(each)}`),
     ...(stale.length > staleShown ? [`  … and ${stale.length - staleShown} more`] : []),
-    ...(fresh > 0 ? [`  ${plainCount(fresh, 'table')} or groups meet their freshness targets`] : []),
+    ...(fresh > 0
+      ? [
+          `  ${plainCount(fresh, 'table or group meets its freshness target', 'tables or groups meet their freshness targets')}`,
+        ]
+      : []),
     ...(hold === null
       ? []
       : [`  ${isRetentionCritical(hold) ? 'OVER LIMIT: ' : ''}${formatRetention(hold)}`]),

@@ -22,7 +22,7 @@ it('reports all schema violations at once, each with a message that says what wa
     '/rate expected a number',
     '/kind expected "a" or "b"',
     '/mail expected an e-mail address',
-    '/list expected at most 1 entries',
+    '/list expected at most 1 entry',
     '/own expected a string, found nothing',
     '/more unknown field',
   ]);

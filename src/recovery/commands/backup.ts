@@ -5,6 +5,7 @@ import type { Config } from '../../platform/config.ts';
 import { findEmbeddedPostgres } from '../../platform/postgres/embedded.ts';
 import { openPool } from '../../platform/postgres/pool.ts';
 import { configuredStoreUrl } from '../../platform/store/configured-store.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { runBackup } from '../backup.ts';
 import { openBackupStore } from '../backup-store.ts';
 import { listBaseBackups } from '../base-backup.ts';
@@ -142,7 +143,7 @@ const verdictText = ({
 }: BackupVerdict): string =>
   [
     ...timelines.map(timelineText),
-    `Read ${backups} base backups and ${segments} WAL segments of timeline ${timeline}.`,
+    `Read ${plainCount(backups, 'base backup')} and ${plainCount(segments, 'WAL segment')} of timeline ${timeline}.`,
     ...restorable.map(({ from, to }) => `Restorable from ${from.toISOString()} to ${to.toISOString()}.`),
     ...problems.map((problem) => `Problem: ${problem}`),
     intact ? 'The backups are intact.' : 'The backups are NOT intact.',

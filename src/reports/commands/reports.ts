@@ -93,7 +93,7 @@ const show = (view: ReportView): string => {
     ...(rows === null
       ? []
       : [
-          `  file      ${plainCount(rows, 'row')}, ${plainCount(bytes, 'byte')}, SHA-256 ${sha256}, expires ${expiresAt}`,
+          `  file      ${plainCount(rows, 'row')}, ${plainCount(bytes ?? 0, 'byte')}, SHA-256 ${sha256}, expires ${expiresAt}`,
         ]),
     ...(coverage === null
       ? []
