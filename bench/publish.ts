@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { demoCompanies } from '../sandbox/demo-companies.ts';
 import { mintToken } from '../sandbox/token.ts';
 import { openDuckDb, quoteText } from '../src/platform/duckdb/session.ts';
 import { openBiDatabase } from '../test/services/bi-database.ts';
 import { machine, quantile } from './machine.ts';
 import { openDesk } from './orders/desk.ts';
-import { fillOrders } from './orders/many-orders.ts';
 import { type Measured, measure, median } from './processes.ts';
 
 // Times `lastro publish` beside psql's \copy of the same rows from a ready CSV file, and another area's order reads
@@ -26,7 +26,6 @@ if (values.help) {
 const [rows, runs] = [Number(values.rows), Number(values.runs)];
 
 await using desk = await openDesk({});
-await fillOrders(desk.db, { orders: 2_000, companies: 200 });
 await using cleanup = new AsyncDisposableStack();
 const bi = await openBiDatabase(desk.settings['DATABASE_URL'] ?? '', ['credito']);
 cleanup.defer(bi.close);
@@ -48,16 +47,25 @@ const [parquet, csv] = [join(desk.home, 'rows.parquet'), join(desk.home, 'rows.c
 const load = () =>
   lastro('load', parquet, '--table', 'gold.propostas', '--readers', 'areas:CRD01', '--replace', '--force');
 
-// The orders belong to areas that the sandbox has no client for.
-const { token } = await mintToken({ issuer: desk.issuer, area: '*', scope: 'orders:read' });
-const get = async (path: string): Promise<unknown> => {
-  const response = await fetch(desk.url + path, { headers: { authorization: `Bearer ${token}` } });
+const { token } = await mintToken({ issuer: desk.issuer, area: 'CRD02', scope: 'orders:read orders:write' });
+const clerk = async (path: string, body?: object): Promise<{ orderKey: string }> => {
+  const response = await fetch(desk.url + path, {
+    headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+    ...(body && { method: 'POST', body: JSON.stringify(body) }),
+  });
   if (!response.ok) throw new Error(`${path} answered ${response.status}: ${await response.text()}`);
-  return response.json();
+  return (await response.json()) as { orderKey: string };
 };
-const { items } = (await get('/v1/orders')) as { items: { orderKey: string }[] };
-const readOrder = (n: number) => get(`/v1/orders/${items[n % items.length]?.orderKey}`);
-await readOrder(0);
+const { orderKey } = await clerk('/v1/orders?wait=10', {
+  areaId: 'CRD02',
+  platform: 'bankline',
+  signatureMethod: 'digital',
+  power: 'sign_credit_contract',
+  amountCents: 12_500_000,
+  requester: { type: 'company', document: demoCompanies().get('joint')?.company.cnpj },
+});
+const readOrder = () => clerk(`/v1/orders/${orderKey}`);
+await readOrder();
 
 const readsMs: number[] = [];
 /** Reads orders until a command ends. psql gets the same company, but its reads are not reported. */
@@ -66,7 +74,7 @@ const withReads = async (running: Promise<Measured>, times: number[]): Promise<M
   const ended = Promise.allSettled([running]).then(() => done.abort());
   while (!done.signal.aborted) {
     const start = performance.now();
-    await readOrder(times.length);
+    await readOrder();
     times.push(performance.now() - start);
     await sleep(20);
   }
