@@ -1,7 +1,10 @@
 import { sandboxOrder } from '../../sandbox/orders.ts';
-import type { AttributeValue, Item } from '../../src/archive/dynamodb/item.ts';
+import { type AttributeValue, type Item, textOf } from '../../src/archive/dynamodb/item.ts';
 import { itemBytes } from '../../src/archive/dynamodb/item-size.ts';
 import type { OrdersTable } from '../../src/archive/dynamodb/orders-table.ts';
+import { asOrder } from '../../src/archive/mapping/as-order.ts';
+import { joinItems, keyText } from '../../src/archive/mapping/item-keys.ts';
+import type { TableMapping } from '../../src/archive/mapping/mapping.ts';
 
 const until = new Date('2026-01-01T00:00:00.000Z');
 
@@ -85,6 +88,50 @@ const costlessTable = (basis: readonly Item[], count: number, prefix: string): O
   get: async () => ({ items: [], units: 0 }),
   remove: async () => ({ outcome: 'absent', units: 0, repeated: true }),
   put: async () => ({ outcome: 'put', units: 0 }),
+});
+
+export const byCustomerMapping: TableMapping = {
+  version: 3,
+  key: { name: 'PK', type: 'S', prefix: 'CUSTOMER#' },
+  sortKey: { name: 'SK', value: 'ORDER#*#*' },
+  orderId: 'SK#3',
+  attributes: {
+    area_id: 'area_id',
+    cliente_requisitante_id: 'cliente_requisitante_id',
+    data_criacao: 'data_criacao',
+    data_atualizacao: 'data_atualizacao',
+    status_ordem: 'status_ordem',
+    versao: 'versao',
+  },
+  statuses: {},
+  timeZone: 'UTC',
+};
+
+const withCustomerKey = ({ ordem_id, ...item }: Item): Item => ({
+  ...item,
+  PK: { S: `CUSTOMER#${textOf(item.cliente_requisitante_id)}` },
+  SK: { S: `ORDER#${textOf(item.data_criacao)?.slice(0, 10)}#${textOf(ordem_id)}` },
+});
+
+/** The same orders in a table that is keyed by customer, read through its mapping as the DynamoDB client does. */
+export const byCustomer = (table: OrdersTable): OrdersTable => ({
+  ...table,
+  page: async (request) => {
+    const page = await table.page(request);
+    const joined = joinItems(page.items.map(withCustomerKey), byCustomerMapping);
+    return {
+      ...page,
+      items: joined.map((item) => asOrder(item, byCustomerMapping)).filter((order) => order !== null),
+    };
+  },
+  byKey: {
+    isIdInPartitionKey: false,
+    hasRelated: false,
+    keyOf: (item) => keyText(item, byCustomerMapping),
+    read: async () => ({ items: [], units: 0 }),
+    remove: async () => ({ outcome: 'absent', units: 0, repeated: true }),
+    put: async () => ({ outcome: 'put', units: 0 }),
+  },
 });
 
 /**

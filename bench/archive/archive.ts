@@ -19,7 +19,7 @@ import { loadSigningKeys } from '../../src/platform/security/signing-keys.ts';
 import { openDirectoryStore } from '../../src/platform/store/directory.ts';
 import { machine } from '../machine.ts';
 import { cpuSecondsOf, postmasterPid } from '../processes.ts';
-import { costlessOrders, sizes } from './archive-orders.ts';
+import { byCustomer, byCustomerMapping, costlessOrders, sizes } from './archive-orders.ts';
 
 const { values } = parseArgs({
   options: {
@@ -110,9 +110,10 @@ try {
   console.log(
     `${machine()}\norders of ${averageBytes} bytes, counted ${values.size === 'json' ? 'as JSON' : 'as DynamoDB counts an item'}\n`,
   );
-  await run('warm_up', costlessTable(20_000, 'warm_'), { archived: 20_000, removed: 20_000 });
-
   const items = Number(values.items);
+  const warmUp = Math.min(items, 20_000);
+  await run('warm_up', costlessTable(warmUp, 'warm_'), { archived: warmUp, removed: warmUp });
+
   const delayed = { removeDelayMs: 3_600_000 };
   printResult(
     'the part without DynamoDB (a table that costs nothing; select, transform, hash, Parquet, commit, receipts, read back, compare, prove)',
@@ -127,10 +128,16 @@ try {
     items,
     await measured(() => run('apart', costlessTable(0, ''), { archived: 0, removed: items })),
   );
-  printResult(
-    '\nboth in one run',
-    items,
-    await measured(() => run('whole', costlessTable(items, 'all_'), { archived: items, removed: items })),
+  const all = { archived: items, removed: items };
+  const byOrder = await measured(() => run('whole', costlessTable(items, 'all_'), all));
+  printResult('\nboth in one run', items, byOrder);
+
+  const keyed = await measured(() =>
+    run('by_customer', byCustomer(costlessTable(items, 'cus_')), all, { mapping: byCustomerMapping }),
+  );
+  printResult('\nboth in one run, from a table keyed by customer', items, keyed);
+  console.log(
+    `  ${((100 * byOrder.seconds) / keyed.seconds).toFixed(0)} % of the rate of the standard table`,
   );
 
   const load = Number(values.dynalite);

@@ -2,7 +2,7 @@ import { type Config, parseConfig } from '../platform/config.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { type Item, itemHash, textOf } from './dynamodb/item.ts';
 import type { OrdersTable } from './dynamodb/orders-table.ts';
-import { selectOrders } from './dynamodb/scan.ts';
+import { findOrders, selectOrders } from './dynamodb/scan.ts';
 import { sourceOf } from './journal/runs.ts';
 import { type OrderRow, rowOf } from './table/row-codec.ts';
 
@@ -33,7 +33,8 @@ async function* readCurrentOrders(
   signal?: AbortSignal,
 ): AsyncGenerator<CurrentOrderRow> {
   const isWanted = (item: Item): boolean => areas === 'all' || areas.includes(textOf(item.area_id) ?? '');
-  for await (const items of orderId === undefined ? scan(table, signal) : one(table, orderId)) {
+  const pages = orderId === undefined ? scan(table, signal) : findOrders(table, [orderId], signal);
+  for await (const items of pages) {
     for (const item of items) if (isWanted(item)) yield currentRow(item);
   }
 }
@@ -47,10 +48,6 @@ const currentRow = (item: Item): CurrentOrderRow => {
     hash_versao: itemHash(item),
   };
 };
-
-async function* one(table: OrdersTable, orderId: string): AsyncGenerator<readonly Item[]> {
-  yield (await table.get([orderId])).items;
-}
 
 async function* scan(table: OrdersTable, signal: AbortSignal | undefined): AsyncGenerator<readonly Item[]> {
   const facts = { ...(await table.describe()), index: null };

@@ -162,6 +162,14 @@ const addedAfterFifthRelease: Restriction[] = [
     sql: `${lengthenedOrdersSql} GROUP BY 1`,
   },
   {
+    what: 'Orders that were archived with a mapping of version 3',
+    advice: 'Restore them with `lastro archive restore --area AREA --month MONTH`',
+    sql: `SELECT DISTINCT source || ' ' || area_id || to_char(month, ' YYYY-MM') AS name
+      FROM archive_batches JOIN archive_receipts r USING (batch_id)
+      WHERE table_key ? 'version' AND outcome IN ('removing', 'removed', 'gone')
+        AND NOT EXISTS (SELECT FROM archive_restores s WHERE s.ordem_id = r.ordem_id AND s.put_at > r.outcome_at)`,
+  },
+  {
     what: 'Pipelines with rows that `backfill --remove-missing` removed',
     advice: 'Undo those runs with `lastro pipeline rollback`',
     sql: `SELECT DISTINCT pipeline AS name FROM pipeline_sets WHERE state <> 'left' AND progress ? 'removes'`,

@@ -113,7 +113,7 @@ it("removes a signer's name from the events of a mapped table, and says what may
   expect((await archive(['show', 'signed'])).stdout).not.toContain('Sampaio');
 });
 
-it('lists a restored copy in another table until it is gone, and a run keeps it for its days and warns of its return', async () => {
+it('lists a restored copy in another table until it is gone, and a run keeps it for its days and does not archive it again', async () => {
   const cpf = '12345678909';
   await archiveDocument('back', cpf);
   await archive(['restore', '--order', 'back']);
@@ -127,9 +127,14 @@ it('lists a restored copy in another table until it is gone, and a run keeps it 
   expect((await archive(['run'])).stdout).toContain('1 recently restored');
 
   await desk.db.query(`UPDATE archive_restores SET keep_until = now() - interval '1 day'`);
-  expect((await archive(['run'])).stderr).toMatch(/erased: back\. .*`lastro erase CPF --reference LGPD-1`/);
-  expect(await erase(cpf)).toMatchObject({ exitCode: 0 });
+  expect((await archive(['run'])).stderr).toMatch(
+    /not archived again, because request LGPD-1 erased .*: back/,
+  );
   expect((await archive(['show', 'back'])).stdout).not.toContain('Sampaio');
+  expect(await erase(cpf)).toMatchObject(listed);
+
+  await client.send(new DeleteItemCommand({ TableName, Key: { pk: { S: 'DOC#back' } } }));
+  expect(await erase(cpf)).toMatchObject({ exitCode: 0 });
 });
 
 it('warns of an order that an erased person had in DynamoDB only', async () => {

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -99,6 +99,7 @@ it('proposes an attribute mapping for a DynamoDB table with a different schema, 
     mapping: {
       key: { name: 'pk', type: 'S', prefix: 'ORDER#' },
       sortKey: { name: 'sk', value: 'METADATA' },
+      relatedItems: { signer: 'SIGNER#' },
       attributes: {
         area_id: 'product',
         cliente_requisitante_id: 'customerId',
@@ -113,7 +114,7 @@ it('proposes an attribute mapping for a DynamoDB table with a different schema, 
     dates: { data_criacao: { 'seconds since 1970': 11 } },
     due: 9,
     stay: {
-      'another thing than an order': 2,
+      'another thing than an order': 1,
       'in an open status': 1,
       'in a status that is neither final nor open': 1,
     },
@@ -132,7 +133,7 @@ it('proposes an attribute mapping for a DynamoDB table with a different schema, 
   expect(await lastro(['status'], env)).toContain(
     'skipped    1 in an unknown status: see docs/desk/archive.md',
   );
-  const rest = ['CLIENT#4711 CLIENT#4711', 'ORDER#1 SIGNER#12', 'ORDER#10 METADATA', 'ORDER#9 METADATA'];
+  const rest = ['CLIENT#4711 CLIENT#4711', 'ORDER#10 METADATA', 'ORDER#9 METADATA'];
   expect(await keysThere()).toEqual(rest);
 
   expect(await lastro(['restore', '--order', '7'], env)).toBe('1 restored\n');
@@ -150,15 +151,20 @@ it('rejects an unreadable mapping file', async () => {
   );
 });
 
-it('says first, and with exit code 1, that a table keyed by customer cannot be archived', async () => {
+it('says first, and with exit code 1, that a mapping of version 2 cannot archive a table keyed by customer', async () => {
   const items = [1, 2].map((id) => order(id, { pk: { S: 'CUSTOMER#4711' }, sk: { S: `ORDER#${id}` } }));
   await createTable('por-cliente', items);
 
-  const stdout = await lastro(['adopt', 'por-cliente', '--out', join(folder, 'por-cliente.json')]);
+  const file = join(folder, 'por-cliente.json');
+  await lastro(['adopt', 'por-cliente', '--out', file]);
+  const proposed = JSON.parse(await readFile(file, 'utf8'));
+  await writeFile(file, JSON.stringify({ ...proposed, version: 2, orderId: undefined }));
+
+  const stdout = await lastro(['adopt', 'por-cliente', '--mapping', file]);
 
   expect(process.exitCode).toBe(1);
   process.exitCode = undefined;
-  expect(stdout).toMatch(/^por-cliente: the sort key sk .*cannot be archived\n.*keyed by customer/);
+  expect(stdout).toMatch(/^por-cliente: the sort key sk .*cannot archive the table\n.*without --mapping/);
   expect(stdout).not.toMatch(/no sampled order|to use it/);
 });
 

@@ -4,14 +4,14 @@ import { eligibilityOf, isKnownStatus, unfitCause } from '../eligibility.ts';
 import { openAmountFaults } from '../mapping/amount.ts';
 import { asOrder, findAttribute, requiredKeys } from '../mapping/as-order.ts';
 import { formOf } from '../mapping/dates.ts';
-import { attributeKeys, type TableMapping } from '../mapping/mapping.ts';
+import { joinedMark, joinItems, keyFault, splitOrder } from '../mapping/item-keys.ts';
+import { attributeKeys, type TableMapping, usesItemKeys } from '../mapping/mapping.ts';
 import { openEmptyKinds, reportRowsOf } from '../mapping/report-rows.ts';
 import { valueAt } from '../mapping/values.ts';
 import { InvalidItemError, type OrderRow, rowOrError } from '../table/row-codec.ts';
 import { doubtsOf } from './doubts.ts';
 import { overviewOf } from './example.ts';
-import { entriesIn, placesIn } from './places.ts';
-import { nowhere } from './propose.ts';
+import { entriesIn, nowhere, placesIn } from './places.ts';
 
 const count = (counts: Record<string, number>, name: string): void => {
   counts[name] = (Object.hasOwn(counts, name) ? (counts[name] as number) : 0) + 1;
@@ -25,14 +25,17 @@ const rowOfOrder = (order: Item | null): OrderRow | undefined => {
 };
 
 /** The attributes that no key reads. Of a map with a mapped member, its other members are listed. */
-const unmappedOf = (items: readonly Item[], { key, sortKey, attributes }: TableMapping): string[] => {
-  const used = [key.name, sortKey?.name, attributes.versao];
+const unmappedOf = (
+  items: readonly Item[],
+  { key, sortKey, orderId, attributes }: TableMapping,
+): string[] => {
+  const used = [key.name, sortKey?.name, orderId, attributes.versao];
   for (const name of attributeKeys.filter((each) => each !== 'versao'))
     used.push(...new Set(items.map((item) => findAttribute(item, attributes, name)?.from)));
 
   const isEntered = (path: string): boolean => used.some((place) => place?.startsWith(`${path}.`));
   return placesIn(items)
-    .filter(({ path }) => !used.includes(path) && !isEntered(path))
+    .filter(({ path }) => !used.includes(path) && !isEntered(path) && path !== joinedMark)
     .filter(
       ({ names }) =>
         names.length === 1 || (isEntered(names.slice(0, -1).join('.')) && !used.includes(names[0])),
@@ -94,6 +97,11 @@ const mappingNotes = (
   const fields = placesIn(entries).map(({ path }) => path);
 
   return [
+    ...(mapping.orderId === nowhere
+      ? [
+          'no attribute looks like the order id; set orderId to its place, or remove it if the partition key is the id',
+        ]
+      : []),
     ...requiredKeys
       .filter((name) => attributes[name] === nowhere)
       .map(
@@ -145,12 +153,12 @@ export const assessMapping = (
   const orders: Sampled[] = [];
   const amounts = openAmountFaults();
   let [due, deletedEarly] = [0, 0];
-  for (const item of table.sample) {
+  const joined = joinItems(table.sample, mapping);
+  const others = table.sample.length - joined.flatMap(splitOrder).length;
+  if (others > 0) stay['another thing than an order'] = others;
+  for (const item of joined) {
     const order = asOrder(item, mapping);
-    if (!order) {
-      count(stay, 'another thing than an order');
-      continue;
-    }
+    if (!order) continue;
     orders.push({ item, order });
     amounts.add(order);
     count(statuses, textOf(valueAt(item, attributes.status_ordem)) ?? '');
@@ -164,7 +172,7 @@ export const assessMapping = (
     const expires = table.ttl ? Number(textOf(item[table.ttl])) * 1_000 : Number.NaN;
     const age = Date.now() - cutoff.getTime();
     if (expires - Date.parse(textOf(order.data_atualizacao) ?? '') < age) deletedEarly++;
-    const reason = reasonToStay(order, cutoff);
+    const reason = reasonToStay(order, cutoff) ?? keyFault(order, mapping) ?? null;
     if (reason === null) due++;
     else count(stay, reason);
   }
@@ -173,8 +181,8 @@ export const assessMapping = (
   const { example, emptyKinds } = reportsOf(orders);
   const isStandard = needsNoMapping(table, orders);
   const obstacle =
-    mapping.sortKey?.value.includes('*') && orders.length === 0
-      ? `the sort key ${mapping.sortKey.name} cannot be derived from the order id, so this table cannot be archived`
+    !usesItemKeys(mapping) && mapping.sortKey?.value.includes('*') && orders.length === 0
+      ? `the sort key ${mapping.sortKey.name} cannot be derived from the order id, so this mapping cannot archive the table`
       : null;
   const notes = [
     ...(isStandard ? ['the table uses the standard attribute names; archive it without a mapping'] : []),

@@ -3,8 +3,7 @@ import { plainName } from '../eligibility.ts';
 import type { AttributeKey, TableMapping } from '../mapping/mapping.ts';
 import { customerDoubt, participantDoubt } from './ids.ts';
 import { attributeGuesses } from './names.ts';
-import { fitOf, placesIn, valuesAt } from './places.ts';
-import { nowhere } from './propose.ts';
+import { fitOf, nowhere, placesIn, valuesAt } from './places.ts';
 
 type Doubts = Partial<Record<AttributeKey | 'cliente_participante_id', string>>;
 

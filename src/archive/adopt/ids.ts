@@ -61,6 +61,12 @@ export const participantIdPlace = (
   return bestPlace(paths, (path) => participantIds(lists, path)) ?? named;
 };
 
+/** The part of the participants' own sort key that is their CPF or CNPJ, as in `SIGNER#…`. */
+export const participantInKey = (lists: readonly AttributeValue[], sortKey: string): string | undefined =>
+  [2, 3, 4, 5]
+    .map((part) => `${sortKey}#${part}`)
+    .find((place) => mostly(participantIds(lists, place), isDocument));
+
 export const participantDoubt = (
   lists: readonly AttributeValue[],
   place: string | null | undefined,

@@ -171,6 +171,17 @@ export const participantGuesses: Readonly<Record<keyof ParticipantPlaces, Guess>
   },
 };
 
+const orderWords = 'orders?|ordem|ordens|pedidos?|envelopes?';
+
+/** The labels in a key such as `CUSTOMER#4711` or `o#123`. */
+export const orderLabel = whole(`${orderWords}|ord|o`);
+export const customerLabel = whole(`${company}|cust|cli|c|cpf|cnpj`);
+
+export const orderIdName = whole(`id|${code}(d[ao])?(${orderWords})|(${orderWords})${code}`);
+
+/** A date that does not say of what. It is proposed only if the order has no other. */
+export const bareDate = whole(`(${orderWords})?(date|timestamp)|data(d[ao])?(${orderWords})?`);
+
 /** A name that refers to the customer, anywhere in a path. */
 export const customerWords = new RegExp(company);
 

@@ -4,7 +4,10 @@ import { formOf } from '../mapping/dates.ts';
 import { listAt, native, parsed } from '../mapping/values.ts';
 import type { Guess, Shape } from './names.ts';
 
-/** The version of the mappings that are proposed. */
+/** The place of a required attribute that was not found. A mapping that contains it is valid, but archives no orders. */
+export const nowhere = '?';
+
+/** The version of the mappings that are proposed, unless the table's keys need a later one. */
 export const version = 2;
 
 const shapeOf = (value: AttributeValue): Shape => {

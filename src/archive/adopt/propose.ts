@@ -2,43 +2,28 @@ import type { InspectedTable } from '../dynamodb/inspect.ts';
 import { type Attributes, type AttributeValue, type Item, textOf } from '../dynamodb/item.ts';
 import { plainName } from '../eligibility.ts';
 import { requiredKeys } from '../mapping/as-order.ts';
+import { joinItems } from '../mapping/item-keys.ts';
 import {
   attributeKeys,
   type ParticipantPlaces,
   participantKeys,
+  type TableKey,
   type TableMapping,
+  usesItemKeys,
 } from '../mapping/mapping.ts';
 import { emailsIn } from '../mapping/participants.ts';
 import { native } from '../mapping/values.ts';
-import { customerPlace, participantIdPlace } from './ids.ts';
-import { attributeGuesses, type Guess, participantGuesses, refusalReason, statusGuesses } from './names.ts';
-import { entriesIn, fitOf, placesIn, valuesAt, version } from './places.ts';
-
-/** The place of a required attribute that was not found. A mapping that contains it is valid, but archives no orders. */
-export const nowhere = '?';
-
-type Kind = { readonly prefix: string; readonly sort: string | null; readonly items: Item[] };
-
-/** Groups the sampled items by key pattern, such as `ORDER#` with `METADATA`, or `ORDER#` with `SIGNER#*`. */
-const kindsOf = ({ keys: [key, sortKey], sample }: InspectedTable): Kind[] => {
-  const kinds = new Map<string, Kind>();
-  for (const item of sample) {
-    const text = textOf(item[key?.name ?? '']) ?? '';
-    const prefix = /^[^\d#|:/]+[#|:/]/.exec(text)?.[0] ?? '';
-    const id = text.slice(prefix.length);
-    const found = sortKey && (textOf(item[sortKey.name]) ?? '');
-    const sort =
-      found === undefined
-        ? null
-        : found.includes(id)
-          ? found.replaceAll(id, '{id}')
-          : found.replace(/(?<=[#|:/]).*|.*\d.*/, '*');
-    const kind = kinds.get(`${prefix}\n${sort}`) ?? { prefix, sort, items: [] };
-    kind.items.push(item);
-    kinds.set(`${prefix}\n${sort}`, kind);
-  }
-  return [...kinds.values()];
-};
+import { customerPlace, participantIdPlace, participantInKey } from './ids.ts';
+import { customerInKey, isCalledOrder, type Kind, kindsOf, proposeKeys } from './keys.ts';
+import {
+  attributeGuesses,
+  bareDate,
+  type Guess,
+  participantGuesses,
+  refusalReason,
+  statusGuesses,
+} from './names.ts';
+import { entriesIn, fitOf, nowhere, placesIn, valuesAt } from './places.ts';
 
 /**
  * Chooses a place for each key. Better names choose first; among equals, the shallowest place wins, then the most
@@ -77,13 +62,16 @@ const withAll = <Key extends string>(keys: readonly Key[], values: Partial<Recor
 const participantOf = (
   items: readonly Item[],
   places: readonly (string | undefined)[],
+  { sortKey }: TableKey,
 ): ParticipantPlaces => {
   const [listed = {}, beside = {}] = places.map((place) =>
     choosePlaces(valuesAt(items, place).flatMap(entriesIn), participantGuesses),
   );
   const named = { ...beside, ...listed };
   const lists = valuesAt(items, places[0] ?? places[1]);
-  const cliente_participante_id = participantIdPlace(lists, named.cliente_participante_id);
+  const cliente_participante_id =
+    (sortKey && participantInKey(lists, sortKey.name)) ??
+    participantIdPlace(lists, named.cliente_participante_id);
   return withAll(participantKeys, { ...named, cliente_participante_id });
 };
 
@@ -125,29 +113,36 @@ const eventsNameParticipants = (
     );
   });
 
-/** A sort key that looks variable, such as `v0`, is a constant if several items all have the same. */
-const constantOr = (pattern: string, items: readonly Item[], name: string): string => {
-  const [only, other] = new Set(items.map((item) => textOf(item[name])));
-  return pattern.includes('*') && items.length > 1 && other === undefined ? (only ?? pattern) : pattern;
+const bareDateIn = (items: readonly Item[]): string | undefined =>
+  placesIn(items).find(({ path, shapes }) => bareDate.test(plainName(path)) && shapes.has('date'))?.path;
+
+/** The kind of item that looks most like an order. A customer's profile may have as many of its attributes. */
+const mainKind = (table: InspectedTable): Kind => {
+  const scored = kindsOf(table).map((kind) => {
+    const found = choosePlaces(kind.items, attributeGuesses);
+    return {
+      kind,
+      score: requiredKeys.filter((name) => found[name]).length + (isCalledOrder(kind) ? 1.5 : 0),
+    };
+  });
+  const [best] = scored.sort(
+    (one, other) => other.score - one.score || other.kind.items.length - one.kind.items.length,
+  );
+  return best?.kind ?? { prefix: '', sort: '', items: [] };
 };
 
 /** Guesses how a DynamoDB table's attributes map to order fields. An operator should review the mapping before use. */
 export const proposeMapping = (table: InspectedTable): TableMapping => {
-  const [key, sortKey] = table.keys;
-  const kinds = kindsOf(table).map((kind) => ({
-    ...kind,
-    found: choosePlaces(kind.items, attributeGuesses),
-  }));
-  const requiredIn = ({ found }: (typeof kinds)[number]): number =>
-    requiredKeys.filter((name) => found[name]).length;
-  const [orders] = kinds.sort(
-    (one, other) => requiredIn(other) - requiredIn(one) || other.items.length - one.items.length,
-  );
-  const { items = [], found = {}, prefix = '', sort = null } = orders ?? {};
+  const kind = mainKind(table);
+  const keys = proposeKeys(table, kind);
+  const items = keys.relatedItems ? joinItems(table.sample, keys) : kind.items;
+  const found = choosePlaces(items, attributeGuesses);
+  const customer =
+    customerPlace(items, found) ?? (usesItemKeys(keys) ? customerInKey(items, keys) : undefined);
 
-  const participant = participantOf(items, [found.participantes, found.metadados_participante]);
+  const participant = participantOf(items, [found.participantes, found.metadados_participante], keys);
   const sharesEvents = !participant.logs_eventos && eventsNameParticipants(items, found, participant);
-  const data_criacao = found.data_criacao ?? found.data_atualizacao ?? nowhere;
+  const data_criacao = found.data_criacao ?? found.data_atualizacao ?? bareDateIn(items) ?? nowhere;
   const attributes = {
     ...withAll(attributeKeys, {
       ...(sharesEvents && { logs_eventos_participante: found.logs_eventos }),
@@ -155,7 +150,7 @@ export const proposeMapping = (table: InspectedTable): TableMapping => {
       ...(found.valor_centavos && { valor_reais: undefined }),
     }),
     area_id: found.area_id ?? nowhere,
-    cliente_requisitante_id: customerPlace(items, found) ?? nowhere,
+    cliente_requisitante_id: customer ?? nowhere,
     motivo_encerramento: reasonOf(items, found),
     data_criacao,
     data_atualizacao: found.data_atualizacao ?? data_criacao,
@@ -163,9 +158,7 @@ export const proposeMapping = (table: InspectedTable): TableMapping => {
   };
 
   return {
-    version,
-    key: { name: key?.name ?? '', type: key?.type === 'N' ? 'N' : 'S', prefix },
-    sortKey: sortKey && { name: sortKey.name, value: constantOr(sort ?? '', items, sortKey.name) },
+    ...keys,
     attributes,
     participant,
     statuses: statusesOf(items, attributes.status_ordem),

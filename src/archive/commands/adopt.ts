@@ -8,7 +8,7 @@ import { proposeMapping } from '../adopt/propose.ts';
 import { dynamoDbOptions } from '../dependencies.ts';
 import { inspectTable } from '../dynamodb/inspect.ts';
 import { before, parseAge } from '../eligibility.ts';
-import { attributeKeys, participantKeys, readMapping, type TableMapping } from '../mapping/mapping.ts';
+import { attributeKeys, participantKeys, readMapping, type TableKey } from '../mapping/mapping.ts';
 
 export type AdoptOptions = { sample: number; mapping?: string; out?: string; json?: boolean };
 
@@ -33,7 +33,7 @@ export const adoptCommand = async (
   const file = out ?? mapping;
   if (adoption.obstacle !== null) {
     process.exitCode = 1;
-    return writeOutput(context, json, adoption, `${table}: ${adoption.obstacle}\n${keyAdvice(chosen, file)}`);
+    return writeOutput(context, json, adoption, `${table}: ${adoption.obstacle}\n${keyAdvice}`);
   }
 
   const next =
@@ -44,15 +44,25 @@ export const adoptCommand = async (
   await writeOutput(context, json, adoption, `${textOf(adoption)}\n${next}`);
 };
 
-const keyAdvice = ({ key }: TableMapping, file: string | undefined): string =>
-  [
-    `- the partition key ${key.name} must hold the order id; a table that is keyed by customer must first be copied to one that is keyed by order`,
-    `- if ${key.name} does hold it, set sortKey.value ${file === undefined ? 'in the file that --out writes' : `in ${file}`} to the sort key of an order's own item, and try it with --mapping`,
-  ].join('\n');
+const keyAdvice =
+  '- run `lastro archive adopt` without --mapping, for a mapping that uses the keys of the items';
+
+const keyLines = ({ key, sortKey, orderId, relatedItems = {} }: TableKey): [name: string, text: string][] => {
+  const partition = `${key.name}${key.prefix ? ` with the prefix ${JSON.stringify(key.prefix)}` : ''}`;
+  const lines: [string, string][] = [['ordem_id', orderId ?? partition]];
+  if (orderId !== undefined) lines.push(['', `in items keyed by ${partition}`]);
+  if (sortKey) lines.push(['', `with ${sortKey.name} ${JSON.stringify(sortKey.value)}`]);
+  for (const [name, prefix] of Object.entries(relatedItems))
+    lines.push([
+      `@${name}`,
+      `items whose ${sortKey?.name} starts with ${JSON.stringify(prefix)}  CHECK: they are deleted with their order`,
+    ]);
+  return lines;
+};
 
 const textOf = (adoption: Adoption): string => {
   const { table, items, sample, mapping, statuses, dates, due, stay, unmapped, example, notes } = adoption;
-  const { key, sortKey, attributes, participant } = mapping;
+  const { attributes, participant } = mapping;
   const line = (name: string, text: string): string => `  ${name.padEnd(26)} ${text}`;
   const counted = (counts: Readonly<Record<string, number>>): string =>
     Object.entries(counts)
@@ -63,8 +73,7 @@ const textOf = (adoption: Adoption): string => {
   return [
     // DynamoDB's own count is up to six hours old.
     `${table}: about ${plainCount(Math.max(items, sample), 'item')}, ${sample} sampled`,
-    line('ordem_id', `${key.name}${key.prefix ? ` with the prefix ${JSON.stringify(key.prefix)}` : ''}`),
-    ...(sortKey ? [line('', `with ${sortKey.name} ${JSON.stringify(sortKey.value)}`)] : []),
+    ...keyLines(mapping).map(([name, text]) => line(name, text)),
     ...attributeKeys.map((name) =>
       line(
         name,

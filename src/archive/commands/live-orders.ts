@@ -2,10 +2,11 @@ import { dynamoDbOptions, type OpenedArchive } from '../dependencies.ts';
 import { openDynamoDb } from '../dynamodb/client.ts';
 import { textOf } from '../dynamodb/item.ts';
 import { OrdersTableError, ThrottledError } from '../dynamodb/orders-table.ts';
+import { findOrders } from '../dynamodb/scan.ts';
 import { withRetries } from '../dynamodb/throttling.ts';
-import type { LiveCopy, OrderInTable, TableKey } from '../erasure/live-copies.ts';
+import type { LiveCopy, OrderInTable } from '../erasure/live-copies.ts';
 import { sourceOf } from '../journal/runs.ts';
-import type { TableMapping } from '../mapping/mapping.ts';
+import type { TableKey, TableMapping } from '../mapping/mapping.ts';
 
 type Deps = Pick<OpenedArchive, 'config' | 'pool' | 'mapping'>;
 
@@ -39,7 +40,7 @@ const copiesIn = async (deps: Deps, name: string, orderIds: readonly string[]): 
   );
   const key = (name === config.LASTRO_ORDERS_TABLE && deps.mapping) || batches[0]?.key;
   // DynamoDB refuses a whole request if a numeric key is given another table's id.
-  const ids = orderIds.filter((id) => key?.key.type !== 'N' || /^-?[\d.]+$/.test(id));
+  const ids = orderIds.filter((id) => key?.key.type !== 'N' || key.orderId || /^-?[\d.]+$/.test(id));
 
   const opened = openDynamoDb({
     ...dynamoDbOptions(config),
@@ -51,9 +52,8 @@ const copiesIn = async (deps: Deps, name: string, orderIds: readonly string[]): 
   try {
     await table.describe();
     const copies: LiveCopy[] = [];
-    for (let at = 0; at < ids.length; at += 100)
-      for (const item of (await table.get(ids.slice(at, at + 100))).items)
-        copies.push({ table: name, orderId: textOf(item.ordem_id) ?? '' });
+    for await (const items of findOrders(table, ids))
+      for (const item of items) copies.push({ table: name, orderId: textOf(item.ordem_id) ?? '' });
     return copies;
   } catch (error) {
     if (!(error instanceof OrdersTableError || error instanceof ThrottledError)) throw error;

@@ -52,7 +52,7 @@ export const planCommand = (
 const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`;
 
 const stayText = (counts: Omit<ArchivePlan['total'], 'due'>): string =>
-  `${counts.open} open, ${counts.unknown} in an unknown status, ${counts.young} too recent, ${counts.unfit} invalid (unfit), ${counts.restored} recently restored, ${counts.waiting} waiting for removal${
+  `${counts.open} open, ${counts.unknown} in an unknown status, ${counts.young} too recent, ${counts.unfit} invalid (unfit), ${counts.restored} recently restored, ${counts.waiting} waiting for removal${counts.erased > 0 ? `, ${counts.erased} erased from the archive` : ''}${
     counts.unindexed > 0 ? `; about ${counts.unindexed} not read because they are missing from the index` : ''
   }`;
 

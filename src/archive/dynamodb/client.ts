@@ -1,24 +1,22 @@
 import {
   BatchGetItemCommand,
-  ConditionalCheckFailedException,
-  DeleteItemCommand,
   DescribeTableCommand,
   DynamoDBClient,
   DynamoDBServiceException,
-  GetItemCommand,
-  PutItemCommand,
   QueryCommand,
   type QueryCommandOutput,
   ResourceNotFoundException,
   ScanCommand,
   type ScanCommandOutput,
-  type AttributeValue as SdkValue,
   type TableDescription,
 } from '@aws-sdk/client-dynamodb';
 import { awsRequests } from '../../platform/proxy.ts';
 import { asOrder } from '../mapping/as-order.ts';
-import { keyOf, type TableMapping } from '../mapping/mapping.ts';
-import { type Item, storedItem, textOf } from './item.ts';
+import { keyText, splitOrder } from '../mapping/item-keys.ts';
+import { keyOf, type TableMapping, usesItemKeys } from '../mapping/mapping.ts';
+import type { Item } from './item.ts';
+import { itemRequests, rawItems, unitsOf, wire } from './item-requests.ts';
+import { joinedOrders } from './joined-orders.ts';
 import {
   type OrdersTable,
   OrdersTableError,
@@ -47,13 +45,6 @@ const ownKey = { name: 'ordem_id', type: 'S' };
 const indexName = 'por_area_data';
 const throttled = ['ProvisionedThroughputExceededException', 'ThrottlingException', 'RequestLimitExceeded'];
 
-type Items = Record<string, SdkValue>[] | undefined;
-// The SDK's value type has an extra member for unknown types; `canonicalItem` rejects such values.
-export const rawItems = (items: Items): Item[] => (items ?? []) as unknown as Item[];
-const wire = (item: Item): Record<string, SdkValue> => item as unknown as Record<string, SdkValue>;
-const unitsOf = (consumed: { CapacityUnits?: number | undefined } | undefined, least = 0.5): number =>
-  consumed?.CapacityUnits ?? least;
-
 /** Creates the SDK client, and a wrapper (`known`) that translates its failures into the archive's errors. */
 export const openClient = (options: DynamoDbOptions) => {
   const client = new DynamoDBClient({
@@ -77,24 +68,30 @@ export const openClient = (options: DynamoDbOptions) => {
 export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; close: () => void } => {
   const { client, known } = openClient(options);
   const { table: TableName, mapping } = options;
-  const keyName = (mapping?.key ?? ownKey).name;
-  const keyFor = (id: string) => wire(mapping ? keyOf(mapping, id) : { ordem_id: { S: id } });
-  const itemsOf = (items: Items): Item[] =>
-    rawItems(items)
-      .map((item) => asOrder(item, mapping))
-      .filter((order) => order !== null);
-  const pageOf = (
-    response: Pick<QueryCommandOutput, 'Items' | 'LastEvaluatedKey' | 'ConsumedCapacity'>,
-  ): Page => ({
-    items: itemsOf(response.Items),
-    next: response.LastEvaluatedKey as unknown as PagePosition | undefined,
-    units: unitsOf(response.ConsumedCapacity),
+  const requests = itemRequests(client, TableName, [(mapping?.key ?? ownKey).name, mapping?.sortKey?.name]);
+  const joined = mapping && usesItemKeys(mapping) ? joinedOrders(requests, mapping) : undefined;
+  const keyFor = (id: string): Item => (mapping ? keyOf(mapping, id) : { ordem_id: { S: id } });
+  const orderOf = (item: Item): Item => asOrder(item, mapping) ?? item;
+  const withOrders = (page: Page): Page => ({
+    ...page,
+    items: page.items.map((item) => asOrder(item, mapping)).filter((order) => order !== null),
   });
+
+  const page = async (request: PageRequest): Promise<Page> => {
+    const response = await readPage(client, TableName, request);
+    const stored = {
+      items: rawItems(response.Items),
+      next: response.LastEvaluatedKey as unknown as PagePosition | undefined,
+      units: unitsOf(response.ConsumedCapacity),
+    };
+    return withOrders(joined ? await joined.inPage(stored) : stored);
+  };
+
   const get = async (ids: readonly string[]): Promise<Page> => {
     const items: Item[] = [];
     let units = 0;
     // DynamoDB refuses a request that repeats a key.
-    let keys = [...new Set(ids)].map(keyFor);
+    let keys = [...new Set(ids)].map(keyFor).map(wire);
     while (keys.length > 0) {
       const response = await client.send(
         new BatchGetItemCommand({
@@ -102,7 +99,7 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
           ReturnConsumedCapacity: 'TOTAL',
         }),
       );
-      const found = itemsOf(response.Responses?.[TableName]);
+      const found = rawItems(response.Responses?.[TableName]);
       items.push(...found);
       units += response.ConsumedCapacity?.[0]?.CapacityUnits ?? found.length;
       const left = response.UnprocessedKeys?.[TableName]?.Keys ?? [];
@@ -113,67 +110,36 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
     }
     return { items, units };
   };
-  const getOne = async (id: string): Promise<{ item?: Item; units: number }> => {
-    const response = await client.send(
-      new GetItemCommand({
-        TableName,
-        Key: keyFor(id),
-        ConsistentRead: true,
-        ReturnConsumedCapacity: 'TOTAL',
-      }),
-    );
-    const [item] = itemsOf(response.Item ? [response.Item] : []);
-    return { item, units: unitsOf(response.ConsumedCapacity) };
-  };
+
   const table: OrdersTable = {
     describe: () => known(() => describe(client, TableName, mapping)),
-    page: (request) => known(async () => pageOf(await readPage(client, TableName, request))),
-    get: (ids) => known(() => get(ids)),
-    remove: (orderId, { expression, names, values }) =>
+    page: (request) => known(() => page(request)),
+    get: (ids) => known(async () => withOrders(await (joined ? joined.byId(ids) : get(ids)))),
+    remove: (orderId, condition) =>
       known(async () => {
-        try {
-          const response = await client.send(
-            new DeleteItemCommand({
-              TableName,
-              Key: keyFor(orderId),
-              ConditionExpression: expression,
-              ExpressionAttributeNames: { ...names },
-              ExpressionAttributeValues: wire(values),
-              ReturnValues: 'ALL_OLD',
-              ReturnConsumedCapacity: 'TOTAL',
-            }),
-          );
-          const [old] = itemsOf(response.Attributes ? [response.Attributes] : []);
-          if (!old)
-            throw new OrdersTableError(`${TableName} deleted an order but did not return the deleted item`);
-          return { outcome: 'removed', old, units: unitsOf(response.ConsumedCapacity, 1) };
-        } catch (error) {
-          if (!(error instanceof ConditionalCheckFailedException)) throw error;
-          const { item, units } = await getOne(orderId);
-          return item
-            ? { outcome: 'changed', found: item, units: units + 1 }
-            : { outcome: 'absent', units: units + 1 };
-        }
+        const removal = await requests.remove(keyFor(orderId), condition);
+        if (removal.outcome === 'removed') return { ...removal, old: orderOf(removal.old) };
+        return removal.outcome === 'changed' ? { ...removal, found: orderOf(removal.found) } : removal;
       }),
-    put: (item) =>
+    put: (order) =>
       known(async () => {
-        try {
-          const response = await client.send(
-            new PutItemCommand({
-              TableName,
-              Item: wire(storedItem(item)),
-              ConditionExpression: 'attribute_not_exists(#key)',
-              ExpressionAttributeNames: { '#key': keyName },
-              ReturnConsumedCapacity: 'TOTAL',
-            }),
+        const [item, related] = splitOrder(order);
+        if (related)
+          throw new OrdersTableError(
+            'an order of several items needs a mapping of version 3; set LASTRO_ORDERS_MAPPING',
           );
-          return { outcome: 'put', units: unitsOf(response.ConsumedCapacity, 1) };
-        } catch (error) {
-          if (!(error instanceof ConditionalCheckFailedException)) throw error;
-          const found = await getOne(textOf(item.ordem_id) ?? '');
-          return { outcome: 'taken', found: found.item, units: found.units + 1 };
-        }
+        const put = await requests.put(item);
+        return put.found ? { ...put, found: orderOf(put.found) } : put;
       }),
+    byKey: mapping &&
+      joined && {
+        isIdInPartitionKey: joined.isIdInPartitionKey,
+        hasRelated: joined.hasRelated,
+        keyOf: (item) => keyText(item, mapping),
+        read: (order) => known(() => joined.read(order)),
+        remove: (item, condition) => known(() => requests.remove(item, condition)),
+        put: (item) => known(() => requests.put(item)),
+      },
   };
   return { table, close: () => client.destroy() };
 };
@@ -184,11 +150,11 @@ const describe = async (
   mapping: TableMapping | undefined,
 ): Promise<TableFacts> => {
   const { Table } = await client.send(new DescribeTableCommand({ TableName }));
-  const keyText = (keys: readonly { name: string; type: string }[]): string =>
+  const schemaText = (keys: readonly { name: string; type: string }[]): string =>
     keys.map(({ name, type }) => `${name} (${type})`).join(' and ');
   const { key = ownKey, sortKey } = mapping ?? {};
-  const expected = keyText([key, ...(sortKey ? [{ ...sortKey, type: 'S' }] : [])]);
-  const found = keyText(keysOf(Table));
+  const expected = schemaText([key, ...(sortKey ? [{ ...sortKey, type: sortKey.type ?? 'S' }] : [])]);
+  const found = schemaText(keysOf(Table));
   if (found !== expected)
     throw new OrdersTableError(
       `expected the key of table ${TableName} to be ${expected}, found ${found}; run \`lastro archive adopt ${TableName}\` to generate a mapping`,

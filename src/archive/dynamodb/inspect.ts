@@ -4,7 +4,8 @@ import {
   DynamoDBServiceException,
   ScanCommand,
 } from '@aws-sdk/client-dynamodb';
-import { type DynamoDbOptions, keysOf, openClient, rawItems } from './client.ts';
+import { type DynamoDbOptions, keysOf, openClient } from './client.ts';
+import { rawItems } from './item-requests.ts';
 
 /** Number of scan segments that the sample is drawn from. */
 const parts = 8;

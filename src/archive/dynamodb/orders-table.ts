@@ -48,6 +48,22 @@ export type Removal =
   | { readonly outcome: 'absent'; readonly units: number; readonly repeated?: boolean }
   | { readonly outcome: 'changed'; readonly found: Item; readonly units: number };
 
+export type Put = { readonly outcome: 'put' | 'taken'; readonly found?: Item; readonly units: number };
+
+/** Access to items as DynamoDB stores them, by their own keys. Every method is safe to retry. */
+export type ItemsByKey = {
+  /** If not, only a scan finds an order by its id. */
+  readonly isIdInPartitionKey: boolean;
+  /** Whether an order may have other items than its main one. */
+  readonly hasRelated: boolean;
+  readonly keyOf: (item: Item) => string;
+  /** Reads the items that belong to an order now, with strong consistency, even if its main item is gone. */
+  readonly read: (order: Item) => Promise<Page>;
+  readonly remove: (item: Item, condition: Condition) => Promise<Removal>;
+  /** Writes an item unless its key exists. */
+  readonly put: (item: Item) => Promise<Put>;
+};
+
 /** The archive's interface to the DynamoDB orders table. Every method is safe to retry. */
 export type OrdersTable = {
   /** Returns the table's metadata. @throws OrdersTableError if the table does not exist */
@@ -60,9 +76,9 @@ export type OrdersTable = {
    * Writes an order unless its id exists. In that case the outcome is `taken`, and `found` is the existing
    * item.
    */
-  readonly put: (
-    item: Item,
-  ) => Promise<{ readonly outcome: 'put' | 'taken'; readonly found?: Item; readonly units: number }>;
+  readonly put: (item: Item) => Promise<Put>;
+  /** Replaces `remove` and `put` if the mapping uses the items' own keys. */
+  readonly byKey?: ItemsByKey | undefined;
 };
 
 /** DynamoDB throttled a request. */

@@ -40,7 +40,10 @@ export const unindexedOf = ({ items, index }: TableFacts): number =>
 export const selectOrders = (table: OrdersTable, request: SelectRequest): AsyncGenerator<Selected> =>
   request.facts.index ? fromIndex(table, request) : fromScan(table, request);
 
-async function* fromScan(table: OrdersTable, request: SelectRequest): AsyncGenerator<Selected> {
+async function* fromScan(
+  table: OrdersTable,
+  request: Pick<SelectRequest, 'from' | 'segments' | 'areaId' | 'signal'>,
+): AsyncGenerator<Selected> {
   const of = request.from?.length ?? request.segments;
   const positions = [...(request.from ?? new Array<ScanPosition[number]>(of).fill('start'))];
   while (positions.some((position) => position !== null)) {
@@ -67,6 +70,23 @@ async function* fromScan(table: OrdersTable, request: SelectRequest): AsyncGener
 }
 
 const getAtOnce = 100;
+
+/** Reads orders by id, with strong consistency. A table that is not keyed by it is scanned. */
+export async function* findOrders(
+  table: OrdersTable,
+  ids: readonly string[],
+  signal?: AbortSignal,
+): AsyncGenerator<readonly Item[]> {
+  if (table.byKey?.isIdInPartitionKey === false) {
+    const wanted = new Set(ids);
+    for await (const { items } of fromScan(table, { segments: 4, signal }))
+      yield items.filter((item) => wanted.has(textOf(item.ordem_id) ?? ''));
+    return;
+  }
+
+  for (let at = 0; at < ids.length; at += getAtOnce)
+    yield (await table.get(ids.slice(at, at + getAtOnce))).items;
+}
 
 async function* fromIndex(table: OrdersTable, request: SelectRequest): AsyncGenerator<Selected> {
   const areas = request.areaId === undefined ? areasOf(table) : [request.areaId];

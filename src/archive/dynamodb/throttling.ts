@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type OrdersTable, OrdersTableError, ThrottledError } from './orders-table.ts';
+import { type OrdersTable, OrdersTableError, type Removal, ThrottledError } from './orders-table.ts';
 
 export type Pace = {
   /** Maximum read units per second. */
@@ -82,19 +82,28 @@ export const withRetries = (table: OrdersTable, pace: Pace, deps: RetryDeps = {}
     }
   };
   const unitsOf = (result: { readonly units: number }): number => result.units;
+  const remove = (work: () => Promise<Removal>): Promise<Removal> =>
+    call(
+      writes,
+      async (attempt) => {
+        const removal = await work();
+        return removal.outcome === 'absent' && attempt > 1 ? { ...removal, repeated: true } : removal;
+      },
+      unitsOf,
+    );
+
+  const { byKey } = table;
   return {
     describe: () => call(reads, table.describe, () => 0),
     page: (request) => call(reads, () => table.page(request), unitsOf),
     get: (ids) => call(reads, () => table.get(ids), unitsOf),
-    remove: (orderId, condition) =>
-      call(
-        writes,
-        async (attempt) => {
-          const removal = await table.remove(orderId, condition);
-          return removal.outcome === 'absent' && attempt > 1 ? { ...removal, repeated: true } : removal;
-        },
-        unitsOf,
-      ),
+    remove: (orderId, condition) => remove(() => table.remove(orderId, condition)),
     put: (item) => call(writes, () => table.put(item), unitsOf),
+    byKey: byKey && {
+      ...byKey,
+      read: (order) => call(reads, () => byKey.read(order), unitsOf),
+      remove: (item, condition) => remove(() => byKey.remove(item, condition)),
+      put: (item) => call(writes, () => byKey.put(item), unitsOf),
+    },
   };
 };

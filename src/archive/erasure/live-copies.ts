@@ -1,7 +1,7 @@
 import type { Journal } from '../../platform/journal/journal.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { sourceOf, tableOf } from '../journal/runs.ts';
-import type { TableMapping } from '../mapping/mapping.ts';
+import { type TableKey, usesItemKeys } from '../mapping/mapping.ts';
 import type { FoundOrder, Subject } from './find-subject.ts';
 import { earlierTraces } from './traces.ts';
 
@@ -10,13 +10,21 @@ export type OrderInTable = { readonly table: string; readonly orderId: string };
 /** An order that is in a DynamoDB table or, if `error` says why the table could not be read, may be. */
 export type LiveCopy = OrderInTable & { readonly error?: string };
 
-export type TableKey = Pick<TableMapping, 'key' | 'sortKey'>;
+/** What a batch records of its table's key. It has a `version` only if release 0.5.0 would misread it. */
+export const recordedKey = (mapping: TableKey): string => {
+  const { version, key, sortKey, orderId } = mapping;
+  return JSON.stringify(usesItemKeys(mapping) ? { version, key, sortKey, orderId } : { key, sortKey });
+};
 
-/** Records a mapped table's key with its batches, so that an erasure can read the table without the mapping file. */
-export const recordTableKey = async (db: Db, table: string, { key, sortKey }: TableKey): Promise<void> => {
+/**
+ * Records a mapped table's key with its batches, so that an erasure can read the table without the mapping file.
+ * Returning to an earlier mapping does not hide from the rollback guard that items were archived by their own keys.
+ */
+export const recordTableKey = async (db: Db, table: string, mapping: TableKey): Promise<void> => {
   await db.query(
-    'UPDATE archive_batches SET table_key = $2 WHERE source = $1 AND table_key IS DISTINCT FROM $2',
-    [sourceOf(table), JSON.stringify({ key, sortKey })],
+    `UPDATE archive_batches SET table_key = $2 WHERE source = $1 AND table_key IS DISTINCT FROM $2
+       AND ($3 OR table_key -> 'version' IS NULL)`,
+    [sourceOf(table), recordedKey(mapping), usesItemKeys(mapping)],
   );
 };
 

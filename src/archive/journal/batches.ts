@@ -45,6 +45,8 @@ export const findBatch = async (db: Db, batchId: string): Promise<Batch | undefi
 
 export type NewBatch = Omit<Batch, 'state' | 'root' | 'statement' | 'publishedKey' | 'removeAfter'> & {
   readonly snapshotId: string;
+  /** The key of a mapped table, as JSON. */
+  readonly tableKey?: string | undefined;
 };
 
 /** The journal entry of a batch's commit, by which a restored database finds the files of an unsigned batch. */
@@ -65,8 +67,8 @@ export const insertBatch = async (
 ): Promise<void> => {
   await assertFence(tx, fence);
   await tx.query(
-    `INSERT INTO archive_batches (batch_id, run_id, interval_id, source, area_id, month, state, orders, bytes, files, snapshot_id, archived_at)
-     VALUES ($1, $2, $3, $4, $5, $6, 'committed', $7, $8, $9, $10, $11)`,
+    `INSERT INTO archive_batches (batch_id, run_id, interval_id, source, area_id, month, state, orders, bytes, files, snapshot_id, archived_at, table_key)
+     VALUES ($1, $2, $3, $4, $5, $6, 'committed', $7, $8, $9, $10, $11, $12)`,
     [
       batch.batchId,
       batch.runId,
@@ -79,6 +81,7 @@ export const insertBatch = async (
       batch.files,
       batch.snapshotId,
       batch.archivedAt,
+      batch.tableKey ?? null,
     ],
   );
   await insertReceipts(tx, batch.batchId, receipts);

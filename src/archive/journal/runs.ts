@@ -24,6 +24,8 @@ export const noCounts = () => ({
   unfit: 0,
   restored: 0,
   waiting: 0,
+  /** Orders skipped because an erasure removed or changed them in the archive. */
+  erased: 0,
   /** Order versions written to the lake and verified. */
   archived: 0,
   /** Orders found in DynamoDB again in a version that was already archived. */

@@ -2,12 +2,12 @@ import { type AttributeValue, type Item, mark, textOf } from '../dynamodb/item.t
 import { standardStatus } from '../eligibility.ts';
 import { centsOfReais } from './amount.ts';
 import { instantText } from './dates.ts';
+import { identify } from './item-keys.ts';
 import {
   type AttributeKey,
   attributeKeys,
   columnNames,
   type ParticipantPlaces,
-  sortValueOf,
   type TableMapping,
 } from './mapping.ts';
 import { joinParticipants, standardEntry } from './participants.ts';
@@ -113,18 +113,15 @@ const withLists = (
 };
 
 const mappedOrder = (item: Item, mapping: TableMapping): Item | null => {
-  const { key, sortKey, attributes, statuses, version = 1 } = mapping;
-  const keyValue = item[key.name];
-  const keyText = textOf(keyValue);
-  if (keyValue === undefined || !keyText?.startsWith(key.prefix)) return null;
-  const orderId = keyText.slice(key.prefix.length);
-  if (sortKey && textOf(item[sortKey.name]) !== sortValueOf(sortKey, orderId)) return null;
+  const { attributes, statuses, version = 1 } = mapping;
+  const identity = identify(item, mapping);
+  if (!identity) return null;
 
   const convert = (name: string, text: string): string => {
     if (name === 'status_ordem') return (Object.hasOwn(statuses, text) ? statuses[text] : null) ?? text;
     return name.startsWith('data_') ? (instantText(text, mapping) ?? text) : text;
   };
-  const found = new Map([['ordem_id', textValue({ from: key.name, value: keyValue }, () => orderId)]]);
+  const found = new Map([['ordem_id', textValue(identity, () => identity.id)]]);
   for (const name of requiredKeys) {
     const from = attributes[name];
     const value = valueAt(item, from, version === 1);

@@ -79,15 +79,24 @@ const withStandardKeys = (attributes: unknown): unknown => {
  * generates this mapping.
  */
 const mappingShape = z.strictObject({
-  /** Version 2 reads more date formats, and required attributes inside JSON text and lists. Default: 1. */
-  version: z.literal([1, 2]).optional(),
+  /**
+   * Version 2 reads more date formats, and required attributes inside JSON text and lists. Version 3 also deletes and
+   * restores each item by its own key, which need not follow from the order id. Default: 1.
+   */
+  version: z.literal([1, 2, 3]).optional(),
   /** The partition key. In a single-table design, `prefix` precedes the order id, as in `ORDER#`. */
   key: z.strictObject({ name: z.string(), type: z.enum(['S', 'N']), prefix: z.string().default('') }),
   /**
    * The sort key, if the table has one. `value` is the sort key of an order's item, such as `METADATA` or
-   * `ORDER#{id}`, where `{id}` stands for the order id.
+   * `ORDER#{id}`, where `{id}` stands for the order id. From version 3, `*` stands for a part that varies.
    */
-  sortKey: z.strictObject({ name: z.string(), value: z.string() }).optional(),
+  sortKey: z
+    .strictObject({ name: z.string(), type: z.enum(['S', 'N']).optional(), value: z.string() })
+    .optional(),
+  /** The place of the order id, if the partition key does not hold it. */
+  orderId: place.optional(),
+  /** The other items of an order, in its partition: a name for each kind, and the start of its sort keys. */
+  relatedItems: z.record(z.string().regex(/^[\p{L}\p{N}_-]+$/u), z.string()).optional(),
   attributes: z
     .preprocess(withStandardKeys, attributesShape)
     .refine(
@@ -109,10 +118,32 @@ const mappingShape = z.strictObject({
 
 export type TableMapping = z.output<typeof mappingShape>;
 
+/** The part of a mapping that says which items are an order's. */
+export type TableKey = Pick<TableMapping, 'version' | 'key' | 'sortKey' | 'orderId' | 'relatedItems'>;
+
+/** Whether items are deleted and restored by their own keys, instead of a key that is computed from the order id. */
+export const usesItemKeys = (mapping: TableKey | undefined): boolean => mapping?.version === 3;
+
+const checkedMapping = mappingShape
+  .refine(
+    (mapping) => usesItemKeys(mapping) || !(mapping.orderId || mapping.relatedItems || mapping.sortKey?.type),
+    'orderId, relatedItems and sortKey.type need "version": 3',
+  )
+  .refine(
+    ({ relatedItems, sortKey }) => !relatedItems || (sortKey !== undefined && sortKey.type !== 'N'),
+    'relatedItems needs a sort key of type S',
+  )
+  .refine(
+    ({ relatedItems = {}, orderId }) =>
+      orderId === undefined ||
+      Object.values(relatedItems).every((prefix) => /\{(id|sortKey)\}[#|]/.test(prefix)),
+    'with orderId, a partition has several orders, so each value of relatedItems must contain {id}# or {sortKey}#',
+  );
+
 /** Reads a mapping file. @throws ExpectedError if it is unreadable or invalid */
 export const readMapping = async (path: string): Promise<TableMapping> => {
   try {
-    return mappingShape.parse(JSON.parse(await readTextFile(path)));
+    return checkedMapping.parse(JSON.parse(await readTextFile(path)));
   } catch (error) {
     const words = error instanceof z.ZodError ? z.prettifyError(error) : String(error);
     const keys = words.includes('Unrecognized key')
@@ -125,7 +156,7 @@ export const readMapping = async (path: string): Promise<TableMapping> => {
 };
 
 /** Builds the DynamoDB primary key for an order id. */
-export const keyOf = ({ key, sortKey }: TableMapping, orderId: string): Item => {
+export const keyOf = ({ key, sortKey }: TableKey, orderId: string): Item => {
   const text = `${key.prefix}${orderId}`;
   return {
     [key.name]: key.type === 'S' ? { S: text } : { N: text },

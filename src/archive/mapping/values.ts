@@ -77,12 +77,22 @@ const valuesBelow = (
     .filter((each) => !isBlank(each));
 };
 
+/** Reads a part of a composite key: `SK#3` is `123` if `SK` is `ORDER#2024-03-01#123`. */
+const partAt = (map: Attributes, path: string): AttributeValue[] => {
+  const [, name = '', separator = '', position] = /^(.+)([#|])([1-9])$/.exec(path) ?? [];
+  const text = position && Object.hasOwn(map, name) ? textOf(map[name]) : undefined;
+  const S = text?.split(separator)[Number(position) - 1];
+  return S ? [{ S }] : [];
+};
+
 const valuesAt = (map: Attributes, path: string, mapsOnly: boolean): AttributeValue[] => {
   if (Object.hasOwn(map, path)) return [map[path] as AttributeValue];
   if (path.startsWith('=')) return [{ S: path.slice(1) }];
 
   const [first = '', ...deeper] = path.split('.');
-  return Object.hasOwn(map, first) ? valuesBelow(map[first] as AttributeValue, deeper, mapsOnly) : [];
+  return Object.hasOwn(map, first)
+    ? valuesBelow(map[first] as AttributeValue, deeper, mapsOnly)
+    : partAt(map, path);
 };
 
 /**

@@ -7,6 +7,7 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { publicJwks } from '../../platform/security/signing-keys.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
+import { recordedKey } from '../erasure/live-copies.ts';
 import {
   type Batch,
   committedEntry,
@@ -131,6 +132,7 @@ const commitStage = async (
     orders: orders.ids.length,
     bytes: file.bytes,
     files: [file.path],
+    tableKey: deps.mapping && recordedKey(deps.mapping),
     archivedAt,
   };
   // The Iceberg catalog entry, the batch record and its receipts commit atomically. If the database's

@@ -6,6 +6,7 @@ import type { Item } from '../dynamodb/item.ts';
 import { type ScanPosition, type Selected, selectOrders, unindexedOf } from '../dynamodb/scan.ts';
 import { findBatch, openBatches, reopenRemoval } from '../journal/batches.ts';
 import { closeEmptyWindows, pipeline, readScan, saveScan, sourceOf, tableOf } from '../journal/runs.ts';
+import { usesItemKeys } from '../mapping/mapping.ts';
 import { archiveWindow, type RunContext, resumeBatch } from './batch.ts';
 import { type AlreadyArchived, type Chunk, openSink } from './classify.ts';
 import type { ArchiveRequest } from './dependencies.ts';
@@ -48,11 +49,13 @@ export const selectAndArchive = async (
     );
   // A run limited to one area must not read or save the whole table's scan position.
   const isWhole = request.areaId === undefined;
-  const from = isWhole && !facts.index ? await readScan(deps.pool, run.table) : undefined;
+  // A position is an item's key, and one such as `CUSTOMER#<CPF>` must not be stored.
+  const isResumable = isWhole && !usesItemKeys(deps.mapping);
+  const from = isResumable && !facts.index ? await readScan(deps.pool, run.table) : undefined;
   const orders = selectOrders(deps.table, { ...selection, segments: deps.segments, from });
   await inChunks(context, orders, { cutoff, folder, failed }, async (chunk, position) => {
     await archiveChunk(context, chunk, collect);
-    if (isWhole && position !== undefined) await saveScan(deps.pool, run.table, position);
+    if (isResumable && position !== undefined) await saveScan(deps.pool, run.table, position);
   });
   if (isWhole) await saveScan(deps.pool, run.table, null);
   // A resumed scan has not seen the earlier orders, so it cannot tell which areas and months have nothing to

@@ -1,13 +1,17 @@
 import { setImmediate } from 'node:timers/promises';
-import type { Pool } from 'pg';
+import { maskText } from '../../shared/mask.ts';
 import { isStorableText } from '../../shared/storable-text.ts';
 import { type Item, itemHash, storedItem, textOf } from '../dynamodb/item.ts';
 import { type Eligibility, eligibilityOf, monthOf, unfitCause } from '../eligibility.ts';
 import { openReturns } from '../erasure/traces.ts';
 import { type KnownVersion, knownVersions, openOutcomes } from '../journal/receipts.ts';
 import { sourceOf } from '../journal/runs.ts';
+import { keyFault, keyText, sharedIdFault } from '../mapping/item-keys.ts';
+import { usesItemKeys } from '../mapping/mapping.ts';
 import { InvalidItemError, type OrderRow, rowOrError } from '../table/row-codec.ts';
 import type { RunContext } from './batch.ts';
+import type { ArchiveDeps } from './dependencies.ts';
+import { archivedUnderOtherKeys } from './shared-ids.ts';
 import { openStage, type Stage, type Stager, stagedOrder } from './staging.ts';
 import { openWarnings } from './warnings.ts';
 
@@ -17,7 +21,14 @@ type Judgement =
   /** This exact version is already archived but is in DynamoDB again, so only the deletion is repeated. */
   | { readonly verdict: 'again'; readonly row: OrderRow; readonly version: KnownVersion }
   | { readonly verdict: 'unfit'; readonly fault: string }
-  | { readonly verdict: Exclude<Eligibility, 'due' | 'unfit'> | 'restored' | 'waiting' | 'unprovable' };
+  | {
+      readonly verdict:
+        | Exclude<Eligibility, 'due' | 'unfit'>
+        | 'restored'
+        | 'waiting'
+        | 'unprovable'
+        | 'erased';
+    };
 
 export type Classified = Judgement & { readonly item: Item; readonly id: string };
 
@@ -27,14 +38,24 @@ type Judging = {
   readonly now: Date;
   /** Name of the DynamoDB table. */
   readonly table: string;
+  /** Whether an erasure removed or changed an order that has no receipt. */
+  readonly isErased: (row: OrderRow) => boolean;
 };
+
+const withSharedId = ({ item, id }: Classified): Classified => ({
+  item,
+  id,
+  verdict: 'unfit',
+  fault: sharedIdFault,
+});
 
 /** Decides what a run does with each order. */
 export const classifyOrders = async (
-  pool: Pool,
+  deps: Pick<ArchiveDeps, 'pool' | 'lake' | 'mapping'>,
   items: readonly Item[],
-  { cutoff, now, table }: Judging,
+  { cutoff, now, table, isErased }: Judging,
 ): Promise<Classified[]> => {
+  const { pool, mapping } = deps;
   const read = items.map((item) => {
     const id = textOf(item.ordem_id) ?? '';
     return { item, id, dueness: isStorableText(id) ? eligibilityOf(item, cutoff(item)) : 'unfit' };
@@ -55,7 +76,7 @@ export const classifyOrders = async (
       : { item, id, hash: null, dueness },
   );
   const known = await knownQuery;
-  return made.map((order): Classified => {
+  const judged = made.map((order): Classified => {
     const { item, id } = order;
     if (order.hash === null) {
       return order.dueness === 'unfit'
@@ -65,6 +86,10 @@ export const classifyOrders = async (
     const { hash, row } = order;
     if ((known.keptUntil.get(id) ?? now) > now) return { item, id, verdict: 'restored' };
     if (row instanceof InvalidItemError) return { item, id, verdict: 'unfit', fault: row.message };
+    const fault = keyFault(item, mapping);
+    if (fault) return { item, id: maskText(id), verdict: 'unfit', fault };
+    if (!known.versions.has(id) && isErased(row)) return { item, id, verdict: 'erased' };
+
     const version = known.versions.get(id)?.find((each) => each.hash === hash);
     if (!version) return { item, id, verdict: 'due', row, hash };
     // Do not wait for this version's deletion if it is pending in another DynamoDB table. The table being
@@ -74,6 +99,17 @@ export const classifyOrders = async (
       return { item, id, verdict: isWaiting ? 'waiting' : 'unprovable' };
     return { item, id, verdict: 'again', row, version };
   });
+  if (!mapping || !usesItemKeys(mapping)) return judged;
+
+  const changed = judged.filter(({ id, verdict }) => verdict === 'due' && known.versions.has(id));
+  const shared = await archivedUnderOtherKeys(
+    deps,
+    mapping,
+    new Map(changed.map(({ id, item }) => [id, item])),
+  );
+  return judged.map((order) =>
+    order.verdict === 'due' && shared.has(order.id) ? withSharedId(order) : order,
+  );
 };
 
 /**
@@ -107,8 +143,9 @@ export const openSink = async (context: RunContext, cutoff: (item: Item) => Date
   const returns = await openReturns(deps.journal, (message) => deps.report?.notice?.(message));
   let windows = new Map<string, Window>();
   let again = new Map<string, number[]>();
-  let ids = new Set<string>();
-  let idsBefore = new Set<string>();
+  // The key of each order that was taken, by its id. It is empty if the id determines it.
+  let ids = new Map<string, string>();
+  let idsBefore = new Map<string, string>();
   let [orders, bytes, due] = [0, 0, 0];
 
   const windowOf = (areaId: string, month: Date): Window => {
@@ -135,15 +172,22 @@ export const openSink = async (context: RunContext, cutoff: (item: Item) => Date
 
   const take = async (items: readonly Item[]): Promise<void> => {
     counts.read += items.length;
-    for (const order of await classifyOrders(deps.pool, items, { cutoff, now: run.at, table: run.table })) {
-      const { item, id, verdict } = order;
-      for (const name of Object.keys(storedItem(item))) knownNames.add(name);
+    const judging = { cutoff, now: run.at, table: run.table, isErased: returns.refuses };
+    for (const judged of await classifyOrders(deps, items, judging)) {
+      const { id } = judged;
+      const stored = storedItem(judged.item);
+      for (const name of Object.keys(stored)) knownNames.add(name);
+
       // An order can be read twice, because a page was repeated or the order moved in the index. Ignore the
       // second read: the first may still be being archived, so the database cannot yet show it as a
       // duplicate.
-      if (ids.has(id) || idsBefore.has(id)) continue;
-      if (verdict === 'due' || verdict === 'again') ids.add(id);
-      else counts[verdict]++;
+      const key = deps.mapping && usesItemKeys(deps.mapping) ? keyText(stored, deps.mapping) : '';
+      const takenKey = ids.get(id) ?? idsBefore.get(id);
+      if (takenKey === key) continue;
+
+      const order = takenKey === undefined ? judged : withSharedId(judged);
+      if (order.verdict === 'due' || order.verdict === 'again') ids.set(id, key);
+      else counts[order.verdict]++;
       if (order.verdict === 'due') stage(order.row, order.hash);
       if (order.verdict === 'again') {
         const { batchId, position } = order.version;
@@ -169,7 +213,7 @@ export const openSink = async (context: RunContext, cutoff: (item: Item) => Date
       .map(({ open, ready }) => [...ready, open.close()].filter((each) => each.orders.ids.length > 0));
     const chunk = { windows: taken, again };
     [windows, again] = [new Map(), new Map()];
-    [idsBefore, ids] = [ids, new Set()];
+    [idsBefore, ids] = [ids, new Map()];
     [orders, bytes] = [0, 0];
     return chunk;
   };

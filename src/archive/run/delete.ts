@@ -6,6 +6,7 @@ import { type Item, itemHash } from '../dynamodb/item.ts';
 import { type OrdersTable, OrdersTableError, unchangedCondition } from '../dynamodb/orders-table.ts';
 import { markRemoving } from '../journal/batches.ts';
 import { moveReceipts, type Outcome } from '../journal/receipts.ts';
+import { removeItems } from './order-items.ts';
 import type { VerifiedOrder } from './verify.ts';
 
 export type RemoveDeps = {
@@ -63,6 +64,8 @@ const removeOne = async (
   { table, knownNames, notice }: RemoveDeps,
   { orderId, item, hash, outcome: before }: VerifiedOrder,
 ): Promise<Outcome> => {
+  if (table.byKey) return removeItems(table.byKey, item, { knownNames, isResumed: before === 'removing' });
+
   const condition = unchangedCondition(item, knownNames);
   if (!condition) return 'unprovable';
   const removal = await table.remove(orderId, condition);

@@ -1,14 +1,13 @@
-import type { Pool } from 'pg';
 import { countDueDeskOrders } from '../desk/due.ts';
 import { textOf } from '../dynamodb/item.ts';
 import { itemBytes } from '../dynamodb/item-size.ts';
-import type { OrdersTable } from '../dynamodb/orders-table.ts';
 import { selectOrders, unindexedOf } from '../dynamodb/scan.ts';
 import { monthOf, monthText } from '../eligibility.ts';
-import type { TableMapping } from '../mapping/mapping.ts';
+import { openReturns } from '../erasure/traces.ts';
+import { splitOrder } from '../mapping/item-keys.ts';
 import type { OrderRow } from '../table/row-codec.ts';
 import { classifyOrders } from './classify.ts';
-import type { ArchiveRequest } from './dependencies.ts';
+import type { ArchiveDeps, ArchiveRequest } from './dependencies.ts';
 import { defaultLimits } from './run.ts';
 import { selectionOf } from './selection.ts';
 import { openWarnings } from './warnings.ts';
@@ -25,18 +24,16 @@ export const defaultPrices = { readUnits: 0.125, writeUnits: 0.625 };
 /** Compression ratio, measured on sandbox orders: as zstd Parquet they take a sixth of their size as JSON. */
 const compression = 6;
 
-type PlanDeps = {
-  readonly pool: Pool;
-  readonly table: OrdersTable;
-  readonly mapping?: TableMapping | undefined;
-  readonly clock: () => Date;
-  readonly segments: number;
+type PlanDeps = Pick<
+  ArchiveDeps,
+  'pool' | 'lake' | 'journal' | 'table' | 'mapping' | 'clock' | 'segments'
+> & {
   readonly notice?: (message: string) => void;
 };
 
 /** Previews what a run would do now. It reads the orders, but changes nothing and takes no lease. */
 export const planArchive = async (
-  { pool, table, mapping, clock, segments, notice = () => {} }: PlanDeps,
+  { pool, lake, journal, table, mapping, clock, segments, notice = () => {} }: PlanDeps,
   request: ArchiveRequest,
   { prices = defaultPrices, pace }: { prices?: typeof defaultPrices; pace: typeof defaultPrices },
 ) => {
@@ -52,23 +49,27 @@ export const planArchive = async (
     unfit: 0,
     restored: 0,
     waiting: 0,
+    erased: 0,
     unindexed: selection ? unindexedOf(selection.facts) : 0,
   };
   /** Order counts by status, for unknown statuses: those that mean neither finished nor in progress. */
   const unknownStatuses: Record<string, number> = {};
   const warnings = openWarnings(request.table, mapping, notice);
+  const returns = await openReturns(journal, notice);
   let [readUnits, writeUnits] = [0, 0];
   if (selection)
     for await (const { items } of selectOrders(table, { ...selection, segments })) {
       const { cutoff, facts } = selection;
-      for (const order of await classifyOrders(pool, items, { cutoff, now, table: request.table })) {
+      const judging = { cutoff, now, table: request.table, isErased: returns.refuses };
+      for (const order of await classifyOrders({ pool, lake, mapping }, items, judging)) {
         const bytes = itemBytes(order.item);
         readUnits += Math.ceil(bytes / 4_096) * (facts.index ? 1.5 : 1);
         total.read++;
         warnings.add(order);
         if (order.verdict === 'due' || order.verdict === 'again') {
           total.due++;
-          writeUnits += Math.ceil(bytes / 1_024);
+          const stored = table.byKey ? splitOrder(order.item) : [order.item];
+          for (const item of stored) writeUnits += Math.ceil(itemBytes(item) / 1_024);
           add(found, order.row, bytes);
         } else total[order.verdict === 'unprovable' ? 'waiting' : order.verdict]++;
         const status = textOf(order.item.status_ordem) ?? '';
@@ -76,6 +77,7 @@ export const planArchive = async (
       }
     }
   warnings.end();
+  returns.warn();
 
   const windows = [...found.values()]
     .sort((one, other) => (`${one.areaId} ${one.month}` < `${other.areaId} ${other.month}` ? -1 : 1))

@@ -4,10 +4,11 @@ import { type Journal, publishJournal } from '../../platform/journal/journal.ts'
 import { requireCurrentDatabase } from '../../platform/journal/state.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
-import { itemHash } from '../dynamodb/item.ts';
+import { type Item, itemHash } from '../dynamodb/item.ts';
 import type { OrdersTable } from '../dynamodb/orders-table.ts';
 import type { ArchivedVersion } from '../journal/versions.ts';
 import { readVersions } from '../table/read-versions.ts';
+import { liveState, putItems } from './order-items.ts';
 import { type RestoreSelection, selectVersions } from './restore-selection.ts';
 
 type RestoreDeps = {
@@ -70,27 +71,42 @@ export async function* restoreOrders(deps: RestoreDeps, request: RestoreRequest)
     request.signal?.throwIfAborted();
     const { orderId } = version;
     const otherTable = wanted.foreign.get(orderId);
-    const [live] = (await deps.table.get([orderId])).items;
-    if (live || request.dryRun) {
-      const isSame = live !== undefined && itemHash(live) === version.hash;
-      yield {
-        orderId,
-        outcome: live ? (isSame ? 'there already' : 'newer') : 'would be restored',
-        otherTable,
-      };
+    const live = await stateOf(deps.table, version, item);
+    if (live !== 'absent' || request.dryRun) {
+      const outcomes = { same: 'there already', other: 'newer', absent: 'would be restored' } as const;
+      yield { orderId, outcome: outcomes[live], otherTable };
       continue;
     }
+
     await mark(deps, version, request);
-    const put = await deps.table.put(item);
-    // If the id exists, either another writer created it, or an earlier attempt succeeded and its response
-    // was lost.
-    const isOurs = put.outcome === 'put' || (put.found !== undefined && itemHash(put.found) === version.hash);
+    const isOurs = await putOrder(deps.table, version, item);
     if (isOurs) await markPut(deps, version);
     if (++marked % ordersPerSegment === 0) await publishJournal(deps.journal);
     yield { orderId, outcome: isOurs ? 'restored' : 'newer', otherTable };
   }
   if (marked > 0) await publishJournal(deps.journal);
 }
+
+const stateOf = async (
+  table: OrdersTable,
+  { orderId, hash }: ArchivedVersion,
+  item: Item,
+): ReturnType<typeof liveState> => {
+  if (table.byKey) return liveState(table.byKey, item);
+
+  const [live] = (await table.get([orderId])).items;
+  if (!live) return 'absent';
+  return itemHash(live) === hash ? 'same' : 'other';
+};
+
+/** Writes an order, and returns whether DynamoDB now has the archived version. */
+const putOrder = async (table: OrdersTable, { hash }: ArchivedVersion, item: Item): Promise<boolean> => {
+  if (table.byKey) return putItems(table.byKey, item);
+
+  // If the id exists, either another writer created it, or an earlier attempt succeeded and its response was lost.
+  const put = await table.put(item);
+  return put.outcome === 'put' || (put.found !== undefined && itemHash(put.found) === hash);
+};
 
 const markPut = async ({ pool, clock }: RestoreDeps, { orderId }: ArchivedVersion): Promise<void> => {
   await pool.query('UPDATE archive_restores SET put_at = $2 WHERE ordem_id = $1', [orderId, clock()]);

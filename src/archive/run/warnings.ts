@@ -14,7 +14,17 @@ const maxHeld = 10_000;
 type Judged = { readonly id: string; readonly item: Item } & (
   | { readonly verdict: 'due'; readonly row: OrderRow }
   | { readonly verdict: 'unfit'; readonly fault: string }
-  | { readonly verdict: 'unknown' | 'open' | 'young' | 'again' | 'restored' | 'waiting' | 'unprovable' }
+  | {
+      readonly verdict:
+        | 'unknown'
+        | 'open'
+        | 'young'
+        | 'again'
+        | 'restored'
+        | 'waiting'
+        | 'unprovable'
+        | 'erased';
+    }
 );
 
 type Skipped = { readonly id: string; readonly fault: string };

@@ -1,0 +1,123 @@
+import { isCpf } from '../../shared/cpf-cnpj.ts';
+import { plainDocument } from '../../shared/written/document.ts';
+import { type AttributeValue, type Item, storedItem, textOf } from '../dynamodb/item.ts';
+import { sortValueOf, type TableKey, usesItemKeys } from './mapping.ts';
+import type { Found } from './rename.ts';
+import { valueAt } from './values.ts';
+
+// An order of several items is archived as one: its main item, with a list of related items under `@NAME` for each
+// kind. The hash covers them all, and each keeps its own key, by which it is deleted and restored.
+
+/** Lists the attributes of a joined order that hold related items. Reports omit names that start with `_original`. */
+export const joinedMark = '_originalRelated';
+
+/** Holds the reason why a joined order must stay in its table. */
+const faultMark = '_originalFault';
+
+export const sharedIdFault = 'an item with another key has the same order id';
+
+/** Whether a sort key fits a pattern. A `*` stands for the rest of one of the parts that `#` separates. */
+const fits = (sort: string, pattern: string): boolean => {
+  const [parts, expected] = [sort.split('#'), pattern.split('#')];
+  return (
+    parts.length === expected.length &&
+    expected.every((part, at) =>
+      part.endsWith('*') ? parts[at]?.startsWith(part.slice(0, -1)) : parts[at] === part,
+    )
+  );
+};
+
+/** Returns the order's id and its source if this is an order's main item, and otherwise undefined. */
+export const identify = (item: Item, mapping: TableKey): (Found & { readonly id: string }) | undefined => {
+  const { key, sortKey, orderId: place } = mapping;
+  const partition = textOf(item[key.name]);
+  if (!partition?.startsWith(key.prefix)) return undefined;
+
+  const from = place ?? key.name;
+  const value = valueAt(item, from);
+  const id = place === undefined ? partition.slice(key.prefix.length) : textOf(value) || undefined;
+  if (value === undefined || id === undefined) return undefined;
+  if (!sortKey) return { id, from, value };
+
+  const [sort, expected] = [textOf(item[sortKey.name]), sortValueOf(sortKey, id)];
+  const isMain = sort !== undefined && (usesItemKeys(mapping) ? fits(sort, expected) : sort === expected);
+  return isMain ? { id, from, value } : undefined;
+};
+
+export const partitionOf = (item: Item, { key }: TableKey): string | undefined => textOf(item[key.name]);
+
+export const sortOf = (item: Item, { sortKey }: TableKey): string =>
+  (sortKey && textOf(item[sortKey.name])) ?? '';
+
+/** An item's key as text, for comparisons. It may be personal data, so it is neither stored nor printed. */
+export const keyText = (item: Item, mapping: TableKey): string =>
+  JSON.stringify([partitionOf(item, mapping), sortOf(item, mapping)]);
+
+/** The name of each kind of related item, with the text that its sort keys start with for this order. */
+export const relatedPrefixes = (main: Item, mapping: TableKey): [name: string, prefix: string][] => {
+  const id = identify(main, mapping)?.id;
+  if (id === undefined) return [];
+
+  return Object.entries(mapping.relatedItems ?? {}).map(([name, template]) => [
+    name,
+    template.replace(/\{id\}|\{sortKey\}/g, (field) => (field === '{id}' ? id : sortOf(main, mapping))),
+  ]);
+};
+
+const withFault = (main: Item, fault: string): Item => ({ ...main, [faultMark]: { S: fault } });
+
+const withRelated = (main: Item, others: readonly Item[], mapping: TableKey): Item => {
+  const prefixes = relatedPrefixes(main, mapping);
+  if ([joinedMark, ...prefixes.map(([name]) => `@${name}`)].some((name) => Object.hasOwn(main, name)))
+    return withFault(main, 'it has an attribute with the name under which related items are kept');
+
+  const kindOf = (item: Item) => prefixes.find(([, prefix]) => sortOf(item, mapping).startsWith(prefix))?.[0];
+  const lists: Record<string, AttributeValue> = {};
+  for (const [name, items] of Map.groupBy(others, kindOf))
+    if (name !== undefined) lists[`@${name}`] = { L: items.map((M) => ({ M })) };
+
+  const names = Object.keys(lists).map((S) => ({ S }));
+  return names.length === 0 ? main : { ...main, ...lists, [joinedMark]: { L: names } };
+};
+
+/** Returns the orders among items in DynamoDB's order, each joined with those of its related items that are given. */
+export const joinItems = (items: readonly Item[], mapping: TableKey): Item[] => {
+  if (!usesItemKeys(mapping)) return items.filter((item) => identify(item, mapping));
+
+  const byId = Map.groupBy(items, (item) => identify(item, mapping)?.id);
+  const others = Map.groupBy(byId.get(undefined) ?? [], (item) => partitionOf(item, mapping));
+  byId.delete(undefined);
+
+  return [...byId.values()].flat().map((main) => {
+    if (byId.get(identify(main, mapping)?.id)?.length !== 1) return withFault(main, sharedIdFault);
+    return withRelated(main, others.get(partitionOf(main, mapping)) ?? [], mapping);
+  });
+};
+
+/** Returns an order's items as DynamoDB stores them, the main one first. It needs no mapping. */
+export const splitOrder = (order: Item): [main: Item, ...related: Item[]] => {
+  const joined = storedItem(order);
+  const mark = joined[joinedMark];
+  if (mark === undefined || !('L' in mark)) return [joined];
+
+  const names = mark.L.flatMap((name) => textOf(name) ?? []);
+  const related = names.flatMap((name) => {
+    const list = joined[name];
+    return list && 'L' in list ? list.L.flatMap((each) => ('M' in each ? [each.M] : [])) : [];
+  });
+  const own = Object.entries(joined).filter(([name]) => name !== joinedMark && !names.includes(name));
+  return [Object.fromEntries(own), ...related];
+};
+
+/** Says why an order's keys do not allow archiving it. An order id is in receipts and is never masked. */
+export const keyFault = (order: Item, mapping: TableKey | undefined): string | undefined => {
+  if (!usesItemKeys(mapping)) return undefined;
+
+  const [id, requester] = [textOf(order.ordem_id) ?? '', textOf(order.cliente_requisitante_id) ?? ''];
+  const document = plainDocument(requester);
+  const namesRequester =
+    id === requester || (id.length >= 11 && plainDocument(id).includes(document) && isCpf(document));
+  return namesRequester
+    ? "its id is its requester's, or has their CPF; correct orderId"
+    : textOf(order[faultMark]);
+};

@@ -1,0 +1,233 @@
+// @module-tag slow
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import {
+  type KeyedTables,
+  type Plain,
+  sortedTexts,
+  startKeyedTables,
+} from '../../../test/archive/keyed-tables.ts';
+import { openTestArchive, type TestArchive } from '../../../test/archive/test-archive.ts';
+import { resetWork, type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { openDynamoDb } from '../dynamodb/client.ts';
+import type { ItemsByKey, OrdersTable } from '../dynamodb/orders-table.ts';
+import type { TableMapping } from '../mapping/mapping.ts';
+import type { ArchiveDeps, Failpoint } from './dependencies.ts';
+import { restoreOrders } from './restore.ts';
+
+const mapping: TableMapping = {
+  version: 3,
+  key: { name: 'PK', type: 'S', prefix: 'CUSTOMER#' },
+  sortKey: { name: 'SK', value: 'ORDER#*' },
+  orderId: 'SK#2',
+  relatedItems: { signers: '{sortKey}#SIGNER#', events: '{sortKey}#EVENT#' },
+  attributes: {
+    area_id: '=CRD01',
+    cliente_requisitante_id: 'PK#2',
+    data_criacao: 'at',
+    data_atualizacao: 'at',
+    status_ordem: 'status',
+    participantes: '@signers',
+    logs_eventos: '@events',
+  },
+  participant: { cliente_participante_id: 'email' },
+  statuses: {},
+  timeZone: 'UTC',
+};
+
+const PK = 'CUSTOMER#C1';
+const main = { PK, SK: 'ORDER#1', status: 'concluida', at: '2024-03-01T12:00:00Z' };
+const event = { PK, SK: 'ORDER#1#EVENT#1', type: 'signed' };
+const signer = { PK, SK: 'ORDER#1#SIGNER#1', email: 'ana@example.com' };
+const lateEvent = { PK, SK: 'ORDER#1#EVENT#2', type: 'downloaded' };
+const others = [
+  { PK, SK: 'PROFILE', name: 'Aurora' },
+  { ...main, SK: 'ORDER#12', status: 'pendente' },
+  { ...signer, SK: 'ORDER#12#SIGNER#1' },
+];
+
+let database: TestDatabase;
+let tables: KeyedTables;
+let archive: TestArchive;
+let opened: ReturnType<typeof openDynamoDb>;
+let name: string;
+let created = 0;
+
+beforeAll(async () => {
+  database = await testDatabase();
+  tables = await startKeyedTables();
+});
+beforeEach(async () => {
+  name = `orders${created++}`;
+  await tables.create(name, ['PK', 'SK'], [main, event, signer, ...others]);
+  opened = openDynamoDb({ ...tables.connection, table: name, mapping });
+  archive = await openTestArchive(database.pool, opened.table);
+});
+afterEach(async () => {
+  opened.close();
+  await archive.close();
+  await resetWork(database.pool);
+});
+afterAll(async () => {
+  await tables.close();
+  await database.drop();
+});
+
+const run = async (changed: Partial<ArchiveDeps> = {}) => (await archive.run({ mapping, ...changed })).counts;
+
+const restore = (table = opened.table) =>
+  Array.fromAsync(
+    restoreOrders({ ...archive.deps, table }, { table: 'ordens', areaId: 'CRD01', by: 'test', keepDays: 0 }),
+  );
+
+const kill = (): never => {
+  throw new Error('killed');
+};
+
+/** The table, with an action before some of its requests by key, which are counted from 1. */
+const interrupted = (actions: Record<number, () => Promise<unknown>>): OrdersTable => {
+  const byKey = opened.table.byKey as ItemsByKey;
+  let requests = 0;
+  const counted =
+    <Args extends unknown[], Result>(request: (...args: Args) => Promise<Result>) =>
+    async (...args: Args): Promise<Result> => {
+      await actions[++requests]?.();
+      return request(...args);
+    };
+  return {
+    ...opened.table,
+    byKey: { ...byKey, read: counted(byKey.read), remove: counted(byKey.remove), put: counted(byKey.put) },
+  };
+};
+
+const expectItems = async (...items: Plain[]): Promise<void> =>
+  expect(await tables.contents(name)).toEqual(sortedTexts([...items, ...others]));
+
+/** Archives what is left, and expects the archive to give back exactly these items. */
+const expectArchived = async (...items: Plain[]): Promise<void> => {
+  await run();
+  await expectItems();
+  await restore();
+  await expectItems(...items);
+};
+
+// A deletion makes five requests: it reads the order, deletes the main item, the event and the signer, and reads again.
+describe('a killed run is finished by the next', () => {
+  it.each<Failpoint>([
+    'after-select',
+    'after-parquet',
+    'before-commit',
+    'after-commit',
+    'before-verify',
+    'after-verify',
+    'after-publish',
+    'after-proof',
+    'before-remove',
+    'after-remove',
+    'after-finish',
+  ])('at %s', async (point) => {
+    await expect(run({ failpoint: (at) => (at === point ? kill() : undefined) })).rejects.toThrow('killed');
+
+    await expectArchived(main, event, signer);
+    expect(await archive.rows()).toHaveLength(1);
+  });
+
+  it.each([2, 3, 4, 5])('before request %i', async (request) => {
+    await expect(run({ table: interrupted({ [request]: kill }) })).rejects.toThrow('killed');
+
+    await expectArchived(main, event, signer);
+  });
+
+  it.each([2, 3, 4, 5])('before request %i, although the order then gains an item', async (request) => {
+    await expect(run({ table: interrupted({ [request]: kill }) })).rejects.toThrow('killed');
+    await tables.put(name, lateEvent);
+
+    await expectArchived(main, event, lateEvent, signer);
+  });
+
+  it.each([6, 7, 8])('before request %i, while it writes the items back', async (request) => {
+    const table = interrupted({ 5: () => tables.put(name, lateEvent), [request]: kill });
+    await expect(run({ table })).rejects.toThrow('killed');
+
+    await expectArchived(main, event, lateEvent, signer);
+  });
+});
+
+describe('an order that is written to during its deletion stays whole', () => {
+  it.each([1, 2, 3, 4, 5])('if it gains an item before request %i', async (request) => {
+    const table = interrupted({ [request]: () => tables.put(name, lateEvent) });
+    expect(await run({ table })).toMatchObject({ changed: 1, removed: 0 });
+
+    await expectItems(main, event, lateEvent, signer);
+    await expectArchived(main, event, lateEvent, signer);
+  });
+
+  it.each([1, 2, 3, 4, 5])('if a related item gains an attribute before request %i', async (request) => {
+    const changed = { ...signer, phone: 'unknown' };
+    expect(await run({ table: interrupted({ [request]: () => tables.put(name, changed) }) })).toMatchObject({
+      changed: 1,
+    });
+
+    await expectItems(main, event, changed);
+  });
+
+  it.each([1, 2, 3, 4, 5])('if it is reopened before request %i', async (request) => {
+    const reopened = { ...main, status: 'pendente' };
+    await run({ table: interrupted({ [request]: () => tables.put(name, reopened) }) });
+
+    await expectItems(reopened, event, signer);
+  });
+});
+
+it.each([1, 2])(
+  'leaves the other items if somebody deletes the main one before request %i',
+  async (request) => {
+    const table = interrupted({ [request]: () => tables.remove(name, { PK, SK: main.SK }) });
+
+    expect(await run({ table })).toMatchObject({ gone: 1 });
+    await expectItems(event, signer);
+  },
+);
+
+it.each([3, 4])('a restore that is killed before request %i can be repeated', async (request) => {
+  await run();
+  await expect(restore(interrupted({ [request]: kill }))).rejects.toThrow('killed');
+
+  expect(await restore()).toMatchObject([{ outcome: 'restored' }]);
+  await expectItems(main, event, signer);
+});
+
+it('archives an order whose items span several pages of the scan', async () => {
+  const events = [2, 3, 4, 5].map((at) => ({ PK, SK: `ORDER#1#EVENT#${at}`, text: 'x'.repeat(380_000) }));
+  await tables.put(name, ...events);
+
+  await expectArchived(main, event, ...events, signer);
+  expect(await archive.rows()).toHaveLength(1);
+});
+
+it('leaves an item whose order id was archived under another key', async () => {
+  const namesake = { ...main, PK: 'CUSTOMER#C2' };
+  await run();
+  await tables.put(name, namesake);
+
+  expect(await run()).toMatchObject({ archived: 0, unfit: 1 });
+  await expectItems(namesake);
+});
+
+it('of two items with one order id, archives at most one', async () => {
+  const namesake = { ...main, PK: 'CUSTOMER#C2' };
+  await tables.put(name, namesake);
+
+  expect(await run()).toMatchObject({ archived: 1, unfit: 1 });
+  await restore();
+  await expectItems(main, event, signer, namesake);
+});
+
+it('does not restore an order of several items as one', async () => {
+  await run();
+  const { key, attributes, statuses, timeZone } = mapping;
+  const earlier = { key, sortKey: { name: 'SK', value: 'META' }, attributes, statuses, timeZone };
+  const { table, close } = openDynamoDb({ ...tables.connection, table: name, mapping: earlier });
+
+  await expect(restore(table).finally(close)).rejects.toThrow('needs a mapping of version 3');
+  await expectItems();
+});

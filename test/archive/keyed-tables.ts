@@ -1,0 +1,86 @@
+import {
+  CreateTableCommand,
+  DeleteItemCommand,
+  DescribeTableCommand,
+  DynamoDBClient,
+  PutItemCommand,
+  paginateScan,
+} from '@aws-sdk/client-dynamodb';
+import { vi } from 'vitest';
+import { startOrdersTable } from '../../sandbox/orders-table.ts';
+
+/** An item with only strings and numbers. */
+export type Plain = Readonly<Record<string, string | number>>;
+
+const wireOf = (item: Plain) =>
+  Object.fromEntries(
+    Object.entries(item).map(([name, value]) => [
+      name,
+      typeof value === 'number' ? { N: String(value) } : { S: value },
+    ]),
+  );
+
+/** Items as text that is the same whatever their order and that of their attributes. */
+export const sortedTexts = (items: readonly object[]): string[] =>
+  items.map((item) => JSON.stringify(Object.entries(item).sort())).sort();
+
+/** A DynamoDB stand-in with tables of any key, as the bank's own programs use it. */
+export const startKeyedTables = async () => {
+  const standIn = await startOrdersTable();
+  const credentials = { accessKeyId: 'a', secretAccessKey: 'b' };
+  const connection = { endpoint: standIn.url, region: 'us-east-1', credentials };
+  const client = new DynamoDBClient(connection);
+
+  const put = async (TableName: string, ...items: readonly Plain[]): Promise<void> => {
+    for (const item of items) await client.send(new PutItemCommand({ TableName, Item: wireOf(item) }));
+  };
+
+  const create = async (
+    TableName: string,
+    keys: readonly string[],
+    items: readonly Plain[],
+  ): Promise<void> => {
+    await client.send(
+      new CreateTableCommand({
+        TableName,
+        BillingMode: 'PAY_PER_REQUEST',
+        KeySchema: keys.map((AttributeName, at) => ({ AttributeName, KeyType: at === 0 ? 'HASH' : 'RANGE' })),
+        AttributeDefinitions: keys.map((AttributeName) => ({
+          AttributeName,
+          AttributeType: typeof items[0]?.[AttributeName] === 'number' ? 'N' : 'S',
+        })),
+      }),
+    );
+    const describeTable = new DescribeTableCommand({ TableName });
+    await vi.waitUntil(
+      async () => (await client.send(describeTable)).Table?.TableStatus === 'ACTIVE',
+      30_000,
+    );
+    await put(TableName, ...items);
+  };
+
+  const contents = async (TableName: string): Promise<string[]> => {
+    const items: object[] = [];
+    for await (const { Items = [] } of paginateScan({ client }, { TableName }))
+      for (const item of Items)
+        items.push(
+          Object.fromEntries(Object.entries(item).map(([name, { S, N }]) => [name, S ?? Number(N)])),
+        );
+    return sortedTexts(items);
+  };
+
+  return {
+    connection,
+    create,
+    put,
+    contents,
+    remove: (TableName: string, key: Plain) =>
+      client.send(new DeleteItemCommand({ TableName, Key: wireOf(key) })),
+    close: async (): Promise<void> => {
+      client.destroy();
+      await standIn.close();
+    },
+  };
+};
+
+export type KeyedTables = Awaited<ReturnType<typeof startKeyedTables>>;
