@@ -4,6 +4,7 @@ import { mandateTemplates } from '../../src/mandates/changes/templates.ts';
 import { checkEntry } from '../../src/mandates/model/check.ts';
 import { mandateOf } from '../../src/mandates/model/powers.ts';
 import { caseFor, caseOf } from '../../src/mandates/model/quorum-case.ts';
+import { ownDebt } from '../../src/mandates/model/reading/implied-acts.ts';
 import { withBuiltIn } from '../../src/mandates/model/reference-data.ts';
 import type { Company } from '../../src/mandates/model/schema.ts';
 import { companyWarnings } from '../../src/mandates/model/warnings.ts';
@@ -136,8 +137,16 @@ export const enterGrant = (record: MandateCompany, holders: string, typed: Typed
 
 const now = '2026-06-15T15:00:00.000Z';
 
-/** Returns who may sign each act, such as `A B+C`; `review` if a reviewer decides, and `-` for nobody. */
-export const signersOf = (record: MandateCompany, acts: readonly string[], reais: number): string[] => {
+/**
+ * Returns who may sign each act, such as `A B+C`; `review` if a reviewer decides, and `-` for nobody.
+ * @param isOwnDebt a reviewer's answer to whether a mortgage secures the company's own debt
+ */
+export const signersOf = (
+  record: MandateCompany,
+  acts: readonly string[],
+  reais: number,
+  isOwnDebt: boolean | null = null,
+): string[] => {
   const { entry, issues } = checkEntry('companies', JSON.parse(JSON.stringify(record)));
   expect(issues).toEqual([]);
   const content = entry?.content as Company;
@@ -145,8 +154,9 @@ export const signersOf = (record: MandateCompany, acts: readonly string[], reais
 
   const nameOf = (id: string): string => content.people?.find(({ cpf }) => cpf === id)?.name ?? id;
   const open = caseOf(mandateOf({ content, version: 1 }), now, nameOf);
+  const facts = open.facts?.map((fact) => (fact.id === ownDebt.id ? { ...fact, holds: isOwnDebt } : fact));
   return acts.map((power) => {
-    const input = caseFor(open, { power, amountCents: reais * 100, channel: 'any' });
+    const input = caseFor({ ...open, facts }, { power, amountCents: reais * 100, channel: 'any' });
     const { verdict, coalitions } = decideUnhashed(input);
     const quorum = coalitions.minimal.map((set) => set.join('+')).join(' ');
     return { quorum, undetermined: 'review', no_quorum: '-' }[verdict];

@@ -56,8 +56,10 @@ type Paper = {
   text: string;
   byLaws: ByLaws;
   grants?: [holders: string, typed: Typed][];
-  /** Who signs `acts` for R$ 200,000, read from the text alone. */
+  /** Who signs `acts` for R$ 200,000, read from the text alone. The mortgage secures the company's own debt. */
   signers: string;
+  /** Who signs the mortgage until a reviewer says whose debt it secures, if the paper restricts guarantees. */
+  anyMortgage?: string;
 };
 
 /** Clauses in the style of public papers, reworded. The signers are model-labelled. */
@@ -76,6 +78,7 @@ const papers: Paper[] = [
     text: 'A sócia única A administra sozinha e pode vender ou hipotecar imóveis. Avais e fianças são proibidos.',
     byLaws: limitada('A', 'isoladamente', says('forbidden', 'allowed')),
     signers: 'A | A | - | A | A',
+    anyMortgage: 'review',
   },
   {
     text: 'Qualquer administrador assina só. Imóveis e garantias a terceiros pedem a assinatura de todos.',
@@ -86,6 +89,7 @@ const papers: Paper[] = [
     text: 'A e B assinam sempre juntos, inclusive quanto a imóveis. É nula a fiança dada em nome da sociedade.',
     byLaws: limitada('AB', 'todos-em-conjunto', says('forbidden', 'allowed')),
     signers: 'A+B | A+B | - | A+B | A+B',
+    anyMortgage: 'review',
   },
   {
     text: 'Cada administrador gere a sociedade sozinho; empréstimos acima de R$ 100 mil exigem dois. Vedado o aval.',
@@ -113,6 +117,7 @@ const papers: Paper[] = [
       answers: says('silent', 'own'),
     },
     signers: 'A | A | review | B | B',
+    anyMortgage: 'review',
   },
   {
     text: 'A administradora pode abrir e movimentar contas e tomar empréstimos, e nada mais.',
@@ -140,6 +145,7 @@ const papers: Paper[] = [
       prevails: 'true',
     }),
     signers: 'A+B A+C B+C | A+B A+C B+C | - | A+B A+C | A+B A+C B+C',
+    anyMortgage: 'review',
   },
   {
     text: 'O presidente representa a associação, e movimenta contas com o tesoureiro. Imóveis dependem da assembleia.',
@@ -171,6 +177,7 @@ const papers: Paper[] = [
     byLaws: soleOwner,
     grants: [['R', { powers: ['*'], barred: [guarantee, loan], way: 'alone' }]],
     signers: 'A R | A | A | A R | A R',
+    anyMortgage: 'A',
   },
   {
     text: 'Procuração: R movimenta apenas a conta 123-4. Estatuto: a diretoria só toma empréstimos, por dois diretores.',
@@ -214,12 +221,13 @@ const papers: Paper[] = [
   },
 ];
 
-it.each(papers)('$text', ({ byLaws, grants = [], signers }) => {
+it.each(papers)('$text', ({ byLaws, grants = [], signers, anyMortgage }) => {
   const { record, open } = enterByLaws(byLaws);
   expect(open).toEqual([]);
 
   const whole = grants.reduce((before, [holders, typed]) => enterGrant(before, holders, typed), record);
-  expect(signersOf(whole, acts, 200_000).join(' | ')).toBe(signers);
+  expect(signersOf(whole, acts, 200_000, true).join(' | ')).toBe(signers);
+  expect(signersOf(whole, [encumber], 200_000)).toEqual([anyMortgage ?? signers.split(' | ').at(-1)]);
 });
 
 it('asks before it takes "all acts" for guarantees and real estate, or a special clause for one more option', () => {
