@@ -100,4 +100,15 @@ export const grantTests = (): void => {
 
     await page.getByRole('row', { name: /R\$\s80\.000,00.*Tiago Leite, isoladamente/ }).waitFor();
   });
+
+  it("lists the ways to sign, the company's restrictions and each person's limits", async () => {
+    await as('Ana Moreira', companyPage);
+    await link('Regras e documentos').click();
+
+    const list = (name: string) => page.getByRole('region', { name, exact: true }).textContent();
+    expect(await list('Formas de assinar')).toMatch(/Todos os atos.*: 1 diretor/i);
+    expect(await list('Restrições da empresa')).toMatch(/Prestar garantia: proibido/i);
+    expect(await list('Limites de cada pessoa')).toMatch(/Tiago Leite.*R\$\s80\.000,00/);
+    expect(await inaccessible()).toEqual([]);
+  });
 };

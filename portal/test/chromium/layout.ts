@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import type { Request } from 'playwright-core';
 import { expect, it, vi } from 'vitest';
 import { register } from '../../../src/mandates/cli.ts';
+import { register as dashboards } from '../../../src/queries/cli.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { isWaiting, orderOf } from '../../../test/services/desk.ts';
 import { as, badLayout, desk, go, heading, page } from './fixture.ts';
@@ -21,15 +22,18 @@ const checkedElsewhere = [
 ];
 
 /** The routes that only the on-call user may open. */
-const onCall = /^\/(operacao|lake|migracao|administracao|dados)\b/;
+const onCall = /^\/(operacao|lake|paineis|migracao|administracao|dados)\b/;
 
-/** Stores a company, and orders with a long contract number and an amount in the millions. Returns the routes' values. */
+const example = (path: string): string => fileURLToPath(new URL(`../../../examples/${path}`, import.meta.url));
+
+/**
+ * Stores a company, a dashboard, and orders with a long contract number and an amount in the millions. Returns the
+ * routes' values.
+ */
 const storeSamples = async (): Promise<Record<string, string>> => {
-  const mandates = fileURLToPath(new URL('../../../examples/mandates/aurora.yaml', import.meta.url));
-  await runCommand(register, ['mandates', 'apply', mandates], {
-    pool: desk.db,
-    env: { LASTRO_HOME: desk.home },
-  });
+  const options = { pool: desk.db, env: { LASTRO_HOME: desk.home } };
+  await runCommand(register, ['mandates', 'apply', example('mandates/aurora.yaml')], options);
+  await runCommand(dashboards, ['dashboard', 'apply', example('dashboards/credito.yaml')], options);
 
   const large = { amountCents: 4_875_000_000, contractId: 'GIRO 2026/0418-RENOVAÇÃO' };
   await desk.decide({ ...orderOf('joint'), ...large });
@@ -39,6 +43,7 @@ const storeSamples = async (): Promise<Record<string, string>> => {
   return {
     '/ordens/$orderKey': open.orderKey,
     '/revisao/$orderKey': review.orderKey,
+    '/paineis/$id': 'credito',
     $cnpj: '11222333000181',
     $tipo: 'areas',
   };
