@@ -24,7 +24,8 @@ const checkedElsewhere = [
 /** The routes that only the on-call user may open. */
 const onCall = /^\/(operacao|lake|paineis|migracao|administracao|dados)\b/;
 
-const example = (path: string): string => fileURLToPath(new URL(`../../../examples/${path}`, import.meta.url));
+const example = (path: string): string =>
+  fileURLToPath(new URL(`../../../examples/${path}`, import.meta.url));
 
 /**
  * Stores a company, a dashboard, and orders with a long contract number and an amount in the millions. Returns the

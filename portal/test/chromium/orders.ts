@@ -7,10 +7,11 @@ import { expectedCombinations, randomOrder } from '../../../test/services/presen
 import { notified } from '../../../test/services/signing.ts';
 import { isCrashSuite } from '../../../test/services/times.ts';
 import { as, button, desk, go, heading, inaccessible, link, page, verdict } from './fixture.ts';
+import { combinationsIn } from './signer-lines.ts';
 
 /** Returns the signer combinations shown on the page, and the people marked as signers. */
-const shownSigners = () =>
-  page.evaluate(() => {
+const shownSigners = async () => {
+  const { columns, lines, ticked } = await page.evaluate(() => {
     const nameIn = (row: Element): string =>
       row.querySelector('.person > span:last-child')?.firstChild?.textContent?.trim() ?? '';
     const columns = [...document.querySelectorAll('table.signers')].flatMap((table) =>
@@ -21,24 +22,36 @@ const shownSigners = () =>
           .sort(),
       ),
     );
-    const more = [...document.querySelectorAll('.more-options li')].map(({ textContent }) =>
-      textContent
-        .replace(/, (isoladamente|em conjunto)$/, '')
-        .split(/, | e /)
-        .sort(),
-    );
+    const lines = [...document.querySelectorAll('.combinations li')].map(({ textContent }) => textContent);
     const ticked = [...document.querySelectorAll('tr:has([aria-label="Ainda não assinou"])')].map(nameIn);
-    return { combinations: [...columns, ...more].sort(), ticked: [...new Set(ticked)].sort() };
+    return { columns, lines, ticked };
   });
+
+  return {
+    combinations: [...columns, ...lines.flatMap(combinationsIn)].sort(),
+    ticked: [...new Set(ticked)].sort(),
+  };
+};
+
+/** Checks the headline. One that would only count the combinations may state them instead. */
+const expectHeadline = async (headline: string, combinations: string[][]): Promise<void> => {
+  const prefix = /^Podem assinar: /;
+  await verdict(headline).or(verdict(prefix)).waitFor();
+
+  for (const stated of await verdict(prefix).allTextContents()) {
+    expect(headline).toBe(`Há ${combinations.length} combinações que podem assinar`);
+    expect(combinationsIn(stated.replace(prefix, '')).sort()).toEqual(combinations);
+  }
+};
 
 const expectSigners = async (order: OrderView, request: object): Promise<void> => {
   await go('/nada');
   await heading('Página não encontrada').waitFor();
   await go(`/ordens/${order.orderKey}`);
-  await verdict(order.presentation.headline).waitFor();
   const combinations = expectedCombinations(order, (request as { signers?: string[] }).signers)
     .flat()
     .sort();
+  await expectHeadline(order.presentation.headline, combinations);
   expect(await shownSigners()).toEqual({ combinations, ticked: [...new Set(combinations.flat())].sort() });
   expect(
     await page
@@ -60,7 +73,7 @@ const decisionTests = (): void => {
       if (!('status' in end) && (isCrashSuite || sample.test(name)))
         await expectSigners(await desk.decide(request), request);
     const random = newRandom(31);
-    for (let shown = 0; shown < (isLong ? 25 : 2); ) {
+    for (let shown = 0; shown < (isCrashSuite ? 25 : 2); ) {
       const request = randomOrder(random);
       if ((await desk.call('POST', '/v1/orders/simulate', { body: request })).body.verdict !== 'quorum')
         continue;

@@ -13,21 +13,21 @@ import { Table } from '../../parts/table.tsx';
 import { upperFirst } from '../../words/words.ts';
 import { combinationLines } from './words/combinations.ts';
 
-const shown = 8;
-
 /** Lists signer combinations, any one of which is sufficient. */
 export const Combinations = ({
   sets,
   total = sets.length,
+  maxLines = 8,
 }: {
   sets: readonly string[][];
   total?: number;
+  maxLines?: number;
 }) => {
-  const lines = combinationLines(sets).slice(0, shown);
+  const lines = combinationLines(sets).slice(0, maxLines);
   const omitted = lines.reduce((left, { covers }) => left - covers, total);
 
   return (
-    <ul>
+    <ul className="combinations">
       {lines.map(({ text }, index) => (
         <li key={text}>
           {index > 0 ? (

@@ -173,7 +173,11 @@ const Signers = ({ order, party }: Props) => {
   return (
     <>
       {signable && combinationsTotal > maxOptions && (
-        <Combinations sets={namedCombinations(party)} total={combinationsTotal} />
+        <Combinations
+          sets={namedCombinations(party)}
+          total={combinationsTotal}
+          maxLines={combinations.length}
+        />
       )}
       <Table
         className="signers"
