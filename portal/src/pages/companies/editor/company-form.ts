@@ -16,6 +16,7 @@ import {
   type Row,
   rowsIn,
   textIn,
+  textsIn,
   type Values,
   withValue,
 } from './rows.ts';
@@ -167,9 +168,15 @@ export const withInstrument = (form: Row, before: Row, after?: Row): Row => {
     // instead of treating it as independent.
     return name === 'instrument' ? [] : row;
   };
+  const replacing = (row: Row): Row => {
+    const replaced = textsIn(row.values, 'replaces');
+    const position = replaced.indexOf(old);
+    return id === undefined || position < 0 ? row : withValue(row, 'replaces', replaced.with(position, id));
+  };
+
   return entryLists.reduce(
     (changed, list) => mapRows(changed, list, moved('instrument')),
-    mapRows(next, 'instruments', moved('delegatedFrom')),
+    mapRows(mapRows(next, 'instruments', moved('delegatedFrom')), 'instruments', replacing),
   );
 };
 
