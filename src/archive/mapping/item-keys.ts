@@ -1,4 +1,4 @@
-import { isCpf } from '../../shared/cpf-cnpj.ts';
+import { isCpf } from '../../shared/wording/check-digits.ts';
 import { plainDocument } from '../../shared/written/document.ts';
 import { type AttributeValue, type Item, storedItem, textOf } from '../dynamodb/item.ts';
 import { sortValueOf, type TableKey, usesItemKeys } from './mapping.ts';
