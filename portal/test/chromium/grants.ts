@@ -52,8 +52,12 @@ export const grantTests = (): void => {
       /garantia: proibido/,
     );
 
-    const sale = page.getByRole('row', { name: /^(Alienar|Onerar) imóvel e (alienar|onerar) imóvel/i });
-    expect(await sale.textContent()).toMatch(/Lúcia Reis e Marcos Teles|Marcos Teles e Lúcia Reis/);
+    const row = (name: RegExp) => page.getByRole('row', { name }).getByRole('cell').last().textContent();
+    expect(await row(/^Alienar imóvel/)).toBe('Lúcia Reis e Marcos Teles');
+    // Guarantees are forbidden, so a mortgage must secure the company's own debt.
+    expect(await row(/^Onerar imóvel/)).toMatch(
+      /^Só com confirmação de que o imóvel garante dívida da própria empresa.*:Lúcia Reis e Marcos Teles$/,
+    );
   });
 
   it('grants a power of attorney in one form, and renews it before it ends', async () => {
