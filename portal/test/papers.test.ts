@@ -170,7 +170,7 @@ const papers: Paper[] = [
     text: 'Procuração: R recebe amplos e gerais poderes para gerir os negócios da outorgante.',
     byLaws: soleOwner,
     grants: [['R', { powers: ['*'], way: 'alone' }]],
-    signers: 'A R | A R | A | A | A',
+    signers: 'A R | A | A | A | A',
   },
   {
     text: 'Procuração: R tem amplos poderes, inclusive para vender e onerar imóveis, mas não presta aval nem toma empréstimos.',
@@ -255,11 +255,15 @@ it('records a procuração for other matters in either form, and its holder sign
 });
 
 it('asks a new or edited procuração for its acts, but not one that is untouched or being revoked', () => {
-  const general = editGrant(withAttorneys, { powers: ['*'], ...says('silent') });
+  const silent = { ...says('silent'), loans: 'silent', otherActs: 'silent' };
+  const general = editGrant(withAttorneys, { powers: ['*'], ...silent });
+  const borrower = editGrant(withAttorneys, { powers: ['*'], ...silent, loans: 'allowed' });
+  const withR = 'A+B A+C A+R B+C B+R C+R';
 
-  expect(editGrant(withAttorneys, says('silent')).open).toEqual(['powers']);
+  expect(editGrant(withAttorneys, silent).open).toEqual(['powers']);
   expect(general.open).toEqual([]);
-  expect(signersOf(general.record, [loan, sell], 1)).toEqual(['A+B A+C A+R B+C B+R C+R', directors]);
+  expect(signersOf(general.record, [account, loan, sell], 1)).toEqual([withR, directors, directors]);
+  expect(signersOf(borrower.record, [loan, 'issue_cheque'], 1)).toEqual([withR, directors]);
 
   expect(editGrant(general.record, {}).open).toEqual([]);
   expect(editGrant(general.record, { revokedAt: '2026-02-01T12:00:00.000Z' }).open).toEqual([]);

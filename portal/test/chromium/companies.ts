@@ -7,10 +7,11 @@ import { as, button, go, heading, inaccessible, link, page, verdict } from './fi
 const pdf = (name: string) => ({ name, mimeType: 'application/pdf', buffer: pdfOf(name) });
 export const box = (name: string) => page.getByRole('group', { name, exact: true });
 
-/** Answers what an instrument that gives all acts says about guarantees and real estate. */
+/** Answers what an instrument that gives all acts says about those that need express powers. */
 export const answerReservedActs = async (answer = 'allowed', instrument = 1): Promise<void> => {
-  for (const label of ['Fiança, aval', 'Vender ou onerar imóveis'])
-    await box(`Instrumento ${instrument}`).getByLabel(label).selectOption(answer);
+  const questions = box(`Instrumento ${instrument}`).getByLabel('O que o documento diz sobre');
+  await questions.first().waitFor();
+  for (const question of await questions.all()) await question.selectOption(answer);
 };
 
 const bySeats = async (rule: string, role: string): Promise<void> => {
@@ -68,7 +69,9 @@ export const companyTests = (): void => {
       .click();
     await heading('Padaria Aurora Ltda').waitFor();
     await page.getByRole('row', { name: /Até R\$\s50\.000,00 Helena Prado, isoladamente/ }).waitFor();
-    await page.getByRole('row', { name: /Acima de R\$\s50\.000,00 Ninguém pode assinar/ }).waitFor();
+    await page
+      .getByRole('row', { name: /Acima de R\$\s50\.000,00, ou sem valor Ninguém pode assinar/ })
+      .waitFor();
     await page.getByText('Proposta por Ana Moreira, aprovada por Bruno Tavares').waitFor();
     expect(await inaccessible()).toEqual([]);
   });

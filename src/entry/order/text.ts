@@ -27,7 +27,10 @@ const partyLines = (
     ...signers.map(({ id, document }) => `  may sign  ${document}  ${nameOf(id)}`),
     ...missing.map((set, at) => `  ${at === 0 ? 'missing ' : '     or '}  ${set.map(nameOf).join(' + ')}`),
     ...blocked.map(({ id, impediments }) => `  blocked   ${nameOf(id)}: ${impediments.join('; ')}`),
-    ...party.remedies.map(({ steps }) => `  remedy    ${steps.map(({ text }) => text).join('; ')}`),
+    ...party.presentation.remedies.flatMap(({ steps, signers: after }) => [
+      `  remedy    ${steps.map(({ text }) => text).join('; ')}`,
+      `    then    ${after.map(nameOf).join(' + ')} can sign`,
+    ]),
   ];
 };
 

@@ -39,9 +39,19 @@ const lintWholeGroups = ({ restrictions: _, ...input }: QuorumInput, days: numbe
   );
 };
 
+/** To the engine, a prohibition in words is an error. In a mandate, `review: true` asks for just that. */
+const asIntended = (finding: Finding): Finding =>
+  finding.code === 'unread_restriction'
+    ? {
+        ...finding,
+        severity: 'warning',
+        message: 'a reviewer reads this clause for every order that it covers',
+      }
+    : finding;
+
 /** Returns the engine's lint findings for an input built by `caseOf`, except those that ordinary papers draw. */
 export const lintMandate = (input: QuorumInput, days: number): Finding[] => {
-  const findings = lintWholeGroups(input, days);
+  const findings = lintWholeGroups(input, days).map(asIntended);
   const hasRestrictions =
     input.restrictions?.some(({ metBy = [] }) => metBy.some(({ rule }) => rule)) ?? false;
 

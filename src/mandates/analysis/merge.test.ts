@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { mergeRows } from './merge.ts';
+import { mergeRows, withoutRepeats } from './merge.ts';
 
 const row = (power: string | null, channel: string | null, who: string) => ({
   power,
@@ -47,4 +47,13 @@ it('the table of who may sign merges the row for acts without an amount into the
     ['Ana', true],
     ['Bia', undefined],
   ]);
+});
+
+it('the table of who may sign says so if acts without an amount follow the highest of several ranges', () => {
+  const low = { ...row(null, null, 'Ana'), amount: { from: 0, upTo: 100 } };
+  const high = { ...row(null, null, 'Bia'), amount: { from: 101, upTo: null } };
+  const any = row(null, null, 'Bia');
+
+  expect(mergeRows([low, high, { ...high, amount: null }]).at(-1)?.orWithoutAmount).toBe(true);
+  expect(withoutRepeats([any, { ...any, amount: null }])).toEqual([any]);
 });

@@ -12,13 +12,14 @@ type Scope = { powers: string[] | null; channels: string[] | null; products: str
 export type Merged<Row> = Omit<Row, (typeof dimensions)[number]> & Scope & { orWithoutAmount?: true };
 
 /**
- * Drops the signing table's row for acts without an amount if it has the same outcome as the row for the
- * highest amounts.
+ * Drops the signing table's row for acts without an amount if it has the same outcome as the row for any
+ * amount. Beside several ranges it stays, since a reader would take it for the lowest.
  */
 export const withoutRepeats = <Row extends ActKind>(rows: readonly Row[]): Row[] =>
   rows.filter((row, index) => {
     const before = rows[index - 1];
-    return before?.amount?.upTo !== null || !isDeepStrictEqual({ ...before, amount: null }, row);
+    const isAnyAmount = before?.amount?.from === 0 && before.amount.upTo === null;
+    return !isAnyAmount || !isDeepStrictEqual({ ...before, amount: null }, row);
   });
 
 /**

@@ -204,3 +204,11 @@ it('an analysis that runs out of time is marked incomplete', async () => {
     isWhole: false,
   });
 });
+
+it('a clause that is left to a reviewer draws a warning, and no error', async () => {
+  const clause = { power: 'sign_guarantee', forbid: true, review: true, text: 'Só no interesse social.' };
+  const { input } = await compiled(company(1, of('diretor', 'A'), [signers({ diretor: 1 }), clause]));
+
+  const found = runTask('lint', { input }, openBudget(10_000)).map((one) => `${one.severity} ${one.code}`);
+  expect([...new Set(found)]).toEqual(['warning unread_restriction']);
+});

@@ -169,7 +169,7 @@ describe("a company's page", () => {
       { kind: 'term', day: inDays(30), name: 'Bia Lins', role: 'diretor', losesQuorum: true },
     ]);
     expect((await desk.mandates(['show', cnpjNumber(10)])).stdout).toContain(
-      'other powers, above R$ 50.000,00:\n  Ana Prado + Bia Lins',
+      'other powers, above R$ 50.000,00 or without an amount:\n  Ana Prado + Bia Lins',
     );
   });
 

@@ -8,6 +8,8 @@ import { grantFindings } from './grant-findings.ts';
 
 const [ana, bia, rita] = [cpfNumber(1), cpfNumber(2), cpfNumber(3)];
 
+const powers = ['open_account', 'sign_credit_contract', 'sign_guarantee', 'sell_real_estate'];
+
 const companyWith = (paper: object, ...own: object[]): Company =>
   checkEntry('companies', {
     cnpj: cnpjNumber(1),
@@ -27,8 +29,8 @@ const companyWith = (paper: object, ...own: object[]): Company =>
 const codesOf = async (before: Company | null, after: Company): Promise<string[]> => {
   const idOf = openIds();
   const input = caseOf(mandateOf({ content: after, version: 1 }), '2026-06-15T12:00:00Z', idOf);
-  return (await grantFindings({ before, after }, { caller: '', input, idOf })).map(({ code, power }) =>
-    power ? `${code} ${power}` : code,
+  return (await grantFindings({ before, after }, { caller: '', input, idOf, powers })).map(
+    ({ code, power }) => (power ? `${code} ${power}` : code),
   );
 };
 
@@ -76,4 +78,24 @@ it.each<[object, object, string[]]>([
 it('names the act that a new procuração grants and its rules omit', async () => {
   const after = companyWith({ until: '2027-01-10', grantedBy: [ana, bia], powers: both }, repeated);
   expect(await codesOf(null, after)).toEqual(['grant_act_uncovered issue_cheque']);
+});
+
+const general = { until: '2027-01-10', grantedBy: [ana, bia], powers: undefined };
+const butSales = { power: '*', exceptPowers: ['sell_real_estate'] };
+const noGuarantees = { power: 'sign_guarantee', signers: undefined, forbid: true, binds: 'holders' };
+
+it.each<[object[], string[]]>([
+  [[{ power: '*' }], ['grant_general']],
+  [[butSales, noGuarantees], ['grant_general']],
+  [[butSales, noGuarantees, { power: 'sign_credit_contract' }], []],
+  [[{ power: '*', exceptPowers: powers.slice(1) }], []],
+])('warns once if the rules %j give an act that needs express powers, unnamed', async (rules, codes) => {
+  const company = companyWith(general, ...rules);
+
+  expect(await codesOf(null, company)).toEqual(codes);
+  expect(await codesOf(company, company)).toEqual([]);
+});
+
+it('takes the acts in "powers" as named', async () => {
+  expect(await codesOf(null, companyWith({ ...general, powers }, { power: '*' }))).toEqual([]);
 });

@@ -10,11 +10,19 @@ import type { Preview } from '../view/schema.ts';
 
 type Instrument = NonNullable<Company['instruments']>[number];
 type Change = { before: Company | null; after: Company };
-type Engine = { caller: string; input: QuorumInput; idOf: (document: string) => string };
+type Engine = {
+  caller: string;
+  input: QuorumInput;
+  idOf: (document: string) => string;
+  /** The keys of the installation's acts. */
+  powers: readonly string[];
+};
 
 const advice = {
   grant_unbounded:
     'names no acts, so its holders may sign every act that the by-laws open to attorneys; list its acts in "powers", or write "powers: []" if it grants none of them',
+  grant_general:
+    'gives with "*" acts that general terms do not confer (Código Civil, art. 661); unless the paper names them, add to "exceptPowers": ',
   grant_open_ended: 'has no end date; check that the by-laws allow that, or add "until"',
   grantors_missing: 'does not say who granted it; add "grantedBy" to have that checked',
   grantors_insufficient: 'was granted by people who, by the rules on record, may not grant one on their own',
@@ -28,6 +36,21 @@ const isUnbounded = (company: Company, { id }: Instrument): boolean =>
 
 const hasGeneralRule = ({ rules = [] }: Company, { id }: Instrument): boolean =>
   rules.some((rule) => rule.instrument === id && rule.power === '*' && isPermitting(rule));
+
+/** The gravest acts that general terms do not confer (Código Civil, art. 661). A CCB follows the rules on loans. */
+const expressActs = ['sign_credit_contract', 'sign_guarantee', 'sell_real_estate', 'encumber_real_estate'];
+
+/** Returns the acts that need express powers, and that a procuração gives only through a rule for every act. */
+const unnamedActs = (company: Company, { id }: Instrument): string[] => {
+  if (chainOf(company, id).some(({ powers }) => powers)) return [];
+
+  const own = (company.rules ?? []).filter((rule) => rule.instrument === id && rule.for === undefined);
+  const general = own.filter((rule) => rule.power === '*' && isPermitting(rule));
+  const named = own.flatMap(({ power }) => power);
+  return expressActs.filter(
+    (act) => !named.includes(act) && general.some(({ exceptPowers }) => !exceptPowers?.includes(act)),
+  );
+};
 
 /** Warns about each act or amount that a change leaves granted by a power of attorney, but outside its rules. */
 const uncoveredFindings = ({ before, after }: Change): Preview['findings'] =>
@@ -53,7 +76,7 @@ const uncoveredFindings = ({ before, after }: Change): Preview['findings'] =>
 /** Returns what the approver should check about the acts, the term and the grantors of a new or edited procuração. */
 export const grantFindings = async (
   { before, after }: Change,
-  { caller, input, idOf }: Engine,
+  { caller, input, idOf, powers }: Engine,
 ): Promise<Preview['findings']> => {
   const findings = uncoveredFindings({ before, after });
 
@@ -61,14 +84,19 @@ export const grantFindings = async (
     if (paper.kind !== 'procuracao' || paper.revokedAt || after.active === false) continue;
     const { id, issued, grantedBy = [] } = paper;
     const old = before?.instruments?.find((one) => one.id === id && one.powers?.length !== 0);
-    const warn = (code: keyof typeof advice): void => {
-      const message = `the procuração "${id}" ${advice[code]}`;
+    const warn = (code: keyof typeof advice, detail = ''): void => {
+      const message = `the procuração "${id}" ${advice[code]}${detail}`;
       findings.push({ severity: 'warning', code, field: fieldOf(['instruments', index]), message });
     };
 
     const wasUnbounded = before && old?.kind === 'procuracao' && isUnbounded(before, old);
     const isWidened = old?.powers && !paper.powers && hasGeneralRule(after, paper);
+    const givenBefore = before && old ? unnamedActs(before, old) : [];
+    const unnamed = unnamedActs(after, paper).filter(
+      (act) => powers.includes(act) && !givenBefore.includes(act),
+    );
     if (isWidened || (isUnbounded(after, paper) && !wasUnbounded)) warn('grant_unbounded');
+    else if (unnamed.length > 0) warn('grant_general', unnamed.join(', '));
 
     // Nothing depends on the term or the grantors of a paper that grants no act.
     if (paper.powers?.length === 0) continue;

@@ -267,7 +267,8 @@ const companyImpact = async (
     (one) => one.code === unchecked.code || !known.includes(lintKey(after, next, one)),
   );
   const warnings = after.active === false ? [] : await yieldAfter(() => changeWarnings(before, after, at));
-  const grants = await grantFindings({ before, after }, { caller, input, idOf });
+  const powers = catalog.powers.map(({ key }) => key);
+  const grants = await grantFindings({ before, after }, { caller, input, idOf, powers });
 
   const { nameOf, named } = namesOf([old, next], idOf);
   const table = await analyse(caller, 'overview', { input, ends: [] });

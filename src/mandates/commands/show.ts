@@ -1,5 +1,6 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { Problem } from '../../platform/http/problem.ts';
 import { cnpj, day } from '../model/fields.ts';
 import { readCompanyView } from '../view/company.ts';
 import type { Reading } from '../view/schema.ts';
@@ -22,7 +23,9 @@ export const showCommand = async (
     { db: await context.postgres(), clock: () => new Date() },
     company,
     asked,
-  );
+  ).catch((error: unknown) => {
+    throw error instanceof Problem ? new ExpectedError(error.message, 1) : error;
+  });
   if (!view)
     throw new ExpectedError(
       `no company ${company} ${at === undefined || reading === 'known' ? 'is stored' : `was stored on ${at}`}`,

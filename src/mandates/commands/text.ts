@@ -117,12 +117,14 @@ export const previewText = ({
       ...act.gained.map((names) => `    can sign: ${names.join(' + ')}`),
       ...act.lost.map((names) => `    can no longer sign: ${names.join(' + ')}`),
     ]),
-    // For a new company, the lines above already list everybody.
-    ...(basedOn > 0 && signing.length > 0
+    // For a new company, the lines above already list everybody, but not an act that nobody can sign.
+    ...((basedOn > 0 ? signing.length > 0 : signing.some(({ outcome }) => outcome === 'nobody'))
       ? ['  who can sign after this change:', ...signingLines(signing).map((line) => `    ${line}`)]
       : []),
     ...(isWhole ? [] : ['  (too large to list in full)']),
-    ...findings
-      .filter(({ severity }) => severity !== 'info')
-      .map(({ severity, field, message }) => `  ${severity}: ${field && `${field}: `}${message}`),
+    ...new Set(
+      findings
+        .filter(({ severity }) => severity !== 'info')
+        .map(({ severity, field, message }) => `  ${severity}: ${field && `${field}: `}${message}`),
+    ),
   ].join('\n');

@@ -117,6 +117,16 @@ export const liftingFacts = (facts: Facts): string[] =>
 export const missingFacts = (facts: Facts): string[] =>
   openFacts(facts, [...facts.full.nearest.flatMap((way) => way.facts ?? []), ...liftingFacts(facts)]);
 
+/** Returns the missing facts by way to a quorum: one of these lists is needed, not all of them. */
+export const missingFactsByWay = (facts: Facts): string[][] => {
+  const lifting = liftingFacts(facts);
+  const ways = facts.full.nearest
+    .map((way) => openFacts(facts, [...(way.facts ?? []), ...lifting]))
+    .filter((ids) => ids.length > 0);
+  const distinct = new Map(ways.map((ids) => [JSON.stringify(ids.toSorted()), ids]));
+  return distinct.size > 0 ? [...distinct.values()] : [lifting];
+};
+
 /**
  * Whether a forbidding rule or an unavailable data source prevents a quorum, whoever signs (steps 1 and 2 of
  * the verdict in `docs/reference/quorum-contract.md`).

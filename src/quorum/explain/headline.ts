@@ -1,6 +1,6 @@
 import type { AlternativeResult } from '../contract.ts';
 import { ruleApplies } from '../engine/rule-scope.ts';
-import { missingFacts, printable } from './facts.ts';
+import { missingFactsByWay, printable } from './facts.ts';
 import { namesIn } from './named-ids.ts';
 import { isOutOfOffice } from './out-of-office.ts';
 import type { Presentation } from './presentation-schema.ts';
@@ -151,7 +151,10 @@ export const pendingSummary = (scene: Scene): Summary => {
   if (typeof power === 'string' && has('unread_restriction'))
     return { headline: say.unknownGuarantorPower(printable(power)), details };
   if (has('facts_missing'))
-    return { headline: say.factsMissing(missingFacts(scene).map(scene.fact)), details };
+    return {
+      headline: say.factsMissing(missingFactsByWay(scene).map((ids) => ids.map(scene.fact))),
+      details,
+    };
   if (has('unread_rule') || has('unread_restriction')) return { headline: say.unreadRule, details };
   return { headline: has('uncertain_people') ? say.uncertainPeople : say.tooComplex, details };
 };

@@ -118,7 +118,7 @@ export const presentationEnglish: PresentationWording = {
 
   sourceUnavailable: 'A system has not responded yet',
   technicalFailure: 'This is a technical failure, not a refusal.',
-  factsMissing: (facts) => `Pending: ${facts.length > 0 ? all(facts) : 'a document'} must be put on record`,
+  factsMissing: (ways) => `Pending: ${ways.map(all).join('; or ') || 'a document'} must be put on record`,
   unreadRule: 'Pending: a free-text rule must be reviewed',
   uncertainPeople: 'Pending: a reservation or a term must be reviewed',
   tooComplex: 'The case is too large to be decided automatically',

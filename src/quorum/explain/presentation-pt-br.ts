@@ -143,8 +143,8 @@ export const presentationPtBr = {
 
   sourceUnavailable: 'Um sistema ainda não respondeu',
   technicalFailure: 'É uma falha técnica, não uma recusa.',
-  factsMissing: (facts: readonly string[]) =>
-    `Pendência: falta registrar ${facts.length > 0 ? all(facts) : 'um documento'}`,
+  factsMissing: (ways: readonly (readonly string[])[]) =>
+    `Pendência: falta registrar ${ways.map(all).join('; ou ') || 'um documento'}`,
   unreadRule: 'Pendência: uma regra em texto precisa ser lida',
   uncertainPeople: 'Pendência: uma ressalva ou um mandato precisa ser conferido',
   tooComplex: 'O caso é grande demais para ser decidido automaticamente',

@@ -40,6 +40,25 @@ describe('the presentation', () => {
     },
   );
 
+  it.each([
+    [['xy'], 'x e y'],
+    [['x', 'y'], 'x; ou y'],
+  ])('the headline tells facts that are all needed from alternatives: %j', (ways, missing) => {
+    const alternatives = ways.map((id) => ({ id, mandatory: ['a'], needs: [...id] }));
+    const input: QuorumInput = {
+      ...explained('on-leave').input,
+      version: 2,
+      people: [{ id: 'a' }],
+      groups: [],
+      facts: [...'xy'].map((id) => ({ id, holds: null })),
+      rules: [{ id: 'r', version: 1, coverage: 'complete', power: '*', alternatives }],
+    };
+
+    const { presentation } = explainInParts(input, decide(input), { language: 'pt-BR' });
+    expect(presentation.headline).toBe(`Pendência: falta registrar ${missing}`);
+    expect(presentation.remedies.map(({ outcome }) => outcome)).toEqual(ways.map(() => 'Então assina a'));
+  });
+
   it("the rule's sentence gives each combination once, and does not leave out a sole signer", () => {
     const sentence = (...sets: string[]): string | undefined => {
       const alternatives = sets.map((id) => ({ id, requires: [...id].map((group) => ({ group, min: 1 })) }));

@@ -85,7 +85,7 @@ const signingFields = (previous: MandateInstrument | undefined): Field[] => [
     isWide: true,
     hint: (values) =>
       textsIn(values, 'powers').includes('*')
-        ? 'Poderes gerais não incluem garantias nem imóveis. Retire os que a procuração concede expressamente.'
+        ? 'Poderes gerais só dão a administração, sem empréstimos, garantias nem imóveis. Retire os que a procuração concede expressamente.'
         : undefined,
     write: () => ({}),
   },

@@ -6,7 +6,8 @@ import { type Choices, type Field, optionsOf, type Row, rowsIn, textIn, textsIn 
 
 /**
  * "All acts" in a paper rarely includes guarantees for third parties and real estate (Código Civil, arts. 661 and
- * 1.015; Lei 6.404, art. 142, VIII). The form asks about both, and turns the answers into rules.
+ * 1.015; Lei 6.404, art. 142, VIII). In a power of attorney, it gives only ordinary administration. The form asks
+ * about the other acts, and turns the answers into rules.
  */
 
 type Offered = Pick<Choices, 'powers'>;
@@ -26,13 +27,30 @@ const subjects = [
   },
 ];
 
-const subjectsOf = ({ powers }: Offered) =>
-  subjects
+const grantSubjects = [
+  ...subjects,
+  {
+    name: 'loans',
+    whose: 'Quem autoriza os empréstimos?',
+    label: 'O que o documento diz sobre tomar empréstimos e emitir cédulas de crédito?',
+    acts: ['sign_credit_contract', 'issue_credit_note'],
+  },
+  {
+    name: 'otherActs',
+    whose: 'Quem autoriza esses atos?',
+    label: 'O que o documento diz sobre cheques, câmbio, liberar garantias e outorgar procurações?',
+    acts: ['issue_cheque', 'close_fx_contract', 'release_collateral', 'grant_power_of_attorney'],
+  },
+];
+
+const subjectsOf = ({ powers }: Offered, isOfGrant: boolean) =>
+  (isOfGrant ? grantSubjects : subjects)
     .map((one) => ({ ...one, acts: one.acts.filter((act) => powers.some(({ value }) => value === act)) }))
     .filter(({ acts }) => acts.length > 0);
 
-/** Returns the acts that general powers do not include, among those that the installation has. */
-export const reservedActs = (offered: Offered): string[] => subjectsOf(offered).flatMap(({ acts }) => acts);
+/** Returns the acts that an attorney's general powers do not include, among those that the installation has. */
+export const reservedActs = (offered: Offered): string[] =>
+  subjectsOf(offered, true).flatMap(({ acts }) => acts);
 
 /** Who authorises a reserved act, by the kind of the instrument. */
 const authorities: Readonly<Record<string, string>> = {
@@ -90,7 +108,7 @@ const askedOf = (form: Row, instrument: Row, offered: Offered) => {
   const rules = rulesUnder(form, instrument);
   const isUnlimited = rules.some(isGeneral) || (values.kind === 'procuracao' && rules.every(isProhibition));
 
-  return !stored && givesPowers && !listsActs && isUnlimited ? subjectsOf(offered) : [];
+  return !stored && givesPowers && !listsActs && isUnlimited ? subjectsOf(offered, isGrant(values)) : [];
 };
 
 export const reservedActFields = (form: Row, instrument: Row, offered: Offered): Field[] => {
@@ -154,15 +172,21 @@ const rulesFor = (record: MandateCompany, instrument: Row, name: string, power: 
   const authority = authorities[textIn(instrument.values, 'kind')];
 
   if (answer === 'own') return [];
-  if (answer === 'allowed')
+  if (answer === 'allowed') {
+    const property = power.filter((act) => act.endsWith('_real_estate'));
     // If guarantees are restricted, a mortgage goes to review unless a rule names it.
-    return power.includes('sign_guarantee') || answerOf(instrument, 'guarantees') === 'allowed'
+    return property.length === 0 || answerOf(instrument, 'guarantees') === 'allowed'
       ? []
       : rules
           .filter((rule) => rule.instrument === scope.instrument && rule.power === '*')
           .filter((rule) => (rule.signers ?? rule.template) && !singleUse.includes(rule.template ?? ''))
-          .filter((rule) => !rule.exceptPowers?.some((act) => power.includes(act)))
-          .map(({ id: _id, exceptPowers: _except, ...rule }) => ({ ...rule, power, prevails: false }));
+          .filter((rule) => !rule.exceptPowers?.some((act) => property.includes(act)))
+          .map(({ id: _id, exceptPowers: _except, ...rule }) => ({
+            ...rule,
+            power: property,
+            prevails: false,
+          }));
+  }
 
   if (!authority) return [{ ...scope, forbid: true, binds: 'holders' }];
   if (answer === 'forbidden') return [{ ...scope, forbid: true }];

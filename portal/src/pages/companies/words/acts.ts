@@ -21,14 +21,15 @@ export const actWords = (act: Act, rest: string, names: Names): string =>
 
 /**
  * Removes a redundant row from the table of who may sign what: an act's "no amount" row, if it is otherwise
- * identical to the row for that act's highest amount range.
+ * identical to the row for any amount.
  */
 export const withoutRepeats = <Row extends Act>(rows: readonly Row[]): Row[] =>
   rows.filter((row, index) => {
     const before = rows[index - 1];
     return (
       row.amount !== null ||
-      before?.amount?.upTo !== null ||
+      before?.amount?.from !== 0 ||
+      before.amount.upTo !== null ||
       JSON.stringify({ ...before, amount: null }) !== JSON.stringify(row)
     );
   });

@@ -36,6 +36,8 @@ const findings: Names = {
   title_unconfirmed: 'Este cargo parece um título. Informe o cargo e o título em separado.',
   grant_unbounded:
     'A procuração não limita os atos: os outorgados assinam tudo o que o contrato social ou o estatuto admite a procuradores. Confira se o documento dá poderes tão amplos.',
+  grant_general:
+    'Com “todos os atos”, os outorgados podem tomar empréstimos, prestar garantias ou dispor de imóveis. Poderes gerais só dão a administração: vede os atos que a procuração não concede expressamente.',
   grant_act_uncovered:
     'A procuração outorga mais atos do que as regras dela cobrem, e nesses os outorgados não assinam. Inclua-os numa regra da procuração, ou retire-os dos poderes outorgados.',
   grant_amount_uncovered:
