@@ -41,8 +41,8 @@ describe('the presentation', () => {
   );
 
   it.each([
-    [['xy'], 'x e y'],
-    [['x', 'y'], 'x; ou y'],
+    [['xy'], 'X e Y'],
+    [['x', 'y'], 'X; ou Y'],
   ])('the headline tells facts that are all needed from alternatives: %j', (ways, missing) => {
     const alternatives = ways.map((id) => ({ id, mandatory: ['a'], needs: [...id] }));
     const input: QuorumInput = {
