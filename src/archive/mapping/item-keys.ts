@@ -1,5 +1,5 @@
 import { isCpf } from '../../shared/wording/check-digits.ts';
-import { plainDocument } from '../../shared/written/document.ts';
+import { plainDocument, readDocument } from '../../shared/written/document.ts';
 import { type AttributeValue, type Item, storedItem, textOf } from '../dynamodb/item.ts';
 import { sortValueOf, type TableKey, usesItemKeys } from './mapping.ts';
 import type { Found } from './rename.ts';
@@ -115,8 +115,10 @@ export const keyFault = (order: Item, mapping: TableKey | undefined): string | u
 
   const [id, requester] = [textOf(order.ordem_id) ?? '', textOf(order.cliente_requisitante_id) ?? ''];
   const document = plainDocument(requester);
+  // Two serial numbers can be equal by chance.
+  const isRequester = id === requester && (readDocument(id) !== undefined || id.includes('@'));
   const namesRequester =
-    id === requester || (id.length >= 11 && plainDocument(id).includes(document) && isCpf(document));
+    isRequester || (id.length >= 11 && plainDocument(id).includes(document) && isCpf(document));
   return namesRequester
     ? "its id is its requester's, or has their CPF; correct orderId"
     : textOf(order[faultMark]);
