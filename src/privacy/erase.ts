@@ -15,6 +15,7 @@ import { storeReceipt } from './receipt/receipts.ts';
 import { openErasureJournal } from './replay.ts';
 import type { ErasureResult } from './result.ts';
 import { eraseStage } from './stages.ts';
+import { withPeriodsInForce } from './wording.ts';
 
 /** What `lastro erase --json` prints. */
 export type PersonErased = ErasureResult & { readonly holds: readonly KeptByHold[] };
@@ -75,7 +76,7 @@ export const erasePerson = async (
     mail: { unsent: mail.unsent, sent: mail.sent },
     reports: [...new Set([...reports, ...queryResults])],
     lake: inLake,
-    database: rest.columns.found,
+    database: withPeriodsInForce(rest.columns.found, config),
     ...leftovers,
   };
   const kept = keptRecords(result, holds.personHold);

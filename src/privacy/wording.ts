@@ -1,5 +1,6 @@
 import type { Config } from '../platform/config.ts';
 import { type Activity, readCatalogue } from '../platform/privacy/catalogue.ts';
+import type { DatabaseFinding } from '../platform/privacy/search.ts';
 import { dayInBrazil } from '../shared/brazil-time.ts';
 import { counted } from '../shared/wording/counted.ts';
 import { dayWords, quantity } from '../shared/wording/formats.ts';
@@ -31,3 +32,7 @@ export const dateWords = (when: string | Date): string =>
   dayWords(typeof when === 'string' && when.length === 10 ? when : dayInBrazil(new Date(when)));
 
 export const documentWords = (document: string): string => documentSpellings(document).at(-1) ?? document;
+
+/** Gives the findings of a search the retention periods in force. */
+export const withPeriodsInForce = (findings: readonly DatabaseFinding[], config: Config): DatabaseFinding[] =>
+  findings.map((found) => ({ ...found, retention: withPeriods(found.retention, config) }));

@@ -159,6 +159,10 @@ describe("a company's page", () => {
     expect(
       signing.map(({ power, amount, outcome, combinations }) => [power, amount, outcome, combinations]),
     ).toEqual([
+      // A mortgage is a guarantee too, unless a reviewer confirms that it secures the company's own debt.
+      ['encumber_real_estate', { from: 0, upTo: 5_000_000 }, 'needs_approval', []],
+      ['encumber_real_estate', { from: 5_000_001, upTo: null }, 'needs_approval', []],
+      ['encumber_real_estate', null, 'needs_approval', []],
       ['sign_guarantee', { from: 0, upTo: null }, 'forbidden', []],
       ['sign_guarantee', null, 'forbidden', []],
       [null, { from: 0, upTo: 5_000_000 }, 'quorum', [['Ana Prado'], ['Bia Lins']]],

@@ -17,7 +17,7 @@ import { plainDocument } from '../../shared/written/document.ts';
 import type { ArchivedRows, Search } from '../contract.ts';
 import { lookUpPerson } from '../lookup.ts';
 import { findPerson } from '../stages.ts';
-import { withPeriods } from '../wording.ts';
+import { withPeriodsInForce } from '../wording.ts';
 import { type ArchivedOrder, auditedResources, notRecorded, readsOf } from './readers.ts';
 
 export type SubjectDeps = {
@@ -94,10 +94,7 @@ export const subjectReport = async (
       archivedRows: archiveReader(deps, cpf, signal),
     });
     const resources = await auditedResources(db, person, holdings.archive.orders as ArchivedOrder[]);
-    const database = holdings.database.map((found) => ({
-      ...found,
-      retention: withPeriods(found.retention, config),
-    }));
+    const database = withPeriodsInForce(holdings.database, config);
 
     const about = { subject, purpose, generatedAt: at.toISOString() };
     return { ...about, ...holdings, database, reads: await readsOf(db, resources), notes };
