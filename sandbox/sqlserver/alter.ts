@@ -1,4 +1,5 @@
 import type { Db } from '../../src/platform/postgres/pool.ts';
+import { createBitTrigger, dropBitTrigger } from './bits.ts';
 import { StandInError, UnsupportedError } from './errors.ts';
 import { nameSql, objectId, pathSql } from './storage.ts';
 
@@ -70,9 +71,11 @@ export const dropColumn = async (db: Db, table: Path, name: string): Promise<voi
   );
   if (rows.length > 0) throw new StandInError(5074, `An object is dependent on column '${name}'.`);
 
+  await dropBitTrigger(db, table);
   await db.query(`ALTER TABLE ${pathSql(table)} DROP ${nameSql(name)}`);
   for (const catalog of ['columns', 'computed_columns', 'identities'])
     await db.query(`DELETE FROM sys.${catalog} WHERE object_id = $1 AND ${named}`, values);
+  await createBitTrigger(db, table);
 };
 
 /** Emulates `sp_rename` of a table, column or index. */

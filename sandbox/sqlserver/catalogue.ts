@@ -146,6 +146,10 @@ export const catalogueAdditionsSql = `
     SELECT *, (object_id IN (TABLE sys.memory_optimized))::integer AS is_memory_optimized FROM sys.objects WHERE type = 'U';
   CREATE OR REPLACE VIEW sys.databases AS SELECT sys.db_id() AS database_id, allows_snapshots::integer AS snapshot_isolation_state,
     is_read_only::integer, 0 AS is_in_standby, NULL::integer AS source_database_id, compatibility_level FROM sys.state;
+  CREATE OR REPLACE FUNCTION sys.store_bits() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+    RETURN jsonb_populate_record(new, (SELECT jsonb_object_agg(lower(c.name), 1) FROM sys.columns c
+      WHERE c.object_id = TG_RELID::integer AND c.declared = 'bit' AND to_jsonb(new) ->> lower(c.name) <> '0'));
+  END $$;
   -- A sql_variant is stored as text, and its base type is inferred from the format.
   CREATE OR REPLACE FUNCTION sys.sql_variant_property(text, text) RETURNS text LANGUAGE sql STRICT
     RETURN CASE WHEN $1 ~ '^-?\\d{1,9}$' THEN 'int' WHEN $1 ~ '^-?\\d+\\.\\d{4}$' THEN 'money' WHEN $1 ~ '^-?\\d[.\\d]*e-?\\d+$' THEN 'float'

@@ -3,6 +3,7 @@ import { identitySql } from '../../src/migrate/plan/tables.ts';
 import { partsOf, targetType } from '../../src/migrate/plan/types.ts';
 import { ignoresCase, targetCollation } from '../../src/migrate/tsql/collations.ts';
 import type { Db } from '../../src/platform/postgres/pool.ts';
+import { createBitTrigger, dropBitTrigger } from './bits.ts';
 import { defaultCollation, typeNumbers } from './catalogue.ts';
 import { addConstraint } from './constraints.ts';
 import type { DeclaredColumn, DeclaredTable } from './create-table.ts';
@@ -192,6 +193,7 @@ export const addColumn = async (db: Db, path: readonly string[], declared: Decla
   );
   await replaceColumn(db, object, column);
   await recordOptions(db, path, [column]);
+  await createBitTrigger(db, path);
 };
 
 /** Emulates `ALTER COLUMN`. */
@@ -204,12 +206,15 @@ export const alterColumn = async (
   const name = nameSql(column.name);
   const { type, collate } = columnType(column);
   // A cast to a type with a length would cut longer values silently.
-  const value = `${name}::${/char/.test(type) ? 'text' : type}`;
+  const cast = `${name}::${/char/.test(type) ? 'text' : type}`;
+  const value = column.type === 'bit' ? `(${name}::numeric <> 0)::integer` : cast;
 
+  await dropBitTrigger(db, path);
   await db.query(
     `ALTER TABLE ${pathSql(path)} ALTER ${name} TYPE ${type}${collate} USING ${value}, ALTER ${name} ${column.nullable ? 'DROP' : 'SET'} NOT NULL`,
   );
   await replaceColumn(db, await objectId(db, path), column);
+  await createBitTrigger(db, path);
 };
 
 /** Emulates `CREATE TABLE`. */
@@ -222,6 +227,7 @@ export const createTable = async (db: Db, table: DeclaredTable): Promise<void> =
   const object = await registerObject(db, { path, type: 'U' });
   await recordColumns(db, object, columns);
   await recordOptions(db, path, columns);
+  await createBitTrigger(db, path);
   for (const constraint of table.constraints) await addConstraint(db, path, constraint);
   if (!history) return;
   const plain = table.columns.map((column) => ({

@@ -3203,6 +3203,7 @@ export type CreditModel = {
         missingBefore: number;
         missingPsi: number;
         unknown: number;
+        pooledSince?: string;
       }[];
     } | null;
     months: { month: string; decisions: number; approved: number; referred: number; approvedCents: number }[];
@@ -3249,6 +3250,7 @@ export type CreditModel = {
     missingBefore: number;
     missingPsi: number;
     unknown: number;
+    pooledSince?: string;
   }[];
   groups: {
     group: string;

@@ -68,6 +68,17 @@ it('reports that LIKE misses padded char values, with advice that finds them', a
   expect(await valuesOf("SELECT id FROM p.pessoa WHERE rtrim(situacao) LIKE 'Ativo'")).toHaveLength(4);
 });
 
+it('says that LIKE has no character classes, with an equivalent that works on both kinds of column', async () => {
+  const [, equivalent] = /Write nome (.*'\^\[AB\]')/.exec(
+    assessmentText(await fixture.assess({ name: 'q' })),
+  );
+  const idsWhere = (condition: string) => valuesOf(`SELECT id FROM p.pessoa WHERE ${condition} ORDER BY id`);
+
+  expect(await idsWhere("nome LIKE '[AB]%'")).toEqual([]);
+  expect(await idsWhere(`nome ${equivalent}`)).toEqual([2, 4]);
+  expect(await idsWhere(`login ${equivalent}`)).toEqual([2, 3, 4]);
+});
+
 it('lists a hand-written view that the stand-in cannot evaluate as not proven', async () => {
   const { migrate, plan } = fixture;
   expect(certificate.leftBehind).toEqual([{ kind: 'view', name: 'dbo.vLista' }]);

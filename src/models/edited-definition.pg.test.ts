@@ -193,6 +193,68 @@ describe.each([
   });
 });
 
+describe('a model with dates and a protected attribute', () => {
+  const ofMonth = (month: string, count: number, firstId: number, shift = 0) =>
+    applications(count, firstId, shift).map((row, at) => ({
+      ...row,
+      dia: `${month}-05`,
+      sexo: 'FM'[at % 2],
+    }));
+  const load = (...rows: object[][]) => desk.load('c.datado', csvOf(rows.flat()));
+  const monitor = (asOf: string, ...flags: string[]) =>
+    desk.text('monitor', 'datado', '--as-of', asOf, ...flags);
+  const driftOn = async (asOf: string) =>
+    (await desk.model('monitor', 'datado', '--as-of', asOf)).report.drift.find(
+      ({ variable }) => variable === 'comprometimento',
+    );
+
+  beforeAll(async () => {
+    await load(ofMonth('2024-01', 3_000, 1));
+    await desk.text('new', 'datado', '--from', 'c.datado', '--target', 'bad', '--date', 'dia');
+    await desk.model('train', 'datado', '--as-of', '2025-02-28');
+    await desk.model('promote', 'datado', '1', '--reason', 'first');
+    await load(
+      ofMonth('2025-03', 15, 10_000),
+      ofMonth('2025-04', 500, 11_000),
+      ofMonth('2025-05', 500, 12_000, 1.3),
+      ofMonth('2025-06', 15, 13_000),
+      ofMonth('2025-07', 900, 14_000),
+      ofMonth('2025-08', 60, 15_000, 1.3),
+    );
+  });
+
+  test('--strict does not count the old development sample as recent months', async () => {
+    await expect(monitor('2025-03-31', '--strict')).rejects.toThrow('too little to measure');
+  });
+
+  test.each(['2025-05-31', '2025-08-31'])('stable months do not dilute the drift of %s', async (asOf) => {
+    const drift = await driftOn(asOf);
+
+    expect(drift.psi).toBeGreaterThan(1);
+    expect(drift).not.toHaveProperty('pooledSince');
+  });
+
+  test('a small month is pooled with as few others as needed, and says so', async () => {
+    const text = await monitor('2025-06-30');
+
+    expect(text).toMatch(/critical 2025-06-01: Comprometimento \(meses somados desde 05\/2025\): PSI/);
+    expect(text).toMatch(/most shifted.*comprometimento.*months pooled since 2025-05/);
+  });
+
+  test('deleting the protected attribute gives a notice, which outlasts the promotion', async () => {
+    const notice = expect.stringContaining('no longer checked for fairness by sexo, as version 1 was');
+    await edit('datado', withoutColumn('sexo'));
+
+    const { objections, notices } = await desk.model('train', 'datado', '--as-of', '2025-02-28');
+    expect(objections).toEqual([]);
+    expect(notices).toContainEqual(notice);
+
+    await desk.model('promote', 'datado', '2', '--reason', 'second');
+    expect(await desk.text('show', 'datado', '2')).toEqual(notice);
+    expect(await desk.text('show', 'datado', '1')).not.toEqual(notice);
+  });
+});
+
 test('a champion stays on the daily schedule while its file does not load', async () => {
   await edit('semid', (text) => text.replace('});', ''));
 

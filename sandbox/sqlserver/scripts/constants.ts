@@ -37,6 +37,8 @@ const value = (context: Context, nodes: readonly Node[], type: string): string =
   const [only, more] = solid(nodes);
   const constant = only && !more ? sourceText(only) : '';
   if (type === 'bit' && /^N?'(true|false)'$/i.test(constant)) return /true/i.test(constant) ? ' 1 ' : ' 0 ';
+  const written = type === 'bit' ? textOf(solid(nodes)) : '';
+  if (/^[+-]?\d*\.?\d+$/.test(written)) return Number(written) === 0 ? ' 0 ' : ' 1 ';
   if (/^binary\b/.test(type) && /^\d{1,9}$/.test(constant)) {
     // An integer is padded or cut on the left.
     const digits = 2 * Number(/\d+/.exec(type)?.[0] ?? 1);
@@ -120,7 +122,11 @@ export const withTypedConstants = async (
      WHERE attrelid = to_regclass($1) ORDER BY attnum`,
     [pathSql(pathAt(treeOf(sql.slice(head.length, head.length + 400)), 0).path)],
   );
+  // PostgreSQL would round a fraction to 0 before the trigger of a `bit` column sees it.
+  const mayRoundBit = columns.some(({ type }) => type === 'bit') && /(?<!\d)0*\.\d/.test(sql);
   const mayConvert =
-    /'(\s*\d+[/.-]\d+[/.-]\d|true'|false')/i.test(sql) || columns.some(({ type }) => /^binary\b/.test(type));
+    mayRoundBit ||
+    /'(\s*\d+[/.-]\d+[/.-]\d|true'|false')|\bbit\b/i.test(sql) ||
+    columns.some(({ type }) => /^binary\b/.test(type));
   return mayConvert ? rewrite({ ...options, columns }, treeOf(sql)) : sql;
 };

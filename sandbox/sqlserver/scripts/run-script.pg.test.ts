@@ -177,3 +177,24 @@ it('converts strings to bits and integers to binary values, as SQL Server does',
     { ativo: 1, curto: Buffer.of(1), longo: Buffer.of(1, 2), nota: 'true' },
   ]);
 });
+
+it('stores any number but 0 in a bit column as 1, however it gets there', async () => {
+  const script = `CREATE TABLE Autor (Id int, Contrato bit, Velho bit, Nivel int)
+    INSERT Autor VALUES (1, 3, NULL, 7), (2, 0, '2', 0)
+    INSERT Autor VALUES (3, 0.4, -1, CAST(5 AS bit))
+    INSERT Autor SELECT 4, Nivel, 0, NULL FROM Autor WHERE Id = 1
+    ALTER TABLE Autor ALTER COLUMN Nivel bit
+    ALTER TABLE Autor ALTER COLUMN Velho int
+    ALTER TABLE Autor ADD Novo bit, Extra bit
+    ALTER TABLE Autor DROP COLUMN Extra
+    EXEC sp_rename 'Autor.Novo', 'Ativo', 'COLUMN'
+    UPDATE Autor SET Ativo = Id + 1, Velho = 9 WHERE Id = 1`;
+
+  expect(await skippedBy(script)).toEqual([]);
+  expect(await rowsOf('autor')).toEqual([
+    { id: 1, contrato: 1, velho: 9, nivel: 1, ativo: 1 },
+    { id: 2, contrato: 0, velho: 1, nivel: 0, ativo: null },
+    { id: 3, contrato: 1, velho: 1, nivel: 1, ativo: null },
+    { id: 4, contrato: 1, velho: 0, nivel: null, ativo: null },
+  ]);
+});

@@ -26,6 +26,9 @@ const commonWords = (finding: Finding): string =>
 const collationAdvice =
   "The source ignores case: assess and plan with --collation all, or nome = 'maria' will no longer find MARIA.";
 
+const patternAdvice = `Check the application's queries: PostgreSQL's LIKE has no character classes, so LIKE '[AB]%' looks for the brackets themselves.
+  → Write nome COLLATE "und-x-icu" ~* '^[AB]', or ~ to respect case. Translated views and checks need no change`;
+
 const findingText = ({ id, words, values, sql, advice }: Finding): string =>
   `  ${id}${values === undefined ? '' : `: ${plainCount(values, 'value')}`}\n    ${words}\n    → ${advice}${sql ? `\n    ${sql}` : ''}`;
 
@@ -84,5 +87,6 @@ export const assessmentText = (assessment: Assessment, { all = false }: { all?: 
       ? `Rehearsed ${plainCount(rehearsal.statements, 'statement')} on the target and evaluated ${plainCount(rehearsal.expressions, 'expression')} and ${plainCount(rehearsal.views, 'view')} in both databases.`
       : 'Nothing was rehearsed on a target.',
     ...groups,
+    patternAdvice,
   ].join('\n\n');
 };

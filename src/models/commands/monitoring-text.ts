@@ -1,7 +1,8 @@
-import { sum } from '../../shared/sum.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
+import { enoughApplications } from '../monitoring/drift.ts';
 import { minDecisions } from '../monitoring/live-alerts.ts';
 import type { MonitoringResult } from '../monitoring/monitor.ts';
+import { applicationsOf, recentMonths } from '../monitoring/recent-months.ts';
 import type { Drift, Live, MonthFigures, Report } from '../monitoring/report.ts';
 
 export const nothingMeasured =
@@ -25,13 +26,18 @@ const monthText = (figures: MonthFigures): string => {
   return `${month.slice(0, 7)}: ${plainCount(applications, 'application')}, ${percent(approvalRate)} approved, ${psiText(figures)}; ${outcomes}`;
 };
 
+const poolingText = ({ pooledSince }: Drift): string =>
+  pooledSince
+    ? `; months pooled since ${pooledSince.slice(0, 7)}, as the newest has under ${enoughApplications} applications`
+    : '';
+
 const driftLines = (drift: readonly Drift[]): string[] =>
   drift
     .toSorted((one, other) => other.psi - one.psi)
     .slice(0, 1)
     .map(
       (each) =>
-        `  most shifted of ${plainCount(drift.length, 'variable')}: ${each.variable}, ${psiText(each)}`,
+        `  most shifted of ${plainCount(drift.length, 'variable')}: ${each.variable}, ${psiText(each)}${poolingText(each)}`,
     );
 
 /** The newest months, and the newest ones with outcomes, which may be a year older. */
@@ -58,9 +64,9 @@ const liveLines = (recent: Live['recent'] | undefined): string[] => {
 
 export const tooLittleMeasured = 'too little to measure, so neither drift nor performance was checked';
 
-/** Whether neither the lake's newest months nor the live decisions have enough applications to show a drift. */
-export const hasTooLittleData = ({ figures, live }: Report): boolean => {
-  const applications = sum(figures.slice(-newestMonths).map((month) => month.applications));
+/** Whether neither the lake's recent months nor the live decisions have enough applications to show a drift. */
+export const hasTooLittleData = ({ figures, live, asOf }: Report): boolean => {
+  const applications = applicationsOf(recentMonths(figures, asOf));
   return Math.max(applications, live?.recent?.decisions ?? 0) < minDecisions;
 };
 

@@ -1,4 +1,5 @@
 import type { Db } from '../../platform/postgres/pool.ts';
+import { groupsOf, type ModelDeclaration } from '../definition/declaration.ts';
 import { approvalRate, sampleSizeOf } from '../report/statistics.ts';
 import { readValidation, type Segment, type Validation } from '../training/validation.ts';
 import type { Objection } from './wording.ts';
@@ -54,6 +55,15 @@ export const fairnessObjections = ({ groups }: Validation, cutOff: number): Obje
         min: minRatio,
       })),
   );
+
+/** One notice for each group that the champion's definition compares and the candidate's does not. */
+export const uncheckedGroupNotices = (
+  candidate: ModelDeclaration,
+  champion: { readonly number: number; readonly declaration: ModelDeclaration },
+): Objection[] =>
+  groupsOf(champion.declaration)
+    .filter((group) => !groupsOf(candidate).includes(group))
+    .map((subject) => ({ code: 'unchecked-group', subject, champion: champion.number }));
 
 /** Returns the fairness objections to a stored version at a cut-off. They do not prevent the cut-off from being set. */
 export const cutOffWarnings = async (

@@ -8,9 +8,9 @@ import { readValidation, type Validation } from '../training/validation.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
 import { isRewording } from '../versions/rewording.ts';
 import { roleHistory } from '../versions/roles.ts';
-import { loadArtefact, readProvenance, type Version } from '../versions/versions.ts';
+import { loadArtefact, loadTrained, readProvenance, type Version } from '../versions/versions.ts';
 import { type Pairing, readPairing } from './comparisons.ts';
-import { fairnessObjections } from './fairness.ts';
+import { fairnessObjections, uncheckedGroupNotices } from './fairness.ts';
 import { gate, type Trial } from './gate.ts';
 import { variableNotices, variableObjections } from './variables.ts';
 import { type Objection, objectionId, objectionText } from './wording.ts';
@@ -82,6 +82,16 @@ const examine = async (db: Db, version: Version, isAutomatic: boolean): Promise<
 
   const notices = variableNotices(artefact, declaration, evaluation);
   if (pairing?.trainingRows === 'absent') notices.push({ code: 'other-rows' });
+
+  // A version that is already the champion, as after an automatic promotion, is compared with its predecessor.
+  const replaced =
+    champion ?? champions.find((each) => each.number !== number && each.from <= trainedAt)?.number;
+  if (replaced !== undefined) {
+    const earlier = await loadTrained(db, model, replaced);
+    notices.push(
+      ...uncheckedGroupNotices(declaration, { number: replaced, declaration: earlier.declaration }),
+    );
+  }
 
   const objections = objectionsTo({
     isAutomatic,

@@ -19,6 +19,8 @@ export type Objection =
       readonly ratio: number;
       readonly min: number;
     }
+  /** A group or protected attribute that version `champion` was checked for, and this one is not. */
+  | { readonly code: 'unchecked-group'; readonly subject: string; readonly champion: number }
   | { readonly code: 'few-defaults'; readonly found: number; readonly min: number }
   | { readonly code: 'backtest'; readonly expected: number; readonly real: number }
   | {
@@ -60,6 +62,8 @@ const english: Sentences = {
     `${subject} predicts too well (${iv === null ? 'nearly everybody in one bin defaulted' : `IV ${iv.toFixed(1)}`}), as a column filled in after the default does: remove it, or give a \`justification\``,
   fairness: ({ subject, segment, ratio, min }) =>
     `applicants whose ${subject} is ${segment === otherSegment ? 'rare' : (segment ?? 'missing')} are approved ${ratio.toFixed(2)} times as often as the most approved group; at least ${min.toFixed(2)} is required`,
+  'unchecked-group': ({ subject, champion }) =>
+    `it is no longer checked for fairness by ${subject}, as version ${champion} was: to keep the check, select the column and give it \`protected: true\`, or list it in \`groups\``,
   'few-defaults': ({ found, min }) => `it was trained on ${found} bad outcomes; at least ${min} are required`,
   backtest: ({ expected, real }) =>
     `in the newest matured months it predicts ${plainCount(expected, 'default')}, but there were ${real}`,
@@ -97,6 +101,8 @@ const portuguese: Sentences = {
   leak: ({ subject }) => `${subject} prevê bem demais: pode ter sido preenchida depois da inadimplência.`,
   fairness: ({ subject, segment, ratio, min }) =>
     `Quem tem ${subject} = ${segment === otherSegment ? 'valor raro' : (segment ?? 'sem valor')} é aprovado ${decimal(ratio)} vez o grupo mais aprovado; o mínimo é ${decimal(min)}.`,
+  'unchecked-group': ({ subject, champion }) =>
+    `A equidade por ${subject}, verificada na versão ${champion}, deixou de ser verificada.`,
   'few-defaults': ({ found, min }) => `Aprendeu com ${found} inadimplentes; são precisos ${min}.`,
   backtest: ({ expected, real }) =>
     `Nos últimos meses conhecidos esperava ${expected} inadimplentes; houve ${real}.`,

@@ -1,6 +1,6 @@
 import { psiActionThreshold } from './figures.ts';
 import type { Drift, ModelAlert, MonthFigures } from './report.ts';
-import { decimal, percent } from './wording.ts';
+import { decimal, monthText, percent } from './wording.ts';
 
 type MaturedMonth = MonthFigures & {
   readonly expected: NonNullable<MonthFigures['expected']>;
@@ -52,15 +52,17 @@ const outcomeAlerts = (months: readonly MonthFigures[]): ModelAlert[] => {
 
 export const driftAlert = (month: string, drift: Drift): ModelAlert[] => {
   const { variable: subject, reason, psi, psiLimit, missingPsi, missing, missingBefore, unknown } = drift;
+  const what = drift.pooledSince ? `${reason} (meses somados desde ${monthText(drift.pooledSince)})` : reason;
+
   if (missing > missingBefore && missingPsi > psiLimit) {
-    const words = `${reason}: sem valor em ${percent(missing)} das propostas, antes ${percent(missingBefore)}`;
+    const words = `${what}: sem valor em ${percent(missing)} das propostas, antes ${percent(missingBefore)}`;
     return [{ name: 'quality', severity: 'critical', month, subject, words }];
   }
   if (unknown > 0.01) {
-    const words = `${reason}: categorias novas em ${percent(unknown)} das propostas`;
+    const words = `${what}: categorias novas em ${percent(unknown)} das propostas`;
     return [{ name: 'quality', severity: 'warning', month, subject, words }];
   }
-  return psiAlert(month, subject, reason, { psi, psiLimit });
+  return psiAlert(month, subject, what, { psi, psiLimit });
 };
 
 export const psiAlert = (
@@ -76,7 +78,7 @@ export const psiAlert = (
   ];
 };
 
-/** Derives a model's alerts from its monthly figures (oldest first) and the drift of the newest months. */
+/** Derives a model's alerts from its monthly figures (oldest first) and the drift of the newest one. */
 export const alertsOf = (months: readonly MonthFigures[], drift: readonly Drift[]): ModelAlert[] => {
   const newest = months.at(-1);
   if (!newest) return [];

@@ -8,7 +8,12 @@ import { type PeopleDeps, people } from '../training/people.ts';
 import { dateSql } from '../training/periods.ts';
 import { countBins, effectiveSizeOf } from '../training/population.ts';
 import { psiWarningThreshold } from './figures.ts';
-import type { Drift } from './report.ts';
+import { minDecisions } from './live-alerts.ts';
+import { applicationsOf } from './recent-months.ts';
+import type { Drift, MonthFigures } from './report.ts';
+
+/** From about this many applications, chance alone rarely gives a variable a PSI of 0.1. */
+export const enoughApplications = 200;
 
 export type Watched = {
   readonly artefact: Artefact;
@@ -78,4 +83,30 @@ export const driftOf = async (deps: PeopleDeps, watched: Watched, relation: stri
     });
   }
   return found;
+};
+
+/**
+ * Measures each variable's drift in the newest of `months` (oldest first). A small month is pooled with as few earlier ones
+ * as give enough applications, except for a variable that has already shifted beyond chance, which pooling would dilute.
+ */
+export const newestDriftOf = async (
+  deps: PeopleDeps,
+  watched: Watched,
+  months: readonly MonthFigures[],
+): Promise<Drift[]> => {
+  const found = new Map<string, Drift>();
+
+  for (const [at, { month }] of [...months.entries()].reverse()) {
+    const applications = applicationsOf(months.slice(at));
+    if (applications < minDecisions && at > 0) continue;
+
+    const pooling = at < months.length - 1 && { pooledSince: month };
+    for (const drift of await driftOf(deps, watched, `(FROM ${people} WHERE _mes >= ${dateSql(month)})`)) {
+      const newer = found.get(drift.variable);
+      if (!newer || newer.psi <= newer.psiLimit) found.set(drift.variable, { ...drift, ...pooling });
+    }
+    if (applications >= enoughApplications) break;
+  }
+
+  return [...found.values()];
 };

@@ -14,9 +14,10 @@ import { dateSql } from '../training/periods.ts';
 import { type Scores, scoresOf } from '../training/scores.ts';
 import type { TrainedVersion } from '../versions/versions.ts';
 import { alertsOf } from './alerts.ts';
-import { driftOf, firstUnseenMonth } from './drift.ts';
+import { firstUnseenMonth, newestDriftOf } from './drift.ts';
 import { figuresOf, type ScoredPeople } from './figures.ts';
 import { portfolioAlerts } from './portfolio-alerts.ts';
+import { recentMonths } from './recent-months.ts';
 import type { Report } from './report.ts';
 
 /**
@@ -116,11 +117,7 @@ export const measure = async (
     for (const [value, some] of await countBy(deps, quoteName(group), scores, newestMaturedSql))
       groups.push({ group, value, ...figuresOf(some, artefact, recorded) });
   }
-  const drift = await driftOf(
-    deps,
-    champion,
-    `(FROM ${people} WHERE _mes > ${dateSql(asOf)} - INTERVAL 3 MONTH)`,
-  );
+  const drift = await newestDriftOf(deps, champion, recentMonths(figures, asOf));
   const alerts = [...alertsOf(figures, drift), ...portfolioAlerts(figures, asOf)];
   return { scores, report: { asOf, hasApprovals, alerts, figures, drift, groups } };
 };

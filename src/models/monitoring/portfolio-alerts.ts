@@ -1,7 +1,6 @@
+import { monthNumber } from './recent-months.ts';
 import type { ModelAlert, MonthFigures } from './report.ts';
 import { formatInteger, monthText, percent } from './wording.ts';
-
-const monthNumber = (day: string): number => Number(day.slice(0, 4)) * 12 + Number(day.slice(5, 7));
 
 /** Returns a figure's value in the newest month, and its median over the three to six months before that. */
 const trendOf = (months: readonly MonthFigures[], of: (month: MonthFigures) => number | null | undefined) => {

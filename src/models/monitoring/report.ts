@@ -61,6 +61,10 @@ const drift = z.object({
   missingBefore: rate,
   missingPsi: z.number().describe('The PSI between `missingBefore` and `missing`.'),
   unknown: rate,
+  pooledSince: z
+    .string()
+    .optional()
+    .describe('Present if the newest month was too small to judge alone: the first month pooled with it.'),
 });
 
 const side = z.object({
@@ -135,7 +139,7 @@ export type ModelAlert = z.output<typeof alert>;
 export type Figures = z.output<typeof figures>;
 export type MonthFigures = Report['figures'][number];
 export type Side = z.output<typeof side>;
-/** How a variable's distribution drifted in the newest three months. */
+/** How a variable's distribution drifted in the newest month, or in the newest live decisions. */
 export type Drift = z.output<typeof drift>;
 export type Live = z.output<typeof live>;
 export type Report = z.output<z.ZodObject<typeof reportSchema>> & { asOf: string };

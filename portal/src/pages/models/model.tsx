@@ -10,7 +10,7 @@ import { Table } from '../../parts/table.tsx';
 import { percent } from '../insights/period.ts';
 import { DecisionPanel } from './decision-panel.tsx';
 import { CutOff, Pending } from './governance.tsx';
-import { decimal, ks, lineOf, modelWords } from './model-figures.ts';
+import { decimal, ks, lineOf, modelWords, monthName } from './model-figures.ts';
 import { MonthChart } from './month-chart.tsx';
 import { Versions } from './versions.tsx';
 import './models.css';
@@ -178,7 +178,11 @@ const Drift = ({ title, drift }: { title: string } & Pick<CreditModel, 'drift'>)
       items={drift.toSorted((one, other) => other.psi - one.psi)}
       keyOf={({ variable }) => variable}
       columns={[
-        { name: 'Variável', of: ({ reason }) => reason },
+        {
+          name: 'Variável',
+          of: ({ reason, pooledSince }) =>
+            pooledSince ? `${reason} (meses somados desde ${monthName(pooledSince)})` : reason,
+        },
         {
           name: 'PSI',
           className: 'number',
