@@ -185,6 +185,7 @@ CREATE TABLE archive_batches (
 );
 CREATE INDEX archive_batches_open ON archive_batches USING btree (source, archived_at) WHERE state = ANY (ARRAY['committed'::text, 'verified'::text]);
 CREATE INDEX archive_batches_by_window ON archive_batches USING btree (source, area_id, month);
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER INSERT OR UPDATE OF table_key ON archive_batches DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.table_key ? 'version'::text) EXECUTE FUNCTION forbid_rollback_before('74');
 
 CREATE TABLE archive_erasures (
   erasure_id text NOT NULL,
@@ -1389,6 +1390,38 @@ CREATE TABLE plataformas (
   PRIMARY KEY (plataforma_id)
 );
 
+CREATE TABLE publication_copies (
+  name text NOT NULL,
+  address text NOT NULL,
+  tables jsonb NOT NULL,
+  refreshed_at timestamp with time zone NOT NULL,
+  PRIMARY KEY (name),
+  FOREIGN KEY (name) REFERENCES publications(name)
+);
+
+CREATE TABLE publication_erasures (
+  name text NOT NULL,
+  person_id text NOT NULL,
+  erased_at timestamp with time zone NOT NULL,
+  PRIMARY KEY (name, person_id),
+  FOREIGN KEY (name) REFERENCES publications(name)
+);
+
+CREATE TABLE publications (
+  name text NOT NULL,
+  id text NOT NULL,
+  connection text NOT NULL,
+  area text NOT NULL,
+  tables text[] NOT NULL,
+  personal text[] NOT NULL,
+  every_minutes integer NOT NULL,
+  changed_at timestamp with time zone NOT NULL,
+  removed_at timestamp with time zone,
+  PRIMARY KEY (name)
+);
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER INSERT OR UPDATE ON publications DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.removed_at IS NULL) EXECUTE FUNCTION forbid_rollback_before('74');
+CREATE TRIGGER journal AFTER INSERT OR UPDATE ON publications FOR EACH ROW EXECUTE FUNCTION journal_publication();
+
 CREATE TABLE reconferencias (
   envelope_id text NOT NULL,
   mudou boolean NOT NULL DEFAULT false,
@@ -2527,6 +2560,15 @@ AS $function$
 BEGIN
   INSERT INTO journal_entries (kind, body)
   SELECT 'desk.placed', jsonb_build_object('orders', jsonb_object_agg(envelope_id, area_id)) FROM placed HAVING count(*) > 0;
+  RETURN NULL;
+END $function$;
+
+CREATE OR REPLACE FUNCTION public.journal_publication()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+BEGIN
+  INSERT INTO journal_entries (kind, body) VALUES ('lake.publication', to_jsonb(NEW));
   RETURN NULL;
 END $function$;
 
