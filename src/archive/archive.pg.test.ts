@@ -74,7 +74,7 @@ describe('an archive run', () => {
     const report = { notice: (message: string) => notices.push(message) };
     const behind = await archive.run({ isLogCopied: async () => false, report });
     expect(behind.counts).toMatchObject({ archived: 1, removed: 0 });
-    expect(notices.join()).toContain('1 archived orders of');
+    expect(notices.join()).toContain('1 archived order of');
     expect(table.items.has('waits')).toBe(true);
     expect((await archive.run()).counts).toMatchObject({ archived: 0, removed: 1 });
     expect(table.items.has('waits')).toBe(false);

@@ -7,6 +7,7 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { publicJwks } from '../../platform/security/signing-keys.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { recordedKey } from '../erasure/live-copies.ts';
 import {
   type Batch,
@@ -231,7 +232,7 @@ const removeBatch = async (context: RunContext, batch: Batch): Promise<void> => 
     signal.throwIfAborted();
     const outcomes = await removeVerified(removal, orders);
     if (!outcomes) {
-      const which = `${batch.orders} archived orders of ${batch.areaId}`;
+      const which = `${plainCount(batch.orders, 'archived order')} of ${batch.areaId}`;
       deps.report?.notice?.(
         `${which} stay in DynamoDB until a later run, because WAL replication is behind; check lastro backup`,
       );

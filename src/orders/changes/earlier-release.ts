@@ -43,13 +43,21 @@ const isInvited = ({ parties }: OrderDecision, party: number, { document }: Pers
 type StoredDecision = {
   at: Date | null;
   combinations: string[][];
+  total: number;
   certificate: string | null;
-  signers: Person[];
+  signers: (Person & { id: string })[];
 };
+
+/** Release 0.1.0 also invited people who were in no combination. They have no power to lose. */
+const usefulSigners = ({ signers, combinations, total }: StoredDecision): Person[] =>
+  signers
+    .filter(({ id }) => total > combinations.length || combinations.some((people) => people.includes(id)))
+    .map(({ document, name }) => ({ document, name }));
 
 const storedDecisionsSql = `
   SELECT (entrada::json->>'at')::timestamptz AS at, saida::json->'coalitions'->'minimal' AS combinations,
-    certificado AS certificate, to_json(ARRAY(SELECT json_build_object('document', q.documento, 'name', q.nome)
+    (saida::json->'coalitions'->>'total')::float8 AS total, certificado AS certificate,
+    to_json(ARRAY(SELECT json_build_object('id', q.pessoa_id, 'document', q.documento, 'name', q.nome)
       FROM participantes q WHERE (q.envelope_id, q.parte) = (p.envelope_id, p.parte) AND q.signatario
       ORDER BY q.nome)) AS signers
   FROM partes p WHERE envelope_id = $1 ORDER BY parte`;
@@ -96,8 +104,10 @@ export const replayDecision = async (
     { decisions, client: areaId },
     { ...order, facts, settlements, uses, at, idOf },
   );
-  const uninvited = stored.flatMap(({ signers }, party) =>
-    signers.filter((person) => !isInvited(decision, party, person)).map((person) => ({ ...person, party })),
+  const uninvited = stored.flatMap((earlier, party) =>
+    usefulSigners(earlier)
+      .filter((person) => !isInvited(decision, party, person))
+      .map((person) => ({ ...person, party })),
   );
   if (decision.verdict !== 'quorum') return { outcome: 'other_verdict', uninvited };
 
