@@ -105,7 +105,11 @@ describe('personal data in the lake', () => {
   });
 
   it('lake columns with personal data appear in the LGPD record of processing activities', async () => {
+    expect(await desk.run(access, 'access', 'record')).not.toContain('consorcio.consorciado');
+
+    await desk.db.query('CREATE SCHEMA consorcio');
     const record = await desk.run(access, 'access', 'record');
+    await desk.db.query('DROP SCHEMA consorcio');
     expect(record).toContain('| participantes.documento | erased |');
     expect(record).toContain('| consorcio.consorciado.documento | kept |');
     expect(record).toContain('| cpf | masked | delete | 30 days after fim | Contrato |');

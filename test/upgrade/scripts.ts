@@ -1,7 +1,7 @@
 // Ordinary scripts of past releases, with the results that those releases gave. Their input files are in fixtures/.
 // A script is never edited to suit a new release: if its result was wrong, the upgrade guide lists the correction.
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cnpjNumber, cpfNumber } from '../services/document-numbers.ts';
 import { contractPdf } from '../services/signed-pdfs.ts';
@@ -213,8 +213,7 @@ export const scripts: Record<string, Script> = {
   },
   'a reworded reason': {
     secondDay: async (lastro) => {
-      const folder = join(lastro.site.folder, 'models');
-      const path = join(folder, readdirSync(folder).find((name) => name.startsWith('varejo')) ?? '');
+      const path = join(lastro.site.folder, 'models/varejo.ts');
       writeFileSync(path, readFileSync(path, 'utf8').replace(/reason: (['"]).*?\1/, "reason: 'Renda baixa'"));
 
       await lastro.text('model', 'reword', 'varejo');

@@ -14,9 +14,14 @@ import { withPeriods } from '../wording.ts';
 
 type Deps = { readonly config: Config; readonly db: Pool };
 
-const activitiesOf = (config: Config) =>
+/** The consórcio's tables are in a database of their own, or beside Lastro's. */
+const usesConsorcio = async ({ config, db }: Deps): Promise<boolean> =>
+  config.CONSORCIO_URL !== undefined ||
+  (await db.query("SELECT FROM pg_namespace WHERE nspname = 'consorcio'")).rowCount === 1;
+
+const activitiesOf = (config: Config, hasConsorcio: boolean) =>
   readCatalogue()
-    .filter(({ name }) => name !== 'consorcio' || config.CONSORCIO_URL !== undefined)
+    .filter(({ name }) => name !== 'consorcio' || hasConsorcio)
     .map(({ tables, external, store, pt: _, ...activity }) => ({
       ...activity,
       retention: withPeriods(activity.retention, config),
@@ -104,7 +109,7 @@ const recipientsOf = async ({ config, db }: Deps) => {
 /** Collects the record of processing activities (LGPD, art. 37), with the periods and recipients of this installation. */
 export const readProcessingRecord = async (deps: Deps) => ({
   controller: deps.config.BANK_NAME,
-  activities: activitiesOf(deps.config),
+  activities: activitiesOf(deps.config, await usesConsorcio(deps)),
   areas: await readRetention(deps.db),
   recipients: await recipientsOf(deps),
   lake: await lakeTablesOf(deps),
