@@ -8,11 +8,19 @@ import { type Example, examplesIn, examplesOf } from './examples.ts';
 import { guides, tutorial } from './guides.ts';
 import { expectToRun, expectToRunBesideUp, project } from './project.ts';
 
-/** Pages whose first example needs more than `lastro up`. */
-const notRunnable = ['partners.md', 'pipelines-sources.md', 'portal.md', 'report-files.md'];
+/** The ends of the paths of pages whose first example needs more than `lastro up`, or is not followed by its output. */
+const notRunnable = [
+  '/partners.md',
+  '/pipelines-sources.md',
+  '/portal.md',
+  '/report-files.md',
+  'desk/signatures.md',
+  'reference/archive.md',
+];
 
 /** Lines of output that a later release reworded, and their current form. Wording is not stable; values are. */
 const reworded: Record<string, string> = {
+  'all powers, above R$ 50.000,00:': 'all powers, above R$ 50.000,00 or without an amount:',
   'database backups and older snapshots of the lake keep the person until they expire; see docs/erasure.md':
     'database backups and older snapshots of the lake keep the person until they expire; see docs/desk/erasure.md',
 };
@@ -30,7 +38,7 @@ const tested = (page: string, examples: Example[]): Example[] =>
 const releasedPages = (version: Version): { page: string; examples: Example[] }[] =>
   String(git('ls-tree', '-r', '--name-only', releases[version], 'docs'))
     .split('\n')
-    .filter((page) => page.endsWith('.md') && !notRunnable.includes(basename(page)))
+    .filter((page) => page.endsWith('.md') && !notRunnable.some((end) => page.endsWith(end)))
     .map((page) => ({
       page,
       examples: tested(page, examplesIn(String(git('show', `${releases[version]}:${page}`)))),
