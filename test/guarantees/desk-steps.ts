@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'vitest';
 import { dayInBrazil } from '../../src/shared/brazil-time.ts';
 import { eventually, isDecided, isWaiting } from '../services/desk.ts';
@@ -64,8 +65,11 @@ const mandateSteps: Step[] = [
               { before: { name: 'Empresa' }, after: { name: 'Nova' } },
               { section: 'people', before: null, after: newcomer },
               { section: 'people', before: director, after: null },
-              { section: 'rules', before: null, after: alone },
-              { section: 'rules', before: { upTo: '10.00' }, after: null },
+              {
+                section: 'rules',
+                before: { upTo: '10.00' },
+                after: expect.toSatisfy((rule) => isDeepStrictEqual(rule, alone)),
+              },
             ],
           },
         ],
