@@ -10,7 +10,7 @@ const plain = (text: string): string =>
   text
     .replaceAll(`"'"`, `'\\''`)
     .replaceAll(/[\s()]+/g, '')
-    .replaceAll(/([=:<])\|/g, '$1')
+    .replaceAll(/([=:<|])\|/g, '$1')
     .replaceAll(/;\}/g, '}');
 
 describe('generated API types', () => {

@@ -20,7 +20,9 @@ export const register: RegisterCommands = (program, context) => {
       `
 Examples:
   lastro publish set credito gold.envelopes gold.resultado_das_ordens --to bi --area CRD01
-  lastro publish refresh credito`,
+  lastro publish list
+  lastro publish refresh credito
+  lastro publish remove credito`,
     );
 
   publish
