@@ -115,14 +115,13 @@ const obstaclesOf = (scene: Scene): Obstacle[] => {
   if (output.reasons.includes('forbidden')) return [...forbidding, ...ofCompany];
 
   const limits = restrictions
-    .values()
     .filter(({ restriction }) => restriction.under && unmet.has(restriction.id))
     .map((active) => ({
       active,
       people: holdersOf(scene, active.restriction).filter((id) => party.chosen?.includes(id) ?? true),
     }))
     .filter(({ people }) => people.length > 0)
-    .take(maxLimits)
+    .slice(0, maxLimits)
     .map(({ active, people }) => ({ ...obstacleOf(active), people }));
   return [...forbidding, ...ofPermissions(scene, prohibitions), ...ofCompany, ...limits];
 };

@@ -63,7 +63,7 @@ const matchGrants = (slots: readonly Slot[], seats: readonly Seat[][]): Set<Seat
     if (slot.byWeight || slot.isShared) continue;
     for (let count = 0; count < slot.need; count++) if (!place(index, new Set())) return undefined;
   }
-  return new Set(matched.values().flatMap(({ slot, seat }) => (slot === 0 ? [seat] : [])));
+  return new Set([...matched.values()].flatMap(({ slot, seat }) => (slot === 0 ? [seat] : [])));
 };
 
 /** Returns the seats for the first slot in the order to try them, or none if the slots cannot all be filled. */

@@ -1,3 +1,4 @@
+import { groupBy } from '../../../shared/group-by.ts';
 import { MASK_PEOPLE } from '../bitmask/bits.ts';
 import { MAX_OPTIONS } from '../findings.ts';
 import { smallestHittingSet } from '../hitting-set.ts';
@@ -32,11 +33,11 @@ const minimalSets = (sets: readonly string[][]): string[][] => {
   const smallerByFirst = new Map<string | undefined, string[][]>();
   const distinct = [...new Map(sets.map((set) => [JSON.stringify(set), set])).values()].sort(compareSets);
 
-  for (const ofSize of Map.groupBy(distinct, ({ length }) => length).values()) {
+  for (const ofSize of groupBy(distinct, ({ length }) => length).values()) {
     const kept = ofSize.filter((set) =>
       set.every((id) => !smallerByFirst.get(id)?.some((other) => other.every((one) => set.includes(one)))),
     );
-    for (const [first, same] of Map.groupBy(kept, ([id]) => id))
+    for (const [first, same] of groupBy(kept, ([id]) => id))
       smallerByFirst.set(first, [...(smallerByFirst.get(first) ?? []), ...same]);
     for (const set of kept) minimal.push(set);
   }
@@ -99,7 +100,7 @@ const fewestAbsences = (sets: readonly string[][]): { fewest: number; isExact: b
 
   // Sets without a common person each need an absence of their own. That many are enough if, in each of them, the
   // person who is in the most sets breaks all the others too.
-  const uses = Map.groupBy(sets.flat(), (id) => id);
+  const uses = groupBy(sets.flat(), (id) => id);
   const used = new Set<string>();
   const absent = new Set<string | undefined>();
   const overlap = (set: readonly string[]) => set.reduce((sum, id) => sum + (uses.get(id)?.length ?? 0), 0);

@@ -1,3 +1,5 @@
+import { groupBy } from '../../../shared/group-by.ts';
+import { sum } from '../../../shared/sum.ts';
 import type { Alternative, Group, Requirement, Rule } from '../../contract.ts';
 import { factHolds, isUsable, prohibitionOf, type Reading } from '../version-2/slots.ts';
 import {
@@ -79,7 +81,7 @@ const poolOf = (seats: readonly Seat[]): Pool => {
   const byOwner = new Map<string, Seat[]>();
   for (const seat of seats)
     for (const owner of seat.owners) byOwner.set(owner, [...(byOwner.get(owner) ?? []), seat]);
-  return { seats, byPerson: Map.groupBy(seats, ({ person }) => person), byOwner };
+  return { seats, byPerson: groupBy(seats, ({ person }) => person), byOwner };
 };
 
 /** Returns the seats of the people and memberships that count under the assumptions of `reading`. */
@@ -135,7 +137,7 @@ const openSeats = (standing: Standing, reading: Reading) => {
     /** A grant counts once, however many people can use it. */
     sizeOf: (members: readonly MembershipStanding[], byWeight: boolean): number =>
       byWeight
-        ? new Map(members.map(({ person, weight }) => [person, weight])).values().reduce((a, b) => a + b, 0)
+        ? sum([...new Map(members.map(({ person, weight }) => [person, weight])).values()])
         : new Set(members.map((member) => occupiedBy(member).at(-1))).size,
   };
 };
@@ -229,7 +231,7 @@ export const openPlans = (standing: Standing, reading: Reading): Plans => {
     return state === 'applies' || state === 'open' || (state === 'unread' && !reading.people);
   };
 
-  const restrictions = Map.groupBy(standing.restrictions, ownerOf);
+  const restrictions = groupBy(standing.restrictions, ownerOf);
   return {
     ofAlternative,
     ofRestriction,
