@@ -52,8 +52,8 @@ describe('order cancellation', () => {
   });
 
   it('a signature for a cancelled order is refused, saying that it was cancelled', async () => {
-    const { orderKey } = await desk.place(orderOf('alone'));
-    await cancel(orderKey);
+    const { orderKey } = await waitingOrder();
+    expect(await cancel(orderKey)).toMatchObject({ status: 200 });
 
     const signatures = [{ document: '52998224725', signedAt: new Date().toISOString() }];
     expect(
