@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent, request } from 'undici';
 import { z } from 'zod';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { retryAfterMs } from '../../platform/connections/retry-after.ts';
 import { openEgress } from '../../platform/egress.ts';
 import { messageOf } from '../../shared/errors.ts';
 import {
@@ -193,8 +194,8 @@ const callTrino = async (
       });
       status = response.statusCode;
       text = await response.body.text();
-      const seconds = Number(response.headers['retry-after'] ?? 0);
-      if (seconds > 0) pause = Math.min(seconds, 30) * 1_000;
+      const askedMs = retryAfterMs(response.headers['retry-after'], new Date());
+      if (askedMs) pause = Math.min(askedMs, 30_000);
     } catch (error) {
       signal.throwIfAborted();
       lost += 1;

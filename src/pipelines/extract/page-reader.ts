@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { unlessAborted } from '../../platform/concurrency.ts';
+import { retryAfterMs } from '../../platform/connections/retry-after.ts';
 import { FileError } from '../../platform/io/file-error.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
@@ -234,12 +235,9 @@ export const openPageReader = (source: HttpSource | CustomSource, deps: ReaderDe
           `${place}: ${capture.refused} (${capture.detail}) after ${plainCount(attempt, 'try', 'tries')}`,
         );
       }
-      const retryAfterMs = Number(capture.headers['retry-after'] ?? Number.NaN) * 1000;
+      const askedMs = retryAfterMs(capture.headers['retry-after'], new Date());
       const backoff = delayMs * 2 ** (attempt - 1) * (0.75 + Math.random() / 2);
-      await pause(
-        Math.min(maxDelayMs, Number.isFinite(retryAfterMs) ? Math.max(retryAfterMs, delayMs) : backoff),
-        signal,
-      );
+      await pause(Math.min(maxDelayMs, askedMs === undefined ? backoff : Math.max(askedMs, delayMs)), signal);
     }
   };
 };
