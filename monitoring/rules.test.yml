@@ -2,6 +2,22 @@
 rule_files: [rules.yml]
 evaluation_interval: 15s
 tests:
+  - name: only a lasting wait for connections to a running database pages
+    interval: 1m
+    input_series:
+      - { series: 'lastro_database_connections{service="worker",state="waiting"}', values: 3 3 3 0 3+0x16 }
+      - { series: 'lastro_database_up{service="api"}', values: 1+0x4 0+0x6 1+0x8 }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: ConnectionsShort, exp_alerts: [] }
+      - { eval_time: 11m, alertname: ConnectionsShort, exp_alerts: [] }
+      - { eval_time: 13m, alertname: ConnectionsShort, exp_alerts: [] }
+      - eval_time: 18m
+        alertname: ConnectionsShort
+        exp_alerts:
+          - exp_labels: { service: worker, type: infrastructure, severity: warning }
+            exp_annotations:
+              summary: Faltam conexões com o banco de dados em worker
+              runbook: docs/runbooks/connections-short.md
   - name: a partner's breaker opens, tries, and closes again
     interval: 15s
     input_series:

@@ -108,8 +108,8 @@ groups:
           description: 'Há e-mails que esperam há {{ $value | humanizeDuration }}. Até ele voltar, nenhum signatário é avisado.'
           runbook: docs/runbooks/mail-waits.md
       - alert: ConnectionsShort
-        expr: max by (service) (lastro_database_connections{state="waiting"}) > 0
-        for: 1m
+        expr: max by (service) (lastro_database_connections{state="waiting"}) > 0 unless on () min(lastro_database_up) == 0
+        for: 5m
         labels: { type: infrastructure, severity: warning }
         annotations:
           summary: 'Faltam conexões com o banco de dados em {{ $labels.service }}'
