@@ -27,7 +27,7 @@ import { holdReasonSchema, signingStateSchema } from './signing/schema.ts';
 import { simulateOrder } from './simulation.ts';
 import { draftExample, newOrderExample } from './view/examples.ts';
 import { findOrders, getOrder, isOrderKey } from './view/find-orders.ts';
-import { dayOrInstant, instantOf, stateList, statesOf } from './view/list-query.ts';
+import { dayOrInstant, instantOf, periodOf, stateList, statesOf } from './view/list-query.ts';
 import {
   areasSchema,
   createdOrderSchema,
@@ -195,8 +195,7 @@ export const orderRoutes =
           updatedSince: instantOf(updatedSince),
           contradicted: contradicted && contradicted === 'true',
           createdBy: mine === 'true' ? principalOf(request).subject : undefined,
-          from: instantOf(from),
-          to: instantOf(to),
+          ...periodOf(from, to),
           after: checkedCursor(cursor, isOrderKey),
         });
         return { items: page.orders, next: page.next };
@@ -268,11 +267,12 @@ export const orderRoutes =
       ),
       async (request) => {
         const { after, from, to, ...filter } = request.query;
+        const period = periodOf(from, to);
         return readMessages(deps.db, {
           areas: visibleAreas(principalOf(request)),
           after: checkedCursor(after, isMessageCursor),
-          from: instantOf(from)?.toISOString(),
-          to: instantOf(to)?.toISOString(),
+          from: period.from?.toISOString(),
+          to: period.to?.toISOString(),
           ...filter,
         }) as Promise<z.output<typeof messagePageSchema>>;
       },

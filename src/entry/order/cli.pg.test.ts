@@ -48,6 +48,11 @@ it('takes an order to its last signature in the sandbox, by its exact contract i
   expect(
     JSON.parse(await order('list --state signed --updated-since 2020-01-01 --json')).items,
   ).toMatchObject([{ contractId: 'CCB-1' }]);
+  for (const states of ['signed --state withdrawn', 'signed,withdrawn'])
+    expect(JSON.parse(await order(`list --state ${states} --from 2020-01-01 --json`)).items).toHaveLength(2);
+  for (const period of ['--to 2020-01-01', '--from 2099-01-01'])
+    expect(await order(`list ${period}`)).toContain('No orders match');
+  await expect(order('list --from 2020-01-01 --to 2020-01-01')).rejects.toThrow('the next day');
   expect(await order('list --limit 1')).toContain('There are more');
   expect(process.exitCode).toBeUndefined();
 });
@@ -59,6 +64,13 @@ it("fails for a stranger's signature, and does not choose among the orders of on
 
   await order(`${place} --contract-id CCB-2`);
   await expect(order('show CCB-2')).rejects.toThrow('several orders');
+});
+
+it('names the signer who declined', async () => {
+  const { orderKey } = JSON.parse(await order(`${place} --json`));
+  await desk.call('POST', `/v1/orders/${orderKey}/decline`, { body: { document: '90000000175' } });
+
+  expect(await order(`show ${orderKey}`)).toContain('declined by Bruno Teixeira, reported by');
 });
 
 it('places an order from a file, and cancels it while it is undecided', async () => {

@@ -20,7 +20,9 @@ import {
 
 type Options = ConnectOptions & { area?: string; json?: boolean };
 type ListOptions = Options & {
-  state?: Order['state'];
+  state?: Order['state'][];
+  from?: string;
+  to?: string;
   contractId?: string;
   search?: string;
   updatedSince?: string;
@@ -31,6 +33,8 @@ const orderArgument = ['<order>', 'the order key, or its contract id'] as const;
 const maxPage = 200;
 
 const repeated = (value: string, earlier: string[] = []): string[] => [...earlier, value];
+
+const statesOption = (text: string, earlier: string[] = []): string[] => [...earlier, ...text.split(',')];
 
 /** Reads a day as its start in São Paulo. The API validates anything else. */
 const instantOption = (text: string): string =>
@@ -141,16 +145,22 @@ const addList = (parent: Command, context: CliContext): Command =>
   parent
     .command('list')
     .description('list orders, newest first')
-    .option('--state <state>', 'only orders in these states, such as signed or refused,cancelled')
+    .option(
+      '--state <state>',
+      'only orders in these states, such as signed or refused,cancelled',
+      statesOption,
+    )
     .option('--contract-id <id>', 'only orders with exactly this reference')
     .option('--search <text>', "a company's name or CNPJ, or the start of a contract id")
+    .option('--from <time>', 'only orders created since this day or RFC 3339 time')
+    .option('--to <time>', 'only orders created before this day or RFC 3339 time')
     .option('--updated-since <time>', 'only orders changed since this day or RFC 3339 time', instantOption)
     .option('--limit <n>', 'maximum number of orders', integerOption(1, 10_000), 20)
     .addHelpText('after', '\nExamples:\n  lastro order list --state signed')
     .action((options: ListOptions) =>
       withApi(context, options, async ({ api }) => {
-        const { area: areaId, search: q, state, contractId, updatedSince, limit } = options;
-        const filter = { areaId, q, state, contractId, updatedSince };
+        const { area: areaId, search: q, state, contractId, from, to, updatedSince, limit } = options;
+        const filter = { areaId, q, state, contractId, from, to, updatedSince };
 
         const found: OrderPage = { items: [], next: null };
         do {

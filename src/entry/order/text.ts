@@ -51,6 +51,9 @@ const signatureLine = ({
   return `  ${parts.filter(Boolean).join('  ')}`;
 };
 
+const awaitsWorker =
+  'Waiting for a worker. If this lasts, check that `lastro worker` runs, and see `lastro alerts`.';
+
 /** An order for a terminal: its state, who may sign, who is missing and who has signed. */
 export const orderText = (order: Order): string => {
   const { orderKey, state, contractId, areaId, power, amountCents, presentation, parties, signing } = order;
@@ -62,6 +65,7 @@ export const orderText = (order: Order): string => {
     '',
     presentation.headline,
     ...presentation.details,
+    ...(state === 'deciding' && !order.waiting ? [awaitsWorker] : []),
     ...parties.flatMap((party, index) => partyLines(order, party, index)),
     ...(signatures.length > 0 ? ['', 'Signatures', ...signatures] : []),
   ]
@@ -69,19 +73,25 @@ export const orderText = (order: Order): string => {
     .join('\n');
 };
 
-const eventLines = ({ at, type, by, name, detail }: Order['timeline'][number]): string[] => {
+const eventLines = (
+  { at, type, by, name, detail }: Order['timeline'][number],
+  parties: Order['parties'],
+): string[] => {
   const { verdict, cause, reason, failureReason, partner, error } = detail;
   const notes = [verdict, cause, reason, failureReason, partner].filter((note) => typeof note === 'string');
+  const signer = parties.flatMap(({ people }) => people).find(({ id }) => id === detail['person']);
+  const what =
+    type === 'declined' ? `declined by ${signer?.name ?? signer?.document ?? 'a signer'}, reported` : type;
 
   return [
-    `  ${timeText(at)}  ${type} by ${name ?? by}${notes.length > 0 ? `: ${notes.join(', ')}` : ''}`,
+    `  ${timeText(at)}  ${what} by ${name ?? by}${notes.length > 0 ? `: ${notes.join(', ')}` : ''}`,
     ...(typeof error === 'string' ? [`    last error: ${error}`] : []),
   ];
 };
 
 /** An order's timeline, oldest first. */
-export const historyText = ({ timeline }: Order): string =>
-  ['History', ...timeline.flatMap(eventLines)].map(printable).join('\n');
+export const historyText = ({ timeline, parties }: Order): string =>
+  ['History', ...timeline.flatMap((event) => eventLines(event, parties))].map(printable).join('\n');
 
 /** Counts an order's deliveries, and lists those that have not arrived. */
 export const deliveriesText = (deliveries: readonly Delivery[]): string => {

@@ -175,6 +175,9 @@ const partyDecision = async (
   const { verdict } = isShort ? await decideAmong(decide, input, chosen) : output;
   const failureReason = isShort ? 'signers_not_enough' : failureReasonOf(input, output);
 
+  const hasDecline = people.some(({ id }) => order.declined?.includes(id));
+  const left = hasDecline && (await decideAmong(decide, input, chosen)).coalitions;
+
   const lapsed = withoutUsableGrant(input, output);
   const status = new Map(output.people.map((person) => [person.id, person]));
   return {
@@ -192,6 +195,7 @@ const partyDecision = async (
         signer: signers.has(person.id),
       };
     }),
+    ...(left && { remaining: { ...left, minimal: left.minimal.slice(0, output.coalitions.minimal.length) } }),
     ...decided,
   };
 };

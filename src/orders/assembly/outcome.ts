@@ -105,7 +105,7 @@ const peopleWhoMaySign = (parties: readonly PartyDecision[]): string[] =>
   );
 
 const partyRows = ({ parties, certificates }: Pick<Outcome, 'parties' | 'certificates'>, n: number) =>
-  parties.map(({ party, name, verdict, failureReason, input, output }, index) => ({
+  parties.map(({ party, name, verdict, failureReason, input, output, remaining }, index) => ({
     n,
     parte: party.index,
     papel: partyRole[party.role],
@@ -113,7 +113,7 @@ const partyRows = ({ parties, certificates }: Pick<Outcome, 'parties' | 'certifi
     documento: party.document,
     nome: name,
     palavras: party.type === 'company' && name ? searchWords(name).join(' ') : null,
-    combinacoes: verdict === 'quorum' ? output.coalitions.total : null,
+    combinacoes: verdict === 'quorum' ? (remaining ?? output.coalitions).total : null,
     veredito: verdict,
     motivo_falha: failureReason,
     entrada: input,

@@ -42,7 +42,10 @@ export const decisionFields = (
   failureReason: decision.failureReason,
   reasons: [...new Set(decision.parties.flatMap(({ reasons }) => reasons))],
   parties: decision.parties.map(
-    ({ party, verdict, reasons, failureReason: why, participants, output }, index) => ({
+    (
+      { party, verdict, reasons, failureReason: why, participants, output, remaining = output.coalitions },
+      index,
+    ) => ({
       role: party.role,
       type: party.type,
       document: party.document,
@@ -60,8 +63,8 @@ export const decisionFields = (
       })),
       // Valid signer combinations, as person ids. Empty without a quorum, for example if a rule forbids
       // the act.
-      combinations: verdict === 'quorum' ? output.coalitions.minimal : [],
-      combinationsTotal: verdict === 'quorum' ? output.coalitions.total : 0,
+      combinations: verdict === 'quorum' ? remaining.minimal : [],
+      combinationsTotal: verdict === 'quorum' ? remaining.total : 0,
       // With only one party, its certificate is omitted here: it equals the order's certificate below,
       // and certificates make up most of a message's size.
       ...(certificates.length > 1 ? { certificate: certificates[index] ?? null } : {}),

@@ -45,6 +45,16 @@ export const asksDeclined = async (db: Db, { orderKey, declined = [] }: OpenOrde
   return rowCount === 1;
 };
 
+/** Returns the reason of the order's latest decline, if it gave one. */
+export const lastDeclineReason = async (db: Db, orderKey: string): Promise<string | null> => {
+  const { rows } = await db.query<{ reason: string | null }>(
+    `SELECT detalhe->>'reason' AS reason FROM eventos_envelope
+     WHERE envelope_id = $1 AND tipo_evento = 'declined' ORDER BY sequencia DESC LIMIT 1`,
+    [orderKey],
+  );
+  return rows[0]?.reason ?? null;
+};
+
 /** Updates participants' names and contact details, so that corrections reach reminders without a new decision. */
 export const updateContacts = async (tx: Tx, orderKey: string, { parties }: OrderDecision): Promise<void> => {
   const people = parties.flatMap(({ party, participants }) =>

@@ -18,8 +18,8 @@ const place = async (): Promise<string> =>
 
 const post = (orderKey: string, action: string, body: object) =>
   desk.call('POST', `/v1/orders/${orderKey}/${action}`, { body });
-const decline = (orderKey: string, who: string) =>
-  post(orderKey, 'decline', { document: people[who], reason: 'Viagem' });
+const decline = (orderKey: string, who: string, reason = 'Viagem') =>
+  post(orderKey, 'decline', { document: people[who], reason });
 const sign = (orderKey: string, who: string, laterMs = 0) =>
   post(orderKey, 'signatures', {
     signatures: [{ document: people[who], signedAt: new Date(Date.now() + laterMs).toISOString() }],
@@ -43,6 +43,12 @@ describe('a signer who declines', () => {
     expect(body.state).toBe('awaiting_signatures');
     expect(askedIn(body)).toEqual([people[second], people[third]].sort());
     expect([body.signing.missing[0].anyOf.length, body.progress.missing.length]).toEqual([1, 1]);
+    const left = { combinations: [body.signing.missing[0].anyOf[0].toSorted()], combinationsTotal: 1 };
+    expect(body).toMatchObject({ combinations: 1, parties: [left] });
+    expect((await messagesOf(orderKey)).at(-1)).toMatchObject({
+      type: 'envelope.redecided',
+      parties: [left],
+    });
     expect(body.timeline).toContainEqual(
       expect.objectContaining({ type: 'declined', detail: expect.objectContaining({ reason: 'Viagem' }) }),
     );
@@ -59,11 +65,14 @@ describe('a signer who declines', () => {
     await decline(orderKey, first);
 
     for (const _ of ['first try', 'retry'])
-      expect((await decline(orderKey, second)).body).toMatchObject({
+      expect((await decline(orderKey, second, 'Taxa')).body).toMatchObject({
         state: 'withdrawn',
-        signing: { withdrawal: { cause: 'not_signed' } },
+        signing: { withdrawal: { cause: 'not_signed', reason: 'Taxa' } },
+        parties: [{ presentation: { remedies: [] } }],
       });
-    expect((await messagesOf(orderKey)).filter(({ type }) => type === 'envelope.withdrawn')).toHaveLength(1);
+    expect((await messagesOf(orderKey)).filter(({ type }) => type === 'envelope.withdrawn')).toMatchObject([
+      { reason: 'Taxa' },
+    ]);
   });
 
   it('may still sign, and then counts when another declines', async () => {

@@ -15,6 +15,7 @@ import {
   asksDeclined,
   isFromOtherData,
   keepRefusal,
+  lastDeclineReason,
   type Redecision,
   replaceDecision,
   updateContacts,
@@ -254,13 +255,8 @@ export const settleOpen = async (deps: SettleDeps, tx: Tx, settling: Settling): 
 
   const isNewlyDeclined = await asksDeclined(tx, settling.loaded.order);
   if (isNewlyDeclined && decision.failureReason === 'signers_not_enough') {
-    await applyEvent(
-      deps,
-      tx,
-      signing,
-      { type: 'withdrawn', cause: 'not_signed', reason: null },
-      settling.actor,
-    );
+    const reason = await lastDeclineReason(tx, signing.orderKey);
+    await applyEvent(deps, tx, signing, { type: 'withdrawn', cause: 'not_signed', reason }, settling.actor);
     return false;
   }
 

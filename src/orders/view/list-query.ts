@@ -1,6 +1,7 @@
 // Query parameters that the lists of orders and of messages share.
 
 import { z } from 'zod';
+import { Problem } from '../../platform/http/problem.ts';
 import { isLocalDate, startOfDay } from '../../shared/local-days.ts';
 import { type OrderState, orderStates } from '../lifecycle/states.ts';
 import { orderStateSchema } from '../signing/schema.ts';
@@ -12,6 +13,26 @@ export const dayOrInstant = z.union([z.iso.datetime({ offset: true }), z.iso.dat
 
 export const instantOf = (text: string | undefined): Date | undefined =>
   text === undefined ? undefined : new Date(isLocalDate(text) ? startOfDay(text) : text);
+
+/**
+ * Reads the period of a list. Timestamps may give an empty one, as a client that polls does.
+ * @throws Problem `validation-failed` if `to` is a day that leaves it empty
+ */
+export const periodOf = (start?: string, end?: string): Record<'from' | 'to', Date | undefined> => {
+  const [from, to] = [instantOf(start), instantOf(end)];
+  if (from && to && from >= to && isLocalDate(end ?? ''))
+    throw new Problem(
+      'validation-failed',
+      'The period is empty, because it ends where the day `to` begins.',
+      {
+        violations: [
+          { pointer: '/to', message: 'expected a day after `from`; for one day, give the next day' },
+        ],
+      },
+    );
+
+  return { from, to };
+};
 
 const anyState = `(${orderStates.join('|')})`;
 

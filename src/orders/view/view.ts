@@ -221,7 +221,11 @@ const partyView = async (stored: StoredParty, index: number, context: PartyConte
   const names = { ...context.reviewers, ...decision.names };
   const mandates = (await context.mandatesOf?.(stored, decided.act.power)) ?? [];
   const grounds = groundsOf({ input: decided, output, people }, mandates, words);
-  const { minimal, total } = party.verdict === 'quorum' ? output.coalitions : { minimal: [], total: 0 };
+  const { combinations, combinationsTotal } = explained.presentation;
+  const remaining = people.some(({ id }) => context.declined?.includes(id))
+    ? { minimal: combinations.map((set) => set.people.toSorted()), total: combinationsTotal }
+    : output.coalitions;
+  const { minimal, total } = party.verdict === 'quorum' ? remaining : { minimal: [], total: 0 };
   const givesAval =
     party.role === 'guarantor' && party.type === 'person' && context.terms.guarantee === 'aval';
   const isAvalAlone = givesAval && party.verdict === 'quorum' && !decided.context?.spouse;

@@ -21,7 +21,10 @@ const combinationsOf = (scene: Scene): Presentation['combinations'] =>
 /** Returns remedies that add people to the order's named signers so that they form a quorum. */
 const missingSigners = ({ input, output, party, say, person }: Scene): Remedy[] => {
   const signed = output.people.flatMap(({ id }) => (party.chosen?.includes(id) ? [id] : []));
-  return (decideUnhashed({ ...input, signed }).signed?.completions ?? []).map((added) => ({
+  const completions = decideUnhashed({ ...input, signed }).signed?.completions ?? [];
+  const willing = completions.filter((added) => !added.some((id) => party.declined?.includes(id)));
+
+  return willing.map((added) => ({
     steps: added.map((id) => ({ person: null, text: say.addSigner(person(id)) })),
     signers: output.coalitions.minimal.find((set) =>
       set.every((id) => added.includes(id) || signed.includes(id)),
