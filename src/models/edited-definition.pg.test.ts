@@ -83,6 +83,32 @@ test.each([
   },
 );
 
+test.each([
+  ['usada', first, later],
+  ['usadasemid', withoutId(first), withoutId(later)],
+])(
+  'in %s, a deleted column of the champion is compared as if it were still selected',
+  async (name, rows, newRows) => {
+    await promoteFirst(name, rows);
+    await desk.load(`c.${name}`, csvOf(newRows));
+    await edit(name, (text) => text.replace(/ {4}v1: .*\n/, ''));
+    const { comparison } = await desk.model('train', name);
+    expect(comparison).toMatchObject({ champion: 1 });
+
+    await edit(name, withoutColumn('v1'));
+
+    expect(await desk.model('train', name)).toMatchObject({ number: 3, comparison });
+  },
+);
+
+test('without a key, deleting a column of the champion trains a version that the gate holds back', async () => {
+  await promoteFirst('semchave', first, withoutKey);
+  await edit('semchave', withoutColumn('v1'));
+
+  expect(await desk.text('train', 'semchave')).toContain('not been compared with the champion');
+  await expect(desk.model('promote', 'semchave', '2', '--reason', 'x')).rejects.toThrow('not been compared');
+});
+
 test("a customer's id is not taken for the key, because the customer may apply again", async () => {
   await desk.load('c.clientes', csvOf(first.map(({ app_id, ...row }) => ({ id_cliente: app_id, ...row }))));
 

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { inputsOf, type ModelDeclaration } from '../definition/declaration.ts';
 import type { OnnxModel } from '../scorecard/onnx.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';
 import { type Features, featureNames, featuresFor } from './declaration.ts';
@@ -15,7 +16,7 @@ export type Rival = Defining & { readonly card: Scorecard; readonly onnx?: OnnxM
  * Returns the names of a model version's features that another model definition also has but computes
  * differently.
  */
-export const redefinedFeatures = (
+const redefinedFeatures = (
   { features = [] }: Defining,
   { features: others = [] }: Defining,
 ): string[] =>
@@ -64,3 +65,9 @@ export const asRival = <Version extends Rival>(version: Version, beside: Definin
     ...(onnx && { onnx: { ...onnx, inputs: onnx.inputs.map(renamed) } }),
   };
 };
+
+/** Whether a model definition declares every variable of a version's scorecard, and defines it in the same way. */
+export const hasVariablesOf = (declaration: ModelDeclaration, version: Rival): boolean =>
+  asRival(version, declaration).card.characteristics.every(({ variable, kind }) =>
+    inputsOf(declaration).some((each) => each.name === variable && each.kind === kind),
+  );

@@ -2,8 +2,9 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { asRival } from '../features/rivals.ts';
 import { type Comparison, compareScores } from '../scorecard/compare.ts';
 import { type Backtest, backtest, comparisonCells } from '../training/evaluation.ts';
-import { gatherPeople, type PeopleDeps } from '../training/people.ts';
+import type { PeopleDeps } from '../training/people.ts';
 import { loadTrained, type TrainedVersion, type Version } from '../versions/versions.ts';
+import { gatherForBoth } from './gather-both.ts';
 import { type TrainingRows, unseenRows } from './unseen-rows.ts';
 
 /** A comparison of two model versions on the applicants that the later one was evaluated on. */
@@ -84,11 +85,7 @@ export const compareStored = async (
   const before = await loadTrained(deps.pool, model, earlier.number);
   const after = await loadTrained(deps.pool, model, later.number);
 
-  await gatherPeople(deps, after.declaration, after.moment, {
-    rivals: [asRival(before.artefact, after.declaration)],
-    algorithm: after.artefact.algorithm ?? 1,
-    signal,
-  });
+  await gatherForBoth(deps, before, after, signal);
   const pairing = await pairVersions(deps, before, after, signal);
   await storePairing(deps.pool, model, [earlier.number, later.number], pairing);
 };

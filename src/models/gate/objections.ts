@@ -1,6 +1,6 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
-import { redefinedFeatures } from '../features/rivals.ts';
+import { hasVariablesOf } from '../features/rivals.ts';
 import { looksLikePercentage } from '../scorecard/calibration.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
@@ -106,7 +106,7 @@ const examine = async (db: Db, version: Version, isAutomatic: boolean): Promise<
 
   const lacksComparison =
     champions.find(({ from }) => from <= trainedAt)?.number !== champion ||
-    redefinedFeatures(await loadArtefact(db, model, champion), declaration).length > 0;
+    !hasVariablesOf(declaration, await loadArtefact(db, model, champion));
   const compared: Objection[] = lacksComparison
     ? [{ code: 'not-compared', champion, command: `lastro model report ${model} ${number}` }]
     : version.objections

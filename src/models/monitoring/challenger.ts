@@ -1,11 +1,12 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { sum } from '../../shared/sum.ts';
 import { asRival } from '../features/rivals.ts';
+import { gatherForBoth } from '../gate/gather-both.ts';
 import { unseenRows } from '../gate/unseen-rows.ts';
 import { bandsOfCells, type Cell, compareScores } from '../scorecard/compare.ts';
 import { ks, peopleOf, totalOf } from '../scorecard/counts.ts';
 import { comparisonCells } from '../training/evaluation.ts';
-import { currentSnapshots, gatherPeople, type PeopleDeps } from '../training/people.ts';
+import { currentSnapshots, type PeopleDeps } from '../training/people.ts';
 import type { TrainedVersion } from '../versions/versions.ts';
 import type { Report, Side } from './report.ts';
 
@@ -25,11 +26,7 @@ const scoreBoth = async (
   const rival = asRival(champion.artefact, declaration);
   const features = [...(declaration.features ?? []), ...(rival.features ?? [])];
   const moment = { asOf, snapshots: await currentSnapshots(deps, { ...declaration, features }) };
-  await gatherPeople(deps, declaration, moment, {
-    rivals: [rival],
-    algorithm: artefact.algorithm ?? 1,
-    signal,
-  });
+  await gatherForBoth(deps, champion, { ...challenger, moment }, signal);
 
   const { isUnseen } = await unseenRows(deps, champion, { declaration, moment }, signal);
   return comparisonCells(deps, rival, artefact, isUnseen);

@@ -198,7 +198,7 @@ describe('live decisions', () => {
     );
     expect(JSON.stringify(rows)).toContain('Comitê');
     await desk.define(portfolioModel('vivo', { nota: 'number' }));
-    await expect(desk.model('train', 'vivo')).rejects.toThrow('the champion or challenger reads setor');
+    expect((await desk.model('train', 'vivo')).number).toBe(2);
     // A retrained version inherits the changed cut-off, unless its definition declares a new one.
     const cutOffAfter = async (approve, asOf) => {
       await desk.define(

@@ -276,8 +276,8 @@ type GatherOptions = {
   /** The revision of the training algorithm. Revisions 1 and 2 use UTC days instead of São Paulo's. */
   readonly algorithm?: Algorithm | undefined;
   /**
-   * Other model versions to compare on these applicants, with conflicting features renamed by `asRival`. They
-   * may read variables that the definition has dropped.
+   * Other model versions to compare on these applicants, with conflicting features renamed by `asRival`. Their
+   * variables are added, as far as `applications` selects them.
    */
   readonly rivals?: readonly Rival[] | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -322,13 +322,8 @@ export const gatherPeople = async (
   for (const each of protectedOf(declaration))
     if (each.kind === 'number')
       values.set(each.name, await rangeSql(session, applicationRows.relation, each));
-  for (const { variable, kind } of rivals.flatMap(({ card }) => card.characteristics)) {
-    if (!applicationRows.columns.has(variable))
-      throw new ExpectedError(
-        `applications: the champion or challenger reads ${variable}. Keep the column until that version is replaced; if the data are gone, select \`NULL AS ${variable}\`.`,
-      );
-    values.set(variable, valueSql(variable, kind));
-  }
+  for (const { variable, kind } of rivals.flatMap(({ card }) => card.characteristics))
+    if (applicationRows.columns.has(variable)) values.set(variable, valueSql(variable, kind));
   const own = [...values].map(([name, sql]) => `${sql} AS ${quoteName(name)}`);
   const day = `DATE ${quoteText(asOf)}`;
   await session.connection.run(`CREATE OR REPLACE TABLE ${into} AS

@@ -8,10 +8,11 @@ import type { Tx } from '../../platform/postgres/pool.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
-import { inputsOf, type ModelDeclaration } from '../definition/declaration.ts';
+import type { ModelDeclaration } from '../definition/declaration.ts';
 import { notifyArea } from '../events.ts';
-import { asRival } from '../features/rivals.ts';
+import { hasVariablesOf } from '../features/rivals.ts';
 import { type Pairing, pairVersions, storePairing } from '../gate/comparisons.ts';
+import { gatherForBoth } from '../gate/gather-both.ts';
 import { judge, objectionsTo } from '../gate/objections.ts';
 import { objectionText } from '../gate/wording.ts';
 import { needsTwoPeople } from '../versions/approvals.ts';
@@ -27,7 +28,6 @@ import {
   type TrainedVersion,
   type Version,
 } from '../versions/versions.ts';
-import type { Artefact } from './artefact.ts';
 import { type FittedVersion, fitVersion } from './fit-version.ts';
 import { importedModelOf, readImportedModel } from './imported-model.ts';
 import { currentSnapshots, gatherPeople, type PeopleDeps, type TrainingAsOf } from './people.ts';
@@ -62,27 +62,22 @@ const compareWithOthers = async (
   signal: AbortSignal,
 ): Promise<Map<number, Pairing>> => {
   const { pool } = deps;
-  const { declaration, moment } = trained;
+  const { declaration } = trained;
   const { model } = trained.artefact;
-  const isGathered = ({ card }: Artefact): boolean =>
-    card.characteristics.every(({ variable, kind }) =>
-      inputsOf(declaration).some((each) => each.name === variable && each.kind === kind),
-    );
   const pairings = new Map<number, Pairing>();
   for (const { number } of (await listVersions(pool, model)).slice(0, recentVersions)) {
     const other = await loadTrained(pool, model, number);
-    if (number !== champion && !other.artefact.onnx && isGathered(asRival(other.artefact, declaration)))
+    if (number !== champion && !other.artefact.onnx && hasVariablesOf(declaration, other.artefact))
       pairings.set(number, await pairVersions(deps, other, trained, signal));
   }
   if (champion === undefined) return pairings;
 
   const stored = await loadTrained(pool, model, champion);
-  const other = asRival(stored.artefact, declaration);
   try {
-    if (!isGathered(other)) await gatherPeople(deps, declaration, moment, { rivals: [other] });
+    if (!hasVariablesOf(declaration, stored.artefact)) await gatherForBoth(deps, stored, trained, signal);
   } catch (error) {
-    // A champion whose feature table is gone must stay replaceable. The gate objects to the missing comparison.
-    if (other === stored.artefact || !(error instanceof ExpectedError)) throw error;
+    // A champion whose data are gone must stay replaceable. The gate objects to the missing comparison.
+    if (signal.aborted || !(error instanceof ExpectedError)) throw error;
     return pairings;
   }
   return pairings.set(champion, await pairVersions(deps, stored, trained, signal));
