@@ -1,8 +1,13 @@
 // @module-tag slow
+
+import { randomUUID } from 'node:crypto';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Client } from 'pg';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { runCommand } from '../../test/services/command-line.ts';
 import { openMigrationFixture, type StandInFixture, withMigration } from '../../test/services/sqlserver.ts';
+import { register } from './cli.ts';
 import { assessmentText } from './commands/assessment-text.ts';
 import type { Certificate } from './proof/certificate.ts';
 
@@ -28,18 +33,73 @@ afterAll(() => fixture.close());
 const valuesOf = async (text: string) =>
   (await fixture.target.pool.query({ text, rowMode: 'array' })).rows.flat();
 
-it('sorts the text of tables and views as the source does', async () => {
+const textOf = async ({ target, env }: StandInFixture, ...args: string[]) =>
+  (await runCommand(register, ['migrate', ...args], { pool: target.pool, env })).stdout;
+
+const expectSourceOrder = async (db: Pick<Client, 'query'>) => {
+  const namesIn = async (rest: string) =>
+    (await db.query(`SELECT nome FROM ${rest}`)).rows.map(({ nome }) => nome);
   const sorted = ['ana', 'Ângela', 'Bruno', 'ZILDA'];
 
-  expect(await valuesOf('SELECT nome FROM p.pessoa ORDER BY nome')).toEqual(sorted);
-  expect(await valuesOf('SELECT nome FROM p.pessoa ORDER BY binario')).toEqual([
-    'Bruno',
-    'ZILDA',
-    'ana',
-    'Ângela',
-  ]);
+  expect(await namesIn('p.pessoa ORDER BY nome')).toEqual(sorted);
+  expect(await namesIn('p.pessoa ORDER BY binario')).toEqual(['Bruno', 'ZILDA', 'ana', 'Ângela']);
   for (const column of ['nome', 'minusculo', 'rotulo', 'apelido'])
-    expect(await valuesOf(`SELECT nome FROM p.vrotulo ORDER BY ${column}`), column).toEqual(sorted);
+    expect(await namesIn(`p.vrotulo ORDER BY ${column}`), column).toEqual(sorted);
+};
+
+it.for([
+  ['without text keys', script.replace(' UNIQUE', ''), 'keys'],
+  ['with --collation all', script, 'all'],
+])('sorts tables and views as the source does in any database, %s', ([, source, collation]) =>
+  withMigration(source, async (own) => {
+    await own.move('--collation', collation);
+
+    await expectSourceOrder(own.target.pool);
+    expect(await textOf(own, 'validate', own.plan)).not.toContain('code point');
+  }),
+);
+
+it('sorts text beside text keys as the source does, in a database created as assess advises', () =>
+  withMigration(script, async (own) => {
+    const { advice } = (await own.assess()).findings.find(({ id }) => id.startsWith('sort-order:'));
+    const name = `icu_${randomUUID().slice(0, 8)}`;
+    await own.target.pool.query(advice.slice(advice.indexOf('CREATE')).replace('…', name));
+    const url = Object.assign(new URL(own.target.url), { pathname: name }).href;
+    const client = new Client(url);
+
+    try {
+      await client.connect();
+      expect(await textOf(own, 'assess', '--target', url)).not.toContain('code point');
+      await own.migrate('plan', '--into', own.plan, '--name', 'p');
+      await own.migrate('run', own.plan, '--target', url);
+
+      await expectSourceOrder(client);
+      expect(await textOf(own, 'validate', own.plan, '--target', url)).not.toContain('code point');
+    } finally {
+      await client.end();
+      await own.target.pool.query(`DROP DATABASE ${name} WITH (FORCE)`);
+    }
+  }));
+
+it('says in assess, plan and validate how case and order differ in the target', async () => {
+  for (const args of [
+    ['assess', '--no-rehearsal'],
+    ['plan', '--into', `${fixture.plan}2`],
+    ['validate', fixture.plan],
+  ]) {
+    const text = await textOf(fixture, ...args);
+    for (const words of ['case', 'NULL', 'Zeca before ana']) expect(text, args[0]).toContain(words);
+  }
+});
+
+it.for([
+  ['SELECT a.id FROM p.pessoa a JOIN p.pessoa b ON a.login = left(b.nome, 1) ORDER BY 1', [1, 2, 4]],
+  ['SELECT id FROM p.pessoa WHERE login = nome OR login = situacao', []],
+  ['SELECT id FROM p.pessoa WHERE login IN (SELECT left(minusculo, 2) FROM p.vrotulo)', [3]],
+  ['SELECT id FROM p.pessoa ORDER BY coalesce(login, nome), nome || login', [2, 3, 4, 1]],
+  ['SELECT login FROM p.pessoa UNION SELECT nome FROM p.pessoa ORDER BY 1 LIMIT 3', ['a', 'an', 'ana']],
+] as const)('combines a text key with other text: %s', async ([query, expected]) => {
+  expect(await valuesOf(query)).toEqual(expected);
 });
 
 it('keeps equality case-sensitive outside keys, and compares views that mix both kinds of column', async () => {

@@ -1,9 +1,10 @@
 import type { Pool } from 'pg';
 import { accessFindings } from '../plan/access.ts';
 import { type DesignOptions, designMigration } from '../plan/design.ts';
-import type { Finding, Item } from '../plan/finding.ts';
+import { differs, type Finding, type Item } from '../plan/finding.ts';
 import { findingsOf } from '../plan/findings.ts';
 import type { SourceModel } from '../plan/model.ts';
+import { codePointOrder, sortOrderAdvice, sortsByCodePoint, usesDatabaseOrder } from '../plan/sort-order.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { rehearse } from './rehearse.ts';
 import { assessRows } from './rows.ts';
@@ -43,6 +44,9 @@ export const assess = async (
 ): Promise<Assessment> => {
   const design = designMigration(model, options);
   const findings = [...accessFindings(design.plan, model), ...findingsOf(design, model)];
+  if (usesDatabaseOrder(design) && (!target || (await sortsByCodePoint(target))))
+    findings.push(differs(`sort-order:${model.database}`, codePointOrder, sortOrderAdvice));
+
   let lobBytes = 0;
   for (const table of design.tables.filter(({ source }) => !source.isUnreadable)) {
     const found = await assessRows(server, table, progress);

@@ -23,8 +23,16 @@ const commonWords = (finding: Finding): string =>
     padding: "LIKE 'abc' does not find a char value that is padded with blanks, unlike in the source",
   })[topicOf(finding)] ?? finding.words;
 
-const collationAdvice =
-  "The source ignores case: assess and plan with --collation all, or nome = 'maria' will no longer find MARIA.";
+/** The recommendation of `--collation all`, if some column stops ignoring case. */
+export const collationAdvice = (findings: readonly Finding[]): string[] =>
+  findings.some((each) => topicOf(each) === 'case')
+    ? [
+        "The source ignores case: assess and plan with --collation all, or nome = 'maria' will no longer find MARIA.",
+      ]
+    : [];
+
+export const nullOrderAdvice =
+  "NULL sorts last in PostgreSQL: in the application's ORDER BY, write NULLS FIRST, or DESC NULLS LAST.";
 
 const patternAdvice = `Check the application's queries: PostgreSQL's LIKE has no character classes, so LIKE '[AB]%' looks for the brackets themselves.
   → Write nome COLLATE "und-x-icu" ~* '^[AB]', or ~ to respect case. Translated views and checks need no change`;
@@ -79,7 +87,7 @@ export const assessmentText = (assessment: Assessment, { all = false }: { all?: 
   });
 
   return [
-    ...(findings.some((each) => topicOf(each) === 'case') ? [collationAdvice] : []),
+    ...collationAdvice(findings),
     `${database} on ${server}: ${plainCount(tables, 'table')}, ${plainCount(views, 'view')}, about ${plainCount(rows, 'row')}${maxLobKb > 0 ? `, large objects of up to ${maxLobKb} kB` : ''}`,
     ...(assessment.caveats ?? []).map((caveat) => `Warning: ${caveat}`),
     inventoryText(assessment),
@@ -88,5 +96,6 @@ export const assessmentText = (assessment: Assessment, { all = false }: { all?: 
       : 'Nothing was rehearsed on a target.',
     ...groups,
     patternAdvice,
+    nullOrderAdvice,
   ].join('\n\n');
 };

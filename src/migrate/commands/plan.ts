@@ -10,14 +10,16 @@ import { assess } from '../assess/assess.ts';
 import { accessFindings, requireNone } from '../plan/access.ts';
 import { type Design, type DesignOptions, designMigration } from '../plan/design.ts';
 import { modelDocument } from '../plan/document.ts';
+import { findingsOf } from '../plan/findings.ts';
 import type { SourceModel } from '../plan/model.ts';
 import { scriptDatabase, targetName } from '../plan/names.ts';
 import { planFile, planName } from '../plan/plan-file.ts';
 import { routineFiles } from '../plan/routines.ts';
+import { codePointOrder, sortOrderAdvice, usesDatabaseOrder } from '../plan/sort-order.ts';
 import { readModel } from '../sqlserver/catalogue.ts';
 import { readRoutines } from '../sqlserver/routines.ts';
 import { freeName } from '../state/name-owner.ts';
-import { assessmentText } from './assessment-text.ts';
+import { assessmentText, collationAdvice, nullOrderAdvice } from './assessment-text.ts';
 import { openTargetPool, withSource } from './open.ts';
 import { openRowProgress } from './progress.ts';
 
@@ -133,7 +135,13 @@ export const planCommand = (
         ? `\nProcedures, functions and triggers to rewrite: ${routines.length}, with ${plainCount(lines, 'line')} (see manual/).`
         : '';
     const unmoved = items.filter(({ status }) => status !== 'moved').length;
+    const advice = [
+      ...collationAdvice(findingsOf(design, model)),
+      ...(usesDatabaseOrder(design) ? [`${codePointOrder}. ${sortOrderAdvice}.`] : []),
+      nullOrderAdvice,
+    ];
     const text = `Wrote ${plainCount(Object.keys(files).length, 'file')} to ${into}: ${plainCount(plan.tables.length, 'table')}, ${plainCount(plan.views.length, 'view')}. Objects not moved: ${unmoved} (see model.md).${code}
+${advice.join('\n')}
 Review the files and accept any losses in ${planFile}, then run: lastro migrate run ${into}`;
     for (const caveat of model.caveats ?? []) context.stderr.write(`Warning: ${caveat}\n`);
     await writeOutput(context, json, { name: plan.name, files: Object.keys(files) }, text);

@@ -11,6 +11,7 @@ import {
 } from '../../platform/security/signing-keys.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { lossText } from '../losses.ts';
+import { codePointOrder, hasCodePointColumns, sortOrderAdvice } from '../plan/sort-order.ts';
 import { type Certificate, readCertificate } from '../proof/certificate.ts';
 import type { Difference } from '../proof/differences.ts';
 import type { Mismatches } from '../proof/evidence.ts';
@@ -81,6 +82,9 @@ export const withMismatchReport = async <Result>(
   }
 };
 
+const queriesNote =
+  "Check the application's queries: case, the order of NULL and LIKE can differ, as `lastro migrate assess` explains.";
+
 /** `lastro migrate validate` */
 export const validateCommand = async (
   context: CliContext,
@@ -95,7 +99,11 @@ export const validateCommand = async (
       validateMigration({ ...deps, keys }, request),
     );
     if (options.out !== undefined) await writeOutputFile(options.out, `${jws}\n`);
-    await writeOutput(context, options.json, { certificate, jws }, certificateText(certificate));
+
+    const lines = [certificateText(certificate), queriesNote];
+    if (await hasCodePointColumns(deps.target, request.plan))
+      lines.push(`${codePointOrder}. ${sortOrderAdvice}.`);
+    await writeOutput(context, options.json, { certificate, jws }, lines.join('\n'));
   });
 };
 

@@ -139,14 +139,21 @@ export const keepsCollation = (table: SourceTable, column: SourceColumn, choice:
       ({ kind, columns }) => kind !== 'index' && columns.some(({ name }) => name === column.name),
     ));
 
-/** The collation of a text column in the target. `isCollated` is the result of `keepsCollation`. */
+export const hasCaseInsensitiveKey = (table: SourceTable): boolean =>
+  table.columns.some((column) => keepsCollation(table, column, 'keys'));
+
+/**
+ * The collation of a text column in the target, or undefined for the database's, which is the only other one that can
+ * be compared with a case-insensitive key. `isCollated` is the result of `keepsCollation`.
+ */
 export const columnCollation = (
   schema: string,
   { type, collation }: SourceColumn,
-  isCollated: boolean,
+  { isCollated, hasTextKeys }: { isCollated: boolean; hasTextKeys: boolean },
 ): string | undefined => {
   if (!collation || !isText(type)) return undefined;
-  return isCollated ? targetCollation(schema, collation) : sortingCollation(collation);
+  if (isCollated) return targetCollation(schema, collation);
+  return hasTextKeys && ignoresCase(collation) ? undefined : sortingCollation(collation);
 };
 
 /**

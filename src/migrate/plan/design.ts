@@ -3,7 +3,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { planCollations } from '../tsql/collations.ts';
 import { unsupported } from '../tsql/syntax.ts';
 import type { Environment } from '../tsql/typed.ts';
-import { bigintColumns, type CollationChoice } from './columns.ts';
+import { bigintColumns, type CollationChoice, hasCaseInsensitiveKey } from './columns.ts';
 import { addConstraints, sharedNames } from './constraints.ts';
 import { type Item, otherItems } from './finding.ts';
 import { modelHash } from './fingerprint.ts';
@@ -121,7 +121,8 @@ export const designMigration = (model: SourceModel, options: DesignOptions): Des
   const { name, collation = 'keys' } = options;
   const selected = selectObjects(model, options);
   const environment = environmentOf(model, options);
-  const drafting = { environment, collation, bigints: bigintColumns(selected.tables) };
+  const hasTextKeys = model.tables.some(hasCaseInsensitiveKey);
+  const drafting = { environment, collation, hasTextKeys, bigints: bigintColumns(selected.tables) };
   const tables = selected.tables.map((table) => designTable(drafting, table));
   const designs = new Map(tables.map((design) => [design.table.source, design]));
   const isShared = sharedNames(environment, { ...selected, sequences: model.sequences });

@@ -88,7 +88,7 @@ const collationFindings = ({ source, table, columns }: TableDesign): Finding[] =
     differs(
       `case:${table.source}`,
       `Queries compare these columns case-sensitively in the target, unlike in the source: ${sensitive.join(', ')}`,
-      'Plan with --collation all to keep them case-insensitive (LIKE on them then needs PostgreSQL 18). Otherwise, comparing one with a text key needs a COLLATE clause',
+      'Plan with --collation all to keep them case-insensitive (LIKE on them then needs PostgreSQL 18)',
     ),
   ];
 };

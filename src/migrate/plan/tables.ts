@@ -25,6 +25,8 @@ import { ddlFiles } from './plan-folder.ts';
 export type Drafting = {
   readonly environment: Environment;
   readonly collation: CollationChoice;
+  /** Whether any table of the source, even one left to another plan, has a case-insensitive key. */
+  readonly hasTextKeys: boolean;
   /** Decimal columns that become `bigint`; see `bigintColumns`. */
   readonly bigints: ReadonlySet<string>;
 };
@@ -174,7 +176,8 @@ export const designTable = (drafting: Drafting, source: SourceTable): TableDesig
         keepCase,
         asBigint: drafting.bigints.has(`${name}.${column.name}`),
       });
-      return { column, planned, isCollated, collation: columnCollation(schema, column, isCollated) };
+      const collation = columnCollation(schema, column, { isCollated, hasTextKeys: drafting.hasTextKeys });
+      return { column, planned, isCollated, collation };
     });
   const draft: Draft = {
     ...{ source, translations: [], volatility: new Set() },
