@@ -3,7 +3,13 @@ import type { DuckDBConnection } from '@duckdb/node-api';
 import { type BulkheadPolicy, bulkhead } from 'cockatiel';
 import { withHint } from '../../platform/duckdb/error-hints.ts';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
-import { type DuckOptions, openDuckDb, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import {
+  type DuckOptions,
+  type DuckSession,
+  openDuckDb,
+  quoteName,
+  quoteText,
+} from '../../platform/duckdb/session.ts';
 import type { FileCache } from '../file-cache.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
 import { scanLocations } from '../iceberg/scan/scan.ts';
@@ -44,6 +50,8 @@ export const openDuckDbEngine = ({
 }: DuckDbEngineDeps): LakeEngine => {
   const slots = bulkhead(concurrency, Number.MAX_SAFE_INTEGER);
   const closing = new AbortController();
+  // An isolated query is only parsed in this process, which leaves no state, so its session can serve the next one.
+  const parsers: DuckSession[] = [];
 
   const run = async function* <T>(
     options: QueryOptions,
@@ -51,13 +59,22 @@ export const openDuckDbEngine = ({
   ): AsyncGenerator<T> {
     const { signal, clear } = querySignal(options, closing.signal);
     const over = Promise.withResolvers<void>();
+    let isReusable = false;
+
     try {
       await acquireSlot(slots, over.promise, signal);
-      await using session = await openDuckDb(limits);
+      const session = parsers.pop() ?? (await openDuckDb(limits));
+      await using release = new AsyncDisposableStack();
+      release.defer(async () => {
+        if (isReusable && !signal.aborted) parsers.push(session);
+        else await session.close();
+      });
+
       using held = new DisposableStack();
       held.defer(interruptOn(signal, session.connection));
       if (options.keepsOrder) await session.connection.run('SET preserve_insertion_order = true');
       yield* work({ connection: session.connection, signal, held });
+      isReusable = isolated;
     } catch (error) {
       signal.throwIfAborted();
       throw toQueryError(error);
@@ -98,7 +115,10 @@ export const openDuckDbEngine = ({
       throw new Error('COPY returned no result');
     },
 
-    close: async () => closing.abort(new Error('the SQL engine was closed')),
+    close: async () => {
+      closing.abort(new Error('the SQL engine was closed'));
+      await Promise.all(parsers.splice(0).map((session) => session.close()));
+    },
   };
 };
 
