@@ -59,8 +59,15 @@ describe('query result chart', () => {
         { label: '01/01/2026', values: [null, null] },
         { label: '01/02/2026', values: [0.8, 0.5] },
       ],
+      times: [Date.UTC(2026, 0, 1), Date.UTC(2026, 1, 1)],
       notes: [],
     });
+  });
+
+  it('spaces dates evenly if one is null, so that its row is still drawn', () => {
+    const chart = guessed(answer({ dia: 'date', ordens: 'bigint' }, ['2026-01-01', 5], [null, 4]));
+
+    expect(chart).toMatchObject({ times: null, points: [{ values: [5] }, { values: [4] }] });
   });
 
   it('draws bars for labels, and no chart for a single row or a single column', () => {

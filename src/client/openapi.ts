@@ -2429,6 +2429,7 @@ export type SavedQuery = {
   owner: string;
   isOwn: boolean;
   changedAt: string;
+  dashboards: { id: string; name: string; sharedWith: string | null }[];
 };
 
 export type NewSavedQuery = {
@@ -3781,6 +3782,7 @@ export type ReportSchedules = { items: ReportSchedule[] };
 
 export type NewReportSchedule = {
   every: 'day' | 'week' | 'month';
+  hour?: number;
   days?: number;
   until: string;
   report: {

@@ -40,16 +40,22 @@ const listedView = ({ name, about }: LakeView) =>
 
 type DescribedColumn = { name: string; about: string };
 
+/** What a Portuguese plural does not share with its singular: salário(s), valor(es), operaç(ões), orde(ns). */
+const pluralEnding = /(?<=\p{L}{4})(oes|ns|(?<=[rz])es|s)$/u;
+
 /**
- * Searches a table's text and columns for every word of `search`, ignoring case and accents. Returns null if a word
- * is missing, and otherwise the columns that have one.
+ * Searches a table's text and columns for every word of `search`, ignoring case, accents and a plural's ending.
+ * Returns null if a word is missing, and otherwise the columns that have one.
  */
 const searchIn = (
   search: string,
   text: string,
   columns: readonly DescribedColumn[],
 ): DescribedColumn[] | null => {
-  const words = foldText(search).split(/\s+/).filter(Boolean);
+  const words = foldText(search)
+    .split(/\s+/)
+    .filter(Boolean)
+    .map((word) => word.replace(pluralEnding, ''));
   const has = (where: string, word: string): boolean => foldText(where).includes(word);
 
   const matches = columns.filter(({ name, about }) => words.some((word) => has(`${name} ${about}`, word)));

@@ -37,14 +37,27 @@ const dashboard = {
   panels: [{ query: queryId, show: 'chart' as const }],
   sharedWith: 'CRD01',
 };
-const savedQuery = { id: queryId, ...query, ...stored };
+const savedQuery = {
+  id: queryId,
+  ...query,
+  ...stored,
+  dashboards: [{ id: dashboardId, name: dashboard.name, sharedWith: dashboard.sharedWith }],
+};
 
 export const newQuerySchema = queryDefinitionSchema
   .extend({ sharedWith: sharedWithSchema.default(null) })
   .meta({ title: 'NewSavedQuery', examples: [query] });
 
 export const savedQuerySchema = z
-  .object({ ...queryDefinitionSchema.shape, ...summary.shape })
+  .object({
+    ...queryDefinitionSchema.shape,
+    ...summary.shape,
+    dashboards: z
+      .array(summary.pick({ id: true, name: true, sharedWith: true }))
+      .describe(
+        "Its owner's dashboards that show it, if the caller may open them. Their readers can open the query, whatever its `sharedWith`.",
+      ),
+  })
   .meta({ title: 'SavedQuery', examples: [savedQuery] });
 
 export const newDashboardSchema = dashboardDefinitionSchema

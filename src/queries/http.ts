@@ -50,7 +50,11 @@ const summaryOf = (user: User, saved: Saved<Kind>) => ({
   changedAt: saved.changedAt.toISOString(),
 });
 
-const queryView = (user: User, saved: Saved<'query'>) => ({ ...saved.definition, ...summaryOf(user, saved) });
+const queryView = (user: User, saved: Saved<'query'>) => ({
+  ...saved.definition,
+  ...summaryOf(user, saved),
+  dashboards: saved.dashboards,
+});
 
 const dashboardView = async (db: Pool, user: User, id: string) => {
   const { dashboard, queries, filters } = await openDashboard(db, user, id);

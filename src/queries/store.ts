@@ -23,6 +23,8 @@ export type Saved<K extends Kind> = {
   readonly sharedWith: string | null;
   readonly definition: Definitions[K];
   readonly changedAt: Date;
+  /** For a query, those of its owner's dashboards that show it and that the user may open. */
+  readonly dashboards: { id: string; name: string; sharedWith: string | null }[];
 };
 
 const maxPerOwner = 500;
@@ -38,13 +40,16 @@ const isOpenSql = (row: string): string =>
 // Sharing a dashboard also shares its owner's queries on it. It cannot pass on a query of somebody else.
 const selectSql = `
   SELECT id, client_id AS "clientId", subject, coalesce(u.nome, subject) AS "ownerName", shared_with AS "sharedWith",
-    definition, changed_at AS "changedAt"
+    definition, changed_at AS "changedAt", coalesce(dashboards, '[]') AS dashboards
   FROM saved_analyses a LEFT JOIN usuarios_portal u ON u.usuario_id = a.subject
-  WHERE kind = $4 AND ($5::text[] IS NULL OR id = ANY ($5)) AND ($1::text IS NULL OR ${isOpenSql('a')}
-    OR kind = 'query' AND EXISTS (
-      SELECT FROM saved_analyses d
-      WHERE d.kind = 'dashboard' AND (d.client_id, d.subject) = (a.client_id, a.subject) AND ${isOpenSql('d')}
-        AND d.definition->'panels' @> jsonb_build_array(jsonb_build_object('query', a.id))))
+  CROSS JOIN LATERAL (
+    SELECT jsonb_agg(jsonb_build_object('id', d.id, 'name', d.definition->'name', 'sharedWith', d.shared_with) ORDER BY d.id)
+    FROM saved_analyses d
+    WHERE a.kind = 'query' AND d.kind = 'dashboard' AND (d.client_id, d.subject) = (a.client_id, a.subject)
+      AND ${isOpenSql('d')} AND d.definition->'panels' @> jsonb_build_array(jsonb_build_object('query', a.id))
+  ) showing (dashboards)
+  WHERE kind = $4 AND ($5::text[] IS NULL OR id = ANY ($5))
+    AND ($1::text IS NULL OR ${isOpenSql('a')} OR dashboards IS NOT NULL)
   ORDER BY lower(definition->>'name'), id`;
 
 /** Lists by name what a user may open, or everything if `user` is null. */
@@ -128,12 +133,7 @@ export const deleteSaved = async (
   kind: Kind,
   id: string,
 ): Promise<void> => {
-  await findOwn(tx, user, kind, id);
-
-  const dashboards = kind === 'query' ? await listSaved(tx, user, 'dashboard') : [];
-  const showing = dashboards.find(
-    (each) => isOwner(user, each) && each.definition.panels.some(({ query }) => query === id),
-  );
+  const [showing] = (await findOwn(tx, user, kind, id)).dashboards;
   if (showing)
     throw new Problem('conflict', `The dashboard ${showing.id} shows this query. Remove its panel first.`, {
       members: { reason: 'query_in_dashboard' },

@@ -123,3 +123,18 @@ it('continues with the other schedules if one schedule fails, and retries the fa
   expect(await place({ jobs: { enqueue } })).toBe(1);
   expect(await place()).toBe(1);
 });
+
+it.each([
+  [0, '03'],
+  [8, '11'],
+  [23, '02'],
+])('a schedule for hour %i in São Paulo keeps that hour after a late run', async (hour, utcHour) => {
+  await desk.db.query('DELETE FROM relatorios_programados');
+  const { next } = (await schedule({ every: 'day', hour })).body;
+  expect(next).toContain(`T${utcHour}:00:00`);
+
+  const hoursLater = (hours: number): Date => new Date(Date.parse(next) + hours * 3_600_000);
+  await desk.db.query('DELETE FROM relatorios');
+  expect(await place({ clock: () => hoursLater(5) })).toBe(1);
+  expect(await list()).toMatchObject([{ next: hoursLater(24).toISOString() }]);
+});

@@ -28,7 +28,8 @@ const bodySchema = z
   .strictObject({
     every: z
       .enum(['day', 'week', 'month'])
-      .describe('Runs at 06:00 São Paulo time; weekly schedules run on Monday.'),
+      .describe('Weekly schedules run on Monday, and monthly ones on the first.'),
+    hour: z.number().int().min(0).max(23).default(6).describe('The hour of each run, in São Paulo.'),
     days: z
       .number()
       .int()
@@ -133,11 +134,14 @@ const viewOf = (row: Row): Schedule => ({
 });
 
 /**
- * Returns SQL for the first occurrence after `at`: 06:00 São Paulo time on the next day, week or month. Both
+ * Returns SQL for the first occurrence after `at`: `hour` in São Paulo on the next day, week or month. All
  * arguments are SQL.
  */
-const nextOccurrenceSql = (at: string, every: string): string =>
-  `(date_trunc(${every}, ${at} AT TIME ZONE 'America/Sao_Paulo' - interval '6 hours') + ('1 ' || ${every})::interval + interval '6 hours') AT TIME ZONE 'America/Sao_Paulo'`;
+const nextOccurrenceSql = (at: string, every: string, hour: string): string =>
+  `(date_trunc(${every}, ${at} AT TIME ZONE 'America/Sao_Paulo' - ${hour} * interval '1 hour') + ('1 ' || ${every})::interval + ${hour} * interval '1 hour') AT TIME ZONE 'America/Sao_Paulo'`;
+
+/** A schedule's hour is stored only as that of its next run. */
+const storedHourSql = "date_part('hour', proximo AT TIME ZONE 'America/Sao_Paulo')";
 
 const longestDays = 366;
 const maxSchedules = 100;
@@ -161,7 +165,7 @@ export const scheduleRoutes =
         orLakeReader,
       ),
       async (request, reply) => {
-        const { every, days, until, report } = request.body;
+        const { every, hour, days, until, report } = request.body;
         const principal = principalFor(request, 'reports:write', report.kind);
         const now = clock();
         const latest = new Date(now.getTime() + longestDays * 86_400_000);
@@ -188,7 +192,7 @@ export const scheduleRoutes =
         };
         const { rows } = await db.query<Row>(
           `INSERT INTO relatorios_programados (programa_id, cliente_id, solicitante, direitos, pedido, cada, dias, proximo, ate)
-           VALUES ($1, $2, $3, $4, $5, $6, $7, ${nextOccurrenceSql('$8::timestamptz', '$6::text')}, $9) RETURNING *`,
+           VALUES ($1, $2, $3, $4, $5, $6, $7, ${nextOccurrenceSql('$8::timestamptz', '$6::text', '$10::int')}, $9) RETURNING *`,
           [
             newId('prg', now),
             principal.clientId,
@@ -199,6 +203,7 @@ export const scheduleRoutes =
             days ?? null,
             now,
             until,
+            hour,
           ],
         );
         const [stored] = rows;
@@ -320,7 +325,7 @@ const advanceSchedule = (
   { now, failure }: { now: Date; failure: string | null },
 ) =>
   db.query(
-    `UPDATE relatorios_programados SET proximo = ${nextOccurrenceSql('$3::timestamptz', 'cada')}, falha = $4
+    `UPDATE relatorios_programados SET proximo = ${nextOccurrenceSql('$3::timestamptz', 'cada', storedHourSql)}, falha = $4
      WHERE programa_id = $1 AND proximo = $2`,
     [id, due, now, failure],
   );

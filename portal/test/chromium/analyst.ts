@@ -102,8 +102,11 @@ const saveQuery = async (name: string, sharedWith?: string): Promise<string> => 
 /** Schedules the open dashboard, lets its time come, and downloads the file from the reports' page. */
 const scheduledWorkbook = async (): Promise<Buffer> => {
   await button('Agendar').click();
+  await dialog().getByLabel('Hora').selectOption('8');
   await inDialog('Agendar').click();
-  await dialog().getByText('O primeiro arquivo sai').waitFor();
+  await dialog()
+    .getByText(/O primeiro arquivo sai.*8(:00|h)/)
+    .waitFor();
 
   await desk.db.query(
     `UPDATE relatorios_programados SET proximo = date_trunc('minute', now()) - interval '1 minute' WHERE pedido->>'kind' = 'query'`,
@@ -161,7 +164,7 @@ export const analystTests = (): void => {
     await as('Iara Campos', '/lake');
     await getGrant();
 
-    await page.getByLabel('Procurar tabela').fill('juros remuneratorios');
+    await page.getByLabel('Procurar tabela').fill('juros remuneratorios creditos valores');
     await page.getByText('tx: Juros remuneratórios ao mês').waitFor();
     await link('tb_ctr').click();
     await page.getByText('Contratos de crédito do ERP').waitFor();
@@ -177,9 +180,16 @@ export const analystTests = (): void => {
     await page.getByRole('form', { name: 'Filtros' }).getByLabel('uf').fill('AC');
     await button('Filtrar').click();
     await panel('Total').getByText('716.085,75').waitFor();
+    await panel('Por estado').getByText('Não filtrado por uf.').waitFor();
     const own = await readWorkbook(await scheduledWorkbook());
     expect(own.map(({ sheet: name }) => name)).toEqual(['1. Total', '2. Por estado', '3. Contratos']);
     expect([own[0]?.data[1], own[2]?.data[1]?.[0]]).toEqual([[716_085.75], cpf]);
+
+    await as('Iara Campos', dashboardPath);
+    await panel('Total').getByRole('link').click();
+    await page.getByText('A área CRD01 vê pelo painel Carteira').waitFor();
+    await button('Salvar').click();
+    await dialog().getByText('O painel Carteira muda junto. A área CRD01 vê o SQL').waitFor();
 
     await as('Tiago Lemos', `${queryPath}#uf=AC`);
     await page.getByRole('cell', { name: maskedCpf }).first().waitFor();

@@ -205,6 +205,22 @@ describe('sharing', () => {
     expect(await status('GET', path, tokens.colleague)).toBe(404);
   });
 
+  it("names the dashboards that show a query, but not the owner's private ones to others", async () => {
+    const query = await save({ ...payments, sharedWith: null });
+    const create = async (name: string, sharedWith: string | null) => {
+      const body = { name, sharedWith, panels: [{ query, show: 'table' }] };
+      const { id } = (await desk.call<Dashboard>('POST', '/v1/dashboards', { as: tokens.owner, body })).body;
+      return { id, name, sharedWith };
+    };
+    const seenBy = async (as: string) =>
+      new Set((await desk.call<SavedQuery>('GET', `/v1/queries/${query}`, { as })).body.dashboards);
+    const [open, closed] = [await create('Aberto', 'CRD02'), await create('Fechado', null)];
+
+    expect(await seenBy(tokens.owner)).toEqual(new Set([open, closed]));
+    expect(await seenBy(tokens.stranger)).toEqual(new Set([open]));
+    for (const { id } of [open, closed]) await status('DELETE', `/v1/dashboards/${id}`, tokens.owner);
+  });
+
   it("shares a dashboard's own queries with it, and nobody else's", async () => {
     const own = await save({ ...payments, sharedWith: null });
     const foreign = await save(payments, tokens.colleague);

@@ -7,6 +7,7 @@ import { Form } from '../../parts/form.tsx';
 import { FormErrors } from '../../parts/form-errors.tsx';
 import { Page } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
+import { useDesk } from '../../session/session.tsx';
 import { zoneWords } from '../lake/cells.ts';
 import { ParameterFields } from '../lake/parameter-fields.tsx';
 import { typedInLink, withTyped } from '../lake/parameters.ts';
@@ -52,9 +53,14 @@ const OpenDashboard = ({ dashboard }: { dashboard: Dashboard }) => {
   const [applied, setApplied] = useState(typed);
   const [isEditing, setEditing] = useState(isOwn && panels.length === 0);
   const editor = useDashboardEditor(dashboard);
+  const { areas = [] } = useDesk().person;
 
   const filters = withTyped(dashboard.filters, applied);
   const zones = [...new Set(queries.map(({ timeZone }) => zoneWords(timeZone)))].join(' e ');
+  const reach =
+    areas.length > 0 &&
+    !areas.includes('*') &&
+    `Nas tabelas divididas por área, só os dados de ${areas.join(', ')}`;
   const actions = (
     <DashboardActions
       dashboard={dashboard}
@@ -69,7 +75,9 @@ const OpenDashboard = ({ dashboard }: { dashboard: Dashboard }) => {
     <Page
       title={name}
       above={above}
-      about={[about, sharingWords(dashboard), zones && `Datas no ${zones}`].filter(Boolean).join(' · ')}
+      about={[about, sharingWords(dashboard), zones && `Datas no ${zones}`, reach]
+        .filter(Boolean)
+        .join(' · ')}
       actions={actions}
     >
       {filters.length > 0 && (

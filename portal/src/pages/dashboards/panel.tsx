@@ -6,6 +6,7 @@ import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
 import { violationWords } from '../../words/violations.ts';
 import { cellText } from '../lake/cells.ts';
+import { ClosedTable, deniedTable } from '../lake/closed-table.tsx';
 import { linkValues, type Parameter, valuesOf } from '../lake/parameters.ts';
 import { ResultChart, useChart } from '../lake/result.tsx';
 import { ResultTable } from '../lake/result-table.tsx';
@@ -26,6 +27,9 @@ export const DashboardPanel = ({
 }) => {
   const values = valuesOf(filters);
   const parameters = (query?.parameters ?? []).map((each) => ({ ...each, value: values[each.name] ?? null }));
+  const ignored = filters.filter(
+    ({ name, value }) => value !== null && !parameters.some((each) => each.name === name),
+  );
 
   return (
     <article className={`as-${show}`} aria-label={query?.name ?? 'Quadro indisponível'}>
@@ -42,6 +46,9 @@ export const DashboardPanel = ({
         {tools}
       </div>
       {query?.about && <p className="soft">{query.about}</p>}
+      {query && ignored.length > 0 && (
+        <p className="soft">Não filtrado por {ignored.map(({ name }) => name).join(', ')}.</p>
+      )}
       {query ? (
         <PanelResult show={show} query={{ ...query, parameters }} />
       ) : (
@@ -59,6 +66,8 @@ const PanelResult = ({ show, query }: { show: Show; query: SavedQuery }) => {
     freshMs: 120_000,
   });
 
+  const denied = error && deniedTable(error);
+  if (denied) return <ClosedTable table={denied} />;
   if (error)
     return (
       <ProblemNotice problem={error} retry={refetch}>

@@ -16,6 +16,8 @@ export type Chart = {
   readonly isTime: boolean;
   readonly series: readonly string[];
   readonly points: readonly Point[];
+  /** Each point's time in milliseconds, if all have their own. Otherwise the points are evenly spaced. */
+  readonly times: readonly number[] | null;
   /** Sentences about whatever the chart does not show row by row. */
   readonly notes: readonly string[];
 };
@@ -68,6 +70,11 @@ const largestSeries = (bySeries: ReadonlyMap<string, readonly Cell[]>): string[]
     .map(({ name }) => name);
 };
 
+const timesOf = (places: readonly string[]): number[] | null => {
+  const times = places.map((place) => Date.parse(JSON.parse(place)));
+  return new Set(times.filter(Number.isFinite)).size === places.length ? times : null;
+};
+
 /** Draws every row of a result: rows at the same place are added up, and the smallest series become "outros". */
 export const chartOf = (result: Result, choice: ChartChoice): Chart | null => {
   const { rows, timeZone } = result;
@@ -95,7 +102,8 @@ export const chartOf = (result: Result, choice: ChartChoice): Chart | null => {
 
   const isTime = isTemporal(axis.type);
   const places = [...Map.groupBy(cells, ({ place }) => place)];
-  const points = (isTime ? places.toSorted(([a], [b]) => (a < b ? -1 : 1)) : places).map(([place, here]) => ({
+  if (isTime) places.sort(([a], [b]) => (a < b ? -1 : 1));
+  const points = places.map(([place, here]) => ({
     label: cellText(JSON.parse(place), axis, timeZone),
     values: [
       ...named.map((name) => sumOf(here.filter(({ series }) => series === name))),
@@ -112,6 +120,7 @@ export const chartOf = (result: Result, choice: ChartChoice): Chart | null => {
     isTime,
     series: [...named.map(nameOf), ...(smallCount > 0 ? ['outros'] : [])],
     points,
+    times: isTime ? timesOf(places.map(([place]) => place)) : null,
     notes: [
       ...(result.truncated
         ? [

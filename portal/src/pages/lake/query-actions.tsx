@@ -9,7 +9,7 @@ import { Confirm } from '../../parts/confirm.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { DownloadDialog, ScheduleDialog } from '../reports/query-dialogs.tsx';
 import { linkTo, valuesOf } from './parameters.ts';
-import { emptyHeading, type Heading, SaveDialog } from './sharing.tsx';
+import { emptyHeading, type Heading, QueryUses, SaveDialog } from './sharing.tsx';
 
 export type EditedQuery = Pick<SavedQuery, 'sql' | 'parameters' | 'chart' | 'timeZone'>;
 
@@ -92,7 +92,9 @@ export const QueryActions = (props: Props) => {
           heading={saved ?? emptyHeading}
           save={(heading) => save(heading, false)}
           close={close}
-        />
+        >
+          {saved && <QueryUses query={saved} />}
+        </SaveDialog>
       )}
       {open === 'copy' && (
         <SaveDialog

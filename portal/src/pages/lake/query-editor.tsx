@@ -13,6 +13,7 @@ import { useScratch } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
 import { duration } from '../insights/period.ts';
 import { zoneWords } from './cells.ts';
+import { ClosedTable, deniedTable } from './closed-table.tsx';
 import { exampleQuery } from './example-query.ts';
 import { ParameterFields } from './parameter-fields.tsx';
 import { type Parameter, parametersIn, typedInLink, withTyped } from './parameters.ts';
@@ -61,6 +62,7 @@ export const QueryEditor = ({
     setAnswer(await call('POST /v1/sql', { body: { sql, parameters, timeZone } })),
   );
   const { problem, busy } = runQuery;
+  const denied = problem && deniedTable(problem);
   // biome-ignore lint/correctness/useExhaustiveDependencies: only on arrival; the editor is remounted for another query
   useEffect(() => {
     if (saved) void runQuery.run();
@@ -114,7 +116,8 @@ export const QueryEditor = ({
       <p role="status" className="soft">
         {answer && !busy && !problem && answerWords(answer)}
       </p>
-      {problem && (
+      {denied && <ClosedTable table={denied} />}
+      {problem && !denied && (
         <ProblemNotice problem={problem}>
           {problem.violations.length === 0 && <pre>{problem.detail}</pre>}
         </ProblemNotice>

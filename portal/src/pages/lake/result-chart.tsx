@@ -6,6 +6,7 @@ import {
   ResponsiveContainer,
   Tooltip,
   XAxis,
+  type XAxisProps,
   YAxis,
 } from 'recharts';
 import { axis, tooltip } from '../../styles/charts.ts';
@@ -23,11 +24,35 @@ const colours = [
 
 const number = new Intl.NumberFormat('pt-BR', { notation: 'compact', maximumSignificantDigits: 4 });
 
+/** Spaces dates by the time between them, and turns the labels of many bars so that each has room. */
+const xAxisOf = ({ isTime, points, times }: Pick<Chart, 'isTime' | 'points' | 'times'>): XAxisProps => {
+  if (times)
+    return {
+      dataKey: 'time',
+      type: 'number',
+      domain: ['dataMin', 'dataMax'],
+      ticks: [...times],
+      tickFormatter: (time: number) => points[times.indexOf(time)]?.label ?? '',
+      padding: { left: 16, right: 16 },
+      minTickGap: 24,
+    };
+  if (isTime || points.length <= 12) return { dataKey: 'label', minTickGap: isTime ? 24 : 4 };
+
+  return {
+    dataKey: 'label',
+    angle: -90,
+    textAnchor: 'end',
+    height: 84,
+    interval: Math.floor(points.length / 40),
+    tickFormatter: (label: string) => (label.length > 11 ? `${label.slice(0, 5)}…${label.slice(-5)}` : label),
+  };
+};
+
 /**
  * Draws lines for a time axis and bars otherwise. Screen readers use the result table, which has the same
  * data.
  */
-const ResultChart = ({ chart: { title, isTime, series, points, notes } }: { chart: Chart }) => (
+const ResultChart = ({ chart: { title, isTime, series, points, times, notes } }: { chart: Chart }) => (
   <figure aria-label={title}>
     <figcaption>
       <span className="soft">{title}</span>
@@ -42,14 +67,18 @@ const ResultChart = ({ chart: { title, isTime, series, points, notes } }: { char
     <div aria-hidden>
       <ResponsiveContainer width="100%" height={220}>
         <ComposedChart
-          data={[...points]}
+          data={points.map((point, at) => ({ ...point, time: times?.[at] }))}
           margin={{ top: 8, right: 8, bottom: 0, left: 0 }}
           accessibilityLayer={false}
         >
           <CartesianGrid vertical={false} stroke="var(--line)" />
-          <XAxis dataKey="label" {...axis} minTickGap={isTime ? 24 : 4} />
+          <XAxis {...axis} {...xAxisOf({ isTime, points, times })} />
           <YAxis tickFormatter={(value: number) => number.format(value)} {...axis} width={64} />
-          <Tooltip {...tooltip} formatter={(value) => floatText(Number(value))} />
+          <Tooltip
+            {...tooltip}
+            labelFormatter={(_, [first]) => first?.payload.label}
+            formatter={(value) => floatText(Number(value))}
+          />
           {series.map((name, at) =>
             isTime ? (
               <Line

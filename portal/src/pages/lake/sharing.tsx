@@ -1,9 +1,11 @@
-import { useState } from 'react';
-import type { SavedSummary } from '../../../../src/client/openapi.ts';
+import { type ReactNode, useState } from 'react';
+import type { SavedQuery, SavedSummary } from '../../../../src/client/openapi.ts';
 import { useAction } from '../../parts/action.ts';
+import { useApiQuery } from '../../parts/api-query.ts';
 import { useAreas } from '../../parts/areas.ts';
 import { AreaField, fieldsOf, SelectField, TextField } from '../../parts/field.tsx';
 import { FormDialog } from '../../parts/form-dialog.tsx';
+import { Notice } from '../../parts/notice.tsx';
 import { useDesk } from '../../session/session.tsx';
 
 /** What a saved query and a dashboard both have. */
@@ -11,11 +13,46 @@ export type Heading = Pick<SavedSummary, 'name' | 'about' | 'sharedWith'>;
 
 export const emptyHeading: Heading = { name: '', about: '', sharedWith: null };
 
-/** Says whose a query or a dashboard is, and who may open it. */
-export const sharingWords = ({ isOwn, owner, sharedWith }: SavedSummary): string => {
+const readerWords = (area: string): string => (area === '*' ? 'Todas as áreas veem' : `A área ${area} vê`);
+
+/** Says whose a query or a dashboard is, and who may open it, directly or through a dashboard. */
+export const sharingWords = ({
+  isOwn,
+  owner,
+  sharedWith,
+  dashboards = [],
+}: SavedSummary & Partial<Pick<SavedQuery, 'dashboards'>>): string => {
   if (!isOwn) return `De ${owner}`;
-  if (sharedWith === null) return 'Só você vê';
-  return sharedWith === '*' ? 'Todas as áreas veem' : `A área ${sharedWith} vê`;
+
+  const readers = [
+    sharedWith && readerWords(sharedWith),
+    ...dashboards.map(
+      (each) => each.sharedWith && `${readerWords(each.sharedWith)} pelo painel ${each.name}`,
+    ),
+  ];
+  return readers.filter(Boolean).join(' · ') || 'Só você vê';
+};
+
+/** Warns, before a query is replaced, of the dashboards and schedules that change with it. */
+export const QueryUses = ({ query: { id, dashboards } }: { query: SavedQuery }) => {
+  const { data } = useApiQuery('GET /v1/reports/schedules');
+  const isScheduled = data?.items.some(
+    ({ queryId, dashboardId }) => queryId === id || dashboards.some((each) => each.id === dashboardId),
+  );
+  if (dashboards.length === 0 && !isScheduled) return null;
+
+  return (
+    <Notice tone="warn" title="Esta consulta está em uso">
+      {dashboards.map((each) => (
+        <p key={each.id}>
+          O painel {each.name} muda junto.
+          {each.sharedWith && ` ${readerWords(each.sharedWith)} o SQL e os valores salvos por meio dele.`}
+        </p>
+      ))}
+      {isScheduled && <p>Os próximos arquivos agendados usam a nova versão.</p>}
+      <p>A versão anterior não fica guardada. Para mantê-la, use Salvar cópia.</p>
+    </Notice>
+  );
 };
 
 /** The option to type an area's id. No id can have this character. */
@@ -45,11 +82,13 @@ export const SaveDialog = ({
   heading,
   save,
   close,
+  children,
 }: {
   title: string;
   heading: Heading;
   save: (heading: Heading) => Promise<void>;
   close: () => void;
+  children?: ReactNode;
 }) => {
   const [state, setState] = useState({
     name: heading.name,
@@ -75,7 +114,7 @@ export const SaveDialog = ({
         pointer={undefined}
         options={options}
         empty="Ninguém"
-        hint="Cada pessoa vê só os dados a que ela mesma tem direito"
+        hint="Cada pessoa vê o SQL, mas só os dados a que ela mesma tem direito"
       />
       {isOther && (
         <TextField
@@ -87,6 +126,7 @@ export const SaveDialog = ({
           maxLength={64}
         />
       )}
+      {children}
     </FormDialog>
   );
 };

@@ -123,7 +123,12 @@ export const ScheduleDialog = (props: Props) => {
   const [schedule, setSchedule] = useState<ReportSchedule>();
   const send = useAction(async () => {
     const notify = { email: email.trim() || undefined };
-    const body = { every: repeat.every || 'week', until: untilOf(repeat), report: { ...report, notify } };
+    const body = {
+      every: repeat.every || 'week',
+      hour: repeat.hour,
+      until: untilOf(repeat),
+      report: { ...report, notify },
+    };
     setSchedule(await call('POST /v1/reports/schedules', { body }));
   });
 

@@ -2,18 +2,24 @@ import { isoDay, startOfDay } from '../../format.ts';
 import { SelectField, TextField } from '../../parts/field.tsx';
 import { repeatWords } from '../../words/reports.ts';
 
-/** How often a report is repeated, and the last day on which it is. An empty `every` means once. */
-export type Repeat = { readonly every: keyof typeof repeatWords | ''; readonly until: string };
+/** How often a report is repeated, at what hour, and until which day. An empty `every` means once. */
+export type Repeat = {
+  readonly every: keyof typeof repeatWords | '';
+  readonly hour: number;
+  readonly until: string;
+};
 
 /** Repeats for as long as the API allows: a year. */
 export const repeatFor = (every: Repeat['every']): Repeat => ({
   every,
+  hour: 6,
   until: isoDay(new Date(Date.now() + 364 * 86_400_000)),
 });
 
 export const untilOf = ({ until }: Repeat): string => startOfDay(until, 1) ?? until;
 
 const options = Object.entries(repeatWords).map(([value, name]) => ({ value, name }));
+const hours = Array.from({ length: 24 }, (_, hour) => ({ value: String(hour), name: `${hour}h` }));
 
 export const RepeatFields = ({
   repeat,
@@ -33,8 +39,17 @@ export const RepeatFields = ({
       empty={once}
       value={repeat.every}
       onChange={(every) => onChange({ ...repeat, every: every as Repeat['every'] })}
-      hint={repeat.every && 'Às 6h de Brasília'}
     />
+    {repeat.every && (
+      <SelectField
+        label="Hora"
+        pointer="/hour"
+        options={hours}
+        value={String(repeat.hour)}
+        onChange={(hour) => onChange({ ...repeat, hour: Number(hour) })}
+        hint="De Brasília"
+      />
+    )}
     {repeat.every && (
       <TextField
         label="Repetir até"

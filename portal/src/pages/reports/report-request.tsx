@@ -79,7 +79,7 @@ export const ReportRequest = ({
   const send = useChange(async () => {
     if (every)
       await call('POST /v1/reports/schedules', {
-        body: { every, until: untilOf(repeat), ...scheduleBody(state, body) },
+        body: { every, hour: repeat.hour, until: untilOf(repeat), ...scheduleBody(state, body) },
       });
     else await retryWhileInProgress(() => call('POST /v1/reports', { body, idempotencyKey: keyOf(body) }));
     forget();
