@@ -10,11 +10,13 @@ import { cpuSecondsOf, type Measured, measure, median } from '../processes.ts';
 
 // node bench/load/load-mysql.ts [--rows 1000000 --runs 3 --backends connectorx,pyarrow]
 // Copies a MariaDB table with `lastro load` and with dlt. Whole processes are timed, from start to exit.
+// To time the compiled package, run `npm run build` and pass --entry dist/src/entry/lastro.js.
 const { values } = parseArgs({
   options: {
     rows: { type: 'string', default: '1000000' },
     runs: { type: 'string', default: '3' },
     backends: { type: 'string', default: 'connectorx,pyarrow' },
+    entry: { type: 'string', default: join(import.meta.dirname, '../../src/entry/lastro.ts') },
   },
 });
 const rows = Number(values.rows);
@@ -38,7 +40,7 @@ await mysql.run(
 
 const env = { LASTRO_HOME: join(scratch.path, 'home'), DATABASE_URL: postgres.url };
 const lastro = (...args: string[]): Promise<Measured> =>
-  measure(process.execPath, [join(import.meta.dirname, '../../src/entry/lastro.ts'), ...args], { env });
+  measure(process.execPath, [values.entry, ...args], { env });
 
 let copies = 0;
 

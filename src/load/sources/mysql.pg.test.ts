@@ -47,15 +47,25 @@ it('reads the same values if no date is doubtful, and finds a day that its month
 it('streams a query, keeps bytes, and quarantines a date that does not exist', async () => {
   await mysql.run(
     `CREATE TABLE muitos (id int PRIMARY KEY, chave varbinary(4), dia date);
-     INSERT INTO muitos SELECT seq, IF(seq = 1, '', x'00ff'), IF(seq = 7, '2024-00-15', '2024-01-15') FROM seq_1_to_30000`,
+     INSERT INTO muitos SELECT seq, IF(seq = 1, '', x'00ff'), IF(seq = 12345, '2024-00-15', '2024-01-15') FROM seq_1_to_30000`,
   );
   const summary = await t.load(mysql.url, 'loja.muitos', '--query', 'SELECT * FROM muitos WHERE id <> 2;');
 
   expect(summary).toMatchObject({ rows: 29_998, quarantined: 1 });
+  expect(JSON.stringify(summary)).toContain('"line":12344');
   expect(await t.rows('SELECT hex(chave), count(*)::INT FROM loja.muitos GROUP BY 1 ORDER BY 1')).toEqual([
     ['', 1],
     ['00FF', 29_997],
   ]);
+});
+
+it('keeps a long value, and the rows around it', async () => {
+  const query = "SELECT seq, repeat('ã€😀', IF(seq = 2, 50000, seq)) AS texto FROM seq_1_to_3";
+  await t.load(mysql.url, 'loja.longos', '--query', query);
+
+  expect(await t.rows('SELECT texto FROM loja.longos ORDER BY seq')).toEqual(
+    [1, 50_000, 3].map((times) => ['ã€😀'.repeat(times)]),
+  );
 });
 
 it('fails instead of losing a value that the server cannot send', async () => {

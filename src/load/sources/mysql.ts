@@ -1,7 +1,9 @@
+import { isUtf8 } from 'node:buffer';
 import { type Scratch, spool } from '../../files/files.ts';
 import { type MysqlColumn, mysqlColumn, mysqlName, mysqlTable } from '../../platform/mysql/columns.ts';
 import { connectMysql } from '../../platform/mysql/connection.ts';
 import { describeMysqlTable } from '../../platform/mysql/describe.ts';
+import { hasOddDate } from '../../platform/mysql/odd-dates.ts';
 import { type DatabaseFile, type DatabaseSource, databaseName } from './database.ts';
 
 const cellSql = ({ name, type, exactSql }: MysqlColumn): string => {
@@ -13,15 +15,6 @@ const cellSql = ({ name, type, exactSql }: MysqlColumn): string => {
   // IFNULL would also hide the null that stands for a value above max_allowed_packet.
   return `IF(${mysqlName(name)} IS NULL, '', ${cell})`;
 };
-
-/** A cell that starts with a zero year, month or day, or with a day that its month may not have. */
-const doubtfulDate = /,(0000-\d\d-\d\d|\d{4}-(?:00-\d\d|\d\d-00|02-(?:29|3\d)|(?:0[469]|11)-31))/g;
-
-/** Whether lines of CSV may have a date that MySQL stores but the calendar lacks. */
-const hasOddDate = (lines: string): boolean =>
-  lines
-    .matchAll(doubtfulDate)
-    .some(([, date = '']) => date.startsWith('0000') || !new Date(date).toJSON()?.startsWith(date));
 
 /**
  * Copies a table or a query's result with one statement, so from one snapshot. The server formats each row as a line
@@ -35,16 +28,10 @@ export const copyFromMysql = async (scratch: Scratch, source: DatabaseSource): P
 
   let hasOddDates = false;
   async function* chunks(): AsyncGenerator<Uint8Array> {
-    let number = 0;
-    for await (const batch of session.stream(lines)) {
-      let text = '';
-      for (const line of batch) {
-        number++;
-        if (line === null) throw new Error(`row ${number} is larger than the server's max_allowed_packet`);
-        text += `${number}${line}\n`;
-      }
-      hasOddDates ||= hasOddDate(text);
-      yield Buffer.from(text);
+    for await (const chunk of session.lines(lines)) {
+      hasOddDates ||= hasOddDate(chunk);
+      // MySQL stores lone surrogates, which DuckDB refuses. Decoding replaces them.
+      yield isUtf8(chunk) ? chunk : Buffer.from(chunk.toString());
     }
   }
 

@@ -1,16 +1,16 @@
 /** Read-only connections to MySQL and MariaDB. The driver is imported on first use. */
 import { readFile } from 'node:fs/promises';
 import { connect as connectSocket, isIP } from 'node:net';
-import { Readable } from 'node:stream';
-import type { Connection, ConnectionOptions, FieldPacket, SslOptions } from 'mysql2';
+import type { ConnectionOptions, FieldPacket, SslOptions } from 'mysql2';
 import { codeOf } from '../../shared/errors.ts';
+import { streamLines } from './lines.ts';
 
 export type MysqlResult = { readonly rows: (string | Buffer | null)[][]; readonly fields: FieldPacket[] };
 
 export type MysqlSession = Disposable & {
   readonly query: (sql: string) => Promise<MysqlResult>;
-  /** Streams the values of a query's only column, in batches. */
-  readonly stream: (sql: string) => AsyncIterable<(string | null)[]>;
+  /** Streams a query's only column as numbered lines, in chunks. */
+  readonly lines: (sql: string) => AsyncIterable<Buffer>;
 };
 
 const sslModes = ['DISABLED', 'PREFERRED', 'REQUIRED', 'VERIFY_CA', 'VERIFY_IDENTITY'];
@@ -39,35 +39,6 @@ const tlsOptions = async ({ searchParams, hostname }: URL): Promise<{ mode: stri
   if (authorityFile !== null) ssl.ca = await readFile(authorityFile, 'utf8');
   else if (hostname.endsWith('.rds.amazonaws.com')) ssl.ca = (await import('aws-ssl-profiles')).default.ca;
   return { mode, ssl };
-};
-
-/** Rows in one batch of a stream. A batch of long values ends earlier. */
-const batchLimits = { rows: 2_000, characters: 1 << 20 };
-
-const streamColumn = (connection: Connection, sql: string, lost: Promise<never>): Readable => {
-  const batches = new Readable({ objectMode: true, highWaterMark: 2, read: () => connection.resume() });
-  let batch: (string | null)[] = [];
-  let characters = 0;
-
-  const add = ([value = null]: (string | null)[]): void => {
-    batch.push(value);
-    characters += value?.length ?? 0;
-    if (batch.length < batchLimits.rows && characters < batchLimits.characters) return;
-    if (!batches.push(batch)) connection.pause();
-    [batch, characters] = [[], 0];
-  };
-  const end = (): void => {
-    batches.push(batch);
-    batches.push(null);
-  };
-
-  lost.catch((error: Error) => batches.destroy(error));
-  connection
-    .query(sql)
-    .on('result', (row) => add(row as unknown as (string | null)[]))
-    .on('error', (error) => batches.destroy(error))
-    .on('end', end);
-  return batches;
 };
 
 const openSession = async (
@@ -111,7 +82,7 @@ const openSession = async (
     close();
     throw error;
   }
-  return { query, stream: (sql) => streamColumn(connection, sql, lost), [Symbol.dispose]: close };
+  return { query, lines: (sql) => streamLines(connection, sql, lost), [Symbol.dispose]: close };
 };
 
 /**
