@@ -128,7 +128,7 @@ const addBackfill = (pipeline: Command, context: CliContext): void => {
     .description('load a date range or a database table again, and report the rows that it has lost')
     .argument('<name>', 'pipeline name')
     .option('--from <date>', 'start of the range; a database table needs none')
-    .option('--to <date>', 'end of the range, exclusive')
+    .option('--to <date>', 'end of the range, exclusive; an incremental source needs none')
     .option('--remove-missing', 'remove the rows that the source no longer returns; the history keeps them')
     .option('--cadence <name>', 'minutely, hourly or daily, if the pipeline has several')
     .option('--dry-run', 'list the windows without loading them')

@@ -1,6 +1,7 @@
 import type { Interval, Window } from '../platform/ledger/ledger.ts';
 import { allIntervals, findGaps, listIntervals, newestEnd } from '../platform/ledger/queries.ts';
 import type { Db } from '../platform/postgres/pool.ts';
+import { startOf } from '../shared/zones.ts';
 import type { Cadence, Pipeline } from './definition/declaration.ts';
 import {
   type CadenceName,
@@ -10,6 +11,7 @@ import {
   dueRange,
   gapsIn,
   hourMs,
+  isIncremental,
   returnsChanges,
   snapshotWindow,
   stepsOf,
@@ -146,8 +148,11 @@ export const backfillWindows = async (
   const place = { pipeline: pipeline.name, source: name, from, to };
   const intervals = await Array.fromAsync(allIntervals(db, place));
   const cut = (gaps: readonly Window[]): Window[] => gaps.flatMap((gap) => windowsIn(gap, pipeline, cadence));
+
+  // An incremental read leaves nothing out, but a ledger entry before the first window would show a hole after it.
+  const untracked = isIncremental(pipeline) ? [{ from, to: startOf(cadence.from, pipeline.zone) }] : [];
   const notDone = [
-    ...dueFor(cut(gapsIn({ from, to }, intervals)), 'gap'),
+    ...dueFor(cut(gapsIn({ from, to }, [...intervals, ...untracked])), 'gap'),
     ...dueFor(
       intervals.filter(({ state }) => state !== 'done'),
       'hole',

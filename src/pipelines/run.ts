@@ -389,7 +389,9 @@ const pageProgress = (
     run.progress({ done: pages, unit: 'pages' });
     if (performance.now() - shownAt < progressEveryMs) return;
     shownAt = performance.now();
-    deps.notice?.(`${pipeline.name}: ${plainCount(pages, 'page')} of a ${cadence} window`);
+    deps.notice?.(
+      `${pipeline.name}: ${plainCount(pages, 'page')} of ${cadence === 'hourly' ? 'an' : 'a'} ${cadence} window`,
+    );
   };
 };
 

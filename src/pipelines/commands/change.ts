@@ -7,7 +7,7 @@ import { typedDate, typedInstant } from '../../shared/written/date.ts';
 import { startOf } from '../../shared/zones.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { pipelineNamed } from '../definition/registry.ts';
-import { type CadenceName, cadencesOf, readsFullLists } from '../definition/windows.ts';
+import { type CadenceName, cadencesOf, isIncremental, readsFullLists } from '../definition/windows.ts';
 import { backfillWindows, type DueWindow, dueWindows } from '../due-windows.ts';
 import { goldTable, isGoldStale } from '../gold/gold.ts';
 import { canLoseKeys, type LostKeys } from '../lost-keys.ts';
@@ -148,7 +148,13 @@ const windowsToBackfill = async (
   // One read of a table has all its rows, whatever the window.
   const withWholeRead = (windows: DueWindow[]): DueWindow[] =>
     windows.map((window) => (isTable && window === windows.at(-1) ? { ...window, readsAll: true } : window));
-  if (isTable && from === undefined && to === undefined)
+
+  if (from !== undefined && to === undefined && (isTable || isIncremental(pipeline))) {
+    const since = dateOption('--from', from, zone);
+    if (since >= clock()) throw new ExpectedError(`--from: expected a date in the past, found ${from}`);
+    if (!isTable) return [{ cadence, from: since, to: clock(), reason: 'again' }];
+  }
+  if (isTable && to === undefined)
     return withWholeRead(await dueWindows(pool, pipeline, { now: clock(), cadence, refill: true }));
 
   if (from === undefined || to === undefined)

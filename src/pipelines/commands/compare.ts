@@ -8,6 +8,7 @@ import {
   compareWithSource,
   type DifferenceKind,
   differenceKinds,
+  explainMissingColumns,
 } from '../database/compare.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { pipelineNamed } from '../definition/registry.ts';
@@ -54,7 +55,7 @@ const showComparison = (pipeline: Pipeline, comparison: Comparison): string => {
     missing: 'only at the source',
     extra: 'only in silver',
     changed: `with other values in ${comparison.changedColumns.join(', ')}`,
-    rejected: 'rejected by the definition',
+    rejected: 'rejected by the definition, and not in the sums of the source',
     pending: 'changed since the last run',
   };
   const differences = differenceKinds.flatMap((kind) => {
@@ -82,5 +83,9 @@ export const compareCommand = (
     await writeOutput(context, json, comparison, showComparison(pipeline, comparison));
     if (comparison.isEqual) return;
     const rows = Object.values(comparison.differences).reduce((sum, { count }) => sum + count, 0);
-    throw new ExpectedError(`${name}: differences in ${counted(rows, 'row')}`, 1);
+    const problems = [
+      rows > 0 && `differences in ${counted(rows, 'row')}`,
+      explainMissingColumns(comparison),
+    ];
+    throw new ExpectedError(`${name}: ${problems.filter(Boolean).join('; ')}`, 1);
   });

@@ -211,6 +211,32 @@ describe('lastro pipeline', () => {
     await Promise.all(Object.keys(broken).map((name) => rm(join(folder(), name))));
   });
 
+  it('backfills an incremental source from a date to the present, and leaves no hole', async () => {
+    await call('new', 'since', '--folder', folder());
+    const path = join(folder(), 'since.ts');
+    const text = (await readFile(path, 'utf8'))
+      .replace('SINCE_URL', 'RATES_URL')
+      .replace('{from:date}&to={last:date}', '{since}&to=9999')
+      .replace("records: 'items',", "records: 'items', incremental: { field: 'date', overlapSeconds: 0 },");
+    await writeFile(path, text);
+    rates = { '2023-06-02': '4.90', '2024-01-02': '5.20' };
+    await call('run', 'since');
+
+    expect((await call('backfill', 'since', '--from', '2023-06-01')).stdout).toContain('2 records → 1 new');
+    await call('backfill', 'since', '--from', '2023-06-01', '--to', '2023-06-02');
+    expect((await call('status', 'since')).stdout).toContain(' 0 holes');
+    await rm(path);
+  });
+
+  it('status names the backfill that loads a range which was never planned', async () => {
+    await call('backfill', 'rates', '--from', '2023-06-01', '--to', '2023-06-02');
+    const [, command = ''] =
+      /lastro pipeline (backfill .*)/.exec((await call('status', 'rates')).stdout) ?? [];
+
+    await call(...command.split(' '));
+    expect((await call('status', 'rates')).stdout).not.toContain('never planned');
+  });
+
   it('explains the expected arguments on invalid usage', async () => {
     await expect(call('run')).rejects.toThrow('--all');
     await expect(call('run', 'nope')).rejects.toThrow('unknown pipeline "nope"');

@@ -6,13 +6,19 @@ import { RunCancelledError, runOrigin } from '../../platform/jobs/runs.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { type Listed, loadPipelines, pipelineNamed } from '../definition/registry.ts';
-import { type CadenceName, cadenceNames, cadencesOf, returnsChanges } from '../definition/windows.ts';
+import {
+  type CadenceName,
+  cadenceNames,
+  cadencesOf,
+  isIncremental,
+  returnsChanges,
+} from '../definition/windows.ts';
 import { type CommandDeps, openCommandDeps } from '../dependencies.ts';
 import { goldGraph } from '../gold/gold-graph.ts';
 import { sendLineage } from '../lineage/send-lineage.ts';
 import { formatAge } from '../monitoring/freshness.ts';
 import { formatRetention, isRetentionCritical } from '../monitoring/replication-lag.ts';
-import { needsAttention, type PipelineStatus, pipelineStatus } from '../monitoring/status.ts';
+import { needsAttention, neverPlanned, type PipelineStatus, pipelineStatus } from '../monitoring/status.ts';
 import { type PipelineRun, runPipeline, type WindowOutcome } from '../run.ts';
 import { assistTyping } from '../transform/1-type/shared-typing.ts';
 import { withSession } from '../transform/session.ts';
@@ -162,7 +168,7 @@ const showWindow = ({ cadence, from, to, state, report, error }: WindowOutcome):
 export const reloadCommand = ({ name, windows, source }: Pipeline): string =>
   'full' in windows || returnsChanges({ source })
     ? `lastro pipeline run ${name} --refill`
-    : `lastro pipeline backfill ${name} --from DATE --to DATE`;
+    : `lastro pipeline backfill ${name} --from DATE${isIncremental({ source }) ? '' : ' --to DATE'}`;
 
 /** Formats a run. If nothing was due and `pipeline` is given, it says how to load that pipeline again. */
 export const showRun = (run: PipelineRun & { error?: string }, pipeline?: Pipeline): string => {
@@ -235,6 +241,12 @@ const showStatus = (status: PipelineStatus): string => {
   const lines = cadences.flatMap(({ cadence, doneTo, due, failed, holes }) => [
     `  ${cadence}: ${doneTo ? `loaded up to ${doneTo}` : 'not loaded yet'}, ${due} due, ${failed} failed, ${plainCount(holes.length, 'hole')}`,
     ...holes.map(({ from, to, reason }) => `    hole [${from}, ${to}): ${reason}`),
+    ...holes
+      .filter(({ reason }) => reason === neverPlanned && cadence !== 'full')
+      .map(
+        ({ from, to }) =>
+          `    to load what was never planned: lastro pipeline backfill ${pipeline} --cadence ${cadence} --from ${from} --to ${to}`,
+      ),
   ]);
   if (age !== null) {
     const target =

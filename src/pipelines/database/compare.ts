@@ -48,10 +48,18 @@ export type Comparison = {
   readonly differences: Readonly<Record<DifferenceKind, { count: number; keys: RowObject[] }>>;
   /** The columns in which `changed` rows differ. */
   readonly changedColumns: readonly string[];
+  /** The source's former columns that silver still reads. */
+  readonly missingColumns: readonly string[];
 };
 
 /** The session table that a comparison leaves: the key columns, `_difference` and `_columns`. */
 export const differencesTable = 'source_differences';
+
+/** Names the columns that the source has lost, with the remedy. Returns undefined if there are none. */
+export const explainMissingColumns = ({ missingColumns }: Comparison): string | undefined =>
+  missingColumns.length === 0
+    ? undefined
+    : `the source no longer has the ${missingColumns.length === 1 ? 'column' : 'columns'} ${missingColumns.join(', ')}; to accept that, list the name in silver.ignore and not in silver.columns`;
 
 const shownKeys = 10;
 
@@ -215,9 +223,12 @@ export const compareWithSource = async (
 
   const summary = await summarise(session, pipeline);
   const sourceCount = (await count(session, sourceRows.rows)) + summary.differences.rejected.count;
+  const missingColumns = sourceRows.missingFields.filter((field) => !logFields.includes(field));
   return {
     pipeline: name,
     ...summary,
+    isEqual: summary.isEqual && missingColumns.length === 0,
+    missingColumns,
     rows: { source: sourceCount, silver: await count(session, silver) },
     sums: await sumsOf(session, columns, { source: sourceRows.rows, silver }),
   };

@@ -1,5 +1,5 @@
 // @module-tag slow
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Loading, startLoading } from '../../../test/files/loading.ts';
@@ -140,6 +140,37 @@ describe('PostgreSQL', () => {
 
     const paged = databaseSource({ urlFrom: 'ERP_URL', table: 'agencias', pageRows: 1 });
     expect(await readAll(paged, 'codigo')).toEqual(['0001', '0003']);
+  });
+
+  it('a backfill of days before the first window reads the table and leaves no hole', async () => {
+    await postgres.run(
+      `CREATE TABLE filmes (id int PRIMARY KEY, length int, nota text, updated_at timestamp NOT NULL);
+       INSERT INTO filmes VALUES (1, 90, NULL, '2020-01-01'), (2, 80, NULL, '2021-01-01')`,
+    );
+    await create('filmes', postgres.url);
+    await pipeline('run', 'filmes');
+    await postgres.run('UPDATE filmes SET length = 91 WHERE id = 1');
+
+    expect(await pipeline('backfill', 'filmes', '--from', '2020-01-01', '--to', '2020-01-02')).toContain(
+      '1 restated',
+    );
+    expect(await pipeline('status', 'filmes', '--check')).toMatch(/^(?!.*FAILED).* 0 holes/s);
+  });
+
+  it('the comparison and its check name a column that the source has lost, until the definition ignores it', async () => {
+    await postgres.run('ALTER TABLE filmes RENAME length TO duration');
+
+    expect(await pipeline('backfill', 'filmes', '--from', '2020-01-01')).toMatch(
+      /check "source".*no longer has the column length;/,
+    );
+    expect(await pipeline('compare', 'filmes')).toMatch(/differs.*FAILED.*no longer has the column length;/s);
+
+    const edited = (await fileOf('filmes'))
+      .replace(/ length: .*/, '')
+      .replace('key: [', "ignore: ['length'], key: [");
+    await writeFile(join(t.folder, 'filmes.ts'), edited);
+    await pipeline('run', 'filmes');
+    expect(await pipeline('compare', 'filmes')).toContain('equals its source');
   });
 
   it('`new` explains a missing table, key or option without showing the password', async () => {

@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Pipeline, SourcePage } from '../definition/declaration.ts';
 import type { IndexedCapture } from '../extract/capture-sets.ts';
-import { countRecords, textOf } from '../extract/records.ts';
+import { countRecords, listAt, textOf, at as valueAt } from '../extract/records.ts';
 import { modesOf } from '../transform/1-type/contract.ts';
 import { type Typed, typeRecords } from '../transform/1-type/type-records.ts';
 import { type SilverDeps, selectRows, storedColumns } from '../transform/2-select/lines.ts';
@@ -15,6 +15,8 @@ export type SourceRows = Pick<Typed, 'typed'> & {
   /** A relation of the rows as silver would get them, with `_deletes`. */
   readonly rows: string;
   readonly columns: readonly ResultColumn[];
+  /** The fields that silver has a column for, but the records lack. */
+  readonly missingFields: readonly string[];
 };
 
 /** Saves every page in the session's folder, so that only one is in memory. */
@@ -54,6 +56,23 @@ async function* savedBodies(pages: readonly IndexedCapture[]): AsyncGenerator<Bo
   for (const page of pages) yield { ...page, body: await readFile(page.file) };
 }
 
+/** Every record of a table has all its columns, so the first one shows which are gone. */
+const missingFields = async (
+  { silver }: Pipeline,
+  undeclared: Iterable<string>,
+  [page]: readonly IndexedCapture[],
+): Promise<string[]> => {
+  if (!page) return [];
+  const [record] = listAt(JSON.parse(await readFile(page.file, 'utf8')), undefined);
+
+  const declared = Object.entries(silver.columns).flatMap(([name, { from = name }]) =>
+    typeof from === 'string' ? [from] : [],
+  );
+  const isMissing = (field: string): boolean =>
+    valueAt(record, field) === undefined && valueAt(record, field.replace(/\..*/s, '')) === undefined;
+  return [...new Set([...declared, ...undeclared])].filter(isMissing);
+};
+
 /** Converts saved pages to rows. A record that would stop a run is only rejected, so that it can be reported. */
 export const typePages = async (
   deps: SilverDeps,
@@ -73,5 +92,10 @@ export const typePages = async (
   const typed = await typeRecords({ ...deps, assistance: undefined }, lenient, pages, target);
   const selected = await selectRows(deps.session, pipeline, typed);
   const rows = await view(deps.session, `${name}_rows`, selected.select);
-  return { typed: typed.typed, rows, columns: selected.columns };
+  return {
+    typed: typed.typed,
+    rows,
+    columns: selected.columns,
+    missingFields: await missingFields(pipeline, known.keys(), pages),
+  };
 };

@@ -57,6 +57,10 @@ export const cadencesOf = ({
 export const returnsChanges = ({ source }: Pick<Pipeline, 'source'>): boolean =>
   source.kind === 'custom' && source.changesOnly === true;
 
+/** Whether every read goes from a cursor to the present, wherever its window ends. */
+export const isIncremental = ({ source }: Pick<Pipeline, 'source'>): boolean =>
+  returnsChanges({ source }) || (source.kind === 'http' && source.incremental !== undefined);
+
 /** Whether every read is the source's whole list, so that a row which it lacks was deleted. */
 export const readsFullLists = (pipeline: Pick<Pipeline, 'source' | 'windows'>): boolean =>
   'full' in pipeline.windows && !returnsChanges(pipeline);
@@ -130,8 +134,7 @@ export const requestsOf = (pipeline: Pipeline, name: CadenceName, window: Window
   const { source } = pipeline;
   // Streams and incremental sources need only one request per slice, without splitting the range: a stream is
   // read for the whole window, and an incremental source from its cursor.
-  const isIncremental = returnsChanges(pipeline) || (source.kind === 'http' && source.incremental);
-  if (!cadence || source.kind === 'stream' || isIncremental)
+  if (!cadence || source.kind === 'stream' || isIncremental(pipeline))
     return slices.map((slice) => ({ slice, ...window }));
   const steps = stepsOf(pipeline, cadence);
   const first = startOf(cadence.from, pipeline.zone);

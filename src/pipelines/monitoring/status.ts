@@ -15,6 +15,9 @@ import { fetchRetention, isRetentionCritical } from './replication-lag.ts';
 
 export type PipelineStatus = Awaited<ReturnType<typeof pipelineStatus>>;
 
+/** The reason of a hole that has no window in the ledger. */
+export const neverPlanned = 'never planned';
+
 /** Whether the status shows anything that an operator should look at. */
 export const needsAttention = ({
   cadences,
@@ -43,7 +46,7 @@ export const pipelineStatus = async (deps: PipelineDeps, pipeline: Pipeline, gra
       watermark: done?.watermark ?? null,
       due: (await dueWindows(pool, pipeline, { now, cadence: name })).length,
       failed: (await listIntervals(pool, { ...place, states: ['failed'] })).length,
-      holes: holes.map((hole) => ({ ...isoWindow(hole), reason: hole.interval?.error ?? 'never planned' })),
+      holes: holes.map((hole) => ({ ...isoWindow(hole), reason: hole.interval?.error ?? neverPlanned })),
     };
   });
   const hours = await windowAge(pool, pipeline, now);

@@ -3,7 +3,12 @@ import { runLease, runLeaseTtlMs } from '../../platform/jobs/runs.ts';
 import { holderName } from '../../platform/ledger/leases.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
-import { type CompareDeps, compareWithSource, differencesTable } from '../database/compare.ts';
+import {
+  type CompareDeps,
+  compareWithSource,
+  differencesTable,
+  explainMissingColumns,
+} from '../database/compare.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { whenFree } from '../gold/gold.ts';
 import { checkCommitted, qualityNotices } from '../transform/checks.ts';
@@ -21,7 +26,9 @@ const differences = async (
   signal: AbortSignal,
 ): Promise<string | Error> => {
   try {
-    await compareWithSource(deps, pipeline, signal);
+    const problem = explainMissingColumns(await compareWithSource(deps, pipeline, signal));
+    if (problem) return new Error(problem);
+
     return `(SELECT * FROM ${differencesTable} WHERE _difference <> 'pending')`;
   } catch (error) {
     signal.throwIfAborted();
