@@ -3,7 +3,7 @@ import type { Restriction, Rule } from '../contract.ts';
 import { type ActiveRestriction, inPlayOf } from '../engine/version-3/in-play.ts';
 import { printable, sentence } from './facts.ts';
 import type { PresentedRestriction } from './presentation-schema.ts';
-import { demandsOf } from './rule-sentence.ts';
+import { demandsOf, papersWithoutAct } from './rule-sentence.ts';
 import type { Scene } from './scene.ts';
 
 /** Names the restrictions that stand in the way of a quorum, where the papers state them, and what would satisfy each. */
@@ -114,8 +114,10 @@ const obstaclesOf = (scene: Scene): Obstacle[] => {
     .map(obstacleOf);
   if (output.reasons.includes('forbidden')) return [...forbidding, ...ofCompany];
 
+  const withoutAct = papersWithoutAct({ restrictions });
   const limits = restrictions
     .filter(({ restriction }) => restriction.under && unmet.has(restriction.id))
+    .filter(({ restriction: { under = '' }, ways }) => ways.length === 0 || !withoutAct.has(under))
     .map((active) => ({
       active,
       people: holdersOf(scene, active.restriction).filter((id) => party.chosen?.includes(id) ?? true),

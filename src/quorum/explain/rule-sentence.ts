@@ -1,7 +1,13 @@
 import { withFullStop } from '../../shared/written/sentence.ts';
-import type { Alternative, Group, Requirement, Rule } from '../contract.ts';
-import { ruleApplies } from '../engine/rule-scope.ts';
-import { type CountedAlternative, type CountedRule, inPlayOf } from '../engine/version-3/in-play.ts';
+import type { Alternative, Group, Membership, Requirement, Rule } from '../contract.ts';
+import { amountOf, isForAct, ruleApplies } from '../engine/rule-scope.ts';
+import {
+  type CountedAlternative,
+  type CountedRule,
+  type InPlay,
+  indexGroups,
+  inPlayOf,
+} from '../engine/version-3/in-play.ts';
 import type { Scene } from './scene.ts';
 
 /** What is needed to put a rule into words, which does not depend on a decision. */
@@ -102,11 +108,48 @@ export const demandsOf = (scene: Scene, restriction: string): string[] => {
   );
 };
 
+/** Returns the powers of attorney that do not give the act, whoever signs with their holders. */
+export const papersWithoutAct = ({ restrictions }: Pick<InPlay, 'restrictions'>): Set<string> =>
+  new Set(restrictions.flatMap(({ restriction, ways }) => (ways.length === 0 && restriction.under) || []));
+
+/** Returns the permissions in play, without the attorneys who were not granted the act or its amount. */
+const permissionsOf = ({ input, rules }: Scene, inPlay: InPlay): CountedRule[] => {
+  const papers = papersWithoutAct(inPlay);
+  const isAboveCeiling = ({ reservations = [] }: Membership): boolean =>
+    reservations.some(
+      (one) =>
+        one.kind === 'value_limit' && isForAct(one, input.act) && (amountOf(input.act) ?? 0) > one.maxCents,
+    );
+  const barred = new Set(
+    input.groups
+      .filter(
+        ({ under, members }) =>
+          under && (under.some((id) => papers.has(id)) || members.every(isAboveCeiling)),
+      )
+      .map(({ id }) => id),
+  );
+  const narrowed = (alternative: CountedAlternative): CountedAlternative => ({
+    ...alternative,
+    requires: (alternative.requires ?? []).map((one) => ({
+      ...one,
+      groups: one.groups.filter((id) => !barred.has(id)),
+    })),
+  });
+
+  const { holders } = indexGroups(input);
+  return rules
+    .filter(({ id }) => inPlay.rules.some((rule) => rule.id === id))
+    .filter(({ under }) => under === undefined || holders(under).some(({ id }) => !barred.has(id)))
+    .map((rule) =>
+      rule.under && rule.alternatives ? { ...rule, alternatives: rule.alternatives.map(narrowed) } : rule,
+    );
+};
+
 /** What the applicable rules of a company require, in a sentence; null if no readable rule applies. */
 export const ruleSentence = (scene: Scene): string | null => {
   const { say, input, output, person } = scene;
   const inPlay = inPlayOf(input);
-  const permissions = scene.rules.filter(({ id }) => inPlay.rules.some((rule) => rule.id === id));
+  const permissions = permissionsOf(scene, inPlay);
   const alternativesFor = (company: string | undefined): string[] =>
     alternativesOf(
       scene,
