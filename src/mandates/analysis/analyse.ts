@@ -8,7 +8,8 @@ import { openBudget } from './acts.ts';
 import { runTask, type Task, type TaskInput, type TaskResult } from './tasks.ts';
 import type { Analysis } from './worker.ts';
 
-const inlineMs = 50;
+/** Budgets of processor time. The inline one allows for a process's first analysis, which also compiles the engine. */
+const inlineMs = 200;
 const threadMs = 8_000;
 const timeoutMs = 20_000;
 
@@ -20,6 +21,13 @@ const isSmall = (input: QuorumInput): boolean =>
   input.people.length <= 12 &&
   input.rules.length <= 12 &&
   namesIn(input, ['channels', 'products', 'powers']).length <= 6;
+
+/**
+ * Whether the budget of processor time is enough to bound a task, so that its result need not depend on the machine's
+ * load. The budget is checked between decisions, which are short with few people. The linter does not check it.
+ */
+const needsNoTimeout = (task: Task, cases: readonly QuorumInput[]): boolean =>
+  task !== 'lint' && cases.every(({ people }) => people.length <= 30);
 
 const inThread = openFairThreads<Analysis, unknown>(new URL('./worker.ts', import.meta.url));
 
@@ -43,26 +51,30 @@ const keyOf = (task: Task, given: { input: QuorumInput }): string => {
 
 /**
  * Runs an analysis: inline for a small company, otherwise in a thread pool shared fairly between callers,
- * cached by input and day. Returns null if it does not finish in 20 seconds.
+ * cached by input and day. Returns null if it has a timeout and does not finish in 20 seconds.
  */
 export const analyse = async <T extends Task>(
   caller: string,
   task: T,
   given: TaskInput<T>,
 ): Promise<TaskResult<T> | null> => {
-  if (isSmall(given.input) && (!('before' in given) || isSmall(given.before))) {
+  const cases = 'before' in given ? [given.input, given.before] : [given.input];
+  if (cases.every(isSmall)) {
     const budget = openBudget(inlineMs);
     const result = await yieldAfter(() => runTask(task, given, budget));
     if (!budget.isSpent()) return result;
   }
+
   const key = keyOf(task, given);
   let entry = results.get(key);
   if (!entry || entry.until < performance.now()) {
-    const result = inThread(caller, { task, given, budgetMs: threadMs }, { timeoutMs });
+    const options = needsNoTimeout(task, cases) ? {} : { timeoutMs };
+    const result = inThread(caller, { task, given, budgetMs: threadMs }, options);
     entry = { until: performance.now() + kept.ms, result };
     results.set(key, entry);
     for (const old of [...results.keys()].slice(0, -kept.results)) results.delete(old);
   }
+
   try {
     return (await entry.result) as TaskResult<T>;
   } catch (error) {

@@ -311,7 +311,7 @@ const companyImpact = async (
       gained: named(row.gained),
       lost: named(row.lost),
     })),
-    isWhole: impact?.isWhole ?? false,
+    isWhole: Boolean(impact?.isWhole && table?.isWhole),
     findings: [
       ...warnings
         .filter(({ code }) => code !== 'role_not_held')
