@@ -41,6 +41,13 @@ const scopeOf = (random: Random): Pick<MandateRule, 'power' | 'above'> =>
     { power: loan, above: limit },
   ]);
 
+const banOf = (random: Random, instrument: string): MandateRule => ({
+  ...(random.chance(0.3) ? { power: 'grant_power_of_attorney' } : scopeOf(random)),
+  instrument,
+  forbid: true,
+  binds: 'holders',
+});
+
 const stricter: Asked[] = [{ diretor: 'all' }, { 'Diretor-Presidente': 1, diretor: 1 }, { sócio: 'all' }];
 
 const byLawsOf = (random: Random): MandateRule[] => {
@@ -87,8 +94,8 @@ const procuracaoOf = (random: Random, id: string, holders: readonly string[]): G
     instrument: id,
     ...maybe(random, 0.2, { holdersOnly: true }),
   });
-  const ban: MandateRule = { ...scopeOf(random), instrument: id, forbid: true, binds: 'holders' };
-  const grantedBy = random.pick(['AB', 'BC', 'ABC', 'A']);
+  const ban = banOf(random, id);
+  const grantedBy = random.pick(['AB', 'BC', 'ABC', 'A', 'AF']);
 
   return {
     instrument: paper(id, {
@@ -122,12 +129,16 @@ const adding = (record: Company, { instrument, people, rules }: Granted): Compan
   rules: [...(record.rules ?? []), ...rules],
 });
 
-/** Three directors, of whom A presides and A and B are partners. P and Q hold one procuração, R another, and S is P's sub-delegate. */
+/**
+ * Three directors, of whom A presides and A and B are partners, and a former one, F. P and Q hold one procuração, R
+ * another, and S is P's sub-delegate.
+ */
 const companyOf = (random: Random, byLaws = byLawsOf(random)): Company => {
   const officers = [
     director('A', { title: 'Diretora-Presidente' }),
     director('B', limitsOf(random)),
     director('C', limitsOf(random)),
+    director('F', { until: '2025-06-30' }),
     ...['A', 'B'].map((name) => director(name, { role: 'sócio' })),
   ];
   const granted = [
@@ -192,7 +203,7 @@ const restricting: Law = (random, desk) => {
         { ...scopeOf(random), forbid: true, ...(random.chance(0.5) && { unless: ['assembleia'] }) },
       ],
     },
-    { rules: [...rules, { ...scopeOf(random), forbid: true, binds: 'holders', instrument: 'p' }] },
+    { rules: [...rules, banOf(random, 'p')] },
     { rules: editing(rules, permission, { needs: [...(permission?.needs ?? []), 'assembleia'] }) },
     { people: editing(people, person, random.pick([{ upTo: '10.00' }, { suspended: true }])) },
     { instruments: [...(record.instruments ?? []), paper('e', { kind: 'estatuto', maxAttorneyMonths: 12 })] },

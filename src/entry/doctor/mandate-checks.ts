@@ -14,6 +14,7 @@ const descriptions = {
   capital_incomplete: 'part of the capital has no holder',
   delegation_undated: 'a sub-delegation has no date',
   delegation_unlinked: 'a substabelecimento names no delegator',
+  delegation_forbidden: 'a procuração forbids its substabelecimento',
   role_not_named: 'no rule names a role',
   role_not_held: 'nobody has a role that a rule names',
 };

@@ -53,7 +53,7 @@ export type Compiled = Holders & {
   origins: Map<object, Path>;
 };
 
-export type CompileOptions = GroupOptions & { version: number; implied?: readonly ImpliedAct[] };
+type CompileOptions = GroupOptions & { version: number; implied?: readonly ImpliedAct[] };
 
 const otherHoldersOf = (roles: Roles, rules: readonly Rule[]): Office[] => {
   const weighed = weighedGroups(rules).flatMap(roles.rolesOf);
@@ -159,7 +159,12 @@ export const tooFewGrantors =
   'Pelas regras cadastradas, quem outorgou a procuração não bastava para outorgá-la.';
 
 /** Returns whether an entry's power of attorney was granted by too few people. A sub-delegate depends on that entry. */
-const openGrantorCheck = (company: Company, reading: Reading, officers: () => Officers) => {
+const openGrantorCheck = (
+  company: Company,
+  reading: Reading,
+  officers: () => Officers,
+  everybody: readonly Group[],
+) => {
   const byLaws = {
     rules: reading.permissions.filter(({ under }) => under === undefined),
     restrictions: reading.restrictions.filter(({ kind }) => kind === 'special_clause'),
@@ -169,7 +174,7 @@ const openGrantorCheck = (company: Company, reading: Reading, officers: () => Of
       (instrument) =>
         instrument.kind === 'procuracao' &&
         instrument.grantedBy &&
-        wereTooFew(officers(), instrument, byLaws),
+        wereTooFew(officers(), instrument, byLaws, everybody),
     ),
   );
   return ({ entry }: Seated): boolean =>
@@ -211,7 +216,7 @@ export const compile = (record: Company, options: CompileOptions): Compiled => {
   const restrictions = [...reading.restrictions, ...reading.limits];
   const origins = new Map<object, Path>([...rules, ...restrictions].map((one) => [one, pathOf(one)]));
 
-  const hadTooFewGrantors = openGrantorCheck(company, reading, officers);
+  const hadTooFewGrantors = openGrantorCheck(company, reading, officers, split);
   const positions = new Map(company.people?.map((entry, index) => [entry, index]));
   const groups = split.map(({ seat: _, name: __, members, ...group }) => ({
     ...group,

@@ -4,8 +4,16 @@ import { endOfDay, startOfDay } from '../../shared/local-days.ts';
 import { roleId } from '../../shared/wording/roles.ts';
 import { isOfHeadOffice } from './branches.ts';
 import { centsOf } from './fields.ts';
-import { chainOf, daysOf, earliest, longestTermOf, type Term, termOf } from './instruments.ts';
-import { isBounding, mayOverlap, paperIdOf } from './papers/attorneys.ts';
+import {
+  chainOf,
+  daysOf,
+  earliest,
+  isPowerOfAttorney,
+  longestTermOf,
+  type Term,
+  termOf,
+} from './instruments.ts';
+import { grantingAct, isBounding, mayOverlap, paperIdOf } from './papers/attorneys.ts';
 import { type Company, documentOf, type Instrument, type Representative, signersOf } from './schema.ts';
 import { datesOf, endingBy, isEmpty, officesOf, spanOf } from './terms.ts';
 
@@ -337,6 +345,37 @@ const mayHaveLapsed = (company: Company, { instrument, from }: Representative): 
     return limit !== undefined && limit.lastDay === undefined;
   });
 
+const forbiddenDelegation =
+  'A procuração de origem veda o substabelecimento, que só vale se a empresa o ratificou.';
+
+/** Whether a grant derives from a power of attorney that says "vedado substabelecer" (Código Civil, art. 667, § 3). */
+export const isForbiddenDelegation = (company: Company, entry: Representative): boolean => {
+  const above = delegationOf(company, entry)
+    .flatMap((grant) => chainOf(company, grant.instrument).slice(grant === entry ? 1 : 0))
+    .filter(isPowerOfAttorney);
+  if (above.length === 0) return false;
+
+  const { from, until } = termOf(company, entry);
+  const isApproved = (fact: string): boolean => {
+    const answers = (company.approvals ?? []).filter(
+      (one) =>
+        one.fact === fact &&
+        (one.powers?.includes(grantingAct) ?? one.contract === undefined) &&
+        overlap(daysOf(termOf(company, one)), { from, until: from }),
+    );
+    return answers.length > 0 && answers.every(({ holds }) => holds !== false);
+  };
+
+  return (company.rules ?? []).some(
+    (rule) =>
+      rule.forbid &&
+      [rule.power].flat().includes(grantingAct) &&
+      above.some(({ id }) => id === rule.instrument) &&
+      overlap(daysOf(termOf(company, rule)), { from, until }) &&
+      !rule.unless?.every(isApproved),
+  );
+};
+
 /** Returns what binds a grant beside its own fields: its instruments' ceilings, and what other grants pass on to it. */
 export const limitsOfGrant = (company: Company, entry: Representative): Reservation[] => [
   ...boundsOf(company, entry).flatMap(({ upTo }) =>
@@ -345,4 +384,5 @@ export const limitsOfGrant = (company: Company, entry: Representative): Reservat
   ...movedGrantsOf(company, entry).flatMap(reservationsOf),
   ...sharedSuspensionsOf(company, entry),
   ...(mayHaveLapsed(company, entry) ? [{ kind: 'other' as const, text: undatedTerm }] : []),
+  ...(isForbiddenDelegation(company, entry) ? [{ kind: 'other' as const, text: forbiddenDelegation }] : []),
 ];

@@ -9,6 +9,7 @@ export type Warning = Issue & {
     | 'clause_binds'
     | 'delegation_undated'
     | 'delegation_unlinked'
+    | 'delegation_forbidden'
     | 'capital_incomplete'
     | 'rule_without_effect'
     | 'rule_bypassed'

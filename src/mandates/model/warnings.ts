@@ -3,7 +3,14 @@ import { roleId, roleStem } from '../../shared/wording/roles.ts';
 import { compile } from './compile.ts';
 import { holds } from './groups.ts';
 import { chainOf, termOf } from './instruments.ts';
-import { candidateGrantsOf, grantsOf, inheritedGrantsOf, isSameGrant, mandatoryPeople } from './members.ts';
+import {
+  candidateGrantsOf,
+  grantsOf,
+  inheritedGrantsOf,
+  isForbiddenDelegation,
+  isSameGrant,
+  mandatoryPeople,
+} from './members.ts';
 import { hasPermittingRules, isAttorneyRole } from './papers/attorneys.ts';
 import { clauseWarnings } from './papers/clause-warnings.ts';
 import {
@@ -109,6 +116,13 @@ const unlinkedDelegations = (company: Company): Warning[] =>
     return [{ code: 'delegation_unlinked', path: ['people', index, 'instrument'], message }];
   });
 
+const forbiddenDelegations = (company: Company): Warning[] =>
+  (company.people ?? []).flatMap((entry, index): Warning[] => {
+    if (!isForbiddenDelegation(company, entry)) return [];
+    const message = `the procuração forbids this sub-delegation, so its holder signs only if a reviewer finds that ${company.name} ratified it; enter a ratification as a procuração of its own`;
+    return [{ code: 'delegation_forbidden', path: ['people', index], message }];
+  });
+
 const ruleWarnings = (company: Company, now: number): Warning[] => {
   // Skip compilation if no rule can raise a warning. That is true of most companies, and a file may list
   // 100,000.
@@ -133,6 +147,7 @@ export const companyWarnings = (company: Company, now: Date = new Date()): Warni
   ...unnamedRoles(company),
   ...undatedDelegations(company),
   ...unlinkedDelegations(company),
+  ...forbiddenDelegations(company),
   ...holderWarnings(company, now.getTime()),
   ...prohibitionWarnings(company, now.getTime()),
   ...termWarnings(company, now.getTime()),

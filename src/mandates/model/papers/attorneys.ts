@@ -28,11 +28,8 @@ export const citesPowerOfAttorney = (
   { instrument }: Pick<MandateRule, 'instrument'>,
 ): boolean => chainOf(company, instrument).slice(0, 1).some(isPowerOfAttorney);
 
-/** Returns the date of the power of attorney that an entry comes from, if any. */
-export const issuedOn = (
-  company: Pick<Company, 'instruments'>,
-  { instrument }: Pick<MandateRule, 'instrument'>,
-): string | undefined => chainOf(company, instrument).slice(0, 1).find(isPowerOfAttorney)?.issued;
+/** The act of granting a procuração or a substabelecimento. */
+export const grantingAct = 'grant_power_of_attorney';
 
 /** By-laws provide for attorneys whether or not the company has any, so this role may be vacant. */
 export const isAttorneyRole = (role: string): boolean => roleStem(role) === 'procurador';

@@ -2,8 +2,9 @@ import { hash } from 'node:crypto';
 import type { Group, QuorumInput, Restriction, Rule } from '../../../quorum/contract.ts';
 import { checkSigners, isInside, namesIn, ruleApplies } from '../../../quorum/quorum.ts';
 import { endOfDay } from '../../../shared/local-days.ts';
+import { grantingAct } from '../papers/attorneys.ts';
 import type { Instrument } from '../schema.ts';
-import { contains, officesOf } from '../terms.ts';
+import { contains, type Office, officesOf } from '../terms.ts';
 import { questionPrefix } from './implied-acts.ts';
 import { minOf, type Stated, signersOfRule } from './wording.ts';
 
@@ -12,15 +13,22 @@ import { minOf, type Stated, signersOfRule } from './wording.ts';
 /** The groups of those who hold an office, without attorneys and without anybody's limits. */
 export type Officers = { groups: Group[]; people: QuorumInput['people'] };
 
-const act = { power: 'grant_power_of_attorney', amountCents: null, channel: 'any' };
+const act = { power: grantingAct, amountCents: null, channel: 'any' };
 
 const lastMomentOf = (day: string): string => new Date(Date.parse(endOfDay(day)) - 1_000).toISOString();
 
-/** A record seldom has the terms of former officers, so it says nothing about a grantor whom it has not in office. */
+const officesHeld = (groups: readonly Group[], people: readonly string[]): Office[] =>
+  groups.flatMap(({ members }) => officesOf(members.filter(({ person }) => people.includes(person))));
+
+/** Whether a term of a grantor had ended by an instant, and no other was running. */
+const hadLeft = (groups: readonly Group[], grantor: string, at: number): boolean => {
+  const begun = officesHeld(groups, [grantor]).filter(({ start }) => start <= at);
+  return begun.length > 0 && begun.every(({ end }) => end <= at);
+};
+
+/** A record seldom has the earlier terms of its officers, so only grantors whom it has in office can be counted. */
 const areKnown = ({ groups, people }: Officers, grantors: readonly string[], at: string): boolean => {
-  const offices = groups.flatMap(({ members }) =>
-    officesOf(members.filter(({ person }) => grantors.includes(person))),
-  );
+  const offices = officesHeld(groups, grantors);
   return grantors.every(
     (grantor) =>
       people.some(({ id, company }) => id === grantor && !company) &&
@@ -55,11 +63,13 @@ const suffice = (
 /**
  * Whether the record shows that those who granted a power of attorney could not grant any.
  * @param byLaws the permissions and special clauses of the by-laws
+ * @param everybody the groups of officers and attorneys alike
  */
 export const wereTooFew = (
   officers: Officers,
   { issued, from, grantedBy, grantorsConfirmed }: Instrument,
   byLaws: { rules: Rule[]; restrictions: Restriction[] },
+  everybody: readonly Group[],
 ): boolean => {
   if (!grantedBy || grantorsConfirmed) return false;
 
@@ -68,11 +78,14 @@ export const wereTooFew = (
   const isRuled = byLaws.rules.some(
     (rule) => rule.for === undefined && rule.alternatives && ruleApplies(rule, { at, act }),
   );
-  return (
-    isRuled &&
-    areKnown(officers, grantedBy, at) &&
-    !suffice(officers, grantedBy, { at, ...byLaws, holds: true })
-  );
+  const isFormer = (grantor: string): boolean =>
+    [officers.groups, everybody].some((groups) => hadLeft(groups, grantor, Date.parse(at)));
+  const known = grantedBy.filter((grantor) => areKnown(officers, [grantor], at));
+  const canBeJudged =
+    (isRuled && known.length === grantedBy.length) ||
+    ((issued ?? from) !== undefined && grantedBy.some(isFormer));
+
+  return canBeJudged && !suffice(officers, known, { at, ...byLaws, holds: true });
 };
 
 /** Whether the grantors of a power of attorney met a special clause on its date; undefined if the record does not say. */

@@ -26,6 +26,8 @@ const findings: Names = {
     'Outra regra já admite estes signatários, e esta não muda quem assina. Diga se ela prevalece.',
   rule_bypassed:
     'Uma regra mais geral deixa outras pessoas assinarem parte destes atos. Diga se esta prevalece.',
+  delegation_forbidden:
+    'A procuração veda o substabelecimento. Esta pessoa só assina se um revisor confirmar que a empresa o ratificou.',
   term_limited:
     'O contrato social ou o estatuto limita o prazo das procurações, e esta só vale até esse limite. Sem data, ela depende de revisão.',
   holder_missing: 'Nenhum representante cita a procuração desta regra, e ela não se aplica a ninguém.',
