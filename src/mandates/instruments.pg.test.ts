@@ -6,11 +6,11 @@ import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
 import { combinationsOf, type MandatesDesk, openMandatesDesk, pdfOf } from '../../test/services/mandates.ts';
 import type { OrderView } from '../orders/view/view.ts';
 import { dayInBrazil } from '../shared/brazil-time.ts';
+import type { Preview } from './changes/schema.ts';
 import { removeExpiredMandates } from './jobs.ts';
 import { companySchema } from './model/schema.ts';
 import { companyWarnings } from './model/warnings.ts';
 import { listDocuments, readContent } from './store/documents.ts';
-import type { Preview } from './view/schema.ts';
 
 let desk: MandatesDesk;
 beforeAll(async () => {

@@ -3,6 +3,7 @@
 export { assuming, conditionsOf } from './analysis/conditions.ts';
 export { requireCompany, requireStaff } from './changes/access.ts';
 export type { FindCorrectedOrders } from './changes/corrected-orders.ts';
+export type { CorrectedOrder, OpenOrders } from './changes/schema.ts';
 export { parseOption } from './commands/options.ts';
 export { openSources } from './commands/sources.ts';
 export { eraseFromMandates, type MandateErasure, namesErasedPerson } from './erasure.ts';
@@ -52,5 +53,5 @@ export {
 } from './uploads.ts';
 export { documentExample } from './view/examples.ts';
 export { mandatesOfPerson } from './view/person-data.ts';
-export { type CorrectedOrder, documentSchema, type OpenOrders } from './view/schema.ts';
+export { documentSchema } from './view/schema.ts';
 export { findWarnings } from './view/warnings.ts';

@@ -9,7 +9,7 @@ import { citesPowerOfAttorney, isPermitting } from '../model/papers/attorneys.ts
 import { mandateOf } from '../model/powers.ts';
 import { caseFor, caseOf, openIds } from '../model/quorum-case.ts';
 import type { Company, Instrument, MandateRule } from '../model/schema.ts';
-import type { Preview } from '../view/schema.ts';
+import type { Preview } from './schema.ts';
 
 /** The smallest number of signers for an act, or undefined if nobody can sign it. */
 const fewestSigners = (input: QuorumInput, act: QuorumInput['act']): number | undefined => {

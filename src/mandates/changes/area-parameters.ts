@@ -1,7 +1,7 @@
 import type { AreaParameters } from '../../partners/partners.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { decimalText } from '../../shared/decimal.ts';
-import type { Preview } from '../view/schema.ts';
+import type { Preview } from './schema.ts';
 
 export type ParameterChange = Preview['parameters'][number];
 type Values = Record<string, unknown>;

@@ -13,7 +13,8 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { eraseFromMandates } from '../erasure.ts';
 import { removeExpiredMandates } from '../jobs.ts';
 import { objectKey } from '../store/documents.ts';
-import type { ChangeView, CompanyView } from '../view/schema.ts';
+import type { CompanyView } from '../view/schema.ts';
+import type { ChangeView } from './schema.ts';
 
 let desk: MandatesDesk;
 let author: string;

@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import { hasScope, mayUseArea, type Principal } from '../../platform/http/auth.ts';
 import type { Company } from '../model/schema.ts';
-import type { ChangeView, CorrectedOrder } from '../view/schema.ts';
 import type { Proposed } from './preview.ts';
+import type { ChangeView, CorrectedOrder } from './schema.ts';
 
 export type CorrectedOrders = { orders: CorrectedOrder[]; isWhole: boolean };
 

@@ -1,7 +1,7 @@
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { type Company, documentOf } from '../model/schema.ts';
 import { statesOf } from '../view/ends.ts';
-import type { Preview } from '../view/schema.ts';
+import type { Preview } from './schema.ts';
 
 const revocationsOf = (company: Company, now: Date) => {
   const states = statesOf(company, now).people;

@@ -1,5 +1,5 @@
 import { canonicalJson } from '../../shared/canonical-json.ts';
-import type { Preview } from '../view/schema.ts';
+import type { Preview } from './schema.ts';
 
 type Item = Record<string, unknown>;
 type Difference = Preview['differences'][number];

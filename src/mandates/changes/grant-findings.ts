@@ -6,7 +6,7 @@ import { chainOf, isPowerOfAttorney, termOf } from '../model/instruments.ts';
 import { hasPermittingRules, isPermitting } from '../model/papers/attorneys.ts';
 import { uncoveredIn } from '../model/papers/uncovered.ts';
 import type { Company } from '../model/schema.ts';
-import type { Preview } from '../view/schema.ts';
+import type { Preview } from './schema.ts';
 
 type Instrument = NonNullable<Company['instruments']>[number];
 type Change = { before: Company | null; after: Company };

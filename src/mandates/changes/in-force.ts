@@ -12,8 +12,8 @@ import { type Catalog, parametersOf, withBuiltIn } from '../model/reference-data
 import type { Area, Person } from '../model/schema.ts';
 import { civilRecordOf } from '../source/people.ts';
 import { catalogInForce } from '../source/stored-partners.ts';
-import type { Preview } from '../view/schema.ts';
 import { changedParameters, changedValues } from './area-parameters.ts';
+import type { Preview } from './schema.ts';
 
 /**
  * The data sources that orders query. A change is compared with them, because a first stored record replaces

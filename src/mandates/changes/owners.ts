@@ -10,9 +10,9 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { lockMandates } from '../store/records.ts';
 import { changeSummaryExample } from '../view/examples.ts';
-import { type ChangeSummary, changeSummarySchema } from '../view/schema.ts';
 import { requireStaff } from './access.ts';
 import { type Caller, type ChangeDeps, loadChange } from './changes.ts';
+import { type ChangeSummary, changeSummarySchema } from './schema.ts';
 
 const operation = operationsOf('mandates');
 const work = { scope: 'mandates:write' };

@@ -31,7 +31,6 @@ import { readHoldings, readOwnOrHeadOffice, readStoredCatalog, readVersionAt } f
 import { namesOf, withNames } from '../view/company.ts';
 import { ruleName } from '../view/ends.ts';
 import { doubtOf } from '../view/reading.ts';
-import type { Preview } from '../view/schema.ts';
 import { amendmentFindings } from './amendment-findings.ts';
 import { departuresOf } from './departures.ts';
 import { differencesOf } from './differences.ts';
@@ -45,6 +44,7 @@ import {
   readServedPowers,
   type ServedPowers,
 } from './in-force.ts';
+import type { Preview } from './schema.ts';
 
 /** A record's new content, and the version that it replaces: 0 if there is none. */
 export type Proposed = Entry & { basedOn: number; isCorrection?: true };

@@ -8,10 +8,10 @@ import { withBuiltIn } from '../model/reference-data.ts';
 import { type Entry, type Kind, keyOf, kinds, type Path } from '../model/schema.ts';
 import { listDocuments } from '../store/documents.ts';
 import { hashOfContent, keepingFormerHolders, readRecords, readStoredCatalog } from '../store/records.ts';
-import { maxChangeRecords } from '../view/schema.ts';
 import { mayChange } from './access.ts';
 import type { Proposed } from './preview.ts';
 import { rebase } from './rebase.ts';
+import { maxChangeRecords } from './schema.ts';
 
 export type Proposal = {
   records: Partial<Record<Kind, unknown[]>>;

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { cnpjNumber } from '../../../test/services/document-numbers.ts';
 import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
 import { ana, bia, caio, company } from '../../../test/services/sample-company.ts';
-import type { ChangeSummary, ChangeView } from '../view/schema.ts';
+import type { ChangeSummary, ChangeView } from './schema.ts';
 
 let desk: MandatesDesk;
 let author: string;

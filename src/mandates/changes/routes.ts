@@ -13,32 +13,19 @@ import { text } from '../model/fields.ts';
 import { kinds } from '../model/schema.ts';
 import { readKeyNames } from '../view/company.ts';
 import { changeExample, changeSummaryExample, companyExample, previewExample } from '../view/examples.ts';
-import {
-  changeSchema,
-  changeSummarySchema,
-  previewSchema,
-  proposalFields,
-  recordsSchema,
-} from '../view/schema.ts';
 import { requireStaff } from './access.ts';
-import {
-  affectedOrders,
-  approveChange,
-  type Caller,
-  type ChangeDeps,
-  listChanges,
-  listReturned,
-  proposeChange,
-  readChange,
-  rejectChange,
-  returnedDays,
-} from './changes.ts';
+import type { Caller, ChangeDeps } from './changes.ts';
 import { correctedOrdersView, readCorrectedOrders } from './corrected-orders.ts';
+import { approveChange, rejectChange } from './decide.ts';
 import { addDraftRoutes } from './drafts.ts';
+import { listChanges, listReturned, returnedDays } from './list-changes.ts';
 import { addOwnerRoutes } from './owners.ts';
 import { previewRecords } from './preview.ts';
 import { checkProposal, invalid } from './proposal.ts';
+import { proposeChange } from './propose.ts';
+import { affectedOrders, readChange } from './read-change.ts';
 import { addSavedDraftRoutes } from './saved-drafts.ts';
+import { changeSchema, changeSummarySchema, previewSchema, proposalFields, recordsSchema } from './schema.ts';
 
 const operation = operationsOf('mandates');
 const changeParams = z.object({ changeId: storableText(64) });

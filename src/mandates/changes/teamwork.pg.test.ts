@@ -5,8 +5,9 @@ import { type MandatesDesk, openMandatesDesk, pdfOf } from '../../../test/servic
 import { ana, bia, caio, company, person, rules } from '../../../test/services/sample-company.ts';
 import { redactMentions } from '../../platform/privacy/redact.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
-import type { ChangeSummary, ChangeView, CompanyView } from '../view/schema.ts';
+import type { CompanyView } from '../view/schema.ts';
 import { analyseCompanies } from '../worklist/analyse-companies.ts';
+import type { ChangeSummary, ChangeView } from './schema.ts';
 
 let desk: MandatesDesk;
 let [clerk, colleague, supervisor] = ['', '', ''];

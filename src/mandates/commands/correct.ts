@@ -7,7 +7,7 @@ import {
   readCorrectedOrders,
 } from '../changes/corrected-orders.ts';
 import type { Proposed } from '../changes/preview.ts';
-import { type CorrectedOrder, maxChangeRecords } from '../view/schema.ts';
+import { type CorrectedOrder, maxChangeRecords } from '../changes/schema.ts';
 
 export type Correction = {
   findOrders: FindCorrectedOrders;

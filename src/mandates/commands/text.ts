@@ -2,7 +2,8 @@ import { plainMoney } from '../../shared/wording/formats.ts';
 import type { ActKind } from '../analysis/acts.ts';
 import type { Condition } from '../analysis/conditions.ts';
 import { withoutRepeats } from '../analysis/merge.ts';
-import type { CompanyView, Preview } from '../view/schema.ts';
+import type { Preview } from '../changes/schema.ts';
+import type { CompanyView } from '../view/schema.ts';
 
 /** Mandates and changes as text for a terminal. */
 

@@ -5,7 +5,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cnpjNumber } from '../../../test/services/document-numbers.ts';
 import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
 import { ana, bia, caio, company } from '../../../test/services/sample-company.ts';
-import type { ChangeView, CompanyView } from '../view/schema.ts';
+import type { ChangeView } from '../changes/schema.ts';
+import type { CompanyView } from '../view/schema.ts';
 
 let desk: MandatesDesk;
 let author: string;

@@ -10,7 +10,8 @@ import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
 import { openZip } from '../../platform/io/zip.ts';
 import { loadCommands } from '../../quorum/cli.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
-import type { ChangeView, CompanyView } from '../view/schema.ts';
+import type { ChangeView } from '../changes/schema.ts';
+import type { CompanyView } from '../view/schema.ts';
 import { ruleEffectWords } from './words.ts';
 
 let desk: MandatesDesk;

@@ -1,13 +1,12 @@
 import { z } from 'zod';
-import { documentReference, text } from '../model/fields.ts';
-import { companySchema, kinds, sections } from '../model/schema.ts';
+import { companySchema, sections } from '../model/schema.ts';
 
-/** Response schemas of the mandates API. */
+/** Response schemas of a company's mandate and of the search. */
 
-const instant = z.iso.datetime({ offset: true });
-const isoDay = z.iso.date();
-const combinations = z.array(z.array(z.string())).describe('Each is a list of names.');
-const actor = z.object({ id: z.string(), name: z.string().nullable() });
+export const instant = z.iso.datetime({ offset: true });
+export const isoDay = z.iso.date();
+export const combinations = z.array(z.array(z.string())).describe('Each is a list of names.');
+export const actor = z.object({ id: z.string(), name: z.string().nullable() });
 
 export const documentSchema = z
   .object({
@@ -21,7 +20,7 @@ export const documentSchema = z
   })
   .meta({ title: 'MandateDocument' });
 
-const actKind = {
+export const actKind = {
   power: z.string().nullable().describe('null: every power that has no row of its own.'),
   channel: z.string().nullable(),
   product: z.string().nullable(),
@@ -52,7 +51,7 @@ const signingRow = z
 
 const scopeKeys = z.array(z.string()).nullable();
 
-const mergedRow = z
+export const mergedRow = z
   .object({
     powers: scopeKeys.describe('null: every power that no other row names.'),
     channels: scopeKeys.describe('null: every channel that no other row of these powers names.'),
@@ -85,7 +84,7 @@ export type EntryState = z.output<typeof entryState>;
 
 const entryStates = z.array(entryState);
 
-const names = z.record(z.string(), z.string()).describe('The names of powers and platforms, by key.');
+export const names = z.record(z.string(), z.string()).describe('The names of powers and platforms, by key.');
 
 const rulebookLines = z.array(
   z.object({
@@ -211,224 +210,3 @@ export const searchSchema = z.object({
     .array(z.object({ changeId: z.string(), cnpj: z.string(), name: z.string(), isNew: z.boolean() }))
     .describe('The changes to matching companies that await approval. Empty for a client.'),
 });
-
-export const maxChangeRecords = 100;
-
-/** Mandate records grouped by kind (companies, people, powers, …), as in the sections of a mandates file. */
-export const recordsSchema = z
-  .strictObject({
-    powers: z.array(sections.powers),
-    platforms: z.array(sections.platforms),
-    signatureMethods: z.array(sections.signatureMethods),
-    areas: z.array(sections.areas),
-    people: z.array(sections.people),
-    companies: z.array(sections.companies),
-  })
-  .partial()
-  .meta({ title: 'MandateRecords' });
-
-export const proposalFields = {
-  isCorrection: z
-    .boolean()
-    .optional()
-    .describe("The change corrects typing errors in stored companies, so it holds from their papers' dates."),
-  basedOn: z
-    .record(z.string().max(64), z.int().min(0))
-    .optional()
-    .describe(
-      'The version that each record was edited from, by key; 0 for a new one. A later version is a conflict.',
-    ),
-  merges: z
-    .boolean()
-    .optional()
-    .describe(
-      "true: a company's later version is no conflict, if it changed other fields and entries than the proposal.",
-    ),
-  resubmits: text(64)
-    .optional()
-    .describe('The rejected change that this one corrects. Its authors cannot approve this one.'),
-  reason: text(4_000).min(5),
-  document: documentReference.optional().describe('A previously uploaded document of one of the companies.'),
-};
-
-const item = z.record(z.string(), z.unknown());
-
-const differences = z.array(
-  z.object({ section: z.string().nullable(), before: item.nullable(), after: item.nullable() }),
-);
-
-export const previewSchema = z
-  .object({
-    kind: z.enum(kinds),
-    key: z.string(),
-    name: z.string(),
-    basedOn: z.int().describe('0: the record is new.'),
-    differences,
-    comparedWith: z
-      .enum(['stored', 'source', 'nothing', 'unavailable'])
-      .describe(
-        "What the record replaces. `source`: a partner's data or a head office's mandate. `unavailable`: the partner did not answer.",
-      ),
-    parameters: z
-      .array(z.object({ name: z.string(), before: z.unknown(), after: z.unknown(), loosens: z.boolean() }))
-      .describe(
-        "Every parameter of an area, power or platform that changes, also by omission; and how a person's first record differs from the source.",
-      ),
-    needsOutsideApprover: z
-      .boolean()
-      .describe(
-        'The change loosens an area, so only an administrator or a person from outside it can approve.',
-      ),
-    names: z
-      .record(z.string(), z.string())
-      .describe("The names of a company's people by CPF or CNPJ, and the wording of its facts by id."),
-    namedPowers: z.array(z.string()).describe('An act without a `power` covers every power except these.'),
-    signing: z
-      .array(mergedRow)
-      .optional()
-      .describe('For a company: who can sign each act after the change, by amount.'),
-    gains: z.array(z.string()).describe('People who gain a power, or need fewer co-signers.'),
-    loses: z.array(z.string()),
-    losesCosigner: z
-      .array(z.string())
-      .describe("Those of `loses` who lose only because a co-signer's grant changes."),
-    departures: z
-      .array(
-        z.object({
-          name: z.string(),
-          day: isoDay,
-          keeps: z.array(z.object({ role: z.string(), until: isoDay.nullable() })),
-        }),
-      )
-      .describe('The people who are revoked, from which day, and the roles that they still hold afterwards.'),
-    acts: z.array(
-      z.object({
-        ...actKind,
-        from: isoDay.nullable(),
-        ifApproved: z.boolean(),
-        ifReviewed: z
-          .boolean()
-          .optional()
-          .describe('Only if a reviewer confirms a reservation or a renewal.'),
-        gained: combinations,
-        lost: combinations,
-      }),
-    ),
-    isWhole: z.boolean(),
-    findings: z.array(
-      z.object({
-        severity: z.enum(['error', 'warning', 'info']),
-        code: z.string(),
-        field: z.string().describe('Path within the record, such as `rules[1]`.'),
-        power: z.string().optional().describe('The act concerned, if the finding is about one.'),
-        message: z.string(),
-      }),
-    ),
-    represents: z
-      .array(z.string())
-      .describe(
-        'Up to 50 companies whose signers change with this company, or with the death or capacity of this person.',
-      ),
-  })
-  .meta({ title: 'MandatePreview' });
-
-export type Preview = z.output<typeof previewSchema>;
-
-export const changeSummarySchema = z
-  .object({
-    id: z.string(),
-    status: z.enum(['pending', 'approved', 'rejected']),
-    subjects: z.array(z.string()).describe('The names of the records.'),
-    reason: z.string(),
-    isCorrection: z.boolean(),
-    author: actor,
-    owner: actor.describe('Who follows it up: the author, until somebody takes it or is handed it.'),
-    contributors: z.array(z.string()).describe('The ids of those who, like the author, cannot approve it.'),
-    proposedAt: instant,
-    decidedBy: actor.nullable(),
-    decidedAt: instant.nullable(),
-    note: z.string().nullable(),
-  })
-  .meta({ title: 'MandateChangeSummary' });
-
-const previewedOrder = {
-  orderKey: z.string(),
-  areaId: z.string(),
-  contractId: z.string().nullable(),
-  requester: z.string().nullable(),
-  power: z.string(),
-  amountCents: z.int().nullable(),
-};
-
-const correctedOrderSchema = z.object({
-  ...previewedOrder,
-  effect: z
-    .enum(['signature_counts', 'completed', 'contradiction_lifted', 'signature_lost', 'contradicted'])
-    .describe(
-      'With the first three, an earlier signature starts to count. `completed`: the order becomes signed.',
-    ),
-});
-
-export type CorrectedOrder = z.output<typeof correctedOrderSchema>;
-
-const correctedOrdersSchema = z
-  .object({
-    total: z.int().describe('In all areas.'),
-    items: z
-      .array(correctedOrderSchema)
-      .describe('Those that the caller may read; first those in which a signature starts to count.'),
-    isWhole: z
-      .boolean()
-      .describe('false: older signed orders, or those that need a partner that is down, were not examined.'),
-  })
-  .describe('The orders whose signatures a pending correction would judge differently.');
-
-const openOrdersSchema = z
-  .object({
-    total: z.int().describe('In all areas.'),
-    items: z
-      .array(
-        z.object({
-          ...previewedOrder,
-          signatures: z.int().describe('Reported signatures that count so far.'),
-        }),
-      )
-      .describe('The newest 50 that the caller may read.'),
-  })
-  .describe('The open orders that approval would decide again. Empty once the change is decided.');
-
-export type OpenOrders = z.output<typeof openOrdersSchema>;
-
-export const changeSchema = z
-  .object({
-    ...changeSummarySchema.shape,
-    document: z.object({ cnpj: z.string(), sha256: z.string(), name: z.string() }).nullable(),
-    digest: z.string().describe('Send it with the approval to confirm which content was reviewed.'),
-    isOutdated: z
-      .boolean()
-      .describe(
-        'A record has changed in a way that cannot be merged, so the proposal can no longer be approved.',
-      ),
-    names,
-    records: z.array(previewSchema),
-    openOrders: openOrdersSchema,
-    correctedOrders: correctedOrdersSchema,
-    resubmits: z
-      .object({ id: z.string(), decidedBy: actor.nullable(), note: z.string().nullable(), differences })
-      .nullable()
-      .describe('The rejected change that this one corrects, and what differs from it.'),
-    correction: z
-      .object({
-        version: z.int().describe("The record's current version, for `basedOn`."),
-        content: item,
-        skipped: z.int().describe('Differences left out, because their field or entry has changed since.'),
-      })
-      .nullable()
-      .describe(
-        'For a rejected change of one record: the current record with the change applied, to edit and propose again.',
-      ),
-  })
-  .meta({ title: 'MandateChange' });
-
-export type ChangeSummary = z.output<typeof changeSummarySchema>;
-export type ChangeView = z.output<typeof changeSchema>;

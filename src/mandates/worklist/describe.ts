@@ -1,5 +1,5 @@
 import type { Db } from '../../platform/postgres/pool.ts';
-import { readChangeSummaries } from '../changes/changes.ts';
+import { readChangeSummaries } from '../changes/list-changes.ts';
 import type { Company } from '../model/schema.ts';
 import { readRecords } from '../store/records.ts';
 import { readKeyNames } from '../view/company.ts';

@@ -4,7 +4,7 @@ import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay } from '../../shared/local-days.ts';
 import { mayApproveFromOutside } from '../changes/access.ts';
-import { visibleChangeSql } from '../changes/changes.ts';
+import { visibleChangeSql } from '../changes/list-changes.ts';
 import { addDays } from '../model/instruments.ts';
 import { withRepresented } from '../store/history.ts';
 import { describeItems, type ItemRow } from './describe.ts';

@@ -7,7 +7,8 @@ import {
   reasonsOf,
   representative,
 } from '../../../test/services/changing-desk.ts';
-import type { ChangeView, CompanyView } from '../../mandates/view/schema.ts';
+import type { ChangeView } from '../../mandates/changes/schema.ts';
+import type { CompanyView } from '../../mandates/view/schema.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import type { OrderView } from '../view/view.ts';
 

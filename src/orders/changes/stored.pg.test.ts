@@ -11,8 +11,8 @@ import {
 import { combinationsOf } from '../../../test/services/mandates.ts';
 import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
 import { declaredOrder, notified, skipPause } from '../../../test/services/signing.ts';
+import type { ChangeView } from '../../mandates/changes/schema.ts';
 import { eraseFromMandates } from '../../mandates/mandates.ts';
-import type { ChangeView } from '../../mandates/view/schema.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { codeOf } from '../document/confirmation.ts';
 import { expireOverdue } from '../lifecycle/deadlines.ts';

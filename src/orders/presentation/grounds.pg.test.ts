@@ -10,8 +10,8 @@ import {
 } from '../../../test/services/changing-desk.ts';
 import { combinationsOf, pdfOf } from '../../../test/services/mandates.ts';
 import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
+import type { ChangeView } from '../../mandates/changes/schema.ts';
 import { eraseFromMandates } from '../../mandates/mandates.ts';
-import type { ChangeView } from '../../mandates/view/schema.ts';
 import type { OrderView } from '../view/view.ts';
 
 let desk: ChangingDesk;

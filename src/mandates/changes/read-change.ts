@@ -1,0 +1,110 @@
+import { callerKey, type Principal } from '../../platform/http/auth.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
+import { keyOf } from '../model/schema.ts';
+import { readRecords } from '../store/records.ts';
+import { actorSql, readKeyNames } from '../view/company.ts';
+import { type ChangeDeps, type ChangeRow, loadChange } from './changes.ts';
+import { correctedOrdersView, readCorrectedOrders, withOrders } from './corrected-orders.ts';
+import { reapply } from './correction.ts';
+import { differencesOf } from './differences.ts';
+import { type Proposed, previewRecords } from './preview.ts';
+import { recordName } from './proposal.ts';
+import { rebase } from './rebase.ts';
+import type { ChangeView, OpenOrders, Preview } from './schema.ts';
+
+/** Presents one mandate change with its impact. */
+
+/** Compares a resubmitted record with the rejected one, apart from what others have changed meanwhile. */
+const comparedWithRejected = async (
+  db: Db,
+  [record]: readonly Proposed[],
+  id: string | null,
+): Promise<ChangeView['resubmits']> => {
+  if (id === null) return null;
+
+  const { rows } = await db.query<Pick<ChangeRow, 'decidedBy' | 'note'> & { records: Proposed[] }>(
+    `SELECT ${actorSql('decidida_por')} AS "decidedBy", justificativa AS note, registros::json AS records
+     FROM alteracoes_mandato WHERE alteracao_id = $1`,
+    [id],
+  );
+  const [rejected] = rows;
+  const earlier = rejected?.records.find((other) => record && recordName(other) === recordName(record));
+  if (!rejected || !earlier || !record) return null;
+
+  const [base] = earlier.basedOn === record.basedOn ? [earlier] : ((await rebase(db, [earlier])) ?? []);
+  const differences =
+    base?.basedOn === record.basedOn
+      ? differencesOf(base.content, record.content, record.kind === 'companies')
+      : [];
+  return { id, decidedBy: rejected.decidedBy, note: rejected.note, differences };
+};
+
+export const findDocument = async (
+  db: Db,
+  records: readonly Proposed[],
+  sha256: string | null,
+): Promise<ChangeView['document']> => {
+  const { rows } = await db.query<NonNullable<ChangeView['document']>>(
+    'SELECT parte AS cnpj, hash_sha256 AS sha256, nome AS name FROM documentos_mandato WHERE hash_sha256 = $1 AND parte = ANY ($2) LIMIT 1',
+    [sha256, records.filter(({ kind }) => kind === 'companies').map(keyOf)],
+  );
+  return rows[0] ?? null;
+};
+
+/** Returns the open orders whose quorum would be decided again if these records were stored. */
+export const affectedOrders = (
+  { db, openOrders }: ChangeDeps,
+  principal: Principal,
+  records: readonly Proposed[],
+): Promise<OpenOrders> =>
+  openOrders(
+    db,
+    principal,
+    records.filter(({ kind }) => kind === 'companies' || kind === 'people').map(keyOf),
+  );
+
+const correctionOf = async (
+  db: Db,
+  [record, another]: readonly Proposed[],
+  [preview]: readonly Preview[],
+): Promise<ChangeView['correction']> => {
+  if (!record || !preview || another) return null;
+
+  const [current] = await readRecords(db, [{ kind: record.kind, key: keyOf(record) }]);
+  const version = current?.version ?? 0;
+  return current && version !== record.basedOn
+    ? { version, ...reapply(current.content, preview.differences) }
+    : { version, content: record.content, skipped: 0 };
+};
+
+/**
+ * Returns a change with its impact, evaluated now if it is pending and at its decision time otherwise.
+ * @throws Problem `not-found`
+ */
+export const readChange = async (deps: ChangeDeps, principal: Principal, id: string): Promise<ChangeView> => {
+  const { db, clock } = deps;
+  const { summary, records, document, digest, isOutdated, resubmits } = await loadChange(db, principal, id);
+  const previews = await previewRecords(
+    { ...deps, caller: callerKey(principal) },
+    records,
+    summary.decidedAt ? new Date(summary.decidedAt) : clock(),
+    summary.status !== 'pending',
+  );
+  const corrected = await readCorrectedOrders(
+    deps.findCorrectedOrders,
+    summary.status === 'pending' ? records : [],
+  );
+
+  return {
+    ...summary,
+    digest: withOrders(digest, corrected),
+    correctedOrders: correctedOrdersView(principal, corrected),
+    document: await findDocument(db, records, document),
+    isOutdated,
+    resubmits: await comparedWithRejected(db, records, resubmits),
+    names: await readKeyNames(db),
+    records: previews,
+    correction: summary.status === 'rejected' ? await correctionOf(db, records, previews) : null,
+    openOrders: await affectedOrders(deps, principal, summary.status === 'pending' ? records : []),
+  };
+};
