@@ -1,5 +1,6 @@
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { decideUnhashed } from '../../quorum/quorum.ts';
+import { grantingAct } from '../model/papers/attorneys.ts';
 import { caseFor } from '../model/quorum-case.ts';
 
 /** Who granted a power of attorney, by their ids in the quorum input, and when it was issued. */
@@ -7,7 +8,7 @@ export type Grant = { grantors: string[]; at: string };
 
 export type GrantorsFinding = 'grantors_missing' | 'grantors_insufficient' | null;
 
-const act = { power: 'grant_power_of_attorney', amountCents: null, channel: 'any' };
+const act = { power: grantingAct, amountCents: null, channel: 'any' };
 
 /**
  * Checks a power of attorney's grantors against the rules for granting one. They pass if they suffice on its day or

@@ -55,6 +55,8 @@ export type Compiled = Holders & {
 
 type CompileOptions = GroupOptions & { version: number; implied?: readonly ImpliedAct[] };
 
+const standalone: CompileOptions = { version: 0, prefix: '', limitsPerson: () => false };
+
 const otherHoldersOf = (roles: Roles, rules: readonly Rule[]): Office[] => {
   const weighed = weighedGroups(rules).flatMap(roles.rolesOf);
   if (weighed.length === 0) return [];
@@ -187,7 +189,7 @@ const openGrantorCheck = (
  * Compiles a company's record into groups, rules and restrictions for the quorum engine. The record must have passed
  * validation (`checkEntry`).
  */
-export const compile = (record: Company, options: CompileOptions): Compiled => {
+export const compile = (record: Company, options: CompileOptions = standalone): Compiled => {
   const { version, prefix, implied = impliedActsOf() } = options;
   const impliedGrants = impliedGrantsOf(record);
   const company = indexed({ ...record, people: [...(record.people ?? []), ...impliedGrants.keys()] });
@@ -256,7 +258,7 @@ export const compile = (record: Company, options: CompileOptions): Compiled => {
 
 /** Returns the holders of the powers of attorney that too few people granted. */
 export const entriesWithTooFewGrantors = (company: Company): Representative[] => {
-  const { groups, origins } = compile(company, { version: 0, prefix: '', limitsPerson: () => false });
+  const { groups, origins } = compile(company);
   return groups
     .flatMap(({ members }) => members)
     .filter(({ reservations }) => namesIn(reservations, ['text']).includes(tooFewGrantors))

@@ -22,7 +22,7 @@ export const listedCompanies = ({ people = [] }: Company): string[] => [
 const seatsOf = (company: Company): { cnpj: string; rules: Rule[] }[] => {
   const listed = listedCompanies(company);
   if (listed.length === 0) return [];
-  const { rules } = compile(company, { version: 0, prefix: '', limitsPerson: () => false });
+  const { rules } = compile(company);
   return listed.map((cnpj) => ({ cnpj, rules: rules.filter((rule) => rule.for === cnpj) }));
 };
 

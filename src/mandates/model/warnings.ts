@@ -20,6 +20,7 @@ import {
   remainingGrants,
   termWarnings,
 } from './papers/holder-warnings.ts';
+import { countsWholeRole } from './papers/holders.ts';
 import { proposedRole } from './papers/titles.ts';
 import { type Company, documentOf, type Issue, type Representative, signersOf } from './schema.ts';
 import { bindTemplate } from './templates.ts';
@@ -60,11 +61,7 @@ const unconfirmedRole = (
   const role = proposedRole(entry, named);
   if (!role || company.people?.some((other) => isSameGrant(other, { ...entry, role }))) return undefined;
 
-  const countsWholeRole =
-    /"(all|majority|todos-em-conjunto|maioria-dos-administradores|isoladamente-exceto)"/;
-  return !named.some((name) => holds(entry, name)) || countsWholeRole.test(JSON.stringify(company.rules))
-    ? role
-    : undefined;
+  return !named.some((name) => holds(entry, name)) || company.rules?.some(countsWholeRole) ? role : undefined;
 };
 
 /** Owners and board members, who usually do not sign. */
@@ -130,7 +127,7 @@ const ruleWarnings = (company: Company, now: number): Warning[] => {
   if (!mayBeSpecial && !/"(needs|review|template|weight)":/.test(JSON.stringify(company.rules ?? [])))
     return [];
 
-  const compiled = compile(company, { version: 0, prefix: '', limitsPerson: () => false });
+  const compiled = compile(company);
   const message = `part of the capital of ${company.name} has no current holder in the roles that this rule counts, and still counts; enter who holds it in such a role, or remove the ended entries after a capital reduction`;
   const found = [
     ...clauseWarnings(company, compiled, now),

@@ -21,16 +21,14 @@ type Office = Pick<Representative, 'role' | 'title'>;
 const unlinked =
   'O cadastro não indica a procuração desta pessoa. Ela pode não ser outorgada na única que consta.';
 
+export const countsWholeRole = ({ signers, template }: MandateRule): boolean =>
+  /"(all|majority|todos-em-conjunto|maioria-dos-administradores|isoladamente-exceto)"/.test(
+    JSON.stringify([signers, template]),
+  );
+
 /** Whether a power of attorney's rules depend on how many people it names. */
 const countsHolders = ({ rules = [] }: Company, { id }: Instrument): boolean =>
-  rules.some(
-    (rule) =>
-      rule.instrument === id &&
-      (rule.holdersOnly ||
-        /"(all|majority|todos-em-conjunto|maioria-dos-administradores|isoladamente-exceto)"/.test(
-          JSON.stringify([rule.signers, rule.template]),
-        )),
-  );
+  rules.some((rule) => rule.instrument === id && (rule.holdersOnly || countsWholeRole(rule)));
 
 /** Returns the power of attorney that an attorney who cites no instrument probably holds: the company's only one. */
 export const presumedInstrumentOf = (company: Company, entry: Representative): Instrument | undefined => {

@@ -3,7 +3,7 @@ import type { Company, Instrument, MandateRule } from '../schema.ts';
 import { isPermitting } from './attorneys.ts';
 
 /** Something that a power of attorney grants and its rules do not allow. Without `power`, it concerns the acts that no rule names. */
-export type Uncovered = { code: 'grant_act_uncovered' | 'grant_amount_uncovered'; power?: string };
+type Uncovered = { code: 'grant_act_uncovered' | 'grant_amount_uncovered'; power?: string };
 
 const covers = ({ power, exceptPowers = [] }: MandateRule, act: string): boolean =>
   power === '*' ? !exceptPowers.includes(act) : [power].flat().includes(act);

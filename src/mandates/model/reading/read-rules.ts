@@ -30,7 +30,7 @@ export type Reading = {
   paths: Map<string, Path>;
 };
 
-export type ReadingOptions = RoleWording & {
+type ReadingOptions = RoleWording & {
   version: number;
   prefix: string;
   implied: readonly ImpliedAct[];
