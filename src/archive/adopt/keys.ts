@@ -49,6 +49,8 @@ const fixedSort = (
   [key, sortKey]: InspectedTable['keys'],
 ): string | undefined => {
   if (!sort.includes('*')) return sort;
+  // A customer's id varies, even if a small sample has only one, or one that equals the order's.
+  if (labelOf(sort) !== prefix && customerLabel.test(plainName(labelOf(sort)))) return undefined;
 
   const only = (texts: readonly string[]) => (new Set(texts).size === 1 ? texts[0] : undefined);
   const sortIn = (item: Item): string => textOf(item[sortKey?.name ?? '']) ?? '';

@@ -53,3 +53,27 @@ it('leaves a doubtful area to the operator, and marks a guessed one', () => {
   });
   expect(propose({ area: { S: 'Crédito' } }).doubts).toEqual({});
 });
+
+const proposeKeyed = (rows: readonly (readonly [id: string, sort: string, status?: string])[]) =>
+  proposeMapping({
+    name: 't',
+    items: rows.length,
+    keys: ['PK', 'SK'].map((name) => ({ name, type: 'S' })),
+    ttl: null,
+    sample: rows.map(([id, sort, S = 'DONE']) => ({ PK: { S: `o#${id}` }, SK: { S: sort }, status: { S } })),
+  });
+
+it("takes a customer's id in the sort key neither for the order's nor for a constant", () => {
+  expect(proposeKeyed([['7', 'c#7']]).sortKey?.value).toBe('c#*');
+  expect(proposeKeyed(['1', '2'].map((id) => [id, 'c#7'])).sortKey?.value).toBe('c#*');
+  expect(proposeKeyed([['7', 'o#7']]).sortKey?.value).toBe('o#{id}');
+});
+
+it.each([
+  ['PLACED', null],
+  ['COMPLETED', 'em_assinatura'],
+])('beside %s, proposes DELIVERED as %s', (other, proposed) => {
+  const { statuses } = proposeKeyed(['DELIVERED', other].map((status, id) => [String(id), 'META', status]));
+
+  expect(statuses['DELIVERED']).toBe(proposed);
+});

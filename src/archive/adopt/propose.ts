@@ -90,7 +90,13 @@ const statusesOf = (items: readonly Item[], place: string): TableMapping['status
   const found = new Set(valuesAt(items, place).flatMap((value) => textOf(value) ?? []));
   const guess = (status: string): string | null =>
     Object.entries(statusGuesses).find(([, words]) => words.test(plainName(status)))?.[0] ?? null;
-  return Object.fromEntries([...found].sort().map((status) => [status, guess(status)]));
+
+  // A delivered envelope awaits its signatures, but a delivered purchase has ended.
+  const hasLaterStatus = [...found].some((status) => guess(status) === 'concluida');
+  const isAmbiguous = (status: string): boolean => plainName(status) === 'delivered' && !hasLaterStatus;
+  return Object.fromEntries(
+    [...found].sort().map((status) => [status, isAmbiguous(status) ? null : guess(status)]),
+  );
 };
 
 /** Whether the order's own events name its participants, and so are the participants' events too. */
