@@ -8,6 +8,28 @@ import {
 } from '@aws-sdk/client-dynamodb';
 import { vi } from 'vitest';
 import { startOrdersTable } from '../../sandbox/orders-table.ts';
+import type { TableMapping } from '../../src/archive/mapping/mapping.ts';
+
+/** A table keyed by customer, in which an order's signers and events are items of their own. */
+export const severalItemsMapping: TableMapping = {
+  version: 3,
+  key: { name: 'PK', type: 'S', prefix: 'CUSTOMER#' },
+  sortKey: { name: 'SK', value: 'ORDER#*' },
+  orderId: 'SK#2',
+  relatedItems: { signers: '{sortKey}#SIGNER#', events: '{sortKey}#EVENT#' },
+  attributes: {
+    area_id: '=CRD01',
+    cliente_requisitante_id: 'PK#2',
+    data_criacao: 'at',
+    data_atualizacao: 'at',
+    status_ordem: 'status',
+    participantes: '@signers',
+    logs_eventos: '@events',
+  },
+  participant: { cliente_participante_id: 'email' },
+  statuses: {},
+  timeZone: 'UTC',
+};
 
 /** An item with only strings and numbers. */
 export type Plain = Readonly<Record<string, string | number>>;

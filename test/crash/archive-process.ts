@@ -4,6 +4,7 @@ import { openDynamoDb } from '../../src/archive/dynamodb/client.ts';
 import type { OrdersTable } from '../../src/archive/dynamodb/orders-table.ts';
 import { withRetries } from '../../src/archive/dynamodb/throttling.ts';
 import { parseAge } from '../../src/archive/eligibility.ts';
+import type { TableMapping } from '../../src/archive/mapping/mapping.ts';
 import type { Failpoint } from '../../src/archive/run/dependencies.ts';
 import { archiveOrders, defaultLimits } from '../../src/archive/run/run.ts';
 import { jdbcCatalog } from '../../src/lake/catalog/jdbc.ts';
@@ -13,12 +14,14 @@ import { loadSigningKeys } from '../../src/platform/security/signing-keys.ts';
 import { openDirectoryStore } from '../../src/platform/store/directory.ts';
 
 // An archive run that kills its own process. Arguments: <database url> <archive folder> <DynamoDB endpoint>
-// <failpoint> <nth hit>
-const [url = '', folder = '', endpoint = '', dieAt, nth] = process.argv.slice(2);
+// <failpoint, or after-item> <nth hit> [<DynamoDB table> <mapping as JSON>]
+const [url = '', folder = '', endpoint = '', dieAt, nth, table = 'ordens', json] = process.argv.slice(2);
+const mapped = json === undefined ? undefined : { mapping: JSON.parse(json) as TableMapping };
 const pool = openPool({ url });
 const store = await openDirectoryStore(join(folder, 'store'));
 const orders = openDynamoDb({
-  table: 'ordens',
+  table,
+  ...mapped,
   region: 'us-east-1',
   endpoint,
   credentials: { accessKeyId: 'a', secretAccessKey: 'b' },
@@ -39,11 +42,25 @@ const inSmallPages = (inner: OrdersTable): OrdersTable => ({
 });
 
 let met = 0;
+const reach = (point: Failpoint | 'after-item'): void => {
+  if (point === dieAt && ++met === Number(nth)) process.kill(process.pid, 'SIGKILL');
+};
+
+/** Adds a failpoint after the deletion of each of an order's items. */
+const withItemFailpoint = ({ byKey, ...inner }: OrdersTable): OrdersTable => ({
+  ...inner,
+  ...(byKey && {
+    byKey: { ...byKey, remove: (...args) => byKey.remove(...args).finally(() => reach('after-item')) },
+  }),
+});
+
+const source = mapped ? withItemFailpoint(orders.table) : inSmallPages(orders.table);
 await archiveOrders(
   {
     pool,
     lake: openLake({ store, catalog: jdbcCatalog({ db: pool }) }),
-    table: withRetries(inSmallPages(orders.table), { readUnits: 1e6, writeUnits: 1e6 }),
+    ...mapped,
+    table: withRetries(source, { readUnits: 1e6, writeUnits: 1e6 }),
     keys: await loadSigningKeys({ path: join(folder, 'keys.json') }),
     journal: { db: pool, store, secret: async () => 'test secret' },
     clock: () => new Date(),
@@ -56,7 +73,7 @@ await archiveOrders(
     segments: dieAt === 'ahead-select' ? 1 : 2,
     failpoint: async (point: Failpoint) => {
       if (dieAt === 'ahead-select' && point === 'before-verify') await setTimeout(200);
-      if (point === dieAt && ++met === Number(nth)) process.kill(process.pid, 'SIGKILL');
+      reach(point);
     },
   },
   { table: 'ordens', olderThan: parseAge('6mo'), areaAges: new Map() },

@@ -2,6 +2,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import {
   type KeyedTables,
+  severalItemsMapping as mapping,
   type Plain,
   sortedTexts,
   startKeyedTables,
@@ -10,29 +11,8 @@ import { openTestArchive, type TestArchive } from '../../../test/archive/test-ar
 import { resetWork, type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
 import { openDynamoDb } from '../dynamodb/client.ts';
 import type { ItemsByKey, OrdersTable } from '../dynamodb/orders-table.ts';
-import type { TableMapping } from '../mapping/mapping.ts';
 import type { ArchiveDeps, Failpoint } from './dependencies.ts';
 import { restoreOrders } from './restore.ts';
-
-const mapping: TableMapping = {
-  version: 3,
-  key: { name: 'PK', type: 'S', prefix: 'CUSTOMER#' },
-  sortKey: { name: 'SK', value: 'ORDER#*' },
-  orderId: 'SK#2',
-  relatedItems: { signers: '{sortKey}#SIGNER#', events: '{sortKey}#EVENT#' },
-  attributes: {
-    area_id: '=CRD01',
-    cliente_requisitante_id: 'PK#2',
-    data_criacao: 'at',
-    data_atualizacao: 'at',
-    status_ordem: 'status',
-    participantes: '@signers',
-    logs_eventos: '@events',
-  },
-  participant: { cliente_participante_id: 'email' },
-  statuses: {},
-  timeZone: 'UTC',
-};
 
 const PK = 'CUSTOMER#C1';
 const main = { PK, SK: 'ORDER#1', status: 'concluida', at: '2024-03-01T12:00:00Z' };
