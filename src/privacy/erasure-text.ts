@@ -20,12 +20,17 @@ const mandateGrounds = {
 const keptText = ({ orderId, areaId, kept }: PersonsOrder): string =>
   `  ${orderId} (${areaId}) is retained${kept?.until ? ` until ${kept.until.toISOString().slice(0, 10)}` : ''}: ${kept ? grounds[kept.ground] : ''}`;
 
-const archiveText = (archive: PersonErased['archive']): string[] => {
+const archiveText = ({ archive, dryRun }: PersonErased): string[] => {
   if (archive === null) return ['archive: nothing was archived yet'];
 
   const { found, erased, anonymised, retained, refs } = archive;
+  const going = found.filter(({ orderId }) => !retained.some((kept) => kept.orderId === orderId));
+  const outcome =
+    dryRun && going.length > 0
+      ? `${going.length} would be erased or anonymised`
+      : `${erased} erased, ${anonymised} anonymised`;
   return [
-    `archive: ${counted(found.length, 'order')} found, ${erased} erased, ${anonymised} anonymised, ${retained.length} must be kept`,
+    `archive: ${counted(found.length, 'order')} found, ${outcome}, ${retained.length} must be kept`,
     ...retained.map(
       ({ orderId, areaId, ground, until }) =>
         `  ${orderId} (${areaId}) is retained${until === null ? '' : ` until ${until}`}: ${ground}`,
@@ -42,13 +47,13 @@ const holdText = ({ id, kind, reason, kept }: KeptByHold): string => {
 
 /** The output of `lastro erase`. */
 export const erasureText = (erased: PersonErased): string => {
-  const { dryRun, desk, archive, mandates, mail, reports, lake, holds } = erased;
+  const { dryRun, desk, mandates, mail, reports, lake, holds } = erased;
   const would = dryRun ? 'would be ' : '';
 
   return [
     `desk: ${counted(desk.erased.length, 'order')} ${would}erased, ${desk.kept.length} kept`,
     ...desk.kept.map(keptText),
-    ...archiveText(archive),
+    ...archiveText(erased),
     `mandates: ${would}removed from ${counted(mandates.versions, 'version or change', 'versions and changes')}, kept in ${counted(mandates.kept.length, 'record')}`,
     ...mandates.kept.map(({ record, ground }) => `  ${record}: ${mandateGrounds[ground]}`),
     ...mandates.documents.kept.map(

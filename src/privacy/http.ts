@@ -41,7 +41,7 @@ const cpf = z
   .string()
   .max(20)
   .overwrite(plainDocument)
-  .refine(isCpf, 'expected a valid CPF: eleven digits')
+  .refine(isCpf, 'expected a valid CPF: eleven digits with valid check digits')
   .describe(cpfAbout);
 
 const pdfResponse = {

@@ -16,6 +16,8 @@ import { type PipelineFixture, pipelineFixture } from '../../test/services/pipel
 import { register as access } from '../entry/commands/access.ts';
 import { createTag, loadTable } from '../lake/lake.ts';
 import { register as modelCommands } from '../models/cli.ts';
+import { recordAudit } from '../platform/security/audit.ts';
+import { answerDocument } from './access/document.ts';
 import type { Leftovers } from './leftovers.ts';
 
 let desk: ErasureDesk;
@@ -113,6 +115,47 @@ describe('personal data in the lake', () => {
     expect(record).toContain('| participantes.documento | erased |');
     expect(record).toContain('| consorcio.consorciado.documento | kept |');
     expect(record).toContain('| cpf | masked | delete | 30 days after fim | Contrato |');
+  });
+});
+
+describe('a table of contracts with guarantors', () => {
+  const cpf = '16899535009';
+  const load = (...rows: string[]) =>
+    desk.loadCsv(
+      'banco.contratos',
+      `contrato,cpf,fim,cpf_avalista,nome_avalista\n${rows.join('\n')}\n`,
+      ...['--personal', 'cpf:delete,cpf_avalista,nome_avalista:hidden'],
+      ...['--retain', 'fim:30', '--ground', 'Lei 9.613'],
+    );
+
+  beforeAll(async () => {
+    await load(`C1,${cpf},2999-01-01,${osvaldo},Osvaldo Reis`, `C2,${cpf},,,`);
+    await load(`C3,${cpf},2998-01-01,,`, `C4,${osvaldo},2001-01-01,${cpf},Lia Matos`);
+  });
+
+  it("the access answer has the table's ground, period and readers, and names no guarantor", async () => {
+    await recordAudit(desk.db, {
+      at: new Date(),
+      by: 'ana',
+      action: 'lake.read_personal',
+      resource: 'banco.contratos',
+    });
+    const report = await desk.subjectReport(cpf);
+    const pages = JSON.stringify(answerDocument(report, cpf, desk.parts.config));
+
+    expect(pages).toContain('contrato: C1');
+    expect(pages).not.toMatch(new RegExp(`Osvaldo|${osvaldo}|C4`));
+    expect(pages).toContain('consta de outros registros da tabela banco.contratos');
+    expect(pages).toContain('"Lei 9.613","No mínimo 30 dias após fim"');
+    expect(report.reads).toContainEqual(expect.objectContaining({ by: 'ana', resource: 'banco.contratos' }));
+  });
+
+  it('an erasure gives no end date while one contract is open', async () => {
+    const { remaining } = (await desk.erase(cpf)).lake;
+
+    expect(remaining.filter(({ ground }) => ground === 'retention')).toMatchObject([
+      { rows: 3, until: null },
+    ]);
   });
 });
 

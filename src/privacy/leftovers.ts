@@ -35,7 +35,7 @@ const documentsPlace = 'store mandates/documents/';
 
 const lakeGround = ({ ground, columns, until, ref, table }: LakeRemainder): string =>
   ({
-    undeclared: `the CPF is in ${columns.join(', ')}, and no declaration lets these rows be erased`,
+    undeclared: `the CPF is in ${columns.join(', ')}, ${table === archivedOrdersTable ? 'in archived orders that were kept' : 'and no declaration lets these rows be erased'}`,
     retention: `its retention period ${until ? `ends on ${until}` : 'cannot be read from the row'}`,
     legal_hold: 'a legal hold',
     pinned: `the branch or tag ${ref} pins a snapshot, as a credit model does with its training data`,

@@ -1,3 +1,4 @@
+import type { PersonalColumn } from '../lake/lake.ts';
 import type { Config } from '../platform/config.ts';
 import { type Activity, readCatalogue } from '../platform/privacy/catalogue.ts';
 import type { DatabaseFinding } from '../platform/privacy/search.ts';
@@ -25,6 +26,20 @@ export const activityInPortuguese = (name: string, config: Config): ActivityWord
   const activity = readCatalogue().find((each) => each.name === name);
   const words = activity?.pt ?? activity ?? { name, purpose: '', people: '', ground: '', retention: '' };
   return { ...words, retention: withPeriods(words.retention, config, 'pt') };
+};
+
+type Declared = { readonly [Key in 'ground' | 'retain']?: PersonalColumn[Key] | null };
+
+/** The legal grounds and the retention period that a lake table's personal columns declare, in Portuguese. */
+export const declaredWords = (columns: readonly Declared[]): { grounds: string[]; period: string } => {
+  // The period only delays an erasure: nothing removes a row when it ends.
+  const periods = columns.flatMap(({ retain }) =>
+    retain ? [`No mínimo ${quantity(retain.days, 'dia')} após ${retain.from}`] : [],
+  );
+  return {
+    grounds: [...new Set(columns.flatMap(({ ground }) => ground ?? []))],
+    period: [...new Set(periods)].join('; ') || 'Sem prazo declarado',
+  };
 };
 
 /** A day, or an instant's day in Brazil, as `31/01/2026`. */

@@ -26,7 +26,8 @@ export type TableRule = RowRule & {
 };
 
 /**
- * Rows that still contain the person's data after an erasure. `until`: when the last retention period ends.
+ * Rows that still contain the person's data after an erasure. `until`: when the last retention period ends, or
+ * null if that is unknown for any of them.
  */
 export type Left = {
   readonly ground: 'legal_hold' | 'retention' | 'undeclared' | 'deleted_rows';
@@ -80,7 +81,7 @@ const leftIn = async (
   const found = await allRows(
     session.connection,
     `SELECT CASE WHEN ${held} THEN 'legal_hold' WHEN ${retained} THEN 'retention' ELSE 'undeclared' END AS __ground,
-       count(*) AS __rows, max(${until})::VARCHAR AS __until, string_agg(DISTINCT ${heldBy}, chr(10)) AS __holds,
+       count(*) AS __rows, nullif(max(${until})::VARCHAR, 'infinity') AS __until, string_agg(DISTINCT ${heldBy}, chr(10)) AS __holds,
        ${schema.fields.map((field, at) => `bool_or(${mentionSql(field, cpf)}) AS __c${at}`).join(', ')}
      FROM ${relation} WHERE ${rule?.finds ?? rowMentionSql({ schema }, cpf)} GROUP BY 1`,
   );
@@ -98,11 +99,12 @@ const merged = (left: readonly Left[]): Left[] =>
     ground,
     rows: each.reduce((sum, { rows }) => sum + rows, 0),
     columns: [...new Set(each.flatMap(({ columns }) => columns))],
-    until:
-      each
-        .flatMap(({ until }) => until ?? [])
-        .sort()
-        .at(-1) ?? null,
+    until: each.some(({ until }) => until === null)
+      ? null
+      : (each
+          .map(({ until }) => until)
+          .sort()
+          .at(-1) ?? null),
     ...(ground === 'legal_hold' && { holds: [...new Set(each.flatMap(({ holds = [] }) => holds))] }),
   }));
 

@@ -4,6 +4,7 @@ import { workFolder } from '../../platform/cli/temp-dir.ts';
 import type { Config } from '../../platform/config.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { openFileCache } from '../file-cache.ts';
+import type { PersonalColumn } from '../iceberg/governance.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import { planFiles } from '../iceberg/scan/scan.ts';
 import type { Lake } from '../iceberg/table.ts';
@@ -66,6 +67,9 @@ export type LakeHolding = {
   readonly columns: readonly string[];
   readonly rows: number;
   readonly records: readonly Record<string, unknown>[];
+  /** The table's personal columns, by their names in lower case, and the purposes for which they may be read. */
+  readonly personal: Readonly<Record<string, PersonalColumn>>;
+  readonly purposes: readonly string[];
 };
 
 const maxRecords = 1_000;
@@ -115,8 +119,20 @@ export const findInLake = async (
       columns: [...new Set(parts.flatMap(({ columns }) => columns))],
       rows: parts.reduce((sum, part) => sum + ('ref' in part && part.ref ? 0 : part.rows), 0),
       records: await recordsOf(deps, governed, cpf),
+      personal: Object.fromEntries(governed.policy.personal),
+      purposes: governed.policy.purposes.map((purpose) => deps.policies.purposes[purpose] ?? purpose),
     });
   }
   const dropped = remaining.filter(({ ground }) => ground === 'dropped');
-  return [...holdings, ...dropped.map(({ table, columns, rows }) => ({ table, columns, rows, records: [] }))];
+  return [
+    ...holdings,
+    ...dropped.map(({ table, columns, rows }) => ({
+      table,
+      columns,
+      rows,
+      records: [],
+      personal: {},
+      purposes: [],
+    })),
+  ];
 };

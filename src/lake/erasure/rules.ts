@@ -144,7 +144,7 @@ export type RowRule = {
   readonly retained: string;
   /** The id of the hold that keeps a row. */
   readonly heldBy?: string;
-  /** When a row's retention ends, as a date. */
+  /** When a row's retention ends, as a date: `infinity` if the row has no date to count from. */
   readonly until: string;
 };
 
@@ -204,6 +204,6 @@ export const subjectRule = (
     held: `(${anyOf(parts.map(({ matches }) => matches))} AND ${hold})`,
     heldBy,
     retained,
-    until: `greatest(${parts.map(({ until }) => until).join(', ')})`,
+    until: `greatest(${parts.map((part) => `CASE WHEN ${part.retained} THEN coalesce(${part.until}, DATE 'infinity') END`).join(', ')})`,
   };
 };

@@ -53,7 +53,10 @@ export const parseSubjectRequest = (body: unknown): { cpf: string; purpose: stri
   }));
   const cpf = typeof given.document === 'string' ? [plainDocument(given.document)].find(isCpf) : undefined;
   if (cpf === undefined)
-    violations.push({ pointer: '/document', message: 'expected a valid CPF: eleven digits' });
+    violations.push({
+      pointer: '/document',
+      message: 'expected a valid CPF: eleven digits with valid check digits',
+    });
   if (cpf === undefined || !purpose.success)
     throw new Problem('validation-failed', 'The request is not valid; see violations.', { violations });
   return { cpf, purpose: purpose.data };
@@ -94,10 +97,11 @@ export const subjectReport = async (
       archivedRows: archiveReader(deps, cpf, signal),
     });
     const resources = await auditedResources(db, person, holdings.archive.orders as ArchivedOrder[]);
+    const tables = holdings.lake.map(({ table }) => table);
     const database = withPeriodsInForce(holdings.database, config);
 
     const about = { subject, purpose, generatedAt: at.toISOString() };
-    return { ...about, ...holdings, database, reads: await readsOf(db, resources), notes };
+    return { ...about, ...holdings, database, reads: await readsOf(db, [...resources, ...tables]), notes };
   });
 };
 

@@ -1,12 +1,12 @@
 import type { Config } from '../../platform/config.ts';
 import { statusWords } from '../../reports/reports.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
-import { cpfsIn } from '../../shared/cpf-mentions.ts';
 import { quantity } from '../../shared/wording/formats.ts';
 import { instrumentKinds, reais } from '../../shared/wording/mandates.ts';
 import type { Section, TableDocument } from '../../signed-pdf/signed-pdf.ts';
-import { activityInPortuguese, dateWords, documentWords } from '../wording.ts';
+import { activityInPortuguese, dateWords, declaredWords, documentWords } from '../wording.ts';
 import type { SubjectReport } from './answer.ts';
+import { recordText } from './lake-record.ts';
 import { readActions } from './readers.ts';
 
 // The answer as the person receives it. It takes only fields that are the person's own: no free text, file name or
@@ -152,6 +152,10 @@ const archiveSection = ({ archive }: SubjectReport): Section => ({
   ]),
 });
 
+/** Leaves out the lake's copies of orders, which have sections of their own. */
+const banksTables = (lake: SubjectReport['lake']): SubjectReport['lake'] =>
+  lake.filter(({ table }) => !/^(gold\.envelopes|ordens\.)/.test(table));
+
 const otherRecordsSection = ({
   mandates,
   emails,
@@ -159,8 +163,8 @@ const otherRecordsSection = ({
   currentOrders,
   lake,
 }: SubjectReport): Section => {
-  const cpfOnly = lake.filter(
-    ({ table, records }) => records.length === 0 && !/^(gold\.envelopes|ordens\.)/.test(table),
+  const cpfOnly = banksTables(lake).filter(
+    ({ rows, records }) => records.length === 0 || rows > records.length,
   );
   const hosts = distinct(currentOrders.flatMap(({ sharedWith }) => sharedWith.map(({ host }) => host)));
 
@@ -183,31 +187,27 @@ const otherRecordsSection = ({
       ...(mandates.namedByOthers > 0
         ? [['Cadastro de outra pessoa', 'Cita o seu CPF, por exemplo como cônjuge']]
         : []),
-      ...cpfOnly.map(({ table }) => ['Base analítica', `O seu CPF consta da tabela ${table}`]),
+      ...cpfOnly.map(({ table, records }) => [
+        'Base analítica',
+        `O seu CPF consta ${records.length > 0 ? 'de outros registros ' : ''}da tabela ${table}`,
+      ]),
       ...hosts.map((host) => ['Compartilhamento', `Dados de ordens foram enviados ao sistema ${host}`]),
     ],
   };
 };
 
-const lakeSection = ({ lake }: SubjectReport, cpf: string): Section => {
-  const shown = (value: unknown): string =>
-    cpfsIn(String(value)).some((found) => found !== cpf) ? '(omitido: cita outra pessoa)' : String(value);
-  const textOf = (record: Row): string =>
-    Object.entries(record)
-      .flatMap(([column, value]) => (value === null ? [] : [`${column}: ${shown(value)}`]))
-      .join('; ');
-
-  return {
-    title: 'Seus registros na base analítica',
-    columns: [
-      ['Tabela', 0.25],
-      ['Dados', 0.75],
-    ],
-    rows: distinctRows(
-      lake.flatMap(({ table, records }) => records.map((record) => [table, textOf(record)])),
+const lakeSection = ({ lake }: SubjectReport, cpf: string): Section => ({
+  title: 'Seus registros na base analítica',
+  columns: [
+    ['Tabela', 0.25],
+    ['Dados', 0.75],
+  ],
+  rows: distinctRows(
+    lake.flatMap(({ table, records, personal }) =>
+      records.map((record) => [table, recordText(record, personal, cpf)]),
     ),
-  };
-};
+  ),
+});
 
 const readsSection = ({ reads }: SubjectReport): Section => ({
   title: 'Consultas a registros que contêm seus dados',
@@ -227,7 +227,10 @@ const readsSection = ({ reads }: SubjectReport): Section => ({
   ]),
 });
 
-const purposesSection = ({ database, archive, creditDecisions }: SubjectReport, config: Config): Section => ({
+const purposesSection = (
+  { database, archive, creditDecisions, lake }: SubjectReport,
+  config: Config,
+): Section => ({
   title: 'Finalidade, base legal e prazo',
   columns: [
     ['Tratamento', 0.17],
@@ -235,14 +238,25 @@ const purposesSection = ({ database, archive, creditDecisions }: SubjectReport, 
     ['Base legal', 0.28],
     ['Prazo', 0.27],
   ],
-  rows: distinct([
-    ...database.map(({ activity }) => activity),
-    archive.orders.length > 0 ? 'archive' : null,
-    creditDecisions.length > 0 ? 'models' : null,
-  ]).map((activity) => {
-    const { name, purpose, ground, retention } = activityInPortuguese(activity, config);
-    return [name, purpose, ground, retention];
-  }),
+  rows: [
+    ...distinct([
+      ...database.map(({ activity }) => activity),
+      archive.orders.length > 0 ? 'archive' : null,
+      creditDecisions.length > 0 ? 'models' : null,
+    ]).map((activity) => {
+      const { name, purpose, ground, retention } = activityInPortuguese(activity, config);
+      return [name, purpose, ground, retention];
+    }),
+    ...banksTables(lake).map(({ table, personal, purposes }) => {
+      const { grounds, period } = declaredWords(Object.values(personal));
+      return [
+        `Tabela ${table}`,
+        purposes.length > 0 ? `Consulta permitida para: ${purposes.join('; ')}` : 'Não declarada',
+        grounds.join('; ') || 'Não declarada',
+        period,
+      ];
+    }),
+  ],
 });
 
 /** The answer to an access request (LGPD, art. 18, II and art. 19, II), in Portuguese. */

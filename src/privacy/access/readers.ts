@@ -16,12 +16,13 @@ export const readActions: Readonly<Record<string, string>> = {
   'report.download': 'Download de relatório que pode conter seus dados',
   'report.subject_access': 'Resposta a pedido de acesso',
   'archive.show': 'Consulta a ordem arquivada',
+  'lake.read_personal': 'Consulta a tabela da base analítica que hoje contém seus dados',
 };
 
 /** What a search of the audit trail for one person cannot find. */
 export const notRecorded = [
   'Not recorded: reads of orders, their lists, searches and messages; of credit decisions and consórcio quotas; and reads with the credentials of the database or the object store.',
-  'Recorded, but not by person: searches in mandates (mandate.search), the work list (mandate.worklist), and lake queries (lake.read_personal, by table).',
+  'Recorded, but not by person: searches in mandates (mandate.search), the work list (mandate.worklist), and lake queries (lake.read_personal, by table; the access answer lists those of the tables that have the person).',
   'No longer linked to the person: entries about records that were erased or have expired.',
 ];
 

@@ -39,7 +39,9 @@ const groundWords: Record<KeptRecord['ground'], [ground: string, until: string]>
 const keptSection = ({ kept, activities, remaining, isComplete }: Receipt, config: Config): Section => {
   const records = kept.map(({ place, id, ground, until }) => {
     const [why, end] = groundWords[ground];
-    return [recordWords[place](id), why, until === null ? end : dateWords(until)];
+    // A hold or an open order may outlast the retention period.
+    const isDated = until !== null && ground !== 'legal_hold' && ground !== 'open';
+    return [recordWords[place](id), why, isDated ? dateWords(until) : end];
   });
   const mentions = activities.map((activity) => {
     const { name, ground, retention } = activityInPortuguese(activity, config);

@@ -2,7 +2,7 @@ import type { Config } from '../../platform/config.ts';
 import { type AreaRetention, deskEvidenceDays } from '../../platform/privacy/retention.ts';
 import { quantity } from '../../shared/wording/formats.ts';
 import type { TableDocument } from '../../signed-pdf/signed-pdf.ts';
-import { activityInPortuguese, dateWords } from '../wording.ts';
+import { activityInPortuguese, dateWords, declaredWords } from '../wording.ts';
 import { type ProcessingRecord, recipientKinds } from './record.ts';
 
 const monthsWords = (months: number): string =>
@@ -19,19 +19,18 @@ const deskWords = (area: AreaRetention): string => {
 
 const readersWords: Readonly<Record<string, string>> = {
   admin: 'Administradores',
+  lake: 'Quem tem acesso à base analítica',
   all: 'Analistas de todas as áreas',
 };
 
 const lakeRow = ({ table, readers, purposes, columns }: ProcessingRecord['lake'][number]): string[] => {
-  const periods = columns.flatMap(({ retain }) =>
-    retain ? [`${quantity(retain.days, 'dia')} após ${retain.from}`] : [],
-  );
+  const { grounds, period } = declaredWords(columns);
   return [
     table,
     columns.map(({ column }) => column).join(', ') || 'Dados brutos da origem',
     readersWords[readers] ?? readers,
-    [...purposes, ...columns.flatMap(({ ground }) => ground ?? [])].join('; ') || 'Não declarada',
-    periods.join('; ') || 'Sem prazo declarado',
+    [...purposes, ...grounds].join('; ') || 'Não declarada',
+    period,
   ];
 };
 
@@ -80,7 +79,10 @@ export const recordDocument = (record: ProcessingRecord, config: Config, at: Dat
         ['Destinatário e dados', 0.6],
         ['Endereço', 0.4],
       ],
-      rows: record.recipients.map(({ kind, hosts }) => [recipientKinds[kind][1], hosts.join(', ')]),
+      rows:
+        record.recipients.length === 0
+          ? [['Nenhum', '']]
+          : record.recipients.map(({ kind, hosts }) => [recipientKinds[kind][1], hosts.join(', ')]),
     },
     {
       title: 'Tabelas da base analítica com dados pessoais',
@@ -88,7 +90,7 @@ export const recordDocument = (record: ProcessingRecord, config: Config, at: Dat
         ['Tabela', 0.21],
         ['Dados', 0.17],
         ['Quem lê', 0.16],
-        ['Finalidades permitidas', 0.33],
+        ['Finalidades e base legal', 0.33],
         ['Prazo', 0.13],
       ],
       rows: record.lake.map(lakeRow),

@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import { recordText } from './lake-record.ts';
+
+const cpf = '52998224725';
+const hidden = { shown: 'hidden' } as const;
+const personal = { cpf: { ...hidden, erase: 'delete' }, nome: hidden, nome2: hidden } as const;
+
+it.each(['nome_avalista', 'NomeCônjuge', 'spouseName', 'fiadora1'])(
+  'omits %s, even without a second CPF',
+  (column) => {
+    expect(recordText({ cpf, nome: 'Ana', pais: 'BR', [column]: 'Rui' }, personal, cpf)).toBe(
+      `cpf: ${cpf}; nome: Ana; pais: BR; ${column}: (omitido: pode ser de outra pessoa)`,
+    );
+  },
+);
+
+it.each(['012.345.678-90', '1234567890'])(
+  'omits the personal columns of a row that also has the CPF %s',
+  (cpf2) => {
+    const text = recordText({ cpf, saldo: '10', cpf2, nome2: 'Rui' }, personal, cpf);
+
+    expect(text).toContain(`cpf: ${cpf}; saldo: 10`);
+    expect(text).not.toMatch(/Rui|345/);
+  },
+);
+
+it("shows the columns that are declared as the person's", () => {
+  const declared = { ...personal, cpf: { ...personal.cpf, with: ['nome', 'nome_mae'] } };
+
+  expect(recordText({ nome: 'Ana', nome_mae: 'Eva', cpf2: '11144477735' }, declared, cpf)).toContain(
+    'nome: Ana; nome_mae: Eva',
+  );
+});
