@@ -33,9 +33,9 @@ export const dayOf = (text: string): string | null => {
 export const dayText = (value: string): string =>
   yearFirst.test(value.trim()) ? value.trim().replace(yearFirst, '$3/$2/$1') : value;
 
-/** Parses a day and a time in São Paulo (`31/12/2026 14:30`) into an ISO instant, or returns null. */
+/** Parses a day and a time in São Paulo (`31/12/2026 14:30`) into an ISO instant, or returns null. A day alone is its start. */
 export const instantOf = (text: string): string | null => {
-  const [, typed = '', hour = '', minute, second = '00', fraction = '000'] =
+  const [, typed = text, hour = '', minute = '00', second = '00', fraction = '000'] =
     dayAndTime.exec(text.trim()) ?? [];
   const day = dayOf(typed);
   if (day === null) return null;

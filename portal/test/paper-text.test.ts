@@ -4,10 +4,11 @@ import PDFDocument from 'pdfkit';
 import { describe, expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
 import { document, wholeDocument } from '../src/format.ts';
+import { copiedValuesOf } from '../src/pages/companies/editor/in-paper.ts';
 import { datesIn } from '../src/parts/paper/dates.ts';
 import { maxPages, readPages } from '../src/parts/paper/pages.ts';
 import { sentencesOf, unquoted } from '../src/parts/paper/sentences.ts';
-import { suggestionsOf } from '../src/parts/paper/suggestions.ts';
+import { isOfAnotherCompany, suggestionsOf } from '../src/parts/paper/suggestions.ts';
 import { findAll, findWhole, oneLine, paperText } from '../src/parts/paper/text.ts';
 import * as sample from './sample-papers.ts';
 
@@ -55,6 +56,48 @@ describe('what a paper offers', () => {
     expect(found).toMatchObject({ company: 'LOJA NOVA LTDA', cnpj: undefined });
   });
 
+  it("reads the company and the term under a notary's heading", () => {
+    const { name, cnpj } = sample.bakery;
+    expect(
+      offered(
+        `PROCURAÇÃO BASTANTE QUE FAZ ${name.toUpperCase()}`,
+        `Outorgante: ${name}, CNPJ`,
+        `${document(cnpj)}. Válida até 31 de janeiro de 2027.`,
+      ),
+    ).toMatchObject({ company: name, cnpj, until: '2027-01-31' });
+  });
+
+  it('offers no term if the paper states two', () => {
+    expect(
+      offered('ATA DE ELEIÇÃO', 'Ana tem mandato até 01/02/2027; Rui, mandato até 01/02/2028.'),
+    ).toMatchObject({ until: undefined });
+  });
+
+  it.each([
+    ['Certifico o registro sob o nº 7654321 em 09/12/2026.', 'registro sob o nº 7654321'],
+    ['Registro na JUCEMG sob o nº 7654321', 'JUCEMG sob o nº 7654321'],
+    ['', undefined],
+  ])('an amendment stamped "%s" does not get the registration that it cites', (stamp, registry) => {
+    expect(
+      offered(
+        'ALTERAÇÃO CONTRATUAL',
+        'Contrato registrado na JUCEMG sob o nº 1234567, NIRE 31200000001.',
+        stamp,
+      ),
+    ).toMatchObject({ registry });
+  });
+
+  it.each([
+    'Diretora Financeira ANA LIMA',
+    'DIRETORA ADMINISTRATIVO-FINANCEIRA ANA LIMA',
+    'Diretora-Presidente Ana Lima',
+    'Diretora de Novos Negócios ANA LIMA',
+    'Diretora Ana LIMA',
+  ])('keeps the office out of the name in "%s"', (words) => {
+    const { people } = offered(`(ii) ${words}, brasileira, CPF ${cpfNumber(9)}`);
+    expect(people[0]?.name?.toLowerCase()).toBe('ana lima');
+  });
+
   it('skips a mistyped CPF, and does not give its name to the next one', () => {
     const { people } = offered(
       `ANA LIMA, brasileira, CPF 111.222.333-00, e seu filho, CPF ${wholeDocument(cpfNumber(9))}.`,
@@ -78,6 +121,30 @@ describe('what a paper offers', () => {
     ['31/02/2026, 12.345.678/0001-95 e 07.09.2020', ['2020-09-07']],
   ])('reads the dates in "%s"', (text, days) => {
     expect(datesIn(textOf(text)).map(({ value }) => value)).toEqual(days);
+  });
+});
+
+describe('checking a record against a paper', () => {
+  it.each([
+    [`Loja Nova Ltda, CNPJ ${document(cnpjNumber(5))}`, true],
+    ['Outorgante: Loja Nova Ltda', true],
+    [`Nome Antigo Ltda, CNPJ ${document(sample.bakery.cnpj)}`, false],
+    [`Contrato social de ${sample.bakery.name}`, false],
+    ['Ficam revogados os poderes.', false],
+  ])('"%s" is of another company: %s', (line, expected) => {
+    const text = textOf(line);
+    expect(isOfAnotherCompany({ text, suggestions: suggestionsOf(text) }, sample.bakery)).toBe(expected);
+  });
+
+  it.each([
+    [{ upTo: '200000.00', clause: '5.10' }, 'até R$ 200.000,00', true],
+    [{ upTo: '20000000.00' }, 'até R$ 200.000,00', false],
+    [{ limits: [{ upTo: '2000000.00' }] }, 'até R$ 200.000,00', false],
+    [{ with: { valor: '2.000.000,00' } }, 'até R$ 200.000,00', false],
+    [{ until: '2026-01-31' }, 'válida até 31/01/2027', false],
+    [{ until: '2026-01-31' }, 'válida por 12 meses', true],
+  ])('%j agrees with "%s": %s', (entry, line, expected) => {
+    expect(copiedValuesOf(entry).map(({ isIn }) => isIn(textOf(line)))).toEqual([expected]);
   });
 });
 

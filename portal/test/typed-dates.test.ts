@@ -39,8 +39,12 @@ describe('dates typed day first', () => {
     expect(instantText(iso)).toBe(text);
   });
 
-  it.each(['31/12/2026', '31/12/2026 24:00', '2026-02-30T10:00:00Z'])(
-    'rejects a typed date and time that has no time, an invalid hour or a nonexistent day: %s',
+  it('takes a day without a time as its start', () => {
+    expect(instantOf('28/12/2026')).toBe('2026-12-28T03:00:00.000Z');
+  });
+
+  it.each(['31/12/2026 14', '31/12/2026 24:00', '2026-02-30T10:00:00Z'])(
+    'rejects a typed date and time that has no minutes, an invalid hour or a nonexistent day: %s',
     (text) => expect(instantOf(instantText(text))).toBeNull(),
   );
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { cnpjNumber } from '../../../test/services/document-numbers.ts';
-import { articles, helena, lucia, otavio, paperFile } from '../sample-papers.ts';
+import { articles, helena, lucia, otavio, paperFile, paulo, powerOfAttorney } from '../sample-papers.ts';
 import { box } from './companies.ts';
-import { as, button, inaccessible, link, page, verdict } from './fixture.ts';
+import { as, button, inaccessible, link, newPaper, page, verdict } from './fixture.ts';
 
 export const section = (title: string | RegExp) =>
   page
@@ -52,8 +52,9 @@ const tinted = (name: string): Promise<string> =>
   page.evaluate((highlight) => [...(CSS.highlights.get(highlight) ?? [])].map(String).join(' '), name);
 
 export const paperTests = (): void => {
+  const company = { name: 'Confeitaria Três Irmãos Ltda', cnpj: cnpjNumber(82) };
+
   it('takes a three-partner Ltda from its PDF to approval without a typed field', async () => {
-    const company = { name: 'Confeitaria Três Irmãos Ltda', cnpj: cnpjNumber(82) };
     await as('Ana Moreira', '/empresas/nova');
     const typed = await page.evaluateHandle(() => {
       const fields = new Set<EventTarget | null>();
@@ -90,6 +91,41 @@ export const paperTests = (): void => {
     await page
       .getByRole('row', { name: /^Demais atos.*Helena.*isoladamente.*Otávio.*isoladamente/ })
       .waitFor();
+  });
+
+  it("shows the approver another company's paper and a ceiling that it lacks, which stays marked after a rejection", async () => {
+    const ofAnother = () => page.getByText('O CNPJ desta empresa não consta do documento').waitFor();
+    await as('Ana Moreira', `/empresas/${company.cnpj}`);
+    await newPaper('Procuração');
+    await fillFrom('outra.pdf', [...powerOfAttorney('2026-01-15'), 'Válida até 15/01/2099.']);
+    await ofAnother();
+    expect(await page.getByLabel('Vale até').inputValue()).toBe('15/01/2099');
+    await button(`Recebe os poderes: ${paulo.name}`).click();
+    await page.getByLabel('Valor máximo').fill('5.000.000');
+    await page.getByLabel('Poderes outorgados').selectOption('Contratar empréstimos, inclusive por CCB');
+    await page.getByLabel('Como assinam').selectOption('withOfficer');
+    await page.getByLabel('Junto com').selectOption('sócio-administrador');
+    const change = await send();
+
+    await as('Bruno Tavares', change);
+    await ofAnother();
+    await page.getByText(/^Não consta do texto do documento\s*R\$\s5\.000\.000,00$/).waitFor();
+    await button('Recusar').click();
+    await page.getByRole('dialog').getByRole('button', { name: 'Recusar' }).click();
+    await page.getByText('Recusada por Bruno Tavares').waitFor();
+
+    await as('Ana Moreira', change);
+    await link('Corrigir e reenviar').click();
+    await page.getByText('Não consta do documento', { exact: true }).scrollIntoViewIfNeeded();
+    await page.getByLabel('Valor máximo').fill('500.000');
+    await page.getByText('Não consta do documento', { exact: true }).waitFor({ state: 'detached' });
+  });
+
+  it('dates a revocation from its paper', async () => {
+    await as('Ana Moreira', `/empresas/${company.cnpj}`);
+    await link(`Revogar ${otavio.name}`).click();
+    await fillFrom('revogação.pdf', ['REVOGAÇÃO DE PODERES', 'Curitiba, 10 de março de 2025.']);
+    expect(await page.getByLabel('Revogada em').inputValue()).toBe('10/03/2025 00:00');
   });
 
   it('searches a long paper, marks a typed name that it lacks, and says that a scan has no text', async () => {

@@ -138,6 +138,7 @@ const companyTasks = (): void => {
     await approve(await send());
 
     await go(correction);
+    await page.getByRole('img', { name: 'contrato social.pdf, página 1' }).waitFor();
     await page.getByText(`Nome: Helena D'Ávila Sousa → ${helena.name}`).waitFor();
     expect(await page.locator('.difference').count()).toBe(1);
     expect.soft(await inaccessible()).toEqual([]);
@@ -159,7 +160,6 @@ const companyTasks = (): void => {
   it('registers an S.A. from its estatuto and its ata, offering the name of a known CPF', async () => {
     await as('Ana Moreira', '/empresas/nova');
     await fillFrom('estatuto.pdf', sample.byLaws);
-    await button('Retirar Representante 1').click();
     await button('Citar na regra').click();
     await fillFrom('ata.pdf', sample.minutes(inDays(-700), [caio, marta, helena]));
     for (const number of [1, 2, 3]) {

@@ -1,42 +1,33 @@
 import { useState } from 'react';
 import type { MandateChange, MandateRepresentative, MandateRule } from '../../../../src/client/openapi.ts';
-import { wholeDocument } from '../../format.ts';
+import { useApiQuery } from '../../parts/api-query.ts';
 import { SelectField } from '../../parts/field.tsx';
 import { Notice } from '../../parts/notice.tsx';
 import { PaperView } from '../../parts/paper/paper-view.tsx';
 import { MarkedSentences, Passage } from '../../parts/paper/passages.tsx';
 import { unquoted } from '../../parts/paper/sentences.ts';
-import { findAll, findWhole } from '../../parts/paper/text.ts';
+import { findAll } from '../../parts/paper/text.ts';
 import { type Paper, usePaper } from '../../parts/paper/use-paper.ts';
 import { Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
+import { absentValues, citedBy, entriesFor } from './change-papers.ts';
 import { useClauseNames } from './clause-names.ts';
 import { documentAddress } from './links.tsx';
+import { AnotherCompany } from './proposal/offers.tsx';
 import { ruleWords } from './words/rules.ts';
-
-type Cited = { cnpj: string; reference: string; name: string };
-
-/** Returns the document that supports a change, then those that its new and edited entries cite. */
-const citedBy = ({ document, records }: MandateChange): Cited[] => {
-  const supporting = document ? [{ ...document, reference: `sha256:${document.sha256}` }] : [];
-  const ofEntries = records
-    .filter(({ kind }) => kind === 'companies')
-    .flatMap(({ key: cnpj, differences, names }) =>
-      differences
-        .flatMap(({ after }) => [after?.document, after?.documents].flat())
-        .filter((reference) => typeof reference === 'string')
-        .map((reference) => ({ cnpj, reference, name: names[reference] ?? 'Arquivo anexado' })),
-    );
-
-  return [...supporting, ...ofEntries].filter(
-    ({ reference }, index, all) => all.findIndex((one) => one.reference === reference) === index,
-  );
-};
 
 /** The papers that the approver compares a change with, one of which is open. */
 export const useChangePapers = (change: MandateChange) => {
   const [chosen, choose] = useState('');
-  const documents = citedBy(change);
+  const corrected = change.records.find(
+    ({ kind, basedOn }) => change.isCorrection && kind === 'companies' && basedOn > 0,
+  );
+  const { data: stored, isLoading } = useApiQuery('GET /v1/mandates/companies/{cnpj}', {
+    path: { cnpj: corrected?.key ?? '' },
+    when: corrected !== undefined,
+  });
+
+  const documents = citedBy(change, stored);
   const shown = documents.find(({ reference }) => reference === chosen) ?? documents[0];
   const paper = usePaper(
     shown && {
@@ -45,10 +36,13 @@ export const useChangePapers = (change: MandateChange) => {
       address: documentAddress(shown.cnpj, shown.reference.replace('sha256:', '')),
     },
   );
-  return { documents, choose, paper };
+  const company = change.records.find(({ key }) => key === shown?.cnpj);
+  return { documents, choose, paper, company, stored, isLoading };
 };
 
-export const ChangeDocuments = ({ documents, choose, paper }: ReturnType<typeof useChangePapers>) =>
+type Papers = ReturnType<typeof useChangePapers>;
+
+export const ChangeDocuments = ({ documents, choose, paper, isLoading }: Papers) =>
   paper.source ? (
     <>
       {documents.length > 1 && (
@@ -63,16 +57,12 @@ export const ChangeDocuments = ({ documents, choose, paper }: ReturnType<typeof 
       <PaperView paper={paper} />
     </>
   ) : (
-    <p className="soft">Nenhum documento foi anexado.</p>
+    !isLoading && <p className="soft">Nenhum documento foi anexado.</p>
   );
 
-/** Returns the new and edited entries of a change, without those whose new instrument cites another file. */
-const entriesFor = ({ records }: MandateChange, reference: string) => {
-  const differences = records.flatMap((record) => (record.kind === 'companies' ? record.differences : []));
-  const ofOtherFiles = differences.flatMap(({ section, after }) =>
-    section === 'instruments' && after?.document && after.document !== reference ? [after.id] : [],
-  );
-  const own = differences.filter(({ after }) => after && !ofOtherFiles.includes(after.instrument));
+/** Returns the entries of a change that may quote this file. */
+const quotingEntries = (change: MandateChange, reference: string, stored: Papers['stored']) => {
+  const own = entriesFor(change, reference, stored);
 
   return {
     // A rule that only ends, and a person who keeps their name, come from an earlier paper.
@@ -102,16 +92,14 @@ const Quotation = ({ paper, text }: { paper: Paper; text: string | undefined }) 
 };
 
 /** Sets a change against its paper: each rule beside its sentence, and what the paper says that no rule quotes. */
-export const PaperComparison = ({ change, paper }: { change: MandateChange; paper: Paper }) => {
+export const PaperComparison = ({ change, paper, company, stored }: Papers & { change: MandateChange }) => {
   const clauses = useClauseNames();
   const { source, reading } = paper;
   if (!source || !reading) return null;
 
   const names = Object.assign({}, clauses, ...change.records.map((record) => record.names), change.names);
-  const { rules, people } = entriesFor(change, source.key);
-  const absent = people
-    .flatMap(({ name, cpf, cnpj = '' }) => [name, wholeDocument(cpf ?? cnpj)])
-    .filter((value) => !findWhole(reading.text, value));
+  const { rules, people } = quotingEntries(change, source.key, stored);
+  const absent = absentValues(change, paper, stored);
   const left = unquoted(
     reading.sentences,
     [...rules, ...people].flatMap(({ text }) => text ?? []),
@@ -119,9 +107,10 @@ export const PaperComparison = ({ change, paper }: { change: MandateChange; pape
 
   return (
     <>
+      {company && <AnotherCompany paper={paper} company={{ cnpj: company.key, name: company.name }} />}
       {absent.length > 0 && (
         <Notice tone="warn" title="Não consta do texto do documento">
-          <p>{[...new Set(absent)].join('; ')}</p>
+          <p>{absent.join('; ')}</p>
         </Notice>
       )}
       {rules.length > 0 && (

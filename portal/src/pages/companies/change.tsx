@@ -85,7 +85,7 @@ const Change = ({ change, reload }: Props) => {
       <CorrectedOrders change={change} />
       {records.map((preview, index) => (
         <RecordPreview key={`${preview.kind} ${preview.key}`} preview={preview} names={names}>
-          {index === 0 && <PaperComparison change={change} paper={papers.paper} />}
+          {index === 0 && <PaperComparison change={change} {...papers} />}
         </RecordPreview>
       ))}
       <OpenOrders openOrders={openOrders} names={names} />

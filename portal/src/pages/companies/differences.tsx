@@ -1,6 +1,7 @@
 import type { MandatePreview } from '../../../../src/client/openapi.ts';
 import { instrumentName, type Names } from '../../../../src/shared/wording/mandates.ts';
 import { StateWord } from '../../parts/state.tsx';
+import { unbroken } from '../../parts/unbroken.tsx';
 import { fieldChanges } from './words/changes.ts';
 import { itemWords } from './words/entries.ts';
 import { instrumentOf } from './words/phrases.ts';
@@ -25,7 +26,8 @@ const Lines = ({ section, before, after, names }: Difference & { names: Names })
           <p>{subjectOf(section, after, names)}</p>
           {changes.map((change) => (
             <p key={change.label}>
-              {change.label}: <span className="soft">{change.before}</span> → <strong>{change.after}</strong>
+              {change.label}: <span className="soft">{unbroken(change.before)}</span> →{' '}
+              <strong>{unbroken(change.after)}</strong>
             </p>
           ))}
         </div>
@@ -36,9 +38,9 @@ const Lines = ({ section, before, after, names }: Difference & { names: Names })
   return (
     <>
       {before && <StateWord tone="bad">{after ? 'Antes' : 'Sai'}</StateWord>}
-      {before && <span>{itemWords(section, before, names) || '–'}</span>}
+      {before && <span>{unbroken(itemWords(section, before, names) || '–')}</span>}
       {after && <StateWord tone="good">{before ? 'Depois' : 'Entra'}</StateWord>}
-      {after && <span>{itemWords(section, after, names) || '–'}</span>}
+      {after && <span>{unbroken(itemWords(section, after, names) || '–')}</span>}
     </>
   );
 };

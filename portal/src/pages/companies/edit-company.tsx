@@ -6,6 +6,7 @@ import { Page } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
 import { type Saved, WithSavedDraft } from '../../session/saved-drafts.tsx';
+import { absentValues } from './change-papers.ts';
 import {
   choicesOf,
   formOf,
@@ -76,10 +77,11 @@ type Props = {
 
 const initialDraft = ({ view, rejected }: Props, tables: Tables, cnpj: string | undefined) => {
   const opened = (rejected?.correction.content as MandateCompany | undefined) ?? view?.record;
-  const names = Object.entries(rejected?.records[0]?.names ?? {}).filter(([key]) =>
-    key.startsWith('sha256:'),
-  );
   const proof = rejected?.document ? `sha256:${rejected.document.sha256}` : '';
+  // The supporting document goes last, because the form opens its last file.
+  const names = Object.entries(rejected?.records[0]?.names ?? {}).filter(
+    ([key]) => key.startsWith('sha256:') && key !== proof,
+  );
   const earlierKind = rejected?.isCorrection ? 'correction' : 'fact';
 
   return {
@@ -131,6 +133,7 @@ const Editor = (props: Props) => {
       version={version}
       choices={choices}
       isCorrection={kind === 'correction'}
+      doubted={rejected && absentValues(rejected, proposal.paper, view)}
       resubmits={rejected?.id}
       unanswered={[...unclassified, ...openQuestions(record, company, offered)]}
       takers={takersOf(tables, company, proposal.paper.source?.key, { isNewCompany: !view, onChange })}

@@ -48,6 +48,14 @@ export const datesIn = ({ folded }: PaperText): FoundDate[] =>
     ];
   });
 
+/** Returns the dates on which, as the paper says, a term of office or a power of attorney ends. */
+export const termEndsIn = (paper: PaperText): FoundDate[] =>
+  datesIn(paper).filter(({ start }) =>
+    /\b(mandatos?|valid[oa]s?|validade|vigencia|vigor\w*)\b[^.;]*\bate\s+(o\s+dia\s+)?$/.test(
+      paper.folded.slice(Math.max(0, start - 100), start),
+    ),
+  );
+
 /**
  * Returns the date of the paper itself. Minutes open with it; other papers close with a place and a date. The dates
  * of laws, births and terms are passed over.

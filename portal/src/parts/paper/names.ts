@@ -12,7 +12,7 @@ const connectors = /^(d[aeo]s?|e|&|di|du|del|van|von)$/;
 
 /** Words that precede a name, often in capitals too, and are no part of it. */
 const leadIns =
-  /^(contrato|social|estatuto|alteracao|contratual|consolidacao|consolidad[oa]|constituicao|instrumento|particular|ata|assembleia|geral|(extra)?ordinaria|reuniao|procuracao|outorgantes?|outorgad[oa]s?|sociedade|empresaria|limitada|unipessoal|denominacao|soci[oa]s?|sra?s?|dra?s?|senhora?|diretora?|presidente|secretari[oa]|tesoureir[oa]|procurador(a|es)?|administradora?|testemunhas?|nome|clausula|ltda|eireli|me|epp|cep|cpf|cnpj|nire|rg|eu|a|o)$/;
+  /^(contrato|social|estatuto|alteracao|contratual|consolidacao|consolidad[oa]|constituicao|instrumento|particular|ata|assembleia|geral|(extra)?ordinaria|reuniao|procuracao|bastante|faz(em)?|outorgantes?|outorgad[oa]s?|sociedade|empresaria|limitada|unipessoal|denominacao|soci[oa]s?|sra?s?|dra?s?|senhora?|diretora?|presidente|secretari[oa]|tesoureir[oa]|procurador(a|es)?|administradora?|testemunhas?|nome|clausula|ltda|eireli|me|epp|cep|cpf|cnpj|nire|rg|eu|a|o)$/;
 
 /** A line in capitals above a name that is not, or the reverse, is a heading. */
 const isHeadingBefore = (word: string, rest: string): boolean =>
@@ -95,11 +95,28 @@ const qualifications = [
 
 const address = /\b(rua|avenida|av\.|bairro|cidade|estado|municipio|cep|ssp|identidade)\b[^,;\n]*$/;
 
+/** The words of an office. A company's name may start with one of them, so they are not among `leadIns`. */
+const officeWords =
+  /^(?:(?:vice|diretora?|presidente|soci[oa]|administradora?|gerente|superintendente|(?:conselheir|financeir|administrativ|executiv|tecnic|juridic|adjunt)[oa]|comercial|industrial|operacional|geral|fiscal|operacoes|financas|tecnologia|investidores)[\s/-]+(?:(?:de|e)\s+)?)+/;
+
+/** Removes the office from "Diretora Financeira ANA LIMA". After "Diretor", a change to capitals also ends it. */
+const withoutOffice = ({ text, folded }: PaperText, { start, end }: Span): Found => {
+  const followsOffice = /\bdiretora?\s+(de\s+)?$/.test(folded.slice(Math.max(0, start - 20), start));
+  const beforeCapitals =
+    followsOffice && /^.*\p{Ll}\s+(?=\p{Lu}{2,}\s+\p{Lu})/su.exec(text.slice(start, end));
+  const isOffice = beforeCapitals && !/\p{Lu}{3}/u.test(beforeCapitals[0]);
+  const office = isOffice ? beforeCapitals : officeWords.exec(folded.slice(start, end));
+
+  const from = start + (office?.[0].length ?? 0);
+  return { start: from, end, value: oneLine(text.slice(from, end)) };
+};
+
 const personBefore = (paper: PaperText, from: number, to: number): Found | undefined => {
   const passage = paper.folded.slice(from, to);
   const [sure = [], likely = []] = qualifications.map((pattern) =>
     [...passage.matchAll(pattern)]
       .flatMap(({ index }) => nameBefore(paper, from + index) ?? [])
+      .map((name) => withoutOffice(paper, name))
       .filter(({ start, value }) => start >= from && value.includes(' ') && !/\d| - /.test(value))
       .filter(({ end }) => !address.test(paper.folded.slice(Math.max(from, end - 50), end))),
   );

@@ -1,5 +1,5 @@
 import { withCnpjDigits } from '../../../../src/shared/wording/check-digits.ts';
-import { issueDateOf } from './dates.ts';
+import { issueDateOf, termEndsIn } from './dates.ts';
 import { companyNameOf, type Found, type FoundPerson, peopleOf } from './names.ts';
 import { findAll, oneLine, type PaperText, type Span } from './text.ts';
 
@@ -22,6 +22,8 @@ export type Suggestions = {
   readonly company: Found | undefined;
   readonly cnpj: Found | undefined;
   readonly issued: Found | undefined;
+  /** The end of the term, if an ata or a procuração states only one. */
+  readonly until: Found | undefined;
   readonly registry: Found | undefined;
   readonly people: readonly FoundPerson[];
 };
@@ -54,17 +56,17 @@ export const isCnpj = (text: string): boolean =>
 /** How far after the company's name its CNPJ may stand. */
 const maxDistance = 400;
 
-/** Returns the CNPJ that follows the company's name. One that follows another company's is a partner's, and is not offered. */
-const cnpjOf = (paper: PaperText, company: Found | undefined): Found | undefined => {
-  const numbers = [
-    ...paper.text.matchAll(/\b[\dA-Z]{2}\.?[\dA-Z]{3}\.?[\dA-Z]{3}\s?\/?\s?[\dA-Z]{4}\s?[-–]?\s?\d\d\b/g),
-  ]
+const cnpjsIn = (paper: PaperText): Found[] =>
+  [...paper.text.matchAll(/\b[\dA-Z]{2}\.?[\dA-Z]{3}\.?[\dA-Z]{3}\s?\/?\s?[\dA-Z]{4}\s?[-–]?\s?\d\d\b/g)]
     .map(({ index, 0: written }) => ({
       value: written.replace(/\W/g, ''),
       start: index,
       end: index + written.length,
     }))
     .filter(({ value }) => isCnpj(value));
+
+/** Returns the CNPJ that follows the company's name. One that follows another company's is a partner's, and is not offered. */
+const cnpjOf = (paper: PaperText, company: Found | undefined): Found | undefined => {
   const mentions = company ? findAll(paper, company.value) : [];
 
   const isOwn = ({ start }: Span): boolean => {
@@ -72,20 +74,46 @@ const cnpjOf = (paper: PaperText, company: Found | undefined): Found | undefined
     const between = paper.folded.slice(mention?.end ?? Math.max(0, start - maxDistance), start);
     return !/\b(ltda|eireli|s\.a|s\/a)\b/.test(between) && (mention !== undefined || start < 2_500);
   };
-  return numbers.find(isOwn);
+  return cnpjsIn(paper).find(isOwn);
 };
 
-const registrations = [
-  /\bJUCE[A-Z]{1,3}\b[^\d.;]{0,30}\d[\d./-]{4,}\d/,
-  /\bNIRE\b[^\d;]{0,20}\d[\d. -]{9,14}\d/,
-  /\blivro\b[^\d;]{0,8}\d[\w.-]*[\s,;–-]+(folhas?|fls?|p[aá]ginas?)\b[^\d;]{0,8}\d+([/-]\d+)?/i,
-];
+/** Whether a paper names a company, and not this one. A founding paper has no CNPJ yet, so its name is enough. */
+export const isOfAnotherCompany = (
+  { text, suggestions }: { text: PaperText; suggestions: Suggestions },
+  { cnpj, name = '' }: { cnpj: string; name?: string },
+): boolean => {
+  if (cnpj.length !== 14 || findAll(text, cnpj.slice(0, 8)).length > 0) return false;
+  if (suggestions.cnpj) return true;
 
-const registryOf = ({ text }: PaperText): Found | undefined => {
-  const match = registrations.map((pattern) => pattern.exec(text)).find(Boolean);
-  return match
-    ? { value: oneLine(match[0]), start: match.index, end: match.index + match[0].length }
-    : undefined;
+  const isNamed = findAll(text, name.replace(/\s(ltda|limitada|eireli|s[./]?a)\b.*/i, '')).length > 0;
+  return !isNamed && (suggestions.company !== undefined || cnpjsIn(text).length > 0);
+};
+
+const stamp =
+  /(?<=\bcertifico\s+o\s+)(registro|arquivamento)\s+(em\s+[\d/:\s]{10,20})?sob\b[^\d;]{0,15}\d[\d./-]{4,}\d/gi;
+const boardNumber = /\bJUCE[A-Z]{1,3}\b[^\d.;]{0,30}\d[\d./-]{4,}\d/g;
+const nire = /\bNIRE\b[^\d;]{0,20}\d[\d. -]{9,14}\d/g;
+const notaryBook =
+  /\blivro\b[^\d;]{0,8}\d[\w.-]*[\s,;–-]+(folhas?|fls?|p[aá]ginas?)\b[^\d;]{0,8}\d+([/-]\d+)?/gi;
+
+/** Returns the paper's own registration. A later paper also cites the founding one's, which is passed over. */
+const registryOf = ({ text, folded }: PaperText, kind: PaperKind | undefined): Found | undefined => {
+  const matches = (...patterns: RegExp[]) => patterns.flatMap((pattern) => [...text.matchAll(pattern)]);
+  const isCited = ({ index }: RegExpExecArray): boolean =>
+    /\b(registrad|arquivad|inscrit|constitu|contrato|com\s+registro)[^.;]*$/.test(
+      folded.slice(Math.max(0, index - 120), index),
+    );
+
+  const [match] =
+    kind === undefined || kind === 'contrato_social' || kind === 'estatuto'
+      ? matches(stamp, boardNumber, nire, notaryBook)
+      : [...matches(stamp), ...matches(notaryBook, boardNumber).filter((found) => !isCited(found))];
+  return match && { value: oneLine(match[0]), start: match.index, end: match.index + match[0].length };
+};
+
+const termOf = (paper: PaperText, kind: PaperKind | undefined): Found | undefined => {
+  const [first, ...others] = kind === 'ata' || kind === 'procuracao' ? termEndsIn(paper) : [];
+  return others.every(({ value }) => value === first?.value) ? first : undefined;
 };
 
 export const suggestionsOf = (paper: PaperText): Suggestions => {
@@ -96,7 +124,8 @@ export const suggestionsOf = (paper: PaperText): Suggestions => {
     company,
     cnpj: cnpjOf(paper, company),
     issued: issueDateOf(paper, kind?.value === 'ata'),
-    registry: registryOf(paper),
+    until: termOf(paper, kind?.value),
+    registry: registryOf(paper, kind?.value),
     people: peopleOf(paper),
   };
 };

@@ -52,7 +52,7 @@ export const findAll = ({ squeezed, positions }: PaperText, wanted: string): Spa
   return spans;
 };
 
-/** Finds a name or number as a whole, so that "Ana Lima" is not found in "Mariana Lima", nor 50.000 in 150.000. */
+/** Finds a name or number as a whole, so that "Ana Lima" is not found in "Mariana Lima", nor 50.000 in 150.000 or 500,00. */
 export const findWhole = (paper: PaperText, wanted: string): Span | undefined => {
   const needle = squeeze(wanted);
   const before = /^\d/.test(needle) ? /\d\.?$/ : /[a-z]$/;
@@ -60,6 +60,7 @@ export const findWhole = (paper: PaperText, wanted: string): Span | undefined =>
 
   return findAll(paper, wanted).find(
     ({ start, end }) =>
+      !/\d,\d/.test(paper.folded.slice(start, end)) &&
       !before.test(paper.folded.slice(Math.max(0, start - 2), start)) &&
       !after.test(paper.folded.slice(end, end + 2)),
   );

@@ -23,6 +23,8 @@ export type Editing = {
   readonly show: (reference: string) => void;
   /** The texts of the documents that have been shown. */
   readonly texts: readonly PaperText[];
+  /** The values of a rejected proposal that its paper lacks. */
+  readonly doubted?: readonly string[] | undefined;
 };
 
 export const EditingContext = createContext<Editing | null>(null);

@@ -1,27 +1,74 @@
-import { centsOf, count, date } from '../../../format.ts';
-import { datesIn } from '../../../parts/paper/dates.ts';
+import { money } from '../../../../../src/shared/wording/formats.ts';
+import { centsOf, count, date, plainDocument, wholeDocument } from '../../../format.ts';
+import { datesIn, termEndsIn } from '../../../parts/paper/dates.ts';
 import { findWhole, type PaperText } from '../../../parts/paper/text.ts';
-import { type Field, type Row, textIn } from './rows.ts';
+import { type Field, type Item, type Row, textIn } from './rows.ts';
 
-const copiedFields = ['name', 'cpf', 'cnpj'];
+/** Checks the values that are copied from a paper against its text, for the clerk and the approver alike. */
 
-/** Whether the user entered a name, number, amount or date of issue that none of the opened papers contains. */
-export const isMissingFrom = (papers: readonly PaperText[], { name, control }: Field, row: Row): boolean => {
-  const typed = textIn(row.values, name).trim();
-  if (papers.length === 0 || typed === '' || (row.stored && !row.edited.includes(name))) return false;
+type Copied = { readonly label: string; readonly isIn: (paper: PaperText) => boolean };
 
-  if (name === 'issued') return date(typed) !== typed && !papers.some((paper) => datesOf(paper).has(typed));
+type Dates = { readonly days: ReadonlySet<string>; readonly statesTerm: boolean };
 
-  const cents = control === 'money' ? centsOf(typed) : null;
-  if (cents === null && !copiedFields.includes(name)) return false;
-  const wanted = cents === null ? typed : count(Math.floor(cents / 100));
-  return !papers.some((paper) => findWhole(paper, wanted));
-};
+const knownDates = new WeakMap<PaperText, Dates>();
 
-const knownDates = new WeakMap<PaperText, Set<string>>();
-
-const datesOf = (paper: PaperText): Set<string> => {
-  const dates = knownDates.get(paper) ?? new Set(datesIn(paper).map(({ value }) => value));
+const datesOf = (paper: PaperText): Dates => {
+  const dates = knownDates.get(paper) ?? {
+    days: new Set(datesIn(paper).map(({ value }) => value)),
+    statesTerm: termEndsIn(paper).length > 0,
+  };
   knownDates.set(paper, dates);
   return dates;
+};
+
+const written = (label: string, wanted = label): Copied => ({
+  label,
+  isIn: (paper) => findWhole(paper, wanted) !== undefined,
+});
+
+const copiedAmount = (cents: number | null): Copied | undefined =>
+  cents === null ? undefined : written(money(cents), count(Math.floor(cents / 100)));
+
+const copiedText = (field: string, value: string): Copied | undefined => {
+  if (field === 'name') return written(value);
+  if (field === 'cpf' || field === 'cnpj') return written(wholeDocument(plainDocument(value)), value);
+  if (!['issued', 'until'].includes(field) || !/^\d{4}-\d\d-\d\d$/.test(value)) return undefined;
+
+  return {
+    label: date(value),
+    // A term such as "por 12 meses" has no date to compare.
+    isIn: (paper) => datesOf(paper).days.has(value) || (field === 'until' && !datesOf(paper).statesTerm),
+  };
+};
+
+/** Returns the names, numbers, amounts and dates of a stored entry, with its limits and its clause's amounts. */
+export const copiedValuesOf = (entry: Item | null): Copied[] =>
+  Object.entries(entry ?? {}).flatMap(([field, value]) => {
+    if (field === 'limits' || field === 'with') return ([value].flat() as Item[]).flatMap(copiedValuesOf);
+    if (typeof value !== 'string' || ['id', 'instrument', 'clause', 'registry'].includes(field)) return [];
+
+    const isAmount = field === 'upTo' || field === 'above' || /^[\d.]+[.,]\d\d$/.test(value);
+    return (
+      (isAmount ? copiedAmount(centsOf(value.replace(/\.(\d\d?)$/, ',$1'))) : copiedText(field, value)) ?? []
+    );
+  });
+
+/**
+ * Whether the user entered a value that none of the opened papers contains.
+ * @param doubted the labels of a rejected proposal's values that are checked even if they are not edited
+ */
+export const isMissingFrom = (
+  papers: readonly PaperText[],
+  { name, control }: Field,
+  row: Row,
+  doubted: readonly string[] = [],
+): boolean => {
+  const typed = textIn(row.values, name).trim();
+  if (papers.length === 0 || typed === '') return false;
+
+  const copied = control === 'money' ? copiedAmount(centsOf(typed)) : copiedText(name, typed);
+  if (!copied) return false;
+
+  const isEntered = !row.stored || row.edited.includes(name) || doubted.includes(copied.label);
+  return isEntered && !papers.some(copied.isIn);
 };

@@ -21,7 +21,7 @@ const wide: readonly Field['control'][] = ['long', 'flag', 'document', 'list'];
 
 /** Renders the visible fields of a row. */
 export const RowFields = ({ fields, row, place, onChange }: RowProps) => {
-  const { choices, texts } = useEditing();
+  const { choices, texts, doubted } = useEditing();
   return (
     <div className="record-fields">
       {fieldsFor(fields, row).shown.map((field) => {
@@ -37,7 +37,7 @@ export const RowFields = ({ fields, row, place, onChange }: RowProps) => {
                 field={field}
                 values={row.values}
                 pointer={pointer}
-                isMissing={isMissingFrom(texts, field, row)}
+                isMissing={isMissingFrom(texts, field, row, doubted)}
                 onChange={change}
               />
             )}

@@ -201,6 +201,12 @@ export const BoardForm = ({ view, kind, templates, saved }: Props) => {
       unanswered={[...unansweredIn(board, typed), ...openQuestions(record, company, offered)]}
       takers={{
         ...takers,
+        ...(takers.fill && {
+          fill: (found) => {
+            takers.fill?.(found);
+            if (found.until && !board.until) onBoard({ until: found.until.value });
+          },
+        }),
         actionsOf: (person) =>
           isOfficer(person.cpf) ? 'Já está no cadastro' : (takers.actionsOf?.(person) ?? {}),
       }}

@@ -5,7 +5,7 @@ import type {
   MandateRepresentative,
 } from '../../../../../src/client/openapi.ts';
 import { instrumentName } from '../../../../../src/shared/wording/mandates.ts';
-import { isoDay } from '../../../format.ts';
+import { isoDay, startOfDay } from '../../../format.ts';
 import { SelectField, SwitchField, TextField } from '../../../parts/field.tsx';
 import { Notice } from '../../../parts/notice.tsx';
 import type { Saved } from '../../../session/saved-drafts.tsx';
@@ -31,6 +31,7 @@ import { namesWith } from '../words/phrases.ts';
 import { ruleWords } from '../words/rules.ts';
 import { withBlanksFilled } from './from-paper.ts';
 import { AddedRules } from './grant-page.tsx';
+import type { Takers } from './offers.tsx';
 import { ProposalPage } from './proposal-page.tsx';
 import { useProposal } from './use-proposal.ts';
 
@@ -94,12 +95,21 @@ export const RevocationPage = ({ view, list, index, saved }: Props) => {
   const target = { list, indexes: isPerson ? indexes : [index] };
   const record = isPerson ? personRevoked(view, indexes, at) : revoked(view.record, target, at);
 
+  // The date of any other paper, such as the procuração itself, is not the day on which the powers end.
+  const { kind, issued } = proposal.paper.reading?.suggestions ?? {};
+  const day =
+    kind && ['revogacao', 'ata', 'alteracao'].includes(kind.value) && issued && startOfDay(issued.value);
+  const takers: Takers = day
+    ? { fill: () => proposal.change((form) => ({ ...form, at: new Date(day).toISOString() })) }
+    : {};
+
   return (
     <ProposalPage
       proposal={proposal}
       record={record}
       choices={choicesOf(view.record, useOffered(proposal.documents))}
       labels={{}}
+      takers={takers}
       effects={<Ended view={view} target={target} record={record} />}
     >
       <div className="stack entry-form">
@@ -120,7 +130,7 @@ export const RevocationPage = ({ view, list, index, saved }: Props) => {
           label="Revogada em"
           type="instant"
           required
-          hint="Horário de Brasília. Pode ser no passado ou no futuro."
+          hint="Horário de Brasília; sem a hora, vale desde o início do dia. Pode ser no passado ou no futuro."
           pointer={`${recordPointer}/${list}/${target.indexes[0]}/revokedAt`}
           value={at}
           onChange={(value) => proposal.change((form) => ({ ...form, at: value }))}
@@ -182,8 +192,11 @@ export const ReplacementPage = ({ view, index, saved }: Omit<Props, 'list'>) => 
       choices={choicesOf(view.record, useOffered(proposal.documents))}
       labels={labels}
       takers={{
-        fill: ({ issued, registry }) =>
-          set({ source: withBlanksFilled(source, { issued: issued?.value, registry: registry?.value }) }),
+        fill: ({ issued, until, registry }) =>
+          set({
+            person: withBlanksFilled(person, { until: until?.value }),
+            source: withBlanksFilled(source, { issued: issued?.value, registry: registry?.value }),
+          }),
         actionsOf: ({ name, cpf }) => ({
           'Assume o cargo': () => set({ person: withValue(withValue(person, 'cpf', cpf), 'name', name) }),
         }),

@@ -70,6 +70,7 @@ const filled = (
   const dated = withBlanksFilled(instrument, {
     kind,
     issued: found.issued?.value,
+    until: kind === 'procuracao' ? found.until?.value : undefined,
     registry: found.registry?.value,
   });
   const keepsKind = !isNewCompany || !kind || instrument.edited.includes('kind');
@@ -79,12 +80,22 @@ const filled = (
   const named = withBlanksFilled(withPaper, { name: found.company?.value, cnpj: found.cnpj?.value });
   // A procuração also names those who grant it, so its people are included one by one.
   const people = kind === 'procuracao' || kind === 'substabelecimento' ? [] : found.people;
+  // An estatuto names nobody, so the row that the form starts with is still empty when its ata comes.
+  const used = rowsIn(named.values, 'people').filter(
+    ({ stored, edited, values }) =>
+      people.length === 0 || stored || edited.length > 0 || values.instrument === instrument.values.id,
+  );
+
   return people
     .filter(({ cpf }) => !hasPerson(form, instrument, cpf.value))
     .reduce(
       (next, { cpf, name }) =>
-        withEntry(tables, next, instrument, 'people', { cpf: cpf.value, name: name?.value }),
-      named,
+        withEntry(tables, next, instrument, 'people', {
+          cpf: cpf.value,
+          name: name?.value,
+          until: found.until?.value,
+        }),
+      withValue(named, 'people', used),
     );
 };
 

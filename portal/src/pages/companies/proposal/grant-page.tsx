@@ -73,8 +73,14 @@ const takersOf = (form: Form, set: (part: Partial<Form>) => void): Takers => {
   const entered = holders.filter(({ values }) => values.cpf || values.name);
 
   return {
-    fill: ({ issued, registry }) =>
-      set({ paper: withBlanksFilled(paper, { issued: issued?.value, registry: registry?.value }) }),
+    fill: ({ issued, until, registry }) =>
+      set({
+        paper: withBlanksFilled(paper, {
+          issued: issued?.value,
+          until: until?.value,
+          registry: registry?.value,
+        }),
+      }),
     actionsOf: (person) => {
       if (holders.some(({ values }) => plainDocument(textIn(values, 'cpf')) === person.cpf))
         return 'Recebe os poderes';

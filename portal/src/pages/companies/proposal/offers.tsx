@@ -6,8 +6,7 @@ import { Notice } from '../../../parts/notice.tsx';
 import type { Found } from '../../../parts/paper/names.ts';
 import { MarkedSentences, Passage } from '../../../parts/paper/passages.tsx';
 import { type Sentence, unquoted } from '../../../parts/paper/sentences.ts';
-import { paperKinds, type Suggestions } from '../../../parts/paper/suggestions.ts';
-import { findAll } from '../../../parts/paper/text.ts';
+import { isOfAnotherCompany, paperKinds, type Suggestions } from '../../../parts/paper/suggestions.ts';
 import type { Paper } from '../../../parts/paper/use-paper.ts';
 import { Facts, Section } from '../../../parts/section.tsx';
 import { StateWord } from '../../../parts/state.tsx';
@@ -42,20 +41,32 @@ const PersonActions = ({ person, takers }: { person: OfferedPerson; takers: Take
   ));
 };
 
+export const AnotherCompany = ({
+  paper: { reading },
+  company,
+}: {
+  paper: Paper;
+  company: Pick<MandateCompany, 'cnpj' | 'name'>;
+}) =>
+  reading &&
+  isOfAnotherCompany(reading, company) && (
+    <Notice tone="bad" title="O CNPJ desta empresa não consta do documento">
+      <p>Confira se o arquivo é o certo: ele cita {reading.suggestions.company?.value ?? 'outra empresa'}</p>
+    </Notice>
+  );
+
 /** The values that the paper's text contains. */
 export const PaperOffers = ({ paper, record, takers }: Props) => {
   if (!paper.reading) return null;
 
-  const { suggestions, text } = paper.reading;
-  const { kind, company, cnpj, issued, registry, people } = suggestions;
+  const { suggestions } = paper.reading;
+  const { kind, company, cnpj, issued, until, registry, people } = suggestions;
   const shown = (found: Found | undefined, format = (value: string): ReactNode => value) =>
     found && (
       <Passage paper={paper} at={found}>
         {format(found.value)}
       </Passage>
     );
-  const isOfAnother =
-    cnpj && record.cnpj.length === 14 && findAll(text, record.cnpj.slice(0, 8)).length === 0;
 
   const fill = takers.fill && (
     <Button variant="default" size="xs" onClick={() => takers.fill?.(suggestions)}>
@@ -64,13 +75,14 @@ export const PaperOffers = ({ paper, record, takers }: Props) => {
   );
   return (
     <Section title="Encontrado no documento" aside={fill}>
-      {isOfAnother && <Notice tone="warn" title="O CNPJ desta empresa não consta do documento" />}
+      <AnotherCompany paper={paper} company={record} />
       <Facts
         rows={[
           ['Tipo', kind && shown({ ...kind, value: paperKinds[kind.value] })],
           ['Empresa', shown(company)],
           ['CNPJ', shown(cnpj, document)],
           ['Data', shown(issued, date)],
+          ['Prazo', shown(until, date)],
           ['Registro', shown(registry)],
         ]}
       />

@@ -30,6 +30,8 @@ type Props<State> = {
   version?: number;
   isCorrection?: boolean;
   resubmits?: string | undefined;
+  /** The values of the rejected proposal that its paper lacks. */
+  doubted?: readonly string[] | undefined;
   /** Names for the entries that have no number on screen, by their path in the record, such as `people/4`. */
   labels?: Readonly<Record<string, string>>;
   /** The fields that must be filled before the record is sent. */
@@ -127,7 +129,7 @@ export const ProposalPage = <State,>(props: Props<State>) => {
   const isPreviewed = !uploads.isBusy && !(labels && props.unanswered?.length);
 
   return (
-    <EditingContext value={{ choices, upload: attach, show, texts }}>
+    <EditingContext value={{ choices, upload: attach, show, texts, doubted: props.doubted }}>
       <Violations value={violations}>
         <Form send={submit} className="panel-form">
           <Page
