@@ -192,10 +192,18 @@ export const markProcessing = batched<Pool, string, void>(async (db, orderKeys) 
   return orderKeys.map(() => undefined);
 });
 
+/** Returns how many attempts to decide an order have stored their outcome. */
+export const countAttempts = async (db: Db, orderKey: string): Promise<number> => {
+  const { rows } = await db.query<{ attempts: number }>(
+    'SELECT tentativas AS attempts FROM envelopes WHERE envelope_id = $1',
+    [orderKey],
+  );
+  return rows[0]?.attempts ?? 0;
+};
+
 /**
- * Stores a review and returns the order's attempt count, for the job that decides it again. Returns null and
- * stores nothing if the order is not waiting, for example because it was decided or cancelled since it was
- * read. An order on hold is marked for a recheck.
+ * Stores a review. Returns false and stores nothing if the order is not waiting, for example because it was
+ * decided or cancelled since it was read. An order on hold is marked for a recheck.
  */
 export const insertReview = async (
   tx: Tx,
@@ -208,12 +216,12 @@ export const insertReview = async (
     at: Date;
     requestId: string;
   },
-): Promise<number | null> => {
-  const { rows } = await tx.query<{ tentativas: number }>(
+): Promise<boolean> => {
+  const { rows } = await tx.query(
     `WITH aberto AS (
        UPDATE envelopes SET conferencias = conferencias + 1, data_atualizacao = $7, atualizado_por = $3
        WHERE envelope_id = $2 AND status_envelope IN ('em_processamento', 'concluido') AND motivo_espera IS NOT NULL
-       RETURNING tentativas, status_envelope
+       RETURNING status_envelope
      ), suspenso AS (
        INSERT INTO reconferencias (envelope_id) SELECT $2 FROM aberto WHERE status_envelope = 'concluido'
        ON CONFLICT (envelope_id) DO UPDATE SET tentar_em = excluded.tentar_em
@@ -227,7 +235,7 @@ export const insertReview = async (
        INSERT INTO eventos_envelope (envelope_id, tipo_evento, data_evento, autor, detalhe)
        SELECT $2, 'reviewed', $7, $3, jsonb_build_object('review', $1::text, 'reason', $4::text) FROM aberto
      )
-     SELECT tentativas FROM aberto`,
+     SELECT FROM aberto`,
     [
       review.id,
       review.orderKey,
@@ -240,7 +248,7 @@ export const insertReview = async (
       review.areaId,
     ],
   );
-  return rows[0]?.tentativas ?? null;
+  return rows.length > 0;
 };
 
 /** The engine's inputs of the last decision, party by party. */

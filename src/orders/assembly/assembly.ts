@@ -15,7 +15,7 @@ import { insertEvidence } from '../evidence.ts';
 import type { OrderMessage } from '../lifecycle/messages.ts';
 import { type OpenOrder, type OrderDecision, secondsToNextAttempt } from '../model.ts';
 import type { DecidedOrder } from '../order-metrics.ts';
-import { type LoadedOrder, loadOrder, markProcessing } from '../store.ts';
+import { countAttempts, type LoadedOrder, loadOrder, markProcessing } from '../store.ts';
 import { certify } from './certify.ts';
 import { decideOrder, UndecidableOrder } from './decision.ts';
 import {
@@ -30,12 +30,12 @@ import { type Ended, notifyLater, notifyNow } from './notification.ts';
 import { deleteParties, effectsOf, type Outcome, writeOutcome, writeOutcomeInBatch } from './outcome.ts';
 import { limitedCompanies, lockLimits, readUses } from './period-limits.ts';
 
-export type AssemblyJob = { orderKey: string; requestId: string; attempt: number };
+export type AssemblyJob = { orderKey: string; requestId: string; attempt?: number };
 
 /**
  * Queue of assembly jobs, one order each. `attempt` is the order's attempt count when the job was created. A
  * job with an outdated count does nothing, so that a flapping partner does not multiply the jobs of waiting
- * orders.
+ * orders. A job without a count always runs.
  */
 export const assemblyQueue: Queue<AssemblyJob> = {
   name: 'assembly',
@@ -127,7 +127,7 @@ export const assemble = async (
   // A job that was interrupted after its commit may still have notifications to send.
   if (order.status === 'completed' || order.status === 'failed')
     return notifyLater(deps, { orderKey, requestId });
-  if (order.attempts > attempt) return;
+  if (attempt !== undefined && order.attempts > attempt) return;
   using _marking = markLater(deps, orderKey);
 
   const facts = await gatherFacts(
@@ -282,7 +282,8 @@ const waitForMore = async (
 
     const untilLimit = Math.max(1, Math.ceil((order.decideBy.getTime() - at.getTime()) / 1_000));
     const afterSeconds = Math.min(secondsToNextAttempt(order.attempts), untilLimit);
-    const next = { orderKey: order.orderKey, requestId, attempt: order.attempts + 1 };
+    // A simultaneous attempt may have raised the count since the order was loaded.
+    const next = { orderKey: order.orderKey, requestId, attempt: await countAttempts(tx, order.orderKey) };
     await deps.jobs.enqueue(tx, assemblyQueue, next, { afterSeconds });
   });
   deps.log.info({ orderKey: order.orderKey, requestId, wait, error }, 'order waiting');

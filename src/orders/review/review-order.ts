@@ -111,7 +111,7 @@ export const reviewOrder = async (
   await transaction(deps.db, async (tx) => {
     const at = deps.clock();
     const id = newId('rev', at);
-    const attempt = await insertReview(tx, {
+    const isStored = await insertReview(tx, {
       ...review,
       settlements,
       id,
@@ -121,7 +121,7 @@ export const reviewOrder = async (
       at,
       requestId: reader.requestId,
     });
-    if (attempt === null) throw new Problem('conflict', 'The order is no longer awaiting review.');
+    if (!isStored) throw new Problem('conflict', 'The order is no longer awaiting review.');
     if (document) await tx.query('UPDATE revisoes SET documento = $2 WHERE revisao_id = $1', [id, document]);
     // Store each answer under its party's own power, because the power that a guarantor needs may differ from
     // the order's.
@@ -156,7 +156,8 @@ export const reviewOrder = async (
       answers,
       terms,
     });
-    await deps.jobs.enqueue(tx, assemblyQueue, { orderKey, requestId: reader.requestId, attempt });
+    // An attempt in progress has not seen this review, so the job has no count that it could outdate.
+    await deps.jobs.enqueue(tx, assemblyQueue, { orderKey, requestId: reader.requestId });
   });
   return getOrder(deps, reader, orderKey);
 };
