@@ -1531,6 +1531,7 @@ export type QuorumDecided = {
       | 'too_complex'
     )[];
     people: Signer[];
+    declined?: string[];
     combinations: string[][];
     combinationsTotal: number;
     certificate?: string | null;
@@ -1684,6 +1685,7 @@ export type OrderRedecided = {
       | 'too_complex'
     )[];
     people: Signer[];
+    declined?: string[];
     combinations: string[][];
     combinationsTotal: number;
     certificate?: string | null;
@@ -2570,6 +2572,7 @@ export type Deliveries = {
     state: 'pending' | 'delivered' | 'dead';
     attempts: number;
     lastError: string | null;
+    nextAttemptAt?: string;
     createdAt: string;
     deliveredAt: string | null;
   }[];

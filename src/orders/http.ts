@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { visibleAreas } from '../platform/http/auth.ts';
 import { bodyCheckedByRoute, checkedByRoute } from '../platform/http/errors.ts';
+import { waitAsAsked } from '../platform/http/hooks/telemetry.ts';
 import { idempotencyHeader } from '../platform/http/idempotency.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { checkedCursor } from '../platform/http/problem.ts';
@@ -119,13 +120,17 @@ export const orderRoutes =
           await readLargeBody(callerOf(request), request.body),
           idempotencyHeader(request.headers),
         );
-        request.orderKey = placed.location.slice('/v1/orders/'.length);
+        const orderKey = placed.location.slice('/v1/orders/'.length);
+        request.orderKey = orderKey;
         void reply.header('location', placed.location);
         if (placed.replayed) void reply.header('idempotent-replayed', 'true');
 
         const { wait } = request.query;
         const decided =
-          wait > 0 && (await waitForDecision(deps, readerOf(deps, request, reply), request.orderKey, wait));
+          wait > 0 &&
+          (await waitAsAsked(request, () =>
+            waitForDecision(deps, readerOf(deps, request, reply), orderKey, wait),
+          ));
         if (decided) return reply.code(201).send(decided);
 
         return reply

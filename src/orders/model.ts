@@ -113,6 +113,8 @@ export type PartyDecision = {
   reasons: VerdictReason[];
   failureReason: FailureReason | null;
   participants: Participant[];
+  /** The ids of the party's people who have declined. Absent if there are none. */
+  declined?: string[];
   /** The combinations that are left, if one of the party's people has declined. */
   remaining?: QuorumOutput['coalitions'];
   /** Canonical JSON of the engine's input and output. */

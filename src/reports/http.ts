@@ -1,6 +1,7 @@
 import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { checkBySchema, checkedByRoute } from '../platform/http/errors.ts';
+import { waitAsAsked } from '../platform/http/hooks/telemetry.ts';
 import { idempotencyHeader } from '../platform/http/idempotency.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { checkedCursor } from '../platform/http/problem.ts';
@@ -130,7 +131,10 @@ export const reportRoutes =
         if (placed.replayed) void reply.header('idempotent-replayed', 'true');
         void reply.header('location', placed.location).type('application/json');
         const id = placed.location.split('/').at(-1) ?? '';
-        const now = wait > 0 && placed.status === 202 ? await waitForReport(deps.db, id, wait) : null;
+        const now =
+          wait > 0 && placed.status === 202
+            ? await waitAsAsked(request, () => waitForReport(deps.db, id, wait))
+            : null;
         if (now && isEnded(now)) return reply.code(200).send(reportView(now, deps.clock()));
         if (placed.status === 202) void reply.header('retry-after', retryAfterSeconds);
         return reply

@@ -11,6 +11,7 @@ import { diagnose } from '../commands/diagnose.ts';
 import { writeUpRecord } from '../home-lock.ts';
 import { register as registerStatus } from '../installation/status-command.ts';
 import { register } from './cli.ts';
+import type { Delivery } from './text.ts';
 
 let desk: Desk;
 beforeAll(async () => {
@@ -112,6 +113,23 @@ it("shows an order's history, and its own undelivered messages if the token may 
 
   const env = { LASTRO_TOKEN: await desk.token('CRD01', 'orders:read') };
   expect(await order('show CCB-4', { env })).toMatch(/History\n.*not shown \(the token needs ops:read\)/s);
+});
+
+it('shows when a postponed delivery is attempted again', async () => {
+  const receiver = createServer((_, response) => response.writeHead(503, { 'retry-after': '900' }).end());
+  onTestFinished(() => receiver.close().closeAllConnections());
+  await once(receiver.listen(0, '127.0.0.1'), 'listening');
+  const callbackUrl = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/orders`;
+  const { orderKey } = await desk.decide(orderOf('alone', { callbackUrl }));
+
+  const as = await desk.token('CRD01', 'ops:read');
+  await eventually('an attempt in over ten minutes', async () => {
+    const { body } = await desk.call<{ items: Delivery[] }>('GET', `/v1/deliveries?orderKey=${orderKey}`, {
+      as,
+    });
+    return body.items.find(({ nextAttemptAt = '' }) => Date.parse(nextAttemptAt) > Date.now() + 600_000);
+  });
+  expect(await order(`show ${orderKey}`)).toMatch(/attempt 1: .*503.*\n {4}next attempt: \d/);
 });
 
 it("shows a partner's last error, also once its circuit breaker is open", async () => {

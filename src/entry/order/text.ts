@@ -100,9 +100,10 @@ export const deliveriesText = (deliveries: readonly Delivery[]): string => {
   const undelivered = deliveries.filter(({ state }) => state !== 'delivered');
   return [
     `Deliveries: ${deliveries.length - undelivered.length} of ${deliveries.length} delivered`,
-    ...undelivered.flatMap(({ state, type, messageId, target, attempts, lastError }) => [
+    ...undelivered.flatMap(({ state, type, messageId, target, attempts, lastError, nextAttemptAt }) => [
       `  ${state}  ${type}  ${messageId}  ${target}`,
       ...(lastError ? [`    attempt ${attempts}: ${lastError}`] : []),
+      ...(nextAttemptAt ? [`    next attempt: ${timeText(nextAttemptAt)}`] : []),
     ]),
   ]
     .map(printable)

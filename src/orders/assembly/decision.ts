@@ -175,8 +175,8 @@ const partyDecision = async (
   const { verdict } = isShort ? await decideAmong(decide, input, chosen) : output;
   const failureReason = isShort ? 'signers_not_enough' : failureReasonOf(input, output);
 
-  const hasDecline = people.some(({ id }) => order.declined?.includes(id));
-  const left = hasDecline && (await decideAmong(decide, input, chosen)).coalitions;
+  const declined = people.map(({ id }) => id).filter((id) => order.declined?.includes(id));
+  const left = declined.length > 0 && (await decideAmong(decide, input, chosen)).coalitions;
 
   const lapsed = withoutUsableGrant(input, output);
   const status = new Map(output.people.map((person) => [person.id, person]));
@@ -195,7 +195,10 @@ const partyDecision = async (
         signer: signers.has(person.id),
       };
     }),
-    ...(left && { remaining: { ...left, minimal: left.minimal.slice(0, output.coalitions.minimal.length) } }),
+    ...(left && {
+      declined,
+      remaining: { ...left, minimal: left.minimal.slice(0, output.coalitions.minimal.length) },
+    }),
     ...decided,
   };
 };

@@ -9,6 +9,7 @@ import { insertEvidence } from '../evidence.ts';
 import { type NotificationJob, notificationQueue, type Reminder } from '../lifecycle/notification-queue.ts';
 import type { FailureReason, OpenOrder, OrderDecision, StoredParty } from '../model.ts';
 import { noticeMessage } from '../presentation/notices.ts';
+import { declinedSql } from '../store.ts';
 import { partiesAsStored, storedPartiesSql, toPresent } from '../view/stored-parties.ts';
 import { digest } from './facts.ts';
 
@@ -151,7 +152,7 @@ const readPendingNotices = async (db: Pool, job: NotificationJob): Promise<Pendi
 };
 
 /** An order as its notifications describe it. */
-type NotifiedOrder = Pick<OpenOrder, 'orderKey' | 'areaId' | 'request' | 'terms'> & {
+type NotifiedOrder = Pick<OpenOrder, 'orderKey' | 'areaId' | 'request' | 'terms' | 'declined'> & {
   parties: StoredParty[];
   deadline: Date | null;
   /** Number of times that the order was re-decided. */
@@ -161,7 +162,7 @@ type NotifiedOrder = Pick<OpenOrder, 'orderKey' | 'areaId' | 'request' | 'terms'
 const readNotifiedOrder = async (db: Pool, orderKey: string): Promise<NotifiedOrder | undefined> => {
   const { rows } = await db.query<NotifiedOrder>(
     `SELECT envelope_id AS "orderKey", area_id AS "areaId", pedido AS request, parametros AS terms,
-       prazo_assinatura AS deadline, ${storedPartiesSql} AS parties,
+       prazo_assinatura AS deadline, ${storedPartiesSql} AS parties, ${declinedSql} AS declined,
        (SELECT coalesce(max(decisao), 0) FROM outras_decisoes d WHERE d.envelope_id = $1) AS redecided
      FROM envelopes e WHERE envelope_id = $1`,
     [orderKey],

@@ -43,7 +43,16 @@ export const decisionFields = (
   reasons: [...new Set(decision.parties.flatMap(({ reasons }) => reasons))],
   parties: decision.parties.map(
     (
-      { party, verdict, reasons, failureReason: why, participants, output, remaining = output.coalitions },
+      {
+        party,
+        verdict,
+        reasons,
+        failureReason: why,
+        participants,
+        output,
+        declined,
+        remaining = output.coalitions,
+      },
       index,
     ) => ({
       role: party.role,
@@ -61,6 +70,7 @@ export const decisionFields = (
         signer,
         reasons: output.people.find(({ id: found }) => found === person)?.reasons ?? [],
       })),
+      ...(declined && { declined }),
       // Valid signer combinations, as person ids. Empty without a quorum, for example if a rule forbids
       // the act.
       combinations: verdict === 'quorum' ? remaining.minimal : [],

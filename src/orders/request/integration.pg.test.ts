@@ -27,6 +27,21 @@ describe('waiting for the decision', () => {
     expect([retry.status, retry.body.orderKey]).toEqual([201, first.body.orderKey]);
   });
 
+  it('does not count the wait as latency', async () => {
+    const recorded = async (): Promise<number> => {
+      const metrics = await (await fetch(`${desk.url}/metrics`)).text();
+      return Number(/duration_seconds_sum\{.*"\/v1\/orders",status="201".*\} (.+)/.exec(metrics)?.[1] ?? 0);
+    };
+    const before = await recorded();
+
+    const start = performance.now();
+    await place('?wait=0.5', orderOf('contradictory_answer'));
+    const added = (await recorded()) - before;
+
+    expect(added).toBeGreaterThan(0);
+    expect(added).toBeLessThan((performance.now() - start) / 1_000 - 0.49);
+  });
+
   it('returns the draft if the time runs out, or if `wait` is no number', async () => {
     const late = await place('?wait=0.1', orderOf('contradictory_answer'));
 
@@ -36,6 +51,13 @@ describe('waiting for the decision', () => {
       body: { status: 'draft' },
     });
   });
+});
+
+it.each([
+  ['2026-12-01', '`to` is before `from`'],
+  ['2026-12-30', 'where the day `to` begins'],
+])('says why a list from 2026-12-30 to %s is empty', async (to, why) => {
+  expect((await desk.call('GET', `/v1/orders?from=2026-12-30&to=${to}`)).text).toContain(why);
 });
 
 it('reads null as an absent field, and an empty JSON body as no body', async () => {

@@ -1,7 +1,13 @@
 // @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, openDesk } from '../../../test/services/desk.ts';
-import { declaredOrder, declaredPeople } from '../../../test/services/signing.ts';
+import { type Desk, eventually, openDesk } from '../../../test/services/desk.ts';
+import {
+  declaredOrder,
+  declaredPeople,
+  notified,
+  received,
+  skipPause,
+} from '../../../test/services/signing.ts';
 
 let desk: Desk;
 beforeAll(async () => {
@@ -47,8 +53,12 @@ describe('a signer who declines', () => {
     expect(body).toMatchObject({ combinations: 1, parties: [left] });
     expect((await messagesOf(orderKey)).at(-1)).toMatchObject({
       type: 'envelope.redecided',
-      parties: [left],
+      parties: [{ ...left, declined: [body.parties[0].people.find(({ signer }) => !signer).id] }],
     });
+    expect(body.parties[0].explanation).toMatch(
+      /que bastam \(1\)\n1\. .*\n(?!Ninguém).*\nAusências .*: nenhuma/,
+    );
+    expect(body.parties[0].decision.coalitions.total).toBe(3);
     expect(body.timeline).toContainEqual(
       expect.objectContaining({ type: 'declined', detail: expect.objectContaining({ reason: 'Viagem' }) }),
     );
@@ -57,6 +67,19 @@ describe('a signer who declines', () => {
     expect((await sign(orderKey, second)).body.signing.missing[0].anyOf).toHaveLength(1);
     expect((await decline(orderKey, second)).body.reason).toBe('already_signed');
     expect((await sign(orderKey, third)).body.state).toBe('signed');
+  });
+
+  it('is not offered as a co-signer in reminders', async () => {
+    const orderKey = await place();
+    const { modelo } = await eventually('a request to sign', async () => received(desk, orderKey)[0]);
+    await notified(desk, orderKey, modelo, 3);
+    await decline(orderKey, first);
+    await skipPause(desk, orderKey);
+
+    expect((await desk.call('POST', `/v1/orders/${orderKey}/remind`)).status).toBe(200);
+    const { mensagem } = await eventually('a reminder', async () => received(desk, orderKey)[3]);
+    expect(mensagem?.texto).toMatch(/bia e caio/i);
+    expect(mensagem?.texto).not.toMatch(/\bana\b/i);
   });
 
   it('ends the order as not signed once no combination is left', async () => {

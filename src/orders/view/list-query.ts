@@ -23,7 +23,9 @@ export const periodOf = (start?: string, end?: string): Record<'from' | 'to', Da
   if (from && to && from >= to && isLocalDate(end ?? ''))
     throw new Problem(
       'validation-failed',
-      'The period is empty, because it ends where the day `to` begins.',
+      from > to && start?.slice(0, 10) !== end
+        ? 'The period is empty, because `to` is before `from`.'
+        : 'The period is empty, because it ends where the day `to` begins.',
       {
         violations: [
           { pointer: '/to', message: 'expected a day after `from`; for one day, give the next day' },

@@ -248,6 +248,10 @@ const decidedMessage = z.object({
           .omit({ email: true, phone: true, status: true, groups: true, impediments: true })
           .meta({ title: 'Signer' }),
       ),
+      declined: z
+        .array(z.string())
+        .optional()
+        .describe('Who has declined to sign, as ids from `people`. Absent if nobody has.'),
       combinations: z
         .array(z.array(z.string()))
         .describe('Combinations that may sign, as ids from `people`.'),

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Db } from '../postgres/pool.ts';
-import { isMessageCursor } from './outbox.ts';
+import { deliveryQueue, isMessageCursor } from './outbox.ts';
 
 const channel = z.enum(['webhook', 'sqs']);
 
@@ -63,6 +63,7 @@ export const deliverySchema = z.object({
   state: deliveryState,
   attempts: z.int(),
   lastError: z.string().nullable(),
+  nextAttemptAt: z.string().optional().describe('Only while a pending delivery waits for a retry.'),
   createdAt: z.string(),
   deliveredAt: z.string().nullable(),
 });
@@ -85,20 +86,34 @@ type DeliveryFilter = {
 export const isDeliveryCursor = (text: string): boolean =>
   isMessageCursor(/^(.+)-(?:webhook|area|sqs)$/.exec(text)?.[1] ?? '');
 
+/** Returns when the postponed jobs of these messages are due, by `MESSAGE:CHANNEL`. Scans the queue once. */
+const nextAttempts = async (db: Db, messageIds: readonly string[]): Promise<Map<string, string>> => {
+  if (messageIds.length === 0) return new Map();
+
+  const { rows } = await db.query<{ id: string; at: Date }>(
+    `SELECT concat(data ->> 'messageId', ':', data ->> 'channel') AS id, min(start_after) AS at FROM pgboss.job
+     WHERE name = $1 AND state < 'active' AND data ->> 'messageId' = ANY ($2)
+     GROUP BY 1 HAVING min(start_after) > now()`,
+    [deliveryQueue.name, messageIds],
+  );
+  return new Map(rows.map(({ id, at }) => [id, at.toISOString()]));
+};
+
 /** Deliveries, newest first. */
 export const listDeliveries = async (
   db: Db,
   { areas, target, orderKey, state, after, limit }: DeliveryFilter,
 ): Promise<{ items: Delivery[]; next: string | null }> => {
   const [transaction = null, sequence = null, afterChannel = null] = after?.split('-') ?? [];
-  const { rows } = await db.query<Delivery & { place: string }>(
+  const { rows } = await db.query<Delivery & { place: string; id: string }>(
     // The literal `<> 'entregue'` lets PostgreSQL use the partial index of pending and dead deliveries. The
     // cursor is compared twice: once without the channel, which no index includes, so that an index can find
     // the message.
     `SELECT mensagem_id AS "messageId", ${channelSql} AS channel, destino AS target, envelope_id AS "orderKey", area_id AS "areaId",
        tipo AS type, CASE status_entrega WHEN 'pendente' THEN 'pending' WHEN 'morta' THEN 'dead' ELSE 'delivered' END AS state,
        tentativas AS attempts, ultimo_erro AS "lastError", ${utcText('data_criacao')} AS "createdAt",
-       ${utcText('data_entrega')} AS "deliveredAt", m.transacao || '-' || m.sequencia || '-' || canal AS place
+       ${utcText('data_entrega')} AS "deliveredAt", m.transacao || '-' || m.sequencia || '-' || canal AS place,
+       mensagem_id || ':' || canal AS id
      FROM mensagens m JOIN todas_entregas e USING (mensagem_id)
      WHERE ($1::text[] IS NULL OR area_id = ANY ($1)) AND ($2::text IS NULL OR destino = $2)
        AND ($3::text IS NULL OR status_entrega = $3)${state && state !== 'delivered' ? ` AND status_entrega <> 'entregue'` : ''}
@@ -118,8 +133,14 @@ export const listDeliveries = async (
     ],
   );
   const page = rows.slice(0, limit);
+  const pending = page.filter((delivery) => delivery.state === 'pending').map(({ messageId }) => messageId);
+  const due = await nextAttempts(db, pending);
+
   return {
-    items: page.map(({ place: _, ...delivery }) => delivery),
+    items: page.map(({ place: _, id, ...delivery }) => {
+      const nextAttemptAt = delivery.state === 'pending' ? due.get(id) : undefined;
+      return nextAttemptAt ? { ...delivery, nextAttemptAt } : delivery;
+    }),
     next: rows.length > limit ? (page.at(-1)?.place ?? null) : null,
   };
 };

@@ -145,6 +145,8 @@ export const explain = (input: QuorumInput, output: QuorumOutput, options: Expla
 const textOf = (facts: Facts, scene: Scene, presentation: Presentation): string => {
   const { words } = facts;
   const { verdict, headline, rule, validity, people, restrictions = [] } = presentation;
+  const remaining: Facts = { ...facts, output: { ...facts.output, ...scene.remaining } };
+
   const sections: Section[] = [
     { lines: [words.headline[verdict]] },
     { lines: [`${headline}.`, rule, validity].filter((line) => line !== null) },
@@ -154,11 +156,11 @@ const textOf = (facts: Facts, scene: Scene, presentation: Presentation): string 
       lines: [...lapsedLines(facts), ...reasonLines(facts), ...restrictions.map(({ text }) => bullet(text))],
     },
     ...peopleSections(facts, people.length > 0 ? people : presentPeople(scene)),
-    ...coalitionSection(facts),
+    ...coalitionSection(remaining),
     ...signedSection(facts),
     { title: words.rules, lines: ruleLines(facts) },
     ...nearestSection(facts),
-    { lines: closingLines(facts) },
+    { lines: closingLines(remaining) },
   ];
   return `${sections
     .filter((section) => section.lines.length > 0)

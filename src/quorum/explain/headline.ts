@@ -26,11 +26,11 @@ const shortNames = (scene: Scene, ids: readonly string[]): string[] => {
 };
 
 /** People who are in every combination. */
-const indispensable = ({ coalitions, output }: Scene): string[] => {
+const indispensable = ({ coalitions, remaining }: Scene): string[] => {
   const [first = []] = coalitions.minimal;
   return coalitions.totalExact && coalitions.total === coalitions.minimal.length
     ? first.filter((id) => coalitions.minimal.every((set) => set.includes(id)))
-    : output.indispensable;
+    : remaining.indispensable;
 };
 
 const whoSigns = (scene: Scene, { combinations }: Parts): string => {

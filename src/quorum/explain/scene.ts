@@ -21,6 +21,8 @@ export type PartyContext = {
   signers?: readonly string[] | undefined;
 };
 
+type Figures = Pick<QuorumOutput, 'coalitions' | 'indispensable' | 'toleratedAbsences' | 'inexact'>;
+
 /** A decision prepared for presentation. People, groups and facts are labelled by name, never by id. */
 export type Scene = Facts & {
   say: PresentationWording;
@@ -33,6 +35,8 @@ export type Scene = Facts & {
   verdict: QuorumOutput['verdict'];
   /** The combinations that may sign; empty without a quorum. */
   coalitions: QuorumOutput['coalitions'];
+  /** The decision's figures or, once one of its people has declined, those among who is left. */
+  remaining: Figures;
   /** The rules in play that say who signs, including those of representing companies. */
   rules: CountedRule[];
   /** Names of people in alphabetical order. */
@@ -45,10 +49,7 @@ const collators = { 'pt-BR': new Intl.Collator('pt-BR'), en: new Intl.Collator('
 const none = { total: 0, totalExact: true, minimal: [] };
 
 /** The verdict and the combinations that may sign. If the order names its signers, only combinations among them count. */
-const outcomeOf = (
-  { input, output }: Facts,
-  { chosen }: PartyContext,
-): Pick<Scene, 'verdict' | 'coalitions'> => {
+const outcomeOf = ({ input, output }: Facts, { chosen }: PartyContext): Pick<Scene, 'verdict'> & Figures => {
   if (output.verdict !== 'quorum' || !chosen) return output;
   // People whom the order does not name are suspended, not removed, so that a majority is still counted over
   // all members.
@@ -60,16 +61,27 @@ const outcomeOf = (
   return decideUnhashed({ ...input, people });
 };
 
+const figuresOf = ({ coalitions, indispensable, toleratedAbsences, inexact }: Figures): Figures => ({
+  coalitions,
+  indispensable,
+  toleratedAbsences,
+  inexact,
+});
+
 export const sceneOf = (facts: Facts, wording: Pick<Scene, 'say' | 'rows'>, party: PartyContext): Scene => {
   const { input, person } = facts;
   const { compare } = collators[wording.say.locale === 'en' ? 'en' : 'pt-BR'];
-  const { verdict, coalitions } = outcomeOf(facts, party);
+  const outcome = outcomeOf(facts, party);
+  const { verdict, coalitions } = outcome;
+  const hasDecline = input.people.some(({ id }) => party.declined?.includes(id));
+
   return {
     ...facts,
     ...wording,
     party,
     verdict,
     coalitions: verdict === 'quorum' ? coalitions : none,
+    remaining: figuresOf(hasDecline ? outcome : facts.output),
     rules: rulesInPlay(toVersion2(input)).filter(({ effect }) => effect !== 'forbid'),
     names: (ids) => ids.map(person).sort(compare),
     compare,

@@ -34,18 +34,34 @@ export const traceRequests = (app: App): void => {
   });
 };
 
+const waitedMs = new WeakMap<object, number>();
+
+/** Runs a wait that the client asked for, and leaves its time out of the request's latency metric. */
+export const waitAsAsked = async <T>(
+  request: Pick<FastifyRequest, 'id'>,
+  wait: () => Promise<T>,
+): Promise<T> => {
+  const start = performance.now();
+  try {
+    return await wait();
+  } finally {
+    waitedMs.set(request, performance.now() - start);
+  }
+};
+
 /** Records the duration of every request and writes the access log. */
 export const observeRequests = (app: App, { metrics, log }: { metrics: Metrics; log: Log }): void => {
   const duration = new Histogram({
     name: 'lastro_http_request_duration_seconds',
-    help: 'Time from receiving a request to the end of its response.',
+    help: 'Time from receiving a request to the end of its response, less the wait that the client asked for.',
     labelNames: ['method', 'route', 'status'] as const,
     buckets: [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
     registers: [metrics],
   });
   app.addHook('onResponse', async (request, reply) => {
     const route = request.routeOptions.url ?? 'unknown';
-    duration.observe({ method: request.method, route, status: reply.statusCode }, reply.elapsedTime / 1_000);
+    const busyMs = Math.max(0, reply.elapsedTime - (waitedMs.get(request) ?? 0));
+    duration.observe({ method: request.method, route, status: reply.statusCode }, busyMs / 1_000);
     if (request.routeOptions.config.access === 'loopback') return;
     log.info(
       {
