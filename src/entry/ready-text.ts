@@ -2,10 +2,12 @@ import type { Addresses } from './up.ts';
 
 /**
  * Fetches an example order request: that of the first sandbox test case whose expected verdict is `quorum`.
+ * Returns undefined if the sandbox does not answer in time, as on a busy machine: Lastro runs without the example.
  */
 export const sampleRequest = async (sandbox: string): Promise<unknown> => {
-  const answer = await fetch(`${sandbox}/sandbox/cases`, { signal: AbortSignal.timeout(5_000) });
-  const cases = (await answer.json()) as { request: unknown; expect: { verdict?: string } }[];
+  const cases = (await fetch(`${sandbox}/sandbox/cases`, { signal: AbortSignal.timeout(5_000) })
+    .then((answer) => answer.json())
+    .catch(() => [])) as { request: unknown; expect: { verdict?: string } }[];
   return cases.find(({ expect }) => expect.verdict === 'quorum')?.request;
 };
 
