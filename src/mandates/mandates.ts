@@ -7,6 +7,7 @@ export type { CorrectedOrder, OpenOrders } from './changes/schema.ts';
 export { parseOption } from './commands/options.ts';
 export { openSources } from './commands/sources.ts';
 export { eraseFromMandates, type MandateErasure, namesErasedPerson } from './erasure.ts';
+export { approvalOfFact, covers } from './model/approval-terms.ts';
 export { amount as amountSchema, centsOf, cnpj as cnpjSchema, day as daySchema } from './model/fields.ts';
 export { isSameOffice, wholeGroupOf } from './model/groups.ts';
 export { asGuarantor } from './model/reading/implied-acts.ts';

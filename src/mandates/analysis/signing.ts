@@ -1,6 +1,9 @@
+import type { Approval } from '../../partners/contract.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 import { checkSigners, decideUnhashed, factsInPlay } from '../../quorum/quorum.ts';
+import { approvalOfFact } from '../model/approval-terms.ts';
 import { caseFor } from '../model/quorum-case.ts';
+import { contains, spanOf } from '../model/terms.ts';
 import { type ActKind, actsOf, type Budget, mergeAmountRanges, withAllFacts } from './acts.ts';
 import { assuming, type Condition, conditionsOf } from './conditions.ts';
 
@@ -70,7 +73,8 @@ const outcomeOf = (input: QuorumInput): Omit<SigningRow, keyof ActKind> => {
   const isNew = (set: readonly string[]) =>
     !combinations.some((known) => known.every((id) => set.includes(id)));
   const conditional = valid(approved).filter(isNew);
-  const needs = conditional.length > 0 ? (input.facts ?? []).filter(({ id }) => named.includes(id)) : [];
+  const needs =
+    conditional.length > 0 ? (input.facts ?? []).filter(({ id, holds }) => !holds && named.includes(id)) : [];
   const outcome =
     decided.verdict !== 'quorum' && conditional.length > 0 ? 'needs_approval' : verdictOf(decided);
   const total = decided.verdict === 'quorum' ? decided.coalitions.total : 0;
@@ -85,12 +89,47 @@ const outcomeOf = (input: QuorumInput): Omit<SigningRow, keyof ActKind> => {
   };
 };
 
+/** Returns the entries in force for a table, which speaks of every contract: a refusal of one counts, an approval of one does not. */
+const forAnyContract = (approvals: readonly Approval[], at: string): Approval[] =>
+  approvals
+    .filter((one) => 'fact' in one && (one.contractId === null || !one.holds))
+    .filter((one) => contains(spanOf(one), Date.parse(at)))
+    .map((one) => ({ ...one, contractId: null }));
+
+/** Confirms the facts that are approved for the input's act. */
+const withApproved = (input: QuorumInput, approvals: readonly Approval[]): QuorumInput => {
+  const order = { request: input.act, at: new Date(input.at) };
+  const facts = input.facts?.map((fact) =>
+    fact.holds === null && approvalOfFact(approvals, fact.id, order)?.holds ? { ...fact, holds: true } : fact,
+  );
+  return { ...input, facts };
+};
+
 /** Returns who may sign what, up to how much and with whom, at the instant `input.at`. */
-export const signingTable = (input: QuorumInput, budget: Budget): SigningRow[] => {
+export const signingTable = (
+  input: QuorumInput,
+  budget: Budget,
+  recorded: readonly Approval[] = [],
+): SigningRow[] => {
+  const approvals = forAnyContract(recorded, input.at);
+  // An approval's powers and ceiling divide acts as a rule's do.
+  const scopes = approvals.flatMap(({ id, powers, maxCents }): QuorumInput['rules'] =>
+    (powers ?? ['*']).map((power) => ({
+      id,
+      power,
+      band: { minCents: 0, maxCents: maxCents === null ? null : maxCents + 1 },
+      version: 0,
+      coverage: 'complete',
+    })),
+  );
+
   const rows = [];
-  for (const { kind, act } of actsOf([input])) {
+  for (const { kind, act } of actsOf([{ ...input, rules: [...input.rules, ...scopes] }])) {
     if (!budget.hasTime()) break;
-    rows.push({ kind, outcome: outcomeOf({ ...caseFor(input, act), limit: listed }) });
+    rows.push({
+      kind,
+      outcome: outcomeOf({ ...withApproved(caseFor(input, act), approvals), limit: listed }),
+    });
   }
   return mergeAmountRanges(rows);
 };

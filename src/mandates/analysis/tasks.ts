@@ -1,3 +1,4 @@
+import type { Approval } from '../../partners/contract.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import type { Budget } from './acts.ts';
 import { checkGrantors, type Grant } from './grantors.ts';
@@ -10,8 +11,11 @@ export const lookAheadDays = 90;
 
 /** The analyses, as functions of plain data, so that they can run in a thread. */
 export const tasks = {
-  overview: ({ input, ends }: { input: QuorumInput; ends: string[] }, budget: Budget) => ({
-    rows: signingTable(input, budget),
+  overview: (
+    { input, ends, approvals }: { input: QuorumInput; ends: string[]; approvals?: readonly Approval[] },
+    budget: Budget,
+  ) => ({
+    rows: signingTable(input, budget, approvals),
     losses: quorumLosses(input, ends, budget),
     isWhole: !budget.isSpent(),
   }),

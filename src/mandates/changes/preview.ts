@@ -271,7 +271,7 @@ const companyImpact = async (
   const grants = await grantFindings({ before, after }, { caller, input, idOf, powers });
 
   const { nameOf, named } = namesOf([old, next], idOf);
-  const table = await analyse(caller, 'overview', { input, ends: [] });
+  const table = await analyse(caller, 'overview', { input, approvals: next.approvals, ends: [] });
   const signing = withActsListed(mergeRows(withNames(table?.rows ?? [], named)), catalog.powers);
   const records = JSON.stringify([before, after]);
   const documents = (await listDocuments(db, after.cnpj)).filter(({ sha256 }) => records.includes(sha256));

@@ -42,6 +42,43 @@ it.each<[string, object[], boolean]>([
   },
 );
 
+it.each<[object[], string[]]>([
+  [[{ ...approval, from: '2026-06-15', until: '2026-06-15' }], ['* any', '* none']],
+  [[{ ...approval, until: '2026-06-14' }], []],
+  [[{ ...approval, upTo: '10.00' }], ['* 1000']],
+  [[{ ...approval, upTo: '10.00', powers: ['invest'] }], ['invest 1000']],
+  [[{ ...approval, contract: 'C1' }], []],
+  [[approval, refusal], []],
+  [[approval, { ...refusal, contract: 'C1' }], []],
+])('the approvals %j give a quorum for the acts and ceilings %j', async (approvals, expected) => {
+  const rows = (await overview({ approvals })).signing.filter(({ outcome }) => outcome === 'quorum');
+
+  expect(
+    rows.map(({ power, amount }) => `${power ?? '*'} ${amount ? (amount.upTo ?? 'any') : 'none'}`),
+  ).toEqual(expected);
+});
+
+it("both partners sign a guarantee, and anybody else needs the partners' authorisation", async () => {
+  const people = [
+    ana,
+    { ...ana, cpf: cpfNumber(2), name: 'Bia' },
+    { cpf: cpfNumber(3), name: 'Caio', role: 'procurador' },
+  ];
+  const signers = [{ mandatory: [cpfNumber(1), cpfNumber(2)] }, { roles: { diretor: 1 }, needs: ['sócios'] }];
+  const rules = [
+    { power: '*', signers: [{ diretor: 1 }, { procurador: 1 }] },
+    { power: ['sign_guarantee', 'sell_real_estate', 'encumber_real_estate'], prevails: true, signers },
+  ];
+
+  const rows = (await overview({ people, rules })).signing.filter(({ power }) => power !== null);
+
+  expect(rows).not.toEqual([]);
+  for (const row of rows) {
+    expect(row.combinations).toEqual([['Ana', 'Bia']]);
+    expect(row.conditional).toEqual(expect.arrayContaining([['Ana'], ['Bia']]));
+  }
+});
+
 it('an expiring approval is listed as a lapse, but not as a loss of signing quorum', async () => {
   const approvals = [{ ...approval, until: '2026-06-30' }];
   expect((await overview({ approvals, people: [{ ...ana, until: '2026-06-30' }] })).lapses).toMatchObject([

@@ -191,7 +191,11 @@ export const overviewOf = async (
     .sort((one, other) => one.day.localeCompare(other.day));
   const idOf = openIds();
   const input = caseOf(mandate, at.toISOString(), idOf);
-  const found = await analyse(caller, 'overview', { input, ends: [...new Set(ending.map((end) => end.at))] });
+  const found = await analyse(caller, 'overview', {
+    input,
+    approvals: mandate.approvals,
+    ends: [...new Set(ending.map((end) => end.at))],
+  });
   if (!found)
     throw new Problem(
       'unavailable',

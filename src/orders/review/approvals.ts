@@ -1,4 +1,5 @@
-import type { Approval, ApprovalTerms } from '../../partners/contract.ts';
+import { approvalOfFact, covers } from '../../mandates/mandates.ts';
+import type { Approval } from '../../partners/contract.ts';
 import { isAmong } from '../../platform/identity/same-person.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { parseInput } from '../../quorum/quorum.ts';
@@ -7,25 +8,6 @@ import type { Act } from '../request/request.ts';
 import { applyResolutions, type BoundResolution } from './resolution.ts';
 
 type Order = { request: Act; at: Date };
-
-/**
- * Whether an approval covers an order: its validity period, powers, maximum amount, contract and area must
- * all match.
- */
-export const covers = (terms: ApprovalTerms, { request, at }: Order): boolean => {
-  const { powers, maxCents, contractId, areaId, from, to } = terms;
-  const amount = request.openAmount ? Number.POSITIVE_INFINITY : request.amountCents;
-  return (
-    (from === null || Date.parse(from) <= at.getTime()) &&
-    (to === null || at.getTime() < Date.parse(to)) &&
-    (powers === null || powers.includes(request.power)) &&
-    // An order without an amount cannot be shown to be within `maxCents`. The exception is `maxCents` = 0,
-    // the value stored when the reviewed order itself had no amount.
-    (maxCents === null || (amount === null ? maxCents === 0 : amount <= maxCents)) &&
-    (contractId === null || contractId === request.contractId) &&
-    (areaId === null || areaId === request.areaId)
-  );
-};
 
 type KeptAnswer = Extract<Approval, { settlement: unknown }>;
 
@@ -95,13 +77,6 @@ const withoutContact = (settlement: unknown): unknown => {
 };
 
 /**
- * Ignores the amount limit of a recorded refusal if the order's amount is missing or open: the amount may be
- * within that limit, so the refusal applies.
- */
-const termsFor = (entry: ApprovalTerms & { holds: boolean }, { request }: Order): ApprovalTerms =>
-  !entry.holds && request.amountCents === null ? { ...entry, maxCents: null } : entry;
-
-/**
  * Fills in the conditions that rules depend on (`facts`, such as a board's approval) whose value is unknown
  * in an engine input, from the recorded approvals that cover the order. A refusal prevails over an approval.
  */
@@ -114,10 +89,7 @@ export const withApprovedFacts = (
   let result = input;
   const facts = input.facts.map((fact) => {
     if (fact.holds !== null) return fact;
-    const found = approvals.flatMap((one) =>
-      'fact' in one && one.fact === fact.id && covers(termsFor(one, order), order) ? [one] : [],
-    );
-    const approval = found.find(({ holds }) => !holds) ?? found[0];
+    const approval = approvalOfFact(approvals, fact.id, order);
     if (!approval) return fact;
     result = recorded(result, approval);
     return { ...fact, holds: approval.holds, to: approval.to };
