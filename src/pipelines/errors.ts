@@ -24,3 +24,8 @@ export class ContractError extends PipelineError {
     this.name = 'ContractError';
   }
 }
+
+/** Explains why a pipeline cannot follow a source table, and how to copy it instead. */
+export const noPrimaryKey = (table: string): string =>
+  `${table} has no primary key, which is needed to identify its rows; add one, or copy the whole table with ` +
+  `lastro load URL --source-table ${table} --table NAMESPACE.TABLE --replace`;

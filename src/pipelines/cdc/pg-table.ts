@@ -1,4 +1,5 @@
 import type { Db } from '../../platform/postgres/pool.ts';
+import { noPrimaryKey } from '../errors.ts';
 
 export type TableColumn = {
   readonly name: string;
@@ -54,8 +55,7 @@ export const readTable = async (db: Db, name: string): Promise<SourceTable> => {
     throw new Error(
       `table ${schema}.${table} does not exist in the source database, or this role cannot see it`,
     );
-  if (!columns.some(({ isKey }) => isKey))
-    throw new Error(`${schema}.${table} has no primary key, which is needed to identify its rows`);
+  if (!columns.some(({ isKey }) => isKey)) throw new Error(noPrimaryKey(`${schema}.${table}`));
   return { schema, table, comment: columns[0]?.about ?? null, columns };
 };
 

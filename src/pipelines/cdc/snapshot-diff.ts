@@ -28,7 +28,8 @@ export const guardSnapshot = (
   if (after < requiredRows)
     throw new PipelineError(
       `${what} has ${plainCount(after, 'row')}, expected at least ${requiredRows} (the previous one had ` +
-        `${before}); no row was deleted. If this is correct, lower the guard for one run`,
+        `${before}); no row was deleted. If this is correct, lower the guard for one run: ` +
+        "set windows.guard to { minShare: 0, minRows: 0 } in the pipeline's definition",
     );
 };
 

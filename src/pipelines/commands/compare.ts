@@ -46,6 +46,10 @@ const advice = (pipeline: Pipeline, { differences }: Comparison): string[] => {
     lines.push(
       `to correct silver: lastro pipeline backfill ${name}${extra.count > 0 ? ' --remove-missing' : ''}`,
     );
+  else if (extra.count > 0)
+    lines.push(
+      `to correct silver: lastro pipeline run ${name} --refill (if most rows are gone, lower windows.guard first)`,
+    );
   else if (isStale || pending.count > 0) lines.push(`to load them now: lastro pipeline run ${name} --refill`);
   return lines;
 };

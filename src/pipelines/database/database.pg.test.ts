@@ -176,7 +176,7 @@ describe('PostgreSQL', () => {
   it('`new` explains a missing table, key or option without showing the password', async () => {
     await postgres.run('CREATE TABLE sem_chave (a int)');
     expect(await create('x', postgres.url, 'sem_chave')).toMatch(
-      /cannot read postgres:\/\/[^@]+ has no primary key/,
+      /cannot read postgres:\/\/[^@]+ has no primary key.* load URL --source-table public\.sem_chave /,
     );
     expect(await create('x', postgres.url, 'nada')).toContain('does not exist');
     expect(await pipeline('new', 'x', '--from', postgres.url)).toContain('--source-table');

@@ -8,6 +8,7 @@ import {
 import type { MysqlSession } from '../../platform/mysql/connection.ts';
 import { describeMysqlTable, type MysqlTable } from '../../platform/mysql/describe.ts';
 import { databaseAddress } from '../../shared/database-url.ts';
+import { noPrimaryKey } from '../errors.ts';
 import { isNumeric, type SourceColumn, type TableReader } from './table-reader.ts';
 
 const textLiteral = (text: string): string => `'${text.replaceAll(/['\\]/g, '$&$&')}'`;
@@ -95,8 +96,7 @@ export const openMysqlTable = async (
   }
 
   const key = described.key.flatMap((part) => columns.filter((column) => column.name === part));
-  if (key.length === 0 || key.length < described.key.length)
-    throw new Error(`${name} has no primary key, which is needed to identify its rows`);
+  if (key.length === 0 || key.length < described.key.length) throw new Error(noPrimaryKey(name));
 
   return {
     name,

@@ -231,8 +231,13 @@ export const openPageReader = (source: HttpSource | CustomSource, deps: ReaderDe
         throw new PaginationLostError(`${capture.address}: ${capture.detail}`);
       if (attempt >= tries || !retryableReasons.has(capture.refused)) {
         const place = `${capture.method} ${capture.address}, page ${state.page + 1}`;
+        // The body is not quoted, since it may hold personal data.
+        const hint =
+          capture.refused === 'unexpected_shape'
+            ? "; the API may have sent an error: a run keeps the response in the column corpo of the pipeline's bronze table"
+            : '';
         throw new PipelineError(
-          `${place}: ${capture.refused} (${capture.detail}) after ${plainCount(attempt, 'try', 'tries')}`,
+          `${place}: ${capture.refused} (${capture.detail}) after ${plainCount(attempt, 'try', 'tries')}${hint}`,
         );
       }
       const askedMs = retryAfterMs(capture.headers['retry-after'], new Date());

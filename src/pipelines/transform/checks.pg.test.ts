@@ -142,7 +142,7 @@ it('records the inserts, updates and deletes of a full snapshot, and rejects one
   ]);
   expect(await take('2024-01-05T03:00:00Z', [1, 1])).toMatchObject({
     state: 'failed',
-    error: expect.stringContaining('no row was deleted'),
+    error: expect.stringMatching(/inteiro has 1 row.*no row was deleted.*set windows\.guard/),
   });
   expect(await take('2024-01-05T04:00:00Z')).toMatchObject({ state: 'failed' });
   expect(await fixture.rows('silver.inteiro', 'id')).toHaveLength(3);

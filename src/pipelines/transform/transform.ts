@@ -112,7 +112,7 @@ const requireExpected = async (
       const minRecords = expects({ from, to, slice });
       if (found < minRecords) {
         throw new ExpectationError(
-          `${pipeline.name} ${JSON.stringify(slice)} [${from.toISOString()}, ${to.toISOString()}): expected at least ${plainCount(minRecords, 'record')}, ` +
+          `${sliceLabel(pipeline.name, slice)} [${from.toISOString()}, ${to.toISOString()}): expected at least ${plainCount(minRecords, 'record')}, ` +
             `found ${found} in a successful response; the window stays open`,
         );
       }
@@ -146,9 +146,13 @@ const requireSlices = async (
       [name, setId, completedAt, Object.keys((source.kind === 'http' && source.parent?.slice) || {})],
     );
     for (const { slice, ...counts } of rows)
-      guardSnapshot(counts, { ...windows.guard, minRows: 0 }, `${name} ${JSON.stringify(slice)}`);
+      guardSnapshot(counts, { ...windows.guard, minRows: 0 }, sliceLabel(name, slice));
   }
 };
+
+/** The pipeline's name in a message, followed by the slice's values if it has any. */
+const sliceLabel = (name: string, slice: object): string =>
+  Object.keys(slice).length === 0 ? name : `${name} ${JSON.stringify(slice)}`;
 
 const merge = async (
   deps: PipelineDeps,
