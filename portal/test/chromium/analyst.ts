@@ -182,14 +182,21 @@ export const analystTests = (): void => {
     await panel('Total').getByText('716.085,75').waitFor();
     await panel('Por estado').getByText('Não filtrado por uf.').waitFor();
     const own = await readWorkbook(await scheduledWorkbook());
-    expect(own.map(({ sheet: name }) => name)).toEqual(['1. Total', '2. Por estado', '3. Contratos']);
+    expect(own.map(({ sheet: name }) => name)).toEqual([
+      '1. Total',
+      '2. Por estado',
+      '3. Contratos',
+      '4. Filtros',
+    ]);
     expect([own[0]?.data[1], own[2]?.data[1]?.[0]]).toEqual([[716_085.75], cpf]);
 
-    await as('Iara Campos', dashboardPath);
+    await as('Iara Campos', `${dashboardPath}#uf=AC`);
     await panel('Total').getByRole('link').click();
     await page.getByText('A área CRD01 vê pelo painel Carteira').waitFor();
     await button('Salvar').click();
     await dialog().getByText('O painel Carteira muda junto. A área CRD01 vê o SQL').waitFor();
+    await dialog().getByText('Valores padrão: uf = sem valor').waitFor();
+    await dialog().getByText('Usar os valores atuais como padrão').waitFor();
 
     await as('Tiago Lemos', `${queryPath}#uf=AC`);
     await page.getByRole('cell', { name: maskedCpf }).first().waitFor();

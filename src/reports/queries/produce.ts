@@ -16,6 +16,7 @@ import {
   stageResult,
 } from '../../lake/lake.ts';
 import type { Config } from '../../platform/config.ts';
+import { openDuckDb } from '../../platform/duckdb/session.ts';
 import type { Principal } from '../../platform/http/auth.ts';
 import { writeCsv, writeJson, writeNdjson, writeParquet } from '../../platform/io/writers/copy-formats.ts';
 import type { OutputFile } from '../../platform/io/writers/report-file.ts';
@@ -25,6 +26,7 @@ import { maskText } from '../../shared/mask.ts';
 import type { ProducedReport, ProduceInput, ProduceOptions, ReportRequest } from '../contract.ts';
 import { ReportDeniedError, ReportQueryError } from '../errors.ts';
 import { contentTypes, writeHashed } from '../rendering/render.ts';
+import { closedPanelNote, filtersNote, type Note, noteFile } from './notes.ts';
 
 type Deps = { readonly config: Config; readonly db: Pool };
 type Reader = Pick<Principal, 'clientId' | 'subject' | 'scopes' | 'areas'>;
@@ -91,9 +93,24 @@ const failureOf = (name: string, error: unknown): unknown => {
     : error;
 };
 
+type Guard = ReturnType<typeof guardTables>;
+
+/** Returns a guard that also lists the tables that it refuses. */
+const noteRefusals =
+  (guard: Guard, tables: string[]): Guard =>
+  async (read) => {
+    try {
+      return await guard(read);
+    } catch (error) {
+      if (error instanceof QueryError && error.fault === 'query') tables.push(read.table);
+      throw error;
+    }
+  };
+
 /**
  * Writes the whole result of a query, or of each of a dashboard's. It runs as `POST /v1/sql` would for the requester:
- * on DuckDB in a child process, with the lake's masks, row filters and grants.
+ * on DuckDB in a child process, with the lake's masks, row filters and grants. A panel that the requester may not read
+ * becomes a note, unless that leaves no result.
  * @throws ReportQueryError, ReportTooLargeError; the signal's reason; errors of the lake
  */
 export const produceQueryReport = async (
@@ -117,17 +134,39 @@ export const produceQueryReport = async (
   const reads: KeptRead[] = [];
   const sheets: Sheet[] = [];
   let expectedRows = 0;
-  const output = { path, signal, progress: (rows: number) => progress({ rows, expectedRows }) };
+  const output = {
+    path,
+    signal,
+    progress: (rows: number) => progress({ rows: Math.min(rows, expectedRows), expectedRows }),
+  };
 
-  for (const { name, sql, parameters: named, timeZone } of request.query.statements) {
+  let noteRows = 0;
+  const addNote = async (name: string, note: Note): Promise<void> => {
+    const { connection } = held.use(await openDuckDb({ temporaryParent: folder }));
+    sheets.push({ name, timeZone: 'UTC', file: await noteFile(connection, note, output) });
+    noteRows += note.rows.length;
+  };
+
+  const { statements } = request.query;
+  let omitted = 0;
+  for (const { name, sql, parameters: named, timeZone } of statements) {
     const trail = { by: requester.subject, requestId: requester.requestId, sql };
     const noting = noteReads(guard(recordPersonalRead({ db: deps.db, clock }, trail)), granted, reads);
-    const options = { guard: noting, named, timeZone, signal, rowLimit: maxRows + 1 };
-    const result = held.use(
-      await stageResult({ engine, workFolder: async () => folder }, sql, options).catch((error: unknown) =>
-        Promise.reject(failureOf(name, error)),
-      ),
+    const refused: string[] = [];
+    const options = { guard: noteRefusals(noting, refused), named, timeZone, signal, rowLimit: maxRows + 1 };
+    const result = await stageResult({ engine, workFolder: async () => folder }, sql, options).catch(
+      (error: unknown) => {
+        omitted += 1;
+        if (refused.length === 0 || omitted === statements.length) throw failureOf(name, error);
+        return null;
+      },
     );
+    if (!result) {
+      await addNote(name, closedPanelNote(refused.join(', ')));
+      continue;
+    }
+
+    held.use(result);
     if (result.rows > maxRows)
       throw new ReportTooLargeError(`${name} has more than ${maxRows} rows. Add filters, or group them.`);
 
@@ -139,8 +178,11 @@ export const produceQueryReport = async (
     });
   }
 
-  const written = await writeHashed(path, () => write(request, sheets)).catch((error: unknown) =>
-    Promise.reject(signal.reason ?? error),
+  const filters = filtersNote(statements);
+  if (request.format === 'xlsx' && filters.rows.length > 0) await addNote('Filtros', filters);
+
+  const written = await writeHashed(path, async () => (await write(request, sheets)) - noteRows).catch(
+    (error: unknown) => Promise.reject(signal.reason ?? error),
   );
   const contentType = contentTypes[request.format];
   return {

@@ -279,6 +279,46 @@ queries:
     expect((await desk.call('POST', '/v1/dashboard-files', { as: tokens.colleague, body })).status).toBe(409);
   });
 
+  it('has a note for a closed panel and states its filters, but fails for a broken panel', async () => {
+    await desk.loadCsv('loja.fechada', 'n\n1\n', '--readers', 'areas:CRD02');
+    const closed = await save({ name: 'Fechada', sql: 'FROM loja.fechada' });
+    const broken = await save({ name: 'Errada', sql: 'SELECT nada FROM loja.metas' });
+    const open = await save({
+      name: "D'Água",
+      sql: 'SELECT meta FROM loja.metas WHERE $de IS NOT NULL AND uf <> $cpf',
+      parameters: [
+        { name: 'de', type: 'date', value: '2026-12-01' },
+        { name: 'cpf', type: 'text', value: osvaldo },
+      ],
+    });
+    const reportOf = async (...queries: string[]): Promise<Report> => {
+      const body = {
+        name: 'Misto',
+        sharedWith: '*',
+        panels: queries.map((query) => ({ query, show: 'table' })),
+      };
+      const { id } = (await desk.call<Dashboard>('POST', '/v1/dashboards', { as: tokens.owner, body })).body;
+      return produce(tokens.colleague, { dashboardId: id }, { format: 'xlsx' });
+    };
+
+    const report = await reportOf(closed, open);
+    expect(
+      (await readWorkbook(await fileOf(tokens.colleague, report))).map(({ data }) => data.slice(1)),
+    ).toEqual([
+      [['Quadro omitido: você não tem acesso aos dados de loja.fechada.']],
+      [[10]],
+      [
+        ['Fechada', 'de', 'não se aplica'],
+        ['Fechada', 'cpf', 'não se aplica'],
+        ["D'Água", 'de', '01/12/2026'],
+        ["D'Água", 'cpf', '***.005.666-**'],
+      ],
+    ]);
+    expect(report.rows).toBe(1);
+    expect((await reportOf(closed)).failure?.message).toContain('loja.fechada is restricted');
+    expect((await reportOf(broken, open)).failure?.message).toContain('Errada: ');
+  });
+
   it("is scheduled as a workbook with its creator's rights, until one is withdrawn", async () => {
     await apply(yaml);
     const as = await desk.token('CRD01', 'lake:read');
@@ -308,6 +348,14 @@ queries:
     expect(await readWorkbook(await fileOf(as, report))).toEqual([
       { sheet: '1. Total tudo', data: [['total'], [1250.5]] },
       { sheet: '2. Lista', data: [['cpf'], ['***.004.555-**']] },
+      {
+        sheet: '3. Filtros',
+        data: [
+          ['consulta', 'filtro', 'valor'],
+          ['Total: [tudo]', 'minimo', '0,10'],
+          ['Lista', 'minimo', '0,10'],
+        ],
+      },
     ]);
 
     const [{ cliente_id: clientId }] = (await desk.db.query('SELECT cliente_id FROM relatorios_programados'))

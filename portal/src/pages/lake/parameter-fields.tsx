@@ -1,5 +1,5 @@
 import { SelectField, TextField } from '../../parts/field.tsx';
-import { type Parameter, type Typed, typedText } from './parameters.ts';
+import { numberWarning, type Parameter, type Typed, typedText } from './parameters.ts';
 
 const types: readonly { value: Parameter['type']; name: string }[] = [
   { value: 'text', name: 'texto' },
@@ -34,20 +34,30 @@ export const ParameterFields = ({
       value: Object.hasOwn(typed, name) ? (typed[name] ?? '') : typedText(parameter),
       onChange: (value: string) => onChange({ ...typed, [name]: value }),
     };
+    const warning = numberWarning(type, field.value);
 
     return (
       <div key={name} className="parameter">
         {type === 'boolean' ? (
           <SelectField {...field} options={booleans} empty="sem valor" />
         ) : (
-          <TextField {...field} type={type === 'date' ? 'date' : 'text'} maxLength={1_000} />
+          <TextField
+            {...field}
+            type={type === 'date' ? 'date' : 'text'}
+            maxLength={1_000}
+            hint={warning && <strong className="error">{warning}</strong>}
+          />
         )}
         {retype && (
           <SelectField
             label={`Tipo de ${name}`}
             options={types}
             value={type}
-            onChange={(chosen) => retype(name, chosen as Parameter['type'])}
+            onChange={(chosen) => {
+              // The new type reads the text on the screen, not the stored value: the text `1.000` becomes 1000.
+              field.onChange(field.value);
+              retype(name, chosen as Parameter['type']);
+            }}
           />
         )}
       </div>

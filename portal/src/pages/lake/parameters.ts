@@ -1,4 +1,5 @@
 import type { SavedQuery } from '../../../../src/client/openapi.ts';
+import { dayText } from '../../typed-dates.ts';
 import { tokensOf } from './sql-tokens.ts';
 
 export type Parameter = SavedQuery['parameters'][number];
@@ -8,11 +9,33 @@ export type Typed = Readonly<Record<string, string>>;
 
 const isNumber = ({ type }: Pick<Parameter, 'type'>): boolean => type === 'integer' || type === 'decimal';
 
-const guessType = (name: string): Parameter['type'] =>
-  /^(de|ate|desde|inicio|fim|dia|data)(_|$)/.test(name) ? 'date' : 'text';
+/** Rewrites `1.250,50` as `1250.50`. Any other text is unchanged. */
+const plainNumber = (text: string): string =>
+  /^-?([1-9]\d{0,2}(\.\d{3})+|\d+)(,\d+)?$/.test(text) ? text.replaceAll('.', '').replace(',', '.') : text;
+
+const hasSeparators = (typed: string): boolean => plainNumber(typed.trim()) !== typed.trim();
+
+/** Whether a query uses a parameter as a lower or upper bound. Elsewhere, `12.345.678` may be a code. */
+const isBound = (name: string, code: string): boolean =>
+  new RegExp(String.raw`([<>]=?|\bbetween(\s+\S+\s+and)?)\s*\$${name}\b|\$${name}\s*[<>]`, 'i').test(
+    code.replaceAll('<>', '!='),
+  );
+
+const guessType = (name: string, code: string, typed: Typed): Parameter['type'] => {
+  if (/^(de|ate|desde|inicio|fim|dia|data)(_|$)/.test(name)) return 'date';
+
+  const isAmount = Object.hasOwn(typed, name) && hasSeparators(typed[name] ?? '') && isBound(name, code);
+  return isAmount ? 'decimal' : 'text';
+};
+
+/** Warns of a Brazilian number in a text parameter: SQL would convert `1.000` to 1. */
+export const numberWarning = (type: Parameter['type'], typed: string): string | undefined =>
+  type === 'text' && hasSeparators(typed)
+    ? `Lido como texto. Se for um número, escreva ${plainNumber(typed.trim())}`
+    : undefined;
 
 /** Returns the parameters that a query names, outside its strings and comments. Known ones keep their type and default. */
-export const parametersIn = (sql: string, known: readonly Parameter[]): Parameter[] => {
+export const parametersIn = (sql: string, known: readonly Parameter[], typed: Typed): Parameter[] => {
   const code = tokensOf(sql)
     .map(({ kind, text }) => (kind === 'comment' || kind === 'text' ? ' ' : text))
     .join('')
@@ -22,7 +45,8 @@ export const parametersIn = (sql: string, known: readonly Parameter[]): Paramete
   );
 
   return [...names].map(
-    (name) => known.find((each) => each.name === name) ?? { name, type: guessType(name), value: null },
+    (name) =>
+      known.find((each) => each.name === name) ?? { name, type: guessType(name, code, typed), value: null },
   );
 };
 
@@ -35,8 +59,7 @@ const valueOfText = (parameter: Parameter, typed: string): string | null => {
   const text = typed.trim();
   if (text === '') return null;
 
-  const isBrazilian = isNumber(parameter) && /^-?([1-9]\d{0,2}(\.\d{3})+|\d+)(,\d+)?$/.test(text);
-  return isBrazilian ? text.replaceAll('.', '').replace(',', '.') : text;
+  return isNumber(parameter) ? plainNumber(text) : text;
 };
 
 /** Returns the parameters with what was typed instead of their defaults. */
@@ -46,6 +69,25 @@ export const withTyped = (parameters: readonly Parameter[], typed: Typed): Param
       ? { ...parameter, value: valueOfText(parameter, typed[parameter.name] ?? '') }
       : parameter,
   );
+
+/** Returns the parameters with their saved defaults. A new one, or one whose default has another type, keeps its value. */
+export const withSavedDefaults = (
+  parameters: readonly Parameter[],
+  saved: readonly Parameter[],
+): Parameter[] =>
+  parameters.map((parameter) => {
+    const old = saved.find(({ name }) => name === parameter.name);
+    return old && (old.type === parameter.type || old.value === null)
+      ? { ...parameter, value: old.value }
+      : parameter;
+  });
+
+export const valueWords = (parameter: Parameter): string => {
+  const { type, value } = parameter;
+  if (!value) return 'sem valor';
+  if (type === 'boolean') return value === 'true' ? 'sim' : 'não';
+  return type === 'date' ? dayText(value) : typedText(parameter);
+};
 
 export const valuesOf = (parameters: readonly Parameter[]): Record<string, string | null> =>
   Object.fromEntries(parameters.map(({ name, value }) => [name, value]));

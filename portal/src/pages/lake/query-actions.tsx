@@ -9,7 +9,8 @@ import { Confirm } from '../../parts/confirm.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { DownloadDialog, ScheduleDialog } from '../reports/query-dialogs.tsx';
 import { linkTo, valuesOf } from './parameters.ts';
-import { emptyHeading, type Heading, QueryUses, SaveDialog } from './sharing.tsx';
+import { SaveQueryDialog } from './save-query.tsx';
+import { emptyHeading, type Heading, SaveDialog } from './sharing.tsx';
 
 export type EditedQuery = Pick<SavedQuery, 'sql' | 'parameters' | 'chart' | 'timeZone'>;
 
@@ -27,8 +28,8 @@ const useStoredQuery = ({ query, saved, discardChanges }: Props) => {
   const navigate = useNavigate();
   const queries = useQueryClient();
 
-  const save = async (heading: Heading, isCopy: boolean): Promise<void> => {
-    const body = { ...query, ...heading };
+  const save = async (heading: Heading, isCopy: boolean, parameters = query.parameters): Promise<void> => {
+    const body = { ...query, ...heading, parameters };
     const { id } = await (saved && !isCopy
       ? call('PUT /v1/queries/{id}', { path: { id: saved.id }, body })
       : call('POST /v1/queries', { body }));
@@ -87,14 +88,12 @@ export const QueryActions = (props: Props) => {
       {open === 'download' && <DownloadDialog name={name} query={reference} close={close} />}
       {open === 'schedule' && <ScheduleDialog name={name} query={reference} close={close} />}
       {open === 'save' && (
-        <SaveDialog
-          title="Salvar a consulta"
-          heading={saved ?? emptyHeading}
-          save={(heading) => save(heading, false)}
+        <SaveQueryDialog
+          saved={saved}
+          parameters={parameters}
+          save={(heading, defaults) => save(heading, false, defaults)}
           close={close}
-        >
-          {saved && <QueryUses query={saved} />}
-        </SaveDialog>
+        />
       )}
       {open === 'copy' && (
         <SaveDialog

@@ -31,10 +31,10 @@ const useEditedQuery = (saved: SavedQuery | undefined) => {
   const [typed, setTyped] = useState(typedInLink);
 
   const { sql, parameters: known, chart, timeZone } = { ...(saved ?? emptyQuery), ...draft.state };
-  const declared = parametersIn(sql, known);
+  const declared = parametersIn(sql, known, typed);
   const change = (part: Partial<EditedQuery>): void => draft.setState({ ...draft.state, ...part });
   const retype = (name: string, type: Parameter['type']): void =>
-    change({ parameters: declared.map((each) => (each.name === name ? { ...each, type } : each)) });
+    change({ parameters: [...known.filter((each) => each.name !== name), { name, type, value: null }] });
 
   return {
     query: { sql, parameters: withTyped(declared, typed), chart, timeZone },

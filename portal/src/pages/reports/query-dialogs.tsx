@@ -13,6 +13,7 @@ import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { redirect } from '../../session/person.ts';
 import { useDesk } from '../../session/session.tsx';
 import { isRunning, reportState } from '../../words/reports.ts';
+import { ClosedTable, deniedTable } from '../lake/closed-table.tsx';
 import { RepeatFields, repeatFor, untilOf } from './repeat-fields.tsx';
 
 type Props = { name: string; query: QueryReference; close: () => void };
@@ -34,7 +35,10 @@ const useQueryReport = ({ name, query }: Props, pointer: string) => {
   const fields = (
     <>
       {query.dashboardId ? (
-        <p>Um arquivo do Excel com uma planilha por consulta, com os filtros aplicados.</p>
+        <p>
+          Um arquivo do Excel com uma planilha por consulta, com os filtros aplicados. Um quadro que você não
+          pode ler traz só um aviso.
+        </p>
       ) : (
         <SegmentField label="Formato" value={format} onChange={setFormat} options={formats} />
       )}
@@ -95,6 +99,9 @@ const Delivery = ({ placed }: { placed: Report }) => {
 
   const problem = error ?? download.problem;
   if (problem) return <ProblemNotice problem={problem} />;
+
+  const denied = deniedTable({ detail: report.failure?.message ?? '' });
+  if (denied) return <ClosedTable table={denied} />;
 
   const { tone, word } = reportState(report);
   return (
