@@ -47,6 +47,7 @@ export type Proposal = {
   readonly sample: Readonly<Record<string, unknown>>;
 };
 
+const snakeCase = /^[a-z][a-z0-9_]{0,60}$/;
 const idName = /^(id|proposta_id)$/;
 /** Columns of `applications` that the promotion gate needs. */
 const decisionColumns = ['aprovada', 'propensao'];
@@ -82,7 +83,7 @@ const mayBeCode = ({ name, distinct, span }: Profile): boolean =>
 
 const skipReason = (profile: Profile, rows: number): string | undefined => {
   const { name, type, distinct } = profile;
-  if (!/^[a-z][a-z0-9_]{0,60}$/.test(name)) return 'its name is not lower-case snake case';
+  if (!snakeCase.test(name)) return 'its name is not lower-case snake case';
   if (reserved.includes(name)) return 'its name is reserved';
   if (!isNumber(type) && type !== 'VARCHAR' && type !== 'BOOLEAN') return `it is a ${type}`;
   if (distinct < 2) return 'it has one value only';
@@ -116,7 +117,11 @@ const contentKeySql = (names: readonly string[]): string[] => [
   `_linha || '-' || row_number() OVER (PARTITION BY _linha) AS proposta_id`,
 ];
 
-const weightAlias = 'peso_amostral';
+/** The weight keeps its column's name, unless that name is invalid or has another meaning in `applications`. */
+const weightName = (column: string): string =>
+  snakeCase.test(column) && ![...reserved, ...decisionColumns, 'valor'].includes(column)
+    ? column
+    : 'peso_amostral';
 
 const profileSql = (name: string, type = ''): string =>
   isNumber(type)
@@ -200,13 +205,13 @@ export const proposeModel = async (
     ...(id ? [`${quoteName(id)} AS proposta_id`] : contentKeySql(names)),
     ...(date ? [`${quoteName(date)} AS data_proposta`] : []),
     `${isBad} AS inadimplente`,
-    ...(weight ? [`${quoteName(weight)} AS ${weightAlias}`] : []),
+    ...(weight ? [`${quoteName(weight)} AS ${quoteName(weightName(weight))}`] : []),
     ...decisionColumns.filter((name) => columns.has(name) && name !== target),
   ];
   return {
     selected,
     id,
-    weight: weight && weightAlias,
+    weight: weight && weightName(weight),
     variables,
     skipped,
     proxies: inputs.map(({ name }) => name).filter((name) => attributeOf(name)?.kind === 'proxy'),

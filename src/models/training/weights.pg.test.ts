@@ -112,6 +112,13 @@ test('model new takes a weight, and suggests it otherwise', async () => {
   expect(await desk.text('train', 'com')).toContain(rate);
 });
 
+test('the refusal of a weight names the column that model new was given', async () => {
+  await desk.load('c.negativo', csvOf(weightedSample((_, at) => (at === 0 ? -1 : 2))));
+  await desk.text('new', 'negativo', '--from', 'c.negativo', '--target', 'mau', '--weight', 'peso');
+
+  await expect(desk.model('train', 'negativo')).rejects.toThrow('expected the weight peso to be');
+});
+
 test('a cut-off shows the predicted and the observed default rate of those whom it approves', async () => {
   const { score, observedDefaultRate } = weighted.evaluation.cutOffs[2];
   await desk.model('score', 'ponderado', '1', '--from', 'c.amostra', '--table', 'c.notas');
