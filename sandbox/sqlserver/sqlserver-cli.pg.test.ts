@@ -13,7 +13,10 @@ import { freePort } from '../../test/services/free-port.ts';
 import { testDatabase } from '../../test/services/postgres.ts';
 import { registerSqlServer } from './sqlserver-cli.ts';
 
-it('runs a UTF-16 script, as SSMS saves it, and reports what it skipped', async () => {
+it.each([
+  ['utf16le', '\ufeff', []],
+  ['latin1', '', [expect.stringContaining('was read as windows-1252')]],
+] as const)('runs a %s script, and reports what it skipped or assumed', async (encoding, mark, notices) => {
   const { pool, drop } = await testDatabase();
   const folder = await mkdtemp(join(tmpdir(), 'lastro-script-'));
   onTestFinished(async () => {
@@ -23,14 +26,15 @@ it('runs a UTF-16 script, as SSMS saves it, and reports what it skipped', async 
   const file = join(folder, 'script.sql');
   await writeFile(
     file,
-    '\ufeffCREATE TABLE Ação (Id int)\r\nGO\r\nINSERT Ação VALUES (1)\r\nCREATE ROLE Gerência',
-    'utf16le',
+    `${mark}CREATE TABLE Ação (Id int)\r\nGO\r\nINSERT Ação VALUES (1)\r\nCREATE ROLE Gerência`,
+    encoding,
   );
 
   const args = ['sqlserver', file, '--json', '--port', String(await freePort())];
   const { stdout, stderr } = await runCommand(registerSqlServer, args, { pool, signal: AbortSignal.abort() });
 
   expect(JSON.parse(stdout).skipped).toMatchObject([{ line: 4 }]);
+  expect(JSON.parse(stdout).notices).toEqual(notices);
   expect(stderr).toContain('line 4: CREATE ROLE Gerência');
 });
 

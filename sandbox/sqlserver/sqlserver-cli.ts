@@ -7,7 +7,7 @@ import { type CliContext, writeOutput } from '../../src/platform/cli/context.ts'
 import { ExpectedError } from '../../src/platform/cli/errors.ts';
 import { jsonOption } from '../../src/platform/cli/json-option.ts';
 import { integerOption } from '../../src/platform/cli/numbers.ts';
-import { decodeText } from '../../src/platform/io/text-file.ts';
+import { decodeWithEncoding } from '../../src/platform/io/text-file.ts';
 import { addressOf, type Db } from '../../src/platform/postgres/pool.ts';
 import type { SqlServerStandIn } from './database.ts';
 import { type DateFormat, dateFormats } from './scripts/dates.ts';
@@ -63,6 +63,13 @@ export const emulateSqlServer = async (
   }
 };
 
+const encodingNotices = (script: string, encoding: string): string[] =>
+  encoding.startsWith('utf')
+    ? []
+    : [
+        `${script} is not Unicode, and was read as ${encoding}. If it has another encoding, convert it to UTF-8 and start again.`,
+      ];
+
 /** Registers `lastro sandbox sqlserver`. */
 export const registerSqlServer = (sandbox: Command, context: CliContext): void => {
   sandbox
@@ -86,7 +93,7 @@ export const registerSqlServer = (sandbox: Command, context: CliContext): void =
         const bytes = await readFile(script).catch((error: NodeJS.ErrnoException) => {
           throw new ExpectedError(`Cannot read ${script}: ${error.message}`);
         });
-        const text = decodeText(bytes, script);
+        const { text, encoding } = decodeWithEncoding(bytes, script);
 
         const { startSqlServer } = await import('./database.ts');
         await emulateSqlServer(
@@ -94,13 +101,14 @@ export const registerSqlServer = (sandbox: Command, context: CliContext): void =
           { database: scriptDatabase, port },
           startSqlServer,
           async (server) => {
-            const { skipped, notices, contradictions } = await server.load(text, dateformat);
+            const { skipped, notices: scriptNotices, contradictions } = await server.load(text, dateformat);
             if (contradictions.length > 0)
               throw new ExpectedError(
                 `${script} has both month-first and day-first dates; the day-first ones are in ${linesText(contradictions)}. Put SET DATEFORMAT before each part, or pass --dateformat dmy or mdy to skip the statements that do not fit.`,
                 1,
               );
 
+            const notices = [...encodingNotices(script, encoding), ...scriptNotices];
             if (skipped.length > 0) context.stderr.write(skippedText(script, skipped));
             for (const notice of notices) context.stderr.write(`${notice}\n`);
 

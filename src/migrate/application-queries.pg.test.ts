@@ -128,6 +128,14 @@ it('reports that LIKE misses padded char values, with advice that finds them', a
   expect(await valuesOf("SELECT id FROM p.pessoa WHERE rtrim(situacao) LIKE 'Ativo'")).toHaveLength(4);
 });
 
+it('says that a bit is no longer compared with a number, with an equivalent that works', async () => {
+  const [, equivalent] = /Write (ativo .*?),/.exec(assessmentText(await fixture.assess({ name: 'q' }))) ?? [];
+  const idsWhere = 'SELECT id FROM (VALUES (1, true), (2, false)) AS t (id, ativo) WHERE';
+
+  await expect(valuesOf(`${idsWhere} ativo = 1`)).rejects.toThrow('boolean = integer');
+  expect(await valuesOf(`${idsWhere} ${equivalent}`)).toEqual([1]);
+});
+
 it('says that LIKE has no character classes, with an equivalent that works on both kinds of column', async () => {
   const [, equivalent] = /Write nome (.*'\^\[AB\]')/.exec(
     assessmentText(await fixture.assess({ name: 'q' })),

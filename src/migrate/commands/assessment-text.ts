@@ -34,6 +34,9 @@ export const collationAdvice = (findings: readonly Finding[]): string[] =>
 export const nullOrderAdvice =
   "NULL sorts last in PostgreSQL: in the application's ORDER BY, write NULLS FIRST, or DESC NULLS LAST.";
 
+export const bitAdvice =
+  "A bit column becomes boolean: in the application's queries, ativo = 1 fails. Write ativo = '1', which both databases accept.";
+
 const patternAdvice = `Check the application's queries: PostgreSQL's LIKE has no character classes, so LIKE '[AB]%' looks for the brackets themselves.
   → Write nome COLLATE "und-x-icu" ~* '^[AB]', or ~ to respect case. Translated views and checks need no change`;
 
@@ -97,5 +100,6 @@ export const assessmentText = (assessment: Assessment, { all = false }: { all?: 
     ...groups,
     patternAdvice,
     nullOrderAdvice,
+    bitAdvice,
   ].join('\n\n');
 };

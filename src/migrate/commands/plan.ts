@@ -19,7 +19,7 @@ import { codePointOrder, sortOrderAdvice, usesDatabaseOrder } from '../plan/sort
 import { readModel } from '../sqlserver/catalogue.ts';
 import { readRoutines } from '../sqlserver/routines.ts';
 import { freeName } from '../state/name-owner.ts';
-import { assessmentText, collationAdvice, nullOrderAdvice } from './assessment-text.ts';
+import { assessmentText, bitAdvice, collationAdvice, nullOrderAdvice } from './assessment-text.ts';
 import { openTargetPool, withSource } from './open.ts';
 import { openRowProgress } from './progress.ts';
 
@@ -139,6 +139,7 @@ export const planCommand = (
       ...collationAdvice(findingsOf(design, model)),
       ...(usesDatabaseOrder(design) ? [`${codePointOrder}. ${sortOrderAdvice}.`] : []),
       nullOrderAdvice,
+      bitAdvice,
     ];
     const text = `Wrote ${plainCount(Object.keys(files).length, 'file')} to ${into}: ${plainCount(plan.tables.length, 'table')}, ${plainCount(plan.views.length, 'view')}. Objects not moved: ${unmoved} (see model.md).${code}
 ${advice.join('\n')}

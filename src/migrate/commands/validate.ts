@@ -83,7 +83,7 @@ export const withMismatchReport = async <Result>(
 };
 
 const queriesNote =
-  "Check the application's queries: case, the order of NULL and LIKE can differ, as `lastro migrate assess` explains.";
+  "Check the application's queries: case, the order of NULL, LIKE and bit columns can differ, as `lastro migrate assess` explains.";
 
 /** `lastro migrate validate` */
 export const validateCommand = async (

@@ -10,9 +10,13 @@ export const maxTextBytes = 16 * 1024 * 1024;
  * A carriage return without a line feed becomes a line feed. `name` appears in messages.
  * @throws FileError if the file mixes encodings
  */
-export const decodeText = (bytes: Uint8Array, name: string): string => {
+export const decodeText = (bytes: Uint8Array, name: string): string => decodeWithEncoding(bytes, name).text;
+
+/** `decodeText`, with the encoding that it detected. @throws FileError */
+export const decodeWithEncoding = (bytes: Uint8Array, name: string): { text: string; encoding: string } => {
   const decoder = openDecoder(name);
-  return (decoder.write(bytes) + decoder.end()).replace(/\r(?!\n)/g, '\n');
+  const text = (decoder.write(bytes) + decoder.end()).replace(/\r(?!\n)/g, '\n');
+  return { text, encoding: decoder.encoding };
 };
 
 /** `decodeText` of a stream, such as standard input. @throws FileError, also above `maxTextBytes` */
