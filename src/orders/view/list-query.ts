@@ -37,11 +37,16 @@ export const periodOf = (start?: string, end?: string): Record<'from' | 'to', Da
 };
 
 const anyState = `(${orderStates.join('|')})`;
+const unknownState = { error: `expected one or more of ${orderStates.join(', ')}` };
 
 /** One state or several: separated by commas, or as a repeated parameter. Read it with `statesOf`. */
 export const stateList = z.union(
-  [orderStateSchema, z.array(orderStateSchema), z.string().regex(new RegExp(`^${anyState}(,${anyState})+$`))],
-  { error: `expected one or more of ${orderStates.join(', ')}` },
+  [
+    orderStateSchema,
+    z.array(orderStateSchema),
+    z.string().regex(new RegExp(`^${anyState}(,${anyState})+$`), unknownState),
+  ],
+  unknownState,
 );
 
 export const statesOf = (list: z.output<typeof stateList> | undefined): OrderState[] | undefined => {
