@@ -33,6 +33,10 @@ export const eraseArchived = async (
   ...args: Parameters<typeof import('./commands/erasure.ts').eraseArchived>
 ): Promise<Erased | null> => (await import('./commands/erasure.ts')).eraseArchived(...args);
 
+/** Loads what an access request needs from the archive's files. */
+export const loadOrderDetails = (): Promise<typeof import('./erasure/order-details.ts')> =>
+  import('./erasure/order-details.ts');
+
 /**
  * Loads the archive's reconciliation after a database restore. It is loaded on demand because of its heavy
  * imports.

@@ -3840,6 +3840,7 @@ export type SubjectReport = {
   database: unknown[];
   store: unknown[];
   lake: unknown[];
+  recipients: unknown[];
   reads: unknown[];
   notes: string[];
 };
@@ -4783,6 +4784,7 @@ export type Api = {
   'POST /v1/reports/subject': { body: SubjectRequest; answer: SubjectReport };
   'POST /v1/privacy/access-answer': { body: SubjectRequest; answer: Response };
   'POST /v1/privacy/audit': { body: PersonAuditSearch; answer: AuditPage };
+  'GET /v1/privacy/requests': { query: { month?: string; cursor?: string }; answer: AuditPage };
   'POST /v1/privacy/erasure-receipt': { body: ErasureReceiptRequest; answer: Response };
   'GET /v1/privacy/record': { answer: Response };
   'GET /v1/orders/{orderKey}/signed-documents': {

@@ -16,6 +16,7 @@ import { allRows } from '../platform/duckdb/session.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { messageOf } from '../shared/errors.ts';
 import { sum } from '../shared/sum.ts';
+import { noteErasedPeople } from './erased-people.ts';
 import { loadKind, recordFiles, recordInterval } from './journal.ts';
 import { addPersonal, noteUndeclared, noteUndeclaredIn, requirePersonalColumns } from './personal.ts';
 import { openSteps } from './progress.ts';
@@ -226,6 +227,7 @@ const writeAndCommit = async (work: Work, selection: Selection, run: LeasedRun):
   if (rejected.length > 0)
     changes.push(await quarantineChange(deps, session, { table: request.table, runId, at }, rejected));
   await noteUndeclaredIn(work, written, schema.columns);
+  await noteErasedPeople(work, basis, { files: written, rows, columns: schema.columns });
   await selection.checkUnchanged();
   run.signal.throwIfAborted();
 

@@ -1,6 +1,6 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import { auditSchema } from '../orders/orders.ts';
+import { auditSchema, searchAudit } from '../orders/orders.ts';
 import { withOpened } from '../platform/cli/context.ts';
 import { checkedByRoute } from '../platform/http/errors.ts';
 import { operationsOf } from '../platform/http/operation.ts';
@@ -153,6 +153,42 @@ const addAuditSearch = (app: App, deps: Deps): void => {
   );
 };
 
+const addRequestList = (app: App, { db }: Deps): void => {
+  const querystring = z.strictObject({
+    month: z
+      .string()
+      .regex(/^2\d{3}-(0[1-9]|1[0-2])$/, 'expected a month, such as 2026-11')
+      .optional()
+      .describe('A month in Brasília time, such as `2026-11`. By default, all.'),
+    cursor: z.string().max(64).optional().describe('The `next` of the previous page.'),
+  });
+
+  app.get(
+    '/v1/privacy/requests',
+    operation(
+      'privacy:read',
+      {
+        querystring,
+        operationId: 'listSubjectRequests',
+        response: { 200: auditSchema },
+        problems: ['invalid-cursor'],
+        summary: 'List access requests and erasures, newest first',
+      },
+      serial,
+    ),
+    async (request) => {
+      checkWholeBank(principalOf(request));
+      const { month, cursor } = request.query;
+      const after = checkedCursor(cursor, isMessageCursor);
+
+      const from = new Date(month ? `${month}-01T00:00-03:00` : 0);
+      const to = new Date(month ? new Date(from).setUTCMonth(from.getUTCMonth() + 1) : '9999-01-01');
+      const actions = ['report.subject_access', 'person.erase'];
+      return searchAudit(db, { actions, areas: null, from, to, after, limit: 200 });
+    },
+  );
+};
+
 const addReceiptAndRecord = (app: App, deps: Deps): void => {
   const { config, db } = deps;
   const body = z
@@ -210,5 +246,6 @@ export const privacyRoutes =
   (app) => {
     addAccessAnswer(app, deps);
     addAuditSearch(app, deps);
+    addRequestList(app, deps);
     addReceiptAndRecord(app, deps);
   };

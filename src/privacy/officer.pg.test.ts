@@ -14,7 +14,9 @@ import { removeExpiredMandates } from '../mandates/jobs.ts';
 import { notifyParticipants } from '../orders/assembly/notification.ts';
 import { removeExpired } from '../orders/housekeeping.ts';
 import type { AuditPage } from '../orders/orders.ts';
+import { dayInBrazil } from '../shared/brazil-time.ts';
 import { checkIssuedPdf } from '../signed-pdf/signed-pdf.ts';
+import { allRecipients } from './recipients.ts';
 
 /** A mail server that is down: it drops every connection. */
 const mailServer = createServer((socket) => socket.destroy());
@@ -428,6 +430,40 @@ describe("the officer's documents", () => {
     expect(text).toMatch(new RegExp(`LGPD-120.*${dotted(her.cpf)}.*Oquefoimantido.*${orderKey}`));
   });
 
+  it('a load that brings her back names the erasure, and other loads do not', async () => {
+    const noticesOf = async (cpf: string): Promise<string> =>
+      (await desk.loadCsv('credito.socios', `cpf,limite\n${dotted(cpf)},1\n`)).notices.join('\n');
+
+    expect(await noticesOf(her.cpf)).toContain('who were erased (LGPD-120)');
+    expect(await noticesOf(him.cpf)).not.toContain('who were erased');
+  });
+
+  it("the officer lists a month's access requests and erasures, and nothing else of the audit trail", async () => {
+    const list = async (query: string) =>
+      (await desk.call<AuditPage>('GET', `/v1/privacy/requests${query}`, { as: officer })).body.items;
+    const all = await list('');
+    const month = dayInBrazil(new Date(all[0]?.at ?? 0)).slice(0, 7);
+
+    expect(new Set(all.map(({ action }) => action))).toEqual(
+      new Set(['person.erase', 'report.subject_access']),
+    );
+    expect((await list(`?month=${month}`))[0]).toMatchObject({ resource: 'LGPD-120' });
+    expect(await list('?month=2020-12')).toEqual([]);
+  });
+
+  it("the record has the sandbox's recipients without the settings that `lastro up` adds", async () => {
+    const unset = {
+      DATABASE_URL: undefined,
+      OBJECT_STORE: undefined,
+      OIDC_ISSUER: undefined,
+      PARTNERS_URL: undefined,
+      SMTP_URL: undefined,
+    };
+    const found = await allRecipients(desk.db, { ...desk.parts.config, ...unset });
+
+    expect(found.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['partners', 'mail', 'identity']));
+  });
+
   it('the record of processing has the periods in force and the recipients, and no consórcio without its database', async () => {
     const [english, portuguese] = [
       await lastro('access', 'record'),
@@ -451,6 +487,7 @@ describe("the officer's documents", () => {
       ['/v1/privacy/audit', { document }],
       ['/v1/privacy/erasure-receipt', { reference: 'LGPD-120' }],
       ['/v1/privacy/record', undefined],
+      ['/v1/privacy/requests', undefined],
     ] as const;
     for (const [path, body] of requests)
       for (const as of [oneArea, auditor])

@@ -1,4 +1,4 @@
-import { copyPurger, eraseArchived } from '../archive/archive.ts';
+import { copyPurger, eraseArchived, loadOrderDetails } from '../archive/archive.ts';
 import { searchMembers } from '../consorcio/consorcio.ts';
 import { eraseFromLake, findInLake, withLakeDeps } from '../lake/lake.ts';
 import { eraseFromMandates, mandatesOfPerson } from '../mandates/mandates.ts';
@@ -27,16 +27,20 @@ import { eraseMail, listMail } from './mail.ts';
 type PlaceIn<Stage extends keyof StageInputs> = Place<StageInputs[Stage]>;
 
 const archive = {
-  find: async ({ archivedRows }) => {
+  find: async ({ archivedRows, db, lake, cpf }) => {
     const orders = await archivedRows('client-orders', 'clientId', false);
     const metadata = await archivedRows('participant-metadata', 'participantId', true);
     const events = await archivedRows('participant-events', 'participantId', true);
+
+    const rows = orders.rows as { ordem_id: string }[];
+    const { readOrderDetails } = await loadOrderDetails();
+    const details = await readOrderDetails({ db, lake }, cpf, new Set(rows.map((row) => row.ordem_id)));
 
     return {
       archive: {
         /** The version of the archive that was read; null where there is none yet. */
         snapshotId: orders.snapshotId,
-        orders: orders.rows,
+        orders: rows.map((row): unknown => ({ ...row, ...details.get(row.ordem_id) })),
         participantMetadata: metadata.rows,
         participantEvents: events.rows,
       },
@@ -82,8 +86,8 @@ const mail = {
 } satisfies PlaceIn<'database'>;
 
 const desk = {
-  find: async ({ db, lake: { store }, cpf, orders }) => ({
-    currentOrders: await ordersOf({ db, store }, cpf, orders),
+  find: async ({ db, lake: { store }, cpf, orders, personIds }) => ({
+    currentOrders: await ordersOf({ db, store }, cpf, orders, personIds),
   }),
   erase: async ({ db, cpf, personIds: [personId = ''], orders, by, at, reference, dryRun, isHeld }) => {
     const erased = orders.filter(({ kept }) => kept === null);

@@ -46,6 +46,9 @@ export const declaredWords = (columns: readonly Declared[]): { grounds: string[]
 export const dateWords = (when: string | Date): string =>
   dayWords(typeof when === 'string' && when.length === 10 ? when : dayInBrazil(new Date(when)));
 
+export const unarchivedOrdersNote =
+  'Ordens que ainda estão no sistema de origem e nunca foram arquivadas não foram pesquisadas. Você pode pedir ao controlador que as verifique.';
+
 export const documentWords = (document: string): string => documentSpellings(document).at(-1) ?? document;
 
 /** Gives the findings of a search the retention periods in force. */

@@ -44,18 +44,33 @@ export const reportsThatMayContain = async (
 
 /**
  * The ids of the reports, expired ones included, that are about a person or may have contained one of their orders.
- * A report on one client counts only if that is one of the person's companies, or a party to the order.
+ * A report on one client counts only if that is one of the person's companies, or a party to the order. A report on
+ * one contract counts only if one of the orders has it.
  */
 export const reportsEverOn = async (
   db: Pool,
-  { cpf, companies, orders }: { cpf: string; companies: readonly string[]; orders: readonly ReportedOrder[] },
+  {
+    cpf,
+    companies,
+    orders,
+    archivedContracts,
+  }: {
+    cpf: string;
+    companies: readonly string[];
+    orders: readonly ReportedOrder[];
+    archivedContracts: readonly string[];
+  },
 ): Promise<string[]> => {
   const client = `translate(coalesce(pedido->'parameters'->>'clientId', pedido->'parameters'->>'participantId'), './-', '')`;
   const hasOrder = `o.criada_em <= coalesce(terminado_em, now()) AND (${client} IS NULL OR ${client} = ANY ($4)
     OR EXISTS (SELECT FROM partes p WHERE p.envelope_id = o.id COLLATE "C" AND p.documento = ${client}))`;
+  const contract = `pedido->'parameters'->>'contractId'`;
+  const hasContract = `(${contract} IS NULL OR ${contract} = ANY ($5)
+    OR ${contract} IN (SELECT contrato_id FROM envelopes WHERE envelope_id = ANY ($1::text[])))`;
+
   const { rows } = await db.query<{ id: string }>(
-    `SELECT relatorio_id AS id FROM relatorios WHERE ${isAboutSql(cpf)} OR ${coversSql(hasOrder)}`,
-    [...columnsOf(orders), companies],
+    `SELECT relatorio_id AS id FROM relatorios WHERE ${isAboutSql(cpf)} OR (${coversSql(hasOrder)} AND ${hasContract})`,
+    [...columnsOf(orders), companies, archivedContracts],
   );
   return rows.map(({ id }) => id);
 };

@@ -22,6 +22,10 @@ export type Retained = {
   readonly holds?: readonly string[];
 };
 
+/** The retention period counts from the order's last update, as the minimum age for archiving does. */
+export const retentionEnd = (rules: AreaRules | undefined, updatedAt: Date): Date | null =>
+  rules?.retentionMonths == null ? null : addMonths(updatedAt, rules.retentionMonths);
+
 /**
  * Returns why an order must be retained, or null if it may be erased. A legal hold takes precedence over a
  * retention period.
@@ -43,10 +47,8 @@ export const retainedBy = (
       holds: holds.map(({ id }) => id),
     };
   }
-  if (rules?.retentionMonths == null) return null;
-  // The retention period counts from the order's last update, as the minimum age for archiving does.
-  const end = addMonths(order.updatedAt, rules.retentionMonths);
-  if (end <= now) return null;
+  const end = retentionEnd(rules, order.updatedAt);
+  if (!rules || !end || end <= now) return null;
   const until = end.toISOString().slice(0, 10);
   return {
     orderId,

@@ -27,6 +27,10 @@ const isFromMandates = ({ raw }: { raw: string }): boolean => raw.startsWith(mar
 export const isOnlyFromMandates = (response: { raw: string }): boolean =>
   isFromMandates(response) && !response.raw.startsWith(`${mark}"partnerAnswer":`);
 
+/** SQL for the part of a recorded response that a partner system gave, or null. */
+export const partnersPartSql = (raw: string): string =>
+  `CASE WHEN starts_with(${raw}, '${mark}') THEN ${raw}::json->>'partnerAnswer' ELSE ${raw} END`;
+
 /** Returns the response that was recorded earlier for this call, if it came from stored mandates. */
 export const recordedResponse = <T>(
   partner: PartnerName,

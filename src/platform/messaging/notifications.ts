@@ -13,6 +13,12 @@ const prefixes = { mail: 'mailed_', none: 'unmailed_' };
 export const isOwnNotification = (id: string): boolean =>
   id.startsWith(prefixes.mail) || id.startsWith(prefixes.none);
 
+/** SQL for the service that got a notification: `mail`, the partner `notifications`, or null if it was not sent. */
+export const notifiedThroughSql = (id: string): string => `CASE
+  WHEN starts_with(${id}, '${prefixes.none}') THEN NULL
+  WHEN NOT starts_with(${id}, '${prefixes.mail}') THEN 'notifications'
+  WHEN NOT EXISTS (SELECT FROM emails WHERE email_id = ${id} AND status_envio IN ('pendente', 'morto')) THEN 'mail' END`;
+
 const subjects = {
   signature_requested: 'Sua assinatura foi solicitada',
   order_refused: 'Ordem de assinatura recusada',

@@ -4,13 +4,14 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { cpfOf } from '../../../sandbox/documents.ts';
 import { auditRows } from '../../../test/services/audit.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
-import { type Desk, openDesk, orderOf } from '../../../test/services/desk.ts';
+import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/desk.ts';
 import { archivedOrdersDefinition, archivedOrdersTable } from '../../archive/archive.ts';
 import { register } from '../../entry/commands/report.ts';
 import { jdbcCatalog } from '../../lake/catalog/jdbc.ts';
 import { append, createTable, openLake } from '../../lake/iceberg/tables.ts';
 import { writeDataFiles } from '../../lake/parquet/writer.ts';
 import { openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
+import { reportsEverOn } from '../../reports/reports.ts';
 import type { SubjectReport } from './answer.ts';
 import { answerDocument } from './document.ts';
 
@@ -32,7 +33,7 @@ const fillArchive = async (): Promise<void> => {
       `SELECT ${quoteText(id)} AS ordem_id, 'CRD01' AS area_id, NULL::VARCHAR AS contrato_id,
         ${quoteText(requester)} AS cliente_requisitante_id, [${people.map(quoteText).join(', ')}] AS cliente_participante_id,
         TIMESTAMPTZ '2026-01-15 12:00:00+00' AS data_criacao, 'concluida' AS status_ordem, '[]' AS regras_ordem,
-        '{}' AS metadados_ordem, '[]' AS notificacoes_ordem, '[]' AS logs_eventos_ordem,
+        '{"_atributos":{"nome_requisitante":"Ana Lima","data_atualizacao":"2026-02-01T12:00:00Z"}}' AS metadados_ordem, '[]' AS notificacoes_ordem, '[]' AS logs_eventos_ordem,
         ${quoteText(JSON.stringify(people.map((cpf) => ({ email: `${cpf}@mail.example` }))))} AS metadados_participante,
         ${quoteText(JSON.stringify(people.map((cpf) => [{ evento: `assinou ${cpf}` }])))} AS logs_eventos_participante,
         1::BIGINT AS versao, 'h' AS hash_versao, TIMESTAMPTZ '2026-06-01 00:00:00+00' AS arquivado_em`;
@@ -88,9 +89,50 @@ describe('the subject access report (LGPD, art. 18)', () => {
     expect(text).not.toContain(other);
     const pages = JSON.stringify(answerDocument(body, person, desk.parts.config));
     expect(pages).toContain(`["E-mail","${person}@mail.example"]`);
-    expect(pages).toContain('["15/01/2026","Sem contrato","","Concluída","1 evento"]');
+    expect(pages).toContain('["15/01/2026","ord-a","","Concluída","1 evento","Não definida"]');
+    expect(text).not.toContain('"ownName":"Ana');
+    expect(pages).not.toContain('Ana Lima');
+    expect(pages).toContain('Sistemas parceiros');
     expect(pages).not.toContain(other);
     expect(await readdir(join(desk.home, 'tmp')).then((names) => names.length)).toBeLessThanOrEqual(1);
+  });
+
+  it("an archived customer's answer has her name, order ids and retention dates, and no report on another contract", async () => {
+    await desk.db.query(`INSERT INTO archive_areas (area_id, retention_months) VALUES ('CRD01', 60)`);
+    const report = await desk.call<{ reportId: string }>('POST', '/v1/reports?wait=10', {
+      as: await desk.token('CRD01', 'reports:read reports:write'),
+      body: {
+        kind: 'contract-orders',
+        parameters: { contractId: 'CCB-1' },
+        format: 'csv',
+        purpose: 'Conferência',
+      },
+    });
+
+    const { body } = await asked({ document: other, purpose });
+    const pages = JSON.stringify(answerDocument(body, other, desk.parts.config));
+    expect(pages).toContain('["Nome","Ana Lima"]');
+    expect(pages).toContain('"ord-b","","Concluída","1 evento","01/02/2031"]');
+    expect(body.recipients).toEqual([]);
+
+    const orders = [{ orderId: 'ord-b', areaId: 'CRD01', createdAt: new Date('2026-01-15') }];
+    const reportsOn = (contract: string) =>
+      reportsEverOn(desk.db, { cpf: other, companies: [], orders, archivedContracts: [contract] });
+    expect([await reportsOn('CCB-1'), await reportsOn('CCB-2')]).toEqual([[report.body.reportId], []]);
+  });
+
+  it("a signer's answer lists the partners that looked her up and notified her", async () => {
+    const { orderKey } = await desk.decide(orderOf('alone'));
+    const notified = `SELECT p.documento AS document FROM participantes p JOIN notificacoes n USING (envelope_id)
+      WHERE envelope_id = $1 AND n.destinatario = p.pessoa_id`;
+    const { document } = await eventually(
+      'a notice',
+      async () => (await desk.db.query<{ document: string }>(notified, [orderKey])).rows[0],
+    );
+
+    const { body } = await asked({ document, purpose });
+    expect(body.currentOrders[0]?.sentTo).toEqual(expect.arrayContaining(['notifications', 'people']));
+    expect(body.recipients[0]).toMatchObject({ kind: 'partners', hosts: ['127.0.0.1'] });
   });
 
   it('a subject access report requires its scope, a valid CPF and a purpose, and its errors do not echo invalid input', async () => {

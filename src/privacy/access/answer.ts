@@ -16,6 +16,7 @@ import { isCpf } from '../../shared/wording/check-digits.ts';
 import { plainDocument } from '../../shared/written/document.ts';
 import type { ArchivedRows, Search } from '../contract.ts';
 import { lookUpPerson } from '../lookup.ts';
+import { recipientsOfPerson } from '../recipients.ts';
 import { findPerson } from '../stages.ts';
 import { withPeriodsInForce } from '../wording.ts';
 import { type ArchivedOrder, auditedResources, notRecorded, readsOf } from './readers.ts';
@@ -35,6 +36,7 @@ const notes = [
   'issuedReports lists the reports that name the person. Reports on a whole area may include the person without naming them; their files are deleted after the retention period, and the requester and purpose stay in the audit trail.',
   'database, store and lake list every place in which `lastro erase` finds the person. lake[].records has up to 1,000 rows of the tables that declare whose rows they are; elsewhere the rows are only counted, because they may be about someone else.',
   'Not searched: the content of uploaded documents, backups, and names without a CPF in the lake.',
+  'Orders that are still in DynamoDB, and were never archived, are not searched.',
   'Credit decisions and batch scores are found if they were made by `customer`, or mention the CPF. Look up the others by the ids of the applications.',
   'database[].treatment says what an erasure would do to the column. The data is still there.',
   ...notRecorded.map((note) => `reads: ${note}`),
@@ -101,7 +103,14 @@ export const subjectReport = async (
     const database = withPeriodsInForce(holdings.database, config);
 
     const about = { subject, purpose, generatedAt: at.toISOString() };
-    return { ...about, ...holdings, database, reads: await readsOf(db, [...resources, ...tables]), notes };
+    return {
+      ...about,
+      ...holdings,
+      database,
+      recipients: recipientsOfPerson(holdings, config),
+      reads: await readsOf(db, [...resources, ...tables]),
+      notes,
+    };
   });
 };
 

@@ -1,10 +1,18 @@
 import type { Config } from '../../platform/config.ts';
 import { statusWords } from '../../reports/reports.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
+import { maskText } from '../../shared/mask.ts';
 import { quantity } from '../../shared/wording/formats.ts';
 import { instrumentKinds, reais } from '../../shared/wording/mandates.ts';
 import type { Section, TableDocument } from '../../signed-pdf/signed-pdf.ts';
-import { activityInPortuguese, dateWords, declaredWords, documentWords } from '../wording.ts';
+import { recipientsSection } from '../recipients.ts';
+import {
+  activityInPortuguese,
+  dateWords,
+  declaredWords,
+  documentWords,
+  unarchivedOrdersNote,
+} from '../wording.ts';
 import type { SubjectReport } from './answer.ts';
 import { recordText } from './lake-record.ts';
 import { readActions } from './readers.ts';
@@ -46,6 +54,7 @@ const identitySection = ({ mandates, currentOrders, emails, archive }: SubjectRe
     ...mandates.companies.flatMap(({ entries }) => entries),
     ...currentOrders.flatMap(({ contacts }) => contacts),
     ...emails.map(({ to }) => ({ email: to })),
+    ...(archive.orders as Row[]).map(({ ownName }) => ({ name: ownName })),
     ...archived.flatMap((entry) => [entry, entry?.['_atributos']]),
   ] as (Row | null | undefined)[];
   const valuesOf = (...keys: string[]): string[] =>
@@ -135,20 +144,22 @@ const archiveSection = ({ archive }: SubjectReport): Section => ({
   title: 'Ordens arquivadas',
   columns: [
     ['Data', 0.12],
-    ['Contrato', 0.32],
-    ['Valor', 0.18],
-    ['Situação', 0.18],
-    ['Seus eventos', 0.2],
+    ['Ordem e contrato', 0.3],
+    ['Valor', 0.17],
+    ['Situação', 0.14],
+    ['Seus eventos', 0.14],
+    ['Guarda até', 0.13],
   ],
   rows: (archive.orders as Row[]).map((order) => [
     dateWords(String(order['data_criacao'])),
-    String(order['contrato_id'] ?? 'Sem contrato'),
+    distinct([maskText(String(order['ordem_id'])), order['contrato_id']]).join(', '),
     amountWords(order['valor_centavos']),
     statusWords[String(order['status_ordem'])] ?? String(order['status_ordem']),
     quantity(
       (archive.participantEvents as Row[]).filter((event) => event['ordem_id'] === order['ordem_id']).length,
       'evento',
     ),
+    order['retainedUntil'] ? dateWords(String(order['retainedUntil'])) : 'Não definida',
   ]),
 });
 
@@ -156,17 +167,10 @@ const archiveSection = ({ archive }: SubjectReport): Section => ({
 const banksTables = (lake: SubjectReport['lake']): SubjectReport['lake'] =>
   lake.filter(({ table }) => !/^(gold\.envelopes|ordens\.)/.test(table));
 
-const otherRecordsSection = ({
-  mandates,
-  emails,
-  creditDecisions,
-  currentOrders,
-  lake,
-}: SubjectReport): Section => {
+const otherRecordsSection = ({ mandates, emails, creditDecisions, lake }: SubjectReport): Section => {
   const cpfOnly = banksTables(lake).filter(
     ({ rows, records }) => records.length === 0 || rows > records.length,
   );
-  const hosts = distinct(currentOrders.flatMap(({ sharedWith }) => sharedWith.map(({ host }) => host)));
 
   return {
     title: 'Outros registros',
@@ -191,7 +195,6 @@ const otherRecordsSection = ({
         'Base analítica',
         `O seu CPF consta ${records.length > 0 ? 'de outros registros ' : ''}da tabela ${table}`,
       ]),
-      ...hosts.map((host) => ['Compartilhamento', `Dados de ordens foram enviados ao sistema ${host}`]),
     ],
   };
 };
@@ -285,9 +288,14 @@ export const answerDocument = (report: SubjectReport, cpf: string, config: Confi
         ? 'Confirmamos que tratamos dados pessoais seus nos sistemas de ordens de assinatura e na base analítica. Dados de outras pessoas foram omitidos.'
         : 'Não encontramos dados pessoais seus nos sistemas de ordens de assinatura nem na base analítica.',
       'A busca foi feita pelo CPF. Ela não abrange outros sistemas do controlador, cópias de segurança nem o conteúdo de documentos digitalizados.',
+      unarchivedOrdersNote,
       'Consultas de rotina a ordens e a decisões de crédito não são registradas. Buscas no cadastro e consultas à base analítica são registradas, mas não por titular.',
       'Você pode pedir a correção ou a eliminação dos seus dados, e peticionar à Autoridade Nacional de Proteção de Dados (LGPD, art. 18).',
     ],
-    sections: [...holdings, readsSection(report)],
+    sections: [
+      ...holdings,
+      ...(hasData ? [recipientsSection('Sistemas que receberam seus dados', report.recipients)] : []),
+      readsSection(report),
+    ],
   };
 };

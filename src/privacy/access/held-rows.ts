@@ -1,6 +1,8 @@
 import type { Pool } from 'pg';
 import { type ArchivedOrderDeps, readWholeOrders } from '../../archive/archive.ts';
+import { partnersPartSql } from '../../mandates/mandates.ts';
 import { ordersOfPerson, type PersonsOrder } from '../../orders/orders.ts';
+import { notifiedThroughSql } from '../../platform/messaging/notifications.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { ordersWithRuleSql, retainedUntilSql } from '../../platform/privacy/retention.ts';
 import { auditTextSql } from '../../platform/security/audit-texts.ts';
@@ -40,7 +42,18 @@ const ordersSql = `
      FROM evidence_receipts v WHERE v.envelope_id = e.envelope_id AND strpos(v.corpo, $1) > 0) AS evidence,
     (SELECT coalesce(json_agg(json_build_object('channel', d.canal, 'host', d.destino, 'at', d.data_entrega)), '[]')
      FROM mensagens m JOIN todas_entregas d USING (mensagem_id)
-     WHERE m.envelope_id = e.envelope_id AND strpos(m.corpo, $1) > 0) AS "sharedWith"
+     WHERE m.envelope_id = e.envelope_id AND strpos(m.corpo, $1) > 0) AS "sharedWith",
+    ARRAY(SELECT service FROM (
+       SELECT ${notifiedThroughSql('n.notificacao_id')} AS service FROM notificacoes n
+       WHERE n.envelope_id = e.envelope_id AND n.destinatario = ANY ($3)
+       UNION SELECT v.parceiro FROM evidence_receipts v WHERE v.envelope_id = e.envelope_id
+         AND v.parceiro IN ('people', 'registry') AND strpos(${partnersPartSql('v.corpo')}, $1) > 0
+       -- A partner's answer omits the people whom it does not know, although it was sent their CPFs.
+       UNION SELECT v.parceiro FROM evidence_receipts v WHERE v.envelope_id = e.envelope_id
+         AND v.parceiro = 'people' AND ${partnersPartSql('v.corpo')} = v.corpo
+         AND $1 IN (SELECT documento FROM partes p WHERE p.envelope_id = e.envelope_id
+           UNION ALL SELECT documento FROM participantes p WHERE p.envelope_id = e.envelope_id)
+     ) services WHERE service IS NOT NULL ORDER BY service) AS "sentTo"
   FROM ${ordersWithRuleSql} WHERE e.envelope_id = ANY ($2) ORDER BY e.envelope_id`;
 
 /** A desk order, with only what it has about one person. */
@@ -59,6 +72,8 @@ export type SubjectsOrder = {
   signatures: { signedAt: string }[];
   evidence: { partner: string }[];
   sharedWith: { host: string }[];
+  /** The partners that looked the person up or notified them, and `mail` for the mail server. */
+  sentTo: string[];
 };
 
 /**
@@ -69,13 +84,16 @@ export const ordersOf = async (
   deps: ArchivedOrderDeps,
   cpf: string,
   orders?: readonly PersonsOrder[],
+  personIds: readonly string[] = [],
 ): Promise<SubjectsOrder[]> => {
   const keys = (orders ?? (await ordersOfPerson(deps.db, cpf, new Date()))).map(({ orderId }) => orderId);
   const rows: SubjectsOrder[] = [];
   for (let at = 0; at < keys.length; at += ordersPerRead) {
     const page = keys.slice(at, at + ordersPerRead);
     rows.push(
-      ...(await readWholeOrders(deps, page, (db) => db.query<SubjectsOrder>(ordersSql, [cpf, page]))).rows,
+      ...(
+        await readWholeOrders(deps, page, (db) => db.query<SubjectsOrder>(ordersSql, [cpf, page, personIds]))
+      ).rows,
     );
   }
 

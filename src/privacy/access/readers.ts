@@ -27,7 +27,12 @@ export const notRecorded = [
 ];
 
 /** The members of a row of the report `client-orders` that the audit search uses. */
-export type ArchivedOrder = { ordem_id: string; area_id: string; data_criacao: string };
+export type ArchivedOrder = {
+  ordem_id: string;
+  area_id: string;
+  data_criacao: string;
+  contrato_id: string | null;
+};
 
 /** Returns the ids under which the audit trail names a person, and the records that have their data. */
 export const auditedResources = async (
@@ -46,7 +51,8 @@ export const auditedResources = async (
   const { rows: changes } = await db.query<{ id: string }>(
     `SELECT alteracao_id AS id FROM alteracoes_mandato WHERE ${mentionSql('registros', { cpf, aliases: [] })}`,
   );
-  const reports = await reportsEverOn(db, { cpf, companies, orders });
+  const archivedContracts = archived.flatMap((row) => row.contrato_id ?? []);
+  const reports = await reportsEverOn(db, { cpf, companies, orders, archivedContracts });
 
   return [
     ...personIds,

@@ -31,6 +31,7 @@ export const subjectReportSchema = z
     lake: held.describe(
       "Every lake table that has the CPF, with the person's rows if the table declares them.",
     ),
+    recipients: held.describe("The systems that were sent the person's data."),
     reads: held.describe('Who read or exported the records that name the person, newest first.'),
     notes: z.array(z.string()),
   })
@@ -50,6 +51,7 @@ export const subjectReportSchema = z
         database: [],
         store: [],
         lake: [],
+        recipients: [],
         reads: [],
         notes: [],
       },

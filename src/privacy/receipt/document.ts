@@ -1,7 +1,7 @@
 import type { Config } from '../../platform/config.ts';
 import { quantity } from '../../shared/wording/formats.ts';
 import type { Section, TableDocument } from '../../signed-pdf/signed-pdf.ts';
-import { activityInPortuguese, dateWords, documentWords } from '../wording.ts';
+import { activityInPortuguese, dateWords, documentWords, unarchivedOrdersNote } from '../wording.ts';
 import type { KeptRecord, Outcome } from './outcome.ts';
 import type { Receipt } from './receipts.ts';
 
@@ -94,6 +94,7 @@ export const receiptDocument = (receipt: Receipt, cpf: string | undefined, confi
     ],
     notes: [
       'Este comprovante abrange os sistemas de ordens de assinatura e a base analítica, e não outros sistemas do controlador.',
+      unarchivedOrdersNote,
       `As cópias de segurança são guardadas por ${quantity(config.BACKUP_KEEP_DAYS, 'dia')} e depois descartadas. Se uma delas for restaurada, a eliminação é aplicada de novo.`,
       ...(receipt.expiring.length > 0
         ? [

@@ -1,4 +1,5 @@
-import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
+import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
+import { usesSandbox } from '../../platform/real-systems.ts';
 import type { TableDocument } from '../../signed-pdf/signed-pdf.ts';
 import { type OutOptions, writeDocument } from '../command-output.ts';
 import { archivePeriodText, deskPeriodText } from '../retention-command.ts';
@@ -74,6 +75,12 @@ export const recordCommand = async (
   { language, out, ...options }: OutOptions & { language: Language },
 ): Promise<void> => {
   const config = context.config();
+  if (config.OIDC_ISSUER === undefined && !usesSandbox(config))
+    await write(
+      context.stderr,
+      "lastro: OIDC_ISSUER is not set, so recipients may be missing. Run this with the API's settings, or use GET /v1/privacy/record.\n",
+    );
+
   const record = await readProcessingRecord({ config, db: await context.postgres() });
   const document = recordDocument(record, config, new Date());
 

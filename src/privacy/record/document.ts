@@ -1,9 +1,11 @@
+import { archivedOrdersTable } from '../../archive/archive.ts';
 import type { Config } from '../../platform/config.ts';
 import { type AreaRetention, deskEvidenceDays } from '../../platform/privacy/retention.ts';
 import { quantity } from '../../shared/wording/formats.ts';
 import type { TableDocument } from '../../signed-pdf/signed-pdf.ts';
+import { recipientsSection } from '../recipients.ts';
 import { activityInPortuguese, dateWords, declaredWords } from '../wording.ts';
-import { type ProcessingRecord, recipientKinds } from './record.ts';
+import type { ProcessingRecord } from './record.ts';
 
 const monthsWords = (months: number): string =>
   months % 12 === 0 ? quantity(months / 12, 'ano') : quantity(months, 'mês', 'meses');
@@ -30,7 +32,7 @@ const lakeRow = ({ table, readers, purposes, columns }: ProcessingRecord['lake']
     columns.map(({ column }) => column).join(', ') || 'Dados brutos da origem',
     readersWords[readers] ?? readers,
     [...purposes, ...grounds].join('; ') || 'Não declarada',
-    period,
+    table === archivedOrdersTable ? 'O prazo de guarda da área' : period,
   ];
 };
 
@@ -73,17 +75,7 @@ export const recordDocument = (record: ProcessingRecord, config: Config, at: Dat
         area.months === null ? 'Sem prazo' : `${monthsWords(area.months)} após a última alteração`,
       ]),
     },
-    {
-      title: 'Destinatários',
-      columns: [
-        ['Destinatário e dados', 0.6],
-        ['Endereço', 0.4],
-      ],
-      rows:
-        record.recipients.length === 0
-          ? [['Nenhum', '']]
-          : record.recipients.map(({ kind, hosts }) => [recipientKinds[kind][1], hosts.join(', ')]),
-    },
+    recipientsSection('Destinatários', record.recipients),
     {
       title: 'Tabelas da base analítica com dados pessoais',
       columns: [

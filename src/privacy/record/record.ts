@@ -10,6 +10,7 @@ import type { Config } from '../../platform/config.ts';
 import { readCatalogue, treatments } from '../../platform/privacy/catalogue.ts';
 import { readRetention } from '../../platform/privacy/retention.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
+import { allRecipients } from '../recipients.ts';
 import { withPeriods } from '../wording.ts';
 
 type Deps = { readonly config: Config; readonly db: Pool };
@@ -63,55 +64,12 @@ const lakeTablesOf = async ({ config, db: pool }: Deps) => {
     }));
 };
 
-/** The kinds of system that receive personal data, and what each gets: in English, then in Portuguese. */
-export const recipientKinds = {
-  partners: [
-    'Partner systems: CPFs to look up, and notices to signers',
-    'Sistemas parceiros: CPFs consultados e avisos a signatários',
-  ],
-  receivers: [
-    "Areas' systems: messages about their orders, with the signers",
-    'Sistemas das áreas: mensagens sobre suas ordens, com os signatários',
-  ],
-  mail: ['Mail server: addresses and notices', 'Servidor de e-mail: endereços e avisos'],
-  identity: ['Identity provider: sign-ins of users', 'Provedor de identidade: acessos de usuários'],
-  store: [
-    'Object store: documents, the archive, reports and the lake',
-    'Armazenamento: documentos, arquivo, relatórios e base analítica',
-  ],
-  backups: ['Backup store: the whole database', 'Cópias de segurança: todo o banco de dados'],
-  engines: ['Query engine: the lake', 'Motor de consultas: base analítica'],
-} as const;
-
-type RecipientKind = keyof typeof recipientKinds;
-
-/** The configured recipients, and those that messages went to. Only hosts are shown, since a URL may have a secret. */
-const recipientsOf = async ({ config, db }: Deps) => {
-  const { rows: delivered } = await db.query<{ url: string }>(
-    `SELECT DISTINCT substring(destino FROM '^[^/]*//[^/?#]*') AS url FROM todas_entregas`,
-  );
-  const urls: Record<RecipientKind, readonly (string | undefined)[]> = {
-    partners: [config.PARTNERS_URL, config.PARTNERS_SECOND_URL],
-    receivers: [config.MESSAGES_SQS_URL, ...delivered.map(({ url }) => url)],
-    mail: [config.SMTP_URL],
-    identity: [config.OIDC_ISSUER],
-    store: [config.OBJECT_STORE, ...(config.OBJECT_STORE_REPLICAS ?? [])],
-    backups: [config.BACKUP_STORE],
-    engines: [config.TRINO_URL],
-  };
-
-  return (Object.keys(urls) as RecipientKind[]).flatMap((kind) => {
-    const hosts = new Set(urls[kind].flatMap((url) => URL.parse(url ?? '')?.host || []));
-    return hosts.size > 0 ? [{ kind, about: recipientKinds[kind][0], hosts: [...hosts].sort() }] : [];
-  });
-};
-
 /** Collects the record of processing activities (LGPD, art. 37), with the periods and recipients of this installation. */
 export const readProcessingRecord = async (deps: Deps) => ({
   controller: deps.config.BANK_NAME,
   activities: activitiesOf(deps.config, await usesConsorcio(deps)),
   areas: await readRetention(deps.db),
-  recipients: await recipientsOf(deps),
+  recipients: await allRecipients(deps.db, deps.config),
   lake: await lakeTablesOf(deps),
 });
 

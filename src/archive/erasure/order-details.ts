@@ -1,0 +1,47 @@
+import { type Lake, loadTable, planFiles } from '../../lake/lake.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
+import { textOf } from '../dynamodb/item.ts';
+import type { ArchivedRow } from '../table/parquet-reader.ts';
+import { rowsOfFile } from '../table/reader.ts';
+import { itemOf } from '../table/row-codec.ts';
+import { archivedOrdersTable } from '../table/schema.ts';
+import { isClient } from './client-id.ts';
+import { updatedAtOf } from './find-subject.ts';
+import { retentionEnd, rulesByArea } from './retention.ts';
+
+export type OrderDetails = {
+  /** The requester's name, only if that is the person. */
+  readonly ownName: string | null;
+  /** The day on which the area's retention period ends, or null if it has none. */
+  readonly retainedUntil: string | null;
+};
+
+/** Returns what reports omit of a person's archived orders, by order id. */
+export const readOrderDetails = async (
+  { db, lake }: { readonly db: Db; readonly lake: Lake },
+  cpf: string,
+  orderIds: ReadonlySet<string>,
+): Promise<Map<string, OrderDetails>> => {
+  if (orderIds.size === 0) return new Map();
+
+  const { files } = await planFiles(lake, await loadTable(lake, archivedOrdersTable), {
+    filter: [{ column: 'ordem_id', op: 'in', values: [...orderIds] }],
+  });
+  const found: ArchivedRow[] = [];
+  for (const { file } of files)
+    for await (const rows of rowsOfFile(lake.store, file))
+      found.push(...rows.filter((row) => orderIds.has(row.ordem_id)));
+
+  const rules = await rulesByArea(db);
+  const details = new Map<string, OrderDetails>();
+  // An order's latest version comes last, and so replaces the others.
+  for (const row of found.sort((a, b) => a.arquivado_em.getTime() - b.arquivado_em.getTime())) {
+    const item = itemOf(row);
+    const end = retentionEnd(rules.get(row.area_id), updatedAtOf(row, item));
+    details.set(row.ordem_id, {
+      ownName: isClient(row.cliente_requisitante_id, cpf) ? (textOf(item.nome_requisitante) ?? null) : null,
+      retainedUntil: end?.toISOString().slice(0, 10) ?? null,
+    });
+  }
+  return details;
+};
