@@ -80,6 +80,7 @@ describe('an outage of the powers partner', () => {
         failureReason: null,
         waiting: { reason: 'waiting_partner', partner: 'powers' },
       });
+    expect((await desk.until(placed[0]?.orderKey ?? '', isWaiting)).waiting?.others).toBe(2);
     // Simulate a partner that recovers briefly and fails again.
     await resumeWaiting(desk.parts, 'powers');
     await eventually('another attempt at each', async () => {

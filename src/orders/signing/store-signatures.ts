@@ -7,6 +7,7 @@ export const maxSignatures = 500;
 /** If the request that reported signatures dies before checking them, a worker checks them after this delay. */
 export const checkWithinMs = 10_000;
 
+// Names are read once. A subquery for each signature inflates the estimated cost, and PostgreSQL then plans every call again.
 const storeSql = prepared(
   'orders.signatures',
   `WITH stored AS (
@@ -15,12 +16,14 @@ const storeSql = prepared(
      SELECT area_id FROM envelopes WHERE envelope_id = $1 AND ($7 OR (conferencias = $8 AND (desfecho_em IS NOT NULL) = $9
        AND (SELECT n FROM stored) + json_array_length($2) <= ${maxSignatures}))
      FOR NO KEY UPDATE
+   ), names AS (
+     SELECT pessoa_id, max(nome) AS nome FROM participantes WHERE envelope_id = $1 GROUP BY pessoa_id
    ), inserted AS (
      INSERT INTO assinaturas AS a (envelope_id, pessoa_id, documento, assinada_em, referencia, informada_em, motivo_recusa,
        papel_sha256, recebida_em, assinada_no_dia, informada_por, partes, nome)
      SELECT $1, s.person, s.document, s.at, s.reference, $3, 'unconfirmed', s.paper, s."receivedAt", s."signedOn", s.author,
        s.parties,
-       (SELECT max(nome) FROM participantes q WHERE q.envelope_id = $1 AND q.pessoa_id = s.person)
+       (SELECT jsonb_object_agg(pessoa_id, nome) FROM names)->>s.person
      FROM envelope, json_to_recordset($2) AS s (person text, document text, at timestamptz, reference text, paper text,
        "receivedAt" timestamptz, "signedOn" date, author text, parties int[])
      ON CONFLICT (envelope_id, pessoa_id, assinada_em) DO UPDATE

@@ -44,7 +44,6 @@ type WholeRow = SummaryRow &
     declined: string[];
     revisoes: ReviewRecord[];
     tentativas: number;
-    outras: number;
     partes: StoredParty[];
     eventos: OrderView['timeline'];
     evidencias: OrderView['evidence'];
@@ -78,8 +77,6 @@ const readRow = async (
 ): Promise<WholeRow | undefined> => {
   const { rows } = await db.query<WholeRow>(
     `SELECT ${summaryColumns}, e.pedido, e.parametros, e.tentativas, ${declinedSql} AS declined,
-       (SELECT count(*)::int FROM (SELECT FROM order_states o WHERE o.wait_reason IS NOT NULL
-          AND o.parceiro_esperado = e.parceiro_esperado AND o.envelope_id <> e.envelope_id LIMIT ${maxOthers}) o) AS outras,
        coalesce(e.held_parties, ${storedPartiesSql}) AS partes, ${reviewRecordsSql} AS revisoes, ${signingColumns},
        ${citingEvidenceSql} AS citacoes,
        to_json(ARRAY(SELECT json_build_object('type', v.tipo_evento, 'at', v.data_evento, 'by', v.autor, 'name', u.nome,
@@ -116,7 +113,7 @@ const orderOf = async (db: Db, row: WholeRow, voice: Voice, now: Date): Promise<
     combinations: parties[index]?.presentation.combinations ?? [],
   }));
   const signing = state && signingOf(row, { state, parties: checked, timeline: row.eventos });
-  const order = { ...summaryOf(row), waiting: waitingOf(row), signing, parties };
+  const order = { ...summaryOf(row), waiting: await waitingOf(db, row), signing, parties };
   const timeline = row.eventos.map((event) => ({ ...event, at: inUtc(event.at) }));
   const signingUrl = signingUrlOf({ orderKey: order.orderKey, request: row.pedido, terms: row.parametros });
   return {
@@ -184,7 +181,19 @@ const inUtc = (instant: string): string => new Date(instant).toISOString();
  */
 const maxOthers = 1_000;
 
-const waitingOf = (row: WholeRow): OrderView['waiting'] => {
+/** A statement of its own, because few orders wait, and it makes the read of every order costlier to plan. */
+const countOthers = async (db: Db, row: WholeRow): Promise<number> => {
+  if (row.parceiro_esperado === null) return 0;
+
+  const { rows } = await db.query<{ count: number }>(
+    `SELECT count(*)::int FROM (SELECT FROM order_states
+       WHERE wait_reason IS NOT NULL AND parceiro_esperado = $1 AND envelope_id <> $2 LIMIT ${maxOthers}) o`,
+    [row.parceiro_esperado, row.envelope_id],
+  );
+  return rows[0]?.count ?? 0;
+};
+
+const waitingOf = async (db: Db, row: WholeRow): Promise<OrderView['waiting']> => {
   const { wait_reason: reason, tentativas: attempts, data_atualizacao: tried } = row;
   if (reason === null) return null;
   const began = row.eventos.findLast(({ type }) => type === 'waiting' || type === 'held');
@@ -195,7 +204,7 @@ const waitingOf = (row: WholeRow): OrderView['waiting'] => {
     partner: row.parceiro_esperado,
     ...(cause && { cause }),
     attempts,
-    others: row.outras,
+    others: await countOthers(db, row),
     since: new Date(began?.at ?? tried).toISOString(),
     nextAttemptAt: reason === 'waiting_partner' ? new Date(next).toISOString() : null,
   };
