@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { CompanyMandate, MandateCompany } from '../../src/client/openapi.ts';
+import type { CompanyMandate, MandateCompany, MandatePreview } from '../../src/client/openapi.ts';
 import type { Company } from '../../src/mandates/model/schema.ts';
 import { statesOf } from '../../src/mandates/view/ends.ts';
 import { ana, bia, caio, company, person } from '../../test/services/sample-company.ts';
@@ -117,4 +117,22 @@ it('an edited entry shows its changed fields, unless one of them has no wording 
     { label: 'Nome', before: 'Sousa', after: 'Souza' },
   ]);
   expect(fieldChanges({ ...ana, suspended: true }, { ...ana, name: 'Souza' }, {})).toBeUndefined();
+});
+
+it('the headline tells a loss from joint signing, and names once who both gains and loses', () => {
+  const effects = {
+    gains: ['Caio', 'Duda'],
+    loses: ['Ana', 'Bia', 'Duda'],
+    losesCosigner: [],
+    departures: [],
+    acts: [{ from: null, gained: [['Ana', 'Caio']], lost: [['Ana'], ['Bia']] }] as MandatePreview['acts'],
+    signing: [{ combinations: [['Ana', 'Caio']] }] as NonNullable<MandatePreview['signing']>,
+  };
+
+  expect(headlineOf(effects).split('; ')).toEqual([
+    'Caio ganha poder de assinar',
+    'Duda ganha poder de assinar em alguns casos e perde em outros',
+    'Ana passa a assinar só em conjunto',
+    'Bia perde poder de assinar',
+  ]);
 });

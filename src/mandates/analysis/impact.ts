@@ -69,6 +69,20 @@ const isChangedIn = (cases: readonly QuorumInput[]): ((person: string) => boolea
 };
 
 /**
+ * Returns the sets that differ, and those of a person who is in none of the `others`. A replay omits the latter if
+ * the rest of the set suffices: when "A alone" becomes "A with B", it reports no gain.
+ */
+const withNewcomers = (
+  differing: string[][],
+  sets: string[][],
+  others: string[][],
+  counts: (person: string) => boolean,
+): string[][] => {
+  const known = new Set(others.flat());
+  return [...differing, ...sets.filter((set) => set.some((person) => !known.has(person) && counts(person)))];
+};
+
+/**
  * Compares who can sign each kind of act before and after a mandate change.
  * @param powers every power that an order can request; give it if `before` covers only these powers
  */
@@ -124,7 +138,9 @@ export const impactOf = (
           seen.set(scope, known);
           return (set: readonly string[]) => known.size < known.add(JSON.stringify(set)).size;
         };
-        const [gained, lost] = [replayed.gained.filter(isNew('gained')), replayed.lost.filter(isNew('lost'))];
+        const [then, now] = replayed.isWhole ? [replayed.before, replayed.after] : [[], []];
+        const gained = withNewcomers(replayed.gained, now, then, () => true).filter(isNew('gained'));
+        const lost = withNewcomers(replayed.lost, then, now, isChanged).filter(isNew('lost'));
         const [sizeBefore, sizeAfter] = [smallestWith(replayed.before), smallestWith(replayed.after)];
         const change = (person: string) => sizeBefore(person) - sizeAfter(person);
         for (const person of new Set(gained.flat())) if (change(person) > 0) gains.add(person);

@@ -32,11 +32,10 @@ const company = (n: number, people: object[], rules: object[], more: object = {}
   return entry?.content as Company;
 };
 
-const compiled = async (own: Company, others: readonly Company[] = []) => {
+const compiled = async (own: Company, others: readonly Company[] = [], idOf = openIds()) => {
   const stored = new Map([own, ...others].map((content) => [content.cnpj, { content, version: 1 }]));
   const root = { content: own, version: 1 };
   const mandate = mandateOf(root, await readHoldings(root, async (cnpj) => stored.get(cnpj) ?? null));
-  const idOf = openIds();
   return { input: caseOf(mandate, now, idOf), ...namesOf([mandate], idOf) };
 };
 
@@ -211,4 +210,17 @@ it('a clause that is left to a reviewer draws a warning, and no error', async ()
 
   const found = runTask('lint', { input }, openBudget(10_000)).map((one) => `${one.severity} ${one.code}`);
   expect([...new Set(found)]).toEqual(['warning unread_restriction']);
+});
+
+it('names who enters as signing becomes joint, and who leaves as it ceases to be', async () => {
+  const idOf = openIds();
+  const [alone, joint] = await Promise.all([
+    compiled(company(1, of('sócia', 'AB'), [partner]), [], idOf),
+    compiled(company(1, of('sócia', 'AC'), [signers({ sócia: 'all' })]), [], idOf),
+  ]);
+  const impact = (from: typeof alone, to: typeof alone) =>
+    runTask('impact', { before: from.input, input: to.input }, openBudget(Infinity));
+
+  expect(joint.named([impact(alone, joint).gains])).toEqual([['C']]);
+  expect(joint.named([impact(joint, alone).loses])).toEqual([['C']]);
 });

@@ -4,7 +4,7 @@ import type { MandatePreview } from '../../../../../src/client/openapi.ts';
 import { and } from '../../../../../src/shared/wording/mandates.ts';
 import { date } from '../../../format.ts';
 
-type Effects = Pick<MandatePreview, 'gains' | 'loses' | 'losesCosigner' | 'acts' | 'departures'>;
+type Effects = Pick<MandatePreview, 'gains' | 'loses' | 'losesCosigner' | 'acts' | 'departures' | 'signing'>;
 
 export const peopleWords = (people: readonly string[], one: string, many: string): string[] => {
   if (people.length === 0) return [];
@@ -38,6 +38,14 @@ const grouped = (people: readonly string[], verb: string, suffixOf: (name: strin
     ),
   );
 
+/** Whether a person who signed alone stays in office, and from now on signs only with others. */
+const becomesJoint = (effects: Effects, name: string): boolean => {
+  const { acts, signing = [] } = effects;
+  const isAlone = (set: readonly string[]): boolean => set.length === 1 && set[0] === name;
+  const own = signing.flatMap(({ combinations }) => combinations).filter((set) => set.includes(name));
+  return own.length > 0 && !own.some(isAlone) && acts.some(({ lost }) => lost.some(isAlone));
+};
+
 export const headlineOf = (effects: Effects): string => {
   const { gains, loses, losesCosigner, departures } = effects;
   const losers = loses.filter((name) => !losesCosigner.includes(name));
@@ -46,9 +54,20 @@ export const headlineOf = (effects: Effects): string => {
     return later ? ` a partir de ${date(later)}` : '';
   };
 
+  const undated = losers.filter((name) => lossWords(effects, name) === '');
+  const mixed = undated.filter((name) => gains.includes(name) && gainWords(name) === '');
+  const joint = undated.filter((name) => !gains.includes(name) && becomesJoint(effects, name));
+  const isPlain = (name: string): boolean => !mixed.includes(name) && !joint.includes(name);
+
   return [
-    ...grouped(gains, 'ganha', gainWords),
-    ...grouped(losers, 'perde', (name) => lossWords(effects, name)),
+    ...grouped(gains.filter(isPlain), 'ganha', gainWords),
+    ...peopleWords(
+      mixed,
+      'ganha poder de assinar em alguns casos e perde em outros',
+      'ganham poder de assinar em alguns casos e perdem em outros',
+    ),
+    ...peopleWords(joint, 'passa a assinar só em conjunto', 'passam a assinar só em conjunto'),
+    ...grouped(losers.filter(isPlain), 'perde', (name) => lossWords(effects, name)),
     ...departures
       .filter(({ name, keeps }) => keeps.length > 0 && !losers.includes(name))
       .map(({ name, keeps }) => `${name} segue ${keptWords(keeps)}`),
