@@ -213,9 +213,10 @@ export const BoardForm = ({ view, kind, templates, saved }: Props) => {
       onDocument={(reference) => {
         proposal.change((form) => ({
           ...form,
-          company: withDocument(tables, form.company, reference, false),
+          company: withDocument(tables, form.company, reference, false, proposal.isMistaken),
         }));
-        return !typed.instruments?.at(-1)?.document;
+        const cited = typed.instruments?.at(-1)?.document;
+        return !cited || proposal.isMistaken(cited);
       }}
       effects={
         <Section title="Quem poderia assinar hoje">

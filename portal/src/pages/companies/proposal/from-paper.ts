@@ -18,12 +18,21 @@ export const withBlanksFilled = (row: Row, values: Readonly<Record<string, strin
 const newInstruments = (form: Row): Row[] =>
   rowsIn(form.values, 'instruments').filter(({ stored }) => !stored);
 
-/** Cites a document in the first new instrument that has none. With `adds`, it gets an instrument of its own otherwise. */
-export const withDocument = (tables: Tables, form: Row, reference: string, adds: boolean): Row => {
+/**
+ * Cites a document in the first new instrument that has none, or a mistaken one. With `adds`, it gets an instrument of
+ * its own otherwise.
+ */
+export const withDocument = (
+  tables: Tables,
+  form: Row,
+  reference: string,
+  adds: boolean,
+  isMistaken?: (reference: string) => boolean,
+): Row => {
   const instruments = newInstruments(form);
   if (instruments.some(({ values }) => values.document === reference)) return form;
 
-  const free = instruments.find(({ values }) => !values.document);
+  const free = instruments.find(({ values }) => !values.document || isMistaken?.(textIn(values, 'document')));
   if (free) return withInstrument(form, free, withValue(free, 'document', reference));
   return adds ? withDocument(tables, addInstrument(tables, form), reference, false) : form;
 };

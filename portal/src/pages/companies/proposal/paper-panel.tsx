@@ -63,7 +63,7 @@ export const PaperPanel = <Form,>({
           <p>Envie um PDF ou uma imagem de até 20 MB.</p>
         </Notice>
       ) : (
-        uploads.problem && <ProblemNotice problem={uploads.problem} retry={uploads.finish} />
+        uploads.problem && <ProblemNotice problem={uploads.problem} retry={() => uploads.finish()} />
       )}
       <PaperView paper={paper} />
     </Panel>

@@ -55,6 +55,13 @@ const addedFile = (
   instruments.find(({ document: file }) => file && !before?.instruments?.some((old) => old.document === file))
     ?.document;
 
+/** Removes the citations of files that are not stored yet, which a preview would reject. */
+const withoutFiles = (record: MandateCompany, references: readonly unknown[]): MandateCompany =>
+  JSON.parse(JSON.stringify(record), (_, value: unknown) => {
+    if (Array.isArray(value)) return value.filter((item) => item !== undefined);
+    return references.includes(value) ? undefined : value;
+  });
+
 const minReason = 5;
 
 const useSending = <State,>(
@@ -67,9 +74,9 @@ const useSending = <State,>(
   const { reason, proof } = draft.state;
 
   const send = useChange(async () => {
-    await uploads.finish();
     const supporting = proof || addedFile(view?.record, record);
     const body = { records: { companies: [record] }, ...options, resubmits, reason, document: supporting };
+    await uploads.finish(body);
     const { id } = await call('POST /v1/mandates/changes', { body });
 
     await draft.forget();
@@ -156,7 +163,7 @@ export const ProposalPage = <State,>(props: Props<State>) => {
             <PaperSentences paper={paper} record={record} takers={takers} />
             {props.children}
             {isPreviewed && (
-              <DraftImpact record={record} labels={labels} options={options}>
+              <DraftImpact record={withoutFiles(record, uploads.held)} labels={labels} options={options}>
                 {props.effects}
               </DraftImpact>
             )}

@@ -2,8 +2,8 @@ import { useEffect, useRef, useState } from 'react';
 import type { CompanyMandate } from '../../../../../src/client/openapi.ts';
 import type { ApiProblem } from '../../../api/problem.ts';
 import { plainDocument } from '../../../format.ts';
-import { isCnpj } from '../../../parts/paper/suggestions.ts';
-import type { PaperText } from '../../../parts/paper/text.ts';
+import type { Reading } from '../../../parts/paper/pages.ts';
+import { isCnpj, isOfAnotherCompany } from '../../../parts/paper/suggestions.ts';
 import { usePaper } from '../../../parts/paper/use-paper.ts';
 import { type Saved, useSavedDraft } from '../../../session/saved-drafts.tsx';
 import { useDesk } from '../../../session/session.tsx';
@@ -25,10 +25,12 @@ const referenceOf = async (file: File): Promise<string> => {
   return `sha256:${[...digest].map((byte) => byte.toString(16).padStart(2, '0')).join('')}`;
 };
 
-/** Stores the chosen files as soon as the company's CNPJ is known, which is often read from one of them. */
-const useUploads = (cnpj: string) => {
+/**
+ * Stores the chosen files as soon as the company's CNPJ is known, which is often read from one of them. A stored
+ * file stays among the company's, so those that are `held` wait until a proposal that cites them is sent.
+ */
+const useUploads = (cnpj: string, files: ReadonlyMap<string, File>, held: readonly string[]) => {
   const { call } = useDesk();
-  const [files, setFiles] = useState<ReadonlyMap<string, File>>(new Map());
   const [problem, setProblem] = useState<ApiProblem>();
   const started = useRef(new Map<string, Promise<unknown>>());
 
@@ -50,20 +52,25 @@ const useUploads = (cnpj: string) => {
     started.current.set(key, request);
     return request;
   };
-  const finish = async (): Promise<void> => {
-    if (isCnpj(cnpj)) await Promise.all([...files].map(([reference, file]) => upload(reference, file)));
+  const dueFor = (sent: string) =>
+    [...files].filter(([reference]) => !held.includes(reference) || sent.includes(reference));
+  const finish = async (sent: object = {}): Promise<void> => {
+    const due = dueFor(JSON.stringify(sent));
+    if (isCnpj(cnpj)) await Promise.all(due.map(([reference, file]) => upload(reference, file)));
   };
 
-  const [storedFor, setStoredFor] = useState<{ cnpj: string; files: typeof files }>();
+  const batch = dueFor('')
+    .map(([reference]) => `${cnpj} ${reference}`)
+    .join();
+  const [finished, setFinished] = useState(['']);
   // biome-ignore lint/correctness/useExhaustiveDependencies: runs for each new file or CNPJ
-  useEffect(() => void finish().then(() => setStoredFor({ cnpj, files })), [cnpj, files]);
+  useEffect(() => void finish().then(() => setFinished((before) => [...before, batch])), [batch, files]);
 
   return {
-    files,
+    held,
     problem,
     finish,
-    isBusy: files.size > 0 && (storedFor?.cnpj !== cnpj || storedFor.files !== files),
-    add: (reference: string, file: File) => setFiles((before) => new Map(before).set(reference, file)),
+    isBusy: !finished.includes(batch),
   };
 };
 
@@ -85,7 +92,7 @@ export const useProposal = <Form>({ saved, view, title, initial, companyOf }: Op
   );
   const { form, files } = draft.state;
   const cnpj = plainDocument(companyIn(form).cnpj);
-  const uploads = useUploads(cnpj);
+  const [chosen, setChosen] = useState<ReadonlyMap<string, File>>(new Map());
 
   const documents = [
     ...(view?.documents ?? []),
@@ -98,17 +105,25 @@ export const useProposal = <Form>({ saved, view, title, initial, companyOf }: Op
       key: `sha256:${document.sha256}`,
       name: document.name,
       address: documentAddress(cnpj, document.sha256),
-      file: uploads.files.get(`sha256:${document.sha256}`),
+      file: chosen.get(`sha256:${document.sha256}`),
     },
   );
 
   // A typed value may come from any of the papers that were opened.
-  const texts = useRef(new Map<string, PaperText>()).current;
-  if (paper.source && paper.reading) texts.set(paper.source.key, paper.reading.text);
+  const readings = useRef(new Map<string, Reading | undefined>()).current;
+  if (paper.source && (paper.reading || paper.unread || paper.opened === 'failed'))
+    readings.set(paper.source.key, paper.reading);
+
+  const isMistaken = (reference: string): boolean => {
+    const reading = readings.get(reference);
+    return reading !== undefined && isOfAnotherCompany(reading, { ...companyIn(form), cnpj });
+  };
+  const held = [...chosen.keys()].filter((reference) => !readings.has(reference) || isMistaken(reference));
+  const uploads = useUploads(cnpj, chosen, held);
 
   const attach = async (file: File): Promise<string> => {
     const reference = await referenceOf(file);
-    uploads.add(reference, file);
+    setChosen((before) => new Map(before).set(reference, file));
     draft.update((state) => ({ files: { ...state.files, [reference]: file.name } }));
     show(reference);
     return reference;
@@ -126,7 +141,8 @@ export const useProposal = <Form>({ saved, view, title, initial, companyOf }: Op
     attach,
     show,
     paper,
-    texts: [...texts.values()],
+    isMistaken,
+    texts: [...readings.values()].flatMap((reading) => reading?.text ?? []),
   };
 };
 
