@@ -11,6 +11,8 @@ type ApiQueryOptions<O extends keyof Api> = Pick<CallOptions<O>, 'path' | 'query
   keep?: boolean;
   /** How long a costly response is not fetched again when the user returns to the page or the tab. */
   freshMs?: number;
+  /** Whether to ignore what earlier pages fetched. A form needs this, because it copies the first response. */
+  uncached?: boolean;
   /**
    * Returns the polling interval in milliseconds, given the last response or error, or false to stop polling.
    */
@@ -20,11 +22,12 @@ type ApiQueryOptions<O extends keyof Api> = Pick<CallOptions<O>, 'path' | 'query
 /** Fetches the response to an API request. Identical requests on a page are sent once. */
 export const useApiQuery = <O extends keyof Api>(
   operation: O,
-  { path, query, body, when = true, keep = false, freshMs, again }: ApiQueryOptions<O> = {},
+  { path, query, body, when = true, keep = false, freshMs, uncached = false, again }: ApiQueryOptions<O> = {},
 ): UseQueryResult<ResponseOf<O>, ApiProblem> => {
   const { call } = useDesk();
   return useQuery<ResponseOf<O>, ApiProblem>({
-    queryKey: [operation, path, query, body],
+    queryKey: [operation, path, query, body, ...(uncached ? ['uncached'] : [])],
+    ...(uncached && { gcTime: 0 }),
     queryFn: ({ signal }) => call(operation, { path, query, body, signal }),
     enabled: when,
     ...(freshMs !== undefined && { staleTime: freshMs }),

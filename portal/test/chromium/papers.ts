@@ -128,6 +128,29 @@ export const paperTests = (): void => {
     expect(await page.getByLabel('Revogada em').inputValue()).toBe('10/03/2025 00:00');
   });
 
+  it('reopens a rejected revocation in its own form, and has not stored the paper that it replaced', async () => {
+    await as('Ana Moreira', `/empresas/${company.cnpj}`);
+    await link(`Revogar ${helena.name}`).click();
+    await attach('engano.pdf', powerOfAttorney('2026-02-16'));
+    await page.getByText('O CNPJ desta empresa não consta do documento').waitFor();
+    await attach('certa.pdf', ['REVOGAÇÃO DE PODERES']);
+    await page.getByLabel('Revogada em').fill('11/03/2025 00:00');
+    const change = await send();
+
+    await as('Bruno Tavares', change);
+    await button('Recusar').click();
+    await page.getByLabel('Justificativa').fill('Confira a data');
+    await page.getByRole('dialog').getByRole('button', { name: 'Recusar' }).click();
+    await page.getByText('Recusada por Bruno Tavares').waitFor();
+
+    await as('Ana Moreira', change);
+    await link('Corrigir e reenviar').click();
+    await page.getByRole('heading', { name: `Revogar os poderes de ${helena.name}` }).waitFor();
+    expect(await page.getByLabel('Revogada em').inputValue()).toBe('11/03/2025 00:00');
+    expect(await page.getByLabel('Documento que comprova').textContent()).toMatch(/^(?!.*engano).*certa/);
+    await send();
+  });
+
   it('searches a long paper, marks a typed name that it lacks, and says that a scan has no text', async () => {
     await as('Ana Moreira', '/empresas/nova');
     await attach('longo.pdf', articles(), 12);

@@ -39,6 +39,7 @@ export const EditCompanyPage = () => {
   const answer = useApiQuery('GET /v1/mandates/companies/{cnpj}', {
     path: { cnpj: cnpj ?? '' },
     when: cnpj !== undefined,
+    uncached: true,
   });
   const templates = useApiQuery('GET /v1/mandates/templates');
   const { rejected, ...change } = useRejected();

@@ -6,6 +6,7 @@ import { Notice } from '../../parts/notice.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { recordKinds } from '../records/kinds.ts';
 import { useIsClient } from './links.tsx';
+import { revocationIn } from './proposal/rejected-revocation.ts';
 
 const rejectedBy = ({ decidedBy }: MandateChangeSummary): string =>
   `Recusada por ${decidedBy?.name ?? decidedBy?.id}`;
@@ -31,11 +32,8 @@ export const RejectedChanges = ({ cnpj }: { cnpj: string }) => {
 };
 
 /** Opens the form of a rejected change with what it proposed. A change of several records came from a spreadsheet. */
-export const CorrectButton = ({
-  change: { id: corrigir, records, correction },
-}: {
-  change: MandateChange;
-}) => {
+export const CorrectButton = ({ change }: { change: MandateChange }) => {
+  const { id: corrigir, records, correction } = change;
   const [record] = records;
   const label = 'Corrigir e reenviar';
   if (!record || !correction)
@@ -50,6 +48,18 @@ export const CorrectButton = ({
         params={{ tipo: recordKinds[kind].slug }}
         search={{ corrigir, item: isNew || kind === 'people' ? undefined : key }}
         state={kind === 'people' ? { person: { cpf: key, name } } : undefined}
+      >
+        {label}
+      </ButtonLink>
+    );
+
+  const revocation = revocationIn(change);
+  if (revocation)
+    return (
+      <ButtonLink
+        to="/empresas/$cnpj/lancar"
+        params={{ cnpj: key }}
+        search={{ ...revocation.form, corrigir }}
       >
         {label}
       </ButtonLink>
@@ -74,6 +84,7 @@ export const useRejected = () => {
   const answer = useApiQuery('GET /v1/mandates/changes/{changeId}', {
     path: { changeId: corrigir ?? '' },
     when: corrigir !== undefined,
+    uncached: true,
   });
 
   const { data } = answer;

@@ -26,6 +26,7 @@ import {
 } from '../editor/revocation.ts';
 import { MoreFields, RowFields } from '../editor/row-box.tsx';
 import { itemOf, prefilledRow, type Row, withValue } from '../editor/rows.ts';
+import { type Rejected, RejectionNotice } from '../rejected.tsx';
 import { approvalWords, postWords } from '../words/entries.ts';
 import { namesWith } from '../words/phrases.ts';
 import { ruleWords } from '../words/rules.ts';
@@ -33,6 +34,7 @@ import { withBlanksFilled } from './from-paper.ts';
 import { AddedRules } from './grant-page.tsx';
 import type { Takers } from './offers.tsx';
 import { ProposalPage } from './proposal-page.tsx';
+import { revocationIn } from './rejected-revocation.ts';
 import { useProposal } from './use-proposal.ts';
 
 /** The short forms that end powers: a revocation, and the replacement of one representative. */
@@ -68,10 +70,29 @@ const Ended = ({
   );
 };
 
-type Props = { view: CompanyMandate; list: Target['list']; index: number; saved: Saved };
+type Props = {
+  view: CompanyMandate;
+  list: Target['list'];
+  index: number;
+  saved: Saved;
+  rejected?: Rejected | undefined;
+};
+
+const initialRevocation = (rejected: Rejected | undefined) => {
+  const at = (rejected && revocationIn(rejected)?.at) ?? `${new Date().toISOString().slice(0, 19)}.000Z`;
+  const file = rejected?.document;
+  const proof = file ? `sha256:${file.sha256}` : '';
+
+  return {
+    form: { at, only: '' },
+    reason: rejected?.reason ?? 'Revogação de poderes.',
+    proof,
+    files: file ? { [proof]: file.name } : {},
+  };
+};
 
 /** Revokes an instrument, or all of a person's powers in the company unless the user picks one paper. */
-export const RevocationPage = ({ view, list, index, saved }: Props) => {
+export const RevocationPage = ({ view, list, index, saved, rejected }: Props) => {
   const { people = [], instruments = [] } = view.record;
   const isPerson = list === 'people';
   const subject = isPerson
@@ -81,10 +102,7 @@ export const RevocationPage = ({ view, list, index, saved }: Props) => {
     saved,
     view,
     title: `Revogar ${subject}`,
-    initial: () => ({
-      form: { at: `${new Date().toISOString().slice(0, 19)}.000Z`, only: '' },
-      reason: 'Revogação de poderes.',
-    }),
+    initial: () => initialRevocation(rejected),
   });
   const { at, only } = proposal.form;
 
@@ -110,6 +128,8 @@ export const RevocationPage = ({ view, list, index, saved }: Props) => {
       choices={choicesOf(view.record, useOffered(proposal.documents))}
       labels={{}}
       takers={takers}
+      resubmits={rejected?.id}
+      lead={rejected && <RejectionNotice change={rejected} />}
       effects={<Ended view={view} target={target} record={record} />}
     >
       <div className="stack entry-form">
@@ -158,7 +178,7 @@ const replacementOf = (view: CompanyMandate, index: number) => {
   };
 };
 
-export const ReplacementPage = ({ view, index, saved }: Omit<Props, 'list'>) => {
+export const ReplacementPage = ({ view, index, saved }: Omit<Props, 'list' | 'rejected'>) => {
   const { people = [], instruments = [] } = view.record;
   const predecessor = `${people[index]?.name} (${people[index]?.role})`;
   const initial = () => ({ form: replacementOf(view, index), reason: 'Substituição de representante.' });

@@ -7,6 +7,7 @@ import { Page } from '../../../parts/page.tsx';
 import { QueryResult } from '../../../parts/query-result.tsx';
 import { type Saved, WithSavedDraft } from '../../../session/saved-drafts.tsx';
 import { CompanyLink, companiesLink } from '../links.tsx';
+import { type Rejected, useRejected } from '../rejected.tsx';
 import { BoardForm } from './board-form.tsx';
 import { ReplacementPage, RevocationPage } from './ending-forms.tsx';
 import { entryKey } from './entry-key.ts';
@@ -21,6 +22,7 @@ const formFor = (
   view: CompanyMandate,
   templates: readonly MandateTemplate[],
   { tipo, item }: Search,
+  rejected: Rejected | undefined,
 ): ((saved: Saved) => ReactNode) | undefined => {
   const { people = [], instruments = [] } = view.record;
   const person = people.findIndex((entry, index) => entryKey(entry, index) === item);
@@ -32,9 +34,9 @@ const formFor = (
   if (tipo === 'renovacao' && instrument >= 0)
     return (saved) => <GrantPage {...{ view, saved }} previous={instruments[instrument]} />;
   if (tipo === 'revogacao' && instrument >= 0)
-    return (saved) => <RevocationPage {...{ view, saved }} list="instruments" index={instrument} />;
+    return (saved) => <RevocationPage {...{ view, saved, rejected }} list="instruments" index={instrument} />;
   if (tipo === 'saida' && person >= 0)
-    return (saved) => <RevocationPage {...{ view, saved }} list="people" index={person} />;
+    return (saved) => <RevocationPage {...{ view, saved, rejected }} list="people" index={person} />;
   if (tipo === 'substituicao' && person >= 0)
     return (saved) => <ReplacementPage {...{ view, saved }} index={person} />;
   return undefined;
@@ -44,11 +46,18 @@ const formFor = (
 export const ShortFormPage = () => {
   const { cnpj } = route.useParams();
   const search = route.useSearch();
-  const company = useApiQuery('GET /v1/mandates/companies/{cnpj}', { path: { cnpj } });
+  const company = useApiQuery('GET /v1/mandates/companies/{cnpj}', { path: { cnpj }, uncached: true });
+  const { rejected, ...change } = useRejected();
   const templates = useApiQuery('GET /v1/mandates/templates');
 
-  const form = company.data && templates.data && formFor(company.data, templates.data.items, search);
-  const name = [search.tipo, cnpj, search.item].filter(Boolean).join('-');
+  const form =
+    change.isReady &&
+    company.data &&
+    templates.data &&
+    formFor(company.data, templates.data.items, search, rejected);
+  const name = (rejected ? [search.tipo, rejected.id] : [search.tipo, cnpj, search.item])
+    .filter(Boolean)
+    .join('-');
   if (form)
     return (
       <WithSavedDraft key={name} name={name}>
@@ -58,7 +67,7 @@ export const ShortFormPage = () => {
 
   return (
     <Page title="Novo documento" above={companiesLink}>
-      <QueryResult to={templates}>
+      <QueryResult<unknown> to={change.isReady ? templates : change.answer}>
         {() => (
           <QueryResult to={company} waiting="Carregando a empresa">
             {({ record }) => (
