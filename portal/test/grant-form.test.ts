@@ -98,3 +98,17 @@ it("a successor's instrument that states no acts or ceiling does not widen the c
   expect(carriedTo({ id: 'new', kind: 'ata' })).toEqual(cited(permission));
   expect(carriedTo({ id: 'new', kind: 'procuracao', ...bounds })).toEqual(cited(unscoped));
 });
+
+it('a renewal shows the amount that divides its rules, and changes it in both', () => {
+  const tiers = (limit: string, instrument: string): NonNullable<MandateCompany['rules']> => [
+    { power: '*', upTo: limit, signers: [{ procurador: 1 }], instrument },
+    { power: '*', above: limit, signers: [{ procurador: 2 }], instrument },
+  ];
+  const tiered = { ...record, rules: tiers('50000.00', 'old') };
+  const form = renewalOf(tiered, previous);
+  expect(form.paper.values['thresholds/0']).toBe('50.000,00');
+
+  const values = { ...form.paper.values, id: 'new', 'thresholds/0': '80.000' };
+  const { rules } = granted(tiered, { ...form, paper: { ...form.paper, values } });
+  expect(rules).toEqual([...tiered.rules, ...tiers('80000.00', 'new')]);
+});

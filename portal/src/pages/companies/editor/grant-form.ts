@@ -5,6 +5,7 @@ import type {
   MandateRule,
 } from '../../../../../src/client/openapi.ts';
 import type { Violation } from '../../../api/problem.ts';
+import { amount } from '../../../format.ts';
 import { freeInstrumentId, recordPointer } from './company-form.ts';
 import { instrumentFields, personFields, role } from './entry-fields.ts';
 import { doubtsIn, grantorsQuestion, isDoubt, termQuestion } from './grant-doubts.ts';
@@ -31,6 +32,8 @@ export type GrantForm = {
   readonly previous?: MandateInstrument;
   /** The fewest people who may grant a power of attorney. */
   readonly grantorsNeeded?: number;
+  /** The amounts in the rules that a renewal copies. */
+  readonly thresholds?: readonly string[];
 };
 
 type Way = {
@@ -129,7 +132,20 @@ const ifGranting = (field: Field): Field => ({
   when: (values) => !textsIn(values, 'powers').includes(noAct) && (field.when?.(values) ?? true),
 });
 
-export const paperFields = (previous?: MandateInstrument, grantorsNeeded = 0): Field[] => [
+const thresholdField = (earlier: string, index: number): Field => ({
+  name: `thresholds/${index}`,
+  label: `Limite que era de R$ ${amount(Math.round(Number(earlier) * 100))}`,
+  control: 'money',
+  required: true,
+  hint: 'Vem das regras da procuração anterior. Confira com a nova.',
+  when: ({ way }) => way === 'previous',
+});
+
+export const paperFields = ({
+  previous,
+  grantorsNeeded = 0,
+  thresholds = [],
+}: Partial<GrantForm> = {}): Field[] => [
   instrumentField('issued', { required: true }),
   instrumentField('until', { isRare: false, required: true, when: ({ isOpenEnded }) => !isOpenEnded }),
   instrumentField('upTo'),
@@ -147,6 +163,7 @@ export const paperFields = (previous?: MandateInstrument, grantorsNeeded = 0): F
     },
   }),
   ...signingFields(previous).map(ifGranting),
+  ...thresholds.map(thresholdField).map(ifGranting),
   instrumentField('grantedBy'),
   ifGranting(grantorsQuestion(grantorsNeeded)),
   instrumentField('registry', { hint: 'Cartório, livro e folha' }),
@@ -196,6 +213,13 @@ const soleRuleOf = (rules: readonly MandateRule[]): MandateRule | undefined => {
 const isBar = ({ power, forbid: _forbid, binds, instrument: _instrument, ...rest }: MandateRule): boolean =>
   binds === 'holders' && power !== '*' && Object.values(rest).every((value) => value === undefined);
 
+/** Returns the amounts in a paper's rules, except the one that the form shows as its ceiling. */
+const thresholdsOf = (rules: readonly MandateRule[]): string[] => {
+  const sole = soleRuleOf(rules);
+  const amounts = rules.flatMap((rule) => [rule.above, rule === sole ? undefined : rule.upTo]);
+  return [...new Set(amounts.filter((value) => value !== undefined))];
+};
+
 /** Starts a renewal with the same acts, ceiling, holders and restrictions. Whoever was revoked or left early is omitted. */
 export const renewalOf = (record: MandateCompany, previous: MandateInstrument): GrantForm => {
   const id = freeId(record);
@@ -228,10 +252,13 @@ export const renewalOf = (record: MandateCompany, previous: MandateInstrument): 
     .filter(isBar)
     .flatMap(({ power }) => power);
 
+  const thresholds = thresholdsOf(carriedRules(record, previous.id, id));
   const { delegatedFrom } = previous;
   return {
     previous,
-    paper: prefilledRow(paperFields(previous), {
+    thresholds,
+    paper: prefilledRow(paperFields({ previous, thresholds }), {
+      thresholds,
       id,
       powers,
       barred,
@@ -244,15 +271,19 @@ export const renewalOf = (record: MandateCompany, previous: MandateInstrument): 
   };
 };
 
+type Amounts = { aloneUpTo: string | undefined; thresholds: Readonly<Record<number, string>> | undefined };
+
 const rulesOf = (
   record: MandateCompany,
-  { paper, holders, previous }: GrantForm,
+  { paper, holders, previous, thresholds: earlier = [] }: GrantForm,
   { id, powers }: MandateInstrument,
-  aloneUpTo: string | undefined,
+  { aloneUpTo, thresholds }: Amounts,
 ): MandateRule[] => {
+  const retyped = (value: string | undefined) => value && (thresholds?.[earlier.indexOf(value)] ?? value);
   const lastDay = previous && lastDayOf(record, previous);
   const carried = (previous ? carriedRules(record, previous.id, id) : [])
     .filter((rule) => !isBar(rule))
+    .map((rule): MandateRule => ({ ...rule, above: retyped(rule.above), upTo: retyped(rule.upTo) }))
     .map((rule) => (rule.until === lastDay ? { ...rule, until: undefined } : rule));
   if (powers?.length === 0) return carried.filter((rule) => !isPermitting(rule));
 
@@ -278,7 +309,7 @@ const rulesOf = (
 /** Adds the power of attorney to a company's record. One that it renews stays in force until its own end. */
 export const granted = (record: MandateCompany, form: GrantForm): MandateCompany => {
   const { instruments = [], people = [], rules = [] } = record;
-  const { aloneUpTo, ...typed } = itemOf(paperFields(form.previous, form.grantorsNeeded), form.paper);
+  const { aloneUpTo, thresholds, ...typed } = itemOf(paperFields(form), form.paper);
   const paper = { ...typed, kind: 'procuracao' } as MandateInstrument;
 
   const condition = textIn(form.paper.values, 'condition').trim();
@@ -301,7 +332,7 @@ export const granted = (record: MandateCompany, form: GrantForm): MandateCompany
     ...record,
     instruments: [...instruments, paper],
     people: [...people, ...holders],
-    rules: [...rules, ...rulesOf(record, form, paper, aloneUpTo as string | undefined), ...bars],
+    rules: [...rules, ...rulesOf(record, form, paper, { aloneUpTo, thresholds } as Amounts), ...bars],
   };
 };
 
@@ -309,11 +340,8 @@ export const paperPointer = ({ instruments = [] }: MandateCompany): string =>
   `${recordPointer}/instruments/${instruments.length}`;
 
 /** Returns the unanswered questions. The API would read a missing act, end or co-signer as no limit. */
-export const unanswered = (
-  record: MandateCompany,
-  { paper, previous, grantorsNeeded }: GrantForm,
-): Violation[] =>
-  fieldsFor(paperFields(previous, grantorsNeeded), paper)
+export const unanswered = (record: MandateCompany, { paper, ...form }: GrantForm): Violation[] =>
+  fieldsFor(paperFields(form), paper)
     .shown.filter(
       ({ name, required }) =>
         required && !textIn(paper.values, name).trim() && !textsIn(paper.values, name).some(Boolean),

@@ -120,7 +120,7 @@ export const GrantPage = ({ view, previous, saved }: Props) => {
   const setHolders = (rows: Row[]): void => set({ holders: rows.length > 0 ? rows : [anotherHolder(form)] });
   const pathOf = (index: number): string => `people/${(stored.people?.length ?? 0) + index}`;
   const paper = {
-    fields: paperFields(previous, form.grantorsNeeded),
+    fields: paperFields(form),
     row: form.paper,
     place: paperPointer(stored),
     onChange: (row: Row) => set({ paper: row }),
