@@ -67,6 +67,17 @@ describe('what a paper offers', () => {
     ).toMatchObject({ company: name, cnpj, until: '2027-01-31' });
   });
 
+  it("reads a term with both its days, and ends an association's name before its CNPJ", () => {
+    expect(
+      offered(
+        'ATA DE ELEIÇÃO',
+        'ASSOCIAÇÃO DOS AMIGOS DO PARQUE',
+        `CNPJ ${document(cnpjNumber(3))}`,
+        'Eleitos em 25/03/2026 para o mandato de 01/04/2026 a 31/03/2028.',
+      ),
+    ).toMatchObject({ company: 'ASSOCIAÇÃO DOS AMIGOS DO PARQUE', from: '2026-04-01', until: '2028-03-31' });
+  });
+
   it('offers no term if the paper states two', () => {
     expect(
       offered('ATA DE ELEIÇÃO', 'Ana tem mandato até 01/02/2027; Rui, mandato até 01/02/2028.'),

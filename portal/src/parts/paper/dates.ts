@@ -48,13 +48,26 @@ export const datesIn = ({ folded }: PaperText): FoundDate[] =>
     ];
   });
 
-/** Returns the dates on which, as the paper says, a term of office or a power of attorney ends. */
-export const termEndsIn = (paper: PaperText): FoundDate[] =>
-  datesIn(paper).filter(({ start }) =>
-    /\b(mandatos?|valid[oa]s?|validade|vigencia|vigor\w*)\b[^.;]*\bate\s+(o\s+dia\s+)?$/.test(
+export type Term = { readonly from?: FoundDate; readonly until: FoundDate };
+
+/** Returns the terms of office or of a power of attorney that the paper states: "até Y", or "de X a Y". */
+export const termsIn = (paper: PaperText): Term[] => {
+  const follows = ({ start }: Span, words: string): boolean =>
+    new RegExp(`\\b(mandatos?|valid[oa]s?|validade|vigencia|vigor\\w*)\\b[^.;]*\\b${words}\\s+$`).test(
       paper.folded.slice(Math.max(0, start - 100), start),
-    ),
-  );
+    );
+
+  return datesIn(paper).flatMap((until, index, dates): Term[] => {
+    const from = dates[index - 1];
+    if (
+      from &&
+      follows(from, '(de|desde)') &&
+      /^\s+(a|ate)\s+$/.test(paper.folded.slice(from.end, until.start))
+    )
+      return [{ from, until }];
+    return follows(until, 'ate(\\s+o\\s+dia)?') ? [{ until }] : [];
+  });
+};
 
 /**
  * Returns the date of the paper itself. Minutes open with it; other papers close with a place and a date. The dates

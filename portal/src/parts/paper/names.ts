@@ -40,6 +40,10 @@ const nameBefore = ({ text }: PaperText, end: number): Found | undefined => {
 
 const legalForm = /(?<=\s)(?:LTDA|Ltda|EIRELI|S\.\s?A|S\/A)\b(?:(?<=S\.\s?A)\.)?/g;
 
+/** A label or a heading that follows a name, in capitals like it. */
+const afterName =
+  /[\s,–-]+(CNPJ|NIRE|CEP)\b.*|\s*\n\s*(CAP[IÍ]TULO|T[IÍ]TULO|ESTATUTO|ATA|Art|Artigo)(?!\p{L}).*/isu;
+
 /** An association has no legal form in its name, so its first article or the heading gives it. */
 const associationName = ({ text }: PaperText): Found | undefined => {
   const head = text.slice(0, 2_500);
@@ -53,8 +57,10 @@ const associationName = ({ text }: PaperText): Found | undefined => {
 
   for (const pattern of patterns) {
     const [start, end] = new RegExp(pattern, 'du').exec(head)?.indices?.[1] ?? [];
-    if (start !== undefined && end !== undefined)
-      return { start, end, value: oneLine(head.slice(start, end)) };
+    if (start === undefined) continue;
+
+    const own = head.slice(start, end).replace(afterName, '');
+    return { start, end: start + own.length, value: oneLine(own) };
   }
   return undefined;
 };

@@ -1,5 +1,5 @@
 import { withCnpjDigits } from '../../../../src/shared/wording/check-digits.ts';
-import { issueDateOf, termEndsIn } from './dates.ts';
+import { issueDateOf, type Term, termsIn } from './dates.ts';
 import { companyNameOf, type Found, type FoundPerson, peopleOf } from './names.ts';
 import { findAll, oneLine, type PaperText, type Span } from './text.ts';
 
@@ -24,6 +24,8 @@ export type Suggestions = {
   readonly issued: Found | undefined;
   /** The end of the term, if an ata or a procuração states only one. */
   readonly until: Found | undefined;
+  /** The start of that term, if it is stated with its end. */
+  readonly from: Found | undefined;
   readonly registry: Found | undefined;
   readonly people: readonly FoundPerson[];
 };
@@ -111,20 +113,24 @@ const registryOf = ({ text, folded }: PaperText, kind: PaperKind | undefined): F
   return match && { value: oneLine(match[0]), start: match.index, end: match.index + match[0].length };
 };
 
-const termOf = (paper: PaperText, kind: PaperKind | undefined): Found | undefined => {
-  const [first, ...others] = kind === 'ata' || kind === 'procuracao' ? termEndsIn(paper) : [];
-  return others.every(({ value }) => value === first?.value) ? first : undefined;
+const termOf = (paper: PaperText, kind: PaperKind | undefined): Term | undefined => {
+  const [first, ...others] = kind === 'ata' || kind === 'procuracao' ? termsIn(paper) : [];
+  if (!first || others.some(({ until }) => until.value !== first.until.value)) return undefined;
+
+  return others.every(({ from }) => from?.value === first.from?.value) ? first : { until: first.until };
 };
 
 export const suggestionsOf = (paper: PaperText): Suggestions => {
   const kind = kindOf(paper);
   const company = companyNameOf(paper);
+  const term = termOf(paper, kind?.value);
   return {
     kind,
     company,
     cnpj: cnpjOf(paper, company),
     issued: issueDateOf(paper, kind?.value === 'ata'),
-    until: termOf(paper, kind?.value),
+    from: term?.from,
+    until: term?.until,
     registry: registryOf(paper, kind?.value),
     people: peopleOf(paper),
   };

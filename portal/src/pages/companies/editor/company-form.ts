@@ -287,4 +287,11 @@ const shownPointer = (pointer: string): string =>
     );
 
 export const shownViolations = (violations: readonly Violation[] = []): Violation[] =>
-  violations.map((one) => ({ ...one, pointer: shownPointer(one.pointer) }));
+  violations.map((one) => ({
+    ...one,
+    pointer: shownPointer(one.pointer),
+    // Roles are keys, so the API takes a blank one for an unknown field.
+    ...(/\/signers\/\d+(\/roles)?\/$/.test(one.pointer) && {
+      message: 'expected at least one role or mandatory person',
+    }),
+  }));

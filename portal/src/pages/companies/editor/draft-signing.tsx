@@ -9,6 +9,7 @@ import { violationWords } from '../../../words/violations.ts';
 import { CompanyLink } from '../links.tsx';
 import { Impact } from '../preview.tsx';
 import { SigningTable } from '../signing-table.tsx';
+import { shownViolations } from './company-form.ts';
 
 /** Returns the record debounced, so that it changes only after the user stops typing. */
 const useSettled = (record: MandateCompany): MandateCompany =>
@@ -108,7 +109,7 @@ export const DraftImpact = ({
         )}
         {error && (
           <ul className="dotted soft">
-            {[...new Set(error.violations.map((one) => missingWords(one, labels ?? {})))]
+            {[...new Set(shownViolations(error.violations).map((one) => missingWords(one, labels ?? {})))]
               .slice(0, 4)
               .map((words) => (
                 <li key={words}>{words}</li>

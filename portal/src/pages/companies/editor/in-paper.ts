@@ -1,6 +1,6 @@
 import { money } from '../../../../../src/shared/wording/formats.ts';
 import { centsOf, count, date, plainDocument, wholeDocument } from '../../../format.ts';
-import { datesIn, termEndsIn } from '../../../parts/paper/dates.ts';
+import { datesIn, termsIn } from '../../../parts/paper/dates.ts';
 import { findWhole, type PaperText } from '../../../parts/paper/text.ts';
 import { type Field, type Item, type Row, textIn } from './rows.ts';
 
@@ -15,7 +15,7 @@ const knownDates = new WeakMap<PaperText, Dates>();
 const datesOf = (paper: PaperText): Dates => {
   const dates = knownDates.get(paper) ?? {
     days: new Set(datesIn(paper).map(({ value }) => value)),
-    statesTerm: termEndsIn(paper).length > 0,
+    statesTerm: termsIn(paper).length > 0,
   };
   knownDates.set(paper, dates);
   return dates;

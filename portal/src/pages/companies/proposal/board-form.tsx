@@ -204,6 +204,7 @@ export const BoardForm = ({ view, kind, templates, saved }: Props) => {
         ...(takers.fill && {
           fill: (found) => {
             takers.fill?.(found);
+            if (found.from && !board.from) onBoard({ from: found.from.value });
             if (found.until && !board.until) onBoard({ until: found.until.value });
           },
         }),

@@ -79,6 +79,7 @@ const filled = (
   const dated = withBlanksFilled(instrument, {
     kind,
     issued: found.issued?.value,
+    from: kind === 'procuracao' ? found.from?.value : undefined,
     until: kind === 'procuracao' ? found.until?.value : undefined,
     registry: found.registry?.value,
   });
@@ -102,6 +103,7 @@ const filled = (
         withEntry(tables, next, instrument, 'people', {
           cpf: cpf.value,
           name: name?.value,
+          from: found.from?.value,
           until: found.until?.value,
         }),
       withValue(named, 'people', used),

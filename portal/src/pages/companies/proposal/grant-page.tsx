@@ -73,10 +73,11 @@ const takersOf = (form: Form, set: (part: Partial<Form>) => void): Takers => {
   const entered = holders.filter(({ values }) => values.cpf || values.name);
 
   return {
-    fill: ({ issued, until, registry }) =>
+    fill: ({ issued, from, until, registry }) =>
       set({
         paper: withBlanksFilled(paper, {
           issued: issued?.value,
+          from: from?.value,
           until: until?.value,
           registry: registry?.value,
         }),

@@ -60,7 +60,7 @@ export const PaperOffers = ({ paper, record, takers }: Props) => {
   if (!paper.reading) return null;
 
   const { suggestions } = paper.reading;
-  const { kind, company, cnpj, issued, until, registry, people } = suggestions;
+  const { kind, company, cnpj, issued, from, until, registry, people } = suggestions;
   const shown = (found: Found | undefined, format = (value: string): ReactNode => value) =>
     found && (
       <Passage paper={paper} at={found}>
@@ -82,6 +82,7 @@ export const PaperOffers = ({ paper, record, takers }: Props) => {
           ['Empresa', shown(company)],
           ['CNPJ', shown(cnpj, document)],
           ['Data', shown(issued, date)],
+          ['Início', shown(from, date)],
           ['Prazo', shown(until, date)],
           ['Registro', shown(registry)],
         ]}
