@@ -207,8 +207,11 @@ describe.skipIf(missing)(`an installation of ${previous} in use (${missing ?? 'f
   });
 
   it('gets a second copy of its orders, and a wait that it can lift, from the upgrade in the manual', async () => {
-    // That release's own upgrade sets a wait that its API and worker cannot lift.
+    // That release's own upgrade sets a wait that its API and worker cannot lift, but only if it runs for over a
+    // second. Start from that worse case on a fast machine too.
     await server.follow('Upgrading', release);
+    await server.query("ALTER SYSTEM SET synchronous_standby_names = 'lastro_wal'");
+    await server.query('SELECT pg_reload_conf()');
     await expectOrdersToWaitForBackup(server);
     await expectMoreOrders(traffic);
 
