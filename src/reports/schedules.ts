@@ -141,7 +141,7 @@ const nextOccurrenceSql = (at: string, every: string, hour: string): string =>
   `(date_trunc(${every}, ${at} AT TIME ZONE 'America/Sao_Paulo' - ${hour} * interval '1 hour') + ('1 ' || ${every})::interval + ${hour} * interval '1 hour') AT TIME ZONE 'America/Sao_Paulo'`;
 
 /** A schedule's hour is stored only as that of its next run. */
-const storedHourSql = "date_part('hour', proximo AT TIME ZONE 'America/Sao_Paulo')";
+export const storedHourSql = "date_part('hour', proximo AT TIME ZONE 'America/Sao_Paulo')";
 
 const longestDays = 366;
 const maxSchedules = 100;

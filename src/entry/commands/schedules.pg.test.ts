@@ -84,31 +84,32 @@ it('`lastro schedules` lists and removes a schedule that was added with `lastro 
   });
 });
 
-it.each(['day', 'week', 'month'])(
-  'lists a report scheduled every %s, and audits its removal',
-  async (every) => {
-    const until = new Date(Date.now() + 100 * 86_400_000).toISOString();
-    const report = { kind: 'order-trends', format: 'csv', purpose: 'Acompanhamento mensal' };
-    const { body } = await desk.call<{ scheduleId: string; next: string }>('POST', '/v1/reports/schedules', {
-      as,
-      body: { every, until, report },
-    });
-    const [listed] = await json('schedules', '--kind', 'report');
-    expect(listed).toMatchObject({
-      name: body.scheduleId,
-      nextRunAt: body.next,
-      details: expect.stringContaining('order-trends (csv)'),
-    });
-    expect(
-      CronExpressionParser.parse(listed.cron, { tz: listed.timeZone }).includesDate(new Date(body.next)),
-    ).toBe(true);
+it.each([
+  ['day', 2],
+  ['week', undefined],
+  ['month', 23],
+])('lists a report scheduled every %s, and audits its removal', async (every, hour) => {
+  const until = new Date(Date.now() + 100 * 86_400_000).toISOString();
+  const report = { kind: 'order-trends', format: 'csv', purpose: 'Acompanhamento mensal' };
+  const { body } = await desk.call<{ scheduleId: string; next: string }>('POST', '/v1/reports/schedules', {
+    as,
+    body: { every, hour, until, report },
+  });
+  const [listed] = await json('schedules', '--kind', 'report');
+  expect(listed).toMatchObject({
+    name: body.scheduleId,
+    nextRunAt: body.next,
+    details: expect.stringContaining('order-trends (csv)'),
+  });
+  expect(
+    CronExpressionParser.parse(listed.cron, { tz: listed.timeZone }).includesDate(new Date(body.next)),
+  ).toBe(true);
 
-    await lastro('schedules', 'remove', 'report', body.scheduleId);
-    expect((await desk.call('GET', '/v1/reports/schedules', { as })).body).toEqual({ items: [] });
-    const audit = await desk.db.query('SELECT acao FROM trilha_auditoria WHERE recurso = $1', [
-      body.scheduleId,
-    ]);
-    expect(audit.rows).toEqual([{ acao: 'report.schedule.remove' }]);
-    await expect(lastro('schedules', 'remove', 'report', body.scheduleId)).rejects.toThrow('not found');
-  },
-);
+  await lastro('schedules', 'remove', 'report', body.scheduleId);
+  expect((await desk.call('GET', '/v1/reports/schedules', { as })).body).toEqual({ items: [] });
+  const audit = await desk.db.query('SELECT acao FROM trilha_auditoria WHERE recurso = $1', [
+    body.scheduleId,
+  ]);
+  expect(audit.rows).toEqual([{ acao: 'report.schedule.remove' }]);
+  await expect(lastro('schedules', 'remove', 'report', body.scheduleId)).rejects.toThrow('not found');
+});

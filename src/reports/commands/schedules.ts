@@ -2,33 +2,35 @@ import type { Pool } from 'pg';
 import type { Schedule } from '../../platform/cli/schedule.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
+import { storedHourSql } from '../schedules.ts';
 
 type Row = {
   id: string;
   clientId: string;
   kind: string;
   format: string;
-  every: keyof typeof crons;
+  every: keyof typeof cronDays;
+  hour: number;
   next: Date;
   until: Date;
   error: string | null;
 };
 
-/** Cron equivalents of the run times that `../schedules.ts` computes in SQL. */
-const crons = { day: '0 6 * * *', week: '0 6 * * 1', month: '0 6 1 * *' };
+/** Cron equivalents of the run days that `../schedules.ts` computes in SQL. */
+const cronDays = { day: '* * *', week: '* * 1', month: '1 * *' };
 
 /** The unexpired report schedules of all API clients. */
 export const reportSchedules = async (db: Db, now: Date): Promise<Schedule[]> => {
   const { rows } = await db.query<Row>(
     `SELECT programa_id AS id, cliente_id AS "clientId", pedido->>'kind' AS kind, pedido->>'format' AS format,
-       cada AS every, proximo AS next, ate AS until, falha AS error
+       cada AS every, ${storedHourSql} AS hour, proximo AS next, ate AS until, falha AS error
      FROM relatorios_programados WHERE ate > $1`,
     [now],
   );
-  return rows.map(({ id, clientId, kind, format, every, next, until, error }) => ({
+  return rows.map(({ id, clientId, kind, format, every, hour, next, until, error }) => ({
     kind: 'report',
     name: id,
-    cron: crons[every],
+    cron: `0 ${hour} ${cronDays[every]}`,
     timeZone: 'America/Sao_Paulo',
     nextRunAt: next < until ? next : null,
     lastRun: null,
