@@ -2,7 +2,8 @@ import { type GaugeDeps, queriedGauge } from '../postgres/queried-gauge.ts';
 
 /**
  * Registers gauges for the latest run of each kind on each resource (subject), and for the time windows that
- * failed to load from each data source. A failed run has `isRetired` in its details once its subject is removed.
+ * failed to load from each data source. A failed run has `isRetired` in its details once its subject is removed,
+ * and `isRequesterError` if only its requester can correct it.
  */
 export const watchRuns = (deps: GaugeDeps): void => {
   const labelNames = ['kind', 'subject'];
@@ -27,7 +28,7 @@ export const watchRuns = (deps: GaugeDeps): void => {
       help: '1 if the latest finished run failed, otherwise 0. Failures at a terminal do not count.',
       labelNames,
     },
-    newestRuns("(state = 'failed' AND NOT details ? 'isRetired')::int"),
+    newestRuns("(state = 'failed' AND NOT details ?| ARRAY['isRetired', 'isRequesterError'])::int"),
   );
   // Failures of a source that has only ever been tried at a terminal are left out.
   queriedGauge(

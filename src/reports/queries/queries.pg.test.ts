@@ -1,5 +1,6 @@
 // @module-tag slow
 import { readFile } from 'node:fs/promises';
+import { Registry } from 'prom-client';
 import readWorkbook from 'read-excel-file/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type ErasureDesk, gaspar, openErasureDesk, osvaldo } from '../../../test/erasure/erasure-desk.ts';
@@ -8,6 +9,7 @@ import type { Dashboard, Report, ReportSchedule, SavedQuery } from '../../client
 import { prepareRollback } from '../../entry/downgrade.ts';
 import { decideAccess } from '../../lake/policies/data-access.ts';
 import { withdrawRight } from '../../platform/http/withdrawals.ts';
+import { watchRuns } from '../../platform/jobs/run-metrics.ts';
 import { register as dashboardCommand } from '../../queries/cli.ts';
 import { submitScheduledReports } from '../schedules.ts';
 
@@ -159,6 +161,18 @@ describe("a query's report", () => {
       reason: 'query_invalid',
       message: expect.stringContaining('loja.aberta is restricted'),
     });
+  });
+
+  it('raises no alert for a mistake in its SQL', async () => {
+    const { reportId, failure } = await produce(tokens.colleague, { sql: 'SELECT nada FROM loja.metas' });
+    const metrics = new Registry();
+    watchRuns({ db: desk.db, metrics, log: desk.parts.log });
+
+    expect(failure?.reason).toBe('query_invalid');
+    expect(await metrics.getSingleMetricAsString('lastro_run_failed')).toContain(`subject="${reportId}"} 0`);
+    expect(
+      (await desk.db.query('SELECT state, error FROM runs WHERE subject = $1', [reportId])).rows,
+    ).toEqual([{ state: 'failed', error: expect.stringContaining('nada') }]);
   });
 
   it('needs lake:read, which opens no report on orders', async () => {

@@ -6,7 +6,14 @@ import type { Pool } from 'pg';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { readWithdrawals } from '../../platform/http/withdrawals.ts';
 import { ReportTooLargeError } from '../../platform/io/writers/too-large.ts';
-import { type LeasedRun, RunCancelledError, type TrackRun, trackRun } from '../../platform/jobs/runs.ts';
+import {
+  endRun,
+  failedEnd,
+  type LeasedRun,
+  RunCancelledError,
+  type TrackRun,
+  trackRun,
+} from '../../platform/jobs/runs.ts';
 import { FenceLostError, withAcquiredLease } from '../../platform/ledger/leases.ts';
 import type { Log } from '../../platform/log.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
@@ -126,6 +133,10 @@ const runOf = ({ id, request, origin, subject, retriedBy }: Report): TrackRun =>
       : { trigger: 'retry', startedBy: retriedBy },
 });
 
+/** Whether the requester's own SQL failed the report. On-call staff cannot correct that, so it raises no alert. */
+const isRequesterError = ({ request }: Report, error: unknown): boolean =>
+  Boolean(request.query) && (error instanceof ReportQueryError || error instanceof ReportTooLargeError);
+
 const makeReport = async (deps: RunDeps, report: Report, run: LeasedRun): Promise<void> => {
   if (report.attempts > 1) await checkAttempts(deps, report, run);
   const { scopes } = await checkRights(deps, report);
@@ -158,6 +169,10 @@ const makeReport = async (deps: RunDeps, report: Report, run: LeasedRun): Promis
     run.signal.throwIfAborted();
     await commit(deps, report, file, run);
     await deps.reached?.('report-committed');
+  } catch (error) {
+    if (!run.signal.aborted && isRequesterError(report, error))
+      await endRun(deps.db, run.runId, { ...failedEnd(error), details: { isRequesterError: true } });
+    throw error;
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
