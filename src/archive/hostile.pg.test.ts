@@ -79,15 +79,18 @@ describe('archiving of unusual orders', () => {
     expect(table.items.size).toBe(0);
   });
 
-  it('names the likely causes if every deletion is refused', async () => {
-    const notices: string[] = [];
-    for (const id of ['a', 'b']) table.set(order(id));
-    await archive.run({
-      table: meddling((id) => table.set(order(id, { versao: { N: '4' } }))),
-      report: { notice: (message) => void notices.push(message) },
-    });
-    expect(notices).toContainEqual(expect.stringMatching(/every deletion was refused.*dynalite/));
-  });
+  it.each([['a'], ['a', 'b']])(
+    'names the likely causes if every deletion is refused (%#)',
+    async (...ids) => {
+      const notices: string[] = [];
+      for (const id of ids) table.set(order(id));
+      await archive.run({
+        table: meddling((id) => table.set(order(id, { versao: { N: '4' } }))),
+        report: { notice: (message) => void notices.push(message) },
+      });
+      expect(notices).toContainEqual(expect.stringMatching(/every deletion was refused.*dynalite/));
+    },
+  );
 
   it('unusual orders round-trip through the lake, and orders that are invalid or cannot be deleted conditionally stay in DynamoDB', async () => {
     const trip =

@@ -171,7 +171,7 @@ const archiveAll = async (
       await collect(resumeBatch(context, batch));
     await selectAndArchive(context, request, folder, collect);
     if (deps.mapping) await recordTableKey(deps.pool, run.table, deps.mapping);
-    if (counts.changed > 1 && counts.removed === 0) deps.report?.notice?.(everyDeletionRefused);
+    if (counts.changed > 0 && counts.removed === 0) deps.report?.notice?.(everyDeletionRefused);
     await remapArchived(context);
     if (counts.batches + counts.remapped > 0) await refreshLookup(context);
   } finally {
