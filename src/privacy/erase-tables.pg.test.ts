@@ -14,6 +14,7 @@ import { runCommand } from '../../test/services/command-line.ts';
 import { type Desk, openDesk } from '../../test/services/desk.ts';
 import { registerWith } from '../archive/cli.ts';
 import { register } from './cli.ts';
+import { registerHold } from './privacy.ts';
 
 let desk: Desk;
 let dynamo: OrdersStandIn;
@@ -135,6 +136,25 @@ it('lists a restored copy in another table until it is gone, and a run keeps it 
 
   await client.send(new DeleteItemCommand({ TableName, Key: { pk: { S: 'DOC#back' } } }));
   expect(await erase(cpf)).toMatchObject({ exitCode: 0 });
+});
+
+it('says to keep a restored copy under a hold, even one placed after the archived order was erased', async () => {
+  const cpf = '39053344705';
+  await archiveDocument('disputed', cpf);
+  await archive(['restore', '--order', 'disputed']);
+
+  for (const reason of ['Before the erasure', 'After the erasure']) {
+    await run(registerHold, ['hold', cpf, '--reason', reason], {});
+    const { stdout } = await erase(cpf);
+    expect(stdout).toContain('must keep them under the legal hold: disputed');
+    expect(stdout).not.toContain('must erase');
+
+    const json = await run(register, ['erase', cpf, '--reference', 'LGPD-1', '--json'], {});
+    expect(JSON.parse(json.stdout).holds[0].kept).toContainEqual({ place: 'dynamodb', id: 'disputed' });
+
+    await run(registerHold, ['hold', cpf, '--release'], {});
+    expect((await erase(cpf)).stdout).toContain('must erase them: disputed');
+  }
 });
 
 it('warns of an order that an erased person had in DynamoDB only', async () => {

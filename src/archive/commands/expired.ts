@@ -82,8 +82,9 @@ export const expiredCommand = async (
       { order, reference: 'retention', isPartial: true },
       issuedReports,
     );
-    removed += order.length - new Set(erased?.retained.map(({ orderId }) => orderId)).size;
-    stillLive.push(...(erased?.live ?? []));
+    const retained = new Set(erased?.retained.map(({ orderId }) => orderId));
+    removed += order.length - retained.size;
+    stillLive.push(...(erased?.live ?? []).filter((orderId) => !retained.has(orderId)));
   }
 
   const lines = [

@@ -25,7 +25,7 @@ import { itemOf, rowOf } from '../table/row-codec.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import { anonymous, withoutMentions } from './anonymise.ts';
 import { type FoundOrder, findSubject, type MentionedOrder, roleOf, type Subject } from './find-subject.ts';
-import { type LiveCopy, type OrderInTable, possibleCopies } from './live-copies.ts';
+import { type LiveCopy, markKeptCopies, type OrderInTable, possibleCopies } from './live-copies.ts';
 import type { Identifier } from './pii-scan.ts';
 import { finishErasures, type PurgeDeps, purgeStrayFiles } from './purge.ts';
 import { type Retained, retainedBy, rulesByArea } from './retention.ts';
@@ -35,7 +35,7 @@ export type EraseDeps = MaintenanceDeps &
   PurgeDeps & {
     readonly clock: () => Date;
     readonly journal: Journal;
-    /** Returns those of the orders that are still in DynamoDB, where the order service must erase them. */
+    /** Returns those of the orders that are still in DynamoDB. */
     readonly liveOrders: (orders: readonly OrderInTable[]) => Promise<readonly LiveCopy[]>;
     /**
      * Returns the ids of issued reports that may contain any of these orders, so that operators can withdraw
@@ -95,11 +95,7 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
     const rules = await rulesByArea(pool);
     const now = clock();
     const groundOf = (order: FoundOrder): Retained | null =>
-      retainedBy(
-        { rules: rules.get(order.areaId), holds: search.holds.get(order.orderId) ?? [] },
-        order,
-        now,
-      );
+      retainedBy({ rules: rules.get(order.areaId), holds: search.holdsOf(order.orderId) }, order, now);
     const retained = orders.flatMap((order) => groundOf(order) ?? []);
     // An order is kept with all its versions.
     const retainedIds = new Set(retained.map(({ orderId }) => orderId));
@@ -109,9 +105,11 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
     );
     const completed = search.incomplete.filter((order) => !groundOf(order));
     const reports = (await deps.issuedReports?.([...orders, ...mentioned, ...completed])) ?? [];
-    const copies = await deps.liveOrders(
+    const retainedMentions = mentioned.flatMap((order) => groundOf(order) ?? []);
+    const inTables = await deps.liveOrders(
       await possibleCopies(deps, request.subject, [...orders, ...mentioned]),
     );
+    const copies = markKeptCopies(inTables, [...retained, ...retainedMentions], search.holdsOf);
     const none = {
       erasureId: null,
       found: orders,
@@ -120,7 +118,7 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
       /** Orders under a retention period or legal hold. If there are any, only a partial erasure changes anything. */
       retained,
       /** Other people's orders whose mentions stay for the same reasons. */
-      retainedMentions: mentioned.flatMap((order) => groundOf(order) ?? []),
+      retainedMentions,
       erased: 0,
       anonymised: 0,
       /** Orders that lost the rest of a party's data, after an earlier erasure had replaced only the id. */

@@ -149,5 +149,12 @@ export const findSubject = async (
   }
   /** The table's data files, by path. */
   const files = new Map(plan.files.map((each) => [each.file.path, each]));
-  return { orders, mentioned, incomplete, finder, files, holds };
+  /** For an order that an earlier erasure removed, only the holds on the person and on its id can be known. */
+  const holdsOf = (orderId: string): Hold[] =>
+    holds.get(orderId) ?? [
+      ...own,
+      ...inForce.filter((hold) => hold.kind === 'order' && hold.subject === orderId),
+    ];
+
+  return { orders, mentioned, incomplete, finder, files, holdsOf };
 };

@@ -1,14 +1,35 @@
 import type { Journal } from '../../platform/journal/journal.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import type { Hold } from '../../platform/privacy/holds.ts';
 import { sourceOf, tableOf } from '../journal/runs.ts';
 import { type TableKey, usesItemKeys } from '../mapping/mapping.ts';
 import type { FoundOrder, Subject } from './find-subject.ts';
+import type { Retained } from './retention.ts';
 import { earlierTraces } from './traces.ts';
 
 export type OrderInTable = { readonly table: string; readonly orderId: string };
 
 /** An order that is in a DynamoDB table or, if `error` says why the table could not be read, may be. */
-export type LiveCopy = OrderInTable & { readonly error?: string };
+export type LiveCopy = OrderInTable & {
+  readonly error?: string;
+  /** Set if a retention period or legal holds forbid erasing the copy. */
+  readonly kept?: { readonly until: string | null; readonly holds: readonly string[] };
+};
+
+/** Marks the copies that must stay, on the same grounds as archived orders. */
+export const markKeptCopies = (
+  copies: readonly LiveCopy[],
+  retained: readonly Retained[],
+  holdsOf: (orderId: string) => readonly Hold[],
+): LiveCopy[] => {
+  const ends = new Map(retained.map(({ orderId, until }) => [orderId, until]));
+
+  return copies.map((copy) => {
+    const until = ends.get(copy.orderId) ?? null;
+    const holds = holdsOf(copy.orderId).map(({ id }) => id);
+    return until !== null || holds.length > 0 ? { ...copy, kept: { until, holds } } : copy;
+  });
+};
 
 /** What a batch records of its table's key. It has a `version` only if release 0.5.0 would misread it. */
 export const recordedKey = (mapping: TableKey): string => {

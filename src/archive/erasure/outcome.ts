@@ -1,5 +1,6 @@
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { Erased, ReportedMention } from './erase.ts';
+import type { LiveCopy } from './live-copies.ts';
 
 const maxListedMentions = 50;
 
@@ -8,6 +9,13 @@ const unsearchedText =
 
 const mentionText = ({ orderId, areaId, where, kind, outcome }: ReportedMention): string =>
   `  ${orderId} (${areaId}) ${kind} in ${where}: ${outcome}`;
+
+const idsOf = (copies: readonly LiveCopy[]): string => copies.map(({ orderId }) => orderId).join(', ');
+
+const dutyOf = ({ kept }: LiveCopy): string => {
+  if (!kept) return 'erase them';
+  return kept.holds.length > 0 ? 'keep them under the legal hold' : 'keep them for the retention period';
+};
 
 /** Output lines for what an erasure found besides the person's archived orders: mentions, and orders in DynamoDB. */
 export const otherCopiesText = ({
@@ -31,14 +39,17 @@ export const otherCopiesText = ({
   if (found.length + mentions.length > 0) lines.push(unsearchedText);
 
   for (const [table, own] of Map.groupBy(copies, ({ table }) => table)) {
-    const ids = own.map(({ orderId }) => orderId).join(', ');
     const error = own[0]?.error;
-    if (error)
+    if (error) {
       lines.push(
-        `may also be in DynamoDB table ${table}; erase again once it can be read: ${ids}`,
+        `may also be in DynamoDB table ${table}; erase again once it can be read: ${idsOf(own)}`,
         `  ${error}`,
       );
-    else lines.push(`also in DynamoDB, where the order service must erase them: ${ids} (table ${table})`);
+      continue;
+    }
+
+    for (const [duty, same] of Map.groupBy(own, dutyOf))
+      lines.push(`also in DynamoDB, where the order service must ${duty}: ${idsOf(same)} (table ${table})`);
   }
   return lines;
 };

@@ -28,6 +28,12 @@ export type Outcome = {
   readonly activities: readonly string[];
 };
 
+const keptByLaw = (
+  place: KeptRecord['place'],
+  id: string,
+  { until, holds = [] }: { until: string | null; holds?: readonly string[] },
+): KeptRecord => ({ place, id, ground: holds.length > 0 ? 'legal_hold' : 'retention', until, holds });
+
 const archiveRecords = ({ archive }: ErasureResult): KeptRecord[] => {
   if (!archive) return [];
   const retained = [...archive.retained, ...archive.retainedMentions];
@@ -43,13 +49,12 @@ const archiveRecords = ({ archive }: ErasureResult): KeptRecord[] => {
   );
 
   return [
-    ...retained.map(({ orderId, until, holds = [] }): KeptRecord => {
-      const ground = holds.length > 0 ? 'legal_hold' : 'retention';
-      return { place: 'archive', id: orderId, ground, until, holds };
-    }),
+    ...retained.map((order) => keptByLaw('archive', order.orderId, order)),
     ...unchanged.map(({ orderId }) => pending('archive', orderId)),
     ...archive.refs.map((name) => pending('archive', name)),
-    ...archive.copies.map(({ orderId }) => pending('dynamodb', orderId)),
+    ...archive.copies.map(({ orderId, kept }) =>
+      kept ? keptByLaw('dynamodb', orderId, kept) : pending('dynamodb', orderId),
+    ),
   ];
 };
 
