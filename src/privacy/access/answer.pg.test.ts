@@ -121,6 +121,45 @@ describe('the subject access report (LGPD, art. 18)', () => {
     expect([await reportsOn('CCB-1'), await reportsOn('CCB-2')]).toEqual([[report.body.reportId], []]);
   });
 
+  it('a guarantor and his spouse each get their own role and the details that the order declares of them', async () => {
+    const spouse = { document: cpfOf(123_450_003), name: 'Josefa Viana', email: 'josefa@viana.example' };
+    const document = cpfOf(123_450_004);
+    const details = {
+      name: 'Gil Matos',
+      email: 'gil@matos.example',
+      birthDate: '1966-07-08',
+      maritalStatus: 'married',
+    };
+    const { orderKey } = await desk.place(
+      orderOf('joint', {
+        guarantors: [{ type: 'person', document }],
+        guarantorDetails: [{ document, ...details, spouse, spouseSigns: true }],
+      }),
+    );
+    await desk.until(orderKey, ({ state }) => state === 'needs_review');
+
+    const his = await asked({ document, purpose });
+    const pages = JSON.stringify(answerDocument(his.body, document, desk.parts.config));
+    expect(pages).toContain('["Nascimento","08/07/1966"],["Estado civil","Casado(a)"]');
+    expect(his.body.currentOrders[0]?.roles).toEqual(['citado no pedido', 'garantidor']);
+    expect(his.text).not.toMatch(/josefa/i);
+
+    const hers = await asked({ document: spouse.document, purpose });
+    expect(hers.body.currentOrders).toMatchObject([
+      { roles: ['citado no pedido', 'cônjuge'], declared: [{ name: spouse.name, email: spouse.email }] },
+    ]);
+    expect(hers.text).not.toMatch(/Gil Matos|1966-07-08/);
+  });
+
+  it('an answer that finds no data does not count itself as a read of that data', async () => {
+    const document = cpfOf(123_450_005);
+    const { body } = await asked({ document, purpose });
+
+    expect(answerDocument(body, document, desk.parts.config).sections.flatMap(({ rows }) => rows)).toEqual(
+      [],
+    );
+  });
+
   it("a signer's answer lists the partners that looked her up and notified her", async () => {
     const { orderKey } = await desk.decide(orderOf('alone'));
     const notified = `SELECT p.documento AS document FROM participantes p JOIN notificacoes n USING (envelope_id)

@@ -36,7 +36,7 @@ const notes = [
   'issuedReports lists the reports that name the person. Reports on a whole area may include the person without naming them; their files are deleted after the retention period, and the requester and purpose stay in the audit trail.',
   'database, store and lake list every place in which `lastro erase` finds the person. lake[].records has up to 1,000 rows of the tables that declare whose rows they are; elsewhere the rows are only counted, because they may be about someone else.',
   'Not searched: the content of uploaded documents, backups, and names without a CPF in the lake.',
-  'Orders that are still in DynamoDB, and were never archived, are not searched.',
+  'DynamoDB is not searched: neither orders that were never archived, nor copies of archived or erased ones.',
   'Credit decisions and batch scores are found if they were made by `customer`, or mention the CPF. Look up the others by the ids of the applications.',
   'database[].treatment says what an erasure would do to the column. The data is still there.',
   ...notRecorded.map((note) => `reads: ${note}`),

@@ -36,6 +36,8 @@ const amountWords = (cents: unknown): string => (typeof cents === 'number' ? rea
 
 const civilWords: Readonly<Record<string, string>> = {
   single: 'Solteiro(a)',
+  unmarried: 'Não casado(a)',
+  married_separate_property: 'Casado(a), com separação de bens',
   married: 'Casado(a)',
   separated: 'Separado(a)',
   divorced: 'Divorciado(a)',
@@ -52,7 +54,7 @@ const identitySection = ({ mandates, currentOrders, emails, archive }: SubjectRe
   const sources = [
     ...mandates.record.map(({ content }) => content),
     ...mandates.companies.flatMap(({ entries }) => entries),
-    ...currentOrders.flatMap(({ contacts }) => contacts),
+    ...currentOrders.flatMap(({ contacts, declared }) => [...contacts, ...declared]),
     ...emails.map(({ to }) => ({ email: to })),
     ...(archive.orders as Row[]).map(({ ownName }) => ({ name: ownName })),
     ...archived.flatMap((entry) => [entry, entry?.['_atributos']]),
@@ -69,7 +71,7 @@ const identitySection = ({ mandates, currentOrders, emails, archive }: SubjectRe
     ['Nome', valuesOf('name', 'nome')],
     ['E-mail', valuesOf('email')],
     ['Telefone', valuesOf('phone', 'telefone')],
-    ['Nascimento', valuesOf('born').map(dateWords)],
+    ['Nascimento', valuesOf('born', 'birthDate').map(dateWords)],
     ['Estado civil', wordsOf('maritalStatus')],
     ['Separação de bens', wordsOf('separateProperty')],
     ['Capacidade civil', wordsOf('capacity')],
@@ -212,7 +214,7 @@ const lakeSection = ({ lake }: SubjectReport, cpf: string): Section => ({
   ),
 });
 
-const readsSection = ({ reads }: SubjectReport): Section => ({
+const readsSection = (reads: SubjectReport['reads']): Section => ({
   title: 'Consultas a registros que contêm seus dados',
   columns: [
     ['Consulta', 0.44],
@@ -289,13 +291,15 @@ export const answerDocument = (report: SubjectReport, cpf: string, config: Confi
         : 'Não encontramos dados pessoais seus nos sistemas de ordens de assinatura nem na base analítica.',
       'A busca foi feita pelo CPF. Ela não abrange outros sistemas do controlador, cópias de segurança nem o conteúdo de documentos digitalizados.',
       unarchivedOrdersNote,
+      'Também não foram pesquisadas as cópias, no sistema de origem, de ordens já arquivadas ou eliminadas do arquivo.',
       'Consultas de rotina a ordens e a decisões de crédito não são registradas. Buscas no cadastro e consultas à base analítica são registradas, mas não por titular.',
       'Você pode pedir a correção ou a eliminação dos seus dados, e peticionar à Autoridade Nacional de Proteção de Dados (LGPD, art. 18).',
     ],
     sections: [
       ...holdings,
       ...(hasData ? [recipientsSection('Sistemas que receberam seus dados', report.recipients)] : []),
-      readsSection(report),
+      // Without data, an access request read nothing. Other reads are of records that have since been erased.
+      readsSection(report.reads.filter(({ action }) => hasData || action !== 'report.subject_access')),
     ],
   };
 };

@@ -20,10 +20,14 @@ const ordersSql = `
     ARRAY(SELECT DISTINCT papel FROM (
        SELECT p.papel FROM partes p WHERE p.envelope_id = e.envelope_id AND p.documento = $1
        UNION ALL SELECT 'requisitante' WHERE e.requisitante_id = $1
-       UNION ALL SELECT 'representante' FROM participantes p WHERE p.envelope_id = e.envelope_id AND p.documento = $1
+       UNION ALL SELECT CASE WHEN strpos(party.entrada, '"spouse":"' || p.pessoa_id || '"') > 0
+           THEN 'cônjuge' ELSE 'representante' END
+         FROM participantes p JOIN partes party USING (envelope_id, parte)
+         WHERE p.envelope_id = e.envelope_id AND p.documento = $1 AND party.documento <> $1
        UNION ALL SELECT 'signatário' FROM assinaturas a WHERE a.envelope_id = e.envelope_id AND a.documento = $1
        UNION ALL SELECT 'signatário' FROM documentos_assinados s WHERE s.envelope_id = e.envelope_id AND ${isSignerSql}
        UNION ALL SELECT 'representante' FROM outras_decisoes d WHERE d.envelope_id = e.envelope_id AND $1 = ANY (d.documentos)
+         AND NOT EXISTS (SELECT FROM participantes p WHERE p.envelope_id = e.envelope_id AND p.documento = $1)
        UNION ALL SELECT 'solicitante' WHERE e.pedido->>'requestedBy' = $1
        UNION ALL SELECT 'citado no pedido'
          WHERE jsonb_path_exists(e.pedido - 'requester' - 'requestedBy', '$.** ? (@ == $cpf)',
@@ -32,6 +36,10 @@ const ordersSql = `
        'enabled', p.habilitado, 'notifiedAt', (SELECT min(n.enviada_em) FROM notificacoes n
          WHERE n.envelope_id = p.envelope_id AND n.destinatario = p.pessoa_id)) ORDER BY p.parte), '[]')
      FROM participantes p WHERE p.envelope_id = e.envelope_id AND p.documento = $1) AS contacts,
+    (SELECT coalesce(jsonb_agg(entry - ARRAY['document', 'party', 'spouse', 'spouseSigns']), '[]')
+     FROM unnest(ARRAY['$.guarantorDetails[*]', '$.guarantorDetails[*].spouse', '$.representatives[*]']::jsonpath[]) path,
+       jsonb_path_query(e.pedido, path) entry
+     WHERE entry->>'document' = $1) AS declared,
     (SELECT coalesce(json_agg(json_build_object('signedAt', a.assinada_em, 'refusal', a.motivo_recusa, 'paper', a.papel_sha256)
        ORDER BY a.assinada_em), '[]')
      FROM assinaturas a WHERE a.envelope_id = e.envelope_id AND a.documento = $1) AS signatures,
@@ -69,6 +77,8 @@ export type SubjectsOrder = {
   retainedUntil: string | null;
   roles: string[];
   contacts: { name: string | null; email: string | null; phone: string | null }[];
+  /** What the order's request says of the person, as a guarantor, a spouse or a representative. */
+  declared: Partial<Record<'name' | 'email' | 'phone' | 'birthDate' | 'maritalStatus', string | null>>[];
   signatures: { signedAt: string }[];
   evidence: { partner: string }[];
   sharedWith: { host: string }[];
