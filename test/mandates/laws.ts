@@ -195,7 +195,9 @@ type Law = (random: Random, desk: Desk) => string[];
 const restricting: Law = (random, desk) => {
   const record = companyOf(random);
   const { people = [], rules = [] } = record;
-  const [person, permission] = [random.pick(people), random.pick(rules.filter(({ signers }) => signers))];
+  const permissions = rules.filter(({ signers }) => signers);
+  // By-laws that are only a template have no rule to which `needs` could be added.
+  const [person, permission] = [random.pick(people), permissions[0] && random.pick(permissions)];
   const changes: Partial<Company>[] = [
     {
       rules: [
