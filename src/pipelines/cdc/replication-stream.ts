@@ -27,10 +27,7 @@ export type ReplicationRequest = {
   readonly url: string;
   readonly slot: string;
   readonly publication: string;
-  /**
-   * Start position: earlier transactions are not sent. Status updates also report it as the confirmed
-   * position.
-   */
+  /** Start position: earlier transactions are not sent. */
   readonly from: bigint;
   readonly signal: AbortSignal;
 };
@@ -39,10 +36,12 @@ export type ReplicationRequest = {
 const maxWaiting = 5_000;
 /** Interval for polling the server's WAL position, which an idle server does not send unprompted. */
 const pollMs = 200;
+/** The flush position with which a status update leaves the slot where it is. */
+const nothingFlushed = 0n;
 
 /**
- * Opens a logical replication connection on a slot. It never confirms a position beyond `from`; `confirmSlot`
- * does that after the commit. Unread messages stay on the server.
+ * Opens a logical replication connection on a slot. It confirms no position, not even `from`, since a run's earlier
+ * pages are not committed yet; `confirmSlot` does that after the commit. Unread messages stay on the server.
  */
 export const openReplication = async (request: ReplicationRequest): Promise<ReplicationStream> => {
   const { url, from, signal } = request;
@@ -63,14 +62,17 @@ export const openReplication = async (request: ReplicationRequest): Promise<Repl
   connection.on('copyData', ({ chunk }) => {
     try {
       // Reply to keepalives, or the server closes the connection after its wal_sender_timeout.
-      if (requestsReply(chunk)) connection.sendCopyFromChunk(statusUpdate(from, false));
+      if (requestsReply(chunk)) connection.sendCopyFromChunk(statusUpdate(from, false, nothingFlushed));
       const event = toEvent(chunk);
       if (event) inbox.emit('event', event);
     } catch (error) {
       fail(error);
     }
   });
-  const pollTimer = setInterval(() => connection.sendCopyFromChunk(statusUpdate(from, true)), pollMs);
+  const pollTimer = setInterval(
+    () => connection.sendCopyFromChunk(statusUpdate(from, true, nothingFlushed)),
+    pollMs,
+  );
   const close = async (): Promise<void> => {
     clearInterval(pollTimer);
     signal.removeEventListener('abort', abort);

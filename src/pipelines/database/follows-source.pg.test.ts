@@ -234,6 +234,19 @@ for (const [at, [server, kind, windows]] of cases.entries()) {
   });
 }
 
+it('a run that waits for the server between pages of the log does not advance its own slot', () => {
+  const changes: Round['changes'] = [
+    ['update', 5],
+    ['insert', 6],
+    ['update', 8],
+    ['insert', 3],
+    ['silent update', 5],
+  ];
+  return follow(servers.PostgreSQL(), 'log', windowKinds.full, [
+    { changes, addsColumn: true, lateMinutes: 600, isNextDay: false },
+  ]);
+});
+
 it('definePipeline refuses the windows that a database source cannot follow', () => {
   const declaration = { name: 'x', about: 'x', windows: windowKinds.daily, ...sourceKinds.table('x') };
   expect(() => definePipeline(declaration)).toThrow('needs { full: true');
