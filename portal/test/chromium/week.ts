@@ -157,6 +157,20 @@ const companyTasks = (): void => {
     await button('Fechar').click();
   });
 
+  it("correcting the amendment's date moves the handover", async () => {
+    await as('Ana Moreira', `${pageOf(bakery)}/editar`);
+    await page.getByLabel('É um erro de digitação').selectOption('correction');
+    await box('Instrumento 2')
+      .getByLabel('Data do documento')
+      .fill(date(inDays(-8)));
+    await page.getByText('A data de um documento mudou').waitFor();
+    await page.getByLabel('Motivo').fill('A data estava errada.');
+    await approve(await send());
+
+    expect(await whoSigns(bakery, inDays(-9))).toMatch(/^(?!.*Renata).*Otávio D'Ávila Souza, isoladamente/);
+    expect(await whoSigns(bakery, inDays(-8))).toMatch(/^(?!.*Otávio).*Renata Campos Leal, isoladamente/);
+  });
+
   it('registers an S.A. from its estatuto and its ata, offering the name of a known CPF', async () => {
     await as('Ana Moreira', '/empresas/nova');
     await fillFrom('estatuto.pdf', sample.byLaws);

@@ -2,6 +2,7 @@ import { useParams, useSearch } from '@tanstack/react-router';
 import { useMemo } from 'react';
 import type { CompanyMandate, MandateCompany, MandateTemplate } from '../../../../src/client/openapi.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { Notice } from '../../parts/notice.tsx';
 import { Page } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
@@ -19,6 +20,7 @@ import {
 } from './editor/company-form.ts';
 import { DraftSigning } from './editor/draft-signing.tsx';
 import { InstrumentBoxes } from './editor/instrument-boxes.tsx';
+import { withMovedDates } from './editor/moved-dates.ts';
 import { useOffered } from './editor/offered.ts';
 import { openQuestions, withReservedActs } from './editor/reserved-acts.ts';
 import { MoreFields, RowFields } from './editor/row-box.tsx';
@@ -111,7 +113,12 @@ const Editor = (props: Props) => {
       cnpj: textIn(company.values, 'cnpj'),
     }),
   });
-  const { company, version, kind } = proposal.form;
+  const { version, kind } = proposal.form;
+  // A rejected proposal's new paper is not on record, so a change of its date is always a correction.
+  const { company, isRedated } = withMovedDates(
+    proposal.form.company,
+    (id) => kind === 'correction' || !view?.record.instruments?.some((paper) => paper.id === id),
+  );
   const onChange = (changed: Row): void => proposal.change((form) => ({ ...form, company: changed }));
 
   const offered = useOffered(proposal.documents, templates);
@@ -171,6 +178,14 @@ const Editor = (props: Props) => {
         names={namesWith({ ...facts, ...view?.names, ...templateNames(templates) }, record)}
         onChange={onChange}
       />
+      {isRedated && (
+        <Notice tone="warn" title="A data de um documento mudou: confira as que dependem dela">
+          <p>
+            Os inícios, fins e revogações tirados dela a acompanham. Ajuste os que o documento fixa de outro
+            modo.
+          </p>
+        </Notice>
+      )}
     </ProposalPage>
   );
 };
