@@ -13,7 +13,10 @@ import { minOf, type Stated, signersOfRule } from './wording.ts';
 /** The groups of those who hold an office, without attorneys and without anybody's limits. */
 export type Officers = { groups: Group[]; people: QuorumInput['people'] };
 
-const act = { power: grantingAct, amountCents: null, channel: 'any' };
+const granting: QuorumInput['act'] = { power: grantingAct, amountCents: null, channel: 'any' };
+
+/** By-laws whose rules are all by amount have none for a grant, which needs at least what their lowest band asks for. */
+const smallestGrant: QuorumInput['act'] = { ...granting, amountCents: 1 };
 
 const lastMomentOf = (day: string): string => new Date(Date.parse(endOfDay(day)) - 1_000).toISOString();
 
@@ -41,10 +44,14 @@ const suffice = (
   grantors: readonly string[],
   {
     at,
+    act = granting,
     rules,
     restrictions = [],
     holds,
-  }: Pick<QuorumInput, 'at' | 'rules' | 'restrictions'> & { holds: boolean },
+  }: Pick<QuorumInput, 'at' | 'rules' | 'restrictions'> & {
+    act?: QuorumInput['act'] | undefined;
+    holds: boolean;
+  },
 ): boolean => {
   const facts = namesIn([rules, restrictions], ['needs']).map((id) => ({ id, holds }));
   const input = {
@@ -75,17 +82,19 @@ export const wereTooFew = (
 
   // Without a date, only those whose term has no end can be judged.
   const at = lastMomentOf(issued ?? from ?? '9000-01-01');
-  const isRuled = byLaws.rules.some(
-    (rule) => rule.for === undefined && rule.alternatives && ruleApplies(rule, { at, act }),
+  const act = [granting, smallestGrant].find((act) =>
+    byLaws.rules.some(
+      (rule) => rule.for === undefined && rule.alternatives && ruleApplies(rule, { at, act }),
+    ),
   );
   const isFormer = (grantor: string): boolean =>
     [officers.groups, everybody].some((groups) => hadLeft(groups, grantor, Date.parse(at)));
   const known = grantedBy.filter((grantor) => areKnown(officers, [grantor], at));
   const canBeJudged =
-    (isRuled && known.length === grantedBy.length) ||
+    (act !== undefined && known.length === grantedBy.length) ||
     ((issued ?? from) !== undefined && grantedBy.some(isFormer));
 
-  return canBeJudged && !suffice(officers, known, { at, ...byLaws, holds: true });
+  return canBeJudged && !suffice(officers, known, { at, act, ...byLaws, holds: true });
 };
 
 /** Whether the grantors of a power of attorney met a special clause on its date; undefined if the record does not say. */

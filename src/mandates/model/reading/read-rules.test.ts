@@ -178,11 +178,17 @@ describe('special clauses', () => {
   });
 });
 
-it('a procuração from too few grantors makes its holders uncertain', () => {
+it.each([
+  ['a general rule', [rule('*', { diretor: 2 })]],
+  [
+    'rules by amount',
+    [rule('*', { diretor: 2 }, { upTo: '100.00' }), rule('*', { diretor: 2 }, { above: '100.00' })],
+  ],
+])('a procuração from too few grantors makes its holders uncertain, under %s', (_, byLaws) => {
   const granted = (more: Partial<Instrument>) =>
     company(
       [A, B, attorney('P', 'p')],
-      [rule('*', { diretor: 2 }), rule(loan, { procurador: 1 }, { instrument: 'p' })],
+      [...byLaws, rule(loan, { procurador: 1 }, { instrument: 'p' })],
       paper('p', more),
     );
   const byOne = { grantedBy: [cpfOf('A')] };
