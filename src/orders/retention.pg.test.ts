@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Desk, isWaiting, openDesk, orderOf } from '../../test/services/desk.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
 import { removeExpired } from './housekeeping.ts';
 
 let desk: Desk;
@@ -71,6 +72,28 @@ describe('order retention', () => {
     await desk.db.query('DELETE FROM archive_areas');
     expect(await retention()).toMatchObject({ orders: 1 });
     expect(await rowsOf(past)).toBe(0);
+  });
+
+  it.each([
+    ['company', cnpjNumber(701)],
+    ['person', cpfNumber(701)],
+  ])('keeps only the order of a held %s, among others that are due with it', async (kind, subject) => {
+    const keys = [await decidedBefore(3_651), await decidedBefore(3_651), await decidedBefore(3_651)];
+    await desk.db.query('UPDATE envelopes SET requisitante_id = $2 WHERE envelope_id = $1', [
+      keys[1],
+      subject,
+    ]);
+    await desk.db.query(
+      `INSERT INTO legal_holds (hold_id, kind, subject, person_ids, reason, placed_by, placed_at)
+       VALUES ('hld_' || $1, $1, $2, '{}', 'Processo 1', 'x', now())`,
+      [kind, subject],
+    );
+
+    await retention();
+    expect(await Promise.all(keys.map(rowsOf))).toEqual([0, 6, 0]);
+
+    await desk.db.query('DELETE FROM legal_holds');
+    expect(await retention()).toMatchObject({ orders: 1 });
   });
 });
 

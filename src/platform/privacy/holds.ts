@@ -47,18 +47,21 @@ const cpfsOfOrderSql = (order: string): string =>
 /**
  * SQL that selects the ids of the holds on the desk order aliased as `order`: on the order, its area, a company that
  * is a party to it, or a person whom it names anywhere. Its texts are read only while some person is held.
+ *
+ * Do not replace `IN` with `= ANY (ARRAY(…))`: over this view, PostgreSQL 18.4 computes the array for the first order
+ * only, and reuses it for the others.
  */
 export const holdsOnOrderSql = (order: string): string => `
   SELECT hold_id FROM active_holds WHERE (kind, key) IN (('area', ${order}.area_id), ('order', ${order}.envelope_id))
   UNION ALL
-  SELECT hold_id FROM active_holds WHERE kind = 'company' AND key = ANY (ARRAY(
+  SELECT hold_id FROM active_holds WHERE kind = 'company' AND key IN (
     SELECT left(party, 8) FROM (
       SELECT ${order}.requisitante_id COLLATE "default" AS party
       UNION ALL SELECT jsonb_path_query(${order}.pedido, '$.guarantors[*].document') #>> '{}') parties
-    WHERE length(party) = 14))
+    WHERE length(party) = 14)
   UNION ALL
-  SELECT hold_id FROM active_holds WHERE kind = 'person'
-    AND key = ANY (ARRAY(SELECT DISTINCT cpf COLLATE "default" FROM (${cpfsOfOrderSql(order)}) named))`;
+  SELECT hold_id FROM active_holds WHERE kind = 'person' AND EXISTS (SELECT FROM active_holds WHERE kind = 'person')
+    AND key IN (SELECT DISTINCT cpf COLLATE "default" FROM (${cpfsOfOrderSql(order)}) named)`;
 
 /** A SQL condition: a hold covers the order or the company whose id is in `column`. */
 export const isHeldResourceSql = (column: string): string => `(
