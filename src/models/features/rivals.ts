@@ -16,7 +16,10 @@ export type Rival = Defining & { readonly card: Scorecard; readonly onnx?: OnnxM
  * Returns the names of a model version's features that another model definition also has but computes
  * differently.
  */
-const redefinedFeatures = ({ features = [] }: Defining, { features: others = [] }: Defining): string[] =>
+export const redefinedFeatures = (
+  { features = [] }: Defining,
+  { features: others = [] }: Defining,
+): string[] =>
   featureNames(features).filter(
     (name) =>
       featureNames(others).includes(name) &&

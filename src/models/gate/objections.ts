@@ -1,6 +1,6 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
-import { hasVariablesOf } from '../features/rivals.ts';
+import { redefinedFeatures } from '../features/rivals.ts';
 import { looksLikePercentage } from '../scorecard/calibration.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
@@ -71,6 +71,9 @@ export type Verdict = {
  */
 const comparisonWording = /than the champion|no good or no bad/;
 
+/** The stored objection to a version whose training could not read the champion's variables. */
+export const notComparedInTraining = 'it could not be compared with the champion when it was trained';
+
 const examine = async (db: Db, version: Version, isAutomatic: boolean): Promise<Omit<Verdict, 'settled'>> => {
   const { model, number, evaluation, trainedAt } = version;
   const champions = (await roleHistory(db, model)).filter(({ role }) => role === 'champion');
@@ -106,7 +109,8 @@ const examine = async (db: Db, version: Version, isAutomatic: boolean): Promise<
 
   const lacksComparison =
     champions.find(({ from }) => from <= trainedAt)?.number !== champion ||
-    !hasVariablesOf(declaration, await loadArtefact(db, model, champion));
+    version.objections.includes(notComparedInTraining) ||
+    redefinedFeatures(await loadArtefact(db, model, champion), declaration).length > 0;
   const compared: Objection[] = lacksComparison
     ? [{ code: 'not-compared', champion, command: `lastro model report ${model} ${number}` }]
     : version.objections

@@ -13,7 +13,7 @@ import { notifyArea } from '../events.ts';
 import { hasVariablesOf } from '../features/rivals.ts';
 import { type Pairing, pairVersions, storePairing } from '../gate/comparisons.ts';
 import { gatherForBoth } from '../gate/gather-both.ts';
-import { judge, objectionsTo } from '../gate/objections.ts';
+import { judge, notComparedInTraining, objectionsTo } from '../gate/objections.ts';
 import { objectionText } from '../gate/wording.ts';
 import { needsTwoPeople } from '../versions/approvals.ts';
 import { withInheritedCutOff } from '../versions/cut-off.ts';
@@ -190,6 +190,8 @@ export const trainModel = (
         validation,
         pairing: champion === undefined ? undefined : pairings.get(champion),
       }).map(objectionText);
+      if (champion !== undefined && !pairings.has(champion)) objections.push(notComparedInTraining);
+
       const given = { by: runOrigin().startedBy, reason, at: run.at };
       return transaction(pool, async (tx) => {
         await assertFence(tx, run.fence);
