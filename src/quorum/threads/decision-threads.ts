@@ -149,8 +149,15 @@ export const openDecisions = ({
     });
     const thread: Thread = { worker, client: '', tasks: [], since: undefined };
     threads.add(thread);
-    const watch = setInterval(() => void checkTime(thread), watchMs).unref();
-    worker.on('message', (reply: ThreadReply) => {
+
+    let watch: NodeJS.Timeout | undefined;
+    worker.on('message', (reply: ThreadReply | 'ready') => {
+      // The time that a thread takes to load its modules does not count against its first task.
+      if (reply === 'ready') {
+        watch = setInterval(() => void checkTime(thread), watchMs).unref();
+        return;
+      }
+
       const task = thread.tasks.shift();
       thread.since = undefined;
       if ('answer' in reply) task?.resolve(reply.answer);

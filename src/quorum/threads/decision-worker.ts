@@ -26,3 +26,5 @@ const answer = (request: ThreadRequest[number]): ThreadReply => {
     return { failure: error instanceof Error ? (error.stack ?? error.message) : String(error) };
   }
 };
+
+parentPort?.postMessage('ready');
