@@ -45,6 +45,8 @@ export default defineConfig({
     // Tests spend half of their time waiting, so three workers keep two processors busy. The package tests
     // run in one worker, because they share their installations.
     maxWorkers: name === 'package' ? 1 : 3,
+    // An example of the manual uses about one processor.
+    ...(name === 'package' && { maxConcurrency: 2 }),
     sequence: { sequencer: LongestFirst },
     // Tests allocate many short-lived objects, so a larger V8 young generation saves a tenth of the CPU time.
     execArgv: ['--max-semi-space-size=64'],

@@ -10,6 +10,9 @@ it('the tutorial runs as typed', async () => {
   await expect.poll(() => processesNaming(place.folder), { timeout: 60_000 }).toEqual([]);
 });
 
-it.each(guides)('the first example of %s runs as typed in a fresh project folder', async (page) => {
-  await expectToRunBesideUp(await project(page), (await examplesOf(page)).slice(0, 1));
-});
+it.concurrent.each(guides)(
+  'the first example of %s runs as typed in a fresh project folder',
+  async (page) => {
+    await expectToRunBesideUp(await project(page), (await examplesOf(page)).slice(0, 1));
+  },
+);
