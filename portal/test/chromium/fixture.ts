@@ -195,12 +195,23 @@ const comeBack = async (path: string): Promise<void> => {
   await go(path);
 };
 
-/** Navigates within the portal without reloading it, as a link would. */
+/** Whether the router has rendered the window's address. It runs in the page. */
+const hasArrived = (): boolean => {
+  const { status, location, resolvedLocation } = window.__TSR_ROUTER__.state;
+  return status === 'idle' && resolvedLocation?.href === location.href;
+};
+
+/**
+ * Navigates within the portal without reloading it, as a link would. The old page stays while the new one's code
+ * loads, so this waits until a locator can no longer match it.
+ */
 export const go = async (path: string): Promise<void> => {
   await page.evaluate((to) => {
     window.history.pushState(null, '', `/portal${to}`);
     window.dispatchEvent(new PopStateEvent('popstate'));
   }, path);
+
+  await expect.poll(() => page.evaluate(hasArrived), { interval: 10 }).toBe(true);
 };
 
 export const heading = (name: string) => page.getByRole('heading', { level: 1, name });
