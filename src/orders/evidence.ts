@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { batched, batchLockTimeout } from '../platform/postgres/coalesce.ts';
 import { prepared, type Tx, unnestBatch } from '../platform/postgres/pool.ts';
-import type { EvidenceItem } from './assembly/facts.ts';
+import type { EvidenceItem } from './assembly/partner-queries.ts';
 
 // If a query gets the same response as the time before, only the time is added to the stored row: it proves that the
 // powers had not changed by then. The view `evidence_receipts` has one row for each time. A response that returns after

@@ -3,7 +3,7 @@ import { type ResponseToStore, storedResponseRow, storeResponsesSql } from '../p
 import { batched } from '../platform/postgres/coalesce.ts';
 import { type Db, prepared, type Tx, unnestBatch } from '../platform/postgres/pool.ts';
 import type { QuorumInput } from '../quorum/contract.ts';
-import type { EvidenceItem } from './assembly/facts.ts';
+import type { EvidenceItem } from './assembly/partner-queries.ts';
 import { type ReviewRecord, reviewRecordsSql } from './assembly/review-records.ts';
 import { fromStatusEnvelope, type OpenOrder, type OrderTerms, personType, type WaitReason } from './model.ts';
 import type { OrderRequest } from './request/request.ts';

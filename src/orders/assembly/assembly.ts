@@ -18,16 +18,11 @@ import type { DecidedOrder } from '../order-metrics.ts';
 import { countAttempts, type LoadedOrder, loadOrder, markProcessing } from '../store.ts';
 import { certify } from './certify.ts';
 import { decideOrder, UndecidableOrder } from './decision.ts';
-import {
-  type EvidenceItem,
-  type EvidenceStore,
-  gatherFacts,
-  type OrderFacts,
-  recordedEvidence,
-} from './facts.ts';
+import { gatherFacts, type OrderFacts } from './facts.ts';
 import { insertUses } from './limit-charges.ts';
 import { type Ended, notifyLater, notifyNow } from './notification.ts';
 import { deleteParties, effectsOf, type Outcome, writeOutcome, writeOutcomeInBatch } from './outcome.ts';
+import { type EvidenceItem, type EvidenceStore, recordedEvidence } from './partner-queries.ts';
 import { limitedCompanies, lockLimits, readUses } from './period-limits.ts';
 
 export type AssemblyJob = { orderKey: string; requestId: string; attempt?: number };

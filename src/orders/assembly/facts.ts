@@ -7,49 +7,16 @@ import {
   type CompanyPowers,
   nullIfUnavailable,
   type PartnerName,
-  type PartnerResult,
   type Partners,
-  PartnerUnavailable,
-  PartnerUnconfigured,
   type PersonContact,
-  type RecordedResult,
-  RecordUnconfirmed,
   type RegistryOperator,
 } from '../../partners/partners.ts';
 import { type OrderParty, type OrderTerms, partiesOf, type WaitCause } from '../model.ts';
 import { declaredPowers } from '../request/declared-signing.ts';
 import type { Act } from '../request/request.ts';
 import { approvalsFor } from '../review/approvals.ts';
+import { type Asking, asking, type EvidenceItem, type EvidenceStore } from './partner-queries.ts';
 import { partyPower } from './party-act.ts';
-
-/**
- * A partner response stored as evidence: the `query` that it answers, and the body as received. If the
- * partner has two endpoints, `address` is the one that responded.
- */
-export type EvidenceItem = RecordedResult & {
-  partner: PartnerName;
-  query: string;
-  address?: string | undefined;
-};
-
-/** Stores partner responses before they are used, so that a retried job can reuse them. */
-export type EvidenceStore = {
-  find: (partner: PartnerName, query: string) => RecordedResult | undefined;
-  keep: (items: readonly EvidenceItem[]) => Promise<void>;
-};
-
-/** A no-op evidence store, for decisions that persist nothing (`simulate`). */
-const noEvidence: EvidenceStore = { find: () => undefined, keep: async () => {} };
-
-/**
- * Creates a read-only evidence store. Partners are called only for queries that have no recorded response in
- * it.
- */
-export const recordedEvidence = (evidence: readonly EvidenceItem[]): EvidenceStore => {
-  // The newest response to each query wins, because `loadOrder` returns them in chronological order.
-  const known = new Map(evidence.map((item) => [`${item.partner} ${item.query}`, item]));
-  return { ...noEvidence, find: (partner, query) => known.get(`${partner} ${query}`) };
-};
 
 export type PartyFacts = {
   party: OrderParty;
@@ -125,7 +92,7 @@ const contactGraceMs = 50;
  * what it can.
  */
 export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): Promise<OrderFacts> => {
-  const ask = asking(deps.evidenceStore ?? noEvidence, call);
+  const ask = asking(call, deps.evidenceStore);
   const parties = partiesOf(order.request);
 
   const [records, powers] = await Promise.all([
@@ -179,67 +146,6 @@ export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): P
     errors: ask.errors,
     ...(missing.some((partner) => ask.unconfirmed.has(partner)) && { cause: 'unconfirmed_mandate' as const }),
     evidence,
-  };
-};
-
-type Asking = ReturnType<typeof asking>;
-
-/**
- * Tracks the partner queries of one decision. Each is served from the evidence if recorded, and otherwise by
- * the partner.
- */
-const asking = (evidenceStore: EvidenceStore, call: Call) => {
-  const used: EvidenceItem[] = [];
-  const fresh: EvidenceItem[] = [];
-  const missing = new Set<PartnerName>();
-  const errors = new Map<PartnerName, string>();
-  const unconfigured = new Set<PartnerName>();
-  const unconfirmed = new Set<PartnerName>();
-  return {
-    used,
-    missing,
-    errors,
-    unconfigured,
-    unconfirmed,
-    /**
-     * Returns null if the partner gave no usable response. A response for which `isEvidence` is false is not
-     * stored.
-     */
-    ask: async <T>(
-      partner: PartnerName,
-      query: string,
-      question: (call: Call) => Promise<PartnerResult<T>>,
-      isEvidence: (value: T) => boolean = () => true,
-    ): Promise<T | null> => {
-      const recorded = evidenceStore.find(partner, query);
-      try {
-        const answer = await question(recorded ? { ...call, recorded } : call);
-        if (answer.isPartial) missing.add(partner);
-        if (!isEvidence(answer.value)) return answer.value;
-        const item: EvidenceItem = {
-          partner,
-          query,
-          raw: answer.raw,
-          sha256: answer.sha256,
-          receivedAt: answer.receivedAt,
-          address: answer.address,
-        };
-        used.push(item);
-        if (recorded?.sha256 !== answer.sha256) fresh.push(item);
-        return answer.value;
-      } catch (error) {
-        if (!(error instanceof PartnerUnavailable)) throw error;
-        missing.add(partner);
-        errors.set(partner, error.message);
-        if (error instanceof PartnerUnconfigured) unconfigured.add(partner);
-        if (error instanceof RecordUnconfirmed) unconfirmed.add(partner);
-        return null;
-      }
-    },
-    keepNew: async (): Promise<void> => {
-      const items = fresh.splice(0);
-      if (items.length > 0) await evidenceStore.keep(items);
-    },
   };
 };
 

@@ -4,7 +4,8 @@ import { version } from '../../platform/version.ts';
 import type { Certificate } from '../../quorum/quorum.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { decideOrder } from '../assembly/decision.ts';
-import { type EvidenceItem, gatherFacts, recordedEvidence } from '../assembly/facts.ts';
+import { gatherFacts } from '../assembly/facts.ts';
+import { type EvidenceItem, recordedEvidence } from '../assembly/partner-queries.ts';
 import { readUses } from '../assembly/period-limits.ts';
 import {
   type SignatureQuestion,

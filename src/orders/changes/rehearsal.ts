@@ -2,16 +2,17 @@ import type { Pool } from 'pg';
 import { type Hindsight, isOnlyFromMandates } from '../../mandates/mandates.ts';
 import { newId } from '../../shared/ids.ts';
 import { decideOrder } from '../assembly/decision.ts';
-import { gatherFacts, recordedEvidence } from '../assembly/facts.ts';
+import { gatherFacts } from '../assembly/facts.ts';
+import { recordedEvidence } from '../assembly/partner-queries.ts';
 import { readUses } from '../assembly/period-limits.ts';
 import { readSigning } from '../lifecycle/signing-state.ts';
 import {
   type CheckDeps,
   type Checked,
   checkSignatures,
-  readSignatures,
   type SignatureCheck,
 } from '../signing/check-signatures.ts';
+import { readSignatures } from '../signing/read-signatures.ts';
 import { type HistoryDeps, readEvidence } from '../signing/source-history.ts';
 import { loadOrder } from '../store.ts';
 

@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import type { z } from 'zod';
 import { type Principal, visibleAreas } from '../../platform/http/auth.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
-import { recordedEvidence } from '../assembly/facts.ts';
+import { recordedEvidence } from '../assembly/partner-queries.ts';
 import type { Reader } from '../callers.ts';
 import type { DecidingDeps } from '../dependencies.ts';
 import { decideUnstored, type Simulation } from '../simulation.ts';

@@ -16,7 +16,7 @@ import { isOutdated, isOverdue, readSigning, type SigningRow } from '../lifecycl
 import type { Actor } from '../model.ts';
 import { partnerUnavailableProblem, unconfirmedProblem } from '../request/check-order.ts';
 import { type LoadedOrder, loadOrder } from '../store.ts';
-import { type ReportedSignature, readSignatures } from './check-signatures.ts';
+import { type ReportedSignature, readSignatures } from './read-signatures.ts';
 import { finishRecheck, retryRecheck } from './recheck-queue.ts';
 import { settleOpen, settleSigned } from './settle.ts';
 import { readEvidence } from './source-history.ts';

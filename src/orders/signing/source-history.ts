@@ -1,7 +1,8 @@
 import { type Hindsight, isOnlyFromMandates, versionsIn } from '../../mandates/mandates.ts';
 import type { Call, Partners } from '../../partners/partners.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
-import { type EvidenceItem, gatherFacts, type OrderFacts, recordedEvidence } from '../assembly/facts.ts';
+import { gatherFacts, type OrderFacts } from '../assembly/facts.ts';
+import { type EvidenceItem, recordedEvidence } from '../assembly/partner-queries.ts';
 import type { OpenOrder } from '../model.ts';
 import type { Sources } from './sufficiency.ts';
 
