@@ -144,7 +144,7 @@ it(
       // SQL Server's change tracking records a single key for `abc` and `ABC`, so the simulated server's extra
       // entry is deleted.
       await server.pool.query(
-        `DO $$ BEGIN EXECUTE format('DELETE FROM sys.changes_%s WHERE codigo = ''abc''', 'dbo.antiga'::regclass::oid); END $$`,
+        `DO $$ BEGIN EXECUTE format('DELETE FROM sys.changes_%s WHERE codigo COLLATE "C" = ''abc''', 'dbo.antiga'::regclass::oid); END $$`,
       );
       for (const query of [
         /LEFT JOIN \[dbo\]\.\[Cobranca/,
