@@ -31,8 +31,12 @@ type Mention = {
   readonly hasAlias?: boolean;
 };
 
-const tableFile = /\.(csv|tsv|txt|xls[xm]?|ofx|ret)(\.gz)?$|\.zip($|\/)/i;
-const jsonFile = /\.(json|jsonl|ndjson)(\.gz)?$/i;
+const tableExtensions = 'csv|tsv|txt|xls[xm]?|ofx|ret';
+const jsonExtensions = 'json|jsonl|ndjson';
+
+const tableFile = new RegExp(String.raw`\.(${tableExtensions})(\.gz)?$|\.zip($|/)`, 'i');
+const jsonFile = new RegExp(String.raw`\.(${jsonExtensions})(\.gz)?$`, 'i');
+const mayNameFile = new RegExp(String.raw`\.(${tableExtensions}|${jsonExtensions}|zip)|read_csv`, 'i');
 const literal = `(?:'(?:[^']|'')*'|"(?:[^"]|"")*")`;
 const plainCall = String.raw`read_csv(?:_auto)?\s*\(\s*${literal}\s*\)`;
 
@@ -100,7 +104,7 @@ const rewrite = async (reading: FileReading, sql: string, signal: AbortSignal): 
   await using cleanup = new AsyncDisposableStack();
   const edits: { at: number; source: string; replacement: string }[] = [];
   let bytes = Buffer.from(sql);
-  if (/\.(csv|tsv|txt|xls|ofx|ret|zip|json|ndjson)|read_csv/i.test(sql)) {
+  if (mayNameFile.test(sql)) {
     const { noteJsonRecords, stageForQuery, stageAsUtf8 } = await import('../../files/files.ts');
     const session = cleanup.use(await openDuckDb({ temporaryParent: await reading.workFolder() }));
     cleanup.defer(interruptOn(signal, session.connection));

@@ -30,7 +30,7 @@ export type EachContext = { readonly participantId: string | undefined };
 export type ParameterNeed = 'required' | 'one-of' | 'optional';
 
 /**
- * A kind of report. To add one, add an entry to kinds.ts.
+ * A kind of report. To add one, see "Where to add" in docs/architecture.md.
  *
  * Every kind accepts `from`, `to` and `status`, and covers current and archived orders. The shared query
  * filters out the areas and clients that the viewer may not see, so a kind cannot forget to.
