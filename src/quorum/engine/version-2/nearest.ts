@@ -2,7 +2,7 @@ import type { QuorumOutput } from '../../contract.ts';
 import { MAX_OPTIONS } from '../findings.ts';
 import { groupsFilling, indexGroups } from '../version-3/in-play.ts';
 import type { Ranks, Search } from './search.ts';
-import type { Candidate } from './slots.ts';
+import type { Candidate, Reading } from './slots.ts';
 import type { Impediment, MembershipStanding, Standing } from './standing.ts';
 import { findMembership, NO_REPAIR } from './standing.ts';
 
@@ -21,6 +21,12 @@ const MAX_WORK = 500_000;
 /** A set of fixes (repairs) towards a quorum, as sorted indexes into `Standing.repairs`. */
 type Repairs = readonly number[];
 
+const readingAfter = (repairs: Repairs): Reading => ({
+  people: false,
+  facts: false,
+  repaired: new Set(repairs),
+});
+
 /**
  * Finds the smallest sets of fixes (repairs) that lead to a coalition. A person or membership helps only if
  * everything that blocks it is fixed, so its fixes are applied together, as one unit. Unions of units are
@@ -37,8 +43,7 @@ export const findNearest = (
   const coalitionAfter = (repairs: Repairs): readonly string[] | undefined => {
     tries -= 1;
     if (tries < 0) return undefined;
-    const reading = { people: false, facts: false, repaired: new Set(repairs) };
-    const { answer, coalition } = search.first(undefined, reading);
+    const { answer, coalition } = search.first(undefined, readingAfter(repairs));
     return answer === 'yes' ? coalition : undefined;
   };
   const found: { repairs: Repairs; coalition: readonly string[] }[] = [];
@@ -56,7 +61,7 @@ export const findNearest = (
       return {
         repairs: done.filter((one) => 'action' in one),
         facts: done.flatMap((one) => ('fact' in one ? [one.fact] : [])),
-        coalition: [...coalition],
+        coalition: [...(search.firstListed?.(readingAfter(repairs), coalition) ?? coalition)],
       };
     }),
     isExact: isFew && tries >= 0,

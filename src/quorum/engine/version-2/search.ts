@@ -33,6 +33,8 @@ export type Search = {
     company: string | undefined,
     reading: Reading,
   ) => { answer: SearchResult; coalition: readonly string[] };
+  /** Returns the party's first coalition in list order, given one of them. Absent if `first` finds that one. */
+  readonly firstListed?: (reading: Reading, known: readonly string[]) => readonly string[];
   readonly all: (candidates: readonly Candidate[]) => Found;
   /** Returns the registered members that a requirement counts, and the number or weight that it needs. */
   readonly count: (

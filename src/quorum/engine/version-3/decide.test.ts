@@ -9,7 +9,7 @@ import { parseInput } from '../../input/parse.ts';
 import { decide } from '../engine.ts';
 import { checkSigners } from '../version-2/decide.ts';
 
-const seeds = Array.from({ length: runs(150) }, (_, seed) => seed);
+const seeds = Array.from({ length: runs(250) }, (_, seed) => seed);
 
 const naturalPeople = ({ people }: QuorumInput): string[] =>
   people.flatMap(({ id, company }) => (company ? [] : id));

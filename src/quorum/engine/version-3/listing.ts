@@ -18,6 +18,8 @@ export type Listing = {
   readonly limit: number;
 };
 
+type Conditions = Pick<Listing, 'plans' | 'permissions' | 'restrictions' | 'companies'>;
+
 /** Step budgets. They limit only the lists of a decision, since its verdict is found before. */
 const STEPS = { coalitions: 400_000, shrinking: 400_000, indispensable: 400_000, absences: 2_000_000 };
 
@@ -45,7 +47,10 @@ const minimalSets = (sets: readonly string[][]): string[][] => {
 };
 
 /** Collects sets for each permission with its own share of the budget, so that a large one cannot hide the others. */
-const collect = ({ plans, permissions, restrictions, companies }: Listing, first?: ReadonlySet<string>) => {
+const collect = (
+  { plans, permissions, restrictions, companies }: Conditions,
+  first?: ReadonlySet<string>,
+) => {
   const sets: string[][] = [];
   const satisfied = new Set<Plan>();
   let left = STEPS.coalitions;
@@ -68,6 +73,12 @@ const collect = ({ plans, permissions, restrictions, companies }: Listing, first
     left -= share - Math.max(0, budget.left);
   }
   return { sets, satisfied, isWhole };
+};
+
+/** Returns the first coalition in list order, or the `known` one if there are too many to list. */
+export const firstListed = (conditions: Conditions, known: readonly string[]): readonly string[] => {
+  const { sets, isWhole } = collect(conditions);
+  return (isWhole && sets.sort(compareSets)[0]) || known;
 };
 
 /** After a cut, a set may contain a coalition that was never reached, so each one shown is checked on its own. */

@@ -7,7 +7,7 @@ import { type Found, named, type Ranks, type Search } from '../version-2/search.
 import { type Candidate, prohibitionOf, type Reading, STRICT } from '../version-2/slots.ts';
 import type { Standing } from '../version-2/standing.ts';
 import { findCoalition, shrinkCoalition } from './coalitions.ts';
-import { type Listing, listCoalitions } from './listing.ts';
+import { firstListed, type Listing, listCoalitions } from './listing.ts';
 import { type Condition, companyKey, openPlans, type Plan, type Plans, type Pool } from './plans.ts';
 
 /** The search of contract version 3: a coalition satisfies one permission, and meets every restriction. */
@@ -120,6 +120,12 @@ const withoutCoalition = (answer: SearchResult, { signed }: Listing): ReturnType
   satisfied: new Set(),
 });
 
+/** Drops a plan's `notTogether` pairs. An excluded requester, who is a set of one, stays excluded. */
+const withoutPairs = (plan: Plan): Plan => ({
+  ...plan,
+  apart: plan.apart.filter(({ length }) => length === 1),
+});
+
 const findAll = (standing: Standing, ranks: Ranks, plans: Plans, candidates: readonly Candidate[]): Found => {
   const { signed, limit = 50 } = standing.input;
   const byCandidate = candidates.map(({ rule, alternative }) =>
@@ -165,10 +171,9 @@ const findAll = (standing: Standing, ranks: Ranks, plans: Plans, candidates: rea
       if (isSatisfied) return { satisfied: true, satisfiedButForPairs: true };
 
       const isRestricted = canMeet(unrestricted, [own]);
-      const withoutPairs = own.map((plan) => ({ ...plan, apart: [] }));
       return {
         satisfied: false,
-        satisfiedButForPairs: !isRestricted && canMeet(unrestricted, [withoutPairs]),
+        satisfiedButForPairs: !isRestricted && canMeet(unrestricted, [own.map(withoutPairs)]),
         isRestricted,
       };
     },
@@ -180,6 +185,11 @@ export const openSearch = (standing: Standing, ranks: Ranks): Search => {
   return {
     first: (company, reading) =>
       firstOf(standing, reading === STRICT ? strict : openPlans(standing, reading), company),
+    firstListed: (reading, known) => {
+      const plans = openPlans(standing, reading);
+      const [permissions = [], ...restrictions] = conditionsFor(plans, undefined);
+      return firstListed({ plans, permissions, restrictions, companies: companiesOf(standing) }, known);
+    },
     all: (candidates) => findAll(standing, ranks, strict, candidates),
     count: ({ rule, alternative }, requirement) => strict.count(rule, alternative, requirement),
   };
