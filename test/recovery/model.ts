@@ -24,8 +24,8 @@ import type { World } from './world.ts';
 
 /** The expected state of the installation, which must hold after any restore. */
 export type Model = {
-  /** Orders that were put into DynamoDB and not erased, with their requesters. */
-  readonly orders: Map<string, string>;
+  /** Orders that were put into DynamoDB and not erased, with their requesters and areas. */
+  readonly orders: Map<string, { client: string; area: string }>;
   /** CPFs of the people for whom the test may add orders. `erased` has the CPFs whose erasure succeeded. */
   readonly people: string[];
   readonly erased: string[];
@@ -61,9 +61,9 @@ const windowDays = 7;
 
 const addOldOrders: Step = ({ site }, model, draw) => {
   const items = Array.from({ length: 1 + draw(5) }, () => {
-    const [id, client] = [`o${++model.serial}`, pick(model.people, draw)];
-    model.orders.set(id, client);
-    return order(id, { area_id: { S: pick(areas, draw) }, cliente_requisitante_id: { S: client } });
+    const [id, client, area] = [`o${++model.serial}`, pick(model.people, draw), pick(areas, draw)];
+    model.orders.set(id, { client, area });
+    return order(id, { area_id: { S: area }, cliente_requisitante_id: { S: client } });
   });
   return site.dynamo.load(items);
 };
@@ -115,8 +115,12 @@ const erase: Step = async (world, model, draw) => {
   expect(error).toBeUndefined();
   const { archive } = JSON.parse(stdout) as { archive: { retained: unknown[] } | null };
   if (exitCode !== 0) expect(model.holds.size).toBeGreaterThan(0);
+
+  // A hold keeps only the orders of its area.
+  for (const [id, { client, area }] of model.orders)
+    if (client === cpf && !model.holds.has(area)) model.orders.delete(id);
   if (archive?.retained.length) return;
-  for (const [id, client] of model.orders) if (client === cpf) model.orders.delete(id);
+
   model.people.splice(model.people.indexOf(cpf), 1, cpfOf(314_159_000 + model.serial));
   if (exitCode === 0) model.erased.push(cpf);
 };

@@ -69,9 +69,7 @@ export const companyTests = (): void => {
       .click();
     await heading('Padaria Aurora Ltda').waitFor();
     await page.getByRole('row', { name: /Até R\$\s50\.000,00 Helena Prado, isoladamente/ }).waitFor();
-    await page
-      .getByRole('row', { name: /Acima de R\$\s50\.000,00, ou sem valor Ninguém pode assinar/ })
-      .waitFor();
+    await page.getByRole('row', { name: /Acima de R\$\s50\.000,00 Ninguém pode assinar/ }).waitFor();
     await page.getByText('Proposta por Ana Moreira, aprovada por Bruno Tavares').waitFor();
     expect(await inaccessible()).toEqual([]);
   });

@@ -115,6 +115,18 @@ const historyOf = (terms: readonly Terms[], overwrites: boolean): CompanyVersion
   return versions;
 };
 
+/**
+ * If the last of these versions has dropped a contract, returns the day on which its successor starts. A removal takes
+ * effect when it is stored, so earlier days are read from an earlier version.
+ */
+const overwrittenUntil = (versions: readonly Company[]): number | undefined => {
+  const kept = versions.at(-1)?.instruments ?? [];
+  const all = versions.flatMap(({ instruments = [] }) => instruments);
+  if (all.every(({ id }) => kept.some((other) => other.id === id))) return undefined;
+
+  return 10 * Number(kept.find(({ kind }) => kind === 'contrato_social')?.id.replace('paper-', ''));
+};
+
 const signersOn = (company: Company, n: number): string => {
   const input = caseOf(mandateOf({ content: company, version: 1 }), `${day(n)}T15:00:00Z`, (cpf) => cpf);
   const { verdict, coalitions } = decideUnhashed(
@@ -144,10 +156,15 @@ it('the signers of a past day depend neither on the order in which papers were e
 
       const versions = withCorrections(historyOf(terms, overwrites && isInOrder));
       const readings = [undatedPart(versions[0] as Company, true), ...versions];
-      const [base, ...later] = readings.slice(stored % (readings.length - 2));
+      const at = stored % (readings.length - 2);
+      const [base, ...later] = readings.slice(at);
       const [known, papers] = [companyAsKnown(base as Company, later), recordOf(terms.map(paperOf))];
 
-      for (let n = offset - 6; n < 10 * terms.length + 10; n += 6)
+      for (
+        let n = offset + (overwrittenUntil(versions.slice(0, at)) ?? -6);
+        n < 10 * terms.length + 10;
+        n += 6
+      )
         expect(signersOn(known, n), day(n)).toBe(signersOn(papers, n));
     }),
     { numRuns: times(120, 5_000) },
