@@ -10,6 +10,7 @@ import { jdbcCatalog } from '../../lake/catalog/jdbc.ts';
 import { createTable, openLake } from '../../lake/iceberg/tables.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { register } from '../cli.ts';
+import { reportKinds } from '../kinds/kinds.ts';
 import type { ReportView } from '../view.ts';
 
 let desk: Desk;
@@ -115,7 +116,7 @@ describe('lastro report', () => {
 
   it("lists report kinds and reports, shows a report's status and cancels it", async () => {
     expect((await report(['kinds'])).stdout).toContain('area-orders');
-    expect(JSON.parse((await report(['kinds', '--json'])).stdout)).toHaveLength(14);
+    expect(JSON.parse((await report(['kinds', '--json'])).stdout)).toEqual(reportKinds);
     const queued = await newReport('--no-wait', '--format', 'ndjson');
     expect(queued.status).toBe('queued');
     expect((await report(['list', '--status', 'queued'])).stdout).toContain(queued.reportId);
