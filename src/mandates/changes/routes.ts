@@ -78,7 +78,7 @@ const addProposing = (app: App, deps: ChangeDeps): void => {
             .strictObject({ records: recordsSchema, ...proposalFields })
             .meta({ examples: [{ records, reason: 'Contrato social de 10/11/2026.' }] }),
           response: { 201: change },
-          problems: ['conflict'],
+          problems: ['not-found', 'conflict'],
           operationId: 'proposeMandateChange',
           summary: 'Propose new content for records; a second person must approve it',
           description:
