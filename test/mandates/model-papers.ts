@@ -129,21 +129,28 @@ const asksMore = (own: Option, other: Option): boolean =>
 
 const admits = (general: Clause, own: Clause): boolean =>
   own.options.every((one) => general.options.some((wider) => satisfies(one, wider)));
+/** Directors fill the seats of the board. */
+const withDirectors = ({ roles: { [board]: seats, ...roles }, ...option }: Option): Option => ({
+  ...option,
+  roles: seats === undefined ? roles : { ...roles, diretor: seats },
+});
 const admitsSome = (general: Clause, own: Clause): boolean =>
-  own.options.some((one) => general.options.some((wider) => satisfies(one, wider)));
+  own.options.some((one) => general.options.some((wider) => satisfies(one, withDirectors(wider))));
 const share = <T>(one: T[], other: T[]): boolean => one.some((item) => other.includes(item));
 
 const daysOf = ({ rule: { from = -Infinity, until = Infinity } }: Clause) => ({ from, until });
+
+const shareDay = (own: Clause, other: Clause): boolean => {
+  const [one, two] = [daysOf(own), daysOf(other)];
+  return Math.max(one.from, two.from) <= Math.min(one.until, two.until);
+};
 
 /** The other clauses of a family that are in force on some day together with `own`, apart from mere additions. */
 const othersOf = (own: Clause, family: Rule[]): Clause[] =>
   family
     .filter(({ prevails }) => prevails !== false)
     .flatMap(clausesOf)
-    .filter((other) => {
-      const [one, two] = [daysOf(own), daysOf(other)];
-      return other !== own && Math.max(one.from, two.from) <= Math.min(one.until, two.until);
-    });
+    .filter((other) => other !== own && shareDay(own, other));
 
 const reachToday = (clauses: Clause[]): boolean =>
   clauses.some((one) => daysOf(one).from <= 0) && clauses.some((one) => daysOf(one).until >= 0);
@@ -234,11 +241,9 @@ const namesSomeOf = (record: Company, own: Clause, other: Clause): boolean =>
     );
   });
 
-/** Returns the facts of a rule that applies, if they bind whoever signs: the whole company, or its paper's holders. */
-export const bindingFactsOf = (record: Company, stated: Rule[], rule: Rule, act: Act): string[] => {
-  const own = clauseFor(rule, act);
-  if (!own || rule.prevails === false) return [];
-
+/** Returns the clauses beside which `own` is an easier or substitute way, wherever both apply. */
+const harderThan = (record: Company, stated: Rule[], own: Clause, act: Act): Clause[] => {
+  const { rule } = own;
   const others = othersOf(own, familyOf(record, stated, rule)).filter(
     (other) => !isPart(own.facts, other.facts),
   );
@@ -247,7 +252,7 @@ export const bindingFactsOf = (record: Company, stated: Rule[], rule: Rule, act:
     const top = Math.max(...other.amounts);
     return isPart(own.kinds, other.kinds) && (top >= most || top < least) && admitsSome(other, own);
   });
-  if (rule.prevails || isRepeated) return own.facts;
+  if (rule.prevails || isRepeated) return [];
 
   const isEasierBeside = (other: Clause): boolean => {
     const isAsWide =
@@ -261,8 +266,31 @@ export const bindingFactsOf = (record: Company, stated: Rule[], rule: Rule, act:
     if (least > Math.min(...other.amounts) || countsShare) return admits(own, other);
     return isGeneral(rule, act) === isGeneral(other.rule, act) || headsOf(own) <= headsOf(other);
   };
-  const beside = others.filter((other) => applies(other.rule, act) && clauseFor(other.rule, act) === other);
-  return beside.some(isEasierBeside) ? [] : own.facts;
+  return others.filter(isEasierBeside);
+};
+
+/** Returns the facts of a rule that applies, if they bind whoever signs: the whole company, or its paper's holders. */
+export const bindingFactsOf = (record: Company, stated: Rule[], rule: Rule, act: Act): string[] => {
+  const own = clauseFor(rule, act);
+  if (!own || rule.prevails === false) return [];
+
+  const isBeside = (other: Clause) => applies(other.rule, act) && clauseFor(other.rule, act) === other;
+  return harderThan(record, stated, own, act).some(isBeside) ? [] : own.facts;
+};
+
+/** Whether a rule's facts bind, for some order, a permission that does not ask for them itself. */
+export const bindsOthers = (record: Company, stated: Rule[], rule: Rule, act: Act): boolean => {
+  const own = clauseFor(rule, act);
+  if (!own) return false;
+
+  const harder = harderThan(record, stated, own, act);
+  return stated
+    .filter(({ forbid }) => !forbid)
+    .flatMap(clausesOf)
+    .filter((other) => !harder.includes(other) && !isPart(own.facts, other.facts))
+    .some(
+      (other) => share(own.kinds, other.kinds) && share(own.amounts, other.amounts) && shareDay(own, other),
+    );
 };
 
 /** Whether a grant's powers of attorney have rules, and none of them is for this act. */

@@ -8,6 +8,7 @@ import {
   awaitsTitle,
   barsOf,
   bindingFactsOf,
+  bindsOthers,
   isGranted,
   lacksRule,
   namesAct,
@@ -205,6 +206,10 @@ const read = (scope: Scope, stated: Rule[]) => {
   const { record, act } = scope;
   const byLaws = rules.filter((rule) => !isGranted(record, rule));
   const binding = byLaws.flatMap((rule) => bindingFactsOf(record, stated, rule, act));
+  const prohibiting = byLaws.flatMap((rule) => {
+    const facts = bindingFactsOf(record, stated, rule, act);
+    return facts.length > 0 && bindsOthers(record, stated, rule, act) ? facts : [];
+  });
   // For each special clause, the rules that meet it. No grantors are on record, so an attorney's rule is uncertain.
   const special = rules.flatMap((clause) => {
     const kind = specialClauseOf(record, stated, clause, act);
@@ -235,6 +240,8 @@ const read = (scope: Scope, stated: Rule[]) => {
   return {
     scope,
     status: Math.min(unless(binding), ...restrictions),
+    /** Whether a reviewer is asked even if nobody could sign: step 2 of the quorum contract's verdict. */
+    hasOpenProhibition: Math.min(unless(prohibiting), ...restrictions) === uncertain,
     special,
     options: remaining.filter((one) => !doubtful.includes(one) && unless(one.needs) >= least),
     isUnread: doubtful.length > 0 || rules.some(({ review, forbid }) => review && !forbid),
@@ -455,7 +462,7 @@ export const decideParty = (question: Question): Decision => {
     ({ present }) =>
       !ways.some((other) => other.present.length < present.length && contains(present, other.present)),
   );
-  const isOpen = strict.status === uncertain || waysOf(hopeful).length > 0;
+  const isOpen = strict.hasOpenProhibition || waysOf(hopeful).length > 0;
   if (minimal.some(({ seats }) => seats.some(isCompany))) question.note('quorum through a holding');
   if (minimal.some(({ charges }) => charges.some(({ who, signer }) => who !== signer)))
     question.note('quorum by sub-delegation');

@@ -49,6 +49,15 @@ const namesSomeOf = ({ alternatives = [] }: Rule, other: Rule, { isOfRole }: Rol
     );
   });
 
+/** Whether `other` admits some signers of `own`. A template's own group counts as its role, whatever its limits. */
+const admitsSome = (other: Rule, own: Rule, rolesOf: RolesOf): boolean => {
+  const alternatives = other.alternatives?.map((one) => ({
+    ...one,
+    requires: one.requires?.map((seat) => ({ ...seat, group: rolesOf(seat.group)[0] ?? seat.group })),
+  }));
+  return comparisons(own, { ...other, alternatives }, rolesOf).flat().length > 0;
+};
+
 /** Whether `own` is an easier or substitute way beside `other`: it has fewer signers, or other people stand in. */
 const isEasierBeside = (own: Rule, other: Rule, roles: RoleWording): boolean => {
   const { rolesOf } = roles;
@@ -57,8 +66,7 @@ const isEasierBeside = (own: Rule, other: Rule, roles: RoleWording): boolean => 
     (other.power === '*' || other.power === own.power) &&
     isListWithin(own.channels, other.channels) &&
     isListWithin(own.products, other.products);
-  if (!isBeside || comparisons(own, other, rolesOf).flat().length > 0 || namesSomeOf(own, other, roles))
-    return false;
+  if (!isBeside || admitsSome(other, own, rolesOf) || namesSomeOf(own, other, roles)) return false;
 
   // A rule for higher amounts, for a whole role or for fewer acts is there to ask for more, unless it plainly asks less.
   if (minOf(own) > minOf(other) || countsShare(own)) return admits(own, other, rolesOf);
@@ -69,7 +77,7 @@ const isEasierBeside = (own: Rule, other: Rule, roles: RoleWording): boolean => 
 const isRepeatedBy = (own: Rule, other: Rule, rolesOf: RolesOf): boolean =>
   isWithin(own, forAnyAmount(other)) &&
   (maxOf(other) >= maxOf(own) || maxOf(other) <= minOf(own)) &&
-  comparisons(own, other, rolesOf).flat().length > 0;
+  admitsSome(other, own, rolesOf);
 
 /** Returns the acts, amounts and days of `own` that `other` leaves out. The parts may overlap. */
 const without = (own: Reach, other: Reach): Reach[] => {

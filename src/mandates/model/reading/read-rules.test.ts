@@ -84,6 +84,40 @@ describe("the board's approval above an amount", () => {
   });
 });
 
+describe("a rule's approval", () => {
+  const fact = 'conselho';
+  const people = [director('A', { role: 'presidente' }), B, C, director('P', { role: 'procurador' })];
+  const limited: MandateRule = {
+    power: '*',
+    template: 'procurador-com-alcada',
+    with: { porAto: '1000.00', porMes: '9000.00' },
+  };
+  const board: MandateRule = {
+    power: '*',
+    template: 'acima-do-limite-com-o-presidente',
+    with: { limite: '1000.00' },
+  };
+
+  it.each<[string, MandateRule, Record<string, number>]>([
+    ['the same attorney within a limit', limited, { procurador: 1 }],
+    ['one of its signers within a limit', limited, { diretor: 1, procurador: 1 }],
+    ['the same directors, or their president', board, { diretor: 2 }],
+  ])('binds a template that admits %s', (_, template, roles) => {
+    const record = company(people, [template, rule('*', roles, { needs: [fact] })]);
+
+    expect(signers(record, loan)).toBe('undetermined');
+    expect(signers(approving(record, fact, { holds: false }), loan)).toBe('no_quorum');
+    expect(signers(approving(record, fact), loan)).toMatch(/P|B\+C/);
+  });
+
+  it('is not asked for if nobody could sign with it under the only rule', () => {
+    const rules = [rule('*', { diretor: 2 }, { needs: [fact] })];
+
+    expect(signers(company([A, B], rules), loan)).toBe('undetermined');
+    expect(signers(company([A], rules), loan)).toBe('no_quorum');
+  });
+});
+
 describe.each<[string, MandateRule[]]>([
   [
     'prevails',
