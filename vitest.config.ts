@@ -15,6 +15,9 @@ const reporter = process.env.CI === 'true' ? 'verbose' : localReporter;
 // faster.
 process.env.NODE_COMPILE_CACHE = join(import.meta.dirname, 'node_modules/.cache/node');
 
+// A test that lacks AWS credentials must fail, instead of asking the machine for those of its role.
+process.env.AWS_EC2_METADATA_DISABLED = 'true';
+
 /**
  * Runs the Chromium test file first. It takes minutes, so if it started last it would run alone while the
  * other workers sat idle.
@@ -35,7 +38,7 @@ export default defineConfig({
     ],
     ...(suite.tagsFilter && { tagsFilter: [suite.tagsFilter] }),
     globalSetup: [name === 'package' ? 'test/package/setup.ts' : 'test/services/run-setup.ts'],
-    setupFiles: isEveryday ? ['test/services/file-setup.ts'] : [],
+    setupFiles: ['test/services/process-state.ts', ...(isEveryday ? ['test/services/file-setup.ts'] : [])],
     // Far longer than any test needs, so that the timeout catches hung tests but not slow runs on a busy
     // machine.
     testTimeout: isEveryday ? 180_000 : 1_800_000,

@@ -1,5 +1,5 @@
 // @module-tag slow
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cpfOfPerson } from '../../sandbox/natural-persons.ts';
 import { type OrdersStandIn, startOrdersTable } from '../../sandbox/orders-table.ts';
 import { order } from '../../test/archive/test-archive.ts';
@@ -18,9 +18,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await desk.close();
   await dynamo.close();
-});
-afterEach(() => {
-  process.exitCode = undefined;
 });
 
 const run = async (commands, args) => {

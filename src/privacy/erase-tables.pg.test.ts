@@ -7,7 +7,7 @@ import {
   DynamoDBClient,
   PutItemCommand,
 } from '@aws-sdk/client-dynamodb';
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type OrdersStandIn, startOrdersTable } from '../../sandbox/orders-table.ts';
 import { order } from '../../test/archive/test-archive.ts';
 import { runCommand } from '../../test/services/command-line.ts';
@@ -59,9 +59,6 @@ afterAll(async () => {
   client.destroy();
   await desk.close();
   await dynamo.close();
-});
-afterEach(() => {
-  process.exitCode = undefined;
 });
 
 const run = async (commands: typeof register, args: string[], more: NodeJS.ProcessEnv) => {

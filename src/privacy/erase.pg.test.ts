@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cpfOfPerson } from '../../sandbox/natural-persons.ts';
 import { runCommand } from '../../test/services/command-line.ts';
 import { type Desk, isWaiting, openDesk, orderOf } from '../../test/services/desk.ts';
@@ -9,9 +9,6 @@ beforeAll(async () => {
   desk = await openDesk();
 });
 afterAll(() => desk.close());
-afterEach(() => {
-  process.exitCode = undefined;
-});
 
 const person = cpfOfPerson('capacity_unknown');
 const requester = { type: 'person', document: person };

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { dotted, type ErasureDesk, listed, openErasureDesk } from '../../test/erasure/erasure-desk.ts';
 import { eventually } from '../../test/services/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
@@ -32,9 +32,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await desk.close();
   mailServer.close();
-});
-afterEach(() => {
-  process.exitCode = undefined;
 });
 
 const lastro = async (name: string, ...args: string[]): Promise<string> => {

@@ -38,7 +38,6 @@ beforeAll(async () => {
 });
 afterAll(() => site.close());
 afterEach(async () => {
-  process.exitCode = undefined;
   vi.unstubAllEnvs();
   for (const each of await listPublications(site.desk.db))
     await site.publish('remove', each.name, '--forget');

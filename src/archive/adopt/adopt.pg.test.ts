@@ -163,7 +163,6 @@ it('says first, and with exit code 1, that a mapping of version 2 cannot archive
   const stdout = await lastro(['adopt', 'por-cliente', '--mapping', file]);
 
   expect(process.exitCode).toBe(1);
-  process.exitCode = undefined;
   expect(stdout).toMatch(/^por-cliente: the sort key sk .*cannot archive the table\n.*without --mapping/);
   expect(stdout).not.toMatch(/no sampled order|to use it/);
 });

@@ -142,7 +142,6 @@ it('a legal hold on an archived order keeps it from an erasure', async () => {
 
   await hold('OA-1', '--reason', 'Processo 123');
   const { stdout } = await archive('first', 'erase', '--order', 'OA-1', '--reference', 'LGPD-1');
-  process.exitCode = undefined;
   expect(stdout).toMatch(/OA-1 .* is kept during the hold: .*legal hold on the order.*nothing was erased/s);
 });
 
@@ -163,7 +162,6 @@ it('shows an order that an erasure anonymised, and says why it has no receipt an
   expect((await hold('kept', '--reason', 'Processo 1')).stdout).toContain('order kept');
   const { stderr } = await archive('first', 'restore', '--order', 'kept', '--order', 'gone');
   expect(process.exitCode).toBe(1);
-  process.exitCode = undefined;
   expect(stderr).toMatch(/^kept: cannot be restored, because an erasure.*\ngone: not archived\n$/);
   expect(await versionsIn('first')).toEqual({});
   await expect(archive('first', 'show', 'gone')).rejects.toThrow('is not in the archive');

@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/desk.ts';
 import { transactionsOver } from '../../../test/services/visibility.ts';
@@ -13,9 +13,6 @@ let desk: Desk;
 
 beforeAll(async () => {
   desk = await openDesk();
-});
-afterEach(() => {
-  process.exitCode = undefined;
 });
 afterAll(() => desk.close());
 

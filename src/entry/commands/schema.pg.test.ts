@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
-import { afterEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { openDesk, orderOf } from '../../../test/services/desk.ts';
 import { testDatabase } from '../../../test/services/postgres.ts';
@@ -13,10 +13,6 @@ import { ensureEpoch } from '../../platform/postgres/epochs.ts';
 import { openPool, transaction } from '../../platform/postgres/pool.ts';
 import { openCommandPostgres } from './postgres.ts';
 import { register } from './schema.ts';
-
-afterEach(() => {
-  process.exitCode = undefined;
-});
 
 it('decides orders with a role that cannot alter tables, after another role has upgraded the schema', async () => {
   await using opened = new AsyncDisposableStack();

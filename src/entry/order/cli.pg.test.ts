@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/desk.ts';
 import { processName } from '../../platform/cli/temp-dir.ts';
@@ -23,9 +23,6 @@ beforeAll(async () => {
     process: processName(),
     startedAt: new Date().toISOString(),
   });
-});
-afterEach(() => {
-  process.exitCode = undefined;
 });
 afterAll(() => desk.close());
 

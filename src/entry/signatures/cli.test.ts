@@ -13,7 +13,6 @@ const rootOf = (name: string) => issue(name, undefined, { ca: true });
 it("`lastro signatures check` says ICP-Brasil or gov.br by each signer's trusted root, not by a name that anyone can choose", async () => {
   const folder = await mkdtemp(join(tmpdir(), 'lastro-issuers-'));
   onTestFinished(async () => {
-    process.exitCode = undefined;
     await rm(folder, { recursive: true });
   });
   const trusted = [

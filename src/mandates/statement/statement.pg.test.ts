@@ -74,7 +74,6 @@ const verify = async (file: Buffer): Promise<string> => {
   await writeFile(path, file);
   const args = ['quorum', 'verify', path, '--jwks', join(desk.home, 'jwks.json')];
   const { stdout } = await runCommand((await loadCommands()).register, args, { env: {} });
-  process.exitCode = 0;
   return stdout;
 };
 

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cpfOf } from '../../../sandbox/documents.ts';
 import { auditRows } from '../../../test/services/audit.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
@@ -51,9 +51,6 @@ beforeAll(async () => {
   await fillArchive();
 });
 afterAll(() => desk.close());
-afterEach(() => {
-  process.exitCode = undefined;
-});
 
 const asked = (body: object, as = admin) =>
   desk.call<SubjectReport>('POST', '/v1/reports/subject', { as, body });

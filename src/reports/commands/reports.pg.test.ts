@@ -1,7 +1,7 @@
 import { access, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { auditRows } from '../../../test/services/audit.ts';
 import { runCommand } from '../../../test/services/command-line.ts';
 import { type Desk, openDesk } from '../../../test/services/desk.ts';
@@ -29,9 +29,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await desk.close();
   await rm(folder, { recursive: true, force: true });
-});
-afterEach(() => {
-  process.exitCode = undefined;
 });
 
 const report = (args: string[], options: { stdin?: string; signal?: AbortSignal } = {}) =>

@@ -5,7 +5,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runCommand } from '../../../../test/services/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../../test/services/postgres.ts';
 import { commit, createTable, openConfiguredLake } from '../../../lake/lake.ts';
@@ -77,10 +77,6 @@ beforeAll(async () => {
   );
   await createTable(lake, 'app.health_quarantine', { columns: [{ name: 'patient', type: 'string' }] });
   await close();
-});
-
-afterEach(() => {
-  process.exitCode = undefined;
 });
 
 afterAll(async () => {
