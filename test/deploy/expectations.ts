@@ -6,6 +6,9 @@ import type { Traffic } from './traffic.ts';
 const requestLimitMs = 10_000;
 const pageLimitMs = 60_000;
 
+const unsettledSql =
+  "SELECT name FROM alerts WHERE state = 'firing' OR (state = 'pending' AND name = 'OrdersNotCopied')";
+
 /** The titles of the pages that an outage of each service sends. */
 export const outagePages = {
   backup: 'Ordens novas não têm segunda cópia',
@@ -28,9 +31,13 @@ export const expectPage = async (server: Server, title: string, since: number): 
   expect(delayMs).toBeLessThanOrEqual(pageLimitMs);
 };
 
+/**
+ * Waits until no alert fires, and none is pending for the time without a second copy that an installation or
+ * upgrade has. That one would page during the next step.
+ */
 export const expectNoAlert = (server: Server): Promise<void> =>
   expect
-    .poll(() => server.query("SELECT name FROM alerts WHERE state = 'firing'"), {
+    .poll(() => server.query(unsettledSql), {
       interval: 2_000,
       timeout: 120_000,
     })

@@ -48,6 +48,7 @@ describe.skipIf(missing)(`the Compose installation (${missing ?? 'from source'})
   it('acknowledges orders only once their WAL is in the backup store', async () => {
     await expectOrdersToWaitForBackup(server);
     await expectMoreOrders(traffic);
+    await expectNoAlert(server);
   });
 
   it('pages nobody for an upgrade and a restart of the database', async () => {
