@@ -182,11 +182,14 @@ const addedAfterFifthRelease: Restriction[] = [
   },
 ];
 
+const addedAfterSixthRelease: Restriction[] = [];
+
 /** The restrictions that each release is the last to ignore. */
 const ignoredBy: Record<RollbackTarget, Restriction[]> = {
   '0.3.0': addedAfterThirdRelease,
   '0.4.0': addedAfterFourthRelease,
   '0.5.0': addedAfterFifthRelease,
+  '0.6.0': addedAfterSixthRelease,
 };
 
 const maxNamed = 20;
