@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { leftOutReporter } from './test/services/left-out-reporter.ts';
-import { suiteNamed } from './test/services/suites.ts';
+import { leftOutReporter } from './test/services/runner/left-out-reporter.ts';
+import { suiteNamed } from './test/services/runner/suites.ts';
 
 const name = process.env.LASTRO_TEST_SUITE ?? 'everyday';
 const suite = suiteNamed(name);
@@ -37,8 +37,11 @@ export default defineConfig({
       { name: 'long', description: 'A long variation of a scenario that a quicker test covers' },
     ],
     ...(suite.tagsFilter && { tagsFilter: [suite.tagsFilter] }),
-    globalSetup: [name === 'package' ? 'test/package/setup.ts' : 'test/services/run-setup.ts'],
-    setupFiles: ['test/services/process-state.ts', ...(isEveryday ? ['test/services/file-setup.ts'] : [])],
+    globalSetup: [name === 'package' ? 'test/package/setup.ts' : 'test/services/runner/run-setup.ts'],
+    setupFiles: [
+      'test/services/runner/process-state.ts',
+      ...(isEveryday ? ['test/services/runner/file-setup.ts'] : []),
+    ],
     // Far longer than any test needs, so that the timeout catches hung tests but not slow runs on a busy
     // machine.
     testTimeout: isEveryday ? 180_000 : 1_800_000,

@@ -3,9 +3,9 @@ import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { chromiumMissing } from '../test/services/chromium.ts';
-import { npmStart } from '../test/services/lastro-process.ts';
-import { mariadbMissing } from '../test/services/mariadb.ts';
+import { chromiumMissing } from '../test/services/servers/chromium.ts';
+import { npmStart } from '../test/services/servers/lastro-process.ts';
+import { mariadbMissing } from '../test/services/servers/mariadb.ts';
 import { installRelease } from '../test/upgrade/releases.ts';
 
 // Runs every benchmark at a tiny size, so that none decays. The figures are not checked.

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { articles, paperFile } from '../portal/test/sample-papers.ts';
 import { parseConfig } from '../src/platform/config.ts';
-import { openChromium } from '../test/services/chromium.ts';
+import { openChromium } from '../test/services/servers/chromium.ts';
 import { machine, quantile } from './machine.ts';
 import { openDesk } from './orders/desk.ts';
 

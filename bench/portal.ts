@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import type { Page } from 'playwright-core';
-import { openChromium } from '../test/services/chromium.ts';
+import { openChromium } from '../test/services/servers/chromium.ts';
 import { machine, quantile } from './machine.ts';
 import { openDesk } from './orders/desk.ts';
 import { fillOrders } from './orders/many-orders.ts';

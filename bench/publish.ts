@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import { demoCompanies } from '../sandbox/demo-companies.ts';
 import { mintToken } from '../sandbox/token.ts';
 import { openDuckDb, quoteText } from '../src/platform/duckdb/session.ts';
-import { openBiDatabase } from '../test/services/bi-database.ts';
+import { openBiDatabase } from '../test/services/servers/bi-database.ts';
 import { machine, quantile } from './machine.ts';
 import { openDesk } from './orders/desk.ts';
 import { type Measured, measure, median } from './processes.ts';

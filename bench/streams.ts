@@ -10,8 +10,8 @@ import { openKafkaTopic } from '../src/pipelines/streams/kafka-source.ts';
 import { startEmbeddedPostgres } from '../src/platform/postgres/embedded.ts';
 import { migrate, readMigrations } from '../src/platform/postgres/migrations.ts';
 import { openPool } from '../src/platform/postgres/pool.ts';
-import { startKafka } from '../test/services/kafka.ts';
-import { pipelineFixture } from '../test/services/pipelines.ts';
+import { pipelineFixture } from '../test/services/builders/pipelines.ts';
+import { startKafka } from '../test/services/servers/kafka.ts';
 import { machine, quantile } from './machine.ts';
 
 // npm run bench:streams [-- --seconds 60 --rate 1000]

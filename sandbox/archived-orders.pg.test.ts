@@ -4,7 +4,7 @@ import { openFileCache } from '../src/lake/file-cache.ts';
 import { loadTable, tableFiles } from '../src/lake/iceberg/tables.ts';
 import { allRows, quoteText } from '../src/platform/duckdb/session.ts';
 import { directoryPath } from '../src/platform/store/directory.ts';
-import { type LakeFixture, openLakeFixture } from '../test/services/lake-fixture.ts';
+import { type LakeFixture, openLakeFixture } from '../test/services/builders/lake-fixture.ts';
 import { makeArchivedOrders } from './archived-orders.ts';
 
 type Fixture = { fixture: LakeFixture; deps: Parameters<typeof makeArchivedOrders>[0] };

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { decodeJwt } from 'jose';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ExpectedError } from '../src/platform/cli/errors.ts';
-import { runCommand } from '../test/services/command-line.ts';
+import { runCommand } from '../test/services/builders/command-line.ts';
 import { sandboxCases } from './cases.ts';
 import { register as registerSandbox } from './cli.ts';
 import { type Sandbox, startSandbox } from './sandbox.ts';

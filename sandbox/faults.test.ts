@@ -11,7 +11,7 @@ import {
   type PartnersDeps,
   PartnerUnavailable,
 } from '../src/partners/partners.ts';
-import { freePort } from '../test/services/free-port.ts';
+import { freePort } from '../test/services/runner/free-port.ts';
 import type { FaultInput } from './faults.ts';
 import { type Sandbox, startSandbox } from './sandbox.ts';
 

@@ -3,8 +3,8 @@ import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
-import { startMariaDb } from '../../test/services/mariadb.ts';
-import { pythonPrograms } from '../../test/services/python.ts';
+import { pythonPrograms } from '../../test/services/runner/python.ts';
+import { startMariaDb } from '../../test/services/servers/mariadb.ts';
 import { machine } from '../machine.ts';
 import { cpuSecondsOf, type Measured, measure, median } from '../processes.ts';
 

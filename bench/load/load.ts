@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { LoadSummary } from '../../src/load/load.ts';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
-import { pythonPrograms } from '../../test/services/python.ts';
+import { pythonPrograms } from '../../test/services/runner/python.ts';
 import { machine } from '../machine.ts';
 import { type Measured, measure, median } from '../processes.ts';
 import { bankCsv, portfolioCsv, respelledCsv } from './load-data.ts';

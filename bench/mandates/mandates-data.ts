@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises';
-import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
 
 const words = (text: string): string[] => text.split(' ');
 const firstNames = words(

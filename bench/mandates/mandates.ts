@@ -9,7 +9,7 @@ import { mintToken } from '../../sandbox/token.ts';
 import { addDays } from '../../src/mandates/model/instruments.ts';
 import { analyseCompanies } from '../../src/mandates/worklist/analyse-companies.ts';
 import { dayInBrazil } from '../../src/shared/brazil-time.ts';
-import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
 import { machine, quantile } from '../machine.ts';
 import { type Desk, openDesk } from '../orders/desk.ts';
 import { cpuSecondsOf, measure, postmasterPid } from '../processes.ts';

@@ -16,8 +16,8 @@ import { quoteText } from '../../src/platform/duckdb/session.ts';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { migrate, readMigrations } from '../../src/platform/postgres/migrations.ts';
 import { openPool, transaction } from '../../src/platform/postgres/pool.ts';
-import { runCommand } from '../../test/services/command-line.ts';
-import { openDesk } from '../../test/services/desk.ts';
+import { runCommand } from '../../test/services/builders/command-line.ts';
+import { openDesk } from '../../test/services/builders/desk.ts';
 import { machine, quantile } from '../machine.ts';
 
 // node bench/models/features.ts [--customers 1000000]

@@ -15,8 +15,8 @@ import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { migrate, readMigrations } from '../../src/platform/postgres/migrations.ts';
 import { openPool, transaction } from '../../src/platform/postgres/pool.ts';
 import { creditLake } from '../../test/models/credit-lake.ts';
-import { openDesk } from '../../test/services/desk.ts';
-import { pythonPrograms } from '../../test/services/python.ts';
+import { openDesk } from '../../test/services/builders/desk.ts';
+import { pythonPrograms } from '../../test/services/runner/python.ts';
 import { machine, quantile } from '../machine.ts';
 
 // npm run bench:models [-- --rows 10000000 --parts figures,training,decisions]

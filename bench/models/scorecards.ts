@@ -7,8 +7,8 @@ import { currentAlgorithm } from '../../src/models/scorecard/algorithm.ts';
 import { openDuckDb, quoteText } from '../../src/platform/duckdb/session.ts';
 import { sum } from '../../src/shared/sum.ts';
 import { holdOutSql, referenceSets, scoreSplits } from '../../test/models/reference-sets.ts';
-import { pythonPrograms } from '../../test/services/python.ts';
-import { testData } from '../../test/services/test-data.ts';
+import { pythonPrograms } from '../../test/services/runner/python.ts';
+import { testData } from '../../test/services/runner/test-data.ts';
 
 type Split = { auc: number; seconds: number };
 

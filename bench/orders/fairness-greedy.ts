@@ -4,7 +4,7 @@ import { Agent, request } from 'undici';
 import { largeCase } from '../../test/quorum/large-case.ts';
 import { largeOrder } from '../../test/quorum/large-order.ts';
 import { newRandom } from '../../test/quorum/random.ts';
-import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
 import type { Greedy } from './fairness.ts';
 
 // The greedy client of `bench/orders/fairness.ts`. It has its own thread, so that building its request bodies does

@@ -12,7 +12,7 @@ import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { loadSigningKeys } from '../../src/platform/security/signing-keys.ts';
 import { openStore } from '../../src/platform/store/open-store.ts';
 import { explainDecision } from '../../src/quorum/threads/decision-responses.ts';
-import { explainedPool } from '../../test/services/explained.ts';
+import { explainedPool } from '../../test/services/builders/explained.ts';
 
 // Prints the plans of the order desk's queries as Markdown, for a database with many orders. It runs the
 // product's own functions and captures their plans with `auto_explain`.

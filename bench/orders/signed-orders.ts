@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Pool as HttpPool } from 'undici';
 import { mintToken } from '../../sandbox/token.ts';
 import type { OrderView } from '../../src/orders/view/view.ts';
-import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
 import { checkout, installRelease } from '../../test/upgrade/releases.ts';
 import { quantile } from '../machine.ts';
 import { writeMandates } from '../mandates/mandates-data.ts';

@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
-import { pythonPrograms } from '../../test/services/python.ts';
+import { pythonPrograms } from '../../test/services/runner/python.ts';
 import { machine } from '../machine.ts';
 import { cpuSecondsOf, type Measured, measure, median } from '../processes.ts';
 

@@ -2,7 +2,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
-import { pythonPrograms } from '../../test/services/python.ts';
+import { pythonPrograms } from '../../test/services/runner/python.ts';
 import { machine } from '../machine.ts';
 import { type Measured, measure } from '../processes.ts';
 import { contract } from './pipelines-contracts.ts';

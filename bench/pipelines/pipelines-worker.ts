@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pipelineRun } from '../../src/pipelines/jobs.ts';
 import { openRunLastro } from '../../src/platform/jobs/child-process.ts';
 import { warmArgument } from '../../src/platform/jobs/warm-process.ts';
-import { pythonPrograms } from '../../test/services/python.ts';
+import { pythonPrograms } from '../../test/services/runner/python.ts';
 import { machine } from '../machine.ts';
 import { cpuSecondsOf, type Measured, measure, median, residentMiB } from '../processes.ts';
 import type { Contracts } from './pipelines-contracts.ts';

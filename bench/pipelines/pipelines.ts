@@ -7,7 +7,7 @@ import pg from 'pg';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { migrate, readMigrations } from '../../src/platform/postgres/migrations.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
-import { startLakeCluster } from '../../test/services/lake-cluster.ts';
+import { startLakeCluster } from '../../test/services/servers/lake-cluster.ts';
 import { machine } from '../machine.ts';
 import { postmasterPid, start } from '../processes.ts';
 import { besideDlt } from './pipelines-dlt.ts';

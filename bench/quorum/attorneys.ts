@@ -4,7 +4,7 @@ import type { Company } from '../../src/mandates/model/schema.ts';
 import { withPersonIds } from '../../src/partners/partners.ts';
 import type { QuorumInput } from '../../src/quorum/contract.ts';
 import { checkSigners, decideUnhashed } from '../../src/quorum/quorum.ts';
-import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
 import { machine, quantile } from '../machine.ts';
 
 // Times a loan for a company whose attorneys have one procuração each: compiling the record, deciding the order and

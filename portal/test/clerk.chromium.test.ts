@@ -1,7 +1,7 @@
 // @module-tag slow
 import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest';
-import { chromiumMissing } from '../../test/services/chromium.ts';
-import { avoidMidnight } from '../../test/services/midnight.ts';
+import { avoidMidnight } from '../../test/services/runner/midnight.ts';
+import { chromiumMissing } from '../../test/services/servers/chromium.ts';
 import { closeFixture, closePage, openFixture, openPage } from './chromium/fixture.ts';
 import { paperTests } from './chromium/papers.ts';
 import { weekTests } from './chromium/week.ts';

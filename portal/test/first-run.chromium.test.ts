@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest';
-import { chromiumMissing } from '../../test/services/chromium.ts';
-import { avoidMidnight } from '../../test/services/midnight.ts';
+import { avoidMidnight } from '../../test/services/runner/midnight.ts';
+import { chromiumMissing } from '../../test/services/servers/chromium.ts';
 import { firstRunTests } from './chromium/first-run.ts';
 import { closeFixture, closePage, openEmptyFixture, openEnglishPage } from './chromium/fixture.ts';
 import { recordTests } from './chromium/records.ts';

@@ -9,7 +9,7 @@ import { withBuiltIn } from '../../src/mandates/model/reference-data.ts';
 import type { Company } from '../../src/mandates/model/schema.ts';
 import { companyWarnings } from '../../src/mandates/model/warnings.ts';
 import { decideUnhashed } from '../../src/quorum/quorum.ts';
-import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
 import {
   addEntry,
   addInstrument,

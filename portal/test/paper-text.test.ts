@@ -2,7 +2,7 @@ import { buffer } from 'node:stream/consumers';
 import { getDocument } from 'pdfjs-dist/legacy/build/pdf.mjs';
 import PDFDocument from 'pdfkit';
 import { describe, expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
 import { document, wholeDocument } from '../src/format.ts';
 import { copiedValuesOf } from '../src/pages/companies/editor/in-paper.ts';
 import { datesIn } from '../src/parts/paper/dates.ts';

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest';
-import { chromiumMissing } from '../../test/services/chromium.ts';
-import { avoidMidnight } from '../../test/services/midnight.ts';
+import { avoidMidnight } from '../../test/services/runner/midnight.ts';
+import { chromiumMissing } from '../../test/services/servers/chromium.ts';
 import { analystTests } from './chromium/analyst.ts';
 import { companyTests } from './chromium/companies.ts';
 import { dataTests } from './chromium/data.ts';

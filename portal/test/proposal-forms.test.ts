@@ -3,7 +3,7 @@ import type { CompanyMandate, MandateCompany, MandatePreview } from '../../src/c
 import { checkEntry } from '../../src/mandates/model/check.ts';
 import type { Company } from '../../src/mandates/model/schema.ts';
 import { statesOf } from '../../src/mandates/view/ends.ts';
-import { ana, bia, caio, company, person } from '../../test/services/sample-company.ts';
+import { ana, bia, caio, company, person } from '../../test/services/builders/sample-company.ts';
 import { shownViolations } from '../src/pages/companies/editor/company-form.ts';
 import { entriesToRevoke, personRevoked } from '../src/pages/companies/editor/revocation.ts';
 import { type Board, boardOf, withBoard } from '../src/pages/companies/proposal/board.ts';

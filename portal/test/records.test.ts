@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { sections } from '../../src/mandates/model/schema.ts';
-import { cpfNumber } from '../../test/services/document-numbers.ts';
+import { cpfNumber } from '../../test/services/builders/document-numbers.ts';
 import { checkSignatureForm, isCorrection } from '../src/pages/order/signature-form.ts';
 import { kindNames, specsOf } from '../src/pages/records/kinds.ts';
 import { recordOf, type StoredRecord, valuesOf } from '../src/pages/records/record-values.ts';

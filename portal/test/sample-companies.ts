@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import type { MandateCompany } from '../../src/client/openapi.ts';
 import { mandateTemplates } from '../../src/mandates/changes/templates.ts';
 import { checkEntry } from '../../src/mandates/model/check.ts';
-import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
 
 export const [ana, bia, caio] = [cpfNumber(1), cpfNumber(2), cpfNumber(3)];
 const holding = cnpjNumber(2);

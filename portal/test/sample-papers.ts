@@ -1,6 +1,6 @@
 import { buffer } from 'node:stream/consumers';
 import PDFDocument from 'pdfkit';
-import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
 import { date, document, isoDay, wholeDocument } from '../src/format.ts';
 
 /** Invented papers, in the wording that commercial registries and notaries use. */

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { runCommand } from '../../test/services/command-line.ts';
-import { type Desk, openDesk } from '../../test/services/desk.ts';
+import { runCommand } from '../../test/services/builders/command-line.ts';
+import { type Desk, openDesk } from '../../test/services/builders/desk.ts';
 import { register } from '../cli.ts';
 
 let desk: Desk;

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, it, vi } from 'vitest';
-import { freePort } from '../../test/services/free-port.ts';
+import { freePort } from '../../test/services/runner/free-port.ts';
 import { choosePorts } from './ports.ts';
 
 it('the demo listens on the ports that the user set', async () => {

@@ -8,9 +8,9 @@ import type { Command } from 'commander';
 import { expect, it, onTestFinished } from 'vitest';
 import { register } from '../../src/migrate/cli.ts';
 import type { CliContext } from '../../src/platform/cli/context.ts';
-import { runCommand } from '../../test/services/command-line.ts';
-import { freePort } from '../../test/services/free-port.ts';
-import { testDatabase } from '../../test/services/postgres.ts';
+import { runCommand } from '../../test/services/builders/command-line.ts';
+import { freePort } from '../../test/services/runner/free-port.ts';
+import { testDatabase } from '../../test/services/servers/postgres.ts';
 import { registerSqlServer } from './sqlserver-cli.ts';
 
 it.each([

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { type Desk, eventually, openDesk, orderOf } from '../../test/services/desk.ts';
+import { type Desk, eventually, openDesk, orderOf } from '../../test/services/builders/desk.ts';
 import { notificationQueue } from '../orders/lifecycle/notification-queue.ts';
 import { deadLetterOf } from '../platform/jobs/queue.ts';
 import { runOrigin, runUnderLease } from '../platform/jobs/runs.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { runCommand } from '../../test/services/command-line.ts';
-import { type TestDatabase, testDatabase } from '../../test/services/postgres.ts';
+import { runCommand } from '../../test/services/builders/command-line.ts';
+import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
 import { silentLog } from '../platform/log.ts';
 import type { Mail } from '../platform/messaging/mail.ts';
 import { transaction } from '../platform/postgres/pool.ts';

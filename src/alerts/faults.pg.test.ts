@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { type AlertWatch, openAlertWatch } from '../../test/services/alert-watch.ts';
-import { type Desk, eventually, isDecided, openDesk, orderOf } from '../../test/services/desk.ts';
-import { transactionsOver } from '../../test/services/visibility.ts';
+import { type AlertWatch, openAlertWatch } from '../../test/services/builders/alert-watch.ts';
+import { type Desk, eventually, isDecided, openDesk, orderOf } from '../../test/services/builders/desk.ts';
+import { transactionsOver } from '../../test/services/builders/visibility.ts';
 import { sealAudit } from '../platform/security/audit.ts';
 import { checkAudit } from '../platform/security/audit-check.ts';
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { type TestDatabase, testDatabase } from '../../test/services/postgres.ts';
+import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
 import type { App } from '../platform/http/app.ts';
 import { openHttp } from '../platform/http/server.ts';
 import { silentLog } from '../platform/log.ts';

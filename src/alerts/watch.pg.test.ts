@@ -1,8 +1,8 @@
 import { Gauge } from 'prom-client';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { type MailSink, startMailSink } from '../../sandbox/mail.ts';
-import { type TestDatabase, testDatabase } from '../../test/services/postgres.ts';
-import { startTcpProxy, type TcpProxy } from '../../test/services/tcp-proxy.ts';
+import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
+import { startTcpProxy, type TcpProxy } from '../../test/services/servers/tcp-proxy.ts';
 import { silentLog } from '../platform/log.ts';
 import { openMailer } from '../platform/messaging/smtp.ts';
 import { openMetrics } from '../platform/metrics.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { memoryOrders } from '../../test/archive/memory-orders.ts';
 import { openTestArchive, order, type TestArchive } from '../../test/archive/test-archive.ts';
-import { type TestDatabase, testDatabase } from '../../test/services/postgres.ts';
+import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
 import { findHoles } from '../platform/ledger/queries.ts';
 import { itemHash } from './dynamodb/item.ts';
 import { itemOf } from './table/row-codec.ts';

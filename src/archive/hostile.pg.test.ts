@@ -4,7 +4,7 @@ import { eachTestArchive } from '../../test/archive/each-test-archive.ts';
 import { type MemoryOrders, memoryOrders } from '../../test/archive/memory-orders.ts';
 import { everyType } from '../../test/archive/port.ts';
 import { order, type TestArchive } from '../../test/archive/test-archive.ts';
-import type { TestDatabase } from '../../test/services/postgres.ts';
+import type { TestDatabase } from '../../test/services/servers/postgres.ts';
 import { canonicalItem, type Item, itemHash, textOf } from './dynamodb/item.ts';
 import type { OrdersTable } from './dynamodb/orders-table.ts';
 import { defaultLimits } from './run/run.ts';

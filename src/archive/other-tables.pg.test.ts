@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { eachTestArchive } from '../../test/archive/each-test-archive.ts';
 import { type MemoryOrders, memoryOrders } from '../../test/archive/memory-orders.ts';
 import { order, type TestArchive } from '../../test/archive/test-archive.ts';
-import type { TestDatabase } from '../../test/services/postgres.ts';
+import type { TestDatabase } from '../../test/services/servers/postgres.ts';
 import type { Item } from './dynamodb/item.ts';
 import { parseAge } from './eligibility.ts';
 import { erase } from './erasure/erase.ts';

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type OrdersStandIn, startOrdersTable } from '../../sandbox/orders-table.ts';
 import { order } from '../../test/archive/test-archive.ts';
-import { runCommand } from '../../test/services/command-line.ts';
-import { type Desk, openDesk } from '../../test/services/desk.ts';
+import { runCommand } from '../../test/services/builders/command-line.ts';
+import { type Desk, openDesk } from '../../test/services/builders/desk.ts';
 import { scheduledRuns } from '../platform/jobs/run-kinds.ts';
 import { listRuns } from '../platform/jobs/runs.ts';
 import { plan } from '../platform/ledger/ledger.ts';

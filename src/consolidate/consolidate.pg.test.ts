@@ -8,9 +8,9 @@ import {
   type ConsolidateFixture,
   eachTestConsolidates,
   eventsTable,
-} from '../../test/services/consolidate.ts';
-import type { TestDatabase } from '../../test/services/postgres.ts';
-import { testData } from '../../test/services/test-data.ts';
+} from '../../test/services/builders/consolidate.ts';
+import { testData } from '../../test/services/runner/test-data.ts';
+import type { TestDatabase } from '../../test/services/servers/postgres.ts';
 import { changeSchema } from '../lake/iceberg/tables.ts';
 import { listRuns } from '../platform/jobs/runs.ts';
 import { transaction } from '../platform/postgres/pool.ts';

@@ -4,8 +4,8 @@ import {
   type ConsolidateFixture,
   eachTestConsolidates,
   eventsTable as table,
-} from '../../test/services/consolidate.ts';
-import { type S3StandIn, startPlainS3 } from '../../test/services/s3.ts';
+} from '../../test/services/builders/consolidate.ts';
+import { type S3StandIn, startPlainS3 } from '../../test/services/servers/s3.ts';
 import { consolidate } from './consolidate.ts';
 import { openSource } from './listing/source.ts';
 

@@ -7,7 +7,7 @@ import {
   type ConsolidateFixture,
   eachTestConsolidates,
   eventsTable,
-} from '../../test/services/consolidate.ts';
+} from '../../test/services/builders/consolidate.ts';
 import { consolidate } from './consolidate.ts';
 
 let fixture: ConsolidateFixture;

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, it } from 'vitest';
-import { type ConsolidateFixture, eachTestConsolidates } from '../../test/services/consolidate.ts';
-import type { TestDatabase } from '../../test/services/postgres.ts';
+import { type ConsolidateFixture, eachTestConsolidates } from '../../test/services/builders/consolidate.ts';
+import type { TestDatabase } from '../../test/services/servers/postgres.ts';
 import { openRootedFiles } from '../platform/store/rooted-files.ts';
 import type { ConsolidateDeps } from './consolidate.ts';
 import { openFolderLister } from './listing/folder.ts';

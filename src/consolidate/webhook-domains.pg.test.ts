@@ -6,8 +6,8 @@ import {
   type ConsolidateFixture,
   eachTestConsolidates,
   liveLocations,
-} from '../../test/services/consolidate.ts';
-import { testData } from '../../test/services/test-data.ts';
+} from '../../test/services/builders/consolidate.ts';
+import { testData } from '../../test/services/runner/test-data.ts';
 import { loadDomains } from './domains/models.ts';
 
 const root = join(import.meta.dirname, '../..');

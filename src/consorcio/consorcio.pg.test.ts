@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { minInstalments } from '../../sandbox/consorcio/groups.ts';
 import { startConsorcioSource } from '../../sandbox/consorcio/source.ts';
-import { runCommand } from '../../test/services/command-line.ts';
-import { type TestDatabase, testDatabase } from '../../test/services/postgres.ts';
+import { runCommand } from '../../test/services/builders/command-line.ts';
+import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
 import type { App } from '../platform/http/app.ts';
 import { openHttp } from '../platform/http/server.ts';
 import { silentLog } from '../platform/log.ts';

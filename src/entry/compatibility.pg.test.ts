@@ -1,8 +1,8 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { sandboxCases } from '../../sandbox/cases.ts';
-import { runCommand } from '../../test/services/command-line.ts';
-import { type Desk, eventually, openDesk, orderOf } from '../../test/services/desk.ts';
+import { runCommand } from '../../test/services/builders/command-line.ts';
+import { type Desk, eventually, openDesk, orderOf } from '../../test/services/builders/desk.ts';
 import { register as registerMandates } from '../mandates/cli.ts';
 import { removeExpired } from '../orders/housekeeping.ts';
 import { register } from '../reports/cli.ts';

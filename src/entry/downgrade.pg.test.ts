@@ -2,8 +2,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
-import { type MandatesDesk, openMandatesDesk } from '../../test/services/mandates.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
+import { type MandatesDesk, openMandatesDesk } from '../../test/services/builders/mandates.ts';
 import { withLakeDeps } from '../lake/erasure/people.ts';
 import { commit, declarePersonal, ensureTable, openConfiguredLake } from '../lake/lake.ts';
 import { buildModel } from '../lake/sql-models/build.ts';

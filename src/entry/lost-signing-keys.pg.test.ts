@@ -1,8 +1,8 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { runCommand } from '../../test/services/command-line.ts';
-import { type Desk, openDesk } from '../../test/services/desk.ts';
+import { runCommand } from '../../test/services/builders/command-line.ts';
+import { type Desk, openDesk } from '../../test/services/builders/desk.ts';
 import { loadCommands } from '../quorum/cli.ts';
 
 const { register } = await loadCommands();

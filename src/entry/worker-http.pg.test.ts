@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, openDesk } from '../../test/services/desk.ts';
+import { type Desk, openDesk } from '../../test/services/builders/desk.ts';
 import { openMetrics } from '../platform/metrics.ts';
 import { serveWorkerHealth } from './worker-http.ts';
 

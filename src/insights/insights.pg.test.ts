@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { z } from 'zod';
-import { type Desk, openDesk, orderOf } from '../../test/services/desk.ts';
-import { exportNow } from '../../test/services/export-now.ts';
+import { type Desk, openDesk, orderOf } from '../../test/services/builders/desk.ts';
+import { exportNow } from '../../test/services/builders/export-now.ts';
 import { createTable } from '../lake/iceberg/tables.ts';
 import { openConfiguredLake } from '../lake/open-lake.ts';
 import { openCallCounter } from './partner-calls.ts';

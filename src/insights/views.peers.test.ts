@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type TestLake, testLake } from '../../test/services/lake.ts';
-import { type TestDatabase, testDatabase } from '../../test/services/postgres.ts';
-import { startTrinoServer, type TrinoServer } from '../../test/services/trino-server.ts';
+import { type TestLake, testLake } from '../../test/services/builders/lake.ts';
+import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
+import { startTrinoServer, type TrinoServer } from '../../test/services/servers/trino-server.ts';
 import { openDuckDbEngine } from '../lake/engines/duckdb.ts';
 import type { LakeEngine, QueryOptions, SqlValue } from '../lake/engines/engine.ts';
 import { openTrinoEngine } from '../lake/engines/trino.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type LakeFixture, openLakeFixture } from '../../test/services/lake-fixture.ts';
+import { type LakeFixture, openLakeFixture } from '../../test/services/builders/lake-fixture.ts';
 import { acquireLease, FenceLostError, releaseLease } from '../platform/ledger/leases.ts';
 import { type Change, type CommitDeps, commit, createTable, writeDataFiles } from './lake.ts';
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type Desk, openDesk } from '../../test/services/desk.ts';
+import { type Desk, openDesk } from '../../test/services/builders/desk.ts';
 import { jdbcCatalog } from './catalog/jdbc.ts';
 import type { TableDefinition } from './iceberg/table.ts';
 import { createTable, openLake } from './iceberg/tables.ts';

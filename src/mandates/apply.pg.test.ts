@@ -2,8 +2,13 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
-import { combinationsOf, type MandatesDesk, openMandatesDesk, pdfOf } from '../../test/services/mandates.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
+import {
+  combinationsOf,
+  type MandatesDesk,
+  openMandatesDesk,
+  pdfOf,
+} from '../../test/services/builders/mandates.ts';
 import type { ExpectedError } from '../platform/cli/errors.ts';
 
 let desk: MandatesDesk;

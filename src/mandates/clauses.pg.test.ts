@@ -5,8 +5,12 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { asDeclared, asMandate, asOfToday, asPowersResponse } from '../../test/quorum/as-mandate.ts';
-import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
-import { combinationsOf, type MandatesDesk, openMandatesDesk } from '../../test/services/mandates.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
+import {
+  combinationsOf,
+  type MandatesDesk,
+  openMandatesDesk,
+} from '../../test/services/builders/mandates.ts';
 import { markAffectedOrders } from '../orders/changes/affected.ts';
 import type { OrderView } from '../orders/view/view.ts';
 import type { QuorumInput } from '../quorum/contract.ts';

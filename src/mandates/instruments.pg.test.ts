@@ -2,8 +2,13 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { mintToken } from '../../sandbox/token.ts';
-import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
-import { combinationsOf, type MandatesDesk, openMandatesDesk, pdfOf } from '../../test/services/mandates.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
+import {
+  combinationsOf,
+  type MandatesDesk,
+  openMandatesDesk,
+  pdfOf,
+} from '../../test/services/builders/mandates.ts';
 import type { OrderView } from '../orders/view/view.ts';
 import { dayInBrazil } from '../shared/brazil-time.ts';
 import type { Preview } from './changes/schema.ts';

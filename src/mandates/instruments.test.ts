@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { decideUnhashed, parseInput } from '../quorum/quorum.ts';
 import { checkEntry } from './model/check.ts';

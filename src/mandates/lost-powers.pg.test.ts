@@ -1,7 +1,7 @@
 // @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
-import { type MandatesDesk, openMandatesDesk } from '../../test/services/mandates.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
+import { type MandatesDesk, openMandatesDesk } from '../../test/services/builders/mandates.ts';
 
 let desk: MandatesDesk;
 beforeAll(async () => {

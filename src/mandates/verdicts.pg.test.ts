@@ -1,6 +1,11 @@
 // @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { cnpjNumber } from '../../test/services/document-numbers.ts';
+import { cnpjNumber } from '../../test/services/builders/document-numbers.ts';
+import {
+  combinationsOf,
+  type MandatesDesk,
+  openMandatesDesk,
+} from '../../test/services/builders/mandates.ts';
 import {
   asGuarantor,
   attorney,
@@ -30,8 +35,7 @@ import {
   refused,
   two,
   withClause,
-} from '../../test/services/mandate-cases.ts';
-import { combinationsOf, type MandatesDesk, openMandatesDesk } from '../../test/services/mandates.ts';
+} from '../../test/services/suites/mandate-cases.ts';
 import type { OrderView } from '../orders/view/view.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { activate, rowOf } from './store/records.ts';

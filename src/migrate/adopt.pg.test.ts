@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { runCommand } from '../../test/services/command-line.ts';
-import { openMigrationFixture } from '../../test/services/sqlserver.ts';
+import { runCommand } from '../../test/services/builders/command-line.ts';
+import { openMigrationFixture } from '../../test/services/builders/sqlserver.ts';
 import { openDuckDb } from '../platform/duckdb/session.ts';
 import { register } from './cli.ts';
 

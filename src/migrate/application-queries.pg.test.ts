@@ -5,8 +5,12 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Client } from 'pg';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { runCommand } from '../../test/services/command-line.ts';
-import { openMigrationFixture, type StandInFixture, withMigration } from '../../test/services/sqlserver.ts';
+import { runCommand } from '../../test/services/builders/command-line.ts';
+import {
+  openMigrationFixture,
+  type StandInFixture,
+  withMigration,
+} from '../../test/services/builders/sqlserver.ts';
 import { register } from './cli.ts';
 import { assessmentText } from './commands/assessment-text.ts';
 import type { Certificate } from './proof/certificate.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { checkRandomSchema, checkRandomSequence } from '../../test/crash/migration-properties.ts';
-import { measureFreeze } from '../../test/services/cutover.ts';
+import { measureFreeze } from '../../test/services/builders/cutover.ts';
 
 const seeds = Array.from({ length: 40 }, (_, at) => at + 1);
 

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { withMigration } from '../../test/services/sqlserver.ts';
-import { testData } from '../../test/services/test-data.ts';
+import { withMigration } from '../../test/services/builders/sqlserver.ts';
+import { testData } from '../../test/services/runner/test-data.ts';
 
 // Migrates public sample databases from the simulated SQL Server. AdventureWorks loads its rows from files,
 // so only its schema is migrated.

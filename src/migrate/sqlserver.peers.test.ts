@@ -2,7 +2,7 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { consorcioScript } from '../../sandbox/consorcio/script.ts';
-import { type MigrationFixture, openMigrationFrom } from '../../test/services/sqlserver.ts';
+import { type MigrationFixture, openMigrationFrom } from '../../test/services/builders/sqlserver.ts';
 import type { Finding } from './plan/finding.ts';
 import type { Plan } from './plan/plan-file.ts';
 import type { Certificate } from './proof/certificate.ts';

@@ -1,6 +1,6 @@
 import pg from 'pg';
 import { expect, it } from 'vitest';
-import { runCommand } from '../../test/services/command-line.ts';
+import { runCommand } from '../../test/services/builders/command-line.ts';
 import { register } from './cli.ts';
 
 it.each(['train', 'monitor'])(

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { csvOf, seeded } from '../../test/models/applicants.ts';
 import { openModelDesk } from '../../test/models/model-desk.ts';
-import { times } from '../../test/services/times.ts';
+import { times } from '../../test/services/runner/times.ts';
 import { loadModels } from './definition/registry.ts';
 import { scheduledModels } from './jobs.ts';
 import { loadTrained } from './versions/versions.ts';

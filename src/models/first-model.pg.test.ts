@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { applicants, csvOf, seeded } from '../../test/models/applicants.ts';
 import { openModelDesk } from '../../test/models/model-desk.ts';
-import { runCommand } from '../../test/services/command-line.ts';
+import { runCommand } from '../../test/services/builders/command-line.ts';
 import { register } from './cli.ts';
 import { loadModels } from './definition/registry.ts';
 import { scheduledModels } from './jobs.ts';

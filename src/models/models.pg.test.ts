@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { mintToken } from '../../sandbox/token.ts';
 import { givenVersion } from '../../test/models/given-version.ts';
-import { type Desk, openDesk } from '../../test/services/desk.ts';
+import { type Desk, openDesk } from '../../test/services/builders/desk.ts';
 import type { Principal } from '../platform/http/auth.ts';
 import { openMetrics } from '../platform/metrics.ts';
 import { transaction } from '../platform/postgres/pool.ts';

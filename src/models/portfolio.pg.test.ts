@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import giro from '../../examples/models/giro-pj.ts';
 import { type CreditLake, openCreditPortfolio } from '../../test/models/credit-lake.ts';
-import { openAlertWatch } from '../../test/services/alert-watch.ts';
+import { openAlertWatch } from '../../test/services/builders/alert-watch.ts';
 import { expireSnapshots } from '../lake/maintenance/expire.ts';
 import { silentLog } from '../platform/log.ts';
 import { openMetrics } from '../platform/metrics.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, isWaiting, openDesk, orderOf } from '../../test/services/desk.ts';
+import { type Desk, isWaiting, openDesk, orderOf } from '../../test/services/builders/desk.ts';
 import type { OrderView } from './view/view.ts';
 
 let desk: Desk;

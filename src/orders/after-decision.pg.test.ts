@@ -9,10 +9,10 @@ import {
   cpfOfLetter,
   openChangingDesk,
   representative,
-} from '../../test/services/changing-desk.ts';
-import { isDecided } from '../../test/services/desk.ts';
-import { contractPdf, signPdf } from '../../test/services/signed-pdfs.ts';
-import { testAuthority } from '../../test/services/signing-authority.ts';
+} from '../../test/services/builders/changing-desk.ts';
+import { isDecided } from '../../test/services/builders/desk.ts';
+import { contractPdf, signPdf } from '../../test/services/builders/signed-pdfs.ts';
+import { testAuthority } from '../../test/services/builders/signing-authority.ts';
 import { personIds } from '../platform/privacy/person-ids.ts';
 import type { OrderFacts } from './assembly/facts.ts';
 import { readUses } from './assembly/period-limits.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sandboxCases } from '../../sandbox/cases.ts';
-import { type Desk, eventually, openDesk } from '../../test/services/desk.ts';
+import { type Desk, eventually, openDesk } from '../../test/services/builders/desk.ts';
 import { openDecisions } from '../quorum/quorum.ts';
 import { checkEarlierDecisions, findUpgradedOrders } from './changes/upgrade.ts';
 import type { OrderView } from './view/view.ts';

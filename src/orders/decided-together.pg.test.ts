@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, openDesk, orderOf } from '../../test/services/desk.ts';
+import { type Desk, openDesk, orderOf } from '../../test/services/builders/desk.ts';
 import { recordChanges } from '../partners/partners.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import type { Outcome } from './assembly/outcome.ts';

@@ -7,7 +7,7 @@ import {
   isWaiting,
   openDesk,
   orderOf,
-} from '../../test/services/desk.ts';
+} from '../../test/services/builders/desk.ts';
 import type { Problem } from '../platform/http/problem.ts';
 import type { QuorumInput, QuorumOutput } from '../quorum/contract.ts';
 import type { CheckedRow } from './request/batch.ts';

@@ -1,5 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { type Desk, eventually, isDecided, isWaiting, openDesk, orderOf } from '../../test/services/desk.ts';
+import {
+  type Desk,
+  eventually,
+  isDecided,
+  isWaiting,
+  openDesk,
+  orderOf,
+} from '../../test/services/builders/desk.ts';
 import { Problem } from '../platform/http/problem.ts';
 import { DecisionFailure } from '../quorum/quorum.ts';
 import { assemble } from './assembly/assembly.ts';

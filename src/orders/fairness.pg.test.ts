@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { largeOrder } from '../../test/quorum/large-order.ts';
-import { type Desk, openDesk, orderOf } from '../../test/services/desk.ts';
+import { type Desk, openDesk, orderOf } from '../../test/services/builders/desk.ts';
 
 let desk: Desk;
 beforeAll(async () => {

@@ -1,6 +1,6 @@
 import { hash, randomUUID } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { type CallOptions, type Desk, openDesk, orderOf } from '../../test/services/desk.ts';
+import { type CallOptions, type Desk, openDesk, orderOf } from '../../test/services/builders/desk.ts';
 import { claimIdempotencyKey } from '../platform/http/idempotency.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { newId } from '../shared/ids.ts';

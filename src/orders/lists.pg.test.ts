@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, openDesk, orderOf } from '../../test/services/desk.ts';
-import { explainedPool } from '../../test/services/explained.ts';
-import { openMemoryStore } from '../../test/services/memory-store.ts';
-import { testDatabase } from '../../test/services/postgres.ts';
-import { transactionsOver } from '../../test/services/visibility.ts';
+import { type Desk, openDesk, orderOf } from '../../test/services/builders/desk.ts';
+import { explainedPool } from '../../test/services/builders/explained.ts';
+import { transactionsOver } from '../../test/services/builders/visibility.ts';
+import { openMemoryStore } from '../../test/services/servers/memory-store.ts';
+import { testDatabase } from '../../test/services/servers/postgres.ts';
 import { silentLog } from '../platform/log.ts';
 import { readMessages } from '../platform/messaging/outbox.ts';
 import { dayInBrazil } from '../shared/brazil-time.ts';

@@ -2,9 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sandboxCases, undeterminedCases } from '../../sandbox/cases.ts';
 import { demoCompanies } from '../../sandbox/demo-companies.ts';
-import { type Collector, startCollector } from '../../test/services/collector.ts';
-import { type Desk, eventually, openDesk, orderOf } from '../../test/services/desk.ts';
-import { type ServiceProcess, startService } from '../../test/services/service-process.ts';
+import { type Desk, eventually, openDesk, orderOf } from '../../test/services/builders/desk.ts';
+import { type Collector, startCollector } from '../../test/services/servers/collector.ts';
+import { type ServiceProcess, startService } from '../../test/services/servers/service-process.ts';
 
 // The API and the worker run as separate processes, as in production. The test desk provides the sandbox and
 // the database.

@@ -10,7 +10,7 @@ import {
   isWaiting,
   openDesk,
   orderOf,
-} from '../../test/services/desk.ts';
+} from '../../test/services/builders/desk.ts';
 import { pollArrivals } from './assembly/arrivals.ts';
 import { resumeWaiting } from './orders.ts';
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, demo, isDecided, openDesk, orderOf } from '../../test/services/desk.ts';
+import { type Desk, demo, isDecided, openDesk, orderOf } from '../../test/services/builders/desk.ts';
 
 // The company's only representative may sign a total of R$ 100.000,00 per month.
 

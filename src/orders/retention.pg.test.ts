@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, isWaiting, openDesk, orderOf } from '../../test/services/desk.ts';
-import { cnpjNumber, cpfNumber } from '../../test/services/document-numbers.ts';
+import { type Desk, isWaiting, openDesk, orderOf } from '../../test/services/builders/desk.ts';
+import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
 import { removeExpired } from './housekeeping.ts';
 
 let desk: Desk;

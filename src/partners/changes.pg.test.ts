@@ -1,6 +1,6 @@
 import { Registry } from 'prom-client';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type TestDatabase, testDatabase } from '../../test/services/postgres.ts';
+import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { lastChange, recordChanges } from './changes.ts';
 import type { PartnerResult } from './contract.ts';

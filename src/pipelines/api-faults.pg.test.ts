@@ -1,7 +1,13 @@
 // @module-tag slow
 import type { IncomingMessage } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Handler, json, row, type ScriptedApi, scriptedApi } from '../../test/services/scripted-api.ts';
+import {
+  type Handler,
+  json,
+  row,
+  type ScriptedApi,
+  scriptedApi,
+} from '../../test/services/servers/scripted-api.ts';
 import type { Pipeline } from './definition/declaration.ts';
 import { secret } from './definition/define.ts';
 

@@ -1,7 +1,11 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { jsonResponse, type PipelineFixture, pipelineFixture } from '../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../test/services/postgres.ts';
+import {
+  jsonResponse,
+  type PipelineFixture,
+  pipelineFixture,
+} from '../../test/services/builders/pipelines.ts';
+import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
 import { prepareRollback } from '../entry/downgrade.ts';
 import { parseConfig } from '../platform/config.ts';
 import type { Cadence } from './definition/declaration.ts';

@@ -4,8 +4,8 @@ import {
   type PipelineFixture,
   pipelineFixture,
   type TestApi,
-} from '../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../test/services/postgres.ts';
+} from '../../test/services/builders/pipelines.ts';
+import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
 import { findHoles, listIntervals } from '../platform/ledger/queries.ts';
 import { definePipeline } from './definition/define.ts';
 

@@ -1,7 +1,11 @@
 // @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { jsonResponse, type PipelineFixture, pipelineFixture } from '../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../test/services/postgres.ts';
+import {
+  jsonResponse,
+  type PipelineFixture,
+  pipelineFixture,
+} from '../../test/services/builders/pipelines.ts';
+import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
 import { loadTable } from '../lake/iceberg/tables.ts';
 import { removeOrphans } from '../lake/maintenance/expire.ts';
 import type { Pipeline } from './definition/declaration.ts';

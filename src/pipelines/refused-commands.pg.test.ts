@@ -2,8 +2,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
-import { type PipelineFixture, pipelineFixture } from '../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../test/services/postgres.ts';
+import { type PipelineFixture, pipelineFixture } from '../../test/services/builders/pipelines.ts';
+import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
 import type { Jobs } from '../platform/jobs/jobs.ts';
 import { listRuns } from '../platform/jobs/runs.ts';
 import type { Pipeline } from './definition/declaration.ts';

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { testDatabase } from '../../test/services/postgres.ts';
+import { testDatabase } from '../../test/services/servers/postgres.ts';
 import { parseConfig } from '../platform/config.ts';
 import { startDue } from './jobs.ts';
 import { missingAddressOf } from './sandbox-sources.ts';

@@ -1,6 +1,12 @@
 // @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Handler, json, row, type ScriptedApi, scriptedApi } from '../../test/services/scripted-api.ts';
+import {
+  type Handler,
+  json,
+  row,
+  type ScriptedApi,
+  scriptedApi,
+} from '../../test/services/servers/scripted-api.ts';
 import type { Pipeline, Silver } from './definition/declaration.ts';
 
 let api: ScriptedApi;

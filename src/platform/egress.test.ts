@@ -12,7 +12,7 @@ import { promisify } from 'node:util';
 import forge from 'node-forge';
 import { Agent, request } from 'undici';
 import { afterEach, expect, it, vi } from 'vitest';
-import { startConnectProxy } from '../../test/services/connect-proxy.ts';
+import { startConnectProxy } from '../../test/services/servers/connect-proxy.ts';
 import { openEgress } from './egress.ts';
 import { proxyOf } from './proxy.ts';
 
@@ -62,7 +62,7 @@ it('all outbound clients connect through HTTPS_PROXY', async () => {
   const proxy = closing.use(await startConnectProxy(await listen(server)));
   await promisify(execFile)(
     process.execPath,
-    [join(import.meta.dirname, '../../test/services/egress-process.ts')],
+    [join(import.meta.dirname, '../../test/services/servers/egress-process.ts')],
     {
       env: {
         ...process.env,

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { trace } from '@opentelemetry/api';
 import { describe, expect, it } from 'vitest';
-import { startCollector } from '../../test/services/collector.ts';
+import { startCollector } from '../../test/services/servers/collector.ts';
 import { startTelemetry, traced } from './telemetry.ts';
 
 const isRecording = (): Promise<boolean> => traced('look', {}, async (span) => span.isRecording());

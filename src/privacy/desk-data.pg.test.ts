@@ -12,8 +12,8 @@ import {
   openErasureDesk,
   osvaldo,
 } from '../../test/erasure/erasure-desk.ts';
-import { contractPdf, signPdf } from '../../test/services/signed-pdfs.ts';
-import { testAuthority } from '../../test/services/signing-authority.ts';
+import { contractPdf, signPdf } from '../../test/services/builders/signed-pdfs.ts';
+import { testAuthority } from '../../test/services/builders/signing-authority.ts';
 import { removeExpiredMandates } from '../mandates/jobs.ts';
 import { openZip } from '../platform/io/zip.ts';
 

@@ -10,8 +10,8 @@ import {
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type OrdersStandIn, startOrdersTable } from '../../sandbox/orders-table.ts';
 import { order } from '../../test/archive/test-archive.ts';
-import { runCommand } from '../../test/services/command-line.ts';
-import { type Desk, openDesk } from '../../test/services/desk.ts';
+import { runCommand } from '../../test/services/builders/command-line.ts';
+import { type Desk, openDesk } from '../../test/services/builders/desk.ts';
 import { registerWith } from '../archive/cli.ts';
 import { register } from './cli.ts';
 import { registerHold } from './privacy.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cpfOfPerson } from '../../sandbox/natural-persons.ts';
-import { runCommand } from '../../test/services/command-line.ts';
-import { type Desk, isWaiting, openDesk, orderOf } from '../../test/services/desk.ts';
+import { runCommand } from '../../test/services/builders/command-line.ts';
+import { type Desk, isWaiting, openDesk, orderOf } from '../../test/services/builders/desk.ts';
 import { register } from './cli.ts';
 
 let desk: Desk;

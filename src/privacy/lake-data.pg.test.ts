@@ -10,9 +10,9 @@ import {
   openErasureDesk,
   osvaldo,
 } from '../../test/erasure/erasure-desk.ts';
-import { exportNow } from '../../test/services/export-now.ts';
-import { ingestEvents } from '../../test/services/ingest-events.ts';
-import { type PipelineFixture, pipelineFixture } from '../../test/services/pipelines.ts';
+import { exportNow } from '../../test/services/builders/export-now.ts';
+import { ingestEvents } from '../../test/services/builders/ingest-events.ts';
+import { type PipelineFixture, pipelineFixture } from '../../test/services/builders/pipelines.ts';
 import { register as access } from '../entry/commands/access.ts';
 import { createTag, loadTable } from '../lake/lake.ts';
 import { register as modelCommands } from '../models/cli.ts';

@@ -14,10 +14,14 @@ import {
   openErasureDesk,
   osvaldo,
 } from '../../test/erasure/erasure-desk.ts';
-import { eventually } from '../../test/services/desk.ts';
-import { ingestEvents } from '../../test/services/ingest-events.ts';
-import { pdfOf } from '../../test/services/mandates.ts';
-import { jsonResponse, type PipelineFixture, pipelineFixture } from '../../test/services/pipelines.ts';
+import { eventually } from '../../test/services/builders/desk.ts';
+import { ingestEvents } from '../../test/services/builders/ingest-events.ts';
+import { pdfOf } from '../../test/services/builders/mandates.ts';
+import {
+  jsonResponse,
+  type PipelineFixture,
+  pipelineFixture,
+} from '../../test/services/builders/pipelines.ts';
 import { register as consolidate } from '../consolidate/cli.ts';
 import { register as access } from '../entry/commands/access.ts';
 import { loadTable } from '../lake/lake.ts';

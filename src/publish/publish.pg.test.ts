@@ -1,9 +1,9 @@
 // @module-tag slow
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { runCommand } from '../../test/services/command-line.ts';
-import { eventually, orderOf } from '../../test/services/desk.ts';
-import { exportNow } from '../../test/services/export-now.ts';
-import { openPublishing, type Publishing } from '../../test/services/publishing.ts';
+import { runCommand } from '../../test/services/builders/command-line.ts';
+import { eventually, orderOf } from '../../test/services/builders/desk.ts';
+import { exportNow } from '../../test/services/builders/export-now.ts';
+import { openPublishing, type Publishing } from '../../test/services/builders/publishing.ts';
 import { currentArchivedOrders } from '../archive/table/current-view.ts';
 import { archivedOrdersDefinition, archivedOrdersTable } from '../archive/table/schema.ts';
 import { register as access } from '../entry/commands/access.ts';

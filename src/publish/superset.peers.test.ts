@@ -4,9 +4,9 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, vi } from 'vitest';
-import { freePort } from '../../test/services/free-port.ts';
-import { openPublishing } from '../../test/services/publishing.ts';
-import { pythonPrograms } from '../../test/services/python.ts';
+import { openPublishing } from '../../test/services/builders/publishing.ts';
+import { freePort } from '../../test/services/runner/free-port.ts';
+import { pythonPrograms } from '../../test/services/runner/python.ts';
 import { openConfiguredLake, openEngine } from '../lake/lake.ts';
 import { withOpened } from '../platform/cli/context.ts';
 

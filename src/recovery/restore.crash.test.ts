@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { openBackedUp, type Server, startReceiver, startServer } from '../../test/recovery/backed-up.ts';
-import { eventually } from '../../test/services/desk.ts';
+import { eventually } from '../../test/services/builders/desk.ts';
 import { readHead } from '../platform/journal/state.ts';
 import { startEmbeddedPostgres } from '../platform/postgres/embedded.ts';
 import { newSecrets } from '../platform/security/installation-secrets.ts';

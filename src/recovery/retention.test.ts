@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { openMemoryStore } from '../../test/services/memory-store.ts';
+import { openMemoryStore } from '../../test/services/servers/memory-store.ts';
 import { newId } from '../shared/ids.ts';
 import { isBackupDue } from './backup.ts';
 import { type BaseBackup, volumeKey } from './base-backup.ts';

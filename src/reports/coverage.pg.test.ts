@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cpfOf } from '../../sandbox/documents.ts';
 import { mintToken } from '../../sandbox/token.ts';
-import { type Desk, demo, openDesk, orderOf } from '../../test/services/desk.ts';
-import { hasPoppler, pagesOf } from '../../test/services/presented.ts';
-import { pdfText } from '../../test/services/report-files.ts';
-import { notified } from '../../test/services/signing.ts';
+import { type Desk, demo, openDesk, orderOf } from '../../test/services/builders/desk.ts';
+import { hasPoppler, pagesOf } from '../../test/services/builders/presented.ts';
+import { notified } from '../../test/services/builders/signing.ts';
+import { pdfText } from '../../test/services/suites/report-files.ts';
 import { ordersOf } from '../privacy/access/held-rows.ts';
 import type { ReportView } from './view.ts';
 

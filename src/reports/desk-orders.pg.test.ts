@@ -1,9 +1,9 @@
 // @module-tag slow
 import { readSheet } from 'read-excel-file/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, demo, openDesk, orderOf } from '../../test/services/desk.ts';
-import { hasPoppler, pagesOf } from '../../test/services/presented.ts';
-import { notified } from '../../test/services/signing.ts';
+import { type Desk, demo, openDesk, orderOf } from '../../test/services/builders/desk.ts';
+import { hasPoppler, pagesOf } from '../../test/services/builders/presented.ts';
+import { notified } from '../../test/services/builders/signing.ts';
 import { reportKinds } from './kinds/kinds.ts';
 import type { ReportView } from './view.ts';
 

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cpfOf } from '../../sandbox/documents.ts';
 import { mintToken } from '../../sandbox/token.ts';
-import { type Desk, eventually, openDesk } from '../../test/services/desk.ts';
-import { pause, smallReports } from '../../test/services/reports.ts';
+import { type Desk, eventually, openDesk } from '../../test/services/builders/desk.ts';
+import { pause, smallReports } from '../../test/services/builders/reports.ts';
 import type { ReportPage } from './requests/requests.ts';
 import type { ReportView } from './view.ts';
 

@@ -1,9 +1,9 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { mintToken } from '../../sandbox/token.ts';
-import { auditRows } from '../../test/services/audit.ts';
-import { type CallOptions, type Desk, eventually, openDesk } from '../../test/services/desk.ts';
-import { eventsOf, pause, smallReports, textOf } from '../../test/services/reports.ts';
+import { auditRows } from '../../test/services/builders/audit.ts';
+import { type CallOptions, type Desk, eventually, openDesk } from '../../test/services/builders/desk.ts';
+import { eventsOf, pause, smallReports, textOf } from '../../test/services/builders/reports.ts';
 import type { ProduceInput, ProduceOptions } from './contract.ts';
 import type { ReportPage } from './requests/requests.ts';
 import type { ReportView } from './view.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openReportFixture, type ReportFixture, reportLimits } from '../../test/crash/report-fixture.ts';
-import { eventsOf } from '../../test/services/reports.ts';
+import { eventsOf } from '../../test/services/builders/reports.ts';
 import { ObjectNotFoundError } from '../platform/store/store.ts';
 import { issuedReports } from '../privacy/access/held-rows.ts';
 import { reportsThatMayContain } from './affected-reports.ts';

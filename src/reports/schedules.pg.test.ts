@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type Desk, openDesk } from '../../test/services/desk.ts';
+import { type Desk, openDesk } from '../../test/services/builders/desk.ts';
 import { silentLog } from '../platform/log.ts';
 import { workOnReports } from './jobs.ts';
 import { submitScheduledReports } from './schedules.ts';

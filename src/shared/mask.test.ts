@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { anyText } from '../../test/services/any-text.ts';
+import { anyText } from '../../test/services/builders/any-text.ts';
 import { maskJsonText, maskText } from './mask.ts';
 
 const digits = fc.constantFrom('52998224725', '11144477735', '12345678901');

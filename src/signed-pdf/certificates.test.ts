@@ -5,7 +5,7 @@ import {
   signPdf,
   timestampPdf,
   withCrls,
-} from '../../test/services/signed-pdfs.ts';
+} from '../../test/services/builders/signed-pdfs.ts';
 import {
   type CrlOptions,
   crlOf,
@@ -22,7 +22,7 @@ import {
   sequence,
   testAuthority,
   timeStamping,
-} from '../../test/services/signing-authority.ts';
+} from '../../test/services/builders/signing-authority.ts';
 import type { CheckCode, CheckOptions } from './contract.ts';
 import { examinePdf } from './examine.ts';
 

@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, describe, expect, it } from 'vitest';
 import { ZipFile } from 'yazl';
-import { runMutations } from '../../test/services/pdf-mutations.ts';
-import { contractPdf, signPdf, withCrls } from '../../test/services/signed-pdfs.ts';
+import { contractPdf, signPdf, withCrls } from '../../test/services/builders/signed-pdfs.ts';
 import {
   crlOf,
   der,
@@ -16,8 +15,9 @@ import {
   pem,
   sequence,
   testAuthority,
-} from '../../test/services/signing-authority.ts';
-import { openTimestampServer } from '../../test/services/timestamp-server.ts';
+} from '../../test/services/builders/signing-authority.ts';
+import { openTimestampServer } from '../../test/services/servers/timestamp-server.ts';
+import { runMutations } from '../../test/services/suites/pdf-mutations.ts';
 import { parseConfig } from '../platform/config.ts';
 import { checkPdf, openPdfChecker } from './check-pdf.ts';
 import { pdfLimits } from './contract.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { runMutations } from '../../test/services/pdf-mutations.ts';
+import { runMutations } from '../../test/services/suites/pdf-mutations.ts';
 import { checkPdf } from './check-pdf.ts';
 
 it('checking 3,000 randomly mutated signed PDFs never crashes, hangs or reports a signature over altered content as valid', {

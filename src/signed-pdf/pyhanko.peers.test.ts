@@ -7,10 +7,16 @@ import { promisify } from 'node:util';
 import fc from 'fast-check';
 import PDFDocument from 'pdfkit';
 import { afterAll, expect, it, type TestContext } from 'vitest';
-import { pythonPrograms } from '../../test/services/python.ts';
-import { contractPdf } from '../../test/services/signed-pdfs.ts';
-import { crlOf, inDays, issue, testAuthority, timeStamping } from '../../test/services/signing-authority.ts';
-import { openTimestampServer, pkcs12Of } from '../../test/services/timestamp-server.ts';
+import { contractPdf } from '../../test/services/builders/signed-pdfs.ts';
+import {
+  crlOf,
+  inDays,
+  issue,
+  testAuthority,
+  timeStamping,
+} from '../../test/services/builders/signing-authority.ts';
+import { pythonPrograms } from '../../test/services/runner/python.ts';
+import { openTimestampServer, pkcs12Of } from '../../test/services/servers/timestamp-server.ts';
 import { parseConfig } from '../platform/config.ts';
 import { checkPdf } from './check-pdf.ts';
 import { openDocumentSigning, signaturePlaceholder } from './signed-pdf.ts';
@@ -83,7 +89,7 @@ it('Lastro rejects every signature that pyHanko rejects, and rejects others only
   for (const [index, crl] of crls.entries()) await write(`${index}.crl`, crl);
   await write('contract.pdf', contractPdf());
   await write('cases.json', JSON.stringify(cases));
-  const script = join(import.meta.dirname, '../../test/services/pyhanko-cases.py');
+  const script = join(import.meta.dirname, '../../test/services/builders/pyhanko-cases.py');
   const verdicts = (await python({ skip }, script)) as boolean[][];
   const counts: Record<string, number> = {};
   for (const [index, accepted] of verdicts.entries()) {

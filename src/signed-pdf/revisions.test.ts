@@ -14,8 +14,8 @@ import {
   withCrls,
   withEntry,
   withField,
-} from '../../test/services/signed-pdfs.ts';
-import { crlOf, inDays, testAuthority } from '../../test/services/signing-authority.ts';
+} from '../../test/services/builders/signed-pdfs.ts';
+import { crlOf, inDays, testAuthority } from '../../test/services/builders/signing-authority.ts';
 import { type CheckCode, type CheckOptions, type OriginalMatch, pdfLimits } from './contract.ts';
 import { examinePdf } from './examine.ts';
 

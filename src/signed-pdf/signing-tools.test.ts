@@ -9,7 +9,7 @@ import {
   streamOf,
   updatePdf,
   withEntry,
-} from '../../test/services/signed-pdfs.ts';
+} from '../../test/services/builders/signed-pdfs.ts';
 import {
   cmsOf,
   crlOf,
@@ -20,7 +20,7 @@ import {
   pem,
   testAuthority,
   timeStamping,
-} from '../../test/services/signing-authority.ts';
+} from '../../test/services/builders/signing-authority.ts';
 import type { CheckCode } from './contract.ts';
 import { textDifferences } from './document/text-differences.ts';
 import { examinePdf } from './examine.ts';

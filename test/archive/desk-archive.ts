@@ -6,7 +6,7 @@ import { archiveOrders, defaultLimits } from '../../src/archive/run/run.ts';
 import { jdbcCatalog } from '../../src/lake/catalog/jdbc.ts';
 import { openLake } from '../../src/lake/iceberg/tables.ts';
 import { openJournal } from '../../src/platform/journal/journal.ts';
-import type { Desk } from '../services/desk.ts';
+import type { Desk } from '../services/builders/desk.ts';
 import { memoryOrders } from './memory-orders.ts';
 
 /** Archives a desk's orders. By default every idle order is due, because the age is negative. */

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
-import { resetWork, type TestDatabase, testDatabase } from '../services/postgres.ts';
+import { resetWork, type TestDatabase, testDatabase } from '../services/servers/postgres.ts';
 import { type MemoryOrders, memoryOrders } from './memory-orders.ts';
 import { openTestArchive, type TestArchive } from './test-archive.ts';
 

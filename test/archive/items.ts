@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { type AttributeValue, type Item, setAttribute } from '../../src/archive/dynamodb/item.ts';
-import { anyText } from '../services/any-text.ts';
+import { anyText } from '../services/builders/any-text.ts';
 
 /**
  * Attribute names that often cause bugs: prototype properties, Lastro's own type markers, empty names, quotes

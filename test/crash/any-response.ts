@@ -4,8 +4,8 @@ import type { Pipeline } from '../../src/pipelines/definition/declaration.ts';
 import { definePipeline } from '../../src/pipelines/definition/define.ts';
 import { dayMs } from '../../src/pipelines/definition/windows.ts';
 import type { WindowOutcome } from '../../src/pipelines/run.ts';
-import { type PipelineFixture, pipelineFixture, rawResponse } from '../services/pipelines.ts';
-import { testDatabase } from '../services/postgres.ts';
+import { type PipelineFixture, pipelineFixture, rawResponse } from '../services/builders/pipelines.ts';
+import { testDatabase } from '../services/servers/postgres.ts';
 
 export type AnyResponses = Pick<PipelineFixture, 'rows' | 'close'> & {
   /** Defines a pipeline over the stub API. With `full`, each response is the complete list of records. */

@@ -23,7 +23,7 @@ import { openDuckDb } from '../../src/platform/duckdb/session.ts';
 import { publicJwks } from '../../src/platform/security/signing-keys.ts';
 import { type MemoryOrders, memoryOrders } from '../archive/memory-orders.ts';
 import { openTestArchive, order, type TestArchive } from '../archive/test-archive.ts';
-import { testDatabase } from '../services/postgres.ts';
+import { testDatabase } from '../services/servers/postgres.ts';
 import { blockedAfterDeath, type Meddled, pick, unreliable, unreliableStore } from './archive-faults.ts';
 import { type Doomed, doomedAt, expireLeases, killsItself, type Random, random } from './dying.ts';
 

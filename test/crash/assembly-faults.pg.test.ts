@@ -3,8 +3,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { assemble, assemblyFailpoints } from '../../src/orders/assembly/assembly.ts';
 import { notificationFailpoints, notifyParticipants } from '../../src/orders/assembly/notification.ts';
 import { openDecisions } from '../../src/quorum/quorum.ts';
-import { type Desk, openDesk } from '../services/desk.ts';
-import { times } from '../services/times.ts';
+import { type Desk, openDesk } from '../services/builders/desk.ts';
+import { times } from '../services/runner/times.ts';
 import { callbackUrl, decidable } from './decidable-orders.ts';
 import { type Ends, expectFinalizedOnce } from './invariants.ts';
 

@@ -1,8 +1,8 @@
 import { openConfiguredLake } from '../../src/lake/lake.ts';
 import { parseConfig } from '../../src/platform/config.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
-import { changingTable } from '../services/changing-table.ts';
-import { pipelineFixture } from '../services/pipelines.ts';
+import { changingTable } from '../services/builders/changing-table.ts';
+import { pipelineFixture } from '../services/builders/pipelines.ts';
 
 // Merges a pipeline's pending API responses into silver on the configured cluster, and kills its own process
 // at the silver commit. Arguments: <pipeline> <folder>

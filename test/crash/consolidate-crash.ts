@@ -7,8 +7,8 @@ import {
   consolidateFixture,
   eventsTable,
   type Row,
-} from '../services/consolidate.ts';
-import { type TestDatabase, testDatabase } from '../services/postgres.ts';
+} from '../services/builders/consolidate.ts';
+import { type TestDatabase, testDatabase } from '../services/servers/postgres.ts';
 import { crashDomains, crashLimits } from './consolidate-inputs.ts';
 import { doomedAt, expireLeases, killsItself, orphansAfterCleaning, random } from './dying.ts';
 

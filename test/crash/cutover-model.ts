@@ -16,8 +16,8 @@ import { confirmReturn, rollBack } from '../../src/migrate/switch/rollback.ts';
 import { ExpectedError } from '../../src/platform/cli/errors.ts';
 import { parseConfig } from '../../src/platform/config.ts';
 import { installationKeys } from '../../src/platform/security/installation-secrets.ts';
-import { openMemoryStore } from '../services/memory-store.ts';
-import { testDatabase } from '../services/postgres.ts';
+import { openMemoryStore } from '../services/servers/memory-store.ts';
+import { testDatabase } from '../services/servers/postgres.ts';
 import { doomedAt, expireLeases, type Random, random } from './dying.ts';
 
 // A model of migration cutovers, in which two Lastro installations work on two target databases. The model

@@ -1,5 +1,5 @@
 import { sandboxCases } from '../../sandbox/cases.ts';
-import type { Desk } from '../services/desk.ts';
+import type { Desk } from '../services/builders/desk.ts';
 import type { Ends } from './invariants.ts';
 
 /** The sandbox cases that reach a verdict without review, with their expected outcomes. */

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { sealAudit, verifyAudit } from '../../src/platform/security/audit.ts';
 import { publicJwks } from '../../src/platform/security/signing-keys.ts';
-import { type Desk, eventually, orderOf } from '../services/desk.ts';
+import { type Desk, eventually, orderOf } from '../services/builders/desk.ts';
 import { openDoomedDesk } from './disasters.ts';
 import { type Ends, expectFinalizedOnce, untilFinalized } from './invariants.ts';
 import { placeSteadily } from './lost-machines.ts';

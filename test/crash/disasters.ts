@@ -9,9 +9,9 @@ import { openPool } from '../../src/platform/postgres/pool.ts';
 import { openDirectoryStore } from '../../src/platform/store/directory.ts';
 import { restoreHome } from '../../src/recovery/restore.ts';
 import { superviseWal } from '../../src/recovery/wal/supervisor.ts';
-import { type Desk, eventually, openDesk } from '../services/desk.ts';
-import { startService } from '../services/service-process.ts';
-import { startTcpProxy } from '../services/tcp-proxy.ts';
+import { type Desk, eventually, openDesk } from '../services/builders/desk.ts';
+import { startService } from '../services/servers/service-process.ts';
+import { startTcpProxy } from '../services/servers/tcp-proxy.ts';
 
 export type DoomedDesk = {
   readonly desk: Desk;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { eventually, orderOf } from '../services/desk.ts';
-import { startService } from '../services/service-process.ts';
+import { eventually, orderOf } from '../services/builders/desk.ts';
+import { startService } from '../services/servers/service-process.ts';
 import { placeMany } from './decidable-orders.ts';
 import { type Ends, expectFinalizedOnce, untilFinalized } from './invariants.ts';
 import { openProxiedDesk, placeSteadily } from './lost-machines.ts';

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
-import { type Desk, type DeskOptions, openDesk } from '../services/desk.ts';
-import { testDatabase } from '../services/postgres.ts';
-import { startTcpProxy, type TcpProxy } from '../services/tcp-proxy.ts';
+import { type Desk, type DeskOptions, openDesk } from '../services/builders/desk.ts';
+import { testDatabase } from '../services/servers/postgres.ts';
+import { startTcpProxy, type TcpProxy } from '../services/servers/tcp-proxy.ts';
 import { callbackUrl, decidable } from './decidable-orders.ts';
 import type { Ends } from './invariants.ts';
 

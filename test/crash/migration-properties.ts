@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { ExpectedError } from '../../src/platform/cli/errors.ts';
-import { type CutoverFixture, withCutover } from '../services/cutover.ts';
-import { withMigration } from '../services/sqlserver.ts';
+import { type CutoverFixture, withCutover } from '../services/builders/cutover.ts';
+import { withMigration } from '../services/builders/sqlserver.ts';
 import { type Random, random } from './dying.ts';
 
 const pick = <Item>(chance: Random, items: readonly Item[]): Item =>

@@ -5,8 +5,8 @@ import { runMigration } from '../../src/migrate/copy/run.ts';
 import { designMigration } from '../../src/migrate/plan/design.ts';
 import { readModel } from '../../src/migrate/sqlserver/catalogue.ts';
 import { openSqlServer } from '../../src/migrate/sqlserver/connection.ts';
-import { openMemoryStore } from '../services/memory-store.ts';
-import { type TestDatabase, testDatabase } from '../services/postgres.ts';
+import { openMemoryStore } from '../services/servers/memory-store.ts';
+import { type TestDatabase, testDatabase } from '../services/servers/postgres.ts';
 import { doomedAt, expireLeases, type Random } from './dying.ts';
 
 /**

@@ -8,7 +8,7 @@ import { notificationFailpoints } from '../../src/orders/assembly/notification.t
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { migrate } from '../../src/platform/postgres/migrations.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
-import { type Desk, openDesk } from '../services/desk.ts';
+import { type Desk, openDesk } from '../services/builders/desk.ts';
 import { placeMany } from './decidable-orders.ts';
 import { type Ends, expectFinalizedOnce, untilFinalized } from './invariants.ts';
 import { startWorkerProcess } from './workers.ts';

@@ -1,5 +1,5 @@
 import { definePipeline } from '../../src/pipelines/definition/define.ts';
-import { jsonResponse, type TestApi } from '../services/pipelines.ts';
+import { jsonResponse, type TestApi } from '../services/builders/pipelines.ts';
 
 /**
  * A pipeline with two records per page, one invalid row, and a lookback that refetches earlier days whose

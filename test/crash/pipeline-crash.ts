@@ -5,8 +5,8 @@ import type { Failpoint } from '../../src/pipelines/fault-injection.ts';
 import { planPipeline } from '../../src/pipelines/plan.ts';
 import { scratchMaxAgeMs } from '../../src/pipelines/transform/scratch-branch.ts';
 import { listIntervals } from '../../src/platform/ledger/queries.ts';
-import { type PipelineFixture, pipelineFixture } from '../services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../services/postgres.ts';
+import { type PipelineFixture, pipelineFixture } from '../services/builders/pipelines.ts';
+import { type TestDatabase, testDatabase } from '../services/servers/postgres.ts';
 import { doomedAt, expireLeases, killsItself, orphansAfterCleaning, random } from './dying.ts';
 import { changedCrashPipeline, crashApi, crashPipeline } from './pipeline-crash-inputs.ts';
 

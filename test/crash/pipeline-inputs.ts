@@ -3,7 +3,7 @@ import type { Pipeline } from '../../src/pipelines/definition/declaration.ts';
 import { definePipeline } from '../../src/pipelines/definition/define.ts';
 import { dayMs, hourMs } from '../../src/pipelines/definition/windows.ts';
 import type { DueWindow } from '../../src/pipelines/due-windows.ts';
-import { jsonResponse, type TestApi } from '../services/pipelines.ts';
+import { jsonResponse, type TestApi } from '../services/builders/pipelines.ts';
 
 /** A day's value, which the API returns from time `at` on. */
 export type Publication = { readonly day: number; readonly value: string | null; readonly at: number };

@@ -1,7 +1,7 @@
 import { planPipeline } from '../../src/pipelines/plan.ts';
 import { runPipeline } from '../../src/pipelines/run.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
-import { pipelineFixture } from '../services/pipelines.ts';
+import { pipelineFixture } from '../services/builders/pipelines.ts';
 import { changedCrashPipeline, crashApi, crashPipeline } from './pipeline-crash-inputs.ts';
 
 // Runs a pipeline, or plans a changed model, and kills its own process. Arguments: <database url> <fixture

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { expect } from 'vitest';
 import type { Pipeline } from '../../src/pipelines/definition/declaration.ts';
 import { dayMs, hourMs } from '../../src/pipelines/definition/windows.ts';
-import { pipelineFixture } from '../services/pipelines.ts';
-import { testDatabase } from '../services/postgres.ts';
+import { pipelineFixture } from '../services/builders/pipelines.ts';
+import { testDatabase } from '../services/servers/postgres.ts';
 import {
   expectedVersions,
   instantOf,

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { expect } from 'vitest';
 import type { Pipeline } from '../../src/pipelines/definition/declaration.ts';
 import { definePipeline } from '../../src/pipelines/definition/define.ts';
-import { jsonResponse, pipelineFixture } from '../services/pipelines.ts';
-import { testDatabase } from '../services/postgres.ts';
+import { jsonResponse, pipelineFixture } from '../services/builders/pipelines.ts';
+import { testDatabase } from '../services/servers/postgres.ts';
 
 type Op = { op: 'insert' | 'delete'; id: number; valor: number } | { op: 'truncate' };
 

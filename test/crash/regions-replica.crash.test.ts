@@ -8,11 +8,11 @@ import { expect, it } from 'vitest';
 import { startSandbox } from '../../sandbox/sandbox.ts';
 import { mintToken } from '../../sandbox/token.ts';
 import { type EmbeddedPostgres, startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
-import { eventually } from '../services/desk.ts';
-import { freePort } from '../services/free-port.ts';
-import { startPlainS3 } from '../services/s3.ts';
-import { superviseApi } from '../services/supervised-api.ts';
-import { startTcpProxy } from '../services/tcp-proxy.ts';
+import { eventually } from '../services/builders/desk.ts';
+import { freePort } from '../services/runner/free-port.ts';
+import { startPlainS3 } from '../services/servers/s3.ts';
+import { superviseApi } from '../services/servers/supervised-api.ts';
+import { startTcpProxy } from '../services/servers/tcp-proxy.ts';
 import { decidable } from './decidable-orders.ts';
 
 const query = async (url: string, sql: string): Promise<Record<string, unknown>[]> => {

@@ -7,11 +7,11 @@ import { startSandbox } from '../../sandbox/sandbox.ts';
 import { mintToken } from '../../sandbox/token.ts';
 import { findEmbeddedPostgres, startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
-import { type ApiResponse, type CallOptions, type Desk, eventually } from '../services/desk.ts';
-import { npmStart } from '../services/lastro-process.ts';
-import { startPlainS3 } from '../services/s3.ts';
-import { startService } from '../services/service-process.ts';
-import { startTcpProxy } from '../services/tcp-proxy.ts';
+import { type ApiResponse, type CallOptions, type Desk, eventually } from '../services/builders/desk.ts';
+import { npmStart } from '../services/servers/lastro-process.ts';
+import { startPlainS3 } from '../services/servers/s3.ts';
+import { startService } from '../services/servers/service-process.ts';
+import { startTcpProxy } from '../services/servers/tcp-proxy.ts';
 import { type Ends, expectFinalizedOnce, untilFinalized } from './invariants.ts';
 import { placeSteadily } from './lost-machines.ts';
 

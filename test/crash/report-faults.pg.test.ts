@@ -4,7 +4,7 @@ import type pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { removeOrphans } from '../../src/reports/housekeeping.ts';
 import { type RunDeps, reportFailpoints, runReport } from '../../src/reports/rendering/run.ts';
-import { times } from '../services/times.ts';
+import { times } from '../services/runner/times.ts';
 import {
   expectEndedOnce,
   expectIntact,

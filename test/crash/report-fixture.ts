@@ -9,9 +9,9 @@ import { openLog } from '../../src/platform/log.ts';
 import { removeOrphans } from '../../src/reports/housekeeping.ts';
 import type { RunDeps } from '../../src/reports/rendering/run.ts';
 import { submitReport } from '../../src/reports/requests/submit.ts';
-import { openMemoryStore } from '../services/memory-store.ts';
-import { type TestDatabase, testDatabase } from '../services/postgres.ts';
-import { eventsOf, smallReports } from '../services/reports.ts';
+import { eventsOf, smallReports } from '../services/builders/reports.ts';
+import { openMemoryStore } from '../services/servers/memory-store.ts';
+import { type TestDatabase, testDatabase } from '../services/servers/postgres.ts';
 
 export const reportLimits = {
   runningPerClient: 2,

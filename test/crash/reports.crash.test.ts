@@ -13,7 +13,7 @@ import { mailFailpoints } from '../../src/platform/messaging/mail-worker.ts';
 import { removeOrphans } from '../../src/reports/housekeeping.ts';
 import { reportFailpoints } from '../../src/reports/rendering/run.ts';
 import { submitReport } from '../../src/reports/requests/submit.ts';
-import { type Desk, openDesk } from '../services/desk.ts';
+import { type Desk, openDesk } from '../services/builders/desk.ts';
 import { startWorkerProcess } from './workers.ts';
 
 let desk: Desk | undefined;

@@ -9,12 +9,12 @@ import { mintToken } from '../../sandbox/token.ts';
 import { register as mandateCommands } from '../../src/mandates/cli.ts';
 import { newSecrets } from '../../src/platform/security/installation-secrets.ts';
 import { companies, mandatesOf, orderBody } from '../recovery/stored-desk.ts';
-import { runCommand } from '../services/command-line.ts';
-import { orderOf } from '../services/desk.ts';
-import { type TestDatabase, testDatabase } from '../services/postgres.ts';
-import { startPlainS3 } from '../services/s3.ts';
-import { type ServiceProcess, startService } from '../services/service-process.ts';
-import { startTcpProxy, type TcpProxy } from '../services/tcp-proxy.ts';
+import { runCommand } from '../services/builders/command-line.ts';
+import { orderOf } from '../services/builders/desk.ts';
+import { type TestDatabase, testDatabase } from '../services/servers/postgres.ts';
+import { startPlainS3 } from '../services/servers/s3.ts';
+import { type ServiceProcess, startService } from '../services/servers/service-process.ts';
+import { startTcpProxy, type TcpProxy } from '../services/servers/tcp-proxy.ts';
 
 // An API and two workers as real processes, with the shipped alert rules and one order a second, in real time.
 const minutes = Number(process.env['LASTRO_SOAK_MINUTES'] ?? 30);

@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import type { Pagination } from '../../src/pipelines/definition/declaration.ts';
 import { definePipeline } from '../../src/pipelines/definition/define.ts';
 import { backfillWindows } from '../../src/pipelines/due-windows.ts';
-import { jsonResponse, type PipelineFixture, type TestApi } from '../services/pipelines.ts';
+import { jsonResponse, type PipelineFixture, type TestApi } from '../services/builders/pipelines.ts';
 
 // A simulated change feed with a reference model of the expected result. The model ignores how data is
 // fetched and reads the feed in order.

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import type { Desk } from '../services/desk.ts';
+import type { Desk } from '../services/builders/desk.ts';
 
 const program = fileURLToPath(new URL('./worker-process.ts', import.meta.url));
 

@@ -5,8 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
-import { makeCertificates } from '../services/certificates.ts';
-import { startExamplePartner } from '../services/example-partner.ts';
+import { makeCertificates } from '../services/builders/certificates.ts';
+import { startExamplePartner } from '../services/servers/example-partner.ts';
 
 /**
  * Source code of a pipeline that reads from the test bank's HTTPS server. A run succeeds only if its process

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, type TestContext } from 'vitest';
 import { findPostgresBinaries } from '../../src/platform/postgres/embedded-binaries.ts';
-import { freePort } from '../services/free-port.ts';
+import { freePort } from '../services/runner/free-port.ts';
 import { startBank } from './bank.ts';
 import type { Host } from './local-docker.ts';
 

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent, fetch } from 'undici';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { version } from '../../src/platform/version.ts';
-import { exampleOrder } from '../services/example-partner.ts';
+import { exampleOrder } from '../services/servers/example-partner.ts';
 import { installRelease } from '../upgrade/releases.ts';
 import { readServices, type Service } from './compose-file.ts';
 import {

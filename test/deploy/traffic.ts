@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { exampleOrder } from '../services/example-partner.ts';
+import { exampleOrder } from '../services/servers/example-partner.ts';
 
 export type Traffic = ReturnType<typeof startTraffic>;
 

@@ -18,11 +18,11 @@ import { type Sandbox, startSandbox } from '../../sandbox/sandbox.ts';
 import { mintToken } from '../../sandbox/token.ts';
 import { newSecrets } from '../../src/platform/security/installation-secrets.ts';
 import { deployedDatabase } from '../infra/deployed-database.ts';
-import { orderOf } from '../services/desk.ts';
-import { freePort } from '../services/free-port.ts';
-import { type Moto, type RoleCredentials, startMoto } from '../services/moto.ts';
-import { type ServiceProcess, startService } from '../services/service-process.ts';
-import { openTofu, tofuMissing } from '../services/tofu.ts';
+import { orderOf } from '../services/builders/desk.ts';
+import { freePort } from '../services/runner/free-port.ts';
+import { type Moto, type RoleCredentials, startMoto } from '../services/servers/moto.ts';
+import { type ServiceProcess, startService } from '../services/servers/service-process.ts';
+import { openTofu, tofuMissing } from '../services/servers/tofu.ts';
 
 // The Terraform module is applied to moto, an AWS emulator, and Lastro runs with the module's settings and
 // roles while moto enforces IAM. test/infra/moto/main.tf lists the features that are switched off, and the

@@ -14,11 +14,11 @@ import { parseTableName } from '../../src/lake/iceberg/catalog.ts';
 import { parseConfig } from '../../src/platform/config.ts';
 import { openSqs } from '../../src/platform/messaging/sqs.ts';
 import { openStore } from '../../src/platform/store/open-store.ts';
-import { type AwsEmulator, startAws } from '../services/aws.ts';
-import { runCommand } from '../services/command-line.ts';
-import { eventually } from '../services/desk.ts';
-import { openMemoryStore } from '../services/memory-store.ts';
-import { describeStore } from '../services/store-suite.ts';
+import { runCommand } from '../services/builders/command-line.ts';
+import { eventually } from '../services/builders/desk.ts';
+import { type AwsEmulator, startAws } from '../services/servers/aws.ts';
+import { openMemoryStore } from '../services/servers/memory-store.ts';
+import { describeStore } from '../services/suites/store-suite.ts';
 
 let aws: AwsEmulator;
 beforeAll(async () => {

@@ -7,8 +7,8 @@ import { startConsorcioSource } from '../../sandbox/consorcio/source.ts';
 import type { SqlServerStandIn } from '../../sandbox/sqlserver/database.ts';
 import { register as consorcio } from '../../src/consorcio/cli.ts';
 import { register as migrate } from '../../src/migrate/cli.ts';
-import { runCommand } from '../services/command-line.ts';
-import { type TestDatabase, testDatabase } from '../services/postgres.ts';
+import { runCommand } from '../services/builders/command-line.ts';
+import { type TestDatabase, testDatabase } from '../services/servers/postgres.ts';
 
 // Follows examples/consorcio/README.md, from the legacy database to a simulation on the migrated one.
 

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { mintToken } from '../../sandbox/token.ts';
-import { runInFolder } from '../services/in-folder.ts';
-import { npmStart, processesNaming } from '../services/lastro-process.ts';
+import { runInFolder } from '../services/builders/in-folder.ts';
+import { npmStart, processesNaming } from '../services/servers/lastro-process.ts';
 
 const project = await mkdtemp(join(tmpdir(), 'lastro-down-'));
 await chmod(project, 0o711);

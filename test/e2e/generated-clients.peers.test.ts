@@ -9,8 +9,8 @@ import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { generateSource } from 'oazapfts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, openDesk } from '../services/desk.ts';
-import { pythonPrograms } from '../services/python.ts';
+import { type Desk, openDesk } from '../services/builders/desk.ts';
+import { pythonPrograms } from '../services/runner/python.ts';
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, '../..');

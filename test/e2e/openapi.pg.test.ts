@@ -8,8 +8,8 @@ import { promisify } from 'node:util';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { generateSource } from 'oazapfts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { closedDocument } from '../services/closed-schemas.ts';
-import { type Desk, openDesk } from '../services/desk.ts';
+import { type Desk, openDesk } from '../services/builders/desk.ts';
+import { closedDocument } from '../services/suites/closed-schemas.ts';
 
 type Media = {
   schema?: object;

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
-import { openDesk } from '../services/desk.ts';
-import { pythonPrograms } from '../services/python.ts';
+import { openDesk } from '../services/builders/desk.ts';
+import { pythonPrograms } from '../services/runner/python.ts';
 
 const run = promisify(execFile);
 

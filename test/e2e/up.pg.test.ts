@@ -12,8 +12,8 @@ import { openCommandPostgres } from '../../src/entry/commands/postgres.ts';
 import { register } from '../../src/entry/commands/up.ts';
 import { type Addresses, up } from '../../src/entry/up.ts';
 import { parseConfig } from '../../src/platform/config.ts';
-import { runCommand } from '../services/command-line.ts';
-import { type LastroProcess, npmStart, processesNaming } from '../services/lastro-process.ts';
+import { runCommand } from '../services/builders/command-line.ts';
+import { type LastroProcess, npmStart, processesNaming } from '../services/servers/lastro-process.ts';
 
 // Starting the whole product takes seconds, so these tests start it as few times as possible, always with the
 // same `LASTRO_HOME`.

@@ -7,8 +7,8 @@ import { allRows, openDuckDb, quoteText } from '../../src/platform/duckdb/sessio
 import type { SubjectReport } from '../../src/privacy/access/answer.ts';
 import { register as eraseCommand } from '../../src/privacy/cli.ts';
 import type { Leftovers } from '../../src/privacy/leftovers.ts';
-import { runCommand } from '../services/command-line.ts';
-import { type MandatesDesk, openMandatesDesk } from '../services/mandates.ts';
+import { runCommand } from '../services/builders/command-line.ts';
+import { type MandatesDesk, openMandatesDesk } from '../services/builders/mandates.ts';
 
 export const [gaspar, osvaldo] = ['93000455558', '93000566627'];
 export const cnpj = '71000001000184';

@@ -5,8 +5,8 @@ import { loadCommands } from '../../src/lake/cli.ts';
 import { register, registerTableChanges } from '../../src/load/cli.ts';
 import type { LoadSummary } from '../../src/load/load.ts';
 import type { RegisterCommands } from '../../src/platform/cli/context.ts';
-import { runCommand } from '../services/command-line.ts';
-import { testDatabase } from '../services/postgres.ts';
+import { runCommand } from '../services/builders/command-line.ts';
+import { testDatabase } from '../services/servers/postgres.ts';
 
 const { register: registerLake } = await loadCommands();
 

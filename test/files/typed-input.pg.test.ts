@@ -12,7 +12,7 @@ import { parseSubjectRequest } from '../../src/privacy/access/answer.ts';
 import { register as erase } from '../../src/privacy/cli.ts';
 import { parameterRules } from '../../src/reports/kinds/parameters.ts';
 import { parseReportRequest } from '../../src/reports/requests/parse.ts';
-import { runCommand } from '../services/command-line.ts';
+import { runCommand } from '../services/builders/command-line.ts';
 import { type Loading, startLoading } from './loading.ts';
 
 const fixture = (name: string): string =>

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { JWTPayload } from 'jose';
 import { wasSeen } from '../../src/platform/identity/known-callers.ts';
-import { type ApiResponse, eventually } from '../services/desk.ts';
-import { startIssuer } from '../services/issuer.ts';
-import { openMandatesDesk } from '../services/mandates.ts';
-import { testAuthority } from '../services/signing-authority.ts';
+import { type ApiResponse, eventually } from '../services/builders/desk.ts';
+import { openMandatesDesk } from '../services/builders/mandates.ts';
+import { testAuthority } from '../services/builders/signing-authority.ts';
+import { startIssuer } from '../services/servers/issuer.ts';
 
 /** A JSON response, untyped so that tests can read any field. */
 export type Reply = ApiResponse<ReturnType<typeof JSON.parse>>;

@@ -5,8 +5,8 @@ import { register as loadCommands } from '../../src/load/cli.ts';
 import { storePairing } from '../../src/models/gate/comparisons.ts';
 import { loadWithCutOff } from '../../src/models/versions/cut-off.ts';
 import { givenVersion, smallArtefact } from '../models/given-version.ts';
-import { runCommand } from '../services/command-line.ts';
-import { cpfNumber } from '../services/document-numbers.ts';
+import { runCommand } from '../services/builders/command-line.ts';
+import { cpfNumber } from '../services/builders/document-numbers.ts';
 import type { Bank, Step } from './bank.ts';
 
 const cpf = cpfNumber(7);

@@ -2,9 +2,9 @@ import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'vitest';
 import { dayInBrazil } from '../../src/shared/brazil-time.ts';
-import { eventually, isDecided, isWaiting } from '../services/desk.ts';
-import { cnpjNumber, cpfNumber } from '../services/document-numbers.ts';
-import { contractPdf, signPdf } from '../services/signed-pdfs.ts';
+import { eventually, isDecided, isWaiting } from '../services/builders/desk.ts';
+import { cnpjNumber, cpfNumber } from '../services/builders/document-numbers.ts';
+import { contractPdf, signPdf } from '../services/builders/signed-pdfs.ts';
 import type { Bank, Request, Step } from './bank.ts';
 
 const director = { cpf: cpfNumber(1), name: 'Dora Reis', role: 'diretor' };

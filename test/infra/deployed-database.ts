@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { deployment } from '../../infra/description/deployment.ts';
 import { register } from '../../src/entry/commands/schema.ts';
-import { runCommand } from '../services/command-line.ts';
-import { testDatabase } from '../services/postgres.ts';
+import { runCommand } from '../services/builders/command-line.ts';
+import { testDatabase } from '../services/servers/postgres.ts';
 
 /**
  * Creates a local database as a deployment does: it runs the deployment description's bootstrap SQL, then its

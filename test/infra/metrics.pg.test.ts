@@ -7,10 +7,10 @@ import { parse } from 'yaml';
 import { deployment } from '../../infra/description/deployment.ts';
 import { collectorConfig, managedRules } from '../../infra/description/monitoring.ts';
 import { newSecrets } from '../../src/platform/security/installation-secrets.ts';
-import { eventually } from '../services/desk.ts';
-import { freePort } from '../services/free-port.ts';
-import { startIssuer } from '../services/issuer.ts';
-import { startService } from '../services/service-process.ts';
+import { eventually } from '../services/builders/desk.ts';
+import { freePort } from '../services/runner/free-port.ts';
+import { startIssuer } from '../services/servers/issuer.ts';
+import { startService } from '../services/servers/service-process.ts';
 import { deployedDatabase } from './deployed-database.ts';
 
 const opened = new AsyncDisposableStack();

@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openTofu, type TofuWorkspace, tofuMissing } from '../services/tofu.ts';
+import { openTofu, type TofuWorkspace, tofuMissing } from '../services/servers/tofu.ts';
 
 const module = fileURLToPath(new URL('../../infra/terraform', import.meta.url));
 const hasCheckov = spawnSync('sh', ['-c', 'command -v checkov']).status === 0;

@@ -3,8 +3,8 @@
  * after each step.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openChangingDesk } from '../services/changing-desk.ts';
-import { eventually, isDecided, isWaiting } from '../services/desk.ts';
+import { openChangingDesk } from '../services/builders/changing-desk.ts';
+import { eventually, isDecided, isWaiting } from '../services/builders/desk.ts';
 import {
   afterStep,
   awaitsReviewer,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Company } from '../../src/mandates/model/schema.ts';
 import type { QuorumInput } from '../../src/quorum/contract.ts';
-import { times } from '../services/times.ts';
+import { times } from '../services/runner/times.ts';
 import { type Desk, firstBreach, laws, realDesk } from './laws.ts';
 
 const names = Object.keys(laws) as (keyof typeof laws)[];

@@ -8,7 +8,7 @@ import { companyInput } from '../../src/orders/assembly/quorum-input.ts';
 import type { OrderTerms } from '../../src/orders/model.ts';
 import type { QuorumInput } from '../../src/quorum/contract.ts';
 import { decideUnhashed, parseInput } from '../../src/quorum/quorum.ts';
-import { cnpjNumber, cpfNumber } from '../services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../services/builders/document-numbers.ts';
 
 export const now = '2026-06-15T15:00:00.000Z';
 

@@ -1,5 +1,5 @@
 /** Converts the compact notation of generated test scenarios to a mandates file and API requests. */
-import { cnpjNumber, cpfNumber } from '../services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../services/builders/document-numbers.ts';
 import { factsIn, templates } from './model-rules.ts';
 import { type Company, instantOf, isCompany, type Request, type World } from './story.ts';
 

@@ -16,8 +16,8 @@ import type { TrainDeps } from '../../src/models/training/train.ts';
 import { pipelineKit } from '../../src/pipelines/definition/define.ts';
 import { allRows, type DuckSession, openDuckDb, quoteText } from '../../src/platform/duckdb/session.ts';
 import type { Db } from '../../src/platform/postgres/pool.ts';
-import { type TestLake, testLake } from '../services/lake.ts';
-import { testDatabase } from '../services/postgres.ts';
+import { type TestLake, testLake } from '../services/builders/lake.ts';
+import { testDatabase } from '../services/servers/postgres.ts';
 
 const pipelines: Record<CreditTable, ReturnType<typeof applications>> = {
   propostas: applications(pipelineKit),

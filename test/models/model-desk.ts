@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { loadCommands as loadLakeCommands } from '../../src/lake/cli.ts';
 import { register as loadCommands } from '../../src/load/cli.ts';
 import { register as modelCommands } from '../../src/models/cli.ts';
-import { runCommand } from '../services/command-line.ts';
-import { openDesk } from '../services/desk.ts';
+import { runCommand } from '../services/builders/command-line.ts';
+import { openDesk } from '../services/builders/desk.ts';
 import { syntheticPortfolio } from './synthetic-portfolio.ts';
 
 const { register: lakeCommands } = await loadLakeCommands();

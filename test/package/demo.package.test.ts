@@ -1,8 +1,8 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { freePort } from '../services/free-port.ts';
-import { processesNaming } from '../services/lastro-process.ts';
+import { freePort } from '../services/runner/free-port.ts';
+import { processesNaming } from '../services/servers/lastro-process.ts';
 import { examplesOf, missingLine, runScript } from './examples.ts';
 import { emptyFolder, installed, launcher, run, start } from './install.ts';
 

@@ -2,8 +2,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startSandbox } from '../../sandbox/sandbox.ts';
-import { chromiumMissing, openChromium } from '../services/chromium.ts';
-import { freePort } from '../services/free-port.ts';
+import { freePort } from '../services/runner/free-port.ts';
+import { chromiumMissing, openChromium } from '../services/servers/chromium.ts';
 import { installed, launcher, run, start } from './install.ts';
 
 const cnpj = '11222333000181';

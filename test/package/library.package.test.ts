@@ -3,7 +3,7 @@ import { copyFile, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
-import { processesNaming } from '../services/lastro-process.ts';
+import { processesNaming } from '../services/servers/lastro-process.ts';
 import { installed, launcher, run, start, tarball } from './install.ts';
 
 const tsc = join(import.meta.dirname, '../../node_modules/.bin/tsc');

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { processesNaming } from '../services/lastro-process.ts';
+import { processesNaming } from '../services/servers/lastro-process.ts';
 import { examplesOf } from './examples.ts';
 import { guides, tutorial } from './guides.ts';
 import { expectToRun, expectToRunBesideUp, project } from './project.ts';

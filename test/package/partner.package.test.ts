@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { eventually } from '../services/desk.ts';
-import { exampleOrder, startExamplePartner } from '../services/example-partner.ts';
-import { freePort } from '../services/free-port.ts';
+import { eventually } from '../services/builders/desk.ts';
+import { freePort } from '../services/runner/free-port.ts';
+import { exampleOrder, startExamplePartner } from '../services/servers/example-partner.ts';
 import { installed, launcher, run, start } from './install.ts';
 
 it('the installed package keeps reading signing rules from the partner service of examples/partner after its access tokens expire', async () => {

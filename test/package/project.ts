@@ -1,7 +1,7 @@
 import { cp, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { freePort } from '../services/free-port.ts';
+import { freePort } from '../services/runner/free-port.ts';
 import { type Example, missingLine, runScript } from './examples.ts';
 import { emptyFolder, installed, launcher, start } from './install.ts';
 

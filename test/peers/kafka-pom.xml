@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A real Kafka broker for *.peers.test.ts: its jars, copied by test/services/kafka.ts. -->
+<!-- A real Kafka broker for *.peers.test.ts: its jars, copied by test/services/servers/kafka.ts. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>lastro.peers</groupId>

@@ -20,8 +20,8 @@ import type { LoadSummary } from '../../src/load/load.ts';
 import { parseConfig } from '../../src/platform/config.ts';
 import { openDuckDb, quoteText } from '../../src/platform/duckdb/session.ts';
 import { type Loading, startLoading } from '../files/loading.ts';
-import { openDesk } from '../services/desk.ts';
-import { startTrinoServer, type TrinoServer } from '../services/trino-server.ts';
+import { openDesk } from '../services/builders/desk.ts';
+import { startTrinoServer, type TrinoServer } from '../services/servers/trino-server.ts';
 
 const masked = {
   '52998224725': '***.982.247-**',

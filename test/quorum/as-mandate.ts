@@ -1,6 +1,6 @@
 import type { Alternative, Membership, QuorumInput, Reservation, Rule } from '../../src/quorum/contract.ts';
 import { dayInBrazil } from '../../src/shared/brazil-time.ts';
-import { cnpjNumber, cpfNumber } from '../services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../services/builders/document-numbers.ts';
 
 // Converts a quorum test case to each source of an order's signing rules: a mandates file, the order's own
 // fields, or a response of the powers service. People are named by their id in the case.

@@ -12,8 +12,8 @@ import { recordAudit } from '../../src/platform/security/audit.ts';
 import { openDirectoryStore } from '../../src/platform/store/directory.ts';
 import type { Store } from '../../src/platform/store/store.ts';
 import { type StreamWalDeps, streamWal } from '../../src/recovery/stream-wal.ts';
-import { eventually } from '../services/desk.ts';
-import { copyTemplateCluster } from '../services/template-cluster.ts';
+import { eventually } from '../services/builders/desk.ts';
+import { copyTemplateCluster } from '../services/servers/template-cluster.ts';
 
 /** An embedded PostgreSQL with Lastro's tables. */
 export type Server = {

@@ -22,7 +22,7 @@ import { openDuckDb } from '../../src/platform/duckdb/session.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
 import { newSecrets } from '../../src/platform/security/installation-secrets.ts';
 import { openConfiguredStore } from '../../src/platform/store/configured-store.ts';
-import { startVersionedS3, type VersionedS3 } from '../services/versioned-s3.ts';
+import { startVersionedS3, type VersionedS3 } from '../services/servers/versioned-s3.ts';
 
 /** How a command ended. `error` is the message of an expected failure. */
 export type Outcome = { stdout: string; stderr: string; exitCode: number; error?: string };

@@ -11,7 +11,7 @@ import { exportDeskChanges } from '../../src/insights/export/export-desk.ts';
 import { checkTables, findTable, openFileCache } from '../../src/lake/lake.ts';
 import { publicJwks } from '../../src/platform/security/signing-keys.ts';
 import { archivedRows, order } from '../archive/test-archive.ts';
-import { orderOf } from '../services/desk.ts';
+import { orderOf } from '../services/builders/desk.ts';
 import {
   type Installation,
   maintain,

@@ -7,8 +7,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 import { readUpRecord } from '../../src/entry/home-lock.ts';
-import { eventually, orderOf } from '../services/desk.ts';
-import { freePort } from '../services/free-port.ts';
+import { eventually, orderOf } from '../services/builders/desk.ts';
+import { freePort } from '../services/runner/free-port.ts';
 
 const program = fileURLToPath(new URL('../../src/entry/lastro.ts', import.meta.url));
 

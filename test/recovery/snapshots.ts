@@ -1,5 +1,5 @@
 import { openPool } from '../../src/platform/postgres/pool.ts';
-import { testDatabase } from '../services/postgres.ts';
+import { testDatabase } from '../services/servers/postgres.ts';
 import type { Installation } from './installation.ts';
 
 /** Database snapshots like those of a provider such as Aurora: nothing in a copy shows that it is a copy. */

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { mintToken } from '../../sandbox/token.ts';
 import type { OrderView } from '../../src/orders/view/view.ts';
-import { type ApiResponse, type Desk, isDecided, isWaiting } from '../services/desk.ts';
+import { type ApiResponse, type Desk, isDecided, isWaiting } from '../services/builders/desk.ts';
 import type { Installation } from './installation.ts';
 
 /** Companies with one director each, who signs alone. */

@@ -6,8 +6,8 @@ import { parseConfig } from '../../src/platform/config.ts';
 import { isBehind } from '../../src/platform/journal/state.ts';
 import { openDirectoryStore } from '../../src/platform/store/directory.ts';
 import { restoreHome } from '../../src/recovery/restore.ts';
-import { type Desk, openDesk } from '../services/desk.ts';
-import { copyTemplateCluster } from '../services/template-cluster.ts';
+import { type Desk, openDesk } from '../services/builders/desk.ts';
+import { copyTemplateCluster } from '../services/servers/template-cluster.ts';
 import { type Receiver, type Server, startReceiver, startServer } from './backed-up.ts';
 import { type Installation, openInstallation, storedKeys } from './installation.ts';
 

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { FastifyInstance } from 'fastify';
-import { closedDocument } from '../services/closed-schemas.ts';
+import { closedDocument } from '../services/suites/closed-schemas.ts';
 import { compareEntries, importFrom, type SurfacePart, sortedRecord } from './part.ts';
 import { type Direction, type Documents, resolveRef, type Schema, schemaBreaks } from './schema-breaks.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isCrashSuite } from '../services/times.ts';
+import { isCrashSuite } from '../services/runner/times.ts';
 import { jsonOutput } from './json-output.ts';
 import { checkout, generate, parts, readSurfaceFile, releases } from './surface.ts';
 

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { testDatabase } from '../services/postgres.ts';
+import { testDatabase } from '../services/servers/postgres.ts';
 import { isTest, isTypeScript, readTree } from './source-tree.ts';
 
 const file = new URL('../../src/recovery/reconcile/tables.yaml', import.meta.url);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { cataloguedTables, readCatalogue, treatments } from '../../src/platform/privacy/catalogue.ts';
-import { testDatabase } from '../services/postgres.ts';
+import { testDatabase } from '../services/servers/postgres.ts';
 
 it("every text, JSON and binary column is declared once in its capability's personal-data.yaml", async () => {
   const database = await testDatabase();

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type TestDatabase, testDatabase } from '../services/postgres.ts';
+import { type TestDatabase, testDatabase } from '../services/servers/postgres.ts';
 import { isTest, isTypeScript, readTree, type SourceFile } from './source-tree.ts';
 
 /** Code whose statements run on another database, or on tables that it creates first. */

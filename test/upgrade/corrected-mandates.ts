@@ -1,6 +1,6 @@
 // An open order that had a quorum only by an old release's reading must go on hold, and never end by the upgrade.
 import assert from 'node:assert/strict';
-import { cnpjNumber, cpfNumber } from '../services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../services/builders/document-numbers.ts';
 import { type Lastro, newSite, openLastro, put, until } from './driver.ts';
 import { checkout, installRelease, type Version } from './releases.ts';
 

@@ -1,7 +1,7 @@
 // What 0.5.0 permitted wrongly is announced before the upgrade, and afterwards waits for a reviewer.
 import assert from 'node:assert/strict';
 import { dayInBrazil } from '../../src/shared/brazil-time.ts';
-import { cnpjNumber, cpfNumber } from '../services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../services/builders/document-numbers.ts';
 import { placeLoan, sign } from './corrected-mandates.ts';
 import { type Lastro, newSite, openLastro, put, until } from './driver.ts';
 import { checkout, installRelease, type Version } from './releases.ts';

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { text as readAll } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePort } from '../services/free-port.ts';
+import { freePort } from '../services/runner/free-port.ts';
 
 /**
  * A test installation: a folder with a `LASTRO_HOME` and input files, and the ports that every release uses

@@ -1,7 +1,7 @@
 // Rolling back to an old release must work until the new release stores a restriction, such as a revocation,
 // that the old release would ignore. After that, the rollback must be refused.
 import assert from 'node:assert/strict';
-import { cnpjNumber, cpfNumber } from '../services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../services/builders/document-numbers.ts';
 import { type Lastro, newSite, openLastro, put } from './driver.ts';
 import { checkout, installRelease, type Version } from './releases.ts';
 

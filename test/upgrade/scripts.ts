@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { cnpjNumber, cpfNumber } from '../services/document-numbers.ts';
-import { contractPdf } from '../services/signed-pdfs.ts';
+import { cnpjNumber, cpfNumber } from '../services/builders/document-numbers.ts';
+import { contractPdf } from '../services/builders/signed-pdfs.ts';
 import { type Lastro, put, until } from './driver.ts';
 import type { Version } from './releases.ts';
 

@@ -5,7 +5,7 @@ import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { messageOf } from '../../src/shared/errors.ts';
-import { startPlainS3 } from '../services/s3.ts';
+import { startPlainS3 } from '../services/servers/s3.ts';
 import { type Lastro, newSite, openLastro, put, until } from './driver.ts';
 import { archiveOrders, endedReport, makeReport, reportRequest, reportScopes, waitForSeal } from './fill.ts';
 import { differences } from './read.ts';

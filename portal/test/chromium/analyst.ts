@@ -10,7 +10,7 @@ import { openDuckDb, quoteText } from '../../../src/platform/duckdb/session.ts';
 import { register as dashboard } from '../../../src/queries/cli.ts';
 import { submitScheduledReports } from '../../../src/reports/schedules.ts';
 import { fillGold, fillSilver } from '../../../test/models/credit-lake.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { as, button, desk, heading, inaccessible, link, page } from './fixture.ts';
 
 const cpf = '52998224725';

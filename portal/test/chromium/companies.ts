@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { demo } from '../../../test/services/desk.ts';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
-import { pdfOf } from '../../../test/services/mandates.ts';
+import { demo } from '../../../test/services/builders/desk.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { pdfOf } from '../../../test/services/builders/mandates.ts';
 import { as, button, go, heading, inaccessible, link, page, verdict } from './fixture.ts';
 
 const pdf = (name: string) => ({ name, mimeType: 'application/pdf', buffer: pdfOf(name) });

@@ -7,7 +7,7 @@ import { trainModel } from '../../../src/models/training/train.ts';
 import { promote } from '../../../src/models/versions/roles.ts';
 import { transaction } from '../../../src/platform/postgres/pool.ts';
 import { creditLake, creditTables } from '../../../test/models/credit-lake.ts';
-import { openMigrationFixture } from '../../../test/services/sqlserver.ts';
+import { openMigrationFixture } from '../../../test/services/builders/sqlserver.ts';
 import { as, button, desk, inaccessible, link, page, verdict } from './fixture.ts';
 
 const model = giro(modelKit);

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { date, isoDay } from '../../src/format.ts';
 import { answerReservedActs } from './companies.ts';
 import { as, button, go, inaccessible, link, page, verdict } from './fixture.ts';

@@ -10,10 +10,10 @@ import { registerWith } from '../../../src/archive/cli.ts';
 import { archiveRun } from '../../../src/archive/jobs.ts';
 import { parseConfig } from '../../../src/platform/config.ts';
 import { order as oldOrder } from '../../../test/archive/test-archive.ts';
-import { openChromium } from '../../../test/services/chromium.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { type Desk, openDesk } from '../../../test/services/desk.ts';
-import { isCrashSuite } from '../../../test/services/times.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { type Desk, openDesk } from '../../../test/services/builders/desk.ts';
+import { isCrashSuite } from '../../../test/services/runner/times.ts';
+import { openChromium } from '../../../test/services/servers/chromium.ts';
 import { cutAmounts, dividedWords } from './text-layout.ts';
 
 /** The file of trusted certificates, which the server reads when it first checks a PDF's signatures. */

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { register } from '../../../src/load/cli.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { as, badLayout, button, desk, go, inaccessible, link, page, verdict } from './fixture.ts';
 
 const lastro = (...args: string[]) =>

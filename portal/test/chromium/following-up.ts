@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { cpfOfPerson } from '../../../sandbox/natural-persons.ts';
-import { demo, isWaiting, orderOf } from '../../../test/services/desk.ts';
+import { demo, isWaiting, orderOf } from '../../../test/services/builders/desk.ts';
 import { as, button, desk, go, heading, inaccessible, link, page, verdict } from './fixture.ts';
 import { fillOrder } from './new-order.ts';
 

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { reportKinds } from '../../../src/reports/reports.ts';
 import type { ReportView } from '../../../src/reports/view.ts';
-import { eventually, orderOf } from '../../../test/services/desk.ts';
-import { pdfText, readReport } from '../../../test/services/report-files.ts';
+import { eventually, orderOf } from '../../../test/services/builders/desk.ts';
+import { pdfText, readReport } from '../../../test/services/suites/report-files.ts';
 import { as, desk, heading, page } from './fixture.ts';
 
 /** Still 2025 in São Paulo but 2026 in UTC, so a format in the wrong time zone would show a different day. */

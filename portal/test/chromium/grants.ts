@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { approve, box } from './companies.ts';
 import { as, button, inaccessible, link, newPaper, page, verdict } from './fixture.ts';
 

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { register } from '../../../src/mandates/cli.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { isDecided, orderOf } from '../../../test/services/desk.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { isDecided, orderOf } from '../../../test/services/builders/desk.ts';
 import { as, desk, inaccessible, page } from './fixture.ts';
 
 export const groundTests = (): void => {

@@ -1,7 +1,7 @@
 import { buffer } from 'node:stream/consumers';
 import PDFDocument from 'pdfkit';
 import { expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { answerReservedActs, approve, box } from './companies.ts';
 import { as, button, inaccessible, link, page, verdict } from './fixture.ts';
 import { pdf } from './records.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Operations } from '../../../src/alerts/operations.ts';
-import { eventually, isDecided, isWaiting, orderOf } from '../../../test/services/desk.ts';
-import { exportNow } from '../../../test/services/export-now.ts';
+import { eventually, isDecided, isWaiting, orderOf } from '../../../test/services/builders/desk.ts';
+import { exportNow } from '../../../test/services/builders/export-now.ts';
 import {
   as,
   button,

@@ -1,6 +1,6 @@
 import type { Locator } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { eventually, isWaiting, orderOf } from '../../../test/services/desk.ts';
+import { eventually, isWaiting, orderOf } from '../../../test/services/builders/desk.ts';
 import { as, button, desk, heading, inaccessible, link, page, verdict, visitSignedOut } from './fixture.ts';
 
 /**

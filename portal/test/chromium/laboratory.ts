@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { orderOf } from '../../../test/services/desk.ts';
+import { orderOf } from '../../../test/services/builders/desk.ts';
 import { as, button, desk, inaccessible, page, verdict } from './fixture.ts';
 
 export const laboratoryTests = (): void => {

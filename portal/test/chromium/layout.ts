@@ -4,8 +4,8 @@ import type { Request } from 'playwright-core';
 import { expect, it, vi } from 'vitest';
 import { register } from '../../../src/mandates/cli.ts';
 import { register as dashboards } from '../../../src/queries/cli.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { isWaiting, orderOf } from '../../../test/services/desk.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { isWaiting, orderOf } from '../../../test/services/builders/desk.ts';
 import { as, badLayout, desk, go, heading, page } from './fixture.ts';
 import { cutAmounts, dividedWords } from './text-layout.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { demo } from '../../../test/services/desk.ts';
+import { demo } from '../../../test/services/builders/desk.ts';
 import { as, button, desk, go, heading, inaccessible, link, page, verdict } from './fixture.ts';
 
 const choose = async (group: string, name: string): Promise<void> =>

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { demo } from '../../../test/services/desk.ts';
+import { demo } from '../../../test/services/builders/desk.ts';
 import { as, button, desk, inaccessible, link, page } from './fixture.ts';
 
 const orders = async (): Promise<number> => (await desk.db.query('SELECT 1 FROM envelopes')).rowCount ?? 0;

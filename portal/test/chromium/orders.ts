@@ -2,10 +2,10 @@ import { expect, it } from 'vitest';
 import { sandboxCases } from '../../../sandbox/cases.ts';
 import type { OrderView } from '../../../src/orders/view/view.ts';
 import { newRandom } from '../../../test/quorum/random.ts';
-import { isWaiting, orderOf } from '../../../test/services/desk.ts';
-import { expectedCombinations, randomOrder } from '../../../test/services/presented.ts';
-import { notified } from '../../../test/services/signing.ts';
-import { isCrashSuite } from '../../../test/services/times.ts';
+import { isWaiting, orderOf } from '../../../test/services/builders/desk.ts';
+import { expectedCombinations, randomOrder } from '../../../test/services/builders/presented.ts';
+import { notified } from '../../../test/services/builders/signing.ts';
+import { isCrashSuite } from '../../../test/services/runner/times.ts';
 import { as, button, desk, go, heading, inaccessible, link, page, verdict } from './fixture.ts';
 import { combinationsIn } from './signer-lines.ts';
 

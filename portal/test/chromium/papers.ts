@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { cnpjNumber } from '../../../test/services/document-numbers.ts';
+import { cnpjNumber } from '../../../test/services/builders/document-numbers.ts';
 import { articles, helena, lucia, otavio, paperFile, paulo, powerOfAttorney } from '../sample-papers.ts';
 import { box } from './companies.ts';
 import { as, button, inaccessible, link, newPaper, page, verdict } from './fixture.ts';

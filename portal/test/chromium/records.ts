@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { cpfNumber } from '../../../test/services/document-numbers.ts';
-import { pdfOf } from '../../../test/services/mandates.ts';
+import { cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { pdfOf } from '../../../test/services/builders/mandates.ts';
 import { as, button, desk, go, heading, inaccessible, link, page } from './fixture.ts';
 
 export const pdf = (name: string) => ({ name, mimeType: 'application/pdf', buffer: pdfOf(name) });

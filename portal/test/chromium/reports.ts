@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { demo, orderOf } from '../../../test/services/desk.ts';
+import { demo, orderOf } from '../../../test/services/builders/desk.ts';
 import { as, button, desk, go, heading, inaccessible, link, page } from './fixture.ts';
 
 export const reportTests = (): void => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { demo, isDecided, isWaiting, orderOf } from '../../../test/services/desk.ts';
-import { pdfOf } from '../../../test/services/mandates.ts';
+import { demo, isDecided, isWaiting, orderOf } from '../../../test/services/builders/desk.ts';
+import { pdfOf } from '../../../test/services/builders/mandates.ts';
 import { as, button, desk, go, inaccessible, link, page, verdict } from './fixture.ts';
 import { fillOrder } from './new-order.ts';
 

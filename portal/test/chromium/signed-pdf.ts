@@ -3,11 +3,11 @@ import { rm, writeFile } from 'node:fs/promises';
 import { afterAll, describe, expect, it } from 'vitest';
 import { register } from '../../../src/mandates/cli.ts';
 import { dayInBrazil } from '../../../src/shared/brazil-time.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { orderOf } from '../../../test/services/desk.ts';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
-import { contractPdf, signPdf } from '../../../test/services/signed-pdfs.ts';
-import { cmsOf, inDays, issue, testAuthority } from '../../../test/services/signing-authority.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { orderOf } from '../../../test/services/builders/desk.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { contractPdf, signPdf } from '../../../test/services/builders/signed-pdfs.ts';
+import { cmsOf, inDays, issue, testAuthority } from '../../../test/services/builders/signing-authority.ts';
 import { as, button, desk, heading, inaccessible, link, page, trustFile, verdict } from './fixture.ts';
 import { fillOrder } from './new-order.ts';
 

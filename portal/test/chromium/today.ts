@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { register } from '../../../src/mandates/cli.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { isDecided, orderOf } from '../../../test/services/desk.ts';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
-import { company } from '../../../test/services/sample-company.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { isDecided, orderOf } from '../../../test/services/builders/desk.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { company } from '../../../test/services/builders/sample-company.ts';
 import { isoDay } from '../../src/format.ts';
 import { approve, box } from './companies.ts';
 import { as, button, desk, go, inaccessible, link, newPaper, page } from './fixture.ts';

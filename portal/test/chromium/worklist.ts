@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { register } from '../../../src/mandates/cli.ts';
 import { dayInBrazil } from '../../../src/shared/brazil-time.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { date } from '../../src/format.ts';
 import { as, button, desk, heading, inaccessible, link, page } from './fixture.ts';
 

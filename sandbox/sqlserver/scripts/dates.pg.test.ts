@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { openMigrationFixture, type StandInFixture } from '../../../test/services/sqlserver.ts';
+import { openMigrationFixture, type StandInFixture } from '../../../test/services/builders/sqlserver.ts';
 import type { DateFormat } from './dates.ts';
 
 let fixture: StandInFixture;

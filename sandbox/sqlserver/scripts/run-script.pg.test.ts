@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { readModel } from '../../../src/migrate/sqlserver/catalogue.ts';
 import { withSqlServer } from '../../../src/migrate/sqlserver/connection.ts';
-import { openMigrationFixture, type StandInFixture } from '../../../test/services/sqlserver.ts';
+import { openMigrationFixture, type StandInFixture } from '../../../test/services/builders/sqlserver.ts';
 import { skippedText } from './skipped.ts';
 
 let fixture: StandInFixture;

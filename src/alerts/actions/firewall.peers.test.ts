@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { CreateIPSetCommand, GetIPSetCommand, WAFV2Client } from '@aws-sdk/client-wafv2';
 import { expect, it } from 'vitest';
-import { pythonPrograms } from '../../../test/services/python.ts';
+import { pythonPrograms } from '../../../test/services/runner/python.ts';
 import { openFirewall } from './firewall.ts';
 
 it("updates an IP set in moto's emulation of AWS WAF", async () => {

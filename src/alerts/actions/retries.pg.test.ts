@@ -2,7 +2,7 @@
 import { Registry } from 'prom-client';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { z } from 'zod';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import type { RunLastro } from '../../platform/jobs/child-process.ts';
 import type { Jobs } from '../../platform/jobs/jobs.ts';
 import { openJobs } from '../../platform/jobs/open-jobs.ts';

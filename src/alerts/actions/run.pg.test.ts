@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { silentLog } from '../../platform/log.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import type { Alert } from '../contract.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
-import { promtoolContext } from '../../../test/services/promtool.ts';
+import { promtoolContext } from '../../../test/services/servers/promtool.ts';
 import { compileQuery } from './query.ts';
 import type { Sample } from './values.ts';
 

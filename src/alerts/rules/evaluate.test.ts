@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { type InputSeries, promtoolContext } from '../../../test/services/promtool.ts';
+import { type InputSeries, promtoolContext } from '../../../test/services/servers/promtool.ts';
 import type { ActiveAlert } from '../contract.ts';
 import { durationMs } from '../promql/syntax.ts';
 import { openEvaluation } from './evaluate.ts';

@@ -11,8 +11,8 @@ import {
 } from '@aws-sdk/client-dynamodb';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-table.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { registerWith } from '../cli.ts';
 
 type Wire = NonNullable<PutItemCommandInput['Item']>;

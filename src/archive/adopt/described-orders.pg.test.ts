@@ -11,8 +11,8 @@ import {
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-table.ts';
 import { lia, requester, rui } from '../../../test/archive/table-shapes.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { type Desk, openDesk } from '../../../test/services/desk.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { type Desk, openDesk } from '../../../test/services/builders/desk.ts';
 import { register as reportCommands } from '../../reports/cli.ts';
 import { registerWith } from '../cli.ts';
 

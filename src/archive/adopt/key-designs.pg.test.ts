@@ -10,8 +10,8 @@ import {
   startKeyedTables,
 } from '../../../test/archive/keyed-tables.ts';
 import { archivedRows } from '../../../test/archive/test-archive.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { prepareRollback } from '../../entry/downgrade.ts';
 import { openConfiguredLake } from '../../lake/lake.ts';
 import { parseConfig } from '../../platform/config.ts';

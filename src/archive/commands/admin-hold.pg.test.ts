@@ -2,8 +2,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type CommandRun, runCommand } from '../../../test/services/command-line.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type CommandRun, runCommand } from '../../../test/services/builders/command-line.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { register } from '../../entry/commands/archive.ts';
 
 let database: TestDatabase;

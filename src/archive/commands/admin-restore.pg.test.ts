@@ -11,8 +11,8 @@ import {
 } from '@aws-sdk/client-dynamodb';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-table.ts';
-import { type CommandRun, runCommand } from '../../../test/services/command-line.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type CommandRun, runCommand } from '../../../test/services/builders/command-line.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { register } from '../../entry/commands/archive.ts';
 import { registerHold } from '../../privacy/privacy.ts';
 

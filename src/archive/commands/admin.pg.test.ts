@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { eachTestArchive } from '../../../test/archive/each-test-archive.ts';
 import type { MemoryOrders } from '../../../test/archive/memory-orders.ts';
 import { order, type TestArchive } from '../../../test/archive/test-archive.ts';
-import type { TestDatabase } from '../../../test/services/postgres.ts';
+import type { TestDatabase } from '../../../test/services/servers/postgres.ts';
 import { removeOrphans } from '../../lake/maintenance/expire.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { publicJwks } from '../../platform/security/signing-keys.ts';

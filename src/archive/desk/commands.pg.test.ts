@@ -18,8 +18,8 @@ import {
   companies,
   mandatesOf,
 } from '../../../test/recovery/stored-desk.ts';
-import { openDesk } from '../../../test/services/desk.ts';
-import { cpfNumber } from '../../../test/services/document-numbers.ts';
+import { openDesk } from '../../../test/services/builders/desk.ts';
+import { cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { prepareRollback } from '../../entry/downgrade.ts';
 import type { OrderView } from '../../orders/view/view.ts';
 import { parseConfig } from '../../platform/config.ts';

@@ -7,8 +7,8 @@ import {
   cpfOfLetter,
   openChangingDesk,
   representative,
-} from '../../../test/services/changing-desk.ts';
-import { combinationsOf } from '../../../test/services/mandates.ts';
+} from '../../../test/services/builders/changing-desk.ts';
+import { combinationsOf } from '../../../test/services/builders/mandates.ts';
 import { codeOf } from '../../orders/document/confirmation.ts';
 import { removeExpired } from '../../orders/housekeeping.ts';
 import { ordersOfPerson } from '../../orders/orders.ts';

@@ -11,7 +11,7 @@ import {
   type DynamoDbLocal,
   dynamoDbLocalMissing,
   startDynamoDbLocal,
-} from '../../../test/services/dynamodb-local.ts';
+} from '../../../test/services/servers/dynamodb-local.ts';
 import { openDynamoDb } from './client.ts';
 
 const missing = dynamoDbLocalMissing();

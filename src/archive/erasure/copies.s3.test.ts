@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { startVersionedS3 } from '../../../test/services/versioned-s3.ts';
+import { startVersionedS3 } from '../../../test/services/servers/versioned-s3.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import { copyPurger } from './copies.ts';

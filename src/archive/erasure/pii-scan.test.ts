@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { order } from '../../../test/archive/test-archive.ts';
-import { anyText } from '../../../test/services/any-text.ts';
+import { anyText } from '../../../test/services/builders/any-text.ts';
 import type { Item } from '../dynamodb/item.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { rowOf } from '../table/row-codec.ts';

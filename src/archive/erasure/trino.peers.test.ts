@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { order } from '../../../test/archive/test-archive.ts';
 import { maintain, openInstallation, query, storedKeys } from '../../../test/recovery/installation.ts';
 import { openSnapshots } from '../../../test/recovery/snapshots.ts';
-import { startTrinoServer } from '../../../test/services/trino-server.ts';
+import { startTrinoServer } from '../../../test/services/servers/trino-server.ts';
 
 /** Runs a statement that changes a table, over Trino's own protocol. */
 const execute = async (url: string, sql: string): Promise<void> => {

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { eachTestArchive } from '../../../test/archive/each-test-archive.ts';
 import type { MemoryOrders } from '../../../test/archive/memory-orders.ts';
 import { order, type TestArchive } from '../../../test/archive/test-archive.ts';
-import type { TestDatabase } from '../../../test/services/postgres.ts';
+import type { TestDatabase } from '../../../test/services/servers/postgres.ts';
 import { openFileCache } from '../../lake/file-cache.ts';
 import { loadTable, tableFiles } from '../../lake/iceberg/tables.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';

@@ -8,7 +8,7 @@ import {
 import { openTestArchive } from '../../../test/archive/test-archive.ts';
 import { failpoints } from '../../../test/crash/archive-crash.ts';
 import { expireLeases, killsItself } from '../../../test/crash/dying.ts';
-import { testDatabase } from '../../../test/services/postgres.ts';
+import { testDatabase } from '../../../test/services/servers/postgres.ts';
 import { openDynamoDb } from '../dynamodb/client.ts';
 import { restoreOrders } from './restore.ts';
 

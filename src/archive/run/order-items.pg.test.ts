@@ -8,7 +8,7 @@ import {
   startKeyedTables,
 } from '../../../test/archive/keyed-tables.ts';
 import { openTestArchive, type TestArchive } from '../../../test/archive/test-archive.ts';
-import { resetWork, type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { resetWork, type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { openDynamoDb } from '../dynamodb/client.ts';
 import type { ItemsByKey, OrdersTable } from '../dynamodb/orders-table.ts';
 import type { ArchiveDeps, Failpoint } from './dependencies.ts';

@@ -8,7 +8,7 @@ import { sandboxOrder } from '../../../sandbox/orders.ts';
 import { memoryOrders } from '../../../test/archive/memory-orders.ts';
 import { everyType } from '../../../test/archive/port.ts';
 import { openTestArchive, type TestArchive } from '../../../test/archive/test-archive.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { openDuckDbEngine } from '../../lake/engines/duckdb.ts';
 import { openFileCache } from '../../lake/file-cache.ts';
 import { loadTable } from '../../lake/iceberg/tables.ts';

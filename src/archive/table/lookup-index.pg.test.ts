@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { makeArchivedOrders } from '../../../sandbox/archived-orders.ts';
-import { type LakeFixture, openLakeFixture } from '../../../test/services/lake-fixture.ts';
+import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
 import { openFileCache } from '../../lake/file-cache.ts';
 import { dropTable, findTable, loadTable, tableFiles } from '../../lake/iceberg/tables.ts';
 import { compactTable, type FencedDeps } from '../../lake/maintenance/compact.ts';

@@ -1,6 +1,9 @@
 // @module-tag slow
 import { expect, it } from 'vitest';
-import { type ConsolidateFixture, eachTestConsolidates } from '../../../test/services/consolidate.ts';
+import {
+  type ConsolidateFixture,
+  eachTestConsolidates,
+} from '../../../test/services/builders/consolidate.ts';
 import { listRuns } from '../../platform/jobs/runs.ts';
 import { rollbackRun } from '../rollback.ts';
 import { parseDomain } from './models.ts';

@@ -4,8 +4,8 @@ import {
   type ConsolidateFixture,
   eachTestConsolidates,
   liveLocations,
-} from '../../../test/services/consolidate.ts';
-import type { TestDatabase } from '../../../test/services/postgres.ts';
+} from '../../../test/services/builders/consolidate.ts';
+import type { TestDatabase } from '../../../test/services/servers/postgres.ts';
 import { rollbackRun } from '../rollback.ts';
 import { parseDomain } from './models.ts';
 

@@ -6,9 +6,9 @@ import {
   type ConsolidateFixture,
   eachTestConsolidates,
   eventsTable as table,
-} from '../../../test/services/consolidate.ts';
-import { freePort } from '../../../test/services/free-port.ts';
-import type { TestDatabase } from '../../../test/services/postgres.ts';
+} from '../../../test/services/builders/consolidate.ts';
+import { freePort } from '../../../test/services/runner/free-port.ts';
+import type { TestDatabase } from '../../../test/services/servers/postgres.ts';
 import { RunCancelledError } from '../../platform/jobs/runs.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { parseDomain } from '../domains/models.ts';

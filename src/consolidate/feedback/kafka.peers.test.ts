@@ -1,8 +1,8 @@
 import { Consumer, stringDeserializers } from '@platformatic/kafka';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type ConsolidateFixture, consolidateFixture } from '../../../test/services/consolidate.ts';
-import { type KafkaBroker, startKafka } from '../../../test/services/kafka.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type ConsolidateFixture, consolidateFixture } from '../../../test/services/builders/consolidate.ts';
+import { type KafkaBroker, startKafka } from '../../../test/services/servers/kafka.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { parseDomain } from '../domains/models.ts';
 import { rollbackRun } from '../rollback.ts';
 import { type Delivered, deliverFeedback } from './deliver.ts';

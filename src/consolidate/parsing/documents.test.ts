@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { testData } from '../../../test/services/test-data.ts';
+import { testData } from '../../../test/services/runner/test-data.ts';
 import type { DocumentFormat } from '../listing/object-name.ts';
 import { createDocumentCutter, type Piece } from './documents.ts';
 

@@ -5,8 +5,8 @@ import {
   type ConsolidateFixture,
   eachTestConsolidates,
   eventsTable as table,
-} from '../../../test/services/consolidate.ts';
-import type { TestDatabase } from '../../../test/services/postgres.ts';
+} from '../../../test/services/builders/consolidate.ts';
+import type { TestDatabase } from '../../../test/services/servers/postgres.ts';
 import { acquireLease, LeaseHeldError } from '../../platform/ledger/leases.ts';
 import { consolidate } from '../consolidate.ts';
 import { replayQuarantine } from '../replay.ts';

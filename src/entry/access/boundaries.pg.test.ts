@@ -1,10 +1,10 @@
 // @module-tag slow
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/desk.ts';
-import { type StandInIssuer, startIssuer } from '../../../test/services/issuer.ts';
-import { pdfOf } from '../../../test/services/mandates.ts';
-import { eventsOf, smallReports } from '../../../test/services/reports.ts';
+import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
+import { pdfOf } from '../../../test/services/builders/mandates.ts';
+import { eventsOf, smallReports } from '../../../test/services/builders/reports.ts';
+import { type StandInIssuer, startIssuer } from '../../../test/services/servers/issuer.ts';
 import type { AuditPage } from '../../orders/view/audit-search.ts';
 import { withdrawRight } from '../../platform/http/withdrawals.ts';
 

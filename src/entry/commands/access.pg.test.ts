@@ -1,8 +1,8 @@
 // @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/desk.ts';
-import { type StandInIssuer, startIssuer } from '../../../test/services/issuer.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
+import { type StandInIssuer, startIssuer } from '../../../test/services/servers/issuer.ts';
 import { wasSeen } from '../../platform/identity/known-callers.ts';
 import { register } from './access.ts';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { freePort } from '../../../test/services/free-port.ts';
+import { freePort } from '../../../test/services/runner/free-port.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { diagnose, diskFinding } from './diagnose.ts';
 

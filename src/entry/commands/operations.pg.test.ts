@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/desk.ts';
-import { transactionsOver } from '../../../test/services/visibility.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
+import { transactionsOver } from '../../../test/services/builders/visibility.ts';
 import { assemblyQueue } from '../../orders/assembly/assembly.ts';
 import type { RegisterCommands } from '../../platform/cli/context.ts';
 import type { DeadJob, QueueOverview } from '../../platform/jobs/jobs.ts';

@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { afterAll, expect, it, vi } from 'vitest';
-import { makeCertificates, opensslMissing } from '../../../test/services/certificates.ts';
-import { freePort } from '../../../test/services/free-port.ts';
-import { startGateway } from '../../../test/services/gateway.ts';
-import { startIssuer } from '../../../test/services/issuer.ts';
-import { startKinesis } from '../../../test/services/kinesis.ts';
+import { makeCertificates, opensslMissing } from '../../../test/services/builders/certificates.ts';
+import { freePort } from '../../../test/services/runner/free-port.ts';
+import { startGateway } from '../../../test/services/servers/gateway.ts';
+import { startIssuer } from '../../../test/services/servers/issuer.ts';
+import { startKinesis } from '../../../test/services/servers/kinesis.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { connectionChecks } from './connection-checks.ts';
 import { checkDocumentCertificate } from './document-certificate.ts';

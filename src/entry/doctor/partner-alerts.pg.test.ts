@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { testDatabase } from '../../../test/services/postgres.ts';
+import { testDatabase } from '../../../test/services/servers/postgres.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { ok } from './finding.ts';
 import { withPartnerAlerts } from './partner-alerts.ts';

@@ -9,8 +9,8 @@ import {
   issue,
   pem,
   testAuthority,
-} from '../../../test/services/signing-authority.ts';
-import { openTimestampServer, pkcs12Of } from '../../../test/services/timestamp-server.ts';
+} from '../../../test/services/builders/signing-authority.ts';
+import { openTimestampServer, pkcs12Of } from '../../../test/services/servers/timestamp-server.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { configFileChecks } from './config-files.ts';
 import type { Finding } from './finding.ts';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import { freePort } from '../../../test/services/free-port.ts';
+import { freePort } from '../../../test/services/runner/free-port.ts';
 
 it('`lastro sandbox consorcio --serve` works as the first command of an installation', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'lastro-first-'));

@@ -2,10 +2,10 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { cpfNumber } from '../../../test/services/document-numbers.ts';
-import { contractPdf, signPdf } from '../../../test/services/signed-pdfs.ts';
-import { issue, pem } from '../../../test/services/signing-authority.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { contractPdf, signPdf } from '../../../test/services/builders/signed-pdfs.ts';
+import { issue, pem } from '../../../test/services/builders/signing-authority.ts';
 import { register } from './cli.ts';
 
 const rootOf = (name: string) => issue(name, undefined, { ca: true });

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { givenVersion } from '../../../test/models/given-version.ts';
-import { type LakeFixture, openLakeFixture } from '../../../test/services/lake-fixture.ts';
+import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
 import { openFileCache } from '../../lake/file-cache.ts';
 import { changeSchema, dropTable } from '../../lake/iceberg/tables.ts';
 import { withLease } from '../../platform/ledger/leases.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type LakeFixture, openLakeFixture } from '../../../test/services/lake-fixture.ts';
+import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
 import { openFileCache } from '../../lake/file-cache.ts';
 import { planFiles } from '../../lake/iceberg/scan/scan.ts';
 import { changeSchema, dropTable, loadTable } from '../../lake/iceberg/tables.ts';

@@ -2,9 +2,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { type TestLake, testLake } from '../../../test/services/lake.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { type TestLake, testLake } from '../../../test/services/builders/lake.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { allRows, type DuckSession, openDuckDb } from '../../platform/duckdb/session.ts';
 import { openJobs } from '../../platform/jobs/open-jobs.ts';

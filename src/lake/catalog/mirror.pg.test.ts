@@ -1,8 +1,8 @@
 import { CreateTableCommand, GlueClient } from '@aws-sdk/client-glue';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { type GlueStandIn, startGlue } from '../../../test/services/glue.ts';
-import { openMemoryStore } from '../../../test/services/memory-store.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type GlueStandIn, startGlue } from '../../../test/services/servers/glue.ts';
+import { openMemoryStore } from '../../../test/services/servers/memory-store.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { createTable, dropTable, openLake, setProperties } from '../iceberg/tables.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type LakeFixture, openLakeFixture } from '../../../test/services/lake-fixture.ts';
+import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
 import { type FileCache, openFileCache } from '../file-cache.ts';
 import type { ColumnType } from '../iceberg/schema/schema.ts';
 import { append, createTable, loadTable, tableFiles } from '../iceberg/tables.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Pool } from 'pg';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { runCommand } from '../../../test/services/command-line.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { addSqlCommand } from './sql.ts';
 
 let folder: string;

@@ -1,5 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { type AthenaResult, type AthenaStandIn, startAthenaStandIn } from '../../../test/services/athena.ts';
+import {
+  type AthenaResult,
+  type AthenaStandIn,
+  startAthenaStandIn,
+} from '../../../test/services/servers/athena.ts';
 import { openAthenaEngine } from './athena.ts';
 import { type Batch, type LakeEngine, QueryError, type QueryOptions, QueryTimeoutError } from './engine.ts';
 

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { engineSuite, fillSuiteTable } from '../../../test/services/engine-suite.ts';
-import { type TestLake, testLake } from '../../../test/services/lake.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
-import { startTrinoServer, type TrinoServer } from '../../../test/services/trino-server.ts';
+import { type TestLake, testLake } from '../../../test/services/builders/lake.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
+import { startTrinoServer, type TrinoServer } from '../../../test/services/servers/trino-server.ts';
+import { engineSuite, fillSuiteTable } from '../../../test/services/suites/engine-suite.ts';
 import { changeSchema } from '../iceberg/tables.ts';
 import { openTrinoEngine } from './trino.ts';
 

@@ -1,15 +1,23 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
-import { type AthenaResult, type AthenaStandIn, startAthenaStandIn } from '../../../test/services/athena.ts';
+import { type TestLake, testLake } from '../../../test/services/builders/lake.ts';
+import {
+  type AthenaResult,
+  type AthenaStandIn,
+  startAthenaStandIn,
+} from '../../../test/services/servers/athena.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
+import {
+  startTrinoStandIn,
+  type TrinoResult,
+  type TrinoStandIn,
+} from '../../../test/services/servers/trino.ts';
 import {
   engineSuite,
   fillSuiteTable,
   hostileValue,
   suiteQueries,
-} from '../../../test/services/engine-suite.ts';
-import { type TestLake, testLake } from '../../../test/services/lake.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
-import { startTrinoStandIn, type TrinoResult, type TrinoStandIn } from '../../../test/services/trino.ts';
+} from '../../../test/services/suites/engine-suite.ts';
 import { openFileCache } from '../file-cache.ts';
 import { openAthenaEngine } from './athena.ts';
 import { openDuckDbEngine } from './duckdb.ts';

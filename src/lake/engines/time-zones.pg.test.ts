@@ -1,8 +1,8 @@
 // @module-tag slow
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type TestLake, testLake } from '../../../test/services/lake.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type TestLake, testLake } from '../../../test/services/builders/lake.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { openFileCache } from '../file-cache.ts';
 import { openAthenaEngine } from './athena.ts';
 import { openDuckDbEngine } from './duckdb.ts';

@@ -1,5 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { startTrinoStandIn, type TrinoResult, type TrinoStandIn } from '../../../test/services/trino.ts';
+import {
+  startTrinoStandIn,
+  type TrinoResult,
+  type TrinoStandIn,
+} from '../../../test/services/servers/trino.ts';
 import { type Batch, type LakeEngine, QueryError, type QueryOptions, QueryTimeoutError } from './engine.ts';
 import { openTrinoEngine } from './trino.ts';
 import { parseTrinoType, trinoTimestamp } from './trino-types.ts';

@@ -2,8 +2,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type LakeFixture, openLakeFixture } from '../../../test/services/lake-fixture.ts';
-import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
+import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
+import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
 import { load } from '../../load/load.ts';
 import type { LoadRequest } from '../../load/request.ts';
 import type { Pipeline } from '../../pipelines/definition/declaration.ts';

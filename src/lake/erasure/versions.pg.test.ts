@@ -1,8 +1,12 @@
 // @module-tag slow
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { jsonResponse, type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import {
+  jsonResponse,
+  type PipelineFixture,
+  pipelineFixture,
+} from '../../../test/services/builders/pipelines.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { definePipeline, type PipelineDeclaration } from '../../pipelines/pipelines.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { dropTable } from '../iceberg/tables.ts';

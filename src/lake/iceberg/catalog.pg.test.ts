@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type GlueStandIn, startGlue } from '../../../test/services/glue.ts';
-import { openMemoryStore } from '../../../test/services/memory-store.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type GlueStandIn, startGlue } from '../../../test/services/servers/glue.ts';
+import { openMemoryStore } from '../../../test/services/servers/memory-store.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { glueCatalog } from '../catalog/glue.ts';
 import { glueColumns } from '../catalog/glue-columns.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { count, newTable } from '../../../test/services/lake-events.ts';
-import { type LakeFixture, openLakeFixture } from '../../../test/services/lake-fixture.ts';
+import { count, newTable } from '../../../test/services/builders/lake-events.ts';
+import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { writeDataFiles } from '../parquet/writer.ts';
 import type { Catalog } from './catalog.ts';

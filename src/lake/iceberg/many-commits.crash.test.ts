@@ -1,7 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { openLakeFixture } from '../../../test/services/lake-fixture.ts';
+import { openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
 import { writeDataFiles } from '../parquet/writer.ts';
 import { append, createTable, loadTable } from './tables.ts';
 

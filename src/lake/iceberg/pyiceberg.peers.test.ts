@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type LakeFixture, openLakeFixture } from '../../../test/services/lake-fixture.ts';
-import { openPyIceberg, type PyIceberg } from '../../../test/services/pyiceberg.ts';
+import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
+import { openPyIceberg, type PyIceberg } from '../../../test/services/servers/pyiceberg.ts';
 import { openFileCache } from '../file-cache.ts';
 import { createBranch, dropBranch } from '../maintenance/branches.ts';
 import { compactTable, deleteRows } from '../maintenance/compact.ts';

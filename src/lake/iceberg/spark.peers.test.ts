@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type LakeFixture, openLakeFixture } from '../../../test/services/lake-fixture.ts';
-import { openSpark, type Spark } from '../../../test/services/spark.ts';
+import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
+import { openSpark, type Spark } from '../../../test/services/servers/spark.ts';
 import { openFileCache } from '../file-cache.ts';
 import { compactTable, deleteRows } from '../maintenance/compact.ts';
 import { expireSnapshots, removeOrphans } from '../maintenance/expire.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { count, events, newTable, rowsSql } from '../../../test/services/lake-events.ts';
-import { type LakeFixture, openLakeFixture } from '../../../test/services/lake-fixture.ts';
+import { count, events, newTable, rowsSql } from '../../../test/services/builders/lake-events.ts';
+import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
 import { writeDataFiles } from '../parquet/writer.ts';
 import { currentSnapshot } from './metadata.ts';
 import { planFiles } from './scan/scan.ts';

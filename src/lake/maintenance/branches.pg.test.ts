@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type LakeFixture, openLakeFixture } from '../../../test/services/lake-fixture.ts';
+import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { openFileCache } from '../file-cache.ts';
 import { parseMetadata, type TableMetadata } from '../iceberg/metadata.ts';

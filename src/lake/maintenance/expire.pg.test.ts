@@ -1,6 +1,6 @@
 import { utimes } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type LakeFixture, openLakeFixture } from '../../../test/services/lake-fixture.ts';
+import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { openFileCache } from '../file-cache.ts';
 import { commitTable } from '../iceberg/commit.ts';

@@ -1,7 +1,7 @@
 import { readdir, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type LakeFixture, openLakeFixture } from '../../../test/services/lake-fixture.ts';
+import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
 import { openFileCache } from '../file-cache.ts';
 import { createTable, loadTable } from '../iceberg/tables.ts';
 import { autoCompactionProperty, maintainTables } from './maintain.ts';

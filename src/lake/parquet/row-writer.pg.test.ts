@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { asyncBufferFromFile, parquetMetadataAsync, parquetReadObjects } from 'hyparquet';
 import { compressors } from 'hyparquet-compressors';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type LakeFixture, openLakeFixture } from '../../../test/services/lake-fixture.ts';
+import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
 import { allRows, quoteText } from '../../platform/duckdb/session.ts';
 import { append, createTable, loadTable } from '../iceberg/tables.ts';
 import { type RowValue, writeRows } from './row-writer.ts';

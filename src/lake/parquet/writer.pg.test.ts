@@ -1,6 +1,6 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type LakeFixture, openLakeFixture } from '../../../test/services/lake-fixture.ts';
+import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
 import { allRows, openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
 import { createTable } from '../iceberg/tables.ts';
 import { jobLimits } from '../limits.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type TestLake, testLake } from '../../../test/services/lake.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type TestLake, testLake } from '../../../test/services/builders/lake.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { currentArchivedOrders } from '../../archive/table/current-view.ts';
 import { archivedOrdersDefinition, archivedOrdersTable } from '../../archive/table/schema.ts';
 import { Problem } from '../../platform/http/problem.ts';

@@ -1,13 +1,13 @@
 // @module-tag slow
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { type Loading, startLoading, typesOf } from '../../../test/files/loading.ts';
-import { type MariaDb, mariadbMissing, startMariaDb } from '../../../test/services/mariadb.ts';
 import {
   expectedRows,
   expectedValues,
   valuesAsText,
   valuesTableSql,
-} from '../../../test/services/mysql-values.ts';
+} from '../../../test/services/builders/mysql-values.ts';
+import { type MariaDb, mariadbMissing, startMariaDb } from '../../../test/services/servers/mariadb.ts';
 
 const missing = mariadbMissing();
 let t: Loading;

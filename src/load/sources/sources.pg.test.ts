@@ -5,8 +5,8 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { type Loading, startLoading, typesOf } from '../../../test/files/loading.ts';
 import { workbookOf, zipOf } from '../../../test/files/workbook.ts';
-import { type S3StandIn, startFauxqsS3 } from '../../../test/services/s3.ts';
-import { testData } from '../../../test/services/test-data.ts';
+import { testData } from '../../../test/services/runner/test-data.ts';
+import { type S3StandIn, startFauxqsS3 } from '../../../test/services/servers/s3.ts';
 import { openStore } from '../../platform/store/open-store.ts';
 
 let t: Loading;

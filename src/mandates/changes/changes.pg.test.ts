@@ -1,14 +1,14 @@
 // @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { mintToken } from '../../../sandbox/token.ts';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import {
   combinationsOf,
   type MandatesDesk,
   openMandatesDesk,
   pdfOf,
-} from '../../../test/services/mandates.ts';
-import { ana, bia, caio, company, person, rules } from '../../../test/services/sample-company.ts';
+} from '../../../test/services/builders/mandates.ts';
+import { ana, bia, caio, company, person, rules } from '../../../test/services/builders/sample-company.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { eraseFromMandates } from '../erasure.ts';
 import { removeExpiredMandates } from '../jobs.ts';

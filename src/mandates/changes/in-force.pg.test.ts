@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { demo } from '../../../test/services/desk.ts';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
-import { type StandInIssuer, startIssuer } from '../../../test/services/issuer.ts';
-import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { demo } from '../../../test/services/builders/desk.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { type MandatesDesk, openMandatesDesk } from '../../../test/services/builders/mandates.ts';
+import { type StandInIssuer, startIssuer } from '../../../test/services/servers/issuer.ts';
 import { register } from '../../entry/commands/access.ts';
 import { PartnerUnavailable } from '../../partners/partners.ts';
 import { register as registerMandates } from '../cli.ts';

@@ -1,8 +1,8 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { cnpjNumber } from '../../../test/services/document-numbers.ts';
-import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
-import { ana, bia, caio, company } from '../../../test/services/sample-company.ts';
+import { cnpjNumber } from '../../../test/services/builders/document-numbers.ts';
+import { type MandatesDesk, openMandatesDesk } from '../../../test/services/builders/mandates.ts';
+import { ana, bia, caio, company } from '../../../test/services/builders/sample-company.ts';
 import type { ChangeSummary, ChangeView } from './schema.ts';
 
 let desk: MandatesDesk;

@@ -1,8 +1,8 @@
 // @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
-import { type MandatesDesk, openMandatesDesk, pdfOf } from '../../../test/services/mandates.ts';
-import { ana, bia, caio, company, person, rules } from '../../../test/services/sample-company.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { type MandatesDesk, openMandatesDesk, pdfOf } from '../../../test/services/builders/mandates.ts';
+import { ana, bia, caio, company, person, rules } from '../../../test/services/builders/sample-company.ts';
 import { redactMentions } from '../../platform/privacy/redact.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import type { CompanyView } from '../view/schema.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { cnpjNumber } from '../../../test/services/document-numbers.ts';
+import { cnpjNumber } from '../../../test/services/builders/document-numbers.ts';
 import type { CliContext } from '../../platform/cli/context.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { showCommand } from './show.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { checkEntry } from './check.ts';
 import type { Kind } from './schema.ts';
 

@@ -1,7 +1,7 @@
 // @module-tag slow
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { decideUnhashed, parseInput, ruleApplies } from '../../quorum/quorum.ts';
 import { type ActKind, actsOf, openBudget, withAllFacts } from '../analysis/acts.ts';

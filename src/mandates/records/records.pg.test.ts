@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { mintToken } from '../../../sandbox/token.ts';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
-import { type MandatesDesk, openMandatesDesk, pdfOf } from '../../../test/services/mandates.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { type MandatesDesk, openMandatesDesk, pdfOf } from '../../../test/services/builders/mandates.ts';
 import type { Backlog } from '../../platform/journal/replay.ts';
 import { replayEndings } from '../restore/endings.ts';
 import { acceptDocument } from '../uploads.ts';

@@ -1,9 +1,9 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { eventually } from '../../../test/services/desk.ts';
-import { cnpjNumber } from '../../../test/services/document-numbers.ts';
-import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
-import { company } from '../../../test/services/sample-company.ts';
+import { eventually } from '../../../test/services/builders/desk.ts';
+import { cnpjNumber } from '../../../test/services/builders/document-numbers.ts';
+import { type MandatesDesk, openMandatesDesk } from '../../../test/services/builders/mandates.ts';
+import { company } from '../../../test/services/builders/sample-company.ts';
 import type { OrderView } from '../../orders/view/view.ts';
 import { recheckOrdersOf } from './unconfirmed.ts';
 

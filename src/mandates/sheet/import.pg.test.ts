@@ -2,9 +2,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { cnpjNumber } from '../../../test/services/document-numbers.ts';
-import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
-import { ana, bia, caio, company } from '../../../test/services/sample-company.ts';
+import { cnpjNumber } from '../../../test/services/builders/document-numbers.ts';
+import { type MandatesDesk, openMandatesDesk } from '../../../test/services/builders/mandates.ts';
+import { ana, bia, caio, company } from '../../../test/services/builders/sample-company.ts';
 import type { ChangeView } from '../changes/schema.ts';
 import type { CompanyView } from '../view/schema.ts';
 

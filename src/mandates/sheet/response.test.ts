@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { workbookOf } from '../../../test/files/workbook.ts';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { respondToSheet } from './response.ts';
 

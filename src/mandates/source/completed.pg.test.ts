@@ -1,7 +1,11 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { cpfOfPerson } from '../../../sandbox/natural-persons.ts';
-import { type ChangingDesk, openChangingDesk, reasonsOf } from '../../../test/services/changing-desk.ts';
-import { combinationsOf } from '../../../test/services/mandates.ts';
+import {
+  type ChangingDesk,
+  openChangingDesk,
+  reasonsOf,
+} from '../../../test/services/builders/changing-desk.ts';
+import { combinationsOf } from '../../../test/services/builders/mandates.ts';
 
 let desk: ChangingDesk;
 beforeAll(async () => {

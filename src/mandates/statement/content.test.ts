@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import type { Company } from '../model/schema.ts';
 import { statementOf } from './content.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { cpfNumber } from '../../../test/services/document-numbers.ts';
-import { times } from '../../../test/services/times.ts';
+import { cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { times } from '../../../test/services/runner/times.ts';
 import { decideUnhashed } from '../../quorum/quorum.ts';
 import { checkEntry } from '../model/check.ts';
 import { addDays } from '../model/instruments.ts';

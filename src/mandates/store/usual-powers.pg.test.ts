@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { cnpjNumber } from '../../../test/services/document-numbers.ts';
-import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
-import { company } from '../../../test/services/sample-company.ts';
+import { cnpjNumber } from '../../../test/services/builders/document-numbers.ts';
+import { type MandatesDesk, openMandatesDesk } from '../../../test/services/builders/mandates.ts';
+import { company } from '../../../test/services/builders/sample-company.ts';
 import { enabledPowers } from '../model/reference-data.ts';
 
 let desk: MandatesDesk;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import type { Company, Person } from '../model/schema.ts';
 import { overviewOf } from './company.ts';
 import { statesOf } from './ends.ts';

@@ -7,7 +7,7 @@ import {
   openMigrationFixture,
   type StandInFixture,
   withMigration,
-} from '../../../test/services/sqlserver.ts';
+} from '../../../test/services/builders/sqlserver.ts';
 import type { Certificate } from '../proof/certificate.ts';
 import { withSqlServer } from '../sqlserver/connection.ts';
 import type { Assessment } from './assess.ts';

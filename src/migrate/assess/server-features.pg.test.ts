@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, it } from 'vitest';
-import { withCutover } from '../../../test/services/cutover.ts';
-import { withMigration } from '../../../test/services/sqlserver.ts';
+import { withCutover } from '../../../test/services/builders/cutover.ts';
+import { withMigration } from '../../../test/services/builders/sqlserver.ts';
 
 const accounts = `
 CREATE TABLE dbo.Conta (Id int PRIMARY KEY, Uf varchar(5) NULL, Tipo varchar(5) NULL, Saldo money NOT NULL);

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { withCutover } from '../../../test/services/cutover.ts';
+import { withCutover } from '../../../test/services/builders/cutover.ts';
 import { readMigration } from '../view.ts';
 
 const source = 'CREATE TABLE dbo.Conta (Id int PRIMARY KEY); INSERT INTO dbo.Conta VALUES (1)';

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { openMigrationFixture, type StandInFixture } from '../../../test/services/sqlserver.ts';
+import { openMigrationFixture, type StandInFixture } from '../../../test/services/builders/sqlserver.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 
 let fixture: StandInFixture;

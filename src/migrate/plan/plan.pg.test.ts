@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { openMigrationFixture, type StandInFixture } from '../../../test/services/sqlserver.ts';
+import { openMigrationFixture, type StandInFixture } from '../../../test/services/builders/sqlserver.ts';
 import { assessmentText } from '../commands/assessment-text.ts';
 import type { Certificate } from '../proof/certificate.ts';
 

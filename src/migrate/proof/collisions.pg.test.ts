@@ -1,6 +1,6 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import { withMigration } from '../../../test/services/sqlserver.ts';
+import { withMigration } from '../../../test/services/builders/sqlserver.ts';
 
 const table = (name: string, ids: number[], identity = '1, 1') => `
   CREATE TABLE ${name} (Id int IDENTITY(${identity}) PRIMARY KEY, Nome varchar(9))

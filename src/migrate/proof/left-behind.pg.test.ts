@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withMigration } from '../../../test/services/sqlserver.ts';
+import { withMigration } from '../../../test/services/builders/sqlserver.ts';
 
 test('a certificate does not list DEFAULT NULL as left behind', () =>
   withMigration(

@@ -1,7 +1,7 @@
 import pg from 'pg';
 import { expect, it, onTestFinished } from 'vitest';
-import { type CutoverFixture, withCutover } from '../../../test/services/cutover.ts';
-import { withMigration } from '../../../test/services/sqlserver.ts';
+import { type CutoverFixture, withCutover } from '../../../test/services/builders/cutover.ts';
+import { withMigration } from '../../../test/services/builders/sqlserver.ts';
 import { readMigration } from '../view.ts';
 
 const source = 'CREATE TABLE dbo.Conta (Id int PRIMARY KEY); INSERT INTO dbo.Conta VALUES (1)';

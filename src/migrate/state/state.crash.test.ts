@@ -1,7 +1,7 @@
 // Tests that run several cutovers in a row. `npm test` runs one random sequence of them, in model.pg.test.ts.
 import { expect, it } from 'vitest';
-import { withCutover } from '../../../test/services/cutover.ts';
-import { anotherDatabase, ids, source } from '../../../test/services/cutover-accounts.ts';
+import { withCutover } from '../../../test/services/builders/cutover.ts';
+import { anotherDatabase, ids, source } from '../../../test/services/builders/cutover-accounts.ts';
 import { readMigration } from '../view.ts';
 
 it('after a rehearsed cutover to one target database, a real cutover to another succeeds and includes the rows written since', () =>

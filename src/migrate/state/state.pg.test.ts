@@ -2,9 +2,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { type CutoverFixture, withCutover } from '../../../test/services/cutover.ts';
-import { anotherDatabase, ids, source } from '../../../test/services/cutover-accounts.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { type CutoverFixture, withCutover } from '../../../test/services/builders/cutover.ts';
+import { anotherDatabase, ids, source } from '../../../test/services/builders/cutover-accounts.ts';
 import { register } from '../cli.ts';
 import { readMigration } from '../view.ts';
 import { withRecordLock } from './record.ts';

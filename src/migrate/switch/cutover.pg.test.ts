@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { StandInError } from '../../../sandbox/sqlserver/errors.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { withCutover } from '../../../test/services/cutover.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { withCutover } from '../../../test/services/builders/cutover.ts';
 import { register } from '../cli.ts';
 import { readMigration } from '../view.ts';
 

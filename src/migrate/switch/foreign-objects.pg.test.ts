@@ -2,7 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { withCutover } from '../../../test/services/cutover.ts';
+import { withCutover } from '../../../test/services/builders/cutover.ts';
 
 const script = `CREATE TABLE dbo.Conta (Id int PRIMARY KEY, Nome varchar(20) NULL);
   INSERT INTO dbo.Conta VALUES (1, 'a'), (2, 'b')`;

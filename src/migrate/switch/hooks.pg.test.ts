@@ -5,8 +5,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { withCutover } from '../../../test/services/cutover.ts';
-import { openMigrationFrom } from '../../../test/services/sqlserver.ts';
+import { withCutover } from '../../../test/services/builders/cutover.ts';
+import { openMigrationFrom } from '../../../test/services/builders/sqlserver.ts';
 
 const script = 'CREATE TABLE dbo.Conta (Id int PRIMARY KEY)';
 const lastro = fileURLToPath(new URL('../../entry/lastro.ts', import.meta.url));

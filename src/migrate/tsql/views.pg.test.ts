@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withMigration } from '../../../test/services/sqlserver.ts';
+import { withMigration } from '../../../test/services/builders/sqlserver.ts';
 
 const upper = '(SELECT Id, Cod, UPPER(Nome) AS Nome FROM dbo.Conta) d';
 

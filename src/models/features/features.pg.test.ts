@@ -29,7 +29,7 @@ import {
   post,
   trainingRows,
 } from '../../../test/models/feature-fixture.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { setProperties } from '../../lake/iceberg/tables.ts';
 import { allRows } from '../../platform/duckdb/session.ts';
 import { register as eraseCommand } from '../../privacy/cli.ts';

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openModelDesk } from '../../../test/models/model-desk.ts';
 import { portfolioModel } from '../../../test/models/synthetic-portfolio.ts';
-import { openAlertWatch } from '../../../test/services/alert-watch.ts';
+import { openAlertWatch } from '../../../test/services/builders/alert-watch.ts';
 import { openMetrics } from '../../platform/metrics.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { newId } from '../../shared/ids.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { pythonPrograms } from '../../../test/services/python.ts';
+import { pythonPrograms } from '../../../test/services/runner/python.ts';
 import { type OnnxRuntime, openOnnx } from './onnx.ts';
 import { pointsOfOdds } from './scorecard.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { referenceSets, scoreSplits } from '../../../test/models/reference-sets.ts';
-import { testData } from '../../../test/services/test-data.ts';
+import { testData } from '../../../test/services/runner/test-data.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
 import { sum } from '../../shared/sum.ts';
 

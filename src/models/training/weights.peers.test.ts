@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { csvOf } from '../../../test/models/applicants.ts';
 import { openModelDesk } from '../../../test/models/model-desk.ts';
 import { sampleColumns, sampleModel, weightedSample } from '../../../test/models/weighted-sample.ts';
-import { pythonPrograms } from '../../../test/services/python.ts';
+import { pythonPrograms } from '../../../test/services/runner/python.ts';
 
 /** Computes the weights of evidence of the manual bins, and fits and evaluates with `sample_weight`. */
 const program = `

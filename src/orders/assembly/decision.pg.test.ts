@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Desk } from '../../../test/services/desk.ts';
-import { demo, eventually, isDecided, openDesk, orderOf } from '../../../test/services/desk.ts';
+import type { Desk } from '../../../test/services/builders/desk.ts';
+import { demo, eventually, isDecided, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { publicJwks } from '../../platform/security/signing-keys.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';

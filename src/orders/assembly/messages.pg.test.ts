@@ -3,7 +3,7 @@ import { type FauxqsServer, startFauxqs } from 'fauxqs';
 import { Webhook } from 'standardwebhooks';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ReceivedWebhook } from '../../../sandbox/webhooks.ts';
-import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/desk.ts';
+import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 import { callbackProblem } from '../../platform/messaging/webhooks.ts';
 import { placeOrder } from '../orders.ts';
 

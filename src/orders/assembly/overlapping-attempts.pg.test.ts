@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type Desk, openDesk, orderOf } from '../../../test/services/desk.ts';
+import { type Desk, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 import { openDecisions } from '../../quorum/quorum.ts';
 import { type AssemblyJob, assemble } from './assembly.ts';
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { runs } from '../../../test/services/times.ts';
+import { runs } from '../../../test/services/runner/times.ts';
 import type { CivilRecord } from '../../partners/partners.ts';
 import { decide, parseInput } from '../../quorum/quorum.ts';
 import type { OrderTerms } from '../model.ts';

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { register } from '../../mandates/cli.ts';
 import { openDecisions } from '../../quorum/quorum.ts';
 import { checkAuthority, type Signer } from './authority.ts';

@@ -6,9 +6,9 @@ import {
   cpfOfLetter,
   openChangingDesk,
   representative,
-} from '../../../test/services/changing-desk.ts';
-import { eventually } from '../../../test/services/desk.ts';
-import { combinationsOf } from '../../../test/services/mandates.ts';
+} from '../../../test/services/builders/changing-desk.ts';
+import { eventually } from '../../../test/services/builders/desk.ts';
+import { combinationsOf } from '../../../test/services/builders/mandates.ts';
 import type { OrderView } from '../view/view.ts';
 
 const scope = 'orders:read orders:write orders:review mandates:write';

@@ -5,8 +5,8 @@ import {
   openChangingDesk,
   representative as p,
   reasonsOf,
-} from '../../../test/services/changing-desk.ts';
-import { combinationsOf } from '../../../test/services/mandates.ts';
+} from '../../../test/services/builders/changing-desk.ts';
+import { combinationsOf } from '../../../test/services/builders/mandates.ts';
 import type { OrderView } from '../view/view.ts';
 
 let desk: ChangingDesk;

@@ -1,9 +1,13 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startMailSink } from '../../../sandbox/mail.ts';
-import { type ChangingDesk, openChangingDesk, representative } from '../../../test/services/changing-desk.ts';
-import { eventually } from '../../../test/services/desk.ts';
-import { notified, received } from '../../../test/services/signing.ts';
+import {
+  type ChangingDesk,
+  openChangingDesk,
+  representative,
+} from '../../../test/services/builders/changing-desk.ts';
+import { eventually } from '../../../test/services/builders/desk.ts';
+import { notified, received } from '../../../test/services/builders/signing.ts';
 import { notifyParticipants } from '../assembly/notification.ts';
 import type { OrderView } from '../view/view.ts';
 

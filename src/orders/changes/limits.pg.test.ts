@@ -5,8 +5,8 @@ import {
   cpfOfLetter,
   openChangingDesk,
   representative,
-} from '../../../test/services/changing-desk.ts';
-import { combinationsOf } from '../../../test/services/mandates.ts';
+} from '../../../test/services/builders/changing-desk.ts';
+import { combinationsOf } from '../../../test/services/builders/mandates.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay } from '../../shared/local-days.ts';
 import type { OrderView } from '../view/view.ts';

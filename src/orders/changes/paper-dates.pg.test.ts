@@ -6,7 +6,7 @@ import {
   openChangingDesk,
   reasonsOf,
   representative,
-} from '../../../test/services/changing-desk.ts';
+} from '../../../test/services/builders/changing-desk.ts';
 import type { ChangeView } from '../../mandates/changes/schema.ts';
 import type { CompanyView } from '../../mandates/view/schema.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';

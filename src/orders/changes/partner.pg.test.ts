@@ -9,9 +9,9 @@ import {
   cpfOfLetter,
   openChangingDesk,
   reasonsOf,
-} from '../../../test/services/changing-desk.ts';
-import { cnpjNumber } from '../../../test/services/document-numbers.ts';
-import { combinationsOf } from '../../../test/services/mandates.ts';
+} from '../../../test/services/builders/changing-desk.ts';
+import { cnpjNumber } from '../../../test/services/builders/document-numbers.ts';
+import { combinationsOf } from '../../../test/services/builders/mandates.ts';
 import { recordChanges } from '../../partners/partners.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { expireOverdue } from '../lifecycle/deadlines.ts';

@@ -7,10 +7,10 @@ import {
   openChangingDesk,
   representative as p,
   reasonsOf,
-} from '../../../test/services/changing-desk.ts';
-import { combinationsOf } from '../../../test/services/mandates.ts';
-import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
-import { declaredOrder, notified, skipPause } from '../../../test/services/signing.ts';
+} from '../../../test/services/builders/changing-desk.ts';
+import { combinationsOf } from '../../../test/services/builders/mandates.ts';
+import { hasPoppler, pagesOf } from '../../../test/services/builders/presented.ts';
+import { declaredOrder, notified, skipPause } from '../../../test/services/builders/signing.ts';
 import type { ChangeView } from '../../mandates/changes/schema.ts';
 import { eraseFromMandates } from '../../mandates/mandates.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';

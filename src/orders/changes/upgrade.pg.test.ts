@@ -1,9 +1,13 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type ChangingDesk, openChangingDesk, representative } from '../../../test/services/changing-desk.ts';
-import { eventually } from '../../../test/services/desk.ts';
-import { combinationsOf } from '../../../test/services/mandates.ts';
-import { notified, received, skipPause } from '../../../test/services/signing.ts';
+import {
+  type ChangingDesk,
+  openChangingDesk,
+  representative,
+} from '../../../test/services/builders/changing-desk.ts';
+import { eventually } from '../../../test/services/builders/desk.ts';
+import { combinationsOf } from '../../../test/services/builders/mandates.ts';
+import { notified, received, skipPause } from '../../../test/services/builders/signing.ts';
 import { checkOrders } from '../../entry/doctor/order-checks.ts';
 import type { WorkItem } from '../../mandates/worklist/schema.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';

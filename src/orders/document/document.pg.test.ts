@@ -4,8 +4,15 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, demo, isDecided, isWaiting, openDesk, orderOf } from '../../../test/services/desk.ts';
-import { hasPoppler, pagesOf, pdfOf } from '../../../test/services/presented.ts';
+import {
+  type Desk,
+  demo,
+  isDecided,
+  isWaiting,
+  openDesk,
+  orderOf,
+} from '../../../test/services/builders/desk.ts';
+import { hasPoppler, pagesOf, pdfOf } from '../../../test/services/builders/presented.ts';
 import { attachmentOf } from '../../quorum/certificate/pdf-attachments.ts';
 import { verifyDocument } from '../../quorum/certificate/verify-order.ts';
 import { openDocumentSigning } from '../../signed-pdf/signing/document-signing.ts';

@@ -3,9 +3,9 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { openDesk, orderOf } from '../../../test/services/desk.ts';
-import { pdfOf } from '../../../test/services/presented.ts';
-import { pythonPrograms } from '../../../test/services/python.ts';
+import { openDesk, orderOf } from '../../../test/services/builders/desk.ts';
+import { pdfOf } from '../../../test/services/builders/presented.ts';
+import { pythonPrograms } from '../../../test/services/runner/python.ts';
 
 const validate = `
 import json, sys

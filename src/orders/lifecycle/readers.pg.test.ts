@@ -2,10 +2,14 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { mintToken } from '../../../sandbox/token.ts';
 import { archiveDesk } from '../../../test/archive/desk-archive.ts';
-import { type ChangingDesk, openChangingDesk, representative } from '../../../test/services/changing-desk.ts';
-import { eventually } from '../../../test/services/desk.ts';
-import { exportNow } from '../../../test/services/export-now.ts';
-import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
+import {
+  type ChangingDesk,
+  openChangingDesk,
+  representative,
+} from '../../../test/services/builders/changing-desk.ts';
+import { eventually } from '../../../test/services/builders/desk.ts';
+import { exportNow } from '../../../test/services/builders/export-now.ts';
+import { hasPoppler, pagesOf } from '../../../test/services/builders/presented.ts';
 import { publicJwks } from '../../platform/security/signing-keys.ts';
 import { verifyDocument } from '../../quorum/certificate/verify-order.ts';
 import type { ReportView } from '../../reports/view.ts';

@@ -7,9 +7,9 @@ import {
   openChangingDesk,
   representative as p,
   reasonsOf,
-} from '../../../test/services/changing-desk.ts';
-import { combinationsOf, pdfOf } from '../../../test/services/mandates.ts';
-import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
+} from '../../../test/services/builders/changing-desk.ts';
+import { combinationsOf, pdfOf } from '../../../test/services/builders/mandates.ts';
+import { hasPoppler, pagesOf } from '../../../test/services/builders/presented.ts';
 import type { ChangeView } from '../../mandates/changes/schema.ts';
 import { eraseFromMandates } from '../../mandates/mandates.ts';
 import type { OrderView } from '../view/view.ts';

@@ -2,16 +2,16 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sandboxCases } from '../../../sandbox/cases.ts';
 import { newRandom } from '../../../test/quorum/random.ts';
-import { type Desk, isDecided, isWaiting, openDesk, orderOf } from '../../../test/services/desk.ts';
+import { type Desk, isDecided, isWaiting, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 import {
   expectedCombinations,
   hasPoppler,
   pagesOf,
   pdfOf,
   randomOrder,
-} from '../../../test/services/presented.ts';
-import { notified } from '../../../test/services/signing.ts';
-import { isCrashSuite, times } from '../../../test/services/times.ts';
+} from '../../../test/services/builders/presented.ts';
+import { notified } from '../../../test/services/builders/signing.ts';
+import { isCrashSuite, times } from '../../../test/services/runner/times.ts';
 import type { OrderView } from '../view/view.ts';
 
 let desk: Desk;

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { demoPeople } from '../../../sandbox/demo-people.ts';
-import { type Desk, isWaiting, openDesk, orderOf } from '../../../test/services/desk.ts';
+import { type Desk, isWaiting, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 import type { OrderSummary } from '../view/summary.ts';
 import type { AreaStandards, Areas } from './areas.ts';
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cpfOfPerson } from '../../../sandbox/natural-persons.ts';
-import { type Desk, isDecided, isWaiting, openDesk, orderOf } from '../../../test/services/desk.ts';
-import { notified } from '../../../test/services/signing.ts';
+import { type Desk, isDecided, isWaiting, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
+import { notified } from '../../../test/services/builders/signing.ts';
 import type { OrderView } from '../view/view.ts';
 
 let desk: Desk;

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { eventually, orderOf } from '../../../test/services/desk.ts';
-import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
+import { eventually, orderOf } from '../../../test/services/builders/desk.ts';
+import { type MandatesDesk, openMandatesDesk } from '../../../test/services/builders/mandates.ts';
 import { readOutput } from '../../partners/adapters/outputs.ts';
 
 let desk: MandatesDesk;

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, openDesk, orderOf } from '../../../test/services/desk.ts';
+import { type Desk, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 
 let desk: Desk;
 

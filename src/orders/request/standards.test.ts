@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import type { AreaParameters, ReferenceData } from '../../partners/partners.ts';
 import { checkDeclaredSigning } from './declared-signing.ts';
 import type { PartialRequest } from './request.ts';

@@ -1,13 +1,13 @@
 // @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, demo, isDecided, isWaiting, orderOf } from '../../../test/services/desk.ts';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
+import { type Desk, demo, isDecided, isWaiting, orderOf } from '../../../test/services/builders/desk.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import {
   combinationsOf,
   type MandatesDesk,
   openMandatesDesk,
   pdfOf,
-} from '../../../test/services/mandates.ts';
+} from '../../../test/services/builders/mandates.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import type { OrderView } from '../view/view.ts';
 import type { reviewQuestions } from './questions.ts';

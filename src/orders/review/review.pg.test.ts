@@ -8,7 +8,7 @@ import {
   isWaiting,
   openDesk,
   orderOf,
-} from '../../../test/services/desk.ts';
+} from '../../../test/services/builders/desk.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import type { OrderView } from '../view/view.ts';
 

@@ -4,11 +4,23 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
-import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
-import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
-import { contractPdf, pageText, signPdf, updatePdf, withCrls } from '../../../test/services/signed-pdfs.ts';
-import { cmsOf, crlOf, inDays, issue, testAuthority } from '../../../test/services/signing-authority.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { type MandatesDesk, openMandatesDesk } from '../../../test/services/builders/mandates.ts';
+import { hasPoppler, pagesOf } from '../../../test/services/builders/presented.ts';
+import {
+  contractPdf,
+  pageText,
+  signPdf,
+  updatePdf,
+  withCrls,
+} from '../../../test/services/builders/signed-pdfs.ts';
+import {
+  cmsOf,
+  crlOf,
+  inDays,
+  issue,
+  testAuthority,
+} from '../../../test/services/builders/signing-authority.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import type { OrderView } from '../view/view.ts';
 import type { SignedDocument, WaitingDocuments } from './schema.ts';

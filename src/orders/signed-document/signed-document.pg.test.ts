@@ -3,12 +3,23 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
-import { type MandatesDesk, openMandatesDesk } from '../../../test/services/mandates.ts';
-import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
-import { contractPdf, nextObject, signPdf, timestampPdf } from '../../../test/services/signed-pdfs.ts';
-import { cmsOf, crlOf, inDays, pem, testAuthority } from '../../../test/services/signing-authority.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { type MandatesDesk, openMandatesDesk } from '../../../test/services/builders/mandates.ts';
+import { hasPoppler, pagesOf } from '../../../test/services/builders/presented.ts';
+import {
+  contractPdf,
+  nextObject,
+  signPdf,
+  timestampPdf,
+} from '../../../test/services/builders/signed-pdfs.ts';
+import {
+  cmsOf,
+  crlOf,
+  inDays,
+  pem,
+  testAuthority,
+} from '../../../test/services/builders/signing-authority.ts';
 import { register } from '../../entry/signatures/cli.ts';
 import { removeExpiredMandates } from '../../mandates/jobs.ts';
 import { eraseOrders, ordersOfPerson } from '../erasure.ts';

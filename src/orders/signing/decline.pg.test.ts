@@ -1,13 +1,13 @@
 // @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, eventually, openDesk } from '../../../test/services/desk.ts';
+import { type Desk, eventually, openDesk } from '../../../test/services/builders/desk.ts';
 import {
   declaredOrder,
   declaredPeople,
   notified,
   received,
   skipPause,
-} from '../../../test/services/signing.ts';
+} from '../../../test/services/builders/signing.ts';
 
 let desk: Desk;
 beforeAll(async () => {

@@ -2,9 +2,13 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { cnpjOf } from '../../../sandbox/documents.ts';
 import { newRandom } from '../../../test/quorum/random.ts';
-import { type DeclaredPerson, declaredOrder, declaredPeople } from '../../../test/services/signing.ts';
-import { openTimedDesk, type TimedDesk } from '../../../test/services/timed-desk.ts';
-import { times } from '../../../test/services/times.ts';
+import {
+  type DeclaredPerson,
+  declaredOrder,
+  declaredPeople,
+} from '../../../test/services/builders/signing.ts';
+import { openTimedDesk, type TimedDesk } from '../../../test/services/builders/timed-desk.ts';
+import { times } from '../../../test/services/runner/times.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { expireOverdue } from '../lifecycle/deadlines.ts';

@@ -2,11 +2,11 @@
 import { hash } from 'node:crypto';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Bank, openBank } from '../../../test/guarantees/bank.ts';
-import { isDecided } from '../../../test/services/desk.ts';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
-import { hasPoppler, pagesOf } from '../../../test/services/presented.ts';
-import { contractPdf, signPdf } from '../../../test/services/signed-pdfs.ts';
-import { inDays } from '../../../test/services/signing-authority.ts';
+import { isDecided } from '../../../test/services/builders/desk.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { hasPoppler, pagesOf } from '../../../test/services/builders/presented.ts';
+import { contractPdf, signPdf } from '../../../test/services/builders/signed-pdfs.ts';
+import { inDays } from '../../../test/services/builders/signing-authority.ts';
 import { orderText } from '../../entry/order/text.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { markAffectedOrders } from '../changes/affected.ts';

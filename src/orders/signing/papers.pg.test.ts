@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
-import { type MandatesDesk, openMandatesDesk, pdfOf } from '../../../test/services/mandates.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { type MandatesDesk, openMandatesDesk, pdfOf } from '../../../test/services/builders/mandates.ts';
 import { removeExpiredMandates } from '../../mandates/jobs.ts';
 import { removeExpired } from '../housekeeping.ts';
 

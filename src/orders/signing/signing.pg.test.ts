@@ -1,6 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, demo, eventually, isWaiting, openDesk, orderOf } from '../../../test/services/desk.ts';
-import { declaredPeople, notified, received, skipPause } from '../../../test/services/signing.ts';
+import {
+  type Desk,
+  demo,
+  eventually,
+  isWaiting,
+  openDesk,
+  orderOf,
+} from '../../../test/services/builders/desk.ts';
+import { declaredPeople, notified, received, skipPause } from '../../../test/services/builders/signing.ts';
 import { ordersOfPerson } from '../erasure.ts';
 import { expireOverdue } from '../lifecycle/deadlines.ts';
 import type { OrderView } from '../view/view.ts';

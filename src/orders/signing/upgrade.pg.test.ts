@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { testDatabase } from '../../../test/services/postgres.ts';
+import { testDatabase } from '../../../test/services/servers/postgres.ts';
 
 it('migrates completed orders to awaiting signatures, or to withdrawn if they were reported as not signed', async ({
   onTestFinished,

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, demo, openDesk, orderOf } from '../../../test/services/desk.ts';
+import { type Desk, demo, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 import { progressOf } from './progress.ts';
 import type { OrderSummary } from './summary.ts';
 

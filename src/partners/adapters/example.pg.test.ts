@@ -3,10 +3,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
-import { opensslMissing } from '../../../test/services/certificates.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { type Desk, eventually, isWaiting, openDesk } from '../../../test/services/desk.ts';
-import { exampleOrder, startExamplePartner } from '../../../test/services/example-partner.ts';
+import { opensslMissing } from '../../../test/services/builders/certificates.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { type Desk, eventually, isWaiting, openDesk } from '../../../test/services/builders/desk.ts';
+import { exampleOrder, startExamplePartner } from '../../../test/services/servers/example-partner.ts';
 import { register } from '../cli.ts';
 
 const opened = new AsyncDisposableStack();

@@ -1,6 +1,9 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type LogicalPostgres, startLogicalPostgres } from '../../../test/services/logical-postgres.ts';
-import { startTcpProxy, type TcpProxy } from '../../../test/services/tcp-proxy.ts';
+import {
+  type LogicalPostgres,
+  startLogicalPostgres,
+} from '../../../test/services/servers/logical-postgres.ts';
+import { startTcpProxy, type TcpProxy } from '../../../test/services/servers/tcp-proxy.ts';
 import { pgLogicalSource } from './pg-logical.ts';
 import { withClient } from './pg-source.ts';
 

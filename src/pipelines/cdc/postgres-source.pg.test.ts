@@ -1,7 +1,10 @@
 // @module-tag slow
 import fc from 'fast-check';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { type LogicalPostgres, startLogicalPostgres } from '../../../test/services/logical-postgres.ts';
+import {
+  type LogicalPostgres,
+  startLogicalPostgres,
+} from '../../../test/services/servers/logical-postgres.ts';
 import type { CustomSource } from '../definition/declaration.ts';
 import { pgCursorSource } from './pg-cursor.ts';
 import { pgLogicalSource } from './pg-logical.ts';

@@ -5,8 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type CommandRun, runCommand } from '../../../test/services/command-line.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type CommandRun, runCommand } from '../../../test/services/builders/command-line.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { register } from '../cli.ts';
 import type { PipelinePlan } from '../plan.ts';
 

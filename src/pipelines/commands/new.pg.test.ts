@@ -2,10 +2,15 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { runCommand } from '../../../test/services/command-line.ts';
-import * as lists from '../../../test/services/public-apis/lists.ts';
-import { asaas, github, stripe } from '../../../test/services/public-apis/stand-ins.ts';
-import { type Handler, json, type ScriptedApi, scriptedApi } from '../../../test/services/scripted-api.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import * as lists from '../../../test/services/servers/public-apis/lists.ts';
+import { asaas, github, stripe } from '../../../test/services/servers/public-apis/stand-ins.ts';
+import {
+  type Handler,
+  json,
+  type ScriptedApi,
+  scriptedApi,
+} from '../../../test/services/servers/scripted-api.ts';
 import { register } from '../cli.ts';
 import { loadPipelines, pipelineNamed, scheduledPipelines } from '../definition/registry.ts';
 

@@ -4,8 +4,8 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { listRuns } from '../../platform/jobs/runs.ts';
 import { register } from '../cli.ts';
 

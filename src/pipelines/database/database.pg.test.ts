@@ -3,10 +3,13 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Loading, startLoading } from '../../../test/files/loading.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { type LogicalPostgres, startLogicalPostgres } from '../../../test/services/logical-postgres.ts';
-import { type MariaDb, mariadbMissing, startMariaDb } from '../../../test/services/mariadb.ts';
-import { expectedRows, valuesAsText, valuesTableSql } from '../../../test/services/mysql-values.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { expectedRows, valuesAsText, valuesTableSql } from '../../../test/services/builders/mysql-values.ts';
+import {
+  type LogicalPostgres,
+  startLogicalPostgres,
+} from '../../../test/services/servers/logical-postgres.ts';
+import { type MariaDb, mariadbMissing, startMariaDb } from '../../../test/services/servers/mariadb.ts';
 import { register } from '../cli.ts';
 import type { CustomSource } from '../definition/declaration.ts';
 import { databaseSource } from './database-source.ts';

@@ -2,11 +2,14 @@
 import fc from 'fast-check';
 import pg from 'pg';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type LogicalPostgres, startLogicalPostgres } from '../../../test/services/logical-postgres.ts';
-import { type MariaDb, mariadbMissing, startMariaDb } from '../../../test/services/mariadb.ts';
-import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
-import { times } from '../../../test/services/times.ts';
+import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
+import { times } from '../../../test/services/runner/times.ts';
+import {
+  type LogicalPostgres,
+  startLogicalPostgres,
+} from '../../../test/services/servers/logical-postgres.ts';
+import { type MariaDb, mariadbMissing, startMariaDb } from '../../../test/services/servers/mariadb.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { pgCursorSource } from '../cdc/pg-cursor.ts';
 import { pgLogicalSource } from '../cdc/pg-logical.ts';
 import type { Pipeline, Silver } from '../definition/declaration.ts';

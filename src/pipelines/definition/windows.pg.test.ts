@@ -6,8 +6,8 @@ import {
   pipelineFixture,
   rawResponse,
   type TestApi,
-} from '../../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+} from '../../../test/services/builders/pipelines.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import type { Queue } from '../../platform/jobs/jobs.ts';
 import { runLease } from '../../platform/jobs/runs.ts';
 import { acquireLease, LeaseHeldError } from '../../platform/ledger/leases.ts';

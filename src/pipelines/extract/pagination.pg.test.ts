@@ -6,9 +6,9 @@ import {
   pipelineFixture,
   rawResponse,
   type TestApi,
-} from '../../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
-import { isCrashSuite } from '../../../test/services/times.ts';
+} from '../../../test/services/builders/pipelines.ts';
+import { isCrashSuite } from '../../../test/services/runner/times.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import type { HttpSource, Pipeline, PipelineDeclaration } from '../definition/declaration.ts';
 import { definePipeline } from '../definition/define.ts';
 import type { HttpResponse } from './http.ts';

@@ -1,12 +1,12 @@
 // @module-tag slow
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import payments from '../../../test/services/public-apis/asaas-payments.ts';
-import comments from '../../../test/services/public-apis/github-comments.ts';
-import issues from '../../../test/services/public-apis/github-issues.ts';
-import { asaas, github, type Issue, stripe } from '../../../test/services/public-apis/stand-ins.ts';
-import charges from '../../../test/services/public-apis/stripe-charges.ts';
-import { json, type ScriptedApi, scriptedApi } from '../../../test/services/scripted-api.ts';
+import payments from '../../../test/services/servers/public-apis/asaas-payments.ts';
+import comments from '../../../test/services/servers/public-apis/github-comments.ts';
+import issues from '../../../test/services/servers/public-apis/github-issues.ts';
+import { asaas, github, type Issue, stripe } from '../../../test/services/servers/public-apis/stand-ins.ts';
+import charges from '../../../test/services/servers/public-apis/stripe-charges.ts';
+import { json, type ScriptedApi, scriptedApi } from '../../../test/services/servers/scripted-api.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 
 let api: ScriptedApi;
@@ -32,7 +32,7 @@ it.each(['stripe-charges', 'github-issues', 'github-comments', 'asaas-payments']
   'the %s pipeline is defined in at most 30 lines',
   async (name) => {
     const text = await readFile(
-      new URL(`../../../test/services/public-apis/${name}.ts`, import.meta.url),
+      new URL(`../../../test/services/servers/public-apis/${name}.ts`, import.meta.url),
       'utf8',
     );
     expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(30);

@@ -6,8 +6,8 @@ import {
   pipelineFixture,
   rawResponse,
   type TestApi,
-} from '../../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+} from '../../../test/services/builders/pipelines.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import type { FileCache } from '../../lake/file-cache.ts';
 import { loadTable } from '../../lake/iceberg/tables.ts';
 import { compactTable } from '../../lake/maintenance/compact.ts';

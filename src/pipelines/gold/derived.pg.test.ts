@@ -1,8 +1,8 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { loadCommands } from '../../lake/cli.ts';
 import { commit, currentSchema, loadTable } from '../../lake/lake.ts';
 import { expireSnapshots } from '../../lake/maintenance/expire.ts';

@@ -1,8 +1,8 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { changingTable, record } from '../../../test/services/changing-table.ts';
-import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { changingTable, record } from '../../../test/services/builders/changing-table.ts';
+import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { setProperties } from '../../lake/iceberg/tables.ts';
 import {
   commit,

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { other, series } from '../../../test/services/lineage-pipelines.ts';
+import { other, series } from '../../../test/services/builders/lineage-pipelines.ts';
 import { type DuckSession, openDuckDb } from '../../platform/duckdb/session.ts';
 import { definePipeline } from '../definition/define.ts';
 import { lineageText } from './lineage-text.ts';

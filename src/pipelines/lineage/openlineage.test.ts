@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { other, series } from '../../../test/services/lineage-pipelines.ts';
+import { other, series } from '../../../test/services/builders/lineage-pipelines.ts';
 import { type DuckSession, openDuckDb } from '../../platform/duckdb/session.ts';
 import { runEvent, runUuid } from './openlineage.ts';
 import { type Dataset, pipelineLineage } from './pipeline-lineage.ts';

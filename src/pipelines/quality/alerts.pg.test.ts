@@ -1,6 +1,6 @@
 import { Registry } from 'prom-client';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { json, type ScriptedApi, scriptedApi } from '../../../test/services/scripted-api.ts';
+import { json, type ScriptedApi, scriptedApi } from '../../../test/services/servers/scripted-api.ts';
 import { silentLog } from '../../platform/log.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { definePipeline } from '../definition/define.ts';

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll } from 'vitest';
-import { type TestLake, testLake } from '../../../test/services/lake.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
-import { fillQualityTables, qualitySuite } from '../../../test/services/quality-suite.ts';
-import { startTrinoServer, type TrinoServer } from '../../../test/services/trino-server.ts';
+import { type TestLake, testLake } from '../../../test/services/builders/lake.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
+import { startTrinoServer, type TrinoServer } from '../../../test/services/servers/trino-server.ts';
+import { fillQualityTables, qualitySuite } from '../../../test/services/suites/quality-suite.ts';
 import { openTrinoEngine } from '../../lake/engines/trino.ts';
 
 let database: TestDatabase;

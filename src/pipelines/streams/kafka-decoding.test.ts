@@ -1,6 +1,6 @@
 import avro from 'avsc';
 import { afterAll, expect, it } from 'vitest';
-import { framed, startSchemaRegistry } from '../../../test/services/schema-registry.ts';
+import { framed, startSchemaRegistry } from '../../../test/services/servers/schema-registry.ts';
 import { openSchemaRegistry } from '../../platform/kafka/schema-registry.ts';
 import { decodeRecord } from './kafka-decoding.ts';
 

@@ -1,8 +1,8 @@
 import { Admin, Consumer, Producer, stringSerializers } from '@platformatic/kafka';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type KafkaBroker, startKafka } from '../../../test/services/kafka.ts';
-import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
+import { type KafkaBroker, startKafka } from '../../../test/services/servers/kafka.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { consumeStream } from './consume-stream.ts';
 import { openKafkaTopic } from './kafka-source.ts';
 

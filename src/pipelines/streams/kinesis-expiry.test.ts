@@ -1,6 +1,6 @@
 import { DescribeStreamSummaryCommand, PutRecordCommand } from '@aws-sdk/client-kinesis';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type KinesisStandIn, startKinesis } from '../../../test/services/kinesis.ts';
+import { type KinesisStandIn, startKinesis } from '../../../test/services/servers/kinesis.ts';
 import { openKinesisStream } from './kinesis-source.ts';
 
 let kinesis: KinesisStandIn;

@@ -7,9 +7,9 @@ import {
   SplitShardCommand,
 } from '@aws-sdk/client-kinesis';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type KinesisStandIn, startKinesis } from '../../../test/services/kinesis.ts';
-import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
+import { type KinesisStandIn, startKinesis } from '../../../test/services/servers/kinesis.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { consumeStream } from './consume-stream.ts';
 import { openKinesisStream } from './kinesis-source.ts';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { definePipeline } from '../definition/define.ts';
 import { consumeStream } from './consume-stream.ts';
 import type { EventSource } from './event-source.ts';

@@ -5,9 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Admin, Consumer, Producer, stringSerializers } from '@platformatic/kafka';
 import { expect, it, onTestFinished } from 'vitest';
-import { startKafka } from '../../../test/services/kafka.ts';
-import { pipelineFixture } from '../../../test/services/pipelines.ts';
-import { testDatabase } from '../../../test/services/postgres.ts';
+import { pipelineFixture } from '../../../test/services/builders/pipelines.ts';
+import { startKafka } from '../../../test/services/servers/kafka.ts';
+import { testDatabase } from '../../../test/services/servers/postgres.ts';
 
 const program = fileURLToPath(new URL('../../../test/crash/stream-process.ts', import.meta.url));
 

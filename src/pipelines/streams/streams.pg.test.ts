@@ -1,7 +1,7 @@
 import { Registry } from 'prom-client';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { acquireLease, LeaseHeldError } from '../../platform/ledger/leases.ts';
 import { type ConsumeDeps, consumeStream } from './consume-stream.ts';
 import type { EventSource } from './event-source.ts';

@@ -1,8 +1,12 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { z } from 'zod';
-import { jsonResponse, type PipelineFixture, pipelineFixture } from '../../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import {
+  jsonResponse,
+  type PipelineFixture,
+  pipelineFixture,
+} from '../../../test/services/builders/pipelines.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import type { Check, Pipeline } from '../definition/declaration.ts';
 import { definePipeline } from '../definition/define.ts';
 

@@ -5,8 +5,8 @@ import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from 'node:
 import { SMTPServer } from 'smtp-server';
 import { Webhook } from 'standardwebhooks';
 import { afterAll, describe, expect, it } from 'vitest';
-import { makeCertificates } from '../../../test/services/certificates.ts';
-import { startGateway } from '../../../test/services/gateway.ts';
+import { makeCertificates } from '../../../test/services/builders/certificates.ts';
+import { startGateway } from '../../../test/services/servers/gateway.ts';
 import { openTransport } from '../../pipelines/extract/http.ts';
 import { parseConfig } from '../config.ts';
 import { configuredServiceNow, probeServiceNow } from '../jobs/incidents.ts';

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { lines, useSampleHttp } from '../../../test/services/sample-http.ts';
+import { lines, useSampleHttp } from '../../../test/services/builders/sample-http.ts';
 import { Problem, problemBody, problemTypes } from './problem.ts';
 
 describe('error responses', () => {

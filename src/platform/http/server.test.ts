@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { Agent, get } from 'node:http';
 import { connect } from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { lines, open, useSampleHttp } from '../../../test/services/sample-http.ts';
+import { lines, open, useSampleHttp } from '../../../test/services/builders/sample-http.ts';
 import { endConnections } from './server.ts';
 
 describe('the HTTP server', () => {

@@ -1,8 +1,8 @@
 // @module-tag slow
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/desk.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 import { startApi } from '../../entry/api.ts';
 import { register } from '../../entry/commands/access.ts';
 import { openParts } from '../../entry/services.ts';

@@ -1,6 +1,6 @@
 import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from 'jose';
 import { afterAll, describe, expect, it } from 'vitest';
-import { startIssuer } from '../../../test/services/issuer.ts';
+import { startIssuer } from '../../../test/services/servers/issuer.ts';
 import { parseConfig } from '../config.ts';
 import { forScope, hasScope, openAuthentication, type Principal, requirePerson } from '../http/auth.ts';
 import { withoutWithdrawn } from '../http/withdrawals.ts';

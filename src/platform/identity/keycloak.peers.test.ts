@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { openBrowser } from '../../../test/services/browser.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
-import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/desk.ts';
-import { freePort } from '../../../test/services/free-port.ts';
-import { startKeycloak } from '../../../test/services/keycloak.ts';
+import { openBrowser } from '../../../test/services/builders/browser.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
+import { freePort } from '../../../test/services/runner/free-port.ts';
+import { startKeycloak } from '../../../test/services/servers/keycloak.ts';
 import { register } from '../../entry/commands/access.ts';
 import { identityChecks } from '../../entry/doctor/identity-checks.ts';
 import { parseConfig } from '../config.ts';

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { isWaiting, openDesk, orderOf } from '../../../test/services/desk.ts';
+import { isWaiting, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 
 it('an idle server exports the active-region and worker backlog gauges, and only jobs that wait for a worker count as backlog', async () => {
   const desk = await openDesk();

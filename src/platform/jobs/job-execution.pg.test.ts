@@ -1,7 +1,7 @@
 // @module-tag slow
 import { once } from 'node:events';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { openLog } from '../log.ts';
 import { transaction } from '../postgres/pool.ts';
 import type { Queue } from './jobs.ts';

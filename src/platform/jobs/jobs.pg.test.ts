@@ -1,8 +1,8 @@
 // @module-tag slow
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { eventually } from '../../../test/services/desk.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { eventually } from '../../../test/services/builders/desk.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { silentLog } from '../log.ts';
 import { openMetrics } from '../metrics.ts';
 import { transaction } from '../postgres/pool.ts';

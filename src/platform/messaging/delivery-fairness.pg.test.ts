@@ -1,8 +1,8 @@
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
-import { eventually } from '../../../test/services/desk.ts';
-import { testDatabase } from '../../../test/services/postgres.ts';
+import { eventually } from '../../../test/services/builders/desk.ts';
+import { testDatabase } from '../../../test/services/servers/postgres.ts';
 import { openJobs } from '../jobs/open-jobs.ts';
 import { silentLog } from '../log.ts';
 import { transaction } from '../postgres/pool.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { PermanentJobError } from '../jobs/jobs.ts';
 import { silentLog } from '../log.ts';
 import { transaction } from '../postgres/pool.ts';

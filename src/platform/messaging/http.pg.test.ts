@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { Webhook } from 'standardwebhooks';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/desk.ts';
+import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 import type { Delivery, Receiver } from './receivers.ts';
 
 let desk: Desk;

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { transaction } from '../postgres/pool.ts';
 import { storeMails } from './mail.ts';
 import { pruneMail } from './mail-worker.ts';

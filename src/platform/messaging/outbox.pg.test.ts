@@ -1,7 +1,7 @@
 import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
-import { transactionsOver } from '../../../test/services/visibility.ts';
+import { transactionsOver } from '../../../test/services/builders/visibility.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { type Tx, transaction } from '../postgres/pool.ts';
 import { isMessageCursor, postMessage, readMessages } from './outbox.ts';
 

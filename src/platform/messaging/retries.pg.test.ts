@@ -1,6 +1,6 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { type Jobs, RetryLaterError } from '../jobs/jobs.ts';
 import { openJobs } from '../jobs/open-jobs.ts';
 import { silentLog } from '../log.ts';

@@ -1,7 +1,7 @@
 import { CreateQueueCommand, type Message, ReceiveMessageCommand, SQSClient } from '@aws-sdk/client-sqs';
 import { type FauxqsServer, startFauxqs } from 'fauxqs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openMemoryStore } from '../../../test/services/memory-store.ts';
+import { openMemoryStore } from '../../../test/services/servers/memory-store.ts';
 import { openSqs } from './sqs.ts';
 import type { DeliveredMessage } from './webhooks.ts';
 

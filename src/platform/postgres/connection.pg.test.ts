@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
-import { startTcpProxy, type TcpProxy } from '../../../test/services/tcp-proxy.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
+import { startTcpProxy, type TcpProxy } from '../../../test/services/servers/tcp-proxy.ts';
 import { checkWritable, isDatabaseUnavailable } from './connection.ts';
 import { openPool, transaction } from './pool.ts';
 

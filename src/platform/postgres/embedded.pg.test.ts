@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import pg from 'pg';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { copyTemplateCluster } from '../../../test/services/template-cluster.ts';
+import { copyTemplateCluster } from '../../../test/services/servers/template-cluster.ts';
 import { ExpectedError } from '../cli/errors.ts';
 import type { EmbeddedPostgres } from './embedded.ts';
 import { startEmbeddedPostgres } from './embedded.ts';
@@ -18,7 +18,7 @@ import { findPostgresBinaries } from './embedded-binaries.ts';
 import { boundLog, cluster, findServer, makeDatabaseFolder } from './embedded-cluster.ts';
 
 const run = promisify(execFile);
-const holder = fileURLToPath(new URL('../../../test/services/hold-postgres.ts', import.meta.url));
+const holder = fileURLToPath(new URL('../../../test/services/servers/hold-postgres.ts', import.meta.url));
 
 let folder: string;
 let home: string;

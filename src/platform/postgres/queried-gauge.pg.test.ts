@@ -1,6 +1,6 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type TestDatabase, testDatabase } from '../../../test/services/postgres.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { silentLog } from '../log.ts';
 import { openMetrics } from '../metrics.ts';
 import { queriedGauge } from './queried-gauge.ts';

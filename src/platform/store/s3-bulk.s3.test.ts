@@ -2,7 +2,7 @@
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, it } from 'vitest';
-import { type PlainS3Options, startPlainS3 } from '../../../test/services/s3.ts';
+import { type PlainS3Options, startPlainS3 } from '../../../test/services/servers/s3.ts';
 import { type BulkObject, type BulkRead, openS3Bulk, type S3Bulk } from './s3-bulk.ts';
 import { s3Location } from './s3-location.ts';
 

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { openMemoryStore } from '../../../test/services/memory-store.ts';
-import { startFauxqsS3, startPlainS3 } from '../../../test/services/s3.ts';
-import { describeStore, type StoreKind } from '../../../test/services/store-suite.ts';
+import { openMemoryStore } from '../../../test/services/servers/memory-store.ts';
+import { startFauxqsS3, startPlainS3 } from '../../../test/services/servers/s3.ts';
+import { describeStore, type StoreKind } from '../../../test/services/suites/store-suite.ts';
 import { openStore } from './open-store.ts';
 import { ObjectExistsError, type Store } from './store.ts';
 

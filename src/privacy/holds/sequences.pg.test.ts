@@ -21,9 +21,9 @@ import {
 } from '../../../test/recovery/installation.ts';
 import { openSnapshots, type Snapshots } from '../../../test/recovery/snapshots.ts';
 import { applyMandates, orderBody } from '../../../test/recovery/stored-desk.ts';
-import { isDecided, openDesk } from '../../../test/services/desk.ts';
-import { cnpjNumber, cpfNumber } from '../../../test/services/document-numbers.ts';
-import { times } from '../../../test/services/times.ts';
+import { isDecided, openDesk } from '../../../test/services/builders/desk.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { times } from '../../../test/services/runner/times.ts';
 import { removeExpired } from '../../orders/housekeeping.ts';
 import { silentLog } from '../../platform/log.ts';
 import { storeMails } from '../../platform/messaging/mail.ts';

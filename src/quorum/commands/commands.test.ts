@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { CommanderError } from 'commander';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { newCase } from '../../../test/quorum/case.ts';
-import { runCommand } from '../../../test/services/command-line.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { loadSigningKeys } from '../../platform/security/signing-keys.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';

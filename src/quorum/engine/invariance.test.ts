@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Random } from '../../../test/quorum/random.ts';
 import { newRandom } from '../../../test/quorum/random.ts';
 import { randomCase } from '../../../test/quorum/random-case.ts';
-import { runs } from '../../../test/services/times.ts';
+import { runs } from '../../../test/services/runner/times.ts';
 import type { QuorumInput, QuorumOutput } from '../contract.ts';
 import { decide } from './engine.ts';
 

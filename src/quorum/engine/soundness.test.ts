@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { runs } from '../../../test/services/times.ts';
+import { runs } from '../../../test/services/runner/times.ts';
 import type { Alternative, Group, Person, QuorumInput, Reservation, Rule } from '../contract.ts';
 import { explain } from '../explain/explain.ts';
 import { parseInput } from '../input/parse.ts';

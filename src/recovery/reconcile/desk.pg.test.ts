@@ -9,7 +9,7 @@ import {
   companies,
   mandatesOf,
 } from '../../../test/recovery/stored-desk.ts';
-import { type Desk, eventually, openDesk } from '../../../test/services/desk.ts';
+import { type Desk, eventually, openDesk } from '../../../test/services/builders/desk.ts';
 import { setProperties } from '../../lake/iceberg/tables.ts';
 import { ensureTable, loadTable } from '../../lake/lake.ts';
 import { grantedTables } from '../../lake/policies/data-access.ts';

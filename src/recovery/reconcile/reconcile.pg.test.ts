@@ -15,8 +15,8 @@ import {
   streamEvents,
 } from '../../../test/recovery/installation.ts';
 import { openSnapshots, type Snapshots } from '../../../test/recovery/snapshots.ts';
-import { openAlertWatch } from '../../../test/services/alert-watch.ts';
-import { openDesk, orderOf } from '../../../test/services/desk.ts';
+import { openAlertWatch } from '../../../test/services/builders/alert-watch.ts';
+import { openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 import { archivedOrder } from '../../archive/archive.ts';
 import { withArchive } from '../../archive/dependencies.ts';
 import { archiveOrders } from '../../archive/run/run.ts';

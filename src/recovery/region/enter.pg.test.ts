@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
-import { testDatabase } from '../../../test/services/postgres.ts';
+import { testDatabase } from '../../../test/services/servers/postgres.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { openDirectoryStore } from '../../platform/store/directory.ts';
 import { openDatabaseFence } from './database-fence.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { openMemoryStore } from '../../../test/services/memory-store.ts';
+import { openMemoryStore } from '../../../test/services/servers/memory-store.ts';
 import { listWal, putPart, putSegment, readSegment, type WalArchive } from './archive.ts';
 
 const segmentBytes = 1024 ** 2;

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openBackedUp, type Server, startReceiver } from '../../../test/recovery/backed-up.ts';
-import { openAlertWatch } from '../../../test/services/alert-watch.ts';
+import { openAlertWatch } from '../../../test/services/builders/alert-watch.ts';
 import { checkBackup } from '../../entry/doctor/backup-check.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { silentLog } from '../../platform/log.ts';

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { eventually } from '../../../test/services/desk.ts';
-import { testDatabase } from '../../../test/services/postgres.ts';
+import { eventually } from '../../../test/services/builders/desk.ts';
+import { testDatabase } from '../../../test/services/servers/postgres.ts';
 import { isWalCopied } from '../../platform/postgres/wal-copy.ts';
 import { superviseWal } from './supervisor.ts';
 

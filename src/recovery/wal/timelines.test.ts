@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { openMemoryStore } from '../../../test/services/memory-store.ts';
+import { openMemoryStore } from '../../../test/services/servers/memory-store.ts';
 import { historyKey, listWal, putPart, type WalArchive } from './archive.ts';
 import { chooseTimeline, claimTimeline } from './timelines.ts';
 

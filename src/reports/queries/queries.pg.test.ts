@@ -4,7 +4,7 @@ import { Registry } from 'prom-client';
 import readWorkbook from 'read-excel-file/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type ErasureDesk, gaspar, openErasureDesk, osvaldo } from '../../../test/erasure/erasure-desk.ts';
-import { eventually } from '../../../test/services/desk.ts';
+import { eventually } from '../../../test/services/builders/desk.ts';
 import type { Dashboard, Report, ReportSchedule, SavedQuery } from '../../client/openapi.ts';
 import { prepareRollback } from '../../entry/downgrade.ts';
 import { decideAccess } from '../../lake/policies/data-access.ts';

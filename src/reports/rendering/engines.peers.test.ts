@@ -1,7 +1,7 @@
 import { afterAll, beforeAll } from 'vitest';
-import { openReportLake, type ReportLake } from '../../../test/services/report-lake.ts';
-import { reportSuite } from '../../../test/services/report-suite.ts';
-import { startTrinoServer, type TrinoServer } from '../../../test/services/trino-server.ts';
+import { openReportLake, type ReportLake } from '../../../test/services/builders/report-lake.ts';
+import { startTrinoServer, type TrinoServer } from '../../../test/services/servers/trino-server.ts';
+import { reportSuite } from '../../../test/services/suites/report-suite.ts';
 import type { LakeEngine } from '../../lake/engines/engine.ts';
 import { openTrinoEngine } from '../../lake/engines/trino.ts';
 

@@ -3,18 +3,18 @@ import { mkdtemp, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { makeArchivedOrders } from '../../../sandbox/archived-orders.ts';
-import { parseExecute } from '../../../test/services/emulated-engine.ts';
-import { columnsOf, difference } from '../../../test/services/report-cases.ts';
+import { parseExecute } from '../../../test/services/servers/emulated-engine.ts';
+import { columnsOf, difference } from '../../../test/services/suites/report-cases.ts';
 import {
   emulatedEngines,
   onEngine,
   openReportEngineFixture,
   type ReportEngineFixture,
   scratch,
-} from '../../../test/services/report-engines.ts';
-import { readReport } from '../../../test/services/report-files.ts';
-import { expectedRows, type SourceRow } from '../../../test/services/report-oracle.ts';
-import { everyType, reportSuite } from '../../../test/services/report-suite.ts';
+} from '../../../test/services/suites/report-engines.ts';
+import { readReport } from '../../../test/services/suites/report-files.ts';
+import { expectedRows, type SourceRow } from '../../../test/services/suites/report-oracle.ts';
+import { everyType, reportSuite } from '../../../test/services/suites/report-suite.ts';
 import type { CurrentOrderRow } from '../../archive/archive.ts';
 import type { LakeEngine } from '../../lake/engines/engine.ts';
 import type { ProduceDeps, ReportRequest, ReportViewer } from '../contract.ts';

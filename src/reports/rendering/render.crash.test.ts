@@ -1,13 +1,13 @@
 import { afterAll, beforeAll } from 'vitest';
+import { openReportLake, type ReportLake } from '../../../test/services/builders/report-lake.ts';
 import {
   emulatedEngines,
   onEngine,
   openReportEngineFixture,
   type ReportEngineFixture,
-} from '../../../test/services/report-engines.ts';
-import { openReportLake, type ReportLake } from '../../../test/services/report-lake.ts';
-import { reportPdfSuite } from '../../../test/services/report-pdf-suite.ts';
-import { reportSuite } from '../../../test/services/report-suite.ts';
+} from '../../../test/services/suites/report-engines.ts';
+import { reportPdfSuite } from '../../../test/services/suites/report-pdf-suite.ts';
+import { reportSuite } from '../../../test/services/suites/report-suite.ts';
 
 let lake: ReportLake;
 let engines: ReportEngineFixture;

@@ -2,12 +2,12 @@
 import { mkdtemp, readdir, readFile, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { busiest, columnsOf, difference } from '../../../test/services/report-cases.ts';
-import { readReport } from '../../../test/services/report-files.ts';
-import { openReportLake, type ReportLake } from '../../../test/services/report-lake.ts';
-import { expectedRows, type SourceRow } from '../../../test/services/report-oracle.ts';
-import { reportPdfSuite } from '../../../test/services/report-pdf-suite.ts';
-import { everyType, reportSuite } from '../../../test/services/report-suite.ts';
+import { openReportLake, type ReportLake } from '../../../test/services/builders/report-lake.ts';
+import { busiest, columnsOf, difference } from '../../../test/services/suites/report-cases.ts';
+import { readReport } from '../../../test/services/suites/report-files.ts';
+import { expectedRows, type SourceRow } from '../../../test/services/suites/report-oracle.ts';
+import { reportPdfSuite } from '../../../test/services/suites/report-pdf-suite.ts';
+import { everyType, reportSuite } from '../../../test/services/suites/report-suite.ts';
 import { writeCsv, writeJson, writeNdjson } from '../../platform/io/writers/copy-formats.ts';
 import type { OutputFile } from '../../platform/io/writers/report-file.ts';
 import { writeXlsx, xlsxRowLimit } from '../../platform/io/writers/xlsx.ts';

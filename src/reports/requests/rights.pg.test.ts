@@ -1,7 +1,7 @@
 // @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, eventually, openDesk } from '../../../test/services/desk.ts';
-import { eventsOf, smallReports } from '../../../test/services/reports.ts';
+import { type Desk, eventually, openDesk } from '../../../test/services/builders/desk.ts';
+import { eventsOf, smallReports } from '../../../test/services/builders/reports.ts';
 import { type Right, restoreRight, withdrawRight } from '../../platform/http/withdrawals.ts';
 import { runReport } from '../rendering/run.ts';
 import type { ReportView } from '../view.ts';

@@ -2,8 +2,8 @@ import { hash } from 'node:crypto';
 import { deflateSync } from 'node:zlib';
 import jpeg from 'jpeg-js';
 import { describe, expect, test } from 'vitest';
-import { contractPdf, signPdf, streamOf } from '../../../test/services/signed-pdfs.ts';
-import { testAuthority } from '../../../test/services/signing-authority.ts';
+import { contractPdf, signPdf, streamOf } from '../../../test/services/builders/signed-pdfs.ts';
+import { testAuthority } from '../../../test/services/builders/signing-authority.ts';
 import { examinePdf } from '../examine.ts';
 
 const authority = testAuthority();

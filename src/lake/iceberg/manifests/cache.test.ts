@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { openMemoryStore } from '../../../../test/services/memory-store.ts';
+import { openMemoryStore } from '../../../../test/services/servers/memory-store.ts';
 import { readManifest } from '../io.ts';
 import { newTableMetadata } from '../schema/table-definition.ts';
 import { manifestCache } from './cache.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { anyText } from '../../../../test/services/any-text.ts';
+import { anyText } from '../../../../test/services/builders/any-text.ts';
 import type { Type } from '../schema/schema.ts';
 import { compareValues, literalValue } from '../values.ts';
 import { decodeValue, encodeValue, lowerBound, upperBound } from './bounds.ts';

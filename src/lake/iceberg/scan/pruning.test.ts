@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openMemoryStore } from '../../../../test/services/memory-store.ts';
+import { openMemoryStore } from '../../../../test/services/servers/memory-store.ts';
 import { allRows, type DuckSession, openDuckDb } from '../../../platform/duckdb/session.ts';
 import { writeDataFiles } from '../../parquet/writer.ts';
 import type { DataFile } from '../manifests/data-file.ts';

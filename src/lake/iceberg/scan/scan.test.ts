@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openMemoryStore } from '../../../../test/services/memory-store.ts';
+import { openMemoryStore } from '../../../../test/services/servers/memory-store.ts';
 import { allRows, type DuckSession, openDuckDb } from '../../../platform/duckdb/session.ts';
 import { writeLocation } from '../io.ts';
 import type { DataFile } from '../manifests/data-file.ts';

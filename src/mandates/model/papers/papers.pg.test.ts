@@ -1,7 +1,11 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { isDecided } from '../../../../test/services/desk.ts';
-import { cnpjNumber, cpfNumber } from '../../../../test/services/document-numbers.ts';
-import { combinationsOf, type MandatesDesk, openMandatesDesk } from '../../../../test/services/mandates.ts';
+import { isDecided } from '../../../../test/services/builders/desk.ts';
+import { cnpjNumber, cpfNumber } from '../../../../test/services/builders/document-numbers.ts';
+import {
+  combinationsOf,
+  type MandatesDesk,
+  openMandatesDesk,
+} from '../../../../test/services/builders/mandates.ts';
 import { eraseFromMandates } from '../../erasure.ts';
 import { analyseCompanies } from '../../worklist/analyse-companies.ts';
 import { operator, withWorkList } from '../../worklist/work-list.ts';

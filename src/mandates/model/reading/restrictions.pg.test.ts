@@ -2,10 +2,14 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { attorney, company, cpfOf, director, paper, rule } from '../../../../test/mandates/records.ts';
-import { runCommand } from '../../../../test/services/command-line.ts';
-import { cnpjNumber } from '../../../../test/services/document-numbers.ts';
-import { combinationsOf, type MandatesDesk, openMandatesDesk } from '../../../../test/services/mandates.ts';
-import { hasPoppler, pagesOf, pdfOf } from '../../../../test/services/presented.ts';
+import { runCommand } from '../../../../test/services/builders/command-line.ts';
+import { cnpjNumber } from '../../../../test/services/builders/document-numbers.ts';
+import {
+  combinationsOf,
+  type MandatesDesk,
+  openMandatesDesk,
+} from '../../../../test/services/builders/mandates.ts';
+import { hasPoppler, pagesOf, pdfOf } from '../../../../test/services/builders/presented.ts';
 import { prepareRollback } from '../../../entry/downgrade.ts';
 import type { OrderView } from '../../../orders/view/view.ts';
 import { loadCommands } from '../../../quorum/cli.ts';

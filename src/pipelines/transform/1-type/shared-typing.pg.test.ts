@@ -1,7 +1,7 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type PipelineFixture, pipelineFixture } from '../../../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../../../test/services/postgres.ts';
+import { type PipelineFixture, pipelineFixture } from '../../../../test/services/builders/pipelines.ts';
+import { type TestDatabase, testDatabase } from '../../../../test/services/servers/postgres.ts';
 import type { Pipeline } from '../../definition/declaration.ts';
 import { definePipeline } from '../../definition/define.ts';
 import { withSession } from '../session.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openBrowser, type PlainBrowser } from '../../../../test/services/browser.ts';
-import { type Desk, openDesk } from '../../../../test/services/desk.ts';
+import { openBrowser, type PlainBrowser } from '../../../../test/services/builders/browser.ts';
+import { type Desk, openDesk } from '../../../../test/services/builders/desk.ts';
 
 let desk: Desk;
 beforeAll(async () => {

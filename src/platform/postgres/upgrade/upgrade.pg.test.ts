@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { testDatabase } from '../../../../test/services/postgres.ts';
+import { testDatabase } from '../../../../test/services/servers/postgres.ts';
 import { compatibilitySettings } from '../../../entry/compatibility.ts';
 import { allQueues } from '../../../entry/queues.ts';
 import { schemaFinding } from '../../../entry/schema-check.ts';

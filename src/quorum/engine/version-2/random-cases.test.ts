@@ -6,7 +6,7 @@ import { compareDeciders, disagreementsOf } from '../../../../test/quorum/compar
 import { newRandom } from '../../../../test/quorum/random.ts';
 import { randomCase } from '../../../../test/quorum/random-case.ts';
 import { randomCase2, withExpiringFacts } from '../../../../test/quorum/random-case-2.ts';
-import { runs } from '../../../../test/services/times.ts';
+import { runs } from '../../../../test/services/runner/times.ts';
 import { canonicalJson } from '../../../shared/canonical-json.ts';
 import type { QuorumInput, QuorumOutput } from '../../contract.ts';
 import { decide } from '../engine.ts';

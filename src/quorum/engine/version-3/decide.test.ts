@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { caseOf, disagreementsOf } from '../../../../test/quorum/compare-2.ts';
 import { newRandom } from '../../../../test/quorum/random.ts';
-import { runs } from '../../../../test/services/times.ts';
+import { runs } from '../../../../test/services/runner/times.ts';
 import { canonicalJson } from '../../../shared/canonical-json.ts';
 import type { Alternative, Group, QuorumInput, Restriction, Rule } from '../../contract.ts';
 import { parseInput } from '../../input/parse.ts';

@@ -1,7 +1,7 @@
 import { it } from 'vitest';
 import { silverEqualsTruth } from '../../../../../test/crash/source-truth.ts';
-import { pipelineFixture } from '../../../../../test/services/pipelines.ts';
-import { testDatabase } from '../../../../../test/services/postgres.ts';
+import { pipelineFixture } from '../../../../../test/services/builders/pipelines.ts';
+import { testDatabase } from '../../../../../test/services/servers/postgres.ts';
 
 it('silver matches the source for any page size, page cap, record order, skipped day and repeated day', async () => {
   await using opened = new AsyncDisposableStack();

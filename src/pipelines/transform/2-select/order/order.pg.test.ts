@@ -5,8 +5,8 @@ import {
   jsonResponse,
   type PipelineFixture,
   pipelineFixture,
-} from '../../../../../test/services/pipelines.ts';
-import { type TestDatabase, testDatabase } from '../../../../../test/services/postgres.ts';
+} from '../../../../../test/services/builders/pipelines.ts';
+import { type TestDatabase, testDatabase } from '../../../../../test/services/servers/postgres.ts';
 import type { Pipeline, Silver } from '../../../definition/declaration.ts';
 import { definePipeline } from '../../../definition/define.ts';
 import { backfillWindows } from '../../../due-windows.ts';

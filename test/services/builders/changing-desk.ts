@@ -1,0 +1,91 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { followChanges } from '../../../src/orders/changes/follow.ts';
+import type { OrderView } from '../../../src/orders/view/view.ts';
+import { openDecisions } from '../../../src/quorum/quorum.ts';
+import { eventually } from './desk.ts';
+import { cnpjNumber, cpfNumber } from './document-numbers.ts';
+import { openMandatesDesk } from './mandates.ts';
+
+/** Returns the CPF of a test person, who is named by one capital letter. */
+export const cpfOfLetter = (letter: string): string => cpfNumber(letter.charCodeAt(0));
+
+export const representative = (letter: string, role: string, more: object = {}) => ({
+  cpf: cpfOfLetter(letter),
+  name: letter,
+  email: `${letter.toLowerCase()}@empresa.example`,
+  role,
+  ...more,
+});
+
+type Answer = OrderView & { reason?: string };
+
+/**
+ * Opens a desk with stored mandates, plus helpers for scenarios in which the mandates change while orders are
+ * open.
+ */
+export const openChangingDesk = async (env: Record<string, string | undefined> = {}) => {
+  const desk = await openMandatesDesk(env);
+  const decisions = openDecisions();
+  const { orders, keys, log } = desk.parts;
+  // The product logs and retries a failed recheck of an order. In tests, the logged error is thrown instead.
+  const error = ({ err }: { err: unknown }): never => {
+    throw err;
+  };
+  const deps = { ...orders, keys, log: Object.assign(log.child({}), { error }), decisions };
+  const as = await desk.own();
+  let companies = 0;
+  const post = async ({ orderKey }: OrderView, action: string, body?: object, token = as) =>
+    desk.call<Answer>('POST', `/v1/orders/${orderKey}/${action}`, { as: token, body });
+  /** Propagates mandate changes to orders immediately, instead of waiting for the worker's next round. */
+  const settle = (): Promise<unknown> =>
+    eventually('changes to reach their orders', async () => {
+      while (await followChanges(deps));
+      const { rowCount } = await desk.db.query(
+        `SELECT FROM mudancas_a_propagar UNION ALL
+         SELECT FROM reconferencias JOIN envelopes USING (envelope_id) WHERE mudou AND decidido_em IS NOT NULL`,
+      );
+      return rowCount === 0 || undefined;
+    });
+  const store = async (...records: object[]): Promise<void> => {
+    // Timestamps have millisecond precision, so wait to keep the scenario's steps in timestamp order.
+    await sleep(2);
+    await desk.apply({ companies: records });
+    await settle();
+  };
+  return {
+    ...desk,
+    deps,
+    post,
+    settle,
+    store,
+    /** Stores a new company. */
+    company: async <More extends object>(people: object[], rules: object[], more?: More) => {
+      companies += 1;
+      const record = { cnpj: cnpjNumber(companies), name: `Empresa ${companies}`, people, rules, ...more };
+      await store(record);
+      return record;
+    },
+    read: ({ orderKey }: OrderView) => desk.order(orderKey, { as }),
+    sign: async (order: OrderView, letters: string, at = new Date()) => {
+      const signatures = [...letters].map((one) => ({
+        document: cpfOfLetter(one),
+        signedAt: at.toISOString(),
+      }));
+      return (await post(order, 'signatures', { signatures })).body;
+    },
+    messagesOf: async ({ orderKey }: OrderView): Promise<string[]> => {
+      const sql = 'SELECT tipo FROM mensagens WHERE envelope_id = $1 ORDER BY sequencia';
+      return (await desk.db.query<{ tipo: string }>(sql, [orderKey])).rows.map(({ tipo }) =>
+        tipo.slice('envelope.'.length),
+      );
+    },
+    close: async (): Promise<void> => {
+      await decisions.close();
+      await desk.close();
+    },
+  };
+};
+
+export type ChangingDesk = Awaited<ReturnType<typeof openChangingDesk>>;
+
+export const reasonsOf = ({ signing }: OrderView) => signing?.signatures.map(({ reason }) => reason);

@@ -1,0 +1,83 @@
+/**
+ * Which test files each suite runs. A file's name says what it needs, and its tags say when it runs:
+ *
+ * - `slow`, on a test or as `@module-tag` on a file, moves it from `npm test` to `npm run test:slow`.
+ * - `long`, on a test, runs it only in `npm run test:crash`.
+ *
+ * Vitest imports a file before it filters by tag, which takes about as long as running a quick one. The files are
+ * therefore chosen here, by their text.
+ */
+import { globSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+const checkout = join(import.meta.dirname, '../../..');
+
+/** The suites whose files are marked by their name, as in `x.peers.test.ts`. */
+const separateSuites = ['crash', 'peers', 'package'];
+
+export type Suite = {
+  files: string[];
+  /** The tests of those files that run, as a Vitest tag expression. */
+  tagsFilter?: string;
+  /** The number of files that are left to other commands, by command. */
+  leftOut: Record<string, number>;
+};
+
+const read = (path: string): string => readFileSync(join(checkout, path), 'utf8');
+
+const isOfKind = (path: string, kinds: string[]): boolean =>
+  kinds.some((kind) => path.includes(`.${kind}.test.`));
+
+const isSlow = (path: string): boolean => /^\/\/ @module-tag slow$/m.test(read(path));
+
+/** A file's text, with that of the files in a subfolder whose tests it declares, as the portal's files do. */
+const declarationsOf = (path: string): string => {
+  const text = read(path);
+  const parts = [...text.matchAll(/^import \{ .*Tests\b.* from '(\.\/.+)';$/gm)];
+
+  return [text, ...parts.map(([, part = '']) => read(join(dirname(path), part)))].join('\n');
+};
+
+const hasTag = (path: string, tag: string): boolean => declarationsOf(path).includes(`tags: ['${tag}']`);
+
+/** Whether a file has tests that do more in the crash suite, such as trying more random cases. */
+const hasLongVariants = (path: string): boolean => read(path).includes("runner/times.ts'");
+
+/** Returns the files of a suite. `everyday`, which runs a file by name, has all that need no separate suite. */
+export const suiteNamed = (name: string): Suite => {
+  const all = globSync('{src,sandbox,test,bench,portal}/**/*.test.ts', {
+    cwd: checkout,
+    exclude: (path) => path.endsWith('node_modules'),
+  });
+  const everyday = all.filter((path) => !isOfKind(path, separateSuites));
+  const named = (kind: string): string[] => all.filter((path) => isOfKind(path, [kind]));
+  const others = Object.fromEntries(separateSuites.map((kind) => [`test:${kind}`, named(kind).length]));
+
+  switch (name) {
+    case 'everyday':
+      return { files: everyday, tagsFilter: '!long', leftOut: {} };
+    case 'unit':
+      return {
+        files: everyday.filter((path) => !isOfKind(path, ['pg', 's3', 'chromium'])),
+        tagsFilter: '!long',
+        leftOut: {},
+      };
+    case 'quick': {
+      const files = everyday.filter((path) => !isSlow(path));
+      const leftOut = { 'test:slow': everyday.length - files.length, ...others };
+      return { files, tagsFilter: '!slow && !long', leftOut };
+    }
+    case 'slow': {
+      const files = everyday.filter((path) => isSlow(path) || hasTag(path, 'slow'));
+      const leftOut = { test: everyday.filter((path) => !isSlow(path)).length, ...others };
+      return { files, tagsFilter: 'slow && !long', leftOut };
+    }
+    case 'crash': {
+      // A long test may build on the tests before it, so its whole file runs.
+      const withLongTests = everyday.filter((path) => hasTag(path, 'long') || hasLongVariants(path));
+      return { files: [...named('crash'), ...withLongTests], leftOut: {} };
+    }
+    default:
+      return { files: named(name), leftOut: {} };
+  }
+};
