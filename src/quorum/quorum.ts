@@ -9,17 +9,17 @@ export {
   statementFile,
 } from './certificate/statement.ts';
 export { quorumInputSchema, quorumOutputSchema } from './contract.ts';
-export { decide, decideUnhashed } from './engine/engine.ts';
-export { isInside, type Reach, ruleApplies, sourceFor } from './engine/rule-scope.ts';
-export { checkSigners, standingOf } from './engine/version-2/decide.ts';
-export { toVersion2, versionFor } from './engine/version-2/upgrade.ts';
 export {
   type CountedAlternative,
   type CountedRule,
   factsInPlay,
   factsOfRestrictions,
   rulesInPlay,
-} from './engine/version-3/in-play.ts';
+} from './engine/eligibility/in-play.ts';
+export { decide, decideUnhashed } from './engine/engine.ts';
+export { isInside, type Reach, ruleApplies, sourceFor } from './engine/rule-scope.ts';
+export { toVersion2, versionFor } from './engine/upgrade-input.ts';
+export { checkSigners, standingOf } from './engine/verdict.ts';
 export { describeRules, type Explained, type Language, present } from './explain/explain.ts';
 export { namesIn } from './explain/named-ids.ts';
 export { isOutOfOffice } from './explain/out-of-office.ts';

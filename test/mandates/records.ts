@@ -4,7 +4,7 @@ import type { Versioned } from '../../src/mandates/model/holdings.ts';
 import { mandateOf, powersFor } from '../../src/mandates/model/powers.ts';
 import type { ImpliedAct } from '../../src/mandates/model/reading/implied-acts.ts';
 import type { Company, Instrument, MandateRule, Representative } from '../../src/mandates/model/schema.ts';
-import { companyInput } from '../../src/orders/assembly/quorum-input.ts';
+import { companyInput } from '../../src/orders/decide/quorum-input.ts';
 import type { OrderTerms } from '../../src/orders/model.ts';
 import type { QuorumInput } from '../../src/quorum/contract.ts';
 import { decideUnhashed, parseInput } from '../../src/quorum/quorum.ts';

@@ -1,10 +1,10 @@
 import type { PartnerName } from '../../partners/partners.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { signCertificate } from '../../quorum/quorum.ts';
+import { partyName } from '../decide/quorum-input.ts';
 import type { OrderDecision } from '../model.ts';
 import type { LoadedOrder } from '../store.ts';
 import type { OrderFacts } from './facts.ts';
-import { partyName } from './quorum-input.ts';
 import { reviewEvidence } from './review-records.ts';
 
 /**

@@ -11,12 +11,12 @@ import {
   type PersonContact,
   type RegistryOperator,
 } from '../../partners/partners.ts';
+import { partyPower } from '../decide/party-act.ts';
 import { type OrderParty, type OrderTerms, partiesOf, type WaitCause } from '../model.ts';
 import { declaredPowers } from '../request/declared-signing.ts';
 import type { Act } from '../request/request.ts';
 import { approvalsFor } from '../review/approvals.ts';
 import { type Asking, asking, type EvidenceItem, type EvidenceStore } from './partner-queries.ts';
-import { partyPower } from './party-act.ts';
 
 export type PartyFacts = {
   party: OrderParty;

@@ -3,7 +3,7 @@ import type { CompanyPowers } from '../../partners/partners.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { QuorumInput, QuorumOutput, Reservation } from '../../quorum/contract.ts';
 import { namesIn } from '../../quorum/quorum.ts';
-import { companyInput } from '../assembly/quorum-input.ts';
+import { companyInput } from '../decide/quorum-input.ts';
 import type { OrderTerms } from '../model.ts';
 import type { Reading } from '../signing/powers.ts';
 

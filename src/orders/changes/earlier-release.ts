@@ -3,10 +3,10 @@ import { isOnlyFromMandates, versionsIn } from '../../mandates/mandates.ts';
 import { version } from '../../platform/version.ts';
 import type { Certificate } from '../../quorum/quorum.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
-import { decideOrder } from '../assembly/decision.ts';
 import { gatherFacts } from '../assembly/facts.ts';
 import { type EvidenceItem, recordedEvidence } from '../assembly/partner-queries.ts';
 import { readUses } from '../assembly/period-limits.ts';
+import { decideOrder } from '../decide/decision.ts';
 import {
   type SignatureQuestion,
   type SigningRow,

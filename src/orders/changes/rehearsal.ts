@@ -1,10 +1,10 @@
 import type { Pool } from 'pg';
 import { type Hindsight, isOnlyFromMandates } from '../../mandates/mandates.ts';
 import { newId } from '../../shared/ids.ts';
-import { decideOrder } from '../assembly/decision.ts';
 import { gatherFacts } from '../assembly/facts.ts';
 import { recordedEvidence } from '../assembly/partner-queries.ts';
 import { readUses } from '../assembly/period-limits.ts';
+import { decideOrder } from '../decide/decision.ts';
 import { readSigning } from '../lifecycle/signing-state.ts';
 import {
   type CheckDeps,

@@ -1,9 +1,9 @@
 import { assuming, conditionsOf } from '../../mandates/mandates.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 import { rulesInPlay } from '../../quorum/quorum.ts';
-import { maxListed } from '../assembly/signers.ts';
+import { maxListed } from '../decide/signers.ts';
+import type { PartySufficiency, Signature } from '../decide/sufficiency.ts';
 import { powersOf, type Reading, statusOf } from '../signing/powers.ts';
-import type { PartySufficiency, Signature } from '../signing/sufficiency.ts';
 
 type Decide = (input: QuorumInput) => Promise<QuorumOutput>;
 

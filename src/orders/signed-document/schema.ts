@@ -3,7 +3,7 @@ import { documentExample, documentSchema } from '../../mandates/mandates.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
 import { pdfLimits } from '../../signed-pdf/signed-pdf.ts';
 import { pdfCheckExample, pdfCheckSchema } from '../authority/check-schema.ts';
-import { rejectionReasons } from '../signing/sufficiency.ts';
+import { rejectionReasons } from '../decide/sufficiency.ts';
 import { orderExample, summaryExample } from '../view/examples.ts';
 import { orderSchema, orderSummarySchema } from '../view/schema.ts';
 

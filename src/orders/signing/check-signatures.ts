@@ -4,10 +4,16 @@ import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 import { type Decisions, namesIn, toVersion2 } from '../../quorum/quorum.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
-import { decideOrder } from '../assembly/decision.ts';
 import type { OrderFacts, PartyFacts } from '../assembly/facts.ts';
 import type { SignedAct } from '../assembly/limit-charges.ts';
 import { limitedCompanies, readUses } from '../assembly/period-limits.ts';
+import { decideOrder } from '../decide/decision.ts';
+import {
+  checkParty,
+  type PartySufficiency,
+  type RejectionReason,
+  type Sources,
+} from '../decide/sufficiency.ts';
 import type { ConditionalSigners, SignatureQuestion, SigningRow } from '../lifecycle/signing-state.ts';
 import type { OrderDecision, PartyDecision } from '../model.ts';
 import { orderWordings } from '../presentation/wording.ts';
@@ -15,7 +21,6 @@ import { withConditionalSigners } from '../review/conditional-signers.ts';
 import type { LoadedOrder } from '../store.ts';
 import type { Reading } from './powers.ts';
 import type { ReportedSignature } from './read-signatures.ts';
-import { checkParty, type PartySufficiency, type RejectionReason, type Sources } from './sufficiency.ts';
 
 export type CheckDeps = { decisions: Pick<Decisions, 'decide'>; idOf: PersonIds };
 

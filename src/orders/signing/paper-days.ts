@@ -5,11 +5,11 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay, startOfDay } from '../../shared/local-days.ts';
 import type { OrderFacts } from '../assembly/facts.ts';
 import { conflict } from '../conflicts.ts';
+import type { Sources } from '../decide/sufficiency.ts';
 import { recordEvent } from '../lifecycle/record-event.ts';
 import type { SigningRow } from '../lifecycle/signing-state.ts';
 import type { Actor } from '../model.ts';
 import { factsAt, type HistoryDeps, type SourceHistory } from './source-history.ts';
-import type { Sources } from './sufficiency.ts';
 
 // A signature on paper has a day but no hour, and that day may precede the order.
 

@@ -1,7 +1,7 @@
 import type { OrderFacts } from '../assembly/facts.ts';
+import type { RejectionReason, Sources } from '../decide/sufficiency.ts';
 import { type Moment, momentsOfDay } from './paper-days.ts';
 import { factsAt, type HistoryDeps, type SourceHistory } from './source-history.ts';
-import type { RejectionReason, Sources } from './sufficiency.ts';
 
 /**
  * A stored signature, with the instant at which it is evaluated and the parties' signing powers and other

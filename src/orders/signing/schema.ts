@@ -1,8 +1,8 @@
 import { z } from 'zod';
+import { rejectionReasons } from '../decide/sufficiency.ts';
 import { holdReasons, signingStates, withdrawalCauses } from '../lifecycle/signing-state.ts';
 import { orderStates } from '../lifecycle/states.ts';
 import { failureReasons, waitCauses } from '../model.ts';
-import { rejectionReasons } from './sufficiency.ts';
 
 const instant = z.string().describe('RFC 3339, UTC.');
 

@@ -3,8 +3,8 @@ import type { Call, Partners } from '../../partners/partners.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { gatherFacts, type OrderFacts } from '../assembly/facts.ts';
 import { type EvidenceItem, recordedEvidence } from '../assembly/partner-queries.ts';
+import type { Sources } from '../decide/sufficiency.ts';
 import type { OpenOrder } from '../model.ts';
-import type { Sources } from './sufficiency.ts';
 
 type Source = Pick<Partners, 'powers' | 'people' | 'civilRecords' | 'registry' | 'companies'>;
 

@@ -13,7 +13,7 @@ import {
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import type { QuorumInput } from '../contract.ts';
 import { decide } from '../engine/engine.ts';
-import { toVersion2 } from '../engine/version-2/upgrade.ts';
+import { toVersion2 } from '../engine/upgrade-input.ts';
 import { type CertificateFacts, certificateType, signCertificate, verifyCertificate } from './certificate.ts';
 import { verify } from './verify.ts';
 

@@ -1,8 +1,8 @@
-import type { Counts, Steps } from './interchangeable/flow-network.ts';
-import { fewestToBreak } from './interchangeable/flow-network.ts';
-import type { ClassAlternative, Classes } from './interchangeable/people.ts';
-import { noCounts } from './interchangeable/people.ts';
-import { findAddition, findInAlternative, findSatisfying } from './interchangeable/search.ts';
+import type { Counts, Steps } from './search/interchangeable/flow-network.ts';
+import { fewestToBreak } from './search/interchangeable/flow-network.ts';
+import type { ClassAlternative, Classes } from './search/interchangeable/people.ts';
+import { noCounts } from './search/interchangeable/people.ts';
+import { findAddition, findInAlternative, findSatisfying } from './search/interchangeable/search.ts';
 
 /**
  * Returns the minimum number of people in `counts` whose absence leaves no coalition, which is one more than

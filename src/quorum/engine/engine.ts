@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { writeCanonicalJson } from '../../shared/canonical-json.ts';
 import type { QuorumInput, QuorumOutput, Verdict, VerdictReason } from '../contract.ts';
 import { describeAlternative } from './alternatives.ts';
-import { listCoalitions, namesOf } from './bitmask/engine.ts';
 import { solveProblem } from './find.ts';
 import type { Findings, Problem } from './findings.ts';
 import type { PersonFacts } from './people.ts';
@@ -11,7 +10,8 @@ import type { Prepared } from './prepare.ts';
 import { prepare } from './prepare.ts';
 import type { RuleFacts } from './rules.ts';
 import { assessRules } from './rules.ts';
-import { decideVersion2 } from './version-2/decide.ts';
+import { listCoalitions, namesOf } from './search/bitmask/engine.ts';
+import { decideVersion2 } from './verdict.ts';
 
 /**
  * The engine version written into every version 1 decision. It must change if any input would get a different

@@ -1,6 +1,6 @@
-import { decideByMasks } from './bitmask/engine.ts';
 import type { Findings, Problem } from './findings.ts';
-import { decideByClasses } from './interchangeable/engine.ts';
+import { decideByMasks } from './search/bitmask/engine.ts';
+import { decideByClasses } from './search/interchangeable/engine.ts';
 
 /**
  * Decides small cases by enumerating coalitions as bitmasks, and falls back to classes of interchangeable

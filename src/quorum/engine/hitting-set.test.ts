@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { newRandom } from '../../../test/quorum/random.ts';
-import { smallestHittingSetByTable } from './bitmask/table.ts';
 import { smallestHittingSet } from './hitting-set.ts';
+import { smallestHittingSetByTable } from './search/bitmask/table.ts';
 
 it('the search algorithm and the table of all subsets find the same size for the smallest hitting set on 500 random inputs', () => {
   const random = newRandom(1);

@@ -1,4 +1,4 @@
-import { countBits } from './bitmask/bits.ts';
+import { countBits } from './search/bitmask/bits.ts';
 
 /**
  * Returns the size of a minimum hitting set of the given sets, or undefined if that takes more than `steps`

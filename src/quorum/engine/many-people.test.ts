@@ -5,8 +5,8 @@ import { newRandom } from '../../../test/quorum/random.ts';
 import type { QuorumInput } from '../contract.ts';
 import type { Decision } from './engine.ts';
 import { decidePrepared } from './engine.ts';
-import { decideByClasses } from './interchangeable/engine.ts';
 import { prepare } from './prepare.ts';
+import { decideByClasses } from './search/interchangeable/engine.ts';
 
 const decided = (input: QuorumInput): Decision => decidePrepared(prepare(input));
 

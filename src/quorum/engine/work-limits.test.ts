@@ -6,8 +6,8 @@ import { newRandom } from '../../../test/quorum/random.ts';
 import { randomCase } from '../../../test/quorum/random-case.ts';
 import type { Alternative, QuorumInput } from '../contract.ts';
 import { type Decision, decidePrepared, decideUnhashed } from './engine.ts';
-import { decideByClasses, type StepLimits } from './interchangeable/engine.ts';
 import { prepare } from './prepare.ts';
+import { decideByClasses, type StepLimits } from './search/interchangeable/engine.ts';
 
 const names = (count: number): string[] => Array.from({ length: count }, (_, i) => `p${100 + i}`);
 

@@ -1,9 +1,9 @@
 import { withSingleStops } from '../../shared/written/sentence.ts';
 import type { QuorumInput, QuorumOutput, Rule, VerdictReason } from '../contract.ts';
+import { rulesInPlay, withGroups } from '../engine/eligibility/in-play.ts';
 import { decideUnhashed } from '../engine/engine.ts';
-import { membershipsOf } from '../engine/version-2/decide.ts';
-import { toVersion2 } from '../engine/version-2/upgrade.ts';
-import { rulesInPlay, withGroups } from '../engine/version-3/in-play.ts';
+import { toVersion2 } from '../engine/upgrade-input.ts';
+import { membershipsOf } from '../engine/verdict.ts';
 import type { Facts, Section } from './facts.ts';
 import {
   amountText,

@@ -1,7 +1,7 @@
 import { groupBy } from '../../shared/group-by.ts';
 import type { QuorumOutput } from '../contract.ts';
+import { rulesInPlay, withGroups } from '../engine/eligibility/in-play.ts';
 import { compareTexts, ruleApplies } from '../engine/rule-scope.ts';
-import { rulesInPlay, withGroups } from '../engine/version-3/in-play.ts';
 import type { Facts, Section } from './facts.ts';
 import {
   amountText,

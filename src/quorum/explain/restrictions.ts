@@ -1,6 +1,6 @@
 import { withFullStop } from '../../shared/written/sentence.ts';
 import type { Restriction, Rule } from '../contract.ts';
-import { type ActiveRestriction, inPlayOf } from '../engine/version-3/in-play.ts';
+import { type ActiveRestriction, inPlayOf } from '../engine/eligibility/in-play.ts';
 import { printable, sentence } from './facts.ts';
 import type { PresentedRestriction } from './presentation-schema.ts';
 import { demandsOf, papersWithoutAct } from './rule-sentence.ts';

@@ -1,13 +1,13 @@
 import { withFullStop } from '../../shared/written/sentence.ts';
 import type { Alternative, Group, Membership, Requirement, Rule } from '../contract.ts';
-import { amountOf, isForAct, ruleApplies } from '../engine/rule-scope.ts';
 import {
   type CountedAlternative,
   type CountedRule,
   type InPlay,
   indexGroups,
   inPlayOf,
-} from '../engine/version-3/in-play.ts';
+} from '../engine/eligibility/in-play.ts';
+import { amountOf, isForAct, ruleApplies } from '../engine/rule-scope.ts';
 import type { Scene } from './scene.ts';
 
 /** What is needed to put a rule into words, which does not depend on a decision. */

@@ -1,7 +1,7 @@
 import type { Alternative, QuorumOutput } from '../contract.ts';
+import { type CountedRule, rulesInPlay } from '../engine/eligibility/in-play.ts';
 import { decideUnhashed } from '../engine/engine.ts';
-import { toVersion2 } from '../engine/version-2/upgrade.ts';
-import { type CountedRule, rulesInPlay } from '../engine/version-3/in-play.ts';
+import { toVersion2 } from '../engine/upgrade-input.ts';
 import type { Facts } from './facts.ts';
 import type { PresentationWording } from './presentation-pt-br.ts';
 import type { RowWording } from './row-wording.ts';

@@ -1,7 +1,7 @@
 import type { QuorumInput, QuorumOutput, Verdict, VerdictReason } from '../contract.ts';
 import { type Decision, decideUnhashed } from '../engine/engine.ts';
 import { compareTexts } from '../engine/rule-scope.ts';
-import { toVersion2 } from '../engine/version-2/upgrade.ts';
+import { toVersion2 } from '../engine/upgrade-input.ts';
 import { daysAfter } from '../input/instant.ts';
 
 /** A change that causes a loss of quorum: something that ends, or a prohibition that begins. */

@@ -1,7 +1,7 @@
-import type { AlternativeFindings, Findings, Problem } from '../findings.ts';
-import { MAX_OPTIONS } from '../findings.ts';
-import { smallestHittingSet } from '../hitting-set.ts';
-import type { Alternative } from '../rules.ts';
+import type { AlternativeFindings, Findings, Problem } from '../../findings.ts';
+import { MAX_OPTIONS } from '../../findings.ts';
+import { smallestHittingSet } from '../../hitting-set.ts';
+import type { Alternative } from '../../rules.ts';
 import type { MaskAlternative } from './alternative.ts';
 import { fills, maskOf, minimalSets, toMasks } from './alternative.ts';
 import { countBits, MASK_PEOPLE, maskOfKey, minimalMasks, orderKey, sortUnique } from './bits.ts';

@@ -8,15 +8,25 @@ import type {
   QuorumOutput,
   Verdict,
   VerdictReason,
-} from '../../contract.ts';
-import type { SearchResult } from '../findings.ts';
-import { containsCoalition, describeRestrictions, openSearch as openSearch3 } from '../version-3/search.ts';
-import { findNearest } from './nearest.ts';
-import { type Examined, openSearch, rankPeople, type Search } from './search.ts';
-import { type Candidate, candidatesOf, isUsable, prohibitionOf, STRICT } from './slots.ts';
-import type { Standing } from './standing.ts';
-import { assess, describeMembership, instrumentStatus, NOTHING_REPAIRED, statusOf } from './standing.ts';
-import { toVersion2 } from './upgrade.ts';
+} from '../contract.ts';
+import { type Candidate, candidatesOf, isUsable, prohibitionOf, STRICT } from './eligibility/slots.ts';
+import type { Standing } from './eligibility/standing.ts';
+import {
+  assess,
+  describeMembership,
+  instrumentStatus,
+  NOTHING_REPAIRED,
+  statusOf,
+} from './eligibility/standing.ts';
+import type { SearchResult } from './findings.ts';
+import { findNearest } from './search/permissions/nearest.ts';
+import { type Examined, openSearch, rankPeople, type Search } from './search/permissions/search.ts';
+import {
+  containsCoalition,
+  describeRestrictions,
+  openSearch as openSearch3,
+} from './search/restrictions/search.ts';
+import { toVersion2 } from './upgrade-input.ts';
 
 /**
  * The engine version written into the decisions of each contract version. It must change if any input would get a

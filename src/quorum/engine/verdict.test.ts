@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { newCase, requires, rule } from '../../../../test/quorum/case.ts';
-import { asking, decided } from '../../../../test/quorum/engine-case.ts';
-import type { QuorumInput } from '../../contract.ts';
-import { decide } from '../engine.ts';
-import { toVersion2 } from './upgrade.ts';
+import { newCase, requires, rule } from '../../../test/quorum/case.ts';
+import { asking, decided } from '../../../test/quorum/engine-case.ts';
+import type { QuorumInput } from '../contract.ts';
+import { decide } from './engine.ts';
+import { toVersion2 } from './upgrade-input.ts';
 
 it('a decision holds only until (stableUntil) the start of a restriction, even if the restriction is on a membership that begins later', () => {
   const members = [

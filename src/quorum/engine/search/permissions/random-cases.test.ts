@@ -1,16 +1,16 @@
 // @module-tag slow
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { decideByBruteForce2 } from '../../../../test/quorum/brute-force-2.ts';
-import { compareDeciders, disagreementsOf } from '../../../../test/quorum/compare-2.ts';
-import { newRandom } from '../../../../test/quorum/random.ts';
-import { randomCase } from '../../../../test/quorum/random-case.ts';
-import { randomCase2, withExpiringFacts } from '../../../../test/quorum/random-case-2.ts';
-import { runs } from '../../../../test/services/runner/times.ts';
-import { canonicalJson } from '../../../shared/canonical-json.ts';
-import type { QuorumInput, QuorumOutput } from '../../contract.ts';
-import { decide } from '../engine.ts';
-import { toVersion2 } from './upgrade.ts';
+import { decideByBruteForce2 } from '../../../../../test/quorum/brute-force-2.ts';
+import { compareDeciders, disagreementsOf } from '../../../../../test/quorum/compare-2.ts';
+import { newRandom } from '../../../../../test/quorum/random.ts';
+import { randomCase } from '../../../../../test/quorum/random-case.ts';
+import { randomCase2, withExpiringFacts } from '../../../../../test/quorum/random-case-2.ts';
+import { runs } from '../../../../../test/services/runner/times.ts';
+import { canonicalJson } from '../../../../shared/canonical-json.ts';
+import type { QuorumInput, QuorumOutput } from '../../../contract.ts';
+import { decide } from '../../engine.ts';
+import { toVersion2 } from '../../upgrade-input.ts';
 
 /**
  * Minimum number of times that each outcome must occur in the 110 cases, since agreement proves nothing about

@@ -1,4 +1,4 @@
-import type { QuorumInput } from '../../contract.ts';
+import type { QuorumInput } from '../contract.ts';
 
 /**
  * Converts a version 1 case to version 2, whose decision also reports ended memberships and suggests renewing

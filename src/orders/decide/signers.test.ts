@@ -9,11 +9,11 @@ import { type OpenPartners, openPartners } from '../../partners/partners.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { decide } from '../../quorum/quorum.ts';
 import { decideInput } from '../../quorum/threads/decision-responses.ts';
+import { gatherFacts } from '../assembly/facts.ts';
+import { noticesOf } from '../assembly/notification.ts';
 import type { OrderDecision, OrderTerms } from '../model.ts';
 import { type OrderRequest, orderRequestSchema } from '../request/request.ts';
 import { decideOrder } from './decision.ts';
-import { gatherFacts } from './facts.ts';
-import { noticesOf } from './notification.ts';
 import { signersOf } from './signers.ts';
 
 let home: string;

@@ -1,11 +1,11 @@
-import type { QuorumInput, QuorumOutput, Requirement } from '../../contract.ts';
+import type { QuorumInput, QuorumOutput, Requirement } from '../../../contract.ts';
+import type { Arranged, Candidate, Reading } from '../../eligibility/slots.ts';
+import { arrange, candidatesOf, isUsable, readRequirement, STRICT } from '../../eligibility/slots.ts';
+import type { MembershipStanding, Standing } from '../../eligibility/standing.ts';
+import { statusOf } from '../../eligibility/standing.ts';
+import { solveProblem } from '../../find.ts';
+import { type Findings, PROVABLE, type Problem, type SearchResult } from '../../findings.ts';
 import { listCoalitions, namesOf } from '../bitmask/engine.ts';
-import { solveProblem } from '../find.ts';
-import { type Findings, PROVABLE, type Problem, type SearchResult } from '../findings.ts';
-import type { Arranged, Candidate, Reading } from './slots.ts';
-import { arrange, candidatesOf, isUsable, readRequirement, STRICT } from './slots.ts';
-import type { MembershipStanding, Standing } from './standing.ts';
-import { statusOf } from './standing.ts';
 
 /** The ids of a case's natural persons in sorted order, and each id's position (rank) in that order. */
 export type Ranks = { readonly ids: readonly string[]; readonly rankOf: ReadonlyMap<string, number> };

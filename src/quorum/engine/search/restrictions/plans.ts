@@ -1,15 +1,15 @@
-import { groupBy } from '../../../shared/group-by.ts';
-import { sum } from '../../../shared/sum.ts';
-import type { Alternative, Group, Requirement, Rule } from '../../contract.ts';
-import { factHolds, isUsable, prohibitionOf, type Reading } from '../version-2/slots.ts';
+import { groupBy } from '../../../../shared/group-by.ts';
+import { sum } from '../../../../shared/sum.ts';
+import type { Alternative, Group, Requirement, Rule } from '../../../contract.ts';
+import { type ActiveRestriction, groupsFilling, indexGroups } from '../../eligibility/in-play.ts';
+import { factHolds, isUsable, prohibitionOf, type Reading } from '../../eligibility/slots.ts';
 import {
   findMembership,
   instrumentStatus,
   type MembershipStanding,
   type Standing,
   statusOf,
-} from '../version-2/standing.ts';
-import { type ActiveRestriction, groupsFilling, indexGroups } from './in-play.ts';
+} from '../../eligibility/standing.ts';
 
 /** Turns each alternative of a case into slots that people can fill. No alternative is combined with another. */
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { decideByBruteForce2 } from '../../../../test/quorum/brute-force-2.ts';
-import { compareDeciders } from '../../../../test/quorum/compare-2.ts';
-import { decide } from '../engine.ts';
+import { decideByBruteForce2 } from '../../../../../test/quorum/brute-force-2.ts';
+import { compareDeciders } from '../../../../../test/quorum/compare-2.ts';
+import { decide } from '../../engine.ts';
 // Also runs random-cases.test.ts, with twenty times as many version 1 cases.
 import './random-cases.test.ts';
 

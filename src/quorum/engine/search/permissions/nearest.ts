@@ -1,10 +1,10 @@
-import type { QuorumOutput } from '../../contract.ts';
-import { MAX_OPTIONS } from '../findings.ts';
-import { groupsFilling, indexGroups } from '../version-3/in-play.ts';
+import type { QuorumOutput } from '../../../contract.ts';
+import { groupsFilling, indexGroups } from '../../eligibility/in-play.ts';
+import type { Candidate, Reading } from '../../eligibility/slots.ts';
+import type { Impediment, MembershipStanding, Standing } from '../../eligibility/standing.ts';
+import { findMembership, NO_REPAIR } from '../../eligibility/standing.ts';
+import { MAX_OPTIONS } from '../../findings.ts';
 import type { Ranks, Search } from './search.ts';
-import type { Candidate, Reading } from './slots.ts';
-import type { Impediment, MembershipStanding, Standing } from './standing.ts';
-import { findMembership, NO_REPAIR } from './standing.ts';
 
 /**
  * Maximum number of fixable people, memberships and facts for which every combination of fixes (repairs) is

@@ -2,15 +2,15 @@ import { describe, expect, it } from 'vitest';
 import type { CivilRecord } from '../../partners/partners.ts';
 import type { Alternative, Membership, QuorumInput, Reservation, Rule } from '../../quorum/contract.ts';
 import { decide, parseInput } from '../../quorum/quorum.ts';
+import type { PartyFacts, PartyPowers } from '../assembly/facts.ts';
+import { type NotificationDeps, notifyNow } from '../assembly/notification.ts';
+import type { LimitUse } from '../assembly/period-limits.ts';
 import type { OpenOrder, OrderDecision, OrderTerms } from '../model.ts';
 import type { OrderRequest } from '../request/request.ts';
 import { aboutFact, aboutRule, aboutTerm, hashOf } from '../review/about.ts';
 import { relativeDoubts } from '../review/relatives.ts';
 import type { BoundResolution } from '../review/resolution.ts';
 import { decideOrder, type EngineDeps } from './decision.ts';
-import type { PartyFacts, PartyPowers } from './facts.ts';
-import { type NotificationDeps, notifyNow } from './notification.ts';
-import type { LimitUse } from './period-limits.ts';
 
 const at = new Date('2026-06-15T12:00:00Z');
 const [past, future] = ['2020-01-01T03:00:00Z', '2030-01-01T03:00:00Z'];

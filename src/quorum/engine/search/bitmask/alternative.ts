@@ -1,6 +1,6 @@
+import { NOBODY } from '../../prepare.ts';
+import type { Alternative } from '../../rules.ts';
 import { choose } from '../interchangeable/expand.ts';
-import { NOBODY } from '../prepare.ts';
-import type { Alternative } from '../rules.ts';
 import { countBits, orderKey } from './bits.ts';
 
 /** An alternative with its sets of people as bitmasks; see `orderKey` for the bit order. */

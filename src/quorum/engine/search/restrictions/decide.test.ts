@@ -1,13 +1,13 @@
 // @module-tag slow
 import { describe, expect, it } from 'vitest';
-import { caseOf, disagreementsOf } from '../../../../test/quorum/compare-2.ts';
-import { newRandom } from '../../../../test/quorum/random.ts';
-import { runs } from '../../../../test/services/runner/times.ts';
-import { canonicalJson } from '../../../shared/canonical-json.ts';
-import type { Alternative, Group, QuorumInput, Restriction, Rule } from '../../contract.ts';
-import { parseInput } from '../../input/parse.ts';
-import { decide } from '../engine.ts';
-import { checkSigners } from '../version-2/decide.ts';
+import { caseOf, disagreementsOf } from '../../../../../test/quorum/compare-2.ts';
+import { newRandom } from '../../../../../test/quorum/random.ts';
+import { runs } from '../../../../../test/services/runner/times.ts';
+import { canonicalJson } from '../../../../shared/canonical-json.ts';
+import type { Alternative, Group, QuorumInput, Restriction, Rule } from '../../../contract.ts';
+import { parseInput } from '../../../input/parse.ts';
+import { decide } from '../../engine.ts';
+import { checkSigners } from '../../verdict.ts';
 
 const seeds = Array.from({ length: runs(250) }, (_, seed) => seed);
 

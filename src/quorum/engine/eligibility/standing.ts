@@ -16,7 +16,7 @@ import { compareInstants, instantOf } from '../../input/instant.ts';
 import type { Span } from '../prepare.ts';
 import { isInside, newDates } from '../prepare.ts';
 import { amountOf, isAbout, isForAct, sourceFor } from '../rule-scope.ts';
-import { type ActiveRestriction, selectInPlay } from '../version-3/in-play.ts';
+import { type ActiveRestriction, selectInPlay } from './in-play.ts';
 
 /**
  * Which people, memberships, facts and rules of a quorum case apply to the act being signed, at the time of

@@ -1,8 +1,8 @@
-import { groupBy } from '../../../shared/group-by.ts';
+import { groupBy } from '../../../../shared/group-by.ts';
+import { MAX_OPTIONS } from '../../findings.ts';
+import { smallestHittingSet } from '../../hitting-set.ts';
 import { MASK_PEOPLE } from '../bitmask/bits.ts';
-import { MAX_OPTIONS } from '../findings.ts';
-import { smallestHittingSet } from '../hitting-set.ts';
-import type { Found } from '../version-2/search.ts';
+import type { Found } from '../permissions/search.ts';
 import { eachCoalition, findCoalition, shrinkCoalition } from './coalitions.ts';
 import type { Condition, Plan, Plans } from './plans.ts';
 
