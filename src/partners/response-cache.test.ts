@@ -1,7 +1,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Registry } from 'prom-client';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { PartnerResult } from './contract.ts';
 import { partnerMetrics } from './partner-metrics.ts';
 import { openResponseCache, type ResponseCache } from './response-cache.ts';
@@ -168,6 +168,9 @@ const startRedis = async (): Promise<{ url: string; stored: Map<string, string> 
 };
 
 describe('the response cache with Redis', () => {
+  // On a busy machine, the client's 250 ms timeout would otherwise expire before the stand-in is scheduled.
+  beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
+
   it('shares a cached response with another process', async () => {
     const { url, stored } = await startRedis();
     const { cache: one } = open(url);
@@ -188,6 +191,7 @@ describe('the response cache with Redis', () => {
   });
 
   it('falls back to memory if Redis is unavailable', async () => {
+    vi.useRealTimers();
     const { cache, warnings } = open('redis://127.0.0.1:1');
     await cache.get(long, 'k', call, async () => answerOf(1));
     expect(await cache.get(long, 'k', call, down)).toMatchObject({ value: 1, fromCache: true });
