@@ -184,5 +184,5 @@ export const testCommand = async (context: CliContext, receiver: string, { json 
   );
   const rows = sent.map((each) => (each.result === 'taken' ? { ...each, result: 'accepted' } : each));
   await writeOutput(context, json, sent, table(rows));
-  if (sent.some(({ result }) => result !== 'taken')) process.exitCode = 1;
+  if (sent.some(({ result }) => result !== 'taken')) context.setExitCode(1);
 };

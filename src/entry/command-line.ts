@@ -75,7 +75,7 @@ export const runCommandLine = async (proc: NodeJS.Process, argv: readonly string
       if (journalling.test(commandPath(command))) await publishChanges(context);
     });
     await program.parseAsync(args, { from: 'user' });
-    return typeof process.exitCode === 'number' ? process.exitCode : 0;
+    return context.exitCode();
   } catch (failure) {
     const error = firstError(failure);
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;

@@ -78,7 +78,7 @@ const check = async (context: CliContext, only: Operation | undefined, { json }:
     ...violations.map(({ severity, check, message }) => `      ${severity} ${check}: ${message}`),
   ]);
   await writeOutput(context, json, results, lines.join('\n'));
-  if (results.some(({ passed }) => !passed)) process.exitCode = 1;
+  if (results.some(({ passed }) => !passed)) context.setExitCode(1);
 };
 
 const create = async (

@@ -55,5 +55,5 @@ const erase = async (context: CliContext, cpf: string, options: EraseOptions): P
 
   const { desk, mandates, remaining, holds, archive } = erased;
   const kept = [desk.kept, mandates.kept, mandates.documents.kept, remaining, holds];
-  if (kept.some(({ length }) => length > 0) || (archive && hasRemainingData(archive))) process.exitCode = 1;
+  if (kept.some(({ length }) => length > 0) || (archive && hasRemainingData(archive))) context.setExitCode(1);
 };

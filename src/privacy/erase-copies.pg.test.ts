@@ -21,14 +21,13 @@ afterAll(async () => {
 });
 
 const run = async (commands, args) => {
-  process.exitCode = undefined;
   const env = {
     DATABASE_URL: desk.databaseUrl,
     LASTRO_HOME: desk.home,
     AWS_ENDPOINT_URL_DYNAMODB: dynamo.url,
   };
-  const { stdout } = await runCommand(commands, args, { pool: desk.db, env });
-  return { stdout, exitCode: process.exitCode ?? 0 };
+  const { stdout, exitCode } = await runCommand(commands, args, { pool: desk.db, env });
+  return { stdout, exitCode };
 };
 
 const erase = (cpf, ...args) => run(register, ['erase', cpf, '--reference', 'LGPD-1', ...args]);

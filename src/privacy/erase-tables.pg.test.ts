@@ -62,15 +62,13 @@ afterAll(async () => {
 });
 
 const run = async (commands: typeof register, args: string[], more: NodeJS.ProcessEnv) => {
-  process.exitCode = undefined;
   const env = {
     DATABASE_URL: desk.databaseUrl,
     LASTRO_HOME: desk.home,
     AWS_ENDPOINT_URL_DYNAMODB: dynamo.url,
     ...more,
   };
-  const texts = await runCommand(commands, args, { pool: desk.db, env });
-  return { ...texts, exitCode: process.exitCode ?? 0 };
+  return runCommand(commands, args, { pool: desk.db, env });
 };
 
 const erase = (cpf: string, env = {}) => run(register, ['erase', cpf, '--reference', 'LGPD-1'], env);

@@ -22,7 +22,8 @@ type Answer = {
 const erase = async (...args: string[]): Promise<Answer> => {
   const env = { DATABASE_URL: desk.databaseUrl, LASTRO_HOME: desk.home };
   const line = ['erase', person, '--reference', 'LGPD-1', '--json', ...args];
-  return JSON.parse((await runCommand(register, line, { pool: desk.db, env })).stdout) as Answer;
+  const { stdout, exitCode } = await runCommand(register, line, { pool: desk.db, env });
+  return { ...JSON.parse(stdout), exitCode };
 };
 
 /** Returns the tables that contain the person's CPF in any column. */
@@ -48,8 +49,8 @@ describe('lastro erase', () => {
     const other = await desk.decide(orderOf('alone'));
     expect(await erase()).toMatchObject({
       desk: { erased: [], kept: [{ orderId: orderKey, kept: { ground: 'open' } }] },
+      exitCode: 1,
     });
-    expect(process.exitCode).toBe(1);
 
     await desk.call('POST', `/v1/orders/${orderKey}/cancel`);
     const reportId = 'rel_erase';
@@ -62,9 +63,11 @@ describe('lastro erase', () => {
     expect(await erase('--dry-run')).toMatchObject({ desk: { erased: [orderKey] } });
     expect(await namedIn()).toContain('envelopes');
 
-    process.exitCode = undefined;
-    expect(await erase()).toMatchObject({ desk: { erased: [orderKey], kept: [] }, reports: [reportId] });
-    expect(process.exitCode).toBeUndefined();
+    expect(await erase()).toMatchObject({
+      desk: { erased: [orderKey], kept: [] },
+      reports: [reportId],
+      exitCode: 0,
+    });
     expect(await namedIn()).toEqual([]);
     expect((await desk.call('GET', `/v1/orders/${orderKey}`)).status).toBe(404);
     expect((await desk.order(other.orderKey)).status).toBe('completed');

@@ -147,8 +147,12 @@ describe('retention', () => {
   });
 
   it('a shorter period deletes nothing until its count is confirmed, and gives way to a later, longer setting', async () => {
-    const asked = await lastro('retention', 'JUR01', '--period', '5y');
-    expect([asked, process.exitCode]).toEqual([expect.stringMatching(/1 would be deleted.*--confirm 1/s), 1]);
+    const { register } = await commandGroups.retention.load();
+    const asked = await desk.runCommand(register, 'retention', 'JUR01', '--period', '5y');
+    expect([asked.stdout, asked.exitCode]).toEqual([
+      expect.stringMatching(/1 would be deleted.*--confirm 1/s),
+      1,
+    ]);
     expect(await lastro('retention', 'JUR01', '--period', '5y', '--confirm', '0')).toContain(
       'Nothing was changed',
     );

@@ -83,7 +83,7 @@ const setPeriod = async (context: CliContext, areaId: string, period: string, op
           : `Nothing was changed. To confirm, add --confirm ${effect.due}`,
       ];
   await writeOutput(context, options.json, { areas, changed, ...effect }, lines.join('\n'));
-  if (!isAgreed && !options.dryRun) process.exitCode = 1;
+  if (!isAgreed && !options.dryRun) context.setExitCode(1);
 };
 
 /** Implements `lastro retention`. */

@@ -95,14 +95,14 @@ export const openErasureDesk = async (settings: Record<string, string> = {}) => 
   return {
     ...desk,
     run,
+    runCommand: (commands: RegisterCommands, ...args: string[]) =>
+      runCommand(commands, args, { pool: desk.db, env }),
     file,
     placesWith: (words: readonly string[]) => placesWith(desk, words),
     erase: async (cpf: string, ...flags: string[]): Promise<Answer> => {
-      process.exitCode = undefined;
-      const output = await run(eraseCommand, 'erase', cpf, '--reference', 'LGPD-1', '--json', ...flags);
-      const exitCode = process.exitCode ?? 0;
-      process.exitCode = undefined;
-      return { ...JSON.parse(output), exitCode };
+      const args = ['erase', cpf, '--reference', 'LGPD-1', '--json', ...flags];
+      const { stdout, exitCode } = await runCommand(eraseCommand, args, { pool: desk.db, env });
+      return { ...JSON.parse(stdout), exitCode };
     },
     subjectReport: async (document: string): Promise<SubjectReport> => {
       const as = await desk.token('*', 'admin');

@@ -94,7 +94,7 @@ export const openInstallation = async (kind: 'directory' | 's3' = 'directory'): 
       await connected?.end();
       connected = url === undefined ? undefined : openPool({ url });
     },
-    context: () => contextOf(env, async () => pool(), { stdout: '', stderr: '' }),
+    context: () => contextOf(env, async () => pool(), { stdout: '', stderr: '', exitCode: 0 }),
     attempt,
     lastro: async <Answer>(...args: string[]) => {
       const outcome = await attempt(...args, '--json');
@@ -117,10 +117,10 @@ export const openInstallation = async (kind: 'directory' | 's3' = 'directory'): 
   };
 };
 
-type Output = Pick<Outcome, 'stdout' | 'stderr'>;
+type Output = Pick<Outcome, 'stdout' | 'stderr' | 'exitCode'>;
 
 const contextOf = (env: NodeJS.ProcessEnv, postgres: () => Promise<Pool>, output: Output): CliContext => {
-  const into = (name: keyof Output): Writable =>
+  const into = (name: 'stdout' | 'stderr'): Writable =>
     new Writable({
       write: (chunk, _, done) => {
         output[name] += String(chunk);
@@ -128,7 +128,17 @@ const contextOf = (env: NodeJS.ProcessEnv, postgres: () => Promise<Pool>, output
       },
     });
   const streams = { stdin: Readable.from([]), stdout: into('stdout'), stderr: into('stderr') };
-  return { ...streams, env, postgres, signal: new AbortController().signal, config: () => parseConfig(env) };
+  const setExitCode = (code: number): void => {
+    output.exitCode = code;
+  };
+  return {
+    ...streams,
+    env,
+    postgres,
+    setExitCode,
+    signal: new AbortController().signal,
+    config: () => parseConfig(env),
+  };
 };
 
 /** Runs any command line in this process, and reports an expected failure as the program would. */
@@ -137,18 +147,16 @@ export const runCommandLine = async (
   postgres: () => Promise<Pool>,
   args: readonly string[],
 ): Promise<Outcome> => {
-  const output = { stdout: '', stderr: '' };
+  const output = { stdout: '', stderr: '', exitCode: 0 };
   const program = new Command().exitOverride();
   (await commandGroups[args[0] ?? '']?.load())?.register(program, contextOf(env, postgres, output));
   try {
     await program.parseAsync([...args], { from: 'user' });
-    return { ...output, exitCode: Number(process.exitCode ?? 0) };
+    return output;
   } catch (error) {
     const expected = expectedError(error);
     if (!expected) throw error;
     return { ...output, exitCode: expected.exitCode, error: expected.message };
-  } finally {
-    process.exitCode = undefined;
   }
 };
 

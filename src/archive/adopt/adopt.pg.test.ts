@@ -78,11 +78,12 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-const lastro = async (args: string[], env: NodeJS.ProcessEnv = {}): Promise<string> => {
+const run = (args: string[], env: NodeJS.ProcessEnv = {}) => {
   const settings = { LASTRO_HOME: folder, AWS_ENDPOINT_URL_DYNAMODB: standIn.url, ...env };
   const register = registerWith({ issuedReports: async () => [] });
-  return (await runCommand(register, ['archive', ...args], { pool: database.pool, env: settings })).stdout;
+  return runCommand(register, ['archive', ...args], { pool: database.pool, env: settings });
 };
+const lastro = async (...args) => (await run(...args)).stdout;
 
 const keysThere = async (): Promise<string[]> => {
   const { Items = [] } = await client.send(new ScanCommand({ TableName: 'pedidos' }));
@@ -160,9 +161,9 @@ it('says first, and with exit code 1, that a mapping of version 2 cannot archive
   const proposed = JSON.parse(await readFile(file, 'utf8'));
   await writeFile(file, JSON.stringify({ ...proposed, version: 2, orderId: undefined }));
 
-  const stdout = await lastro(['adopt', 'por-cliente', '--mapping', file]);
+  const { stdout, exitCode } = await run(['adopt', 'por-cliente', '--mapping', file]);
 
-  expect(process.exitCode).toBe(1);
+  expect(exitCode).toBe(1);
   expect(stdout).toMatch(/^por-cliente: the sort key sk .*cannot archive the table\n.*without --mapping/);
   expect(stdout).not.toMatch(/no sampled order|to use it/);
 });

@@ -160,8 +160,8 @@ it('shows an order that an erasure anonymised, and says why it has no receipt an
 
   await expect(archive('first', 'receipt', 'kept')).rejects.toThrow('is archived, but an erasure anonymised');
   expect((await hold('kept', '--reason', 'Processo 1')).stdout).toContain('order kept');
-  const { stderr } = await archive('first', 'restore', '--order', 'kept', '--order', 'gone');
-  expect(process.exitCode).toBe(1);
+  const { stderr, exitCode } = await archive('first', 'restore', '--order', 'kept', '--order', 'gone');
+  expect(exitCode).toBe(1);
   expect(stderr).toMatch(/^kept: cannot be restored, because an erasure.*\ngone: not archived\n$/);
   expect(await versionsIn('first')).toEqual({});
   await expect(archive('first', 'show', 'gone')).rejects.toThrow('is not in the archive');

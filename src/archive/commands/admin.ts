@@ -82,7 +82,7 @@ export const statusCommand = (
       ...(databaseBehind ? ['database   older than the object store: run `lastro database restored`'] : []),
     ];
     await writeOutput(context, json, { ...status, databaseBehind }, lines.join('\n'));
-    if (check && (databaseBehind || holes.length > 0 || lastRun?.state === 'failed')) process.exitCode = 1;
+    if (check && (databaseBehind || holes.length > 0 || lastRun?.state === 'failed')) context.setExitCode(1);
   });
 
 /** Implements `lastro archive receipt ORDER`. */
@@ -146,7 +146,7 @@ export const verifyCommand = async (
     ? `valid: ${archivedText(parsed.data.order.orderId, verdict.statement)}${given ? '; the item matches the archived version' : ''}`
     : `NOT valid: ${verdict.reason}`;
   await writeOutput(context, json, verdict, text);
-  if (!verdict.valid) process.exitCode = 1;
+  if (!verdict.valid) context.setExitCode(1);
 };
 
 const archivedText = (orderId: string, { archivedAt, batch, areaId, month, orders }: Statement): string =>
@@ -207,7 +207,8 @@ export const restoreCommand = (context: CliContext, options: RestoreOptions): Pr
     await writeOutput(context, options.json, counts, text.join(', ') || 'nothing to restore');
     // Only a restore by order id can set a failing exit code. When a whole area is restored, some orders are
     // expected to be newer in DynamoDB.
-    if (order && (counts.newer || counts['not archived'] || counts['of another table'])) process.exitCode = 1;
+    if (order && (counts.newer || counts['not archived'] || counts['of another table']))
+      context.setExitCode(1);
   });
 
 /**

@@ -32,7 +32,7 @@ export const adoptCommand = async (
     );
   const file = out ?? mapping;
   if (adoption.obstacle !== null) {
-    process.exitCode = 1;
+    context.setExitCode(1);
     return writeOutput(context, json, adoption, `${table}: ${adoption.obstacle}\n${keyAdvice}`);
   }
 

@@ -38,7 +38,7 @@ export const restoreDesk = async (
   for (const orderKey of missing) context.stderr.write(`${orderKey}: not archived\n`);
   const outcome = options.dryRun ? 'would be restored' : 'restored';
   await writeOutput(context, json, { [outcome]: count }, `${count} ${outcome}`);
-  if (missing.size > 0) process.exitCode = 1;
+  if (missing.size > 0) context.setExitCode(1);
 };
 
 /** Says why an order cannot be restored to DynamoDB. */

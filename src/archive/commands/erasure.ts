@@ -53,7 +53,7 @@ export const eraseCommand = async (
   await writeOutput(context, options.json, erased, erasedText(erased));
 
   const isUnchecked = erased.copies.some(({ error }) => error !== undefined);
-  if (isUnchecked || erased.retained.length + erased.refs.length > 0) process.exitCode = 1;
+  if (isUnchecked || erased.retained.length + erased.refs.length > 0) context.setExitCode(1);
 };
 
 /** Calls `erase` with the command line's dependencies. Returns null if nothing has been archived yet. */

@@ -100,5 +100,5 @@ export const expiredCommand = async (
       : []),
   ];
   await writeOutput(context, json, { orders, removed, live: stillLive }, lines.join('\n'));
-  if (remove !== undefined && !isAgreed) process.exitCode = 1;
+  if (remove !== undefined && !isAgreed) context.setExitCode(1);
 };

@@ -63,5 +63,5 @@ export const replayCommand = (context: CliContext, options: QuarantineOptions): 
     const { pieces, rows, stillBad, runId } = replayed;
     const text = `Replayed ${plainCount(pieces, 'entry', 'entries')} into ${plainCount(rows, 'row')}${runId === null ? '' : ` (${runId})`}; ${stillBad.length} remain in quarantine`;
     await writeOutput(context, options.json, replayed, text);
-    if (stillBad.length > 0) process.exitCode = 1;
+    if (stillBad.length > 0) context.setExitCode(1);
   });

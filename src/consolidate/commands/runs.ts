@@ -50,5 +50,5 @@ export const feedbackCommand = (context: CliContext, { domains }: { domains?: st
     if (!deliver) throw new ExpectedError('KAFKA_BROKERS is not set; set it to host:port');
     const delivered = await deliver(context.signal);
     await write(context.stdout, `${JSON.stringify(delivered)}\n`);
-    if (delivered.error !== undefined) process.exitCode = 1;
+    if (delivered.error !== undefined) context.setExitCode(1);
   });

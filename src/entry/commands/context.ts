@@ -54,6 +54,8 @@ export type OpenCliContext = CliContext & {
   readonly begin: (command: string) => Promise<void>;
   /** Removes the signal handlers and closes the database, if the command opened it. */
   readonly close: () => Promise<void>;
+  /** The exit code that the command has set, or 0. */
+  readonly exitCode: () => number;
   /** The pool, if the command has opened the database. */
   readonly openedPool: () => Promise<Pool | undefined>;
 };
@@ -85,6 +87,7 @@ export const openCliContext = (proc: NodeJS.Process): OpenCliContext => {
   const env = withSandbox(proc.env);
   let opened: Promise<{ pool: Pool; close: () => Promise<void> }> | undefined;
   let command = '';
+  let exitCode = 0;
   let readConfig = (): Config => {
     throw new Error(`the settings are not loaded for \`lastro ${command}\``);
   };
@@ -114,6 +117,10 @@ export const openCliContext = (proc: NodeJS.Process): OpenCliContext => {
       });
       return (await opened).pool;
     },
+    setExitCode: (code) => {
+      exitCode = code;
+    },
+    exitCode: () => exitCode,
     openedPool: async () => (await opened)?.pool,
     close: async () => {
       proc.off('SIGINT', stop);

@@ -89,7 +89,7 @@ const restored = async (context: CliContext, { reason, acceptLoss, json }: Optio
     { epoch, reconciliation: result },
     `epoch        ${epoch} started\n${text}`,
   );
-  if (!result.finished) process.exitCode = 1;
+  if (!result.finished) context.setExitCode(1);
 };
 
 const init = (context: CliContext, { reason, json }: Options): Promise<void> => {

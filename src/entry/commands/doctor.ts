@@ -42,6 +42,6 @@ Examples:
       const diagnoses = await diagnoseConfigFolder(config, context.env);
       if (!configOnly) diagnoses.push(...(await diagnose(config)));
       await writeOutput(context, json, diagnoses, report(diagnoses));
-      if (diagnoses.some(({ status }) => status === 'fail')) process.exitCode = 1;
+      if (diagnoses.some(({ status }) => status === 'fail')) context.setExitCode(1);
     });
 };

@@ -60,15 +60,18 @@ describe('lastro audit verify', () => {
     await transactionsOver(desk.db);
     const { db, keys, store, clock } = desk.parts;
     await sealAudit({ db, keys, store: store.store, clock });
-    expect(await run(registerAudit, 'audit', 'verify')).toMatch(/^Intact\.\n/);
-    expect(process.exitCode).toBeUndefined();
+    const env = { DATABASE_URL: desk.databaseUrl, LASTRO_HOME: desk.home };
+    const verify = () => runCommand(registerAudit, ['audit', 'verify'], { pool: db, env });
+
+    const intact = await verify();
+    expect(intact.stdout).toMatch(/^Intact\.\n/);
+    expect(intact.exitCode).toBe(0);
 
     await desk.db.query('ALTER TABLE trilha_auditoria DISABLE TRIGGER USER');
     await desk.db.query("UPDATE trilha_auditoria SET quem = 'someone else'");
     await desk.db.query('ALTER TABLE trilha_auditoria ENABLE TRIGGER USER');
-    expect(await run(registerAudit, 'audit', 'verify')).toMatch(
-      /^NOT intact\.\n.*seal 1: a row was changed/s,
-    );
-    expect(process.exitCode).toBe(1);
+    const tampered = await verify();
+    expect(tampered.stdout).toMatch(/^NOT intact\.\n.*seal 1: a row was changed/s);
+    expect(tampered.exitCode).toBe(1);
   });
 });

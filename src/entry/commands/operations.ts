@@ -121,7 +121,7 @@ export const registerAudit: RegisterCommands = (program, context) => {
           verdict,
           [verdict.intact ? 'Intact.' : 'NOT intact.', summary, ...lost, ...faults].join('\n'),
         );
-        if (!verdict.intact) process.exitCode = 1;
+        if (!verdict.intact) context.setExitCode(1);
       } finally {
         await store.close();
       }

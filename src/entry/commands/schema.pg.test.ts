@@ -31,6 +31,7 @@ it('decides orders with a role that cannot alter tables, after another role has 
   const schema = async (...args: string[]): Promise<unknown> => {
     const env = { DATABASE_URL: database.url };
     const run = await runCommand(register, ['schema', ...args, '--json'], { pool: database.pool, env });
+    expect(run.exitCode).toBe(0);
     return JSON.parse(run.stdout) as unknown;
   };
   const start = () =>
@@ -46,7 +47,6 @@ it('decides orders with a role that cannot alter tables, after another role has 
   const started = await start();
   await started.close();
   expect(await schema('status')).toContainEqual({ name: '0001_orders.sql', state: 'applied' });
-  expect(process.exitCode).toBeUndefined();
 
   const pool = openPool({ url: url.href, max: 4 });
   const desk = await openDesk({ database: { pool, url: url.href, drop: () => pool.end() } });

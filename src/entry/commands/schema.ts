@@ -70,7 +70,7 @@ const status = async (context: CliContext, { json }: { json?: boolean }): Promis
   const postgres = await openCommandPostgres(context.config(), context.stderr, read, { mustExist: true });
   await postgres.close();
   await writeOutput(context, json, found, table(found));
-  if (found.some(({ state }) => state !== 'applied' && state !== 'newer')) process.exitCode = 1;
+  if (found.some(({ state }) => state !== 'applied' && state !== 'newer')) context.setExitCode(1);
 };
 
 type RollbackOptions = { to: RollbackTarget; json?: boolean };

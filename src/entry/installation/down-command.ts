@@ -54,7 +54,7 @@ const down = async (context: CliContext, { json }: { json?: boolean }): Promise<
       : []),
   ];
   await writeOutput(context, json, { home, stopped, running }, lines.join('\n'));
-  if (running.length > 0) process.exitCode = 1;
+  if (running.length > 0) context.setExitCode(1);
 };
 
 export const register: RegisterCommands = (program, context) => {

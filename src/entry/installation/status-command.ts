@@ -106,6 +106,6 @@ Examples:
     .action(async ({ json }: { json?: boolean }) => {
       const status = await readStatus(context.config());
       await writeOutput(context, json, status, statusText(status));
-      if (status.database.state === 'unreachable') process.exitCode = 1;
+      if (status.database.state === 'unreachable') context.setExitCode(1);
     });
 };

@@ -118,7 +118,7 @@ export const checkUpgradeCommand = async (
   ];
   await write(context.stderr, gaps.map((gap) => `lastro: warning: ${gap}\n`).join(''));
   const isWhole = gaps.length === 0;
-  if (!isWhole) process.exitCode = 1;
+  if (!isWhole) context.setExitCode(1);
 
   const result = { from: installed?.version ?? null, to: version, companies, orders, isWhole };
   if (json) await write(context.stdout, `${JSON.stringify(result)}\n`);

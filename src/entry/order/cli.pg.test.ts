@@ -26,10 +26,11 @@ beforeAll(async () => {
 });
 afterAll(() => desk.close());
 
-const order = async (line: string, { env = {}, stdin = '' } = {}): Promise<string> => {
+const order = async (line: string, { env = {}, stdin = '', exitCode = 0 } = {}): Promise<string> => {
   const options = { pool: desk.db, env: { LASTRO_HOME: desk.home, ...env }, stdin };
-  const { stdout } = await runCommand(register, ['order', ...line.split(' ')], options);
-  return stdout;
+  const run = await runCommand(register, ['order', ...line.split(' ')], options);
+  expect(run.exitCode).toBe(exitCode);
+  return run.stdout;
 };
 const place = 'place 12.ABC.345/01DE-35 --amount 125.000,00';
 
@@ -52,13 +53,13 @@ it('takes an order to its last signature in the sandbox, by its exact contract i
     expect(await order(`list ${period}`)).toContain('No orders match');
   await expect(order('list --from 2020-01-01 --to 2020-01-01')).rejects.toThrow('the next day');
   expect(await order('list --limit 1')).toContain('There are more');
-  expect(process.exitCode).toBeUndefined();
 });
 
 it("fails for a stranger's signature, and does not choose among the orders of one contract", async () => {
   await order(`${place} --contract-id CCB-2`);
-  expect(await order('sign CCB-2 52998224725')).toContain('does not count: not_a_representative');
-  expect(process.exitCode).toBe(1);
+  expect(await order('sign CCB-2 52998224725', { exitCode: 1 })).toContain(
+    'does not count: not_a_representative',
+  );
 
   await order(`${place} --contract-id CCB-2`);
   await expect(order('show CCB-2')).rejects.toThrow('several orders');

@@ -99,7 +99,7 @@ const addPlace = (parent: Command, context: CliContext): Command =>
               : await api('GET /v1/orders/{orderKey}', { path: { orderKey } });
 
           await printOrder(context, options, order);
-          if (order.status === 'failed') process.exitCode = 1;
+          if (order.status === 'failed') context.setExitCode(1);
         }),
     );
 
@@ -214,7 +214,7 @@ const addSign = (parent: Command, context: CliContext): Command =>
           const counted = order.signing?.signatures
             .filter(({ counts }) => counts)
             .map(({ document }) => document);
-          if (!signatures.every(({ document }) => counted?.includes(document))) process.exitCode = 1;
+          if (!signatures.every(({ document }) => counted?.includes(document))) context.setExitCode(1);
         }),
     );
 

@@ -116,7 +116,7 @@ const checkOne = async (context: CliContext, file: string, options: Options): Pr
   const authority = await authorityOf?.(check);
 
   await writeOutput(context, options.json, { ...check, ...authority }, textOf(check, authority));
-  if (!passes(check, authority)) process.exitCode = 1;
+  if (!passes(check, authority)) context.setExitCode(1);
 };
 
 /** Prints each file's verdict under its name. A path that cannot be read is reported, and the rest are checked. */
@@ -145,7 +145,7 @@ const checkMany = async (context: CliContext, paths: string[], options: Options)
   const { passed, failed, unread } = counts;
   if (!options.json)
     await write(context.stdout, `${passed} passed, ${failed} did not pass, ${unread} not read\n`);
-  if (failed + unread > 0) process.exitCode = unread > 0 ? 2 : 1;
+  if (failed + unread > 0) context.setExitCode(unread > 0 ? 2 : 1);
 };
 
 /** Adds `lastro signatures`. */

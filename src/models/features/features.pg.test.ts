@@ -326,7 +326,6 @@ describe('personal data', () => {
       const env = { DATABASE_URL: desk.databaseUrl, LASTRO_HOME: desk.home };
       const args = ['erase', cpf, '--reference', 'R-1', '--json'];
       const { stdout } = await runCommand(eraseCommand, args, { pool: desk.db, env });
-      process.exitCode = undefined;
       return JSON.parse(stdout);
     };
     const { decisionId } = (await post({ customer: punctuated(cpf) })).body;

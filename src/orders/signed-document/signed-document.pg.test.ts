@@ -310,10 +310,11 @@ describe('a signature check without an order', () => {
     const run = async (pdf: Buffer, flags: string[]): Promise<[unknown, string]> => {
       await writeFile(join(folder, 'signed.pdf'), pdf);
       const args = ['signatures', 'check', join(folder, 'signed.pdf'), ...flags];
-      const { stdout } = await runCommand(register, args, { pool: desk.db, env: { SIGNATURE_TRUST: trust } });
-      const code = process.exitCode ?? 0;
-      process.exitCode = undefined;
-      return [code, stdout];
+      const { stdout, exitCode } = await runCommand(register, args, {
+        pool: desk.db,
+        env: { SIGNATURE_TRUST: trust },
+      });
+      return [exitCode, stdout];
     };
     const flags = Object.entries(act).flatMap(([name, value]) => [`--${name}`, value]);
     expect(await run(signedByBoth(contract), flags)).toEqual([
@@ -339,9 +340,7 @@ describe('a signature check without an order', () => {
     const run = async (...args: string[]) => {
       const options = { pool: desk.db, env: { SIGNATURE_TRUST: trust } };
       const output = await runCommand(register, ['signatures', 'check', ...args], options);
-      const code = process.exitCode ?? 0;
-      process.exitCode = undefined;
-      return { ...output, code };
+      return { ...output, code: output.exitCode };
     };
     await writeFile(join(day, 'notes.txt'), '');
     expect(await run(day)).toMatchObject({ code: 2, stderr: expect.stringContaining('found none') });

@@ -62,7 +62,7 @@ export const planCommand = (
         : showPlan(plan, { isForced: options.rebuild === true, hasStaleGold: staleGold.has(plan.pipeline) }),
     );
     await writeOutput(context, options.json, plans, shown.join('\n'));
-    if (plans.some((plan) => 'error' in plan)) process.exitCode = 1;
+    if (plans.some((plan) => 'error' in plan)) context.setExitCode(1);
   });
 
 type FailedPlan = { readonly pipeline: string; readonly error: string };

@@ -134,7 +134,7 @@ export const runCommand = (context: CliContext, names: string[], options: RunCom
     await writeOutput(context, options.json, results, text);
     requireDone(results);
     // With `--all`, a pipeline file that could not be loaded makes the command fail.
-    if (options.all && deps.catalogue.broken.length > 0) process.exitCode = 1;
+    if (options.all && deps.catalogue.broken.length > 0) context.setExitCode(1);
   });
 
 /**

@@ -20,6 +20,8 @@ export type CliContext = {
    * are applied.
    */
   readonly postgres: () => Promise<Pool>;
+  /** Sets the exit code of a command that ends without throwing: 1 for a negative result, 2 for invalid input. */
+  readonly setExitCode: (code: 1 | 2) => void;
 };
 
 /** Adds a feature's commands to the CLI program. Each feature's `cli.ts` exports one such function. */

@@ -39,14 +39,12 @@ type Ended = { code: number | null; out: string; err: string };
 const quorum = async (args: string[], stdin = ''): Promise<Ended> => {
   const given = { pool: undefined as never, env: { LASTRO_HOME: home }, stdin };
   try {
-    const { stdout, stderr } = await runCommand(register, ['quorum', ...args], given);
-    return { code: Number(process.exitCode ?? 0), out: stdout, err: stderr };
+    const { stdout, stderr, exitCode } = await runCommand(register, ['quorum', ...args], given);
+    return { code: exitCode, out: stdout, err: stderr };
   } catch (error) {
     if (error instanceof ExpectedError) return { code: error.exitCode, out: '', err: error.message };
     if (error instanceof CommanderError) return { code: 2, out: '', err: error.message };
     throw error;
-  } finally {
-    process.exitCode = undefined;
   }
 };
 

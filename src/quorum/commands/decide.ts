@@ -21,7 +21,7 @@ export const addDecideCommand = (quorum: Command, context: CliContext): void => 
     .addHelpText('after', HELP)
     .action(async (file: string | undefined, options: { ndjson?: boolean }) => {
       if (options.ndjson) await decideLines(context, file);
-      else if (!(await decideOne(context, file))) process.exitCode = 2;
+      else if (!(await decideOne(context, file))) context.setExitCode(2);
     });
 };
 

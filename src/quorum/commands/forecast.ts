@@ -55,7 +55,7 @@ export const addForecastCommand = (quorum: Command, context: CliContext): void =
             `${plainCount(summary.cases, 'case')}, ${plainCount(days, 'day')} from ${english.instant(from)}: ${summary.lost} lose quorum, ${summary.none} already have none, ${summary.errors} invalid`,
           ];
       await write(context.stdout, `${lines.join('\n')}\n`);
-      if (summary.errors > 0) process.exitCode = 1;
+      if (summary.errors > 0) context.setExitCode(1);
     });
 };
 

@@ -35,7 +35,7 @@ export const addLintCommand = (quorum: Command, context: CliContext): void => {
           ? `${JSON.stringify({ at: parsed.subject.at, days, findings })}\n`
           : reportOf(findings, nameOf(file)),
       );
-      if (findings.some(({ severity }) => severity === 'error')) process.exitCode = 1;
+      if (findings.some(({ severity }) => severity === 'error')) context.setExitCode(1);
     });
 };
 

@@ -45,7 +45,7 @@ export const addReplayCommand = (quorum: Command, context: CliContext): void => 
       }
       await out.add(options.json ? canonicalJson({ summary }) : summaryOf(summary));
       await out.flush();
-      if (summary.errors > 0) process.exitCode = 1;
+      if (summary.errors > 0) context.setExitCode(1);
     });
 };
 

@@ -41,13 +41,11 @@ type Content = string | Buffer;
 const verify = async (stdin: Content, ...args: string[]): Promise<{ exit: number; text: string }> => {
   try {
     const given = { pool: undefined as never, env: { LASTRO_HOME: home }, stdin };
-    const { stdout } = await runCommand(register, ['quorum', 'verify', '-', ...args], given);
-    return { exit: Number(process.exitCode ?? 0), text: stdout };
+    const { stdout, exitCode } = await runCommand(register, ['quorum', 'verify', '-', ...args], given);
+    return { exit: exitCode, text: stdout };
   } catch (error) {
     if (error instanceof ExpectedError) return { exit: error.exitCode, text: error.message };
     throw error;
-  } finally {
-    process.exitCode = undefined;
   }
 };
 

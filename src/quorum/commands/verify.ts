@@ -54,7 +54,7 @@ export const addVerifyCommand = (quorum: Command, context: CliContext): void => 
         throw new ExpectedError('only one of the certificate and its input can come from standard input');
       const result = await verifyFile(context, file, options);
       await write(context.stdout, options.json ? `${canonicalJson(result)}\n` : reportOf(result));
-      if (result.status !== 'verified' && result.status !== 'authentic') process.exitCode = 1;
+      if (result.status !== 'verified' && result.status !== 'authentic') context.setExitCode(1);
     });
 };
 

@@ -113,7 +113,7 @@ const verify = async (
   );
   // Ignore a failure to clear the alert, since the database itself may be lost.
   if (verdict.intact) await clearLoss(config, verdict).catch(() => {});
-  else process.exitCode = 1;
+  else context.setExitCode(1);
   await writeOutput(context, json, verdict, verdictText(verdict));
   noteFolderStore(context);
 };

@@ -76,5 +76,5 @@ const runDrill = async (context: CliContext, options: DrillOptions, reconcile: R
       : []),
   ];
   await writeOutput(context, options.json, drilled, lines.join('\n'));
-  if (lostSeconds > 0) process.exitCode = 1;
+  if (lostSeconds > 0) context.setExitCode(1);
 };

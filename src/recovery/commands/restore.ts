@@ -109,7 +109,7 @@ const restoreEmbedded = async (
   );
   // The exit code ignores `finished`: a trial restore while the original database is still running counts as
   // a success, although its reconciliation never finishes.
-  if (result.problems.length > 0) process.exitCode = 1;
+  if (result.problems.length > 0) context.setExitCode(1);
 };
 
 /**

@@ -159,7 +159,7 @@ export const newCommand = async (context: CliContext, kind: string, options: New
       await printReport(context, options.json, reportView(await findReport(deps.db, null, id), deps.clock()));
     else if (report.file?.coverage.omitted)
       context.stderr.write(`the report omits ${omittedText(report.file.coverage)}\n`);
-    if (report.status !== 'completed') process.exitCode = 1;
+    if (report.status !== 'completed') context.setExitCode(1);
   });
 };
 
@@ -218,7 +218,7 @@ export const statusCommand = (
       ? await followReport(deps, id, { stderr: context.stderr, signal: context.signal })
       : await findReport(deps.db, null, id);
     await printReport(context, json, reportView(report, deps.clock()));
-    if (report.status === 'failed') process.exitCode = 1;
+    if (report.status === 'failed') context.setExitCode(1);
   });
 
 /** `lastro report cancel`: cancels an unfinished report. */

@@ -4,7 +4,7 @@ import type { Pool } from 'pg';
 import type { RegisterCommands } from '../../../src/platform/cli/context.ts';
 import { parseConfig } from '../../../src/platform/config.ts';
 
-export type CommandRun = { readonly stdout: string; readonly stderr: string };
+export type CommandRun = { readonly stdout: string; readonly stderr: string; readonly exitCode: number };
 
 /** Runs a command line in this process against a test database. An ExpectedError propagates to the caller. */
 export const runCommand = async (
@@ -18,6 +18,7 @@ export const runCommand = async (
   }: { pool: Pool; env?: NodeJS.ProcessEnv; stdin?: string | Uint8Array; signal?: AbortSignal },
 ): Promise<CommandRun> => {
   const texts = { stdout: '', stderr: '' };
+  let exitCode = 0;
   const into = (name: keyof typeof texts): Writable =>
     new Writable({
       write: (chunk, _encoding, done) => {
@@ -37,7 +38,10 @@ export const runCommand = async (
     signal: signal ?? new AbortController().signal,
     config: () => parseConfig(env),
     postgres: async () => pool,
+    setExitCode: (code) => {
+      exitCode = code;
+    },
   });
   await program.parseAsync([...args], { from: 'user' });
-  return texts;
+  return { ...texts, exitCode };
 };

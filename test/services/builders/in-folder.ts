@@ -26,6 +26,5 @@ export const runInFolder = async (
     return { exitCode: await runCommandLine(proc, args), ...texts };
   } finally {
     process.chdir(before);
-    process.exitCode = undefined;
   }
 };

@@ -2,7 +2,7 @@
  * Runs before each test file. Files share a process, in an order that differs between runs, so none may see
  * what an earlier one left in it.
  */
-import { afterAll, afterEach, beforeEach, vi } from 'vitest';
+import { afterAll, afterEach, vi } from 'vitest';
 
 const environment = { ...process.env };
 
@@ -12,13 +12,6 @@ afterAll(() => {
   for (const name of Object.keys(process.env)) if (!(name in environment)) delete process.env[name];
   Object.assign(process.env, environment);
 });
-
-// A command that a test runs in this process sets the exit code.
-const clearExitCode = (): void => {
-  process.exitCode = undefined;
-};
-beforeEach(clearExitCode);
-afterEach(clearExitCode);
 
 // A failed test's fake clock would otherwise stop time for all that follow.
 afterEach(() => {

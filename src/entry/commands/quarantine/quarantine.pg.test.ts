@@ -156,14 +156,15 @@ it('replays quarantined entries of consolidations and pipelines, and explains wh
 
   const [{ id }] = await json('list', '--table', 'app.events');
   await writeFile(join(home, 'fixed.json'), '{"a":2}');
-  expect(
-    await json('replay', '--table', 'app.events', '--id', id, '--file', join(home, 'fixed.json')),
-  ).toMatchObject({ rows: 1, stillBad: [] });
-  expect(process.exitCode).toBeUndefined();
+  const replay = (...args) => lastro('quarantine', 'replay', '--json', '--table', ...args);
+  const whole = await replay('app.events', '--id', id, '--file', join(home, 'fixed.json'));
+  expect(JSON.parse(whole.stdout)).toMatchObject({ rows: 1, stillBad: [] });
+  expect(whole.exitCode).toBe(0);
 
   await writePipeline(2, 100);
-  expect(await json('replay', '--table', 'silver.rates')).toMatchObject({ replayed: 1, left: 1 });
-  expect(process.exitCode).toBe(1);
+  const partial = await replay('silver.rates');
+  expect(JSON.parse(partial.stdout)).toMatchObject({ replayed: 1, left: 1 });
+  expect(partial.exitCode).toBe(1);
   expect((await json('summary')).map(({ kind, entries }) => [kind, entries])).toEqual([
     ['load', 1],
     ['stream', 1],

@@ -198,5 +198,5 @@ const replay = async (context: CliContext, options: ReplayOptions): Promise<void
   const left = await (await loadPipelineQuarantine()).replayTableCommand(context, table, {
     json,
   });
-  if (left > 0) process.exitCode = 1;
+  if (left > 0) context.setExitCode(1);
 };
