@@ -17,9 +17,10 @@ import { indexed, isTransfer, validityOf } from './members.ts';
 import { citesPowerOfAttorney, isPermitting, paperIdOf } from './papers/attorneys.ts';
 import { amongHolders, impliedGrantsOf, namedHoldersOf, onlyLimits } from './papers/holders.ts';
 import { proposedRole, type TitleDoubt, withTitleDoubts } from './papers/titles.ts';
+import type { Reading } from './reading/context.ts';
 import { type Officers, wereTooFew } from './reading/grantors.ts';
 import { actsImplying, type ImpliedAct, impliedActsOf, withImpliedActs } from './reading/implied-acts.ts';
-import { type Reading, readRules } from './reading/read-rules.ts';
+import { readRules } from './reading/read-rules.ts';
 import { isEverInForce, neverInForce, type Stated } from './reading/wording.ts';
 import {
   type Company,

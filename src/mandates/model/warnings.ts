@@ -12,7 +12,6 @@ import {
   mandatoryPeople,
 } from './members.ts';
 import { hasPermittingRules, isAttorneyRole } from './papers/attorneys.ts';
-import { clauseWarnings } from './papers/clause-warnings.ts';
 import {
   hasUnheldPaper,
   holderWarnings,
@@ -22,6 +21,7 @@ import {
 } from './papers/holder-warnings.ts';
 import { countsWholeRole } from './papers/holders.ts';
 import { proposedRole } from './papers/titles.ts';
+import { clauseWarnings } from './reading/inference/warnings.ts';
 import { type Company, documentOf, type Issue, type Representative, signersOf } from './schema.ts';
 import { bindTemplate } from './templates.ts';
 import type { Warning } from './warning.ts';

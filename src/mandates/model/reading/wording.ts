@@ -17,6 +17,9 @@ export type Stated = {
 /** Returns the ids of the single-role groups that a group combines. */
 export type RolesOf = (group: string) => readonly string[];
 
+/** How the record's roles relate: which groups one combines, and whether a title or a named person is of a role. */
+export type RoleWording = { rolesOf: RolesOf; isOfRole: (titleOrPerson: string, group: string) => boolean };
+
 /**
  * The validity period for a rule that ends before it begins. The quorum engine rejects empty periods, so the
  * rule gets one second in 1900, which matches no order.

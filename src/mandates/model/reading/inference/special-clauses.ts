@@ -1,4 +1,4 @@
-import { datesOf, intersection, spanOf } from '../terms.ts';
+import { datesOf, intersection, spanOf } from '../../terms.ts';
 import {
   admits,
   comparisons,
@@ -10,7 +10,7 @@ import {
   overlaps,
   type RolesOf,
   type Stated,
-} from './wording.ts';
+} from '../wording.ts';
 
 /** When a rule is a special clause, and whether the other rules for its acts are further ways to meet it. */
 export type SpecialClause = { from?: string | null; to?: string | null; isExclusive: boolean };

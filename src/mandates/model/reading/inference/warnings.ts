@@ -1,16 +1,8 @@
-import type { Compiled } from '../compile.ts';
-import {
-  admits,
-  isCoveredBy,
-  isNarrower,
-  minOf,
-  needsOf,
-  overlaps,
-  type Stated,
-} from '../reading/wording.ts';
-import type { Company } from '../schema.ts';
-import { spanOf } from '../terms.ts';
-import type { Warning } from '../warning.ts';
+import type { Compiled } from '../../compile.ts';
+import type { Company } from '../../schema.ts';
+import { spanOf } from '../../terms.ts';
+import type { Warning } from '../../warning.ts';
+import { admits, isCoveredBy, isNarrower, minOf, needsOf, overlaps, type Stated } from '../wording.ts';
 
 /** Warns about rules that can be meant in two ways, and says which field settles it. */
 export const clauseWarnings = ({ name }: Company, compiled: Compiled, now: number): Warning[] => {

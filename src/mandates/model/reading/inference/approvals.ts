@@ -1,6 +1,6 @@
-import type { Rule } from '../../../quorum/contract.ts';
-import type { Reach } from '../../../quorum/quorum.ts';
-import { datesOf, intersection, isEmpty, spanOf } from '../terms.ts';
+import type { Rule } from '../../../../quorum/contract.ts';
+import type { Reach } from '../../../../quorum/quorum.ts';
+import { datesOf, intersection, isEmpty, spanOf } from '../../terms.ts';
 import {
   admits,
   comparisons,
@@ -14,8 +14,9 @@ import {
   needsOf,
   overlaps,
   type RolesOf,
+  type RoleWording,
   type Stated,
-} from './wording.ts';
+} from '../wording.ts';
 
 const countsShare = ({ alternatives = [] }: Rule): boolean =>
   alternatives.every(({ requires = [] }) => requires.some(({ min, by }) => typeof min !== 'number' || by));
@@ -30,9 +31,6 @@ const headsOf = ({ alternatives = [] }: Rule): number =>
       ),
     ),
   );
-
-/** How the record's roles relate: which groups one combines, and whether a title or a named person is of a role. */
-export type RoleWording = { rolesOf: RolesOf; isOfRole: (titleOrPerson: string, group: string) => boolean };
 
 /** Whether `own` only names some of the people whom `other` admits, such as the president among the directors. */
 const namesSomeOf = ({ alternatives = [] }: Rule, other: Rule, { isOfRole }: RoleWording): boolean =>
