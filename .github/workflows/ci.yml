@@ -14,12 +14,16 @@ concurrency:
 
 jobs:
   ci:
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [check, test, slow, production, package, upgrade]
     runs-on: ubuntu-24.04
     # The tests use Debian's Chromium, which .ci/run installs as root.
     container:
       image: node:20-bookworm
       options: --init --shm-size=2g
-    timeout-minutes: 75
+    timeout-minutes: 40
     steps:
       - uses: actions/checkout@v4
         with:
@@ -27,4 +31,4 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.stage }}
