@@ -1,47 +1,18 @@
 import { execFile, spawnSync } from 'node:child_process';
-import { mkdtempDisposable, readFile } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { chromiumMissing } from '../test/services/servers/chromium.ts';
 import { npmStart } from '../test/services/servers/lastro-process.ts';
 import { mariadbMissing } from '../test/services/servers/mariadb.ts';
 import { installRelease } from '../test/upgrade/releases.ts';
+import { benchmarks } from './benchmarks.ts';
 
 // Runs every benchmark at a tiny size, so that none decays. The figures are not checked.
 const checkout = join(import.meta.dirname, '..');
 
-const tinyRuns: Record<string, string> = {
-  'archive/archive.ts': '--items 500 --dynalite 100',
-  'archive/desk-archive.ts': '--orders 100',
-  'consolidate/consolidate.ts':
-    '--files 200 --runs 1 --sizes 100,200 --s3-files 200 --shared-sizes 250000 --parts compare,linear,s3,shared',
-  'dashboards.ts': '--rows 2000 --runs 1',
-  'erase.ts': '--sizes 1000',
-  'insights.ts': '--orders 1000',
-  'load/load.ts': '--sizes 1',
-  'load/load-mysql.ts': '--rows 2000 --runs 1',
-  'mandates/mandates.ts': '--companies 200 --orders 20 --rounds 1 --requests 3',
-  'migrate/migrate.ts': '--rows 2000 --runs 1',
-  'migrate/migrate-pgloader.ts': '--rows 2000',
-  'models/features.ts': '--customers 5000',
-  'models/models.ts': '--rows 20000',
-  'models/scorecards.ts': '',
-  'orders/fairness.ts': '--seconds 2',
-  'orders/order-changes.ts': '--orders 20',
-  'orders/order-search.ts': '--orders 2000 --companies 200',
-  'orders/orders.ts': '--signed 10 --companies 5 --orders 50 --alone 5 --rate 10 --memory 50 --stored 500',
-  'pipelines/pipelines.ts':
-    '--rows 5000 --runs 1 --dlt-rows 2000 --tables narrow:5000 --beside-dlt narrow:5000 --days 2 --parts layers,dlt,growth,worker,first-load',
-  'portal.ts': '--orders 2000 --times 1',
-  'portal-paper.ts': '--pages 3 --times 1',
-  'publish.ts': '--rows 2000 --runs 1',
-  'quorum/attorneys.ts': '--rounds 1',
-  'quorum/quorum.ts': '',
-  'reports.ts': '--orders 20000 --runs 1',
-  'start-up.ts': '--runs 1',
-  'streams.ts': '--seconds 3 --rate 50',
-};
+const tinyRuns = Object.entries(benchmarks).filter(([, args]) => args !== null);
 
 const missingParts: Record<string, () => string | undefined> = {
   'portal.ts': chromiumMissing,
@@ -60,8 +31,12 @@ const expectToRun = async (script: string, args: string[], env = {}) => {
   const options = { cwd: checkout, env: { ...process.env, ...env }, maxBuffer: 2 ** 26 };
   const { code, stdout, stderr } = await new Promise<{ code: unknown; stdout: string; stderr: string }>(
     (resolve) =>
-      execFile(process.execPath, [join('bench', script), ...args], options, (error, stdout, stderr) =>
-        resolve({ code: error ? (error.code ?? error.signal) : 0, stdout, stderr }),
+      execFile(
+        process.execPath,
+        ['bench/run.ts', basename(script, '.ts'), ...args],
+        options,
+        (error, stdout, stderr) =>
+          resolve({ code: error ? (error.code ?? error.signal) : 0, stdout, stderr }),
       ),
   );
 
@@ -71,7 +46,7 @@ const expectToRun = async (script: string, args: string[], env = {}) => {
   expect(stdout).not.toMatch(/\bNaN\b|\bundefined\b/);
 };
 
-it.for(Object.entries(tinyRuns))('bench/%s runs', async ([script, args], { skip }) => {
+it.for(tinyRuns)('bench/%s runs', async ([script, args], { skip }) => {
   const missing = missingParts[script]?.();
   skip(missing !== undefined, missing);
 
@@ -96,14 +71,4 @@ it('bench/idle.ts runs beside `lastro up`', async () => {
   } finally {
     await up.kill('SIGTERM');
   }
-});
-
-it('every benchmark in package.json has a tiny run', async () => {
-  const named = (await readFile(join(checkout, 'package.json'), 'utf8')).matchAll(
-    /node bench\/([\w/-]+\.ts)/g,
-  );
-
-  expect([...named].map(([, script]) => script).filter((script) => !(script in tinyRuns))).toEqual([
-    'idle.ts',
-  ]);
 });

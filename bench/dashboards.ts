@@ -22,7 +22,7 @@ const { values } = parseArgs({
   },
 });
 if (values.help) {
-  process.stdout.write('npm run bench:dashboards -- [--rows 1000000] [--runs 9]\n');
+  process.stdout.write('npm run bench -- dashboards [--rows 1000000] [--runs 9]\n');
   process.exit(0);
 }
 const [rows, runs] = [Number(values.rows), Number(values.runs)];

@@ -33,7 +33,7 @@ const { values } = parseArgs({
   },
 });
 if (values.help) {
-  process.stdout.write('npm run bench:erase -- [--sizes 100000,1000000]\n');
+  process.stdout.write('npm run bench -- erase [--sizes 100000,1000000]\n');
   process.exit(0);
 }
 

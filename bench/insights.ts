@@ -27,7 +27,7 @@ import { openPool } from '../src/platform/postgres/pool.ts';
 import { openDirectoryStore } from '../src/platform/store/directory.ts';
 import { machine } from './machine.ts';
 
-// npm run bench:insights [-- --orders 1000000]
+// npm run bench -- insights [--orders 1000000]
 const { values } = parseArgs({ options: { orders: { type: 'string', default: '1000000' } } });
 const count = Number(values.orders);
 

@@ -16,7 +16,7 @@ const { values } = parseArgs({
   },
 });
 if (values.help) {
-  process.stdout.write('npm run bench:portal-paper -- [--pages 100] [--times 5]\n');
+  process.stdout.write('npm run bench -- portal-paper [--pages 100] [--times 5]\n');
   process.exit(0);
 }
 

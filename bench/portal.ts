@@ -18,7 +18,7 @@ const { values } = parseArgs({
 });
 if (values.help) {
   process.stdout.write(
-    'npm run bench:portal -- [--orders 1000000] [--times 5] [--home FOLDER, kept and used again]\n',
+    'npm run bench -- portal [--orders 1000000] [--times 5] [--home FOLDER, kept and used again]\n',
   );
   process.exit(0);
 }

@@ -20,7 +20,7 @@ const { values } = parseArgs({
   },
 });
 if (values.help) {
-  process.stdout.write('npm run bench:publish -- [--rows 1000000] [--runs 3]\n');
+  process.stdout.write('npm run bench -- publish [--rows 1000000] [--runs 3]\n');
   process.exit(0);
 }
 const [rows, runs] = [Number(values.rows), Number(values.runs)];

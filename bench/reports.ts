@@ -17,7 +17,7 @@ import { openDirectoryStore } from '../src/platform/store/directory.ts';
 import { parseReportRequest, produceReport } from '../src/reports/reports.ts';
 import { machine } from './machine.ts';
 
-// npm run bench:reports [-- --orders 10000000 --runs 7 --export-runs 3 --formats csv,ndjson,…]
+// npm run bench -- reports [--orders 10000000 --runs 7 --export-runs 3 --formats csv,ndjson,…]
 const { values } = parseArgs({
   options: {
     orders: { type: 'string', default: '10000000' },

@@ -1,4 +1,4 @@
-// npm run bench:start [-- --runs 15]
+// npm run bench -- start-up [--runs 15]
 // Times short commands of the compiled package, and of release 0.4.0 compiled in the same way.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';

@@ -14,7 +14,7 @@ import { pipelineFixture } from '../test/services/builders/pipelines.ts';
 import { startKafka } from '../test/services/servers/kafka.ts';
 import { machine, quantile } from './machine.ts';
 
-// npm run bench:streams [-- --seconds 60 --rate 1000]
+// npm run bench -- streams [--seconds 60 --rate 1000]
 // Measures the latency from sending a Kafka event to its commit in the bronze table. The baseline is the
 // latency of the same events to a consumer that discards them.
 const { values } = parseArgs({

@@ -31,7 +31,7 @@ const { values } = parseArgs({
 });
 
 if (values.help || !(values.size in sizes)) {
-  process.stdout.write(`npm run bench:archive -- [--items 200000] [--dynalite 10000]
+  process.stdout.write(`npm run bench -- archive [--items 200000] [--dynalite 10000]
   [--size dynamodb|json: how the 1.2 KB of an order are counted]
 --dynalite takes 0 to leave that part out.\n`);
   process.exit(values.help ? 0 : 2);

@@ -14,7 +14,7 @@ import { machine } from '../machine.ts';
 import { cpuSecondsOf, type Measured, measure, median } from '../processes.ts';
 import { smallFiles } from './consolidate-data.ts';
 
-// npm run bench:consolidate [-- --files 70000 --runs 3 --sizes 7000,70000,280000 --cap 120 --parts
+// npm run bench -- consolidate [--files 70000 --runs 3 --sizes 7000,70000,280000 --cap 120 --parts
 // compare,linear,s3]
 // [-- --parts shared --shared-sizes 500000,1000000]: two processes share one consolidation
 // [-- --parts release]: compares this checkout with release 0.2.0

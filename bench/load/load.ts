@@ -9,7 +9,7 @@ import { machine } from '../machine.ts';
 import { type Measured, measure, median } from '../processes.ts';
 import { bankCsv, portfolioCsv, respelledCsv } from './load-data.ts';
 
-// npm run bench:load [-- --sizes 100,1000 --runs 1 --parts ordinary,clean,bank,key,upsert,dlt]
+// npm run bench -- load [--sizes 100,1000 --runs 1 --parts ordinary,clean,bank,key,upsert,dlt]
 // Whole processes are timed, from start to exit. dlt runs only for the first value of --sizes, and the upsert
 // only for the last.
 const { values } = parseArgs({

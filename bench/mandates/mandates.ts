@@ -16,7 +16,7 @@ import { cpuSecondsOf, measure, postmasterPid } from '../processes.ts';
 import { writeMandates } from './mandates-data.ts';
 
 // Benchmarks Lastro with many stored mandates: import, search and the work list of powers about to lapse.
-// Also compares order throughput with that of bench:orders, where the data comes from partner systems.
+// Also compares order throughput with that of the orders benchmark, where the data comes from partner systems.
 
 const { values } = parseArgs({
   options: {
@@ -31,7 +31,7 @@ const { values } = parseArgs({
 });
 
 if (values.help) {
-  process.stdout.write(`npm run bench:mandates -- [--companies 100000] [--format yaml|json] [--orders 2000] [--rounds 3]
+  process.stdout.write(`npm run bench -- mandates [--companies 100000] [--format yaml|json] [--orders 2000] [--rounds 3]
   [--requests 100] [--home FOLDER]
 Each company has five people. --home keeps the databases, and a second run skips the import.
 --rounds 0 and --requests 0 skip the orders and the searches.\n`);

@@ -12,7 +12,7 @@ import { machine } from '../machine.ts';
 import { cpuSecondsOf, type Measured, measure, postmasterPid } from '../processes.ts';
 import { instalment, instalmentColumns, openInstalments, rowsInBlock } from './migrate-source.ts';
 
-// npm run bench:migrate; apt-get install pgloader
+// npm run bench -- migrate-pgloader; apt-get install pgloader
 // Compares `lastro migrate run` with pgloader, end to end. Each copies a table and its primary key from the
 // same in-memory server to the same PostgreSQL. Both results are then compared with the source.
 

@@ -19,7 +19,7 @@ import { openPool, transaction } from '../../src/platform/postgres/pool.ts';
 import { machine } from '../machine.ts';
 import { instalmentColumns } from './migrate-source.ts';
 
-// npm run bench:migrate [-- --rows 1000000 --runs 3]
+// npm run bench -- migrate [--rows 1000000 --runs 3]
 // Compares Lastro's SQL Server reader with two baselines: the driver's row parsing, and only draining the
 // socket. Also compares Lastro's validation of migrated rows with a COPY whose output is discarded.
 

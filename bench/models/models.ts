@@ -19,7 +19,7 @@ import { openDesk } from '../../test/services/builders/desk.ts';
 import { pythonPrograms } from '../../test/services/runner/python.ts';
 import { machine, quantile } from '../machine.ts';
 
-// npm run bench:models [-- --rows 10000000 --parts figures,training,decisions]
+// npm run bench -- models [--rows 10000000 --parts figures,training,decisions]
 const { values } = parseArgs({
   options: {
     rows: { type: 'string', default: '10000000' },

@@ -24,7 +24,7 @@ const { values } = parseArgs({
 });
 
 if (values.help) {
-  process.stdout.write('npm run bench:fairness -- [--seconds 10, of each attack] [--only NAME]… [--json]\n');
+  process.stdout.write('npm run bench -- fairness [--seconds 10, of each attack] [--only NAME]… [--json]\n');
   process.exit(0);
 }
 

@@ -17,7 +17,7 @@ const { values } = parseArgs({
 });
 
 if (values.help) {
-  process.stdout.write(`npm run bench:changes -- [--orders 10000]
+  process.stdout.write(`npm run bench -- order-changes [--orders 10000]
 Removes a director of a company with that many open orders. Fails if a read of another area then takes over 200 ms.\n`);
   process.exit(0);
 }

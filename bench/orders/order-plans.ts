@@ -20,7 +20,7 @@ import { explainedPool } from '../../test/services/builders/explained.ts';
 const { values } = parseArgs({ options: { home: { type: 'string' }, help: { type: 'boolean' } } });
 if (values.help || values.home === undefined) {
   process.stdout.write(`node bench/orders/order-plans.ts --home FOLDER > plans.md
-The home of a run with many orders: npm run bench:orders -- --home FOLDER\n`);
+The home of a run with many orders: npm run bench -- orders --home FOLDER\n`);
   process.exit(values.help ? 0 : 2);
 }
 const { home } = values;
@@ -99,7 +99,7 @@ try {
   process.stdout.write(`# Plans of the order desk's queries
 
 Written by \`node bench/orders/order-plans.ts --home FOLDER\` over a database with ${orders.toLocaleString('en')} orders that
-\`npm run bench:orders -- --home FOLDER\` had filled. Each query ran six times in one session; the plan is that of
+\`npm run bench -- orders --home FOLDER\` had filled. Each query ran six times in one session; the plan is that of
 the last run, when PostgreSQL has settled on one for prepared statements. \`actual rows\` and buffers (8 KiB pages)
 are what was read. That indexes answer is also tested, with 20,000 orders: \`src/orders/lists.pg.test.ts\`.
 `);

@@ -24,7 +24,7 @@ const { values } = parseArgs({
 });
 if (values.help) {
   process.stdout.write(
-    'npm run bench:search -- [--orders 1000000] [--companies 60000] [--home FOLDER, kept and used again]\n',
+    'npm run bench -- order-search [--orders 1000000] [--companies 60000] [--home FOLDER, kept and used again]\n',
   );
   process.exit(0);
 }

@@ -15,7 +15,7 @@ import { firstLoad } from './pipelines-first-load.ts';
 import { growth } from './pipelines-growth.ts';
 import { onWorker } from './pipelines-worker.ts';
 
-// npm run bench:pipelines [-- --rows 1000000 --runs 3 --parts layers,dlt,growth --dlt-rows 100000]
+// npm run bench -- pipelines [--rows 1000000 --runs 3 --parts layers,dlt,growth --dlt-rows 100000]
 // --parts worker: compares a worker's incremental loads with dlt's, on the table named by --beside-dlt.
 // --parts first-load: [--rows 3000000 --memory 400MB --without-dlt]
 // --parts growth, or trino (the growth benchmark on a real Trino; needs Java 24 and `weed`):

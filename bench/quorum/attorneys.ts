@@ -16,7 +16,7 @@ const { values } = parseArgs({
 });
 
 if (values.help) {
-  process.stdout.write('npm run bench:attorneys -- [--rounds 9]\n');
+  process.stdout.write('npm run bench -- attorneys [--rounds 9]\n');
   process.exit(0);
 }
 

@@ -11,7 +11,7 @@ import { largeCases, measureHard, measureLarge } from './quorum-large.ts';
 import { openPeers } from './quorum-peers.ts';
 import { typicalCase } from './quorum-typical.ts';
 
-// npm run bench:quorum [-- --only typical|large|hard]
+// npm run bench -- quorum [--only typical|large|hard]
 const { values } = parseArgs({ options: { only: { type: 'string' }, case: { type: 'string' } } });
 
 const microseconds = async (run: () => unknown): Promise<number> => (await measure(run)).p50 / 1000;
