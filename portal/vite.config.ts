@@ -20,6 +20,8 @@ export default defineConfig(({ command }) => ({
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     reportCompressedSize: false,
+    // The PDF viewer's worker is one large chunk, which only the pages that show a document load.
+    chunkSizeWarningLimit: 1_300,
     // Silence the warning about the "use client" directive in Mantine's modules. All code here runs in the
     // browser.
     rolldownOptions: { checks: { moduleLevelDirective: false } },
