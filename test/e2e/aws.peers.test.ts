@@ -7,7 +7,7 @@ import {
 } from '@aws-sdk/client-sqs';
 import type pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { eventSource, resultsOf } from '../../infra/results.ts';
+import { eventSource, resultsOf } from '../../infra/cdk/results.ts';
 import { register as registerSecrets } from '../../src/entry/commands/secrets.ts';
 import { glueCatalog } from '../../src/lake/catalog/glue.ts';
 import { parseTableName } from '../../src/lake/iceberg/catalog.ts';
@@ -91,7 +91,7 @@ describe('result delivery through SQS and EventBridge', () => {
     sqs.close();
     expect(await receive(results.url)).toEqual([body]);
 
-    // Forward the SQS message to EventBridge, as the EventBridge pipe in infra/events.ts does.
+    // Forward the SQS message to EventBridge, as the EventBridge pipe in infra/cdk/events.ts does.
     const entry = { Source: eventSource, DetailType: 'order.decided', Detail: body };
     await aws.call('AWSEvents.PutEvents', { Entries: [entry] });
     const [own = '', others = ''] = areas.map(({ url }) => url);

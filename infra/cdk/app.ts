@@ -1,12 +1,12 @@
 import { App, Validations } from 'aws-cdk-lib';
 import { AwsSolutionsChecks } from 'cdk-nag';
 import { Construct } from 'constructs';
+import { type Here, installation, regionsOf } from '../installation.ts';
 import { makeAccount } from './account.ts';
 import { makeData } from './data.ts';
 import { makeDesk } from './desk.ts';
 import { makeDms } from './dms.ts';
 import { makeEvents } from './events.ts';
-import { type Here, installation, regionsOf } from './installation.ts';
 import { makeLinks } from './regions.ts';
 import { makeSharing } from './sharing.ts';
 import { makeUpgrade } from './upgrade.ts';

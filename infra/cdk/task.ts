@@ -6,10 +6,10 @@ import * as iam from 'aws-cdk-lib/aws-iam';
 import * as logs from 'aws-cdk-lib/aws-logs';
 import * as secrets from 'aws-cdk-lib/aws-secretsmanager';
 import type { Construct } from 'constructs';
+import { deployment } from '../description/deployment.ts';
+import type { TaskSize } from '../installation.ts';
 import type { Data } from './data.ts';
 import { databasePort } from './database.ts';
-import { deployment } from './description/deployment.ts';
-import type { TaskSize } from './installation.ts';
 
 export type TaskOptions = {
   readonly data: Data;

@@ -3,8 +3,8 @@ import * as iam from 'aws-cdk-lib/aws-iam';
 import * as kms from 'aws-cdk-lib/aws-kms';
 import * as s3 from 'aws-cdk-lib/aws-s3';
 import type { Construct } from 'constructs';
-import { deployment, type LifecycleRule } from './description/deployment.ts';
-import { type Here, storeBucket } from './installation.ts';
+import { deployment, type LifecycleRule } from '../description/deployment.ts';
+import { type Here, storeBucket } from '../installation.ts';
 import { keyAlias, keyIn } from './key.ts';
 
 /** Options of a private, versioned bucket. */

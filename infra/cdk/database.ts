@@ -4,8 +4,8 @@ import type * as kms from 'aws-cdk-lib/aws-kms';
 import * as rds from 'aws-cdk-lib/aws-rds';
 import * as secrets from 'aws-cdk-lib/aws-secretsmanager';
 import type { Construct } from 'constructs';
-import { deployment } from './description/deployment.ts';
-import type { Here } from './installation.ts';
+import { deployment } from '../description/deployment.ts';
+import type { Here } from '../installation.ts';
 
 /** Not PostgreSQL's default port, which scanners try first. */
 export const databasePort = 5433;

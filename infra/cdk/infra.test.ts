@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import manifest from '../package.json' with { type: 'json' };
-import { deployment } from './description/deployment.ts';
-import { declaredFilters } from './description/lake-filters.ts';
+import manifest from '../../package.json' with { type: 'json' };
+import { deployment } from '../description/deployment.ts';
+import { declaredFilters } from '../description/lake-filters.ts';
 
 type Properties = Record<string, unknown>;
 type Resource = { readonly Type: string; readonly Properties: Properties; readonly DependsOn?: string[] };
@@ -11,7 +11,7 @@ type Template = { Resources: Record<string, Resource>; Outputs: Record<string, {
 type Statement = { readonly Sid?: string; readonly Action: string | string[]; readonly Resource: unknown };
 type Container = Properties & { Name: string; Environment: { Name: string; Value: unknown }[] };
 
-const written = readdirSync(new URL('cdk.out', import.meta.url));
+const written = readdirSync(new URL('../cdk.out', import.meta.url));
 
 /**
  * Reads a stack's CloudFormation template, as written by `npm run synth`. Matches the file name by prefix,
@@ -20,7 +20,7 @@ const written = readdirSync(new URL('cdk.out', import.meta.url));
 const templateOf = (stack: string): Template => {
   const file = written.find((name) => name.startsWith(stack) && name.endsWith('.template.json'));
   assert.ok(file, `expected a template of ${stack}`);
-  return JSON.parse(readFileSync(new URL(`cdk.out/${file}`, import.meta.url), 'utf8')) as Template;
+  return JSON.parse(readFileSync(new URL(`../cdk.out/${file}`, import.meta.url), 'utf8')) as Template;
 };
 const resourcesOf = (stack: string): [string, Resource][] => Object.entries(templateOf(stack).Resources);
 const propertiesOf = (stack: string, type: string): Properties[] =>

@@ -5,8 +5,8 @@ import * as elb from 'aws-cdk-lib/aws-elasticloadbalancingv2';
 import type * as s3 from 'aws-cdk-lib/aws-s3';
 import * as waf from 'aws-cdk-lib/aws-wafv2';
 import type { Construct } from 'constructs';
-import { deployment } from './description/deployment.ts';
-import type { Installation } from './installation.ts';
+import { deployment } from '../description/deployment.ts';
+import type { Installation } from '../installation.ts';
 
 /** The internal load balancer, open only to the bank's networks and protected by WAF. */
 export const makeBalancer = (

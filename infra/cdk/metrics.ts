@@ -4,8 +4,8 @@ import type * as kms from 'aws-cdk-lib/aws-kms';
 import * as logs from 'aws-cdk-lib/aws-logs';
 import type * as sns from 'aws-cdk-lib/aws-sns';
 import type { Construct } from 'constructs';
-import { deployment } from './description/deployment.ts';
-import { managedRules } from './description/monitoring.ts';
+import { deployment } from '../description/deployment.ts';
+import { managedRules } from '../description/monitoring.ts';
 
 /**
  * Managed Prometheus with the rules of `monitoring/`. Lastro evaluates and routes the same rules itself; this copy

@@ -2,7 +2,7 @@ import { RemovalPolicy } from 'aws-cdk-lib';
 import * as dynamodb from 'aws-cdk-lib/aws-dynamodb';
 import type * as kms from 'aws-cdk-lib/aws-kms';
 import type { Construct } from 'constructs';
-import type { Here } from './installation.ts';
+import type { Here } from '../installation.ts';
 import { keyIn } from './key.ts';
 
 const tableName = 'ordens';

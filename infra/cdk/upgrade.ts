@@ -2,10 +2,10 @@ import { CfnOutput, Stack, type StackProps } from 'aws-cdk-lib';
 import * as ec2 from 'aws-cdk-lib/aws-ec2';
 import * as ecs from 'aws-cdk-lib/aws-ecs';
 import type { Construct } from 'constructs';
+import { deployment } from '../description/deployment.ts';
+import { renderSettings } from '../description/render.ts';
+import type { Here } from '../installation.ts';
 import type { Data } from './data.ts';
-import { deployment } from './description/deployment.ts';
-import { renderSettings } from './description/render.ts';
-import type { Here } from './installation.ts';
 import { makeProcessGroup, makeTask, secretOf } from './task.ts';
 import { clusterName, valuesOf } from './values.ts';
 

@@ -5,11 +5,11 @@ import * as ecs from 'aws-cdk-lib/aws-ecs';
 import * as iam from 'aws-cdk-lib/aws-iam';
 import type * as waf from 'aws-cdk-lib/aws-wafv2';
 import type { Construct } from 'constructs';
+import { deployment } from '../description/deployment.ts';
+import { renderPolicy, renderSettings } from '../description/render.ts';
+import type { Here, TaskSize } from '../installation.ts';
 import { cloudWatchMetric, collectorOf } from './collector.ts';
 import type { Data } from './data.ts';
-import { deployment } from './description/deployment.ts';
-import { renderPolicy, renderSettings } from './description/render.ts';
-import type { Here, TaskSize } from './installation.ts';
 import { makeProcessGroup, makeTask, secretOf } from './task.ts';
 import { arnsOf, valuesOf } from './values.ts';
 

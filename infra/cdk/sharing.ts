@@ -10,9 +10,9 @@ import {
 import * as iam from 'aws-cdk-lib/aws-iam';
 import * as lakeformation from 'aws-cdk-lib/aws-lakeformation';
 import type { Construct } from 'constructs';
+import { declaredFilters, type Filter } from '../description/lake-filters.ts';
+import type { Here } from '../installation.ts';
 import type { Data } from './data.ts';
-import { declaredFilters, type Filter } from './description/lake-filters.ts';
-import type { Here } from './installation.ts';
 
 /**
  * Lets the IAM role of each bank department (area) read the lake through Lake Formation: its own rows,

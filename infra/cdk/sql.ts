@@ -2,7 +2,7 @@ import * as athena from 'aws-cdk-lib/aws-athena';
 import type * as kms from 'aws-cdk-lib/aws-kms';
 import type * as s3 from 'aws-cdk-lib/aws-s3';
 import type { Construct } from 'constructs';
-import { deployment } from './description/deployment.ts';
+import { deployment } from '../description/deployment.ts';
 
 export const workgroup = 'lastro';
 

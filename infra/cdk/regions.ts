@@ -5,11 +5,11 @@ import * as rds from 'aws-cdk-lib/aws-rds';
 import * as route53 from 'aws-cdk-lib/aws-route53';
 import * as s3 from 'aws-cdk-lib/aws-s3';
 import type { Construct } from 'constructs';
+import { deployment } from '../description/deployment.ts';
+import { type Here, type Installation, leaseBucket } from '../installation.ts';
 import { closed, lifecycleRules } from './buckets.ts';
 import { cloudWatchMetric } from './collector.ts';
 import { databaseName, globalDatabaseName } from './database.ts';
-import { deployment } from './description/deployment.ts';
-import { type Here, type Installation, leaseBucket } from './installation.ts';
 
 /** What the regions share: the global database, and the lease that names the active region. */
 export const makeLinks = (

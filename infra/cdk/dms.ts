@@ -4,8 +4,8 @@ import * as ec2 from 'aws-cdk-lib/aws-ec2';
 import * as iam from 'aws-cdk-lib/aws-iam';
 import * as secrets from 'aws-cdk-lib/aws-secretsmanager';
 import type { Construct } from 'constructs';
+import type { Here } from '../installation.ts';
 import type { Data } from './data.ts';
-import type { Here } from './installation.ts';
 
 const folder = 'dms';
 

@@ -1,9 +1,9 @@
 import { ArnFormat, type Stack } from 'aws-cdk-lib';
+import { deployment } from '../description/deployment.ts';
+import type { Arns, Values } from '../description/render.ts';
+import { type Here, leaseBucket, storeBucket } from '../installation.ts';
 import type { Data } from './data.ts';
 import { databasePort } from './database.ts';
-import { deployment } from './description/deployment.ts';
-import type { Arns, Values } from './description/render.ts';
-import { type Here, leaseBucket, storeBucket } from './installation.ts';
 import { workgroup } from './sql.ts';
 
 /** The name of the ECS cluster. */

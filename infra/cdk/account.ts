@@ -11,8 +11,8 @@ import * as s3 from 'aws-cdk-lib/aws-s3';
 import * as sns from 'aws-cdk-lib/aws-sns';
 import { EmailSubscription } from 'aws-cdk-lib/aws-sns-subscriptions';
 import type { Construct } from 'constructs';
+import type { Here } from '../installation.ts';
 import { closedBucket, makeAccessLogs } from './buckets.ts';
-import type { Here } from './installation.ts';
 
 /**
  * Creates what a region needs before anything runs in it: the image repository, security scans and the alert

@@ -4,8 +4,8 @@ import { EventBus as ToBus } from 'aws-cdk-lib/aws-events-targets';
 import * as iam from 'aws-cdk-lib/aws-iam';
 import * as pipes from 'aws-cdk-lib/aws-pipes';
 import type { Construct } from 'constructs';
+import type { Here } from '../installation.ts';
 import type { Data } from './data.ts';
-import type { Here } from './installation.ts';
 import { eventSource, resultsOf } from './results.ts';
 
 /**

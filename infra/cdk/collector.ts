@@ -4,8 +4,8 @@ import * as cloudwatch from 'aws-cdk-lib/aws-cloudwatch';
 import * as ecs from 'aws-cdk-lib/aws-ecs';
 import type * as kms from 'aws-cdk-lib/aws-kms';
 import * as logs from 'aws-cdk-lib/aws-logs';
-import { deployment } from './description/deployment.ts';
-import { collectorConfig } from './description/monitoring.ts';
+import { deployment } from '../description/deployment.ts';
+import { collectorConfig } from '../description/monitoring.ts';
 
 /**
  * Returns the CloudWatch metric for an entry of `deployment.metrics`, as the OpenTelemetry collector
