@@ -184,6 +184,13 @@ const addedAfterFifthRelease: Restriction[] = [
 
 const addedAfterSixthRelease: Restriction[] = [];
 
+/** Only release 0.6.0 ignores these: earlier ones respect them. */
+const broadHolds: Restriction = {
+  what: 'Broad legal holds on an area',
+  advice: 'Hold the companies and people concerned; then run `lastro hold AREA --narrow`',
+  sql: 'SELECT hold_id AS name FROM broad_holds',
+};
+
 /** The restrictions that each release is the last to ignore. */
 const ignoredBy: Record<RollbackTarget, Restriction[]> = {
   '0.3.0': addedAfterThirdRelease,
@@ -217,10 +224,12 @@ const describeExposedTables = async (config: Config, pool: Pool): Promise<string
  */
 export const prepareRollback = async (config: Config, pool: Pool, to: RollbackTarget): Promise<void> => {
   const found = to === '0.3.0' ? await describeExposedTables(config, pool) : [];
+  const ignored = releasesFrom(to).flatMap((release) => ignoredBy[release]);
+  if (to === '0.6.0') ignored.push(broadHolds);
 
   await transaction(pool, async (tx) => {
     await allowRollback(tx, to);
-    for (const restriction of releasesFrom(to).flatMap((release) => ignoredBy[release])) {
+    for (const restriction of ignored) {
       const { rows } = await tx.query<{ name: string }>(
         `${restriction.sql} ORDER BY 1 LIMIT ${maxNamed + 1}`,
       );

@@ -4,6 +4,7 @@ import { awaitsReconciliation } from '../platform/journal/state.ts';
 import type { Log } from '../platform/log.ts';
 import { batch, removeBatches } from '../platform/postgres/batches.ts';
 import { transaction } from '../platform/postgres/pool.ts';
+import { readHolds } from '../platform/privacy/holds.ts';
 import type { Store } from '../platform/store/store.ts';
 import { openBudget } from './analysis/acts.ts';
 import { removeOldDrafts } from './changes/saved-drafts.ts';
@@ -84,10 +85,12 @@ export const removeExpiredMandates = async ({
 }: RetentionDeps): Promise<{ versions: number; objects: number }> => {
   // Remove nothing until a restored database is reconciled, because the restore may have lost a legal hold.
   if (await awaitsReconciliation(db)) return { versions: 0, objects: 0 };
+  await removeOldDrafts(db, clock());
+  if ((await readHolds(db)).some(({ isBroad }) => isBroad)) return { versions: 0, objects: 0 };
+
   const before = new Date(clock().getTime() - retentionDays * 86_400_000);
   let versions = await removeBatches(db, supersededSql, before);
   await removeBatches(db, decidedSql, before);
-  await removeOldDrafts(db, clock());
   await transaction(db, async (tx) => {
     await lockMandates(tx);
     versions += (await tx.query(closedSql, [before])).rowCount ?? 0;

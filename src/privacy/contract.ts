@@ -29,8 +29,9 @@ export type ErasureRequest = {
 export type DatabaseErasure = ErasureRequest &
   Subject & {
     readonly db: Pool;
-    /** Whether the person is under a legal hold. A place then erases nothing. For other holds, see `platform/privacy/holds.ts`. */
+    /** Whether a hold on the person, or a broad one, keeps all that belongs to no order. For other holds, see `platform/privacy/holds.ts`. */
     readonly isHeld: boolean;
+    readonly personHold?: string | undefined;
     /** Ids of the generated reports that are already known to contain the person's data. */
     readonly reports: readonly string[];
   };

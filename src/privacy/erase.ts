@@ -10,7 +10,7 @@ import type { ErasureRequest } from './contract.ts';
 import { holdsForErasure } from './holds/holds.ts';
 import { leftoversOf } from './leftovers.ts';
 import { lookUpPerson } from './lookup.ts';
-import { type KeptByHold, keptByHolds, keptRecords, outcomeOf } from './receipt/outcome.ts';
+import { generalHolds, type KeptByHold, keptByHolds, keptRecords, outcomeOf } from './receipt/outcome.ts';
 import { storeReceipt } from './receipt/receipts.ts';
 import { openErasureJournal } from './replay.ts';
 import type { ErasureResult } from './result.ts';
@@ -38,7 +38,7 @@ export const erasePerson = async (
 
   const at = new Date();
   const holds = await holdsForErasure(db, cpf);
-  const isHeld = holds.personHold !== undefined;
+  const isHeld = (holds.personHold ?? holds.broadHold) !== undefined;
   const subject = await lookUpPerson(journal, { cpf, at });
   const erasure = { ...request, ...subject, ...holds, db, at, config, lake, isHeld };
 
@@ -66,7 +66,7 @@ export const erasePerson = async (
     await recordAudit(db, { at, by, action: 'lake.erase', resource, detail: { reference, rows, files } });
 
   const rest = await eraseStage('rest', { ...erasure, inLake });
-  const leftovers = leftoversOf({ dryRun, isHeld, desk, files, mandates, lake: inLake, ...rest });
+  const leftovers = leftoversOf({ ...erasure, desk, files, mandates, lake: inLake, ...rest });
 
   const result: ErasureResult = {
     dryRun,
@@ -79,8 +79,10 @@ export const erasePerson = async (
     database: withPeriodsInForce(rest.columns.found, config),
     ...leftovers,
   };
-  const kept = keptRecords(result, holds.personHold);
-  const byHold = keptByHolds(await readHolds(db), kept, cpf);
+  const inForce = await readHolds(db);
+  const general = generalHolds(inForce, result, cpf);
+  const kept = keptRecords(result, general);
+  const byHold = keptByHolds(inForce, kept, general);
 
   if (!dryRun) {
     const [holdIds, outcome] = [byHold.map(({ id }) => id), outcomeOf(result, kept)];

@@ -23,7 +23,12 @@ export type Leftovers = {
 /** The results of an erasure's stages. In a dry run, `columns` and `store` were searched before any change. */
 type Searched = Pick<Erased<'database'>, 'desk' | 'mandates'> & {
   readonly lake: Erased<'lake'>['lake']['tables'];
-} & Erased<'rest'> & { readonly dryRun: boolean; readonly isHeld: boolean; readonly files: OrderFiles };
+} & Erased<'rest'> & {
+    readonly dryRun: boolean;
+    readonly isHeld: boolean;
+    readonly broadHold?: string | undefined;
+    readonly files: OrderFiles;
+  };
 
 const unsearchedMembers = {
   place: `database ${membersColumn.table}`,
@@ -31,7 +36,7 @@ const unsearchedMembers = {
   why: 'the consórcio database could not be searched; check CONSORCIO_URL and erase again',
 };
 
-const documentsPlace = 'store mandates/documents/';
+export const documentsPlace = 'store mandates/documents/';
 
 const lakeGround = ({ ground, columns, until, ref, table }: LakeRemainder): string =>
   ({
@@ -72,6 +77,7 @@ const inPublications = (
 export const leftoversOf = ({
   dryRun,
   isHeld,
+  broadHold,
   desk,
   files,
   mandates,
@@ -99,10 +105,10 @@ export const leftoversOf = ({
   );
   const expires = (place: string, when: string) => ({ place, rows: null, when });
   const hasFiles = mandates.documents.removed + files.released > 0;
-  const keptFiles =
-    files.shared > 0
-      ? ['another order or a mandate has the same signed file as an erased order or entry']
-      : [];
+  const keptFiles = [
+    hasFiles && broadHold !== undefined && `the broad hold on ${broadHold} keeps the files of erased orders`,
+    files.shared > 0 && 'another order or a mandate has the same signed file as an erased order or entry',
+  ].filter((why) => why !== false);
   return {
     remaining: [
       ...database
@@ -138,7 +144,7 @@ export const leftoversOf = ({
       ...(hasExports
         ? [expires('lake gold.envelopes', 'current rows within a minute, then with the older snapshots')]
         : []),
-      ...(hasFiles ? [expires(documentsPlace, 'after a day')] : []),
+      ...(hasFiles && !broadHold ? [expires(documentsPlace, 'after a day')] : []),
     ],
   };
 };

@@ -10,13 +10,16 @@ import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-num
 import { pdfText } from '../../test/services/suites/report-files.ts';
 import { commandGroups } from '../entry/commands/groups.ts';
 import { prepareRollback } from '../entry/downgrade.ts';
+import { openConfiguredLake } from '../lake/lake.ts';
 import { removeExpiredMandates } from '../mandates/jobs.ts';
 import { notifyParticipants } from '../orders/assembly/notification.ts';
 import { removeExpired } from '../orders/housekeeping.ts';
 import type { AuditPage } from '../orders/orders.ts';
+import { openJournal, subjectHasher } from '../platform/journal/journal.ts';
 import { dayInBrazil } from '../shared/brazil-time.ts';
 import { checkIssuedPdf } from '../signed-pdf/signed-pdf.ts';
 import { allRecipients } from './recipients.ts';
+import { replayErasures, replayLakeErasures } from './replay.ts';
 
 /** A mail server that is down: it drops every connection. */
 const mailServer = createServer((socket) => socket.destroy());
@@ -205,6 +208,41 @@ describe('legal holds', () => {
       mandates: { kept: [] },
       lake: { erased: [{ rows: 1 }] },
     });
+  });
+
+  it('a broad hold keeps her mandates and rows, also with a new reason or in a replay, until it is narrowed', async () => {
+    const { her, him, cnpj, store } = companyOf(7);
+    await store(her, him);
+    await store(him);
+    await desk.loadCsv('credito.parcelas', `cpf,n\n${her.cpf},1\n`, '--personal', 'cpf:delete');
+    const before = await desk.placesWith([her.cpf]);
+
+    // The journal entries of release 0.5.0 for a hold, and for an erasure under it.
+    const { config } = desk.parts;
+    const { lake, close } = await openConfiguredLake({ config, pool: desk.db });
+    const journal = openJournal(config, desk.db, lake.store);
+    const [at, subject] = [new Date().toISOString(), (await subjectHasher(journal))(her.cpf)];
+    const erasure = { subject, at, reference: 'L', by: 'dpo', orders: [], reports: [] };
+    const entries = [
+      { id: '1', at, kind: 'archive.area', body: { area_id: 'JUR01', hold_reason: 'P', hold_since: at } },
+      { id: '2', at, kind: 'person.erasure', body: { ...erasure, isHeld: true, heldAreas: ['JUR01'] } },
+    ];
+    const backlog = { entries, segments: [], unreadable: [], head: undefined };
+    await replayErasures(journal, backlog);
+    await replayLakeErasures({ journal, config, lake }, backlog).finally(close);
+
+    await lastro('archive', 'hold', 'JUR01', '--reason', 'Processo 7');
+    expect(await desk.erase(her.cpf)).toMatchObject({
+      exitCode: 1,
+      holds: [{ id: 'JUR01', kept: [{ id: cnpj }, { id: 'credito.parcelas' }] }],
+    });
+    expect(await desk.placesWith([her.cpf])).toEqual(before);
+
+    expect(await lastro('hold', 'JUR01', '--narrow')).toContain('lastro erase CPF --reference');
+    const audited = await desk.db.query(`SELECT recurso FROM trilha_auditoria WHERE detalhe ~ 'narrowsHold'`);
+    expect(audited.rows).toEqual([{ recurso: 'JUR01' }]);
+    expect(await desk.erase(her.cpf)).toMatchObject({ exitCode: 0, lake: { erased: [{ rows: 1 }] } });
+    await lastro('hold', 'JUR01', '--release');
   });
 
   it('a hold on an order keeps it with the mandate that it cites, and lifting it lists the erasure to repeat', async () => {

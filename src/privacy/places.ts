@@ -89,12 +89,12 @@ const desk = {
   find: async ({ db, lake: { store }, cpf, orders, personIds }) => ({
     currentOrders: await ordersOf({ db, store }, cpf, orders, personIds),
   }),
-  erase: async ({ db, cpf, personIds: [personId = ''], orders, by, at, reference, dryRun, isHeld }) => {
+  erase: async ({ db, cpf, personIds: [personId = ''], orders, by, at, reference, dryRun, personHold }) => {
     const erased = orders.filter(({ kept }) => kept === null);
     if (!dryRun) {
       await rememberFiles(db, personId, erased);
       await eraseOrders(db, erased, { by, at, reference });
-      if (!isHeld) await eraseOrphanedMessages(db, cpf, at);
+      if (!personHold) await eraseOrphanedMessages(db, cpf, at);
     }
 
     return { erased, kept: orders.filter(({ kept }) => kept !== null) };
@@ -139,11 +139,11 @@ const store = {
 
     return { store: [...(await searchStore(lake.store, cpf)), ...(files.objects > 0 ? [files] : [])] };
   },
-  erase: async ({ config, db, lake: { store }, cpf, at, dryRun, isHeld }) => {
+  erase: async ({ config, db, lake: { store }, cpf, at, dryRun, personHold }) => {
     if (!dryRun) {
       const prefixes = [
         await removeEndedReportFiles(db, store, at),
-        ...(isHeld ? [] : [await eraseStoredMessages(db, store, cpf)]),
+        ...(personHold ? [] : [await eraseStoredMessages(db, store, cpf)]),
       ];
       await copyPurger(config, store)(prefixes);
     }

@@ -75,6 +75,12 @@ export const registerHold = (program: Command, context: CliContext): void => {
     .option('--reason <text>', 'place a hold, with this reason')
     .option('--release', 'lift the hold, and list the erasures that it left incomplete')
     .addOption(
+      new Option('--narrow', "limit a broad hold on an area to the area's own records").conflicts([
+        'reason',
+        'release',
+      ]),
+    )
+    .addOption(
       new Option('--kind <kind>', 'what the id names, if Lastro does not have it yet').choices([
         'order',
         'area',

@@ -33,6 +33,7 @@ const entryShape = z.object({
   heldAreas: z.array(z.string()).readonly().optional(),
   heldKeys: z.record(z.string(), z.string()).default({}),
   personHold: z.string().optional(),
+  broadHold: z.string().optional(),
   orders: z.array(z.string()),
   /** The orders that stayed. The restore may have lost the reason, such as a longer period in a mandates file. */
   keptOrders: z.array(z.string()).default([]),
@@ -42,6 +43,13 @@ const entryShape = z.object({
 });
 
 type Entry = z.output<typeof entryShape>;
+
+/** An entry without `heldKeys` is from release 0.5.0 or earlier, in which every hold was broad. */
+const parseEntry = (body: Record<string, unknown>): Entry => {
+  const entry = entryShape.parse(body);
+  const wasBroad = body['isHeld'] === true && !('heldKeys' in body);
+  return wasBroad ? { ...entry, broadHold: entry.heldAreas?.[0] ?? 'an area' } : entry;
+};
 
 /**
  * Returns the function that journals a person's erasure, so that it is reapplied after a restore. Call this
@@ -99,7 +107,7 @@ export const replayErasures = async (journal: Journal, backlog: Backlog): Promis
   const { db } = journal;
   const erasures = backlog.entries
     .filter(({ kind }) => kind === entryKind)
-    .map(({ at, body }) => ({ ...entryShape.parse(body), journalledAt: at }));
+    .map(({ at, body }) => ({ ...parseEntry(body), journalledAt: at }));
   const cpfs = await findSubjects(journal, new Set(erasures.map(({ subject }) => subject)));
   let orders = 0;
   const keptByMandates = new Set<string>();
@@ -121,7 +129,7 @@ export const replayErasures = async (journal: Journal, backlog: Backlog): Promis
     if (cpf === undefined) continue;
 
     const subject = await lookUpPerson(journal, { cpf, at: erasure.at, until: erasure.at });
-    const isHeld = erasure.personHold !== undefined;
+    const isHeld = (erasure.personHold ?? erasure.broadHold) !== undefined;
     const stayed = { kept: { ground: 'retention', until: null } } as const;
     const found = subject.orders.map((order) =>
       erasure.keptOrders.includes(order.orderId) ? { ...order, ...stayed } : order,
@@ -151,7 +159,7 @@ export const replayLakeErasures = async (
   { journal, config, lake }: Pick<Search, 'config' | 'lake'> & { readonly journal: Journal },
   backlog: Backlog,
 ): Promise<() => Promise<void>> => {
-  const erasures = bodiesOf(backlog, entryKind).map((body) => entryShape.parse(body));
+  const erasures = bodiesOf(backlog, entryKind).map(parseEntry);
   if (erasures.length === 0) return async () => {};
 
   const { db } = journal;
@@ -164,11 +172,11 @@ export const replayLakeErasures = async (
   });
 
   const replay = async (keepsSnapshots: boolean): Promise<void> => {
-    for (const { subject, at, heldAreas, heldKeys, personHold } of erasures) {
+    for (const { subject, at, heldAreas, heldKeys, personHold, broadHold } of erasures) {
       const cpf = cpfs.get(subject);
       if (!cpf || !heldAreas) continue;
 
-      const holds = { heldAreas, heldKeys, personHold };
+      const holds = { heldAreas, heldKeys, personHold, broadHold };
       await eraseStage('lake', { config, db, lake, cpf, at, ...holds, dryRun: false, keepsSnapshots });
     }
   };

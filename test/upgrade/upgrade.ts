@@ -10,6 +10,7 @@ import { upgradeCorrectedMandates } from './corrected-mandates.ts';
 import { rollBackReplacements, upgradeCorrectedSigners } from './corrected-signers.ts';
 import { newSite, openLastro, type Site } from './driver.ts';
 import { type Filled, fillHome } from './fill.ts';
+import { upgradeBroadHolds, upgradeNarrowHold } from './holds.ts';
 import { interruptUpgrade } from './interrupted.ts';
 import { differences, type Reads, readHome } from './read.ts';
 import { checkout, hasRelease, installRelease, releasesSince, type Version } from './releases.ts';
@@ -102,6 +103,8 @@ const scenarios: Record<string, Scenario> = {
   'corrected-0.4.0': { version: '0.4.0', run: upgradeCorrectedMandates },
   'corrected-0.5.0': { version: '0.5.0', run: upgradeCorrectedSigners },
   'restrictions-0.5.0': { version: '0.5.0', run: rollBackReplacements },
+  'holds-0.5.0': { version: '0.5.0', run: upgradeBroadHolds },
+  'holds-0.6.0': { version: '0.6.0', run: upgradeNarrowHold },
   ...forEachRelease('unfinished-', upgradeUnfinishedWork),
   // Earlier releases lack the scripts' commands.
   ...forEachRelease('scripts-', upgradeScripts, '0.3.0'),

@@ -68,6 +68,8 @@ export type AreaChange = {
   /** A person has confirmed that `retentionMonths` replaces the stored dates of the desk's orders. */
   readonly appliesToDesk?: boolean | undefined;
   readonly hold?: { readonly reason: string } | null | undefined;
+  /** A person has decided that a broad hold keeps only the area's own records. */
+  readonly narrowsHold?: boolean | undefined;
 };
 
 /**
@@ -80,7 +82,7 @@ export const changeArea = async (
   change: AreaChange,
   { by, now }: { by: string; now: Date },
 ): Promise<void> => {
-  const { olderThan, retentionMonths, appliesToDesk, hold } = change;
+  const { olderThan, retentionMonths, appliesToDesk, hold, narrowsHold } = change;
   // Settings that the change leaves undefined are omitted from the JSON sent to PostgreSQL, so their columns
   // keep their current values.
   const columns = {
@@ -93,14 +95,17 @@ export const changeArea = async (
   };
   await tx.query('INSERT INTO archive_areas (area_id) VALUES ($1) ON CONFLICT DO NOTHING', [areaId]);
   await tx.query(
-    `UPDATE archive_areas a SET (older_than, retention_months, hold_reason, hold_since, hold_by, updated_at, confirmed_days) = (
+    `UPDATE archive_areas a SET (older_than, retention_months, hold_reason, hold_since, hold_by, updated_at, confirmed_days,
+       narrow_hold_since) = (
        SELECT older_than, retention_months, hold_reason, hold_since, hold_by, updated_at, CASE
          WHEN $3 AND retention_months IS NOT NULL
            THEN greatest(retention_months * 365 / 12, (SELECT evidence_days FROM area_retention WHERE area_id = $1))
-         WHEN retention_months = a.retention_months THEN a.confirmed_days END
+         WHEN retention_months = a.retention_months THEN a.confirmed_days END,
+         -- A new hold is narrow. A new reason does not narrow a broad one.
+         CASE WHEN $4 OR $1 NOT IN (SELECT hold_id FROM broad_holds) THEN hold_since END
        FROM jsonb_populate_record(a, $2))
      WHERE area_id = $1`,
-    [areaId, JSON.stringify(columns), appliesToDesk ?? false],
+    [areaId, JSON.stringify(columns), appliesToDesk ?? false, narrowsHold ?? false],
   );
   if (retentionMonths) await guardLengthenedOrders(tx);
 
@@ -110,6 +115,6 @@ export const changeArea = async (
     action: 'archive.area',
     resource: areaId,
     areaId,
-    detail: { olderThan, retentionMonths, appliesToDesk, hold },
+    detail: { olderThan, retentionMonths, appliesToDesk, hold, narrowsHold },
   });
 };

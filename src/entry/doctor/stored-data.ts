@@ -1,6 +1,8 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Pool } from 'pg';
 import type { Config } from '../../platform/config.ts';
-import { findEmbeddedPostgres } from '../../platform/postgres/embedded.ts';
+import { findEmbeddedPostgres, startEmbeddedPostgres } from '../../platform/postgres/embedded.ts';
 import { pendingMigrations } from '../../platform/postgres/migrations.ts';
 import { openPool } from '../../platform/postgres/pool.ts';
 import { type Finding, ok } from './finding.ts';
@@ -21,4 +23,14 @@ export const checkStoredData = async (
   } finally {
     await pool.end();
   }
+};
+
+/** Like `checkStoredData`, but starts a stopped embedded database for the check. No other check may run meanwhile. */
+export const startAndCheckStoredData: typeof checkStoredData = async (config, check) => {
+  const { LASTRO_HOME: home, DATABASE_URL: url } = config;
+  const isEmbedded = url === undefined && existsSync(join(home, 'postgres/data'));
+  // The `schema` check reports a server that cannot start.
+  const server = isEmbedded ? await startEmbeddedPostgres({ home }).catch(() => undefined) : undefined;
+
+  return checkStoredData(config, check).finally(() => server?.stop());
 };

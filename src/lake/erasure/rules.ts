@@ -81,17 +81,18 @@ export type ErasureRequest = {
   readonly heldKeys?: Readonly<Record<string, string>>;
   /** The id of a legal hold on the person, which keeps every row. */
   readonly personHold?: string | undefined;
+  /** The id of a broad hold on an area, which also keeps the tables that belong to no area. */
+  readonly broadHold?: string | undefined;
 };
 
 /** The id of a legal hold that covers the whole table: on the person, or on an area that is among its readers. */
 const holdOnTable = (
   { readers, area }: TablePolicy,
-  { heldAreas, personHold }: ErasureRequest,
-): string | undefined =>
-  personHold ??
-  (area === undefined && typeof readers !== 'string'
-    ? heldAreas.find((held) => readers.areas.includes(held))
-    : undefined);
+  { heldAreas, personHold, broadHold }: ErasureRequest,
+): string | undefined => {
+  if (personHold !== undefined || area !== undefined) return personHold;
+  return typeof readers === 'string' ? broadHold : heldAreas.find((held) => readers.areas.includes(held));
+};
 
 /** Whether a legal hold can apply to rows that the table no longer has, such as raw records and earlier snapshots. */
 export const isHeld = (policy: TablePolicy, request: ErasureRequest): boolean =>

@@ -260,7 +260,7 @@ it("the work list reports a company's quorum as unknown if its analysis fails, a
   expect((await db.query('SELECT cnpj FROM mandate_analyses')).rows).toEqual([{ cnpj }]);
 });
 
-it('retention keeps the versions of a held company, and no others for a hold on an area', async () => {
+it('retention keeps the versions of a held company, all under a broad hold on an area, and no others under a narrow one', async () => {
   await stored(30);
   await stored(30, { name: 'Outro nome' });
   const clock = () => new Date(Date.now() + 10 * 86_400_000);
@@ -276,6 +276,9 @@ it('retention keeps the versions of a held company, and no others for a hold on 
   await removed();
   expect(await versions()).toBe(2);
   await db.query('DELETE FROM legal_holds');
-  expect([await removed(), await versions()]).toEqual([1, 1]);
+  expect([await removed(), await versions()]).toEqual([0, 2]);
+  await db.query('UPDATE archive_areas SET narrow_hold_since = hold_since');
+  expect(await removed()).toBeGreaterThan(0);
+  expect(await versions()).toBe(1);
   await db.query('DELETE FROM archive_areas');
 });

@@ -15,12 +15,17 @@ export type Hold = {
   readonly reason: string;
   readonly by: string;
   readonly since: Date;
+  /** A hold on an area that release 0.5.0 or earlier may have placed. It also keeps `broadHoldScope`, until it is narrowed. */
+  readonly isBroad: boolean;
 };
+
+export const broadHoldScope = 'all mandates, documents and free text, and all lake tables without an area';
 
 /** Returns the holds in force, oldest first. */
 export const readHolds = async (db: Db): Promise<Hold[]> => {
   const { rows } = await db.query<Hold>(
-    `SELECT hold_id AS id, kind, subject, reason, placed_by AS by, placed_at AS since
+    `SELECT hold_id AS id, kind, subject, reason, placed_by AS by, placed_at AS since,
+       hold_id IN (SELECT hold_id FROM broad_holds) AS "isBroad"
      FROM active_holds ORDER BY placed_at, hold_id`,
   );
   return rows;

@@ -7,7 +7,7 @@ import { type Journal, openJournal } from '../../platform/journal/journal.ts';
 import { DatabaseBehindError, isBehind } from '../../platform/journal/state.ts';
 import { publishOrWarn } from '../../platform/journal/watch.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
-import { type Hold, type HoldKind, readHolds } from '../../platform/privacy/holds.ts';
+import { broadHoldScope, type Hold, type HoldKind, readHolds } from '../../platform/privacy/holds.ts';
 import { maskCpf } from '../../shared/mask.ts';
 import { counted } from '../../shared/wording/counted.ts';
 import { readDocument } from '../../shared/written/document.ts';
@@ -18,6 +18,7 @@ import { placeHold, releaseHold } from './holds.ts';
 export type HoldOptions = {
   reason?: string;
   release?: boolean;
+  narrow?: boolean;
   kind?: 'order' | 'area';
   dryRun?: boolean;
   json?: boolean;
@@ -47,6 +48,11 @@ const findTarget = async (deps: { db: Db; lake: Lake }, id: string, given?: Hold
 
 export const holdText = ({ id, kind, subject, since, reason }: Hold): string =>
   `${id}  ${kind} ${kind === 'person' ? maskCpf(subject) : subject}  since ${since.toISOString().slice(0, 10)}: ${reason}`;
+
+const inForceText = (hold: Hold): string[] => [
+  holdText(hold),
+  ...(hold.isBroad ? [`  broad: it also keeps ${broadHoldScope}; --narrow ends that`] : []),
+];
 
 const incompleteText = (erasures: readonly IncompleteErasure[]): string[] =>
   erasures.length === 0
@@ -96,25 +102,41 @@ const release = async (journal: Journal, { holds }: Target, dryRun = false): Pro
   return hold;
 };
 
+const narrow = async (journal: Journal, { kind, holds: [hold] }: Target, dryRun = false): Promise<Hold> => {
+  if (kind !== 'area' || !hold)
+    throw new ExpectedError(
+      'nothing was changed: --narrow takes an area under a legal hold; `lastro hold` lists them',
+      1,
+    );
+
+  const actor = { by: `terminal:${localUser()}`, now: new Date() };
+  if (hold.isBroad && !dryRun)
+    await transaction(journal.db, (tx) => changeArea(tx, hold.id, { narrowsHold: true }, actor));
+  return hold;
+};
+
 const changeHolds = async (context: CliContext, journal: Journal, target: Target, options: HoldOptions) => {
   const { reason, dryRun, json } = options;
   if (reason !== undefined && options.release)
     throw new ExpectedError('expected --reason or --release, found both');
-  const isChange = reason !== undefined || options.release === true;
+  const isChange = reason !== undefined || options.release || options.narrow;
   // If the object store is unavailable, the check is skipped, so that a hold can still be placed.
   if (isChange && (await isBehind(journal).catch(() => false))) throw new DatabaseBehindError();
 
   if (reason !== undefined) await place(journal, target, reason, dryRun);
   const released = options.release ? await release(journal, target, dryRun) : null;
+  const narrowed = options.narrow ? await narrow(journal, target, dryRun) : null;
   if (isChange && !dryRun) await publishOrWarn(context);
 
   const holds = (await readHolds(journal.db)).filter(
     ({ kind, subject }) => kind === target.kind && subject === target.subject,
   );
-  const incompleteErasures = released ? await erasuresLeftBy(journal.db, released.id) : [];
+  const reduced = released ?? narrowed;
+  const incompleteErasures = reduced ? await erasuresLeftBy(journal.db, reduced.id) : [];
   const lines = [
     ...(released && !dryRun ? [`lifted  ${holdText(released)}`] : []),
-    ...holds.map(holdText),
+    ...holds.flatMap(inForceText),
+    ...(narrowed && !dryRun ? ["It keeps only the area's own records."] : []),
     ...(holds.length === 0 && !isChange
       ? ['It has no legal hold of its own; --reason TEXT places one.']
       : []),
@@ -132,10 +154,15 @@ export const holdCommand = async (
 ): Promise<void> => {
   const [config, db] = [context.config(), await context.postgres()];
   if (id === undefined) {
-    if (options.reason !== undefined || options.release)
+    if (options.reason !== undefined || options.release || options.narrow)
       throw new ExpectedError("expected an order's id, a CNPJ, a CPF or an area's id");
     const holds = await readHolds(db);
-    return writeOutput(context, options.json, { holds }, holds.map(holdText).join('\n') || 'No legal holds.');
+    return writeOutput(
+      context,
+      options.json,
+      { holds },
+      holds.flatMap(inForceText).join('\n') || 'No legal holds.',
+    );
   }
 
   await withOpened(openConfiguredLake({ config, pool: db }), async ({ lake }) => {

@@ -50,7 +50,9 @@ export const releaseHold = ({ db }: Journal, { id, kind, subject }: Hold, { by, 
 /** The holds in force, as the erasure of one person needs them. */
 export type ErasureHolds = {
   /** The id of a hold on the person. Nothing of theirs is then erased. */
-  readonly personHold: string | undefined;
+  readonly personHold?: string | undefined;
+  /** The id of a broad hold on an area; see `Hold`. */
+  readonly broadHold?: string | undefined;
   readonly heldAreas: readonly string[];
   /** The ids of the remaining holds, by the key under which a row of the lake names their subject. */
   readonly heldKeys: Readonly<Record<string, string>>;
@@ -64,6 +66,7 @@ export const holdsForErasure = async (db: Db, cpf: string): Promise<ErasureHolds
 
   return {
     personHold: holds.find(({ kind, subject }) => kind === 'person' && subject === cpf)?.id,
+    broadHold: holds.find(({ isBroad }) => isBroad)?.id,
     heldAreas: holds.filter(({ kind }) => kind === 'area').map(({ id }) => id),
     heldKeys: Object.fromEntries(others.map((hold) => [keyOf(hold), hold.id])),
   };

@@ -1,4 +1,5 @@
 import type { Hold } from '../../platform/privacy/holds.ts';
+import { documentsPlace } from '../leftovers.ts';
 import type { ErasureResult } from '../result.ts';
 
 /** A record that an erasure kept. `id` is an order's id, a company's CNPJ or a table's name, and never a person's. */
@@ -58,10 +59,24 @@ const archiveRecords = ({ archive }: ErasureResult): KeptRecord[] => {
   ];
 };
 
+/**
+ * Returns the ids of the holds that keep all of a person's mandates, files and free text: those on the person, and the
+ * broad ones if any such data remains.
+ */
+export const generalHolds = (holds: readonly Hold[], result: ErasureResult, cpf: string): string[] => {
+  const hasSuchData =
+    result.mandates.kept.length > 0 ||
+    result.remaining.some(({ place }) => place === documentsPlace) ||
+    result.database.some(({ treatment }) => treatment === 'redacted' || treatment === 'deleted');
+
+  return holds
+    .filter(({ kind, subject, isBroad }) => (isBroad ? hasSuchData : kind === 'person' && subject === cpf))
+    .map(({ id }) => id);
+};
+
 /** Lists the records that an erasure kept, each once. */
-export const keptRecords = (result: ErasureResult, personHold: string | undefined): KeptRecord[] => {
+export const keptRecords = (result: ErasureResult, general: readonly string[]): KeptRecord[] => {
   const { desk, mandates, lake, remaining } = result;
-  const own = personHold === undefined ? [] : [personHold];
   // The lake's copies of orders follow the orders.
   const tables = lake.remaining.filter(
     ({ table }) =>
@@ -82,7 +97,7 @@ export const keptRecords = (result: ErasureResult, personHold: string | undefine
     ...archiveRecords(result),
     ...mandates.kept.map(({ record, ground, holds = [] }): KeptRecord => {
       const id = record === 'a person' ? null : record;
-      return { place: 'mandates', id, ground, until: null, holds: [...new Set([...holds, ...own])] };
+      return { place: 'mandates', id, ground, until: null, holds: [...new Set([...holds, ...general])] };
     }),
     ...tables.map(({ table, ground, until, holds = [] }): KeptRecord => {
       const isLegal = ground === 'legal_hold' || ground === 'retention';
@@ -99,19 +114,17 @@ export type KeptByHold = Pick<Hold, 'id' | 'kind' | 'reason' | 'since'> & {
   readonly kept: readonly Pick<KeptRecord, 'place' | 'id'>[];
 };
 
-/** Says what each hold kept. A hold on the person is always listed, since it also keeps their free text and mail. */
+/** Says what each hold kept. The `general` ones are always listed, since they also keep free text and mail. */
 export const keptByHolds = (
   holds: readonly Hold[],
   records: readonly KeptRecord[],
-  cpf: string,
+  general: readonly string[],
 ): KeptByHold[] =>
-  holds.flatMap(({ id, kind, subject, reason, since }) => {
+  holds.flatMap(({ id, kind, reason, since }) => {
     const kept = records
       .filter((record) => record.holds.includes(id))
       .map((record) => ({ place: record.place, id: record.id }));
-    return kept.length > 0 || (kind === 'person' && subject === cpf)
-      ? [{ id, kind, reason, since, kept }]
-      : [];
+    return kept.length > 0 || general.includes(id) ? [{ id, kind, reason, since, kept }] : [];
   });
 
 export const outcomeOf = (result: ErasureResult, kept: readonly KeptRecord[]): Outcome => {

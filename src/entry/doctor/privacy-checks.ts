@@ -1,0 +1,18 @@
+import type { Config } from '../../platform/config.ts';
+import { broadHoldScope, readHolds } from '../../platform/privacy/holds.ts';
+import { counted } from '../../shared/wording/counted.ts';
+import { type Finding, ok, warn } from './finding.ts';
+import { startAndCheckStoredData } from './stored-data.ts';
+
+/** The `lastro doctor` check that names the broad holds. */
+export const checkHolds = (config: Config): Promise<Finding> =>
+  startAndCheckStoredData(config, async (pool) => {
+    const holds = await readHolds(pool);
+    const areas = holds.filter(({ isBroad }) => isBroad).map(({ id }) => id);
+    if (areas.length === 0) return ok(`${counted(holds.length, 'legal hold')} in force`);
+
+    return warn(
+      `the legal hold on ${areas.join(', ')} may date from release 0.5.0 or earlier, so it also keeps ${broadHoldScope}`,
+      `Hold the companies and people whose data the lawsuit needs, then run \`lastro hold ${areas[0]} --narrow\`. Until then, do not run release 0.6.0, which keeps less.`,
+    );
+  });
