@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { cnpj, cpf } from 'cpf-cnpj-validator';
 import { Registry } from 'prom-client';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { withUse } from '../src/orders/assembly/period-limits.ts';
+import { withUse } from '../src/orders/decide/period-limits.ts';
 import { type OpenPartners, openPartners, PartnerUnavailable } from '../src/partners/partners.ts';
 import type { QuorumOutput } from '../src/quorum/contract.ts';
 import { decide } from '../src/quorum/quorum.ts';

@@ -1,5 +1,5 @@
 import type pg from 'pg';
-import { upsertCompanies } from '../../src/orders/companies.ts';
+import { upsertCompanies } from '../../src/orders/store/companies.ts';
 import { transaction } from '../../src/platform/postgres/pool.ts';
 import { newId } from '../../src/shared/ids.ts';
 

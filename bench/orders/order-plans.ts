@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util';
 import { resumeWaiting } from '../../src/orders/assembly/assembly.ts';
 import { removeExpired, runHousekeeping } from '../../src/orders/housekeeping.ts';
 import { findOrders } from '../../src/orders/orders.ts';
-import { loadOrder } from '../../src/orders/store.ts';
+import { loadOrder } from '../../src/orders/store/orders.ts';
 import { readOrder } from '../../src/orders/view/view.ts';
 import { claimIdempotencyKey } from '../../src/platform/http/idempotency.ts';
 import { silentLog } from '../../src/platform/log.ts';

@@ -1,6 +1,6 @@
 import { decideCase } from '../../src/quorum/commands/decide.ts';
-import { decidePrepared } from '../../src/quorum/engine/engine.ts';
 import { prepare } from '../../src/quorum/engine/prepare.ts';
+import { decidePrepared } from '../../src/quorum/engine/version-1.ts';
 import type { LargeCase } from '../../test/quorum/large-case.ts';
 import { largeCase } from '../../test/quorum/large-case.ts';
 import { newRandom } from '../../test/quorum/random.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { AreaStandards, OrderSummary, QuorumRules, QuorumTemplate } from '../../src/client/openapi.ts';
+import { reviewSchema } from '../../src/orders/decide/review/schema.ts';
 import { checkDeclaredSigning } from '../../src/orders/request/declared-signing.ts';
 import { parseOrderRequest } from '../../src/orders/request/request.ts';
-import { reviewSchema } from '../../src/orders/review/review.ts';
 import { fromTemplate, listTemplates } from '../../src/quorum/quorum.ts';
 import { parseReportRequest, reportKinds } from '../../src/reports/reports.ts';
 import {

@@ -1,7 +1,7 @@
 import type { Parts } from '../../src/entry/services.ts';
 import { assemble } from '../../src/orders/assembly/assembly.ts';
 import type { Reader } from '../../src/orders/callers.ts';
-import { cancelOrder, placeOrder } from '../../src/orders/orders.ts';
+import { cancelOrder, placeOrder } from '../../src/orders/placing/place-order.ts';
 import { reportSignatures } from '../../src/orders/signing/signatures.ts';
 import { withdrawOrder } from '../../src/orders/signing/withdrawal.ts';
 import { getOrder } from '../../src/orders/view/find-orders.ts';

@@ -11,7 +11,7 @@ import {
   type MandatesDesk,
   openMandatesDesk,
 } from '../../test/services/builders/mandates.ts';
-import { markAffectedOrders } from '../orders/changes/affected.ts';
+import { markAffectedOrders } from '../orders/store/affected-orders.ts';
 import type { OrderView } from '../orders/view/view.ts';
 import type { QuorumInput } from '../quorum/contract.ts';
 import { fromTemplate, listTemplates } from '../quorum/quorum.ts';

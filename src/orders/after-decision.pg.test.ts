@@ -14,14 +14,14 @@ import { isDecided } from '../../test/services/builders/desk.ts';
 import { contractPdf, signPdf } from '../../test/services/builders/signed-pdfs.ts';
 import { testAuthority } from '../../test/services/builders/signing-authority.ts';
 import { personIds } from '../platform/privacy/person-ids.ts';
-import type { OrderFacts } from './assembly/facts.ts';
-import { readUses } from './assembly/period-limits.ts';
 import type { Reader } from './callers.ts';
+import type { OrderFacts } from './decide/facts.ts';
 import { codeOf } from './document/confirmation.ts';
+import { revalidate } from './recheck/recheck.ts';
 import { replayOrders } from './restore/replay.ts';
 import type { SignedDocument } from './signed-document/schema.ts';
 import { receiveSignedDocument, type SignedDocumentDeps } from './signed-document/signed-document.ts';
-import { revalidate } from './signing/revalidation.ts';
+import { readUses } from './store/limits.ts';
 import type { OrderView } from './view/view.ts';
 
 const authority = testAuthority();

@@ -1,9 +1,8 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { callerKey, type Principal } from '../platform/http/auth.ts';
 import { principalOf, whileConnected } from '../platform/http/server.ts';
-import type { Decisions, Language } from '../quorum/quorum.ts';
+import type { Decisions, DecisionToExplain, Explained, Language } from '../quorum/quorum.ts';
 import type { Actor } from './model.ts';
-import type { Explain } from './view/view.ts';
 
 /** The authenticated caller and the request id. */
 export type Caller = {
@@ -61,3 +60,6 @@ const languageOf = (request: FastifyRequest): Language => {
   }
   return (weights.en ?? 0) > (weights.pt ?? 0) ? 'en' : 'pt-BR';
 };
+
+/** Explains a party's decision in the reader's language. */
+export type Explain = (decision: Omit<DecisionToExplain, 'language'>) => Promise<Explained>;

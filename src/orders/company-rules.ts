@@ -1,12 +1,13 @@
 import type { z } from 'zod';
 import { recordAudit } from '../platform/security/audit.ts';
 import { gatherFacts } from './assembly/facts.ts';
-import { readUses } from './assembly/period-limits.ts';
 import type { Caller } from './callers.ts';
 import { companyInput } from './decide/quorum-input.ts';
 import type { OrdersDeps } from './dependencies.ts';
-import { partnerUnavailableProblem, readStandards, refused, termsOf } from './request/check-order.ts';
+import { readStandards, termsOf } from './placing/check-order.ts';
+import { partnerUnavailableProblem, refused } from './problems.ts';
 import { checkStandards } from './request/standards.ts';
+import { readUses } from './store/limits.ts';
 import type { companyRulesSchema } from './view/desk-schema.ts';
 
 type AskedAct = { company: string; areaId: string; platform: string; power: string };

@@ -4,13 +4,13 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Desk, openDesk, orderOf } from '../../test/services/builders/desk.ts';
 import { recordChanges } from '../partners/partners.ts';
 import { transaction } from '../platform/postgres/pool.ts';
-import type { Outcome } from './assembly/outcome.ts';
-import { writeOutcomeInBatch } from './assembly/outcome.ts';
-import { insertEvidence } from './evidence.ts';
-import { readSigning, type SigningRow } from './lifecycle/signing-state.ts';
-import { readEvidence } from './signing/source-history.ts';
-import { maxSignatures, storeSignatures } from './signing/store-signatures.ts';
-import { loadOrder, markProcessing } from './store.ts';
+import type { SigningRow } from './lifecycle/signing-state.ts';
+import { insertEvidence, readEvidence } from './store/evidence.ts';
+import { loadOrder, markProcessing } from './store/orders.ts';
+import type { Outcome } from './store/outcome.ts';
+import { writeOutcomeInBatch } from './store/outcome.ts';
+import { maxSignatures, storeSignatures } from './store/signatures.ts';
+import { readSigning } from './store/signing.ts';
 
 // Concurrent orders share batched statements. These tests check that one order never affects another.
 

@@ -10,7 +10,7 @@ import {
 } from '../../test/services/builders/desk.ts';
 import type { Problem } from '../platform/http/problem.ts';
 import type { QuorumInput, QuorumOutput } from '../quorum/contract.ts';
-import type { CheckedRow } from './request/batch.ts';
+import type { CheckedRow } from './placing/batch.ts';
 import type { WaitingReviews } from './review/waiting-reviews.ts';
 import type { AuditPage } from './view/audit-search.ts';
 import type { CompanyView } from './view/company.ts';

@@ -13,11 +13,11 @@ import { type SealDeps, sealAudit } from '../platform/security/audit.ts';
 import type { Store } from '../platform/store/store.ts';
 import { newId } from '../shared/ids.ts';
 import { retryOrders } from './assembly/assembly.ts';
-import { applyEvent, type LockedOrder } from './lifecycle/apply-event.ts';
-import { announceOutdated, expireOverdue } from './lifecycle/deadlines.ts';
 import { notificationQueue } from './lifecycle/notification-queue.ts';
-import { lifecycleColumns } from './lifecycle/signing-state.ts';
 import { dueOrders, expiredAmongSql, type RetentionTarget, refreshSourcePeriods } from './retention.ts';
+import { announceOutdated, expireOverdue } from './store/deadlines.ts';
+import { lifecycleColumns } from './store/signing.ts';
+import { applyEvent, type LockedOrder } from './store/write-change.ts';
 
 const once = { retryLimit: 0, retryDelaySeconds: 1, retryDelayMaxSeconds: 1, expireInSeconds: 3_000 };
 

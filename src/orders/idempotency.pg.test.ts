@@ -6,9 +6,9 @@ import { transaction } from '../platform/postgres/pool.ts';
 import { newId } from '../shared/ids.ts';
 import { removeExpired } from './housekeeping.ts';
 import type { OrderTerms } from './model.ts';
-import { placeOrder } from './orders.ts';
+import { placeOrder } from './placing/place-order.ts';
 import type { OrderRequest } from './request/request.ts';
-import { insertOrders } from './store.ts';
+import { insertOrders } from './store/orders.ts';
 
 let desk: Desk;
 

@@ -196,3 +196,19 @@ export const decidingParty = (verdicts: readonly Verdict[]): number => {
   const failed = verdicts.indexOf('no_quorum');
   return failed >= 0 ? failed : Math.max(0, verdicts.indexOf('undetermined'));
 };
+
+/** Converts the parties of a newly made decision to `StoredParty` objects. */
+export const partiesAsStored = ({ parties }: OrderDecision): StoredParty[] =>
+  parties.map(
+    ({ party: { index: _, ...party }, participants, name, verdict, failureReason, input, output }) => ({
+      ...party,
+      name,
+      verdict,
+      failureReason,
+      certificate: null,
+      input,
+      output,
+      people: participants,
+      checked: null,
+    }),
+  );

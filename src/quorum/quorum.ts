@@ -16,10 +16,10 @@ export {
   factsOfRestrictions,
   rulesInPlay,
 } from './engine/eligibility/in-play.ts';
-export { decide, decideUnhashed } from './engine/engine.ts';
+export { decide, decideUnhashed, standingOf } from './engine/engine.ts';
 export { isInside, type Reach, ruleApplies, sourceFor } from './engine/rule-scope.ts';
 export { toVersion2, versionFor } from './engine/upgrade-input.ts';
-export { checkSigners, standingOf } from './engine/verdict.ts';
+export { checkSigners } from './engine/verdict.ts';
 export { describeRules, type Explained, type Language, present } from './explain/explain.ts';
 export { namesIn } from './explain/named-ids.ts';
 export { isOutOfOffice } from './explain/out-of-office.ts';

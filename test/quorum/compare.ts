@@ -1,10 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { QuorumInput, QuorumOutput } from '../../src/quorum/contract.ts';
-import type { Decision } from '../../src/quorum/engine/engine.ts';
-import { decide, decidePrepared, summarize } from '../../src/quorum/engine/engine.ts';
+import { decide } from '../../src/quorum/engine/engine.ts';
 import { prepare } from '../../src/quorum/engine/prepare.ts';
 import type { StepLimits } from '../../src/quorum/engine/search/interchangeable/engine.ts';
 import { decideByClasses } from '../../src/quorum/engine/search/interchangeable/engine.ts';
+import type { Decision } from '../../src/quorum/engine/verdict.ts';
+import { decidePrepared, summarize } from '../../src/quorum/engine/version-1.ts';
 import { parseInput } from '../../src/quorum/input/parse.ts';
 import { canonicalJson } from '../../src/shared/canonical-json.ts';
 import { decideByBruteForce } from './brute-force.ts';

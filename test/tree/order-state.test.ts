@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import { isTest, isTypeScript, readTree } from './source-tree.ts';
 
-/** The life cycle, and the batched statements that place an order and store its first decision. */
-const writers = /^src\/orders\/(lifecycle\/|store\.ts$|assembly\/outcome\.ts$)/;
+const writers = /^src\/orders\/store\//;
 
 const columns =
   'status_envelope|coro_completo|motivo_falha|motivo_espera|desfecho_assinatura|suspensao|decisao_suspensa|contradita_em';
@@ -14,7 +13,7 @@ const rawColumnsIn = (text: string): string[] =>
     .filter((sql) => !sql.includes('gold.'))
     .flatMap((sql) => sql.match(new RegExp(`(?<!'|\\bp\\.)\\b(${columns})\\b`, 'g')) ?? []);
 
-it("only the life cycle names an order's state columns; other files read the view order_states", async () => {
+it("only the store names an order's state columns; other files read the view order_states", async () => {
   const files = (await readTree(['src'])).filter(isTypeScript);
   const readers = files.filter(({ path }) => !isTest(path) && !writers.test(path));
 

@@ -11,19 +11,27 @@ import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { DecisionFailure, type Decisions } from '../../quorum/quorum.ts';
 import { newId } from '../../shared/ids.ts';
 import { maskText } from '../../shared/mask.ts';
+import { certify } from '../decide/certify.ts';
 import { decideOrder, UndecidableOrder } from '../decide/decision.ts';
-import { insertEvidence } from '../evidence.ts';
+import type { EvidenceItem, OrderFacts } from '../decide/facts.ts';
+import { insertUses } from '../decide/limit-charges.ts';
+import { limitedCompanies } from '../decide/period-limits.ts';
 import type { OrderMessage } from '../lifecycle/messages.ts';
 import { type OpenOrder, type OrderDecision, secondsToNextAttempt } from '../model.ts';
 import type { DecidedOrder } from '../order-metrics.ts';
-import { countAttempts, type LoadedOrder, loadOrder, markProcessing } from '../store.ts';
-import { certify } from './certify.ts';
-import { gatherFacts, type OrderFacts } from './facts.ts';
-import { insertUses } from './limit-charges.ts';
+import { insertEvidence } from '../store/evidence.ts';
+import { lockLimits, readUses } from '../store/limits.ts';
+import { countAttempts, type LoadedOrder, loadOrder, markProcessing } from '../store/orders.ts';
+import {
+  deleteParties,
+  effectsOf,
+  type Outcome,
+  writeOutcome,
+  writeOutcomeInBatch,
+} from '../store/outcome.ts';
+import { gatherFacts } from './facts.ts';
 import { type Ended, notifyLater, notifyNow } from './notification.ts';
-import { deleteParties, effectsOf, type Outcome, writeOutcome, writeOutcomeInBatch } from './outcome.ts';
-import { type EvidenceItem, type EvidenceStore, recordedEvidence } from './partner-queries.ts';
-import { limitedCompanies, lockLimits, readUses } from './period-limits.ts';
+import { type EvidenceStore, recordedEvidence } from './partner-queries.ts';
 
 export type AssemblyJob = { orderKey: string; requestId: string; attempt?: number };
 

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ReceivedWebhook } from '../../../sandbox/webhooks.ts';
 import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 import { callbackProblem } from '../../platform/messaging/webhooks.ts';
-import { placeOrder } from '../orders.ts';
+import { placeOrder } from '../placing/place-order.ts';
 
 const region = 'us-east-1';
 const secret = `whsec_${Buffer.from('a test secret of 24 byte').toString('base64')}`;

@@ -5,12 +5,14 @@ import type { Log } from '../../platform/log.ts';
 import { batched, batchLockTimeout } from '../../platform/postgres/coalesce.ts';
 import { prepared, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { Decisions } from '../../quorum/quorum.ts';
-import { insertEvidence } from '../evidence.ts';
 import { type NotificationJob, notificationQueue, type Reminder } from '../lifecycle/notification-queue.ts';
 import type { FailureReason, OpenOrder, OrderDecision, StoredParty } from '../model.ts';
+import { partiesAsStored } from '../model.ts';
 import { noticeMessage } from '../presentation/notices.ts';
-import { declinedSql } from '../store.ts';
-import { partiesAsStored, storedPartiesSql, toPresent } from '../view/stored-parties.ts';
+import { storedPartiesSql } from '../store/decisions.ts';
+import { insertEvidence } from '../store/evidence.ts';
+import { declinedSql } from '../store/orders.ts';
+import { toPresent } from '../view/stored-parties.ts';
 import { digest } from './facts.ts';
 
 /** The round number of the final notice, sent when an order is withdrawn or expires. */

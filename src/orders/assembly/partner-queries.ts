@@ -7,16 +7,7 @@ import {
   type RecordedResult,
   RecordUnconfirmed,
 } from '../../partners/partners.ts';
-
-/**
- * A partner response stored as evidence: the `query` that it answers, and the body as received. If the
- * partner has two endpoints, `address` is the one that responded.
- */
-export type EvidenceItem = RecordedResult & {
-  partner: PartnerName;
-  query: string;
-  address?: string | undefined;
-};
+import type { EvidenceItem } from '../decide/facts.ts';
 
 /** Stores partner responses before they are used, so that a retried job can reuse them. */
 export type EvidenceStore = {

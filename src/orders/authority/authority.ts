@@ -5,8 +5,8 @@ import { withoutAlias } from '../../partners/partners.ts';
 import { type PersonIds, personIds } from '../../platform/privacy/person-ids.ts';
 import type { Decisions } from '../../quorum/quorum.ts';
 import type { CheckedSignature, Outcome as FileOutcome } from '../../signed-pdf/contract.ts';
+import { type Reading, statusOf } from '../decide/powers.ts';
 import { checkParty, restrictedTo } from '../decide/sufficiency.ts';
-import { type Reading, statusOf } from '../signing/powers.ts';
 import {
   type AskedAct,
   type Decide,

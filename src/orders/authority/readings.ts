@@ -3,9 +3,9 @@ import type { CompanyPowers } from '../../partners/partners.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { QuorumInput, QuorumOutput, Reservation } from '../../quorum/contract.ts';
 import { namesIn } from '../../quorum/quorum.ts';
+import type { Reading } from '../decide/powers.ts';
 import { companyInput } from '../decide/quorum-input.ts';
 import type { OrderTerms } from '../model.ts';
-import type { Reading } from '../signing/powers.ts';
 
 export type KnownPowers = NonNullable<Awaited<ReturnType<typeof readPowersAsKnown>>>;
 export type Decide = (input: QuorumInput) => Promise<QuorumOutput>;

@@ -15,11 +15,11 @@ import { principalOf, type Routes } from '../../platform/http/server.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import type { PdfChecker } from '../../signed-pdf/signed-pdf.ts';
 import { areaKey } from '../request/request.ts';
-import { checkSignedUpload } from '../signed-document/contract.ts';
 import { type AuthorityDeps, checkAuthority } from './authority.ts';
 import { pdfCheckExample, pdfCheckSchema } from './check-schema.ts';
 import type { AskedAct } from './readings.ts';
 import { authoritySchema } from './schema.ts';
+import { checkSignedUpload } from './uploads.ts';
 
 const query = z.strictObject({
   company: cnpjSchema

@@ -1,6 +1,6 @@
 import { type CorrectedOrder, type FindCorrectedOrders, withRepresented } from '../../mandates/mandates.ts';
-import { involvesSql, previewedOrderSql } from './affected.ts';
-import { type Rehearsal, type RehearsalDeps, rehearseRecheck } from './rehearsal.ts';
+import { type Rehearsal, type RehearsalDeps, rehearseRecheck } from '../recheck/rehearsal.ts';
+import { involvesSql, previewedOrderSql } from '../store/affected-orders.ts';
 
 /** Bounds a preview's work. Orders in which a signature can start to count are examined beyond it. */
 const maxSigned = 200;

@@ -3,9 +3,9 @@ import type { Log } from '../../platform/log.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { newId } from '../../shared/ids.ts';
 import { retryOrders } from '../assembly/assembly.ts';
-import { postponeRecheck } from '../signing/recheck-queue.ts';
-import { type RevalidationDeps, revalidate } from '../signing/revalidation.ts';
-import { markAffectedOrders } from './affected.ts';
+import { type RevalidationDeps, revalidate } from '../recheck/recheck.ts';
+import { markAffectedOrders } from '../store/affected-orders.ts';
+import { postponeRecheck } from '../store/recheck-queue.ts';
 import { checkEarlierDecisions } from './upgrade.ts';
 
 export type FollowDeps = RevalidationDeps & { log: Log };

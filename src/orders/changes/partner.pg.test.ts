@@ -14,7 +14,7 @@ import { cnpjNumber } from '../../../test/services/builders/document-numbers.ts'
 import { combinationsOf } from '../../../test/services/builders/mandates.ts';
 import { recordChanges } from '../../partners/partners.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
-import { expireOverdue } from '../lifecycle/deadlines.ts';
+import { expireOverdue } from '../store/deadlines.ts';
 import type { OrderView } from '../view/view.ts';
 
 /**

@@ -15,7 +15,7 @@ import type { ChangeView } from '../../mandates/changes/schema.ts';
 import { eraseFromMandates } from '../../mandates/mandates.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { codeOf } from '../document/confirmation.ts';
-import { expireOverdue } from '../lifecycle/deadlines.ts';
+import { expireOverdue } from '../store/deadlines.ts';
 import type { OrderView } from '../view/view.ts';
 
 let desk: ChangingDesk;

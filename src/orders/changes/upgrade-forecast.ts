@@ -1,8 +1,8 @@
 import { isOrBranchOfSql } from '../../mandates/mandates.ts';
 import { version } from '../../platform/version.ts';
-import { hasErasedSigner } from '../signing/settle.ts';
+import { hasErasedSigner } from '../judge/judge.ts';
+import { type RehearsalDeps, rehearseRecheck } from '../recheck/rehearsal.ts';
 import { isFromStoredPowersSql } from '../view/cited-mandates.ts';
-import { type RehearsalDeps, rehearseRecheck } from './rehearsal.ts';
 import { examineEarlierOrder } from './upgrade.ts';
 
 type Order = { orderKey: string; areaId: string; contractId: string | null; requester: string };

@@ -11,7 +11,7 @@ import { notified, received, skipPause } from '../../../test/services/builders/s
 import { checkOrders } from '../../entry/doctor/order-checks.ts';
 import type { WorkItem } from '../../mandates/worklist/schema.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
-import { expireOverdue } from '../lifecycle/deadlines.ts';
+import { expireOverdue } from '../store/deadlines.ts';
 import type { OrderView } from '../view/view.ts';
 import { checkEarlierDecisions } from './upgrade.ts';
 

@@ -3,12 +3,13 @@ import type { Log } from '../../platform/log.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { version } from '../../platform/version.ts';
 import { newId } from '../../shared/ids.ts';
-import { readSigning } from '../lifecycle/signing-state.ts';
-import type { RevalidationDeps } from '../signing/revalidation.ts';
-import { loadOrder } from '../store.ts';
-import { markOrder } from './affected.ts';
-import { type Replay, replayDecision, uncountedSigners } from './earlier-release.ts';
-import { type RehearsalDeps, rehearseRecheck } from './rehearsal.ts';
+import { type Replay, uncountedSigners } from '../judge/upgrade-review.ts';
+import { replayDecision } from '../recheck/earlier-release.ts';
+import type { RevalidationDeps } from '../recheck/recheck.ts';
+import { type RehearsalDeps, rehearseRecheck } from '../recheck/rehearsal.ts';
+import { markOrder } from '../store/affected-orders.ts';
+import { loadOrder } from '../store/orders.ts';
+import { readSigning } from '../store/signing.ts';
 
 type Deps = RevalidationDeps & { log: Log };
 

@@ -3,8 +3,6 @@ import { yieldAfter } from '../../platform/event-loop.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 import { type Decided, type Decisions, isInside, isOutOfOffice, namesIn } from '../../quorum/quorum.ts';
-import type { OrderFacts, PartyFacts, PartyPowers } from '../assembly/facts.ts';
-import type { LimitUse } from '../assembly/period-limits.ts';
 import {
   decidingParty,
   type FailureReason,
@@ -14,9 +12,11 @@ import {
   type PartyDecision,
 } from '../model.ts';
 import type { OrderRequest } from '../request/request.ts';
-import type { BoundResolution } from '../review/resolution.ts';
+import type { OrderFacts, PartyFacts, PartyPowers } from './facts.ts';
+import type { LimitUse } from './period-limits.ts';
 import { personFailure, personInput } from './person-input.ts';
 import { companyInput } from './quorum-input.ts';
+import type { BoundResolution } from './review/resolution.ts';
 import { decideAmong, signersOf } from './signers.ts';
 
 type DecisionFacts = {

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { CivilRecord } from '../../partners/partners.ts';
 import type { Fact, Person, QuorumInput, QuorumOutput, Reservation, Rule } from '../../quorum/contract.ts';
-import { declarationFact, dependingOn, detailsOf, withDetails } from '../assembly/declared-person.ts';
 import type { FailureReason } from '../model.ts';
-import { reuseAnswers, storedAnswers, withApprovalUsed } from '../review/approvals.ts';
-import { type Relative, relativeDoubts, withRelative } from '../review/relatives.ts';
-import { applyResolutions } from '../review/resolution.ts';
+import { declarationFact, dependingOn, detailsOf, withDetails } from './declared-person.ts';
 import { type InputFacts, inputBase } from './quorum-input.ts';
+import { reuseAnswers, storedAnswers, withApprovalUsed } from './review/approvals.ts';
+import { type Relative, relativeDoubts, withRelative } from './review/relatives.ts';
+import { applyResolutions } from './review/resolution.ts';
 
 /**
  * Civil records by CPF, including those of spouses and legal assistants. null if the bank's register of

@@ -6,8 +6,8 @@ import { decide, parseInput } from '../../quorum/quorum.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import type { OrderTerms } from '../model.ts';
 import type { OrderRequest } from '../request/request.ts';
-import type { BoundResolution } from '../review/resolution.ts';
 import { companyInput } from './quorum-input.ts';
+import type { BoundResolution } from './review/resolution.ts';
 
 /** Builds the engine input for a company whose only representative signs alone. */
 const inputOf = (contacts: readonly PersonContact[], settlements: BoundResolution[] = []): QuorumInput =>

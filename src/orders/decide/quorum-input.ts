@@ -14,13 +14,13 @@ import type {
   Rule,
 } from '../../quorum/contract.ts';
 import { namesIn } from '../../quorum/quorum.ts';
-import type { OrderFacts, PartyPowers } from '../assembly/facts.ts';
-import { grantorsOf, type LimitUse, withUse } from '../assembly/period-limits.ts';
 import type { OrderParty, OrderTerms } from '../model.ts';
 import type { Act } from '../request/request.ts';
-import { reuseAnswers, withApprovedFacts } from '../review/approvals.ts';
-import { applyResolutions, type BoundResolution, isReviewed, namesOnlyKnown } from '../review/resolution.ts';
+import type { OrderFacts, PartyPowers } from './facts.ts';
 import { partyPower, withGuarantorDoubt, withMissingAmountOpen } from './party-act.ts';
+import { grantorsOf, type LimitUse, withUse } from './period-limits.ts';
+import { reuseAnswers, withApprovedFacts } from './review/approvals.ts';
+import { applyResolutions, type BoundResolution, isReviewed, namesOnlyKnown } from './review/resolution.ts';
 
 export type InputFacts = {
   orderKey: string;

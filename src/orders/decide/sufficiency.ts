@@ -8,7 +8,7 @@ import {
   type Reading,
   restsOnUnreadClause,
   statusOf,
-} from '../signing/powers.ts';
+} from './powers.ts';
 
 /** Why a reported signature does not count. */
 export const rejectionReasons = [

@@ -2,7 +2,8 @@ import type { Pool } from 'pg';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { type Manifest, manifestFile, signManifest } from '../../quorum/quorum.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
-import { type ReviewRecord, reviewRecordsSql } from '../assembly/review-records.ts';
+import type { ReviewRecord } from '../decide/review/records.ts';
+import { reviewRecordsSql } from '../store/reviews.ts';
 import type { OrderView } from '../view/view.ts';
 
 export type Attachment = { name: string; type: string; description: string; text: string };

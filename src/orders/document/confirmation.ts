@@ -7,10 +7,11 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import type { PublicJwks } from '../../platform/security/signing-keys.ts';
 import type { Verdict } from '../../quorum/contract.ts';
 import { verifyCertificate } from '../../quorum/quorum.ts';
-import { isOverdue, readSigning } from '../lifecycle/signing-state.ts';
+import { isOverdue } from '../lifecycle/signing-state.ts';
 import { decidingParty } from '../model.ts';
+import { holdReasonSchema, signingStateSchema } from '../presentation/signing-schema.ts';
 import { orderWordings } from '../presentation/wording.ts';
-import { holdReasonSchema, signingStateSchema } from '../signing/schema.ts';
+import { readSigning } from '../store/signing.ts';
 import { isOrderKey } from '../view/find-orders.ts';
 
 /**

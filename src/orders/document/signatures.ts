@@ -2,9 +2,9 @@ import { colours, type Sheet } from '../../platform/io/writers/pdf-sheet.ts';
 import { maskCpf } from '../../shared/mask.ts';
 import type { Doubt } from '../../signed-pdf/contract.ts';
 import { hierarchyOf, revocationCaveat } from '../../signed-pdf/signed-pdf.ts';
+import type { Signing } from '../presentation/signing-schema.ts';
 import { orderWordings } from '../presentation/wording.ts';
 import type { VerifiedSignature } from '../signed-document/verified.ts';
-import type { Signing } from '../signing/schema.ts';
 import type { OrderView } from '../view/view.ts';
 
 const words = orderWordings['pt-BR'];

@@ -15,9 +15,9 @@ import { verifyDocument } from '../../quorum/certificate/verify-order.ts';
 import type { ReportView } from '../../reports/view.ts';
 import { assemble } from '../assembly/assembly.ts';
 import { codeOf } from '../document/confirmation.ts';
+import { announceOutdated, expireOverdue } from '../store/deadlines.ts';
 import type { OrderSummary } from '../view/summary.ts';
 import type { OrderView } from '../view/view.ts';
-import { announceOutdated, expireOverdue } from './deadlines.ts';
 import { orderStates } from './states.ts';
 
 /** By `contractId`: each order's state, the cause of its ending, and the signers that its customer's report lists. */

@@ -2,9 +2,9 @@ import type { Citation, MandateProvenance } from '../../mandates/mandates.ts';
 import type { Alternative, QuorumInput, QuorumOutput, Rule } from '../../quorum/contract.ts';
 import { rulesInPlay } from '../../quorum/quorum.ts';
 import { withFullStop } from '../../shared/written/sentence.ts';
-import { approvalsUsed } from '../review/approvals.ts';
-import { liveAlternatives, usableMembers } from '../review/relevance.ts';
-import { evaluatedMembership } from '../review/resolution.ts';
+import { approvalsUsed } from '../decide/review/approvals.ts';
+import { liveAlternatives, usableMembers } from '../decide/review/relevance.ts';
+import { evaluatedMembership } from '../decide/review/resolution.ts';
 import type { Ground } from './schema.ts';
 import type { OrderWording } from './wording.ts';
 

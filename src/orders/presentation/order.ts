@@ -8,8 +8,8 @@ import {
   type WaitCause,
   type WaitReason,
 } from '../model.ts';
-import type { Signing } from '../signing/schema.ts';
 import type { OrderPresentation, PartyPresentation } from './schema.ts';
+import type { Signing } from './signing-schema.ts';
 import type { OrderWording } from './wording.ts';
 
 type Party = {

@@ -1,6 +1,6 @@
 import type { Approval } from '../../partners/contract.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
-import { type RecordedResolution, type ReviewRecord, reviewsOfParty } from '../assembly/review-records.ts';
+import { type RecordedResolution, type ReviewRecord, reviewsOfParty } from '../decide/review/records.ts';
 import type { OrderWording } from './wording.ts';
 
 type Facts = {

@@ -5,10 +5,11 @@ import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { newId } from '../../shared/ids.ts';
-import { readActing } from '../assembly/limit-charges.ts';
-import { applyEvent, type LifecycleDeps } from '../lifecycle/apply-event.ts';
-import { readSigning, withdrawalCauses } from '../lifecycle/signing-state.ts';
+import { readActing } from '../decide/limit-charges.ts';
+import { withdrawalCauses } from '../lifecycle/signing-state.ts';
 import type { OrderEvent } from '../lifecycle/transitions.ts';
+import { readSigning } from '../store/signing.ts';
+import { applyEvent, type LifecycleDeps } from '../store/write-change.ts';
 
 /** The recovery journal entry that records how an order ended. People are identified by their opaque ids. */
 export const endedEntry = z.object({

@@ -3,8 +3,8 @@ import { z } from 'zod';
 import { type Backlog, entriesOf } from '../../platform/journal/replay.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
-import { readSigning } from '../lifecycle/signing-state.ts';
 import { recheckAfterRemoval } from '../signing/signatures.ts';
+import { readSigning } from '../store/signing.ts';
 
 /** `reportedAt` tells the removed signature from the same one if it is reported again after the restore. */
 const removalEntry = z.object({

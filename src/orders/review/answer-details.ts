@@ -3,9 +3,9 @@ import { type ArchivedOrderDeps, readWholeOrders } from '../../archive/archive.t
 import type { OpenCeiling } from '../../mandates/mandates.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { maskEmail } from '../../shared/mask.ts';
+import { alternativeSchema, type Resolution } from '../decide/review/schema.ts';
 import type { StoredParty } from '../model.ts';
-import { storedPartiesSql } from '../view/stored-parties.ts';
-import { alternativeSchema, type Resolution } from './review.ts';
+import { storedPartiesSql } from '../store/decisions.ts';
 
 /** Whom a stored review answer concerns, and who may sign under it. People and groups are given by name. */
 export const answerDetailsSchema = z.object({

@@ -7,16 +7,16 @@ import {
 } from '../../mandates/mandates.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { factsInPlay, rulesInPlay } from '../../quorum/quorum.ts';
-import { isDeclarationFact } from '../assembly/declared-person.ts';
+import { isDeclarationFact } from '../decide/declared-person.ts';
+import { aboutFact, aboutRule, aboutTerm, hashesOfRule, hashOf } from '../decide/review/about.ts';
+import { relativeDoubtOf } from '../decide/review/relatives.ts';
+import { among, relevanceOf } from '../decide/review/relevance.ts';
+import { type BoundResolution, evaluatedMembership, reservationAt } from '../decide/review/resolution.ts';
+import { resolutionSchema } from '../decide/review/schema.ts';
 import type { OrdersDeps } from '../dependencies.ts';
 import { type GuarantorDetails, maritalStatuses } from '../request/request.ts';
-import { loadInputs } from '../store.ts';
+import { loadInputs } from '../store/decisions.ts';
 import type { OrderView } from '../view/view.ts';
-import { aboutFact, aboutRule, aboutTerm, hashesOfRule, hashOf } from './about.ts';
-import { relativeDoubtOf } from './relatives.ts';
-import { among, relevanceOf } from './relevance.ts';
-import { type BoundResolution, evaluatedMembership, reservationAt } from './resolution.ts';
-import { resolutionSchema } from './review.ts';
 import { twinKey } from './twins.ts';
 
 const named = z.object({ id: z.string(), name: z.string() });

@@ -9,15 +9,17 @@ import { newId } from '../../shared/ids.ts';
 import { endOfDay } from '../../shared/local-days.ts';
 import { assemblyQueue } from '../assembly/assembly.ts';
 import type { Reader } from '../callers.ts';
+import type { BoundResolution } from '../decide/review/resolution.ts';
+import type { Review } from '../decide/review/schema.ts';
 import type { OrdersDeps } from '../dependencies.ts';
-import { refused } from '../request/check-order.ts';
+import { refused } from '../problems.ts';
 import { requireOtherThanRecorder } from '../signing/paper-days.ts';
-import { insertReview, loadInputs } from '../store.ts';
+import { loadInputs } from '../store/decisions.ts';
+import { insertReview } from '../store/reviews.ts';
 import { getOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
+import { checkResolutions } from './check-resolutions.ts';
 import { questionsDigest } from './questions.ts';
-import { type BoundResolution, checkResolutions } from './resolution.ts';
-import type { Review } from './review.ts';
 
 /**
  * Loads an order that is waiting for a review.

@@ -4,13 +4,13 @@ import { type Principal, visibleAreas } from '../../platform/http/auth.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 import { recordedEvidence } from '../assembly/partner-queries.ts';
 import type { Reader } from '../callers.ts';
+import type { Review } from '../decide/review/schema.ts';
 import type { DecidingDeps } from '../dependencies.ts';
-import { decideUnstored, type Simulation } from '../simulation.ts';
-import { loadOrder } from '../store.ts';
+import { decideUnstored, type Simulation } from '../placing/simulation.ts';
+import { loadOrder } from '../store/orders.ts';
 import type { waitingReviewsSchema } from '../view/desk-schema.ts';
+import { doubtsOf } from '../view/doubts.ts';
 import { type SummaryRow, summaryColumns, summaryOf } from '../view/summary.ts';
-import { doubtsOf } from './doubts.ts';
-import type { Review } from './review.ts';
 import { bindResolutions, getOrderAwaitingReview } from './review-order.ts';
 
 export type WaitingReviews = z.output<typeof waitingReviewsSchema>;

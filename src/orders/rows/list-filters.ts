@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { failureReasons, waitReasons } from '../model.ts';
-import { orderStateSchema, signingStateSchema } from '../signing/schema.ts';
+import { orderStateSchema, signingStateSchema } from '../presentation/signing-schema.ts';
 import { listOrders, type OrderFilter } from '../view/list.ts';
 
 /** The filters of the portal's views, as `GET /v1/orders` names them. */

@@ -1,8 +1,8 @@
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { describeRules } from '../../quorum/quorum.ts';
-import { eventSentence, notificationSentence, signatureSentence } from '../presentation/events.ts';
 import { orderWordings } from '../presentation/wording.ts';
 import { type Column, computed } from './column.ts';
+import { eventSentence, notificationSentence, signatureSentence } from './events.ts';
 
 // The JSON lists of an order's row. Each element has `_texto`, the sentence that a PDF prints for it.
 

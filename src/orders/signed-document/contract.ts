@@ -1,31 +1,18 @@
-import { checkDocument, type DocumentFacts, putContent, readContent } from '../../mandates/mandates.ts';
+import { putContent, readContent } from '../../mandates/mandates.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
-import { compareText, isP7s } from '../../signed-pdf/signed-pdf.ts';
+import { compareText } from '../../signed-pdf/signed-pdf.ts';
 import type { PdfVerdict } from '../authority/check-schema.ts';
-import { conflict } from '../conflicts.ts';
-import { recordEvent } from '../lifecycle/record-event.ts';
-import { assertAwaiting, readSigning, type SigningRow } from '../lifecycle/signing-state.ts';
+import { checkPdfUpload } from '../authority/uploads.ts';
+import { assertAwaiting, type SigningRow } from '../lifecycle/signing-state.ts';
+import { conflict } from '../problems.ts';
 import { insertPaper, listPapers, type OpenedOrder, type PaperDeps } from '../signing/papers.ts';
 import { clockSkewMs } from '../signing/signatures.ts';
+import { readSigning } from '../store/signing.ts';
+import { recordEvent } from '../store/timeline.ts';
 import type { OrderView } from '../view/view.ts';
 import { isSound, showsTampering } from './standings.ts';
 import { readContract, readVerdicts } from './store.ts';
-
-/** Inspects an upload. @throws Problem `validation-failed` unless it starts like a PDF */
-const checkPdfUpload = (name: string, body: unknown): DocumentFacts & { bytes: Buffer } => {
-  if (!Buffer.isBuffer(body) || !body.subarray(0, 5).equals(Buffer.from('%PDF-')))
-    throw new Problem('validation-failed', 'The body is not a PDF.', {
-      violations: [{ pointer: '', message: 'expected the bytes of a PDF file' }],
-    });
-  return checkDocument(name, body);
-};
-
-/** Inspects an upload. @throws Problem `validation-failed` unless it starts like a PDF or a `.p7s` */
-export const checkSignedUpload = (name: string, body: unknown): DocumentFacts & { bytes: Buffer } =>
-  Buffer.isBuffer(body) && isP7s(body)
-    ? checkDocument(name, body, 'application/pkcs7-mime')
-    : checkPdfUpload(name, body);
 
 /** Reads the file of an order's contract, if it was uploaded. */
 export const readContractFile = async (

@@ -3,11 +3,11 @@ import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { CheckedSignature } from '../../signed-pdf/contract.ts';
 import { outcome, overall, type PdfChecker } from '../../signed-pdf/signed-pdf.ts';
 import type { PdfVerdict } from '../authority/check-schema.ts';
-import { recordEvent } from '../lifecycle/record-event.ts';
 import type { SigningRow } from '../lifecycle/signing-state.ts';
 import type { Actor } from '../model.ts';
 import type { PaperDeps } from '../signing/papers.ts';
 import { recheckAfterRemoval } from '../signing/signatures.ts';
+import { recordEvent } from '../store/timeline.ts';
 import { isSound, recordedTimeOf } from './standings.ts';
 import { readRevocations, readVerdicts, writeVerdict } from './store.ts';
 

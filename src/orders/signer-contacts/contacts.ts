@@ -2,9 +2,9 @@ import { z } from 'zod';
 import { PartnerUnconfigured, type PersonContact } from '../../partners/partners.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import type { Reader } from '../callers.ts';
-import { conflict } from '../conflicts.ts';
 import type { OrdersDeps } from '../dependencies.ts';
-import { partnerProblem } from '../request/check-order.ts';
+import { partnerProblem } from '../placing/check-order.ts';
+import { conflict } from '../problems.ts';
 import { getOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
 

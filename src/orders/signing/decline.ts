@@ -6,16 +6,17 @@ import { withoutPunctuation } from '../../shared/cpf-cnpj.ts';
 import { optional } from '../../shared/optional-field.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
 import { actorOf, type Reader } from '../callers.ts';
-import { conflict } from '../conflicts.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
-import { recordEvent } from '../lifecycle/record-event.ts';
-import { assertAwaiting, readSigning } from '../lifecycle/signing-state.ts';
-import { declinedSql } from '../store.ts';
+import { assertAwaiting } from '../lifecycle/signing-state.ts';
+import { conflict } from '../problems.ts';
+import { revalidate } from '../recheck/recheck.ts';
+import { declinedSql } from '../store/orders.ts';
+import { scheduleRecheck } from '../store/recheck-queue.ts';
+import { checkWithinMs } from '../store/signatures.ts';
+import { readSigning } from '../store/signing.ts';
+import { recordEvent } from '../store/timeline.ts';
 import { getOrder, requireOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
-import { scheduleRecheck } from './recheck-queue.ts';
-import { revalidate } from './revalidation.ts';
-import { checkWithinMs } from './store-signatures.ts';
 
 /** The body of `POST /v1/orders/{orderKey}/decline`. */
 export const declineSchema = z

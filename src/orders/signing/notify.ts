@@ -1,9 +1,9 @@
 import type { JobContext } from '../../platform/jobs/jobs.ts';
 import { type NotificationDeps, notifyParticipants } from '../assembly/notification.ts';
-import { markAffectedOrders } from '../changes/affected.ts';
-import { withoutDeparted } from '../changes/departed.ts';
 import type { NotificationJob } from '../lifecycle/notification-queue.ts';
-import { type RevalidationDeps, revalidate } from './revalidation.ts';
+import { type RevalidationDeps, revalidate } from '../recheck/recheck.ts';
+import { markAffectedOrders } from '../store/affected-orders.ts';
+import { withoutDeparted } from './departed.ts';
 
 /**
  * The job of the notification queue. It can run hours after it was created, so the order is brought up to date before

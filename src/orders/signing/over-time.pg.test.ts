@@ -11,7 +11,7 @@ import { openTimedDesk, type TimedDesk } from '../../../test/services/builders/t
 import { times } from '../../../test/services/runner/times.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
-import { expireOverdue } from '../lifecycle/deadlines.ts';
+import { expireOverdue } from '../store/deadlines.ts';
 import { getOrder } from '../view/find-orders.ts';
 import { listOrders } from '../view/list.ts';
 import { remind } from './reminder.ts';

@@ -9,7 +9,7 @@ import { contractPdf, signPdf } from '../../../test/services/builders/signed-pdf
 import { inDays } from '../../../test/services/builders/signing-authority.ts';
 import { orderText } from '../../entry/order/text.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
-import { markAffectedOrders } from '../changes/affected.ts';
+import { markAffectedOrders } from '../store/affected-orders.ts';
 import type { OrderView } from '../view/view.ts';
 
 const daysAgo = (days: number): string => dayInBrazil(new Date(Date.now() - days * 86_400_000));

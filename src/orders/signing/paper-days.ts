@@ -2,14 +2,10 @@ import type { Principal } from '../../platform/http/auth.ts';
 import { requireSecondPerson } from '../../platform/identity/same-person.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
-import { endOfDay, startOfDay } from '../../shared/local-days.ts';
-import type { OrderFacts } from '../assembly/facts.ts';
-import { conflict } from '../conflicts.ts';
-import type { Sources } from '../decide/sufficiency.ts';
-import { recordEvent } from '../lifecycle/record-event.ts';
 import type { SigningRow } from '../lifecycle/signing-state.ts';
 import type { Actor } from '../model.ts';
-import { factsAt, type HistoryDeps, type SourceHistory } from './source-history.ts';
+import { conflict } from '../problems.ts';
+import { recordEvent } from '../store/timeline.ts';
 
 // A signature on paper has a day but no hour, and that day may precede the order.
 
@@ -65,33 +61,6 @@ export const dropMistypedDays = async (
     await recordEvent(tx, order, { ...event, ...by, person, detail: { from, to } });
 
   return new Map(rows.flatMap(({ document, paper }) => (paper ? [[document, paper]] : [])));
-};
-
-export type Moment = { at: Date; facts: Sources<OrderFacts> };
-
-/**
- * Returns the moments at which a signature of this day is evaluated, latest first: the end of the day or the
- * report, the order's decision if it was on that day, and the start of the day.
- */
-export const momentsOfDay = async (
-  deps: HistoryDeps,
-  history: SourceHistory,
-  {
-    day,
-    document,
-    decidedAt,
-    reportedAt,
-  }: { day: string; document: string; decidedAt: Date; reportedAt: Date },
-): Promise<Moment[]> => {
-  const end = new Date(Math.min(Date.parse(endOfDay(day)) - 1, +reportedAt));
-  const instants = [end, ...(dayInBrazil(decidedAt) === day ? [decidedAt] : []), new Date(startOfDay(day))];
-
-  const moments: Moment[] = [];
-  for (const at of instants) {
-    const factsFor = at < decidedAt ? factsAt(deps, history, decidedAt, at) : factsAt(deps, history, at);
-    moments.push({ at, facts: await factsFor(document) });
-  }
-  return moments;
 };
 
 /**

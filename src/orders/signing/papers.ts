@@ -23,8 +23,9 @@ import { recordAudit } from '../../platform/security/audit.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { actorOf, readerOf } from '../callers.ts';
 import type { DecidingDeps } from '../dependencies.ts';
-import { recordEvent } from '../lifecycle/record-event.ts';
-import { assertAwaiting, readSigning } from '../lifecycle/signing-state.ts';
+import { assertAwaiting } from '../lifecycle/signing-state.ts';
+import { readSigning } from '../store/signing.ts';
+import { recordEvent } from '../store/timeline.ts';
 import { getOrder } from '../view/find-orders.ts';
 import { orderKeyParams } from '../view/schema.ts';
 

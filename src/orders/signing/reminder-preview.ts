@@ -3,11 +3,11 @@ import type { App } from '../../platform/http/app.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { previewMessages } from '../assembly/notification.ts';
 import { readerOf } from '../callers.ts';
-import { withoutDeparted } from '../changes/departed.ts';
 import type { DecidingDeps } from '../dependencies.ts';
 import { getOrder } from '../view/find-orders.ts';
 import { orderKeyParams } from '../view/schema.ts';
 import { remindedPeople } from '../view/view.ts';
+import { withoutDeparted } from './departed.ts';
 
 const messagesSchema = z
   .object({ items: z.array(z.object({ to: z.string().nullable(), subject: z.string(), text: z.string() })) })

@@ -1,18 +1,19 @@
 import { recallOrder } from '../../archive/archive.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { actorOf, type Reader } from '../callers.ts';
-import { markAffectedOrders } from '../changes/affected.ts';
-import { withoutDeparted } from '../changes/departed.ts';
-import { needsReplay } from '../changes/earlier-release.ts';
 import { checkEarlierDecision } from '../changes/upgrade.ts';
-import { conflict } from '../conflicts.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
+import { needsReplay } from '../judge/upgrade-review.ts';
 import { notificationQueue } from '../lifecycle/notification-queue.ts';
-import { recordEvent } from '../lifecycle/record-event.ts';
-import { assertAwaiting, assertNotHeld, readSigning } from '../lifecycle/signing-state.ts';
+import { assertAwaiting, assertNotHeld } from '../lifecycle/signing-state.ts';
+import { conflict } from '../problems.ts';
+import { revalidate } from '../recheck/recheck.ts';
+import { markAffectedOrders } from '../store/affected-orders.ts';
+import { readSigning } from '../store/signing.ts';
+import { recordEvent } from '../store/timeline.ts';
 import { getOrder } from '../view/find-orders.ts';
 import { type OrderView, remindedPeople } from '../view/view.ts';
-import { revalidate } from './revalidation.ts';
+import { withoutDeparted } from './departed.ts';
 
 /** Minimum time between an order's last notification and a reminder, however many people request one. */
 const pauseMinutes = 10;

@@ -5,13 +5,14 @@ import { storableText } from '../../platform/http/text-schema.ts';
 import { optional } from '../../shared/optional-field.ts';
 import { actorOf, type Reader, readerOf } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
-import { assertAwaiting, assertNotHeld, readSigning } from '../lifecycle/signing-state.ts';
+import { assertAwaiting, assertNotHeld } from '../lifecycle/signing-state.ts';
+import { revalidate } from '../recheck/recheck.ts';
+import { readSigning } from '../store/signing.ts';
 import { getOrder, requireOrder } from '../view/find-orders.ts';
 import { orderKeyParams, orderSchema } from '../view/schema.ts';
 import type { OrderView } from '../view/view.ts';
 import { declineOrder, declineSchema } from './decline.ts';
 import { remind } from './reminder.ts';
-import { revalidate } from './revalidation.ts';
 import { reportSignatures, signatureReportSchema } from './signatures.ts';
 import { withdrawOrder } from './withdrawal.ts';
 

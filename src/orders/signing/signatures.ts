@@ -10,14 +10,15 @@ import { optional } from '../../shared/optional-field.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
-import { assertAwaiting, readSigning, type SigningRow } from '../lifecycle/signing-state.ts';
+import { assertAwaiting, type SigningRow } from '../lifecycle/signing-state.ts';
 import type { Actor } from '../model.ts';
+import { revalidate } from '../recheck/recheck.ts';
+import { scheduleRecheck } from '../store/recheck-queue.ts';
+import { checkWithinMs, maxSignatures, storeSignatures } from '../store/signatures.ts';
+import { readSigning } from '../store/signing.ts';
 import { getOrder, isOrderKey, missingOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
 import { dropMistypedDays, type PaperSignature, problemOfDay } from './paper-days.ts';
-import { scheduleRecheck } from './recheck-queue.ts';
-import { revalidate } from './revalidation.ts';
-import { checkWithinMs, maxSignatures, storeSignatures } from './store-signatures.ts';
 
 /** How far the signing platform's clock may be off. */
 export const clockSkewMs = 5 * 60_000;

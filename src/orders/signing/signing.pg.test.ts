@@ -9,7 +9,7 @@ import {
 } from '../../../test/services/builders/desk.ts';
 import { declaredPeople, notified, received, skipPause } from '../../../test/services/builders/signing.ts';
 import { ordersOfPerson } from '../erasure.ts';
-import { expireOverdue } from '../lifecycle/deadlines.ts';
+import { expireOverdue } from '../store/deadlines.ts';
 import type { OrderView } from '../view/view.ts';
 
 let desk: Desk;

@@ -1,9 +1,10 @@
 import { transaction } from '../../platform/postgres/pool.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import type { OrdersDeps } from '../dependencies.ts';
-import { applyEvent } from '../lifecycle/apply-event.ts';
-import { assertAwaiting, readSigning } from '../lifecycle/signing-state.ts';
+import { assertAwaiting } from '../lifecycle/signing-state.ts';
 import type { OrderEvent } from '../lifecycle/transitions.ts';
+import { readSigning } from '../store/signing.ts';
+import { applyEvent } from '../store/write-change.ts';
 import { getOrder, requireOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
 

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { Problem } from '../../platform/http/problem.ts';
 import { isLocalDate, startOfDay } from '../../shared/local-days.ts';
 import { type OrderState, orderStates } from '../lifecycle/states.ts';
-import { orderStateSchema } from '../signing/schema.ts';
+import { orderStateSchema } from '../presentation/signing-schema.ts';
 
 /** An instant, or a day, which stands for its start in São Paulo. Read it with `instantOf`. */
 export const dayOrInstant = z.union([z.iso.datetime({ offset: true }), z.iso.date()], {

@@ -1,7 +1,7 @@
 import type { z } from 'zod';
 import { byArea, type Db } from '../../platform/postgres/pool.ts';
 import { minIdAt } from '../../shared/ids.ts';
-import { type StateFilter, stateConditions } from '../lifecycle/filters.ts';
+import { type StateFilter, stateConditions } from '../store/filters.ts';
 import type { countsSchema } from './desk-schema.ts';
 import { findCommon, findCompanies, matchingOrdersSql, readSearchTerms } from './search.ts';
 import { type OrderSummary, type SummaryRow, summaryColumns, summaryOf } from './summary.ts';

@@ -11,7 +11,7 @@ import {
   signingSchema,
   signingStateSchema,
   waitCauseSchema,
-} from '../signing/schema.ts';
+} from '../presentation/signing-schema.ts';
 import { draftExample, messagesExample, orderExample, summaryExample } from './examples.ts';
 import { progressSchema } from './progress.ts';
 

@@ -2,15 +2,17 @@ import { type ArchivedOrderDeps, readWholeOrders } from '../../archive/archive.t
 import { isRevoked, type MandateProvenance } from '../../mandates/mandates.ts';
 import { type Db, preparing } from '../../platform/postgres/pool.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
-import type { DecisionToExplain, Explained, Language } from '../../quorum/quorum.ts';
+import type { Language } from '../../quorum/quorum.ts';
 import { maskEmail, maskPhone } from '../../shared/mask.ts';
-import { type ReviewRecord, reviewRecordsSql } from '../assembly/review-records.ts';
+import type { Explain } from '../callers.ts';
+import type { ReviewRecord } from '../decide/review/records.ts';
 import { isOverdue } from '../lifecycle/signing-state.ts';
 import {
   decidingParty,
   type OpenOrder,
   type OrderDecision,
   type OrderTerms,
+  partiesAsStored,
   type StoredParty,
   secondsToNextAttempt,
   waitCauses,
@@ -20,16 +22,15 @@ import { signingUrlOf } from '../presentation/notices.ts';
 import { presentOrder } from '../presentation/order.ts';
 import { reviewSentences } from '../presentation/reviews.ts';
 import { orderWordings } from '../presentation/wording.ts';
-import { doubtsOf } from '../review/doubts.ts';
-import { type SigningColumns, signingColumns, signingOf } from '../signing/view.ts';
-import { declinedSql } from '../store.ts';
+import { storedPartiesSql } from '../store/decisions.ts';
+import { declinedSql } from '../store/orders.ts';
+import { reviewRecordsSql } from '../store/reviews.ts';
 import { type CitingEvidence, citingEvidenceSql, readCitedMandates } from './cited-mandates.ts';
+import { doubtsOf } from './doubts.ts';
 import type { OrderView } from './schema.ts';
-import { partiesAsStored, storedPartiesSql, toPresent } from './stored-parties.ts';
+import { type SigningColumns, signingColumns, signingOf } from './signing.ts';
+import { toPresent } from './stored-parties.ts';
 import { type SummaryRow, summaryColumns, summaryOf } from './summary.ts';
-
-/** Explains a party's decision in the reader's language. */
-export type Explain = (decision: Omit<DecisionToExplain, 'language'>) => Promise<Explained>;
 
 export type { OrderView };
 export type PartyView = OrderView['parties'][number];

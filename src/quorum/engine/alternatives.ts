@@ -1,6 +1,6 @@
 import type { AlternativeResult, Cause } from '../contract.ts';
-import type { AlternativeFindings } from './findings.ts';
 import type { Alternative, Requirement } from './rules.ts';
+import type { AlternativeFindings } from './search/findings.ts';
 
 /**
  * Describes an alternative's result: the shortfall of each requirement, and any causes other than a

@@ -1,26 +1,27 @@
 import { createHash } from 'node:crypto';
 import { writeCanonicalJson } from '../../shared/canonical-json.ts';
-import type { QuorumInput, QuorumOutput, Verdict, VerdictReason } from '../contract.ts';
-import { describeAlternative } from './alternatives.ts';
-import { solveProblem } from './find.ts';
-import type { Findings, Problem } from './findings.ts';
-import type { PersonFacts } from './people.ts';
-import { repairsOf } from './people.ts';
-import type { Prepared } from './prepare.ts';
+import type { QuorumInput, QuorumOutput } from '../contract.ts';
 import { prepare } from './prepare.ts';
-import type { RuleFacts } from './rules.ts';
-import { assessRules } from './rules.ts';
-import { listCoalitions, namesOf } from './search/bitmask/engine.ts';
-import { decideVersion2 } from './verdict.ts';
+import { openPermissionSearch } from './search/permissions/search.ts';
+import { openRestrictionSearch } from './search/restrictions/search.ts';
+import { toVersion2 } from './upgrade-input.ts';
+import {
+  type Decision,
+  decideBySearch,
+  describeEligibility,
+  type Eligibility,
+  type Method,
+} from './verdict.ts';
+import { decidePrepared } from './version-1.ts';
 
 /**
- * The engine version written into every version 1 decision. It must change if any input would get a different
- * output.
+ * The search for each contract version. Version 1 has other rules of eligibility too, and is in `version-1.ts`. All
+ * stay in use, because a certificate is verified by deciding its input again.
  */
-export const ENGINE_VERSION = '1';
-
-/** A decision without the hash of its input. */
-export type Decision = Omit<QuorumOutput, 'inputHash'>;
+const methods: Record<NonNullable<QuorumInput['version']>, Method> = {
+  2: { openSearch: openPermissionSearch, engineVersion: '2' },
+  3: { openSearch: openRestrictionSearch, engineVersion: '3' },
+};
 
 /**
  * Decides whether the people of an input may jointly sign its act. Pure: the same input gives the same
@@ -35,7 +36,7 @@ export const decide = (input: QuorumInput, inputHash = hashOf(input)): QuorumOut
 
 /** Like `decide`, but omits the input hash, which takes most of the time for large inputs. */
 export const decideUnhashed = (input: QuorumInput): Decision =>
-  input.version ? decideVersion2(input) : decidePrepared(prepare(input));
+  input.version ? decideBySearch(input, methods[input.version]) : decidePrepared(prepare(input));
 
 /** `sha256:` and the hash, in lower-case hex, of the canonical form of the input as received. */
 export const hashOf = (input: QuorumInput): string => {
@@ -44,139 +45,6 @@ export const hashOf = (input: QuorumInput): string => {
   return `sha256:${hash.digest('hex')}`;
 };
 
-/**
- * Decides a prepared input. An input can be prepared once and decided repeatedly, with the same result.
- * `find` selects the search algorithm, which does not affect exact results.
- */
-export const decidePrepared = (prepared: Prepared, find = solveProblem): Decision => {
-  const { ids, input, people } = prepared;
-  const rules = assessRules(prepared);
-  const problem = toProblem(prepared, rules);
-  const findings = find(problem);
-  const isEligible = newEligibility(problem);
-  const named = (ranks: readonly number[]): string[] => idsOf(prepared, ranks);
-  return {
-    ...concludeVerdict(prepared, rules, findings),
-    coalitions: { ...findings.coalitions, minimal: findings.coalitions.minimal.map(named) },
-    indispensable: named(findings.indispensable),
-    toleratedAbsences: findings.toleratedAbsences,
-    ...(findings.signed && {
-      signed: { ...findings.signed, completions: findings.signed.completions.map(named) },
-    }),
-    people: people.map(({ status, reasons }, index) => ({
-      id: input.people[index]?.id ?? '',
-      status,
-      reasons,
-    })),
-    alternatives: rules.alternatives.map((alternative, index) =>
-      describeAlternative(alternative, findings.alternatives[index] ?? UNSATISFIED, isEligible),
-    ),
-    nearest: findings.nearest.map((way) => ({
-      repairs: way.people.flatMap((rank) => repairsFor(rank, ids, people)),
-      coalition: named(way.coalition),
-    })),
-    stableUntil: prepared.stableUntil,
-    inexact: [...findings.inexact],
-    engineVersion: ENGINE_VERSION,
-  };
-};
-
-export type Summary = Pick<Decision, 'verdict' | 'reasons' | 'coalitions'>;
-
-/**
- * Returns only the verdict and coalitions of a prepared input, for bulk processing. They equal those of the
- * full decision, at a fraction of the cost.
- */
-export const summarize = (prepared: Prepared): Summary => {
-  const rules = assessRules(prepared);
-  const { ids, limit, people } = prepared;
-  const eligible = people.flatMap(({ rank, status }) => (status === 'eligible' ? rank : []));
-  const coalitions = listCoalitions(ids.length, rules.alternatives, eligible);
-  if (!coalitions || coalitions.length === 0) {
-    const { verdict, reasons, coalitions: found } = decidePrepared(prepared);
-    return { verdict, reasons, coalitions: found };
-  }
-  const minimal: string[][] = [];
-  const shown = Math.min(limit, coalitions.length);
-  for (let i = 0; i < shown; i++) minimal.push(namesOf(coalitions[i] ?? 0, ids));
-  return {
-    ...concludeVerdict(prepared, rules, { byEligible: 'yes', byEligibleAndUncertain: 'yes' }),
-    coalitions: { total: coalitions.length, totalExact: true, minimal },
-  };
-};
-
-const idsOf = ({ ids }: Prepared, ranks: readonly number[]): string[] => {
-  const named: string[] = [];
-  for (let i = 0; i < ranks.length; i++) named.push(ids[ranks[i] ?? 0] ?? '');
-  return named;
-};
-
-const UNSATISFIED = { satisfied: false, satisfiedButForPairs: false, filled: false };
-
-const toProblem = ({ people, signed, limit }: Prepared, { alternatives }: RuleFacts): Problem => {
-  const repairs: number[] = new Array(people.length).fill(0);
-  const eligible: number[] = [];
-  const uncertain: number[] = [];
-  for (const { rank, status, reasons } of people) {
-    repairs[rank] = reasons.length;
-    if (status === 'eligible') eligible.push(rank);
-    else if (status === 'uncertain') uncertain.push(rank);
-  }
-  return { people: people.length, eligible, uncertain, alternatives, signed, repairs, limit };
-};
-
-const newEligibility = ({ people, eligible }: Problem): ((rank: number) => boolean) => {
-  const flags = new Uint8Array(people);
-  for (const rank of eligible) flags[rank] = 1;
-  return (rank) => flags[rank] === 1;
-};
-
-const repairsFor = (
-  rank: number,
-  ids: readonly string[],
-  people: readonly PersonFacts[],
-): ReturnType<typeof repairsOf> => {
-  const facts = people.find((person) => person.rank === rank);
-  return repairsOf(ids[rank] ?? '', facts?.reasons ?? []);
-};
-
-/**
- * Determines the verdict by the ordered steps in `docs/reference/quorum-contract.md`, and lists every reason
- * whose condition holds.
- */
-const concludeVerdict = (
-  prepared: Prepared,
-  rules: RuleFacts,
-  findings: Pick<Findings, 'byEligible' | 'byEligibleAndUncertain'>,
-): { verdict: Verdict; reasons: VerdictReason[] } => {
-  const reasons: VerdictReason[] = [];
-  const isUnavailable = (prepared.input.unavailable ?? []).length > 0;
-  if (rules.forbidden) reasons.push('forbidden');
-  if (isUnavailable) reasons.push('source_unavailable');
-  if (rules.unreadRestriction) reasons.push('unread_restriction');
-  const isBarred = reasons.length > 0;
-  const open = findings.byEligible === 'yes' ? [] : openReasons(rules, findings);
-  reasons.push(...open);
-
-  let verdict: Verdict = 'undetermined';
-  if (rules.forbidden) verdict = 'no_quorum';
-  else if (!isBarred && findings.byEligible === 'yes') verdict = 'quorum';
-  else if (!isBarred && (open.includes('no_rule') || open.includes('not_enough_people')))
-    verdict = 'no_quorum';
-  return { verdict, reasons };
-};
-
-/** Returns the reasons why the eligible people satisfy no alternative. */
-const openReasons = (
-  rules: RuleFacts,
-  findings: Pick<Findings, 'byEligible' | 'byEligibleAndUncertain'>,
-): VerdictReason[] => {
-  // A search that exhausted its budget proves nothing, so no other reason can be given.
-  if (findings.byEligible === 'unknown') return ['too_complex'];
-  const reasons: VerdictReason[] = [];
-  if (findings.byEligibleAndUncertain === 'yes') reasons.push('uncertain_people');
-  if (rules.unreadRule) reasons.push('unread_rule');
-  if (rules.noRule) reasons.push('no_rule');
-  if (findings.byEligibleAndUncertain === 'unknown') reasons.push('too_complex');
-  return reasons.length > 0 ? reasons : ['not_enough_people'];
-};
+/** Returns the `people` and `memberships` of a case's decision in version 2 or 3, without searching for coalitions. */
+export const standingOf = (input: QuorumInput): Eligibility =>
+  describeEligibility(toVersion2(input), methods[input.version ?? 2]);

@@ -3,10 +3,10 @@ import { eligible, group, newCase, requires, rule } from '../../../test/quorum/c
 import { largeCase } from '../../../test/quorum/large-case.ts';
 import { newRandom } from '../../../test/quorum/random.ts';
 import type { QuorumInput } from '../contract.ts';
-import type { Decision } from './engine.ts';
-import { decidePrepared } from './engine.ts';
 import { prepare } from './prepare.ts';
 import { decideByClasses } from './search/interchangeable/engine.ts';
+import type { Decision } from './verdict.ts';
+import { decidePrepared } from './version-1.ts';
 
 const decided = (input: QuorumInput): Decision => decidePrepared(prepare(input));
 

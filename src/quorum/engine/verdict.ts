@@ -18,24 +18,21 @@ import {
   NOTHING_REPAIRED,
   statusOf,
 } from './eligibility/standing.ts';
-import type { SearchResult } from './findings.ts';
+import type { SearchResult } from './search/findings.ts';
 import { findNearest } from './search/permissions/nearest.ts';
-import { type Examined, openSearch, rankPeople, type Search } from './search/permissions/search.ts';
-import {
-  containsCoalition,
-  describeRestrictions,
-  openSearch as openSearch3,
-} from './search/restrictions/search.ts';
+import { type Examined, type Ranks, rankPeople, type Search } from './search/permissions/search.ts';
+import { containsCoalition, describeRestrictions } from './search/restrictions/search.ts';
 import { toVersion2 } from './upgrade-input.ts';
 
-/**
- * The engine version written into the decisions of each contract version. It must change if any input would get a
- * different output.
- */
-const ENGINE_VERSIONS = { 2: '2', 3: '3' };
+/** A decision without the hash of its input. */
+export type Decision = Omit<QuorumOutput, 'inputHash'>;
 
-const searchOf = (standing: Standing, ranks = rankPeople(standing.input)): Search =>
-  (standing.input.version === 3 ? openSearch3 : openSearch)(standing, ranks);
+/** How the cases of one contract version are decided. */
+export type Method = {
+  openSearch: (standing: Standing, ranks: Ranks) => Search;
+  /** It is written into each decision, and must change if any input would get a different output. */
+  engineVersion: string;
+};
 
 /** Returns the reasons that keep the party from a quorum, whoever signs. */
 const barredBy = (standing: Standing): VerdictReason[] => {
@@ -48,17 +45,17 @@ const barredBy = (standing: Standing): VerdictReason[] => {
 };
 
 /** Decides a case of version 2 or 3, as specified in `docs/reference/quorum-contract.md`. */
-export const decideVersion2 = (input: QuorumInput): Omit<QuorumOutput, 'inputHash'> => {
+export const decideBySearch = (input: QuorumInput, { openSearch, engineVersion }: Method): Decision => {
   const standing = assess(input);
   const ranks = rankPeople(input);
-  const search = searchOf(standing, ranks);
+  const search = openSearch(standing, ranks);
   const people = describePeople(standing, search);
   const described = {
     people,
     memberships: describeMemberships(standing),
     ...(input.version === 3 && { restrictions: describeRestrictions(standing) }),
     stableUntil: standing.stableUntil,
-    engineVersion: ENGINE_VERSIONS[input.version ?? 2],
+    engineVersion,
   };
 
   const barred = barredBy(standing);
@@ -98,10 +95,12 @@ export const checkSigners = (input: QuorumInput, signed: readonly string[]): boo
   return barredBy(standing).length === 0 && containsCoalition(standing, signed);
 };
 
-/** Returns the `people` and `memberships` of a case's decision in version 2 or 3, without searching for coalitions. */
-export const standingOf = (input: QuorumInput): Required<Pick<QuorumOutput, 'people' | 'memberships'>> => {
-  const standing = assess(toVersion2(input));
-  return { people: describePeople(standing, searchOf(standing)), memberships: describeMemberships(standing) };
+export type Eligibility = Required<Pick<QuorumOutput, 'people' | 'memberships'>>;
+
+export const describeEligibility = (input: QuorumInput, { openSearch }: Method): Eligibility => {
+  const standing = assess(input);
+  const search = openSearch(standing, rankPeople(input));
+  return { people: describePeople(standing, search), memberships: describeMemberships(standing) };
 };
 
 const nothingOf = ({ signed }: QuorumInput) => ({

@@ -5,9 +5,11 @@ import { asking, blocked, decided, uncertain } from '../../../test/quorum/engine
 import { newRandom } from '../../../test/quorum/random.ts';
 import { randomCase } from '../../../test/quorum/random-case.ts';
 import type { Alternative, QuorumInput } from '../contract.ts';
-import { type Decision, decidePrepared, decideUnhashed } from './engine.ts';
+import { decideUnhashed } from './engine.ts';
 import { prepare } from './prepare.ts';
 import { decideByClasses, type StepLimits } from './search/interchangeable/engine.ts';
+import type { Decision } from './verdict.ts';
+import { decidePrepared } from './version-1.ts';
 
 const names = (count: number): string[] => Array.from({ length: count }, (_, i) => `p${100 + i}`);
 

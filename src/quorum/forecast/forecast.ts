@@ -1,7 +1,8 @@
 import type { QuorumInput, QuorumOutput, Verdict, VerdictReason } from '../contract.ts';
-import { type Decision, decideUnhashed } from '../engine/engine.ts';
+import { decideUnhashed } from '../engine/engine.ts';
 import { compareTexts } from '../engine/rule-scope.ts';
 import { toVersion2 } from '../engine/upgrade-input.ts';
+import type { Decision } from '../engine/verdict.ts';
 import { daysAfter } from '../input/instant.ts';
 
 /** A change that causes a loss of quorum: something that ends, or a prohibition that begins. */

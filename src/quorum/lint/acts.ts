@@ -1,6 +1,7 @@
 import type { QuorumInput, Reservation, Rule } from '../contract.ts';
-import { type Decision, decideUnhashed } from '../engine/engine.ts';
+import { decideUnhashed } from '../engine/engine.ts';
 import { isAbout, isForAct, isForPower } from '../engine/rule-scope.ts';
+import type { Decision } from '../engine/verdict.ts';
 import { namesIn } from '../explain/named-ids.ts';
 import { english } from '../explain/wording-en.ts';
 import type { Finding, LintSubject } from './finding.ts';

@@ -1,7 +1,7 @@
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { Validity } from '../contract.ts';
-import type { Decision } from '../engine/engine.ts';
 import { compareTexts } from '../engine/rule-scope.ts';
+import type { Decision } from '../engine/verdict.ts';
 import { english } from '../explain/wording-en.ts';
 import { daysAfter } from '../input/instant.ts';
 import {

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { readJsonText } from '../../shared/json-text.ts';
 import type { Group, Person, QuorumInput, Rule, Verdict, VerdictReason, Violation } from '../contract.ts';
-import { decideUnhashed, type Summary, summarize } from '../engine/engine.ts';
+import { decideUnhashed } from '../engine/engine.ts';
 import { prepare } from '../engine/prepare.ts';
 import { isAbout } from '../engine/rule-scope.ts';
+import { type Summary, summarize } from '../engine/version-1.ts';
 import { namesIn } from '../explain/named-ids.ts';
 import { type ParsedInput, parseInput } from '../input/parse.ts';
 import { checkReferences } from '../input/references.ts';

@@ -1,7 +1,8 @@
 import type { z } from 'zod';
 import type { Person, QuorumInput, Violation } from '../contract.ts';
-import { type Decision, decideUnhashed } from '../engine/engine.ts';
+import { decideUnhashed } from '../engine/engine.ts';
 import { isAbout } from '../engine/rule-scope.ts';
+import type { Decision } from '../engine/verdict.ts';
 import { namesIn } from '../explain/named-ids.ts';
 import type { generatedRulesSchema, templatesSchema } from '../http-schema.ts';
 import { parseInput } from '../input/parse.ts';

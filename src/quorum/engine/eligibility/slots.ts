@@ -1,10 +1,10 @@
 import type { Alternative, Requirement, Rule } from '../../contract.ts';
 import { NOBODY } from '../prepare.ts';
 import type { Alternative as Places } from '../rules.ts';
-import type { Budget, Slot } from '../search/permissions/weights.ts';
-import { weightCombinations } from '../search/permissions/weights.ts';
 import type { MembershipStanding, Repaired, Standing } from './standing.ts';
 import { instrumentStatus, NOTHING_REPAIRED, statusOf } from './standing.ts';
+import type { Budget, Slot } from './weights.ts';
+import { weightCombinations } from './weights.ts';
 
 /**
  * The assumptions of a search: whether uncertain people count as eligible, whether missing facts hold (see

@@ -1,10 +1,10 @@
-import type { AlternativeFindings, Findings, Problem } from '../../findings.ts';
-import { MAX_OPTIONS } from '../../findings.ts';
-import { smallestHittingSet } from '../../hitting-set.ts';
 import type { Alternative } from '../../rules.ts';
+import type { AlternativeFindings, Findings, Problem } from '../findings.ts';
+import { MAX_OPTIONS } from '../findings.ts';
 import type { MaskAlternative } from './alternative.ts';
 import { fills, maskOf, minimalSets, toMasks } from './alternative.ts';
 import { countBits, MASK_PEOPLE, maskOfKey, minimalMasks, orderKey, sortUnique } from './bits.ts';
+import { smallestHittingSet } from './hitting-set.ts';
 import { minimalSetsByTable, smallestHittingSetByTable } from './table.ts';
 
 /**

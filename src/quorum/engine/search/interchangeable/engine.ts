@@ -1,8 +1,8 @@
 import type { InexactField } from '../../../contract.ts';
-import { fewestAbsences } from '../../absences.ts';
-import type { AlternativeFindings, Findings, Problem, SearchResult } from '../../findings.ts';
-import { MAX_OPTIONS, PROVABLE } from '../../findings.ts';
 import type { Alternative } from '../../rules.ts';
+import type { AlternativeFindings, Findings, Problem, SearchResult } from '../findings.ts';
+import { MAX_OPTIONS, PROVABLE } from '../findings.ts';
+import { fewestAbsences } from './absences.ts';
 import { listFirst } from './first-combinations.ts';
 import { type Counts, canFill, newNetwork, newScratch } from './flow-network.ts';
 import type { Classes } from './people.ts';

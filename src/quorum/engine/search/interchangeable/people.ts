@@ -1,6 +1,6 @@
-import type { Problem } from '../../findings.ts';
 import { NOBODY } from '../../prepare.ts';
 import type { Alternative } from '../../rules.ts';
+import type { Problem } from '../findings.ts';
 import type { Conflicts, Counts, Network, Scratch } from './flow-network.ts';
 import { newNetwork, newScratch } from './flow-network.ts';
 

@@ -3,7 +3,7 @@ import { groupsFilling, indexGroups } from '../../eligibility/in-play.ts';
 import type { Candidate, Reading } from '../../eligibility/slots.ts';
 import type { Impediment, MembershipStanding, Standing } from '../../eligibility/standing.ts';
 import { findMembership, NO_REPAIR } from '../../eligibility/standing.ts';
-import { MAX_OPTIONS } from '../../findings.ts';
+import { MAX_OPTIONS } from '../findings.ts';
 import type { Ranks, Search } from './search.ts';
 
 /**

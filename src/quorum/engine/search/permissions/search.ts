@@ -3,9 +3,9 @@ import type { Arranged, Candidate, Reading } from '../../eligibility/slots.ts';
 import { arrange, candidatesOf, isUsable, readRequirement, STRICT } from '../../eligibility/slots.ts';
 import type { MembershipStanding, Standing } from '../../eligibility/standing.ts';
 import { statusOf } from '../../eligibility/standing.ts';
-import { solveProblem } from '../../find.ts';
-import { type Findings, PROVABLE, type Problem, type SearchResult } from '../../findings.ts';
 import { listCoalitions, namesOf } from '../bitmask/engine.ts';
+import { type Findings, PROVABLE, type Problem, type SearchResult } from '../findings.ts';
+import { solveProblem } from '../solve.ts';
 
 /** The ids of a case's natural persons in sorted order, and each id's position (rank) in that order. */
 export type Ranks = { readonly ids: readonly string[]; readonly rankOf: ReadonlyMap<string, number> };
@@ -146,7 +146,7 @@ const findAll = (standing: Standing, ranks: Ranks, candidates: readonly Candidat
 };
 
 /** The search of version 2, which reduces weights and companies to plain requirements for the search of version 1. */
-export const openSearch = (standing: Standing, ranks: Ranks): Search => ({
+export const openPermissionSearch = (standing: Standing, ranks: Ranks): Search => ({
   first: (company, reading) => firstCoalition(standing, ranks, candidatesOf(standing, company), reading),
   all: (candidates) => findAll(standing, ranks, candidates),
   count: ({ alternative }, requirement) => readRequirement(standing, requirement, alternative, STRICT),

@@ -1,4 +1,4 @@
-import type { Budget } from '../permissions/weights.ts';
+import type { Budget } from '../../eligibility/weights.ts';
 import type { Plan, Plans, Seat, Slot } from './plans.ts';
 
 /** Assigns people to the slots of one plan, by backtracking. A matching rules out hopeless branches first. */

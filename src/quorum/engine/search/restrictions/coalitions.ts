@@ -1,4 +1,4 @@
-import type { Budget } from '../permissions/weights.ts';
+import type { Budget } from '../../eligibility/weights.ts';
 import { type Assigning, type Assignment, assign } from './assign.ts';
 import type { Condition, Plan, Plans } from './plans.ts';
 

@@ -1,7 +1,7 @@
 import { groupBy } from '../../../../shared/group-by.ts';
-import { MAX_OPTIONS } from '../../findings.ts';
-import { smallestHittingSet } from '../../hitting-set.ts';
 import { MASK_PEOPLE } from '../bitmask/bits.ts';
+import { smallestHittingSet } from '../bitmask/hitting-set.ts';
+import { MAX_OPTIONS } from '../findings.ts';
 import type { Found } from '../permissions/search.ts';
 import { eachCoalition, findCoalition, shrinkCoalition } from './coalitions.ts';
 import type { Condition, Plan, Plans } from './plans.ts';

@@ -1,11 +1,11 @@
 import type { RestrictionResult, Rule } from '../../../contract.ts';
 import { type Candidate, prohibitionOf, type Reading, STRICT } from '../../eligibility/slots.ts';
 import type { Standing } from '../../eligibility/standing.ts';
-import { solveProblem } from '../../find.ts';
-import { PROVABLE, type SearchResult } from '../../findings.ts';
 import { NOBODY } from '../../prepare.ts';
 import type { Alternative as Places } from '../../rules.ts';
+import { PROVABLE, type SearchResult } from '../findings.ts';
 import { type Found, named, type Ranks, type Search } from '../permissions/search.ts';
+import { solveProblem } from '../solve.ts';
 import { findCoalition, shrinkCoalition } from './coalitions.ts';
 import { firstListed, type Listing, listCoalitions } from './listing.ts';
 import { type Condition, companyKey, openPlans, type Plan, type Plans, type Pool } from './plans.ts';
@@ -180,7 +180,7 @@ const findAll = (standing: Standing, ranks: Ranks, plans: Plans, candidates: rea
   };
 };
 
-export const openSearch = (standing: Standing, ranks: Ranks): Search => {
+export const openRestrictionSearch = (standing: Standing, ranks: Ranks): Search => {
   const strict = openPlans(standing, STRICT);
   return {
     first: (company, reading) =>

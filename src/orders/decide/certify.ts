@@ -1,0 +1,30 @@
+import type { PartnerName } from '../../partners/partners.ts';
+import type { SigningKeys } from '../../platform/security/signing-keys.ts';
+import { signCertificate } from '../../quorum/quorum.ts';
+import type { OrderDecision } from '../model.ts';
+import type { LoadedOrder } from '../store/orders.ts';
+import type { OrderFacts } from './facts.ts';
+import { partyName } from './quorum-input.ts';
+import { reviewEvidence } from './review/records.ts';
+
+/**
+ * Signs one certificate per party. Each certificate lists as evidence the partner responses and that party's
+ * reviews.
+ */
+export const certify = (
+  { keys }: { keys: SigningKeys },
+  { order: { orderKey }, reviews }: Pick<LoadedOrder, 'order' | 'reviews'>,
+  decision: OrderDecision,
+  facts: OrderFacts,
+): Promise<string[]> => {
+  const responses = facts.evidence.map(({ partner, sha256 }) => ({
+    source: partner satisfies PartnerName,
+    hash: `sha256:${sha256}`,
+  }));
+  return Promise.all(
+    decision.parties.map(({ party, input, output }) => {
+      const evidence = [...responses, ...reviewEvidence(reviews, party.index)];
+      return signCertificate({ keys }, { orderKey, party: partyName(party), input, output, evidence });
+    }),
+  );
+};

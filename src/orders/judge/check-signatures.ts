@@ -1,0 +1,348 @@
+import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import { forbidRollback } from '../../platform/postgres/upgrade/rollback-guard.ts';
+import type { PersonIds } from '../../platform/privacy/person-ids.ts';
+import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
+import { type Decisions, namesIn, toVersion2 } from '../../quorum/quorum.ts';
+import { dayInBrazil } from '../../shared/brazil-time.ts';
+import { decideOrder } from '../decide/decision.ts';
+import type { OrderFacts, PartyFacts } from '../decide/facts.ts';
+import type { SignedAct } from '../decide/limit-charges.ts';
+import { limitedCompanies } from '../decide/period-limits.ts';
+import type { Reading } from '../decide/powers.ts';
+import {
+  checkParty,
+  type PartySufficiency,
+  type RejectionReason,
+  type Sources,
+} from '../decide/sufficiency.ts';
+import type { ConditionalSigners, SignatureQuestion, SigningRow } from '../lifecycle/signing-state.ts';
+import type { OrderDecision, PartyDecision } from '../model.ts';
+import { orderWordings } from '../presentation/wording.ts';
+import { readUses } from '../store/limits.ts';
+import type { LoadedOrder } from '../store/orders.ts';
+import { withConditionalSigners } from './conditional-signers.ts';
+import type { ReportedSignature } from './snapshot.ts';
+
+export type CheckDeps = { decisions: Pick<Decisions, 'decide'>; idOf: PersonIds };
+
+/** The input of a signature check. */
+export type Checked = {
+  signing: SigningRow;
+  loaded: LoadedOrder;
+  signatures: readonly ReportedSignature[];
+  /** The decision made from the current `facts`, and the instant (`at`) for which it was made. */
+  decision: OrderDecision;
+  facts: OrderFacts;
+  at: Date;
+};
+
+export type SignatureCheck = {
+  parties: PartySufficiency[];
+  /** The rejection reason of each signature, by index, or null if it counts. */
+  rejections: (RejectionReason | null)[];
+  /** When the last party's signatures became sufficient, or null if any party is incomplete. */
+  completedAt: Date | null;
+  questions: SignatureQuestion[];
+  conditionalSigners: ConditionalSigners[];
+  /** Each signature that counts, once for every party that it counts for. */
+  acts: SignedAct[];
+};
+
+type Decide = (input: QuorumInput) => Promise<QuorumOutput>;
+
+const readingOf = async (decide: Decide, party: PartyDecision): Promise<Reading> => {
+  const given = JSON.parse(party.input) as QuorumInput;
+  if (given.version) return { input: given, output: party.output };
+  const input = toVersion2(given);
+  return { input, output: await decide(input) };
+};
+
+const isStableAt = ({ output: { stableUntil } }: Reading, at: Date): boolean =>
+  stableUntil === null || at < new Date(stableUntil);
+
+/**
+ * Returns the instant at which to read period limit usage: no later than when the order's amount was reserved
+ * against the limits. That amount belongs to the period of the order's decision, so later orders do not count
+ * against this order.
+ */
+const limitsReadAt = ({ chargedAt }: SigningRow, at: Date): Date =>
+  chargedAt && chargedAt < at ? chargedAt : at;
+
+/**
+ * Whether the current decision also holds for an instant: it is on the same day, no term begins or ends between the
+ * two, and no limit per period applies.
+ */
+const holdsAt = ({ facts, at: now }: Checked, at: Date): boolean => {
+  const [first, last] = [Math.min(+at, +now), Math.max(+at, +now)];
+  const isBetween = (bound: string): boolean => first < Date.parse(bound) && Date.parse(bound) <= last;
+
+  return (
+    dayInBrazil(at) === dayInBrazil(now) &&
+    limitedCompanies(facts).length === 0 &&
+    !namesIn(facts.parties, ['from', 'to']).some(isBetween)
+  );
+};
+
+/**
+ * Returns a function that decides the order's parties from given data at a past instant. Calls must be in
+ * chronological order.
+ */
+const pastReadings = (deps: CheckDeps, db: Db, decide: Decide, { signing, loaded }: Checked) => {
+  const { order, settlements } = loaded;
+  const last = new Map<OrderFacts, { key: string; readings: Reading[] }>();
+  return async (facts: OrderFacts, at: Date): Promise<Reading[]> => {
+    // Limit usage can change at any instant, so with period limits cache by instant instead of by day.
+    const key = limitedCompanies(facts).length > 0 ? at.toISOString() : dayInBrazil(at);
+    const known = last.get(facts);
+    if (known?.key === key && known.readings.every((one) => isStableAt(one, at))) return known.readings;
+    const uses = await readUses(db, facts, {
+      at: limitsReadAt(signing, at),
+      idOf: deps.idOf,
+      orderKey: order.orderKey,
+      signedAt: at,
+    });
+    const { parties } = await decideOrder(
+      { decisions: deps.decisions, client: order.areaId },
+      { ...order, facts, settlements, uses, at, idOf: deps.idOf },
+    );
+    const readings = await Promise.all(parties.map((party) => readingOf(decide, party)));
+    last.set(facts, { key, readings });
+    return readings;
+  };
+};
+
+const mapSources = async <From, To>(
+  sources: Sources<From>,
+  map: (one: From) => Promise<To>,
+): Promise<Sources<To>> => ({
+  earlier: await map(sources.earlier),
+  later: await map(sources.later),
+  current: await map(sources.current),
+  listed: await map(sources.listed),
+});
+
+const ofParty = ({ earlier, later, current, listed }: Sources<Reading[]>, party: number) =>
+  ({
+    earlier: earlier[party],
+    later: later[party],
+    current: current[party],
+    listed: listed[party],
+  }) as Sources<Reading>;
+
+type PastReadings = Sources<Reading[]> & { atReceipt: Reading[]; onDay: Sources<Reading[]>[] };
+
+/**
+ * Returns, for each signature, every party's quorum engine input and decision at the signing time.
+ * `atReceipt` holds those at the time the signature was received; it equals `later` unless the signing time
+ * is only the signer's claim.
+ */
+const readingsOfSignatures = async (
+  deps: CheckDeps,
+  db: Db,
+  decide: Decide,
+  checked: Checked,
+  current: Reading[],
+): Promise<PastReadings[]> => {
+  const read = pastReadings(deps, db, decide, checked);
+  const past: PastReadings[] = [];
+  for (const { facts, at, receipt, moments = [] } of checked.signatures) {
+    const isCurrent = Object.values(facts).includes(checked.facts) && holdsAt(checked, at);
+    const sources = await mapSources(facts, async (one) =>
+      isCurrent && one === checked.facts ? current : read(one, at),
+    );
+
+    const onDay: PastReadings['onDay'] = [];
+    for (const moment of moments) {
+      const readThen = pastReadings(deps, db, decide, checked);
+      onDay.push(await mapSources(moment.facts, (one) => readThen(one, moment.at)));
+    }
+
+    past.push({
+      ...sources,
+      onDay,
+      // Signatures are not necessarily received in the order in which they were made, so evaluate the time of
+      // receipt with a fresh cache.
+      atReceipt: receipt
+        ? await pastReadings(deps, db, decide, checked)(receipt.facts, receipt.at)
+        : sources.later,
+    });
+  }
+  return past;
+};
+
+type Recorded = {
+  party: number;
+  signers: string[];
+  documents: string[];
+  decidedAt: Date;
+  stableUntil: Date | null;
+};
+
+/** Every stored decision of each party, oldest first. */
+const readDecisions = async (db: Db, orderKey: string): Promise<Recorded[]> => {
+  const { rows } = await db.query<Recorded>(
+    `SELECT party, signers, documents, (entrada::json->>'at')::timestamptz AS "decidedAt",
+       (saida::json->>'stableUntil')::timestamptz AS "stableUntil" FROM (
+       SELECT parte, signatarios, documentos, entrada, saida FROM outras_decisoes WHERE envelope_id = $1
+       UNION ALL
+       SELECT parte, ARRAY(SELECT pessoa_id FROM participantes q WHERE q.envelope_id = $1 AND q.parte = p.parte AND signatario),
+         ARRAY(SELECT documento FROM participantes q WHERE q.envelope_id = $1 AND q.parte = p.parte), entrada, saida
+       FROM partes p WHERE envelope_id = $1
+     ) d (party, signers, documents, entrada, saida) ORDER BY "decidedAt"`,
+    [orderKey],
+  );
+  return rows;
+};
+
+/**
+ * Returns null if the signature counts for any party. Otherwise prefers the rejection reason from a party
+ * that has the signer as a representative.
+ */
+const rejectionOf = (results: readonly PartySufficiency[], index: number): RejectionReason | null => {
+  const reasons = results.map(({ rejections }) => rejections[index] ?? null);
+  if (reasons.includes(null)) return null;
+  if (reasons.includes('unconfirmed')) return 'unconfirmed';
+  return reasons.find((reason) => reason !== 'not_a_representative') ?? 'not_a_representative';
+};
+
+const factOf = (orderKey: string, { person, signedAt }: ReportedSignature): string =>
+  `signature:${orderKey}:${person}:${signedAt.toISOString()}`;
+
+const questionOf = (orderKey: string, party: number, signature: ReportedSignature): SignatureQuestion => {
+  const words = orderWordings['pt-BR'];
+  const [who, at] = [signature.name ?? words.unnamed, signature.signedAt.toISOString()];
+  const text = signature.moments
+    ? `${who} assinou em ${words.day(at)}, quando tinha poderes para este ato`
+    : `${who} tinha poderes para este ato quando assinou, em ${words.moment(at)}`;
+  return { party, fact: factOf(orderKey, signature), text };
+};
+
+const actsOf = (
+  { signing, signatures }: Checked,
+  parties: readonly PartySufficiency[],
+  recorded: readonly Recorded[],
+): SignedAct[] =>
+  parties.flatMap(({ accepted, rejections }, party) => {
+    const asked = recorded.findLast((one) => one.party === party)?.signers ?? [];
+    return accepted
+      .filter(({ index }) => rejections[index] === null)
+      .map(({ index, person, reading }) => {
+        const { facts, at } = signatures[index] as ReportedSignature;
+        return {
+          person,
+          reading,
+          facts: facts.earlier.parties[party] as PartyFacts,
+          at: limitsReadAt(signing, at),
+          isAsked: asked.includes(person),
+        };
+      });
+  });
+
+/** Judges an order's signatures for every party. It writes nothing. */
+export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked): Promise<SignatureCheck> => {
+  const { signing, loaded, signatures, decision, at } = checked;
+  const { orderKey, areaId, deadline } = signing;
+  const decide: Decide = async (input) => {
+    const decided = await deps.decisions.decide(areaId, input);
+    if (!decided)
+      throw new Error(`the engine rejected an input of order ${orderKey} that it previously accepted`);
+    return decided.output;
+  };
+  const current = await Promise.all(decision.parties.map((party) => readingOf(decide, party)));
+  const past = await readingsOfSignatures(deps, db, decide, checked, current);
+  const recorded = await readDecisions(db, orderKey);
+  const answerTo = (party: number, signature: ReportedSignature): boolean | undefined => {
+    const fact = factOf(orderKey, signature);
+    const found = loaded.settlements.find(
+      (one) => one.kind === 'fact' && one.party === party && one.fact === fact,
+    );
+    if (found?.kind === 'fact') return found.outcome === 'holds';
+    // On a signed order, a signature that counted is presumed valid: only data that definitely excludes the
+    // signer contradicts it.
+    return signing.state === 'signed' && signature.rejection === null ? true : undefined;
+  };
+
+  const parties: (PartySufficiency & { toReview?: string[] })[] = [];
+  for (const [index, party] of decision.parties.entries()) {
+    const own = recorded.filter((one) => one.party === index);
+    const known = new Set([...new Set(own.flatMap(({ documents }) => documents))].map(deps.idOf));
+    const judged = signatures.map((signature, n) => {
+      const reading = (which: Exclude<keyof PastReadings, 'onDay'>) => past[n]?.[which][index] as Reading;
+      // If the decision that preceded the signature was already outdated (`stableUntil`) at signing time, use
+      // the signing powers fetched after the signature instead.
+      const end = own.findLast(({ decidedAt }) => decidedAt <= signature.at)?.stableUntil;
+      const earlier = reading(end && end <= signature.at ? 'later' : 'earlier');
+      const readings = {
+        earlier,
+        later: reading('atReceipt'),
+        current: reading('current'),
+        listed: reading('listed'),
+      };
+      // An order cannot end before its decision, even if the paper is older.
+      const paper = signature.moments && {
+        signedAt: signature.at,
+        onDay: past[n]?.onDay.map((one) => ofParty(one, index)),
+      };
+      const isForParty = signature.parties?.includes(index) ?? true;
+      return { ...signature, ...paper, isForParty, readings, answer: answerTo(index, signature) };
+    });
+    const now = current[index] as Reading;
+    const result = await checkParty(decide, judged, {
+      at,
+      deadline,
+      reading: now,
+      signers: new Set(party.participants.flatMap(({ id, signer }) => (signer ? [id] : []))),
+      asked: new Set(own.flatMap(({ signers }) => signers)),
+      isKnown: (person) => known.has(person),
+    });
+    parties.push(
+      signing.state === 'signed' ? result : await withConditionalSigners(decide, result, judged, now),
+    );
+  }
+  const ends = parties.flatMap(({ completedAt }) => completedAt?.getTime() ?? []);
+  return {
+    parties,
+    rejections: signatures.map((_, index) => rejectionOf(parties, index)),
+    completedAt: ends.length === parties.length ? new Date(Math.max(...ends)) : null,
+    acts: actsOf(checked, parties, recorded),
+    conditionalSigners: parties.flatMap(({ toReview: people = [] }, party) =>
+      people.length > 0 ? [{ party, people }] : [],
+    ),
+    questions: parties.flatMap(({ doubts }, party) =>
+      doubts.map((index) => questionOf(orderKey, party, signatures[index] as ReportedSignature)),
+    ),
+  };
+};
+
+/** Stores the result of a signature check. A signed order keeps the results from when it became signed. */
+export const storeCheck = async (
+  tx: Tx,
+  { signing: { orderKey, state }, signatures }: Checked,
+  { parties, rejections }: SignatureCheck,
+): Promise<void> => {
+  const results = parties.map(({ completedAt, completions }) => ({
+    sufficient: completedAt !== null,
+    completions,
+  }));
+  await tx.query(
+    `WITH parte AS (
+       UPDATE partes SET conferencia = $5::jsonb->parte WHERE envelope_id = $1 AND NOT $6
+     )
+     UPDATE assinaturas a SET motivo_recusa = r.motivo, nome = r.nome
+     FROM unnest($2::text[], $3::timestamptz[], $4::text[], $7::text[]) AS r (pessoa_id, assinada_em, motivo, nome)
+     WHERE a.envelope_id = $1 AND a.pessoa_id = r.pessoa_id AND a.assinada_em = r.assinada_em
+       AND (NOT $6 OR a.motivo_recusa = 'unconfirmed')`,
+    [
+      orderKey,
+      signatures.map(({ person }) => person),
+      signatures.map(({ signedAt }) => signedAt),
+      rejections,
+      JSON.stringify(results),
+      state === 'signed',
+      signatures.map(({ name }) => name),
+    ],
+  );
+  // Forbid a downgrade of Lastro, because release 0.3.0 would evaluate the rejected signatures again using
+  // only the order's decision.
+  if (state !== 'signed' && rejections.some((reason) => reason !== null)) await forbidRollback(tx);
+};

@@ -1,0 +1,170 @@
+import type { z } from 'zod';
+import {
+  type IdempotencyKey,
+  keyOfBody,
+  previousResponse,
+  requestInProgress,
+  responseToStore,
+  type StoredResponse,
+} from '../../platform/http/idempotency.ts';
+import { Problem } from '../../platform/http/problem.ts';
+import { batched } from '../../platform/postgres/coalesce.ts';
+import { transaction } from '../../platform/postgres/pool.ts';
+import { newId } from '../../shared/ids.ts';
+import { assemblyQueue } from '../assembly/assembly.ts';
+import { actorOf, type Caller, type Reader } from '../callers.ts';
+import type { OrdersDeps } from '../dependencies.ts';
+import { partiesOf } from '../model.ts';
+import { conflict } from '../problems.ts';
+import type { OrderRequest } from '../request/request.ts';
+import { insertOrders, type NewOrder } from '../store/orders.ts';
+import { readSigning } from '../store/signing.ts';
+import { applyEvent } from '../store/write-change.ts';
+import { getOrder } from '../view/find-orders.ts';
+import type { createdOrderSchema } from '../view/schema.ts';
+import type { OrderView } from '../view/view.ts';
+import { type AcceptedOrder, checkOrder } from './check-order.ts';
+import { openFairPriority } from './fair-priority.ts';
+
+export type PlacedOrder = StoredResponse & { replayed: boolean };
+
+/**
+ * Validates an order against the area's standards, then commits the draft, its event, its audit row, its
+ * idempotent response and its job in one transaction.
+ * @throws Problem `validation-failed` with every violation; `forbidden` for another area;
+ * `idempotency-key-reused`; `request-in-progress`; `partner-unavailable` if the standards cannot be read
+ */
+export const placeOrder = async (
+  deps: OrdersDeps,
+  caller: Caller,
+  body: unknown,
+  idempotencyKey: string | undefined,
+): Promise<PlacedOrder> => {
+  const key = keyOfBody(caller.principal, idempotencyKey, 'order', body);
+  try {
+    const accepted = await checkOrder(deps, caller, body);
+    const { order, answer } = newOrder(deps, caller, accepted, key);
+    if (!(await storeOrder(deps, order))) throw requestInProgress();
+    return { ...answer, replayed: false };
+  } catch (error) {
+    // A caller who has lost access to the area must not get the replayed response either.
+    if (error instanceof Problem && error.type === 'forbidden') throw error;
+    // Look up a stored response only after a failure, which saves a query for every new order. A repeated
+    // request always reaches this point: its idempotency key is already in use, or it fails earlier because a
+    // partner is down or the validation rules have changed.
+    const answered = key && (await previousResponse(deps.db, key, deps.clock()));
+    if (answered) return { ...answered, replayed: true };
+    throw error;
+  }
+};
+
+const priorityOf = openFairPriority();
+
+/**
+ * Stores an order and its job. Concurrent orders share a transaction. Returns false if the order's
+ * Idempotency-Key is already in use.
+ */
+const storeOrder = batched(
+  ({ db, jobs }: Pick<OrdersDeps, 'db' | 'jobs'>, orders: readonly NewOrder[]): Promise<boolean[]> =>
+    transaction(db, async (tx) => {
+      const stored = await insertOrders(tx, orders);
+      const taken = orders.filter((_, index) => stored[index]);
+      await jobs.enqueueAll(
+        tx,
+        assemblyQueue,
+        taken.map(({ orderKey, requestId }) => ({ orderKey, requestId, attempt: 0 })),
+        taken.map(({ request }) => priorityOf(request.areaId)),
+      );
+      return stored;
+    }),
+);
+
+const newOrder = (
+  { clock }: OrdersDeps,
+  { principal, requestId }: Caller,
+  { request, terms, limitSeconds }: AcceptedOrder,
+  key: IdempotencyKey | undefined,
+): { order: NewOrder; answer: StoredResponse } => {
+  const now = clock();
+  const orderKey = newId('ord', now);
+  const decideBy = new Date(now.getTime() + limitSeconds * 1_000);
+  const answer = {
+    status: 201,
+    location: `/v1/orders/${orderKey}`,
+    body: JSON.stringify(createdView(orderKey, request, now, decideBy)),
+  };
+  const order = {
+    orderKey,
+    request,
+    terms,
+    participants: peopleOf(request),
+    createdAt: now,
+    decideBy,
+    author: principal.subject,
+    requestId,
+    answer: key ? responseToStore(key, answer, now) : null,
+  };
+  return { order, answer };
+};
+
+/**
+ * The creation response. It omits fields that are known only later, so that responses stored for an
+ * `Idempotency-Key` stay valid.
+ */
+type CreatedOrder = z.output<typeof createdOrderSchema>;
+
+/** Counts the people named in the request. A company's signers are not known until the decision. */
+const peopleOf = (request: OrderRequest): number => {
+  const signForThemselves = partiesOf(request).filter(({ type }) => type === 'person');
+  return new Set([...signForThemselves, ...(request.representatives ?? [])].map(({ document }) => document))
+    .size;
+};
+
+const createdView = (
+  orderKey: string,
+  request: OrderRequest,
+  createdAt: Date,
+  decideBy: Date,
+): CreatedOrder => ({
+  orderKey,
+  areaId: request.areaId,
+  contractId: request.contractId ?? null,
+  state: 'deciding',
+  status: 'draft',
+  verdict: null,
+  failureReason: null,
+  waiting: null,
+  platform: request.platform,
+  signatureMethod: request.signatureMethod,
+  power: request.power,
+  amountCents: request.amountCents,
+  requester: request.requester,
+  guarantors: request.guarantors,
+  createdAt: createdAt.toISOString(),
+  decideBy: decideBy.toISOString(),
+  decidedAt: null,
+  archivedAt: null,
+});
+
+/**
+ * Cancels an undecided order: sets it to `failed` with reason `cancelada`, in one transaction with its
+ * message. Idempotent.
+ * @throws Problem `not-found`; `conflict` if the order is already decided
+ */
+export const cancelOrder = async (deps: OrdersDeps, reader: Reader, orderKey: string): Promise<OrderView> => {
+  const before = await getOrder(deps, reader, orderKey);
+  if (before.failureReason === 'cancelada') return before;
+
+  await transaction(deps.db, async (tx) => {
+    const order = await readSigning(tx, orderKey, { lock: true });
+    if (order) await applyEvent(deps, tx, order, { type: 'cancelled' }, actorOf(reader));
+  });
+
+  const after = await getOrder(deps, reader, orderKey);
+  if (after.state !== 'cancelled')
+    throw conflict(
+      'already_decided',
+      `The order is ${after.status} and cannot be cancelled.${after.signingState === 'awaiting_signatures' ? ' Use POST …/withdraw instead.' : ''}`,
+    );
+  return after;
+};

@@ -1,0 +1,50 @@
+import type { PartnerName } from '../partners/partners.ts';
+import { Problem } from '../platform/http/problem.ts';
+
+/** The `reason` member of a 409 from an order's routes. Clients branch on it, never on the status or the text. */
+export type ConflictReason =
+  | 'already_decided'
+  | 'not_decided'
+  | 'no_quorum'
+  | 'signed'
+  | 'already_signed'
+  | 'withdrawn'
+  | 'expired'
+  | 'needs_review'
+  | 'on_hold'
+  | 'nobody_to_notify'
+  | 'notifications_disabled'
+  | 'notified_recently'
+  | 'other_contract'
+  | 'contract_missing'
+  | 'not_acceptable'
+  | 'signing_started';
+
+/** A `conflict` problem with its machine-readable reason. */
+export const conflict = (reason: ConflictReason, detail: string): Problem =>
+  new Problem('conflict', detail, { members: { reason } });
+
+export const refused = (violations: { pointer: string; message: string }[], omitted = 0): Problem =>
+  new Problem(
+    'validation-failed',
+    `The order has ${violations.length + omitted} validation error(s); see violations.`,
+    {
+      violations,
+    },
+  );
+
+/**
+ * Builds the HTTP error (`partner-unavailable`) that tells a client which partner is down and when to retry.
+ */
+export const partnerUnavailableProblem = (partner: PartnerName, retryAfterMs = 2_000): Problem =>
+  new Problem('partner-unavailable', `The ${partner} system is unavailable. Nothing was stored; try again.`, {
+    headers: { 'retry-after': String(Math.max(1, Math.ceil(retryAfterMs / 1_000))) },
+  });
+
+/** Builds the HTTP error for a request that depends on a record whose latest change a restore undid. */
+export const unconfirmedProblem = (): Problem =>
+  new Problem(
+    'partner-unavailable',
+    'A restore undid a change to a record that this request needs. Nothing was stored. An administrator must enter the change again or confirm the record; see `lastro mandates unconfirmed`.',
+    { headers: { 'retry-after': '2' }, members: { reason: 'unconfirmed_mandate' } },
+  );

@@ -1,0 +1,113 @@
+import { type Db, prepared, type Tx } from '../../platform/postgres/pool.ts';
+import type { PersonIds } from '../../platform/privacy/person-ids.ts';
+import type { OrderFacts } from '../decide/facts.ts';
+import { type LimitUse, limitedCompanies, limitsOf, withDelegators } from '../decide/period-limits.ts';
+
+/**
+ * Releases an order's usage of period limits, except for the people in `kept`, and queues a recheck of orders
+ * on hold for those limits. Participants without a usage row count as released too, because an order decided
+ * before a limit was added counts against that limit without a row.
+ */
+export const releaseLimits = async (
+  tx: Tx,
+  orderKey: string,
+  kept: readonly string[] = [],
+): Promise<void> => {
+  await tx.query(
+    `WITH livres AS (DELETE FROM usos_de_limite WHERE envelope_id = $1 AND pessoa_id <> ALL ($2) RETURNING pessoa_id)
+     INSERT INTO mudancas_a_propagar (documento)
+     SELECT DISTINCT requisitante_id FROM order_states WHERE recorded_hold IS NOT NULL AND recorded_hold->'overLimit' ?| ARRAY(
+       SELECT pessoa_id FROM livres
+       UNION SELECT pessoa_id FROM participantes WHERE envelope_id = $1 AND pessoa_id <> ALL ($2))`,
+    [orderKey, kept],
+  );
+};
+
+// An order decided before a limit was added has no usage row, so its usage is derived from its signers. Among
+// such orders that are still open, older ones have first claim on the limit.
+const usesSql = prepared(
+  'limits.uses',
+  `WITH anterior AS (
+     SELECT e.envelope_id, l.empresa, l.pessoa_id, min(a.poder) AS poder, nullif(max(a.poder), min(a.poder)) AS outro_poder,
+       e.plataforma_id AS canal, e.parametros->>'product' AS produto, e.valor_centavos, e.decidido_em AS em
+     FROM json_to_recordset($5::json) AS l (empresa text, pessoa_id text, documento text)
+       JOIN participantes q ON q.documento = l.documento AND q.habilitado
+       JOIN order_states e USING (envelope_id) JOIN partes p USING (envelope_id, parte),
+       LATERAL (SELECT coalesce(p.entrada::json->'act'->>'power', e.poder) AS poder) a
+     WHERE (e.is_open OR e.is_signed) AND e.decidido_em >= date_trunc('year', $2::timestamptz, 'America/Sao_Paulo') - interval '7 days'
+       AND ($3::text IS NULL OR e.envelope_id < $3
+         OR (e.envelope_id > $3 AND e.is_signed AND e.desfecho_em <= coalesce($4::timestamptz, 'infinity')))
+       AND CASE WHEN length(q.documento) = 14 THEN true
+         WHEN e.is_open THEN q.signatario
+         ELSE EXISTS (SELECT FROM assinaturas a
+           WHERE a.envelope_id = e.envelope_id AND a.pessoa_id = q.pessoa_id AND a.motivo_recusa IS NULL) END
+       AND (left(p.documento, 8) = left(l.empresa, 8) OR EXISTS (SELECT FROM participantes h
+         WHERE h.envelope_id = e.envelope_id AND h.parte = p.parte AND h.documento = l.empresa))
+       -- Releases up to 0.3 charged the order's party even where the grant was a holding's.
+       AND coalesce(
+         (SELECT bool_and(u.empresa <> l.empresa) FROM usos_de_limite u
+          WHERE u.envelope_id = e.envelope_id AND u.pessoa_id = l.pessoa_id),
+         strpos(p.entrada, 'period_limit') = 0 OR NOT jsonb_path_exists(p.entrada::jsonb,
+           'lax $.** ? ((@.id == $id || @.person == $id) && @.reservations[*].kind == "period_limit")',
+           jsonb_build_object('id', l.pessoa_id)))
+     GROUP BY e.envelope_id, e.plataforma_id, e.parametros->>'product', e.valor_centavos, e.decidido_em, l.empresa, l.pessoa_id
+   ), uso AS (
+     SELECT empresa, pessoa_id, poder, outro_poder, canal, produto, valor_centavos, em FROM usos_de_limite
+     WHERE empresa = ANY ($1) AND envelope_id IS DISTINCT FROM $3
+     UNION ALL SELECT empresa, pessoa_id, poder, outro_poder, canal, produto, valor_centavos, em FROM anterior
+     UNION ALL SELECT empresa, coalesce($6::jsonb->>pessoa_id, pessoa_id), poder, outro_poder, canal, produto, valor_centavos, em
+       FROM lost_limit_uses WHERE empresa = ANY ($1)
+   )
+   SELECT empresa AS company, pessoa_id AS person, poder AS power, outro_poder AS "otherPower", canal AS channel, produto AS product,
+     coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('day', $2::timestamptz, 'America/Sao_Paulo')), 0)::float8 AS day,
+     coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('week', $2::timestamptz, 'America/Sao_Paulo')), 0)::float8 AS week,
+     coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('month', $2::timestamptz, 'America/Sao_Paulo')), 0)::float8 AS month,
+     coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('quarter', $2::timestamptz, 'America/Sao_Paulo')), 0)::float8 AS quarter,
+     coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('year', $2::timestamptz, 'America/Sao_Paulo')
+       AND (extract(month FROM em AT TIME ZONE 'America/Sao_Paulo') > 6
+         OR extract(month FROM $2::timestamptz AT TIME ZONE 'America/Sao_Paulo') <= 6)), 0)::float8 AS half_year,
+     coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('year', $2::timestamptz, 'America/Sao_Paulo')), 0)::float8 AS year
+   FROM uso
+   WHERE ($4::timestamptz IS NULL OR em <= $2 OR (em <= $4 AND NOT EXISTS (SELECT FROM usos_de_limite r
+       WHERE r.envelope_id = $3 AND r.empresa = uso.empresa AND r.pessoa_id = uso.pessoa_id)))
+     AND em >= least(date_trunc('year', $2::timestamptz, 'America/Sao_Paulo'), date_trunc('week', $2::timestamptz, 'America/Sao_Paulo'))
+   GROUP BY empresa, pessoa_id, poder, outro_poder, canal, produto`,
+);
+
+type UseQuery = { at: Date; idOf: PersonIds; orderKey?: string; signedAt?: Date };
+
+/**
+ * Returns limit usage in the periods that contain `at`. Skips the query if no party has period limits.
+ * @param orderKey the order being decided, which does not count against itself
+ * @param signedAt for a past signature: excludes usage after `at` for limits that the order has reserved, and
+ * usage after the signature for other limits
+ */
+export const readUses = async (
+  db: Db,
+  facts: OrderFacts,
+  { at, idOf, orderKey, signedAt }: UseQuery,
+): Promise<LimitUse[]> => {
+  const users = limitsOf(facts).flatMap(({ company, person, groups }) => {
+    const delegates = groups.flatMap(({ members }) => members.filter(({ source }) => source));
+    return [person, ...delegates.map((member) => member.person)]
+      .filter((document) => withDelegators([document], groups).has(person))
+      .map((document) => ({ empresa: company, pessoa_id: idOf(person), documento: document }));
+  });
+  if (users.length === 0) return [];
+  const given = [limitedCompanies(facts), at, orderKey ?? null, signedAt ?? null, JSON.stringify(users)];
+  // An order lost in a database restore has usage rows but no participant rows. After the person id key is
+  // rotated, its usage can be matched only by the person's earlier id.
+  const currentIds = limitsOf(facts).flatMap(({ person }) =>
+    (idOf.others?.(person) ?? []).map((other) => [other, idOf(person)]),
+  );
+  return (await db.query<LimitUse>(usesSql([...given, JSON.stringify(Object.fromEntries(currentIds))]))).rows;
+};
+
+/**
+ * Locks the limits of companies until the transaction ends. Orders that use them are therefore decided one at a time,
+ * each seeing what earlier ones used. `companies` must be sorted, so that two orders cannot deadlock.
+ */
+export const lockLimits = async (tx: Tx, companies: readonly string[]): Promise<void> => {
+  for (const company of companies)
+    await tx.query("SELECT pg_advisory_xact_lock(hashtextextended('limits of ' || $1, 0))", [company]);
+};
