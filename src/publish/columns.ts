@@ -54,9 +54,17 @@ const valueSql = (column: string, type: string): string => {
 
 export const maxNameBytes = 63;
 
-/** Shortens a name as PostgreSQL would. */
-const shortName = (name: string): string =>
-  name.slice(0, new TextEncoder().encodeInto(name, new Uint8Array(maxNameBytes)).read);
+const truncated = (name: string, bytes: number): string =>
+  name.slice(0, new TextEncoder().encodeInto(name, new Uint8Array(bytes)).read);
+
+/** Shortens a name as PostgreSQL would. If an earlier column has the result, it ends in `_2`, `_3`… */
+const shortName = (name: string, earlier: readonly TargetColumn[]): string => {
+  for (let count = 1; ; count++) {
+    const suffix = count === 1 ? '' : `_${count}`;
+    const short = truncated(name, maxNameBytes - suffix.length) + suffix;
+    if (!earlier.some((column) => column.name === short)) return short;
+  }
+};
 
 const relationOf = (source: string): string => {
   const { namespace, name } = parseTableName(source);
@@ -116,7 +124,8 @@ export const columnsOf = async (
     const about = descriptions.get(copies[0] ?? '') ?? '';
 
     if (isPersonal && !table.personal.includes(name.toLowerCase())) leftOut.push(name);
-    else columns.push({ name: shortName(name), type, about, value: valueSql(quoteName(name), type) });
+    else
+      columns.push({ name: shortName(name, columns), type, about, value: valueSql(quoteName(name), type) });
   }
 
   if (columns.length === 0)

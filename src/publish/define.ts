@@ -44,13 +44,14 @@ const checkNames = ({ name, area, tables }: Definition): void => {
 
 const checkTables = async (deps: PlanDeps & ColumnDeps, publication: Publication): Promise<void> => {
   const plan = await planPublication(deps, publication);
-  const known = new Set<string>();
+  const refusals = plan.tables.flatMap(({ source, withheld }) =>
+    withheld === null ? [] : `${source} cannot be published: ${withheld}`,
+  );
+  if (refusals.length > 0) throw new ExpectedError(refusals.join('\n'));
 
-  for (const table of plan.tables) {
-    if (table.withheld !== null)
-      throw new ExpectedError(`${table.source} cannot be published: ${table.withheld}`);
+  const known = new Set<string>();
+  for (const table of plan.tables)
     for (const column of (await columnsOf(deps, plan, table)).all) known.add(`${table.source}.${column}`);
-  }
 
   const unknown = publication.personal.find((column) => !known.has(column.toLowerCase()));
   if (unknown !== undefined)

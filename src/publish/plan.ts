@@ -8,8 +8,11 @@ import {
   type Lake,
   type LakeView,
   mayRead,
+  ownerProperty,
+  owningPipeline,
   type Policies,
   policyOfTable,
+  savedResultOwner,
   tablesOfView,
 } from '../lake/lake.ts';
 import type { Config } from '../platform/config.ts';
@@ -60,6 +63,30 @@ const readerOf = async (db: Db, publication: Publication): Promise<Principal> =>
   return withoutWithdrawn({ clientId: client, subject: client, ...rights }, withdrawals);
 };
 
+/** How to let the reader's area read a table. That depends on who writes it, unless a policy decides. */
+const remedyFor = ({ name, table, policy }: GovernedTable, reader: Principal): string => {
+  const { properties } = table.metadata;
+  const owner = properties[ownerProperty] ?? '';
+  const pipeline = owningPipeline(table);
+  const areas = [...(typeof policy.readers === 'object' ? policy.readers.areas : []), ...reader.areas];
+  const explain = `see \`lastro access explain --table ${name}\``;
+
+  if (policy.closed !== undefined) return `${policy.closed}; ${explain}`;
+  if (policy.onlyArea !== undefined && !reader.areas.has(policy.onlyArea))
+    return `it has only the rows of ${policy.onlyArea}`;
+
+  const byPolicy = `set its readers in LAKE_POLICIES; ${explain}`;
+  if (policy.readersEntry !== undefined) return byPolicy;
+  if (owner === 'load') return `repeat its last \`lastro load\` with --readers areas:${areas.join()}`;
+  if (owner === savedResultOwner) return `save it again with --replace --readers areas:${areas.join()}`;
+  if (owner.startsWith('domains of '))
+    return `put \`-- readers: ${areas.join(', ')}\` in its domain's file, and consolidate again`;
+  if (pipeline !== undefined && owner !== '')
+    return `declare readers: { areas: ${JSON.stringify(areas)} } in its pipeline, then \`lastro pipeline run ${pipeline}\`, even if nothing is due`;
+  return byPolicy;
+};
+
+/** Everything that keeps the reader from these tables, each with its remedy. Null if nothing does. */
 const whyWithheld = (
   reader: Principal,
   names: readonly string[],
@@ -68,11 +95,15 @@ const whyWithheld = (
   if (!reader.scopes.has('lake:read'))
     return `the access of ${reader.clientId} was withdrawn; see \`lastro access list\``;
 
-  const missing = names.find((name) => !tables.some((table) => table.name === name));
-  if (missing) return `${missing} does not exist; see \`lastro tables\``;
-
-  const closed = tables.find(({ policy }) => !mayRead(policy, reader));
-  return closed ? `the area ${[...reader.areas].join()} may not read ${closed.name}` : null;
+  const area = [...reader.areas].join();
+  const obstacles = names.flatMap((name) => {
+    const table = tables.find((each) => each.name === name);
+    if (!table) return `${name} does not exist; see \`lastro tables\``;
+    return mayRead(table.policy, reader)
+      ? []
+      : `the area ${area} may not read ${name}: ${remedyFor(table, reader)}`;
+  });
+  return obstacles.join('; ') || null;
 };
 
 const planTable = async (

@@ -26,6 +26,7 @@ import { register as eraseCommand } from '../privacy/cli.ts';
 import type { Leftovers } from '../privacy/leftovers.ts';
 import { register } from './cli.ts';
 import { enqueueDuePublications, publishQueues } from './jobs.ts';
+import { lockExclusively } from './locks.ts';
 import { listPublications, replayPublications } from './publications.ts';
 
 let site: Publishing;
@@ -208,6 +209,7 @@ describe('the copy', () => {
     await site.load(table, `SELECT 1 AS n, 'x' AS usada, 'y' AS livre`);
     await set(table);
     await read(`CREATE VIEW analises.colunas AS SELECT usada FROM ${copyOf('t')}`);
+    await site.bi.admin.query(`ALTER TABLE ${copyOf('t')} ADD CHECK (livre <> ''), ADD UNIQUE (livre)`);
 
     await inLake((lake) => dropTable(lake, table));
     await site.load(table, `SELECT 'um' AS n, 2 AS nova`);
@@ -219,6 +221,34 @@ describe('the copy', () => {
     await expect(refresh()).rejects.toThrow(/nova is now bigint, but .*view analises.novas/);
     expect(await rowsOf('t')).toHaveLength(1);
     expect([await due(), await due(16)]).toEqual([[], [name]]);
+  });
+
+  it('is refreshed beside a long report, although a view keeps an obsolete column and table', async () => {
+    for (const table of ['a', 'b']) await site.load(`${name}.${table}`, 'SELECT 1 AS n, 2 AS velha');
+    await set(`${name}.a`, `${name}.b`);
+    await read(`CREATE VIEW analises.tudo AS TABLE ${copyOf('a')} UNION ALL TABLE ${copyOf('b')}`);
+    await inLake((lake) => changeSchema(lake, `${name}.a`, [{ drop: 'velha' }]));
+
+    await transaction(site.bi.reader, async (report) => {
+      await report.query('TABLE analises.tudo');
+      expect(await set(`${name}.a`)).toMatch(/velha is no longer published.*it stays empty/s);
+
+      await expect(
+        transaction(site.bi.admin, (tx) => lockExclusively(tx, copyOf('a'), { waitMs: 5, attempts: 2 })),
+      ).rejects.toThrow(
+        new RegExp(`${copyOf('a')} cannot be changed .*pid \\d+, role ${site.bi.readerRole}`),
+      );
+    });
+    expect(await read('TABLE analises.tudo')).toEqual([{ n: 1, velha: null }]);
+  });
+
+  it('tells apart the columns whose names share their first 63 bytes', async () => {
+    const long = 'x'.repeat(63);
+    await site.load(`${name}.t`, `SELECT 1 AS ${long}_a, 2 AS ${long}_b`);
+
+    await set(`${name}.t`);
+
+    expect(await rowsOf('t')).toEqual([{ [long]: 1, [`${long.slice(2)}_2`]: 2 }]);
   });
 
   it("can hold each of the desk's views, without columns that come from personal ones", async () => {
@@ -345,6 +375,23 @@ describe('withdrawn access', () => {
     await expect(refresh()).rejects.toThrow('violates check constraint');
     expect([await rowsOf('a'), await rowsOf('b')]).toEqual([[], [{ n: 1, nome: 'Maria' }]]);
   });
+});
+
+it('one refusal lists every table that the area may not read, with its remedy', async () => {
+  const tables = ['a', 'b', 'c'].map((table) => `${name}.${table}`);
+  await site.load(`${name}.a`, 'SELECT 1 AS n', '--readers', 'areas:JUR01');
+  await site.load(`${name}.b`, 'SELECT 1 AS n');
+  await site.setPolicies({ [`${name}.b`]: { about: '', readers: 'admin' } });
+  await inLake((lake) =>
+    createTable(lake, `${name}.c`, { owner: 'pipeline cobrancas', columns: [{ name: 'n', type: 'int' }] }),
+  );
+
+  await expect(set(...tables)).rejects.toThrow(
+    /--readers areas:JUR01,CRD01\n.*LAKE_POLICIES.*\n.*lastro pipeline run cobrancas/,
+  );
+
+  await site.load(`${name}.a`, 'SELECT 1 AS n', '--readers', 'areas:JUR01,CRD01');
+  expect(await set(`${name}.a`)).toContain('1 row, copied');
 });
 
 it('a restore cannot bring back a table that was taken out', async () => {

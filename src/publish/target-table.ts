@@ -4,7 +4,8 @@
 import { DatabaseError, escapeIdentifier, escapeLiteral } from 'pg';
 import { ExpectedError } from '../platform/cli/errors.ts';
 import type { TargetColumn } from './columns.ts';
-import { qualified, register, type Target, tryToDrop } from './target.ts';
+import { lockExclusively, tryToDrop } from './locks.ts';
+import { qualified, register, type Target } from './target.ts';
 
 export const emptyTable = async (target: Target, name: string): Promise<void> => {
   await target.tx.query(`DELETE FROM ${qualified(target, name)}`);
@@ -13,7 +14,7 @@ export const emptyTable = async (target: Target, name: string): Promise<void> =>
 
 /** Drops a table. If a view depends on it, it is emptied instead and the result is false. */
 export const removeTable = async (target: Target, name: string): Promise<boolean> => {
-  const isDropped = await tryToDrop(target, `DROP TABLE ${qualified(target, name)}`);
+  const isDropped = await tryToDrop(target.tx, qualified(target, name));
 
   await (isDropped ? register(target, name, null) : emptyTable(target, name));
   return isDropped;
@@ -48,14 +49,16 @@ const alterColumns = async (
 
   for (const column of columns) {
     const known = existing.find(({ name }) => name === column.name);
-    if (!known)
-      await target.tx.query(`ALTER TABLE ${relation} ADD ${escapeIdentifier(column.name)} ${column.type}`);
-    else if (known.type !== column.type) await changeType(target, table, column);
+    if (known?.type === column.type) continue;
+
+    await lockExclusively(target.tx, relation);
+    if (known) await changeType(target, table, column);
+    else await target.tx.query(`ALTER TABLE ${relation} ADD ${escapeIdentifier(column.name)} ${column.type}`);
   }
 
   const kept: string[] = [];
   for (const { name } of existing.filter((known) => !columns.some(({ name }) => name === known.name)))
-    if (!(await tryToDrop(target, `ALTER TABLE ${relation} DROP ${escapeIdentifier(name)}`))) kept.push(name);
+    if (!(await tryToDrop(target.tx, relation, name))) kept.push(name);
   return kept;
 };
 

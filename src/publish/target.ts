@@ -9,6 +9,7 @@ import { secretValue } from '../platform/connections/secrets.ts';
 import { openPool, type Tx, transaction } from '../platform/postgres/pool.ts';
 import { databaseAddress } from '../shared/database-url.ts';
 import { messageOf } from '../shared/errors.ts';
+import { setUsualLockTimeout, tryToDrop } from './locks.ts';
 import type { Publication } from './publications.ts';
 
 /** A table that Lastro created. `access` and `version` are empty if its rows were deleted. */
@@ -60,8 +61,7 @@ const enter = async (tx: Tx, publication: Publication, address: string): Promise
   if (desks.rowCount)
     throw new ExpectedError(`${address} is the database of a Lastro desk; publish to a database of its own`);
 
-  // A change of columns waits for the table's readers, and every later reader waits behind it.
-  await tx.query(`SET LOCAL lock_timeout = '30s'`);
+  await tx.query(setUsualLockTimeout);
   await tx.query('SELECT pg_advisory_xact_lock(hashtext($1))', [`lastro publish ${publication.name}`]);
 
   const registry = qualified({ publication }, registryName);
@@ -134,7 +134,7 @@ export const createRegistry = async (target: Target): Promise<void> => {
 };
 
 export const dropRegistry = async (target: Target): Promise<void> => {
-  await tryToDrop(target, `DROP TABLE IF EXISTS ${qualified(target, registryName)}`);
+  if (target.hasRegistry) await tryToDrop(target.tx, qualified(target, registryName));
 };
 
 /** Records what a table holds, or with null that it is gone. */
@@ -150,19 +150,4 @@ export const register = async (target: Target, name: string, table: OwnTable | n
       table.version,
       table.rows,
     ]);
-};
-
-const dependentObjectsCode = '2BP01';
-
-/** Runs a statement that drops something. Returns false, and drops nothing, if another object depends on it. */
-export const tryToDrop = async ({ tx }: Target, statement: string): Promise<boolean> => {
-  await tx.query('SAVEPOINT before_drop');
-  try {
-    await tx.query(statement);
-    return true;
-  } catch (error) {
-    if (!(error instanceof DatabaseError) || error.code !== dependentObjectsCode) throw error;
-    await tx.query('ROLLBACK TO before_drop');
-    return false;
-  }
 };

@@ -19,6 +19,8 @@ export type TablePolicy = {
   readonly about: string;
   readonly source: string;
   readonly readers: Readers;
+  /** The policy entry that sets `readers`, if it overrides what the table's definition declares. */
+  readonly readersEntry?: string;
   /**
    * The row filter's column: it holds each row's bank department (area), and a token sees only the rows of
    * its own departments.
@@ -54,7 +56,12 @@ export type TablePolicy = {
   readonly reasons: readonly string[];
 };
 
-type ReadersDecision = { readonly readers: Readers; readonly why: string; readonly isDefault?: true };
+type ReadersDecision = {
+  readonly readers: Readers;
+  readonly why: string;
+  readonly isDefault?: true;
+  readonly readersEntry?: string;
+};
 
 const readersOf = (policies: Policies, table: string, properties: TableProperties): ReadersDecision => {
   const { builtIn = policies, defaultReaders } = policies;
@@ -62,10 +69,10 @@ const readersOf = (policies: Policies, table: string, properties: TablePropertie
   const isNamed = entries[0]?.[0] === table;
   const [name, entry] = entries.find(([each]) => each !== table) ?? [];
   const own = isNamed ? entries[0]?.[1].readers : undefined;
-  if (own) return { readers: own, why: `the entry ${table} says so` };
+  if (own) return { readers: own, why: `the entry ${table} says so`, readersEntry: table };
   // The catch-all policy entry `*` decides who may read a table only if no entry names that table.
   const general = isNamed && name === '*' ? undefined : entry?.readers;
-  if (general === 'admin') return { readers: general, why: `the entry ${name} says so` };
+  if (general === 'admin') return { readers: general, why: `the entry ${name} says so`, readersEntry: name };
   if (table in builtIn.tables) return { readers: 'lake', why: "it is one of Lastro's own tables" };
   const declared = declaredReaders(properties);
   if (declared !== 'undeclared' && declared !== 'legacy')
@@ -114,7 +121,7 @@ export const ownPolicy = (
   const [name, matched] = entriesOf(policies, table)[0] ?? [];
   const entry = builtIn ?? matched;
   if (!matched || !entry) throw new Error('expected a policy for "*"');
-  const { readers, why, isDefault = false } = readersOf(policies, table, properties);
+  const { readers, readersEntry, why, isDefault = false } = readersOf(policies, table, properties);
   const declared = declaredPersonal(properties);
   const listed = [...new Set([matched, entry])].flatMap(({ personal }) => parsePersonal(personal));
   const area = entry.area ?? matched.area;
@@ -124,6 +131,7 @@ export const ownPolicy = (
     about: (builtIn || name === table ? undefined : properties[descriptionProperty]) ?? entry.about,
     source: entry.source,
     readers,
+    readersEntry,
     area,
     personal: mergePersonal([...declared, ...listed]),
     purposes:
