@@ -182,7 +182,26 @@ const addedAfterFifthRelease: Restriction[] = [
   },
 ];
 
-const addedAfterSixthRelease: Restriction[] = [];
+const addedAfterSixthRelease: Restriction[] = [
+  {
+    what: 'Mandates with allow or require',
+    advice: 'State the same with signers and prevails',
+    sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)
+      WHERE has_allow_or_require(conteudo)`,
+  },
+  {
+    what: 'Pending changes with allow or require',
+    advice: 'Approve or reject them',
+    sql: `SELECT alteracao_id AS name FROM alteracoes_mandato
+      WHERE situacao = 'pending' AND has_allow_or_require(registros)`,
+  },
+  {
+    what: 'Open orders of companies that have had allow or require, whose signatures are checked against past versions',
+    advice: 'Complete or withdraw them',
+    sql: `${openOrders} AND EXISTS (SELECT FROM evidencias p, versoes_mandato v
+      WHERE p.envelope_id = e.envelope_id AND has_allow_or_require(v.conteudo) AND strpos(p.corpo, v.chave) > 0)`,
+  },
+];
 
 /** Only release 0.6.0 ignores these: earlier ones respect them. */
 const broadHolds: Restriction = {

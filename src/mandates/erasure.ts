@@ -14,7 +14,7 @@ import {
 import { type ErasedIds, hasIds, idsNaming, withoutIds } from './erased-ids.ts';
 import { hasTexts, type NamesPerson, personIn, withoutTexts } from './erased-texts.ts';
 import { holdsOnVersionSql } from './held-versions.ts';
-import { entriesWithTooFewGrantors, tooFewGrantors } from './model/compile.ts';
+import { compile, tooFewGrantors } from './model/compile.ts';
 import { personalInstruments } from './model/instruments.ts';
 import { grantTermOf, isTransfer } from './model/members.ts';
 import { withFormerHolders } from './model/papers/holders.ts';
@@ -75,14 +75,22 @@ const withoutGrantor = (company: Company, cpf: string): Company => {
   const granted = (company.instruments ?? []).filter(({ grantedBy }) => grantedBy?.includes(cpf));
   if (granted.length === 0) return company;
 
-  const doubted = entriesWithTooFewGrantors(company);
+  const { withTooFewGrantors, restrictions, origins } = compile(company);
+  const aboveCeilings = restrictions.flatMap(({ id, kind }) => {
+    const [list, index] = origins.rules.get(id) ?? [];
+    return kind === 'approval' && list === 'instruments' ? [company.instruments?.[Number(index)]?.id] : [];
+  });
+  // Confirmed but unknown grantors would meet every delegable rule, also those that they did not meet.
+  const unconfirmed = company.rules?.some(({ delegable }) => delegable) && { grantorsConfirmed: undefined };
+
   return {
     ...company,
     instruments: company.instruments?.map((one) =>
-      granted.includes(one) ? { ...one, grantedBy: undefined } : one,
+      granted.includes(one) ? { ...one, grantedBy: undefined, ...unconfirmed } : one,
     ),
-    people: company.people?.map((entry) =>
-      doubted.includes(entry) && granted.some(({ id }) => id === entry.instrument)
+    people: company.people?.map((entry, index) =>
+      (withTooFewGrantors.includes(index) || aboveCeilings.includes(entry.instrument)) &&
+      granted.some(({ id }) => id === entry.instrument)
         ? { ...entry, reservations: [...(entry.reservations ?? []), tooFewGrantors] }
         : entry,
     ),

@@ -26,11 +26,20 @@ export { isOutOfOffice } from './explain/out-of-office.ts';
 export { type Presentation, presentationSchema } from './explain/presentation-schema.ts';
 export { forecast } from './forecast/forecast.ts';
 export { decisionExample, inputExample } from './http-schema.ts';
+export {
+  formatApprovalId,
+  formatConditionId,
+  formatGroupId,
+  isConditionId,
+  parseApprovalId,
+  parseGroupId,
+} from './ids.ts';
 export { isDocumentNumber } from './input/document-number.ts';
 export { parseInput } from './input/parse.ts';
 export { actClassesOf } from './lint/acts.ts';
 export { lintRules } from './lint/lint.ts';
 export { replayCase } from './replay/replay.ts';
+export { factsNamedBy, groupsCountedBy, groupsNamedBy, mandatoryIn } from './rule-references.ts';
 export { expandTemplate, fromTemplate, listTemplates, templateParameters } from './templates/templates.ts';
 export type { Decided, DecisionToExplain } from './threads/decision-responses.ts';
 export { DecisionFailure, type Decisions, openDecisions } from './threads/decision-threads.ts';

@@ -102,7 +102,7 @@ const patterns: Patterns = [
     /^expected a person (and a role )?from this list/,
     () => 'Uma regra ou um substabelecimento cita quem não está na lista.',
   ],
-  [/^expected exactly one of "signers"/, () => 'Escolha o que a cláusula diz.'],
+  [/^expected exactly one of "allow"/, () => 'Escolha o que a cláusula diz.'],
   [/^expected either "cpf" or "cnpj"/, () => 'Informe o CPF ou o CNPJ.'],
   [/^expected a role for this parameter/, () => 'Escolha o cargo.'],
   [/^expected a (list of powers|power, a list)/, () => 'Escolha pelo menos um ato.'],

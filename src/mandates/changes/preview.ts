@@ -11,7 +11,7 @@ import { mergeRows, withActsListed } from '../analysis/merge.ts';
 import { fieldOf } from '../file/read.ts';
 import { entriesInForce } from '../model/holdings.ts';
 import { termOf } from '../model/instruments.ts';
-import { type Mandate, mandateOf, type Versioned } from '../model/powers.ts';
+import { type Mandate, mandateOf, originAt, type Versioned } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import { impliedActsOf } from '../model/reading/implied-acts.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
@@ -346,16 +346,14 @@ const unchecked = {
  * compiled from.
  */
 const pathAt = ({ people = [] }: Company, mandate: Mandate, pointer: string): Path => {
-  const [, list, index, , member] = pointer.split('/');
+  const [, list, index] = pointer.split('/');
   if (list === 'people') {
     const found = people.findIndex(
       (entry) => documentOf(entry) === mandate.representatives[Number(index)]?.document,
     );
     return found < 0 ? [] : ['people', found];
   }
-  const origin =
-    list === 'rules' ? mandate.rules[Number(index)] : mandate.groups[Number(index)]?.members[Number(member)];
-  return (origin && mandate.origins.get(origin)) ?? [];
+  return originAt(mandate, pointer);
 };
 
 const lintKey = (

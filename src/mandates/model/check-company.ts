@@ -1,7 +1,7 @@
 import { parseInput } from '../../quorum/quorum.ts';
-import { roleId } from '../../shared/wording/roles.ts';
+import { isCompoundOf, roleId } from '../../shared/wording/roles.ts';
 import { centsOf } from './fields.ts';
-import { chainOf, isPowerOfAttorney, startOf, statedStartOf } from './instruments.ts';
+import { chainOf, isPowerOfAttorney, startOf, statedStartOf, termOf } from './instruments.ts';
 import {
   grantDaysOf,
   isSameGrant,
@@ -9,23 +9,27 @@ import {
   overlap,
   reservationsOf,
   sourceRoles,
+  validityOf,
 } from './members.ts';
 import { citesPowerOfAttorney, mayOverlap } from './papers/attorneys.ts';
-import { mandateOf } from './powers.ts';
+import { mandateOf, originAt } from './powers.ts';
 import { caseOf, openIds } from './quorum-case.ts';
 import { isQuestion } from './reading/implied-acts.ts';
 import {
+  alternativeFieldOf,
+  alternativesOf,
   type Company,
   documentOf,
   type Instrument,
   type Issue,
+  isExplicit,
   type MandateRule,
   type Path,
   type Representative,
   type Signers,
-  signersOf,
 } from './schema.ts';
 import { bindTemplate } from './templates.ts';
+import { intersection, isEmpty, type Span, spanOf } from './terms.ts';
 
 type Refuse = (isWrong: unknown, path: Path, message: string) => void;
 
@@ -198,7 +202,11 @@ const checkRule = (company: Company, rule: MandateRule, refuse: Refuse): void =>
   refuse(id && company.rules?.find((other) => other.id === id) !== rule, ['id'], 'another rule has this id');
   refuse(above && upTo && centsOf(above) >= centsOf(upTo), ['upTo'], 'expected more than "above"');
   refuse(rule.exceptPowers && power !== '*', ['exceptPowers'], 'allowed only with power "*"');
-  refuse(rule.unless && !forbid, ['unless'], 'allowed only with "forbid: true"');
+  refuse(
+    rule.unless && !forbid && !isExplicit(rule),
+    ['unless'],
+    'allowed only with "forbid: true" or "require"',
+  );
   refuse(
     rule.binds && (!forbid || rule.for || !citesPowerOfAttorney(company, rule)),
     ['binds'],
@@ -210,13 +218,13 @@ const checkRule = (company: Company, rule: MandateRule, refuse: Refuse): void =>
     'a restriction in words on the holders belongs in their "reservations"',
   );
   refuse(
-    rule.holdersOnly && (!signers || rule.for || !citesPowerOfAttorney(company, rule)),
+    rule.holdersOnly && (!(signers ?? rule.require) || rule.for || !citesPowerOfAttorney(company, rule)),
     ['holdersOnly'],
-    'allowed only with "signers" in a procuracao or substabelecimento, and without "for"',
+    'allowed only with "signers" or "require" in a procuracao or substabelecimento, and without "for"',
   );
-  refuse(rule.needs && !signers, ['needs'], 'allowed only with "signers"');
+  refuse(rule.needs && !signers && !isExplicit(rule), ['needs'], 'allowed only with "signers" or "allow"');
   refuse(
-    rule.prevails !== undefined && !signers && !template,
+    rule.prevails !== undefined && !signers && !template && !isExplicit(rule),
     ['prevails'],
     'allowed only with "signers" or "template"',
   );
@@ -228,17 +236,18 @@ const checkRule = (company: Company, rule: MandateRule, refuse: Refuse): void =>
   );
   refuse(review && !rule.text, ['text'], 'expected the clause that the reviewer must read');
   refuse(
-    [signers, template, forbid || review].filter(Boolean).length !== 1,
+    [rule.allow, rule.require, signers, template, forbid || review].filter(Boolean).length !== 1,
     [],
-    'expected exactly one of "signers", "template", and "forbid: true" or "review: true"',
+    'expected exactly one of "allow", "require", "signers", "template", and "forbid: true" or "review: true"',
   );
   refuse(
     rule.for && !company.people?.some(({ cnpj }) => cnpj === rule.for),
     ['for'],
     'expected a CNPJ from this list of people',
   );
-  for (const [index, one] of (signers ?? []).entries())
-    checkSigners(company, signersOf(one), within(refuse, 'signers', index));
+  for (const [index, one] of alternativesOf(rule).entries())
+    checkSigners(company, rule, one, within(refuse, alternativeFieldOf(rule), index));
+  checkExplicitRule(company, rule, refuse);
   if (!template) return;
   refuse(above ?? upTo, [], 'a template sets its own amounts: use "with" instead of "above" and "upTo"');
   refuse(
@@ -249,8 +258,59 @@ const checkRule = (company: Company, rule: MandateRule, refuse: Refuse): void =>
   for (const { path, message } of bindTemplate(company, rule).issues) refuse(true, path, message);
 };
 
+/** Checks the fields that go with `allow` and `require`. */
+const checkExplicitRule = (company: Company, rule: MandateRule, refuse: Refuse): void => {
+  const { allow, require, delegable } = rule;
+  refuse(delegable && !isExplicit(rule), ['delegable'], 'allowed only with "allow" or "require"');
+  if (!isExplicit(rule)) return;
+
+  const isInGrant = citesPowerOfAttorney(company, rule);
+  refuse(
+    allow && isInGrant,
+    ['allow'],
+    'only the by-laws allow: list the acts in the procuração\'s "powers", and write "require" if its holders must sign jointly',
+  );
+  refuse(
+    delegable && isInGrant,
+    ['delegable'],
+    'not allowed in a procuração: put it on the rule of the by-laws that its grantors meet',
+  );
+  refuse(
+    delegable && rule.for,
+    ['delegable'],
+    'not allowed with "for": enter that company\'s rules and procurações in its own record',
+  );
+  refuse(
+    rule.prevails !== undefined,
+    ['prevails'],
+    'remove it: an "allow" only adds signers, and a "require" binds whoever signs',
+  );
+  refuse(
+    allow && rule.unless,
+    ['unless'],
+    'an "allow" cannot be lifted: write "needs" for its condition, or a separate rule with "forbid: true" and "unless"',
+  );
+  refuse(
+    require && rule.needs,
+    ['needs'],
+    'not allowed on a whole "require": put it in one alternative, or write a separate rule with "forbid: true" and "unless"',
+  );
+
+  const spanOfRule = (one: MandateRule): Span => spanOf(validityOf(termOf(company, one)));
+  const beside = (company.rules ?? []).findIndex(
+    (other) =>
+      (other.signers ?? other.template) && !isEmpty(intersection(spanOfRule(rule), spanOfRule(other))),
+  );
+  refuse(
+    allow && beside >= 0,
+    ['allow'],
+    `cannot be in force beside "signers" or "template" (rules[${beside}]): end those rules, or rewrite the record with \`lastro mandates convert\``,
+  );
+};
+
 const checkSigners = (
   { people = [] }: Company,
+  rule: MandateRule,
   { roles = {}, mandatory = [], notTogether = [] }: Signers,
   refuse: Refuse,
 ): void => {
@@ -266,10 +326,17 @@ const checkSigners = (
       ['notTogether', index],
       'expected two different people from this list of people',
     );
+
+  const lacksWeight = (entry: Representative, role: string): boolean => {
+    if (entry.weight !== undefined) return false;
+    if (roleId(entry.role) === roleId(role)) return true;
+
+    const isListedInRole = people.some((other) => isSameGrant(other, { ...entry, role }));
+    return isExplicit(rule) && isCompoundOf(entry.role, role) && !isListedInRole;
+  };
   for (const [role, count] of Object.entries(roles))
     refuse(
-      typeof count === 'object' &&
-        people.some((entry) => roleId(entry.role) === roleId(role) && entry.weight === undefined),
+      typeof count === 'object' && people.some((entry) => lacksWeight(entry, role)),
       [],
       `expected a weight for everyone with the role "${role}"`,
     );
@@ -278,14 +345,9 @@ const checkSigners = (
 const compiledIssues = (company: Company): Issue[] => {
   const mandate = mandateOf({ content: company, version: 1 });
   const parsed = parseInput(caseOf(mandate, '2000-01-01T00:00:00Z', openIds()));
-  const refused = (parsed.ok ? [] : parsed.violations).map(({ pointer, message }): Issue => {
-    const [, list, index, , member] = pointer.split('/');
-    const origin =
-      list === 'rules'
-        ? mandate.rules[Number(index)]
-        : mandate.groups[Number(index)]?.members[Number(member)];
-    return { path: (origin && mandate.origins.get(origin)) ?? [], message };
-  });
+  const refused = (parsed.ok ? [] : parsed.violations).map(
+    ({ pointer, message }): Issue => ({ path: originAt(mandate, pointer), message }),
+  );
   const facts = mandate.facts.map(({ id }) => id).filter((id) => !isQuestion(id));
   // Skip this check for a company without rules: its approvals may be meant for the rules of a partner
   // system.

@@ -7,6 +7,7 @@ import { centsOf } from './fields.ts';
 import type { Catalog } from './reference-data.ts';
 import {
   type Area,
+  alternativeFields,
   type Entry,
   type Issue,
   isLongForm,
@@ -30,11 +31,13 @@ export const checkEntry = (kind: Kind, value: unknown, now: Date = new Date()): 
   return { entry: issues.length === 0 ? entry : null, issues };
 };
 
+const listsAlternatives = (field: unknown): boolean => alternativeFields.some((one) => one === field);
+
 const issuesOf = (issue: z.core.$ZodIssue, base: Path, record: unknown): Issue[] => {
   const path = [...base, ...issue.path];
   if (issue.code === 'unrecognized_keys')
     return issue.keys.map((name) => ({ path: [...path, name], message: 'unknown field' }));
-  if (issue.code === 'invalid_union' && path.at(-2) === 'signers') {
+  if (issue.code === 'invalid_union' && listsAlternatives(path.at(-2))) {
     const given = valueAt(record, path);
     if (typeof given !== 'object' || given === null || Array.isArray(given))
       return [{ path, message: 'expected a number of people per role, such as { diretor: 2 }' }];
@@ -92,7 +95,7 @@ const keyFields: Readonly<Record<string, keyof Catalog>> = {
 };
 
 /**
- * Yields every string in a mandates record, with its path and field name. Skips `signers` and `facts`, whose
+ * Yields every string in a mandates record, with its path and field name. Skips alternatives and `facts`, whose
  * keys are chosen by the user and are not field names.
  */
 export function* textsOf(
@@ -103,7 +106,7 @@ export function* textsOf(
   if (typeof value === 'string') yield { text: value, path, field };
   else if (Array.isArray(value))
     for (const [index, item] of value.entries()) yield* textsOf(item, [...path, index], field);
-  else if (typeof value === 'object' && value !== null && field !== 'signers' && field !== 'facts')
+  else if (typeof value === 'object' && value !== null && !listsAlternatives(field) && field !== 'facts')
     for (const [name, member] of Object.entries(value)) yield* textsOf(member, [...path, name], name);
 }
 

@@ -75,6 +75,17 @@ export const amount = z
 /** Converts a parsed amount to cents. */
 export const centsOf = (parsed: string): number => Number(parsed.replace('.', ''));
 
+export type Fraction = { numerator: number; denominator: number };
+
+/** Parses "2/3", "75%" or "50,5%". Returns undefined unless that is more than nothing and at most the whole. */
+export const fractionOf = (given: string): Fraction | undefined => {
+  const [, top, bottom] = /^(\d{1,6})\/(\d{1,6})$/.exec(given) ?? [];
+  const [, percent, decimals = ''] = /^(\d{1,3})(?:[.,](\d{1,4}))?%$/.exec(given) ?? [];
+  const numerator = Number(top ?? `${percent}${decimals}`);
+  const denominator = Number(bottom ?? 100 * 10 ** decimals.length);
+  return numerator > 0 && numerator <= denominator ? { numerator, denominator } : undefined;
+};
+
 export const email = z.email().max(254);
 
 export const phone = z

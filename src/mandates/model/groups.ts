@@ -1,5 +1,6 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Group, Membership, Reservation, Rule } from '../../quorum/contract.ts';
-import { namesIn } from '../../quorum/quorum.ts';
+import { formatGroupId, groupsNamedBy, parseGroupId } from '../../quorum/quorum.ts';
 import { roleForTitle, roleId, roleStem } from '../../shared/wording/roles.ts';
 import { isOfHeadOffice } from './branches.ts';
 import {
@@ -38,11 +39,14 @@ export type AddGroup = (
 ) => string;
 
 /** Returns the group that a subgroup was split from, or the group itself. */
-export const wholeGroupOf = (id: string): string => id.split('@')[0] ?? id;
+export const wholeGroupOf = (id: string): string => formatGroupId({ roles: parseGroupId(id).roles });
 
 /** Whether a member of `held` has the role and title of `group`, under whichever power of attorney. */
-export const isSameOffice = (held: string, group: string): boolean =>
-  `${held}@`.startsWith(`${group.replace(/@(?!\().*/, '')}@`);
+export const isSameOffice = (held: string, group: string): boolean => {
+  const [own, wanted] = [parseGroupId(held), parseGroupId(group)];
+  const hasRole = wanted.roles.some((role) => role === own.roles[0]);
+  return hasRole && (wanted.title === undefined || wanted.title === own.title);
+};
 
 /** Whether somebody has a role or title. A title, or a role of several words, matches in any gender and spelling. */
 export const holds = ({ role, title }: Pick<Representative, 'role' | 'title'>, name: string): boolean => {
@@ -50,6 +54,9 @@ export const holds = ({ role, title }: Pick<Representative, 'role' | 'title'>, n
   const stem = roleStem(name);
   return (title !== undefined && roleStem(title) === stem) || (stem.includes(' ') && roleStem(role) === stem);
 };
+
+const withLimits = (member: Seated, limits: readonly Reservation[]): Seated =>
+  limits.length === 0 ? member : { ...member, reservations: [...(member.reservations ?? []), ...limits] };
 
 /** Builds a company's groups of signers: one per role, plus any that a rule's template defines for its own use. */
 export const openGroups = (company: Company, { prefix, limitsPerson }: GroupOptions) => {
@@ -87,6 +94,25 @@ export const openGroups = (company: Company, { prefix, limitsPerson }: GroupOpti
     bases.set(id, roles);
     return id;
   };
+
+  /** Returns a group of exactly these entries, each with the added limits: the role's own group, if that is one. */
+  const groupOfEntries = (
+    role: string,
+    entries: readonly Representative[],
+    limits: readonly Reservation[] = [],
+  ): string => {
+    const own = entries.filter((entry) => holds(entry, role));
+    const others = entries.filter((entry) => !own.includes(entry));
+    const roles = [...new Set([role, ...others.map((entry) => entry.role)].map(groupOf))];
+    const members = [...own, ...others].flatMap(membership).map((member) => withLimits(member, limits));
+
+    for (let variant = 1; ; variant++) {
+      const id = formatGroupId({ roles: variant === 1 ? roles : [...roles, String(variant)] });
+      if (!groups.has(id)) return add(id, roles, members);
+      if (isDeepStrictEqual(groups.get(id), members)) return id;
+    }
+  };
+
   const stemOf = (id: string): string => roleStem(id.slice(prefix.length));
   const terms = new Map<string, ReturnType<OfficesOf>>();
   return {
@@ -95,6 +121,7 @@ export const openGroups = (company: Company, { prefix, limitsPerson }: GroupOpti
     limited,
     held,
     groupOf,
+    groupOfEntries,
     membership,
     rolesOf: (id: string): string[] => bases.get(id) ?? [id],
     isOfRole: (titleOrPerson: string, group: string): boolean => {
@@ -109,7 +136,9 @@ export const openGroups = (company: Company, { prefix, limitsPerson }: GroupOpti
     }) satisfies AddGroup,
     widened: (group: string, named: readonly string[]): string => {
       const roles = [group, ...held.filter((id) => !named.includes(id) && stemOf(id) === stemOf(group))];
-      return roles.length === 1 ? group : add(roles.join('+'), roles, united(roles.flatMap(membersOf)));
+      return roles.length === 1
+        ? group
+        : add(formatGroupId({ roles }), roles, united(roles.flatMap(membersOf)));
     },
     officesOf: ((id) => {
       if (!terms.has(id)) terms.set(id, officesOf(membersOf(id)));
@@ -146,13 +175,8 @@ export const splitGroups = (
     // Capital is counted within one group, so a shareholder is listed under the title as well as the role.
     const title = entry.weight === undefined ? namedTitle(entry)?.slice(prefix.length) : undefined;
     const inherited = inheritedBy(entry).map((grant) => roleId(grant.title ?? grant.role));
-    const parts = [
-      title && `(${title})`,
-      isOfHeadOffice(entry) && 'matriz',
-      paperOf(company, entry),
-      ...inherited,
-    ];
-    return parts.map((part) => (part ? `@${part}` : '')).join('');
+    const qualifiers = [isOfHeadOffice(entry) ? 'matriz' : '', paperOf(company, entry), ...inherited];
+    return formatGroupId({ roles: [], title, qualifiers: qualifiers.filter(Boolean) });
   };
 
   const inheritanceOf = (entry: Representative): Group['inherits'] => {
@@ -216,7 +240,7 @@ export const sourceRulesOf = (
   const own = groups.filter(({ seat }) => seat === delegator);
   const papers = own.flatMap(({ under = [] }) => under);
   const naming = rules.flatMap(({ id: rule, under, alternatives }) =>
-    namesIn(alternatives, ['group']).flatMap((id) => {
+    groupsNamedBy([{ alternatives }]).flatMap((id) => {
       const group =
         own.find(({ partOf }) => partOf?.includes(id))?.id ?? (rolesOf(id).includes(delegator) && id);
       if (!group) return [];

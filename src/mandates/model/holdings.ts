@@ -1,7 +1,7 @@
 import type { Rule } from '../../quorum/contract.ts';
 import { withHeadOffice } from './branches.ts';
 import { compile } from './compile.ts';
-import type { Company } from './schema.ts';
+import { type Company, isExplicit } from './schema.ts';
 
 /** A company's record. That of a branch comes with its head office's, if both are stored. */
 export type Versioned = { content: Company; version: number; headOffice?: Versioned };
@@ -26,7 +26,8 @@ const seatsOf = (company: Company): { cnpj: string; rules: Rule[] }[] => {
   return listed.map((cnpj) => ({ cnpj, rules: rules.filter((rule) => rule.for === cnpj) }));
 };
 
-const saysWhoSigns = (rules: readonly Rule[]): boolean => rules.some(({ alternatives }) => alternatives);
+const saysWhoSigns = (rules: readonly Rule[]): boolean =>
+  rules.some(({ alternatives, onlyLimits }) => alternatives && !onlyLimits);
 
 /**
  * Returns the companies that represent this company and sign under their own stored mandate, because no rule
@@ -47,12 +48,34 @@ export type Part = Versioned & {
   id: string | null;
   /** Maps the CNPJ of a company listed in this record to its id in the quorum input, if the two differ. */
   aliases: Map<string, string>;
+  /** Whether the company that lists this one says who signs for it, in place of this record's permissions. */
+  onlyRestricts?: boolean;
 };
 
 const prohibitionsOf = ({ people: _, rules = [], ...company }: Company): Company => ({
   ...company,
   rules: rules.filter((rule) => rule.forbid && rule.for === undefined),
 });
+
+/** Whether a company has a `require`, which binds it also where another company says who signs for it. */
+export const requiresSigners = ({ rules = [] }: Company): boolean =>
+  rules.some((rule) => rule.require && !rule.for);
+
+const circular = (name: string | undefined): string =>
+  `A representação de ${name} depende, em círculo, de quem ela mesma representa.`;
+
+/** Returns what binds a holding whose permissions are replaced. An `allow` stays only to judge its attorneys' grantors. */
+const restrictionsOf = (company: Company, isCircular: boolean): Company => {
+  const { rules = [], name } = company;
+  if (!requiresSigners(company)) return prohibitionsOf(company);
+  if (!isCircular)
+    return { ...company, rules: rules.filter((rule) => rule.forbid || rule.for || isExplicit(rule)) };
+
+  const forReview = rules.map(({ require, delegable: _, ...rule }) =>
+    require ? { ...rule, forbid: true, review: true, text: circular(name) } : rule,
+  );
+  return prohibitionsOf({ ...company, rules: forReview });
+};
 
 const closed = ({ cnpj, name }: Company): Company => ({ cnpj, name, rules: [{ power: '*', forbid: true }] });
 
@@ -83,17 +106,24 @@ export const partsOf = (
       const holding = found && { ...found, content: entriesInForce(found) };
       const name = content.people?.find((entry) => entry.cnpj === cnpj)?.name;
       const add = (versioned: Versioned, record: Company): void => {
-        const part = { ...versioned, content: record, id, aliases: new Map() };
+        const part = {
+          ...versioned,
+          content: record,
+          id,
+          aliases: new Map(),
+          onlyRestricts: saysWhoSigns(rules),
+        };
         parts.push(part);
         visit(part, [...path, record.cnpj]);
       };
       const isAbove = (listed: string): boolean => path.includes(stored.get(listed)?.content.cnpj ?? listed);
+      const isCircular = holding !== undefined && listedCompanies(holding.content).some(isAbove);
+
       if (holding?.content.active === false) add(holding, closed(holding.content));
       else if (saysWhoSigns(rules)) {
-        if (holding) add(holding, prohibitionsOf(holding.content));
+        if (holding) add(holding, restrictionsOf(holding.content, isCircular));
       } else if (!holding) unread.set(id, `A representação de ${name} não está cadastrada.`);
-      else if (listedCompanies(holding.content).some(isAbove))
-        unread.set(id, `A representação de ${name} depende, em círculo, de quem ela mesma representa.`);
+      else if (isCircular) unread.set(id, circular(name));
       else add(holding, holding.content);
     }
   };

@@ -14,7 +14,7 @@ import {
   termOf,
 } from './instruments.ts';
 import { grantingAct, isBounding, mayOverlap, paperIdOf } from './papers/attorneys.ts';
-import { type Company, documentOf, type Instrument, type Representative, signersOf } from './schema.ts';
+import { alternativesOf, type Company, documentOf, type Instrument, type Representative } from './schema.ts';
 import { datesOf, endingBy, isEmpty, officesOf, spanOf } from './terms.ts';
 
 type Validity = { from: string | null; to: string | null };
@@ -120,7 +120,7 @@ export const grantOf = (
 };
 
 /** A grant and those that it is delegated from, nearest first. Stops at a cycle. */
-const delegationOf = (company: Company, entry: Representative): Representative[] => {
+export const delegationOf = (company: Company, entry: Representative): Representative[] => {
   const chain = new Set<Representative>();
   for (let one: Representative | undefined = entry; one && !chain.has(one); one = grantOf(company, one).grant)
     chain.add(one);
@@ -271,7 +271,7 @@ export const isNeverInForce = (company: Company, entry: Representative): boolean
 
 /** Returns the people whom any of the company's rules names as mandatory signers. */
 export const mandatoryPeople = ({ rules = [] }: Company): Set<string> =>
-  new Set(rules.flatMap(({ signers = [] }) => signers.flatMap((one) => signersOf(one).mandatory ?? [])));
+  new Set(rules.flatMap(alternativesOf).flatMap(({ mandatory = [] }) => mandatory));
 
 /**
  * Returns a mandatory signer's term of office as a restriction on the person, because the quorum engine

@@ -1,6 +1,6 @@
 import { type CompanyPowers, type Representative as Signer, withPersonIds } from '../../partners/partners.ts';
 import type { Restriction, Rule } from '../../quorum/contract.ts';
-import { namesIn, versionFor } from '../../quorum/quorum.ts';
+import { factsNamedBy, versionFor } from '../../quorum/quorum.ts';
 import { type Compiled, compile } from './compile.ts';
 import { type Part, partsOf, type Versioned } from './holdings.ts';
 import { chainOf } from './instruments.ts';
@@ -14,7 +14,7 @@ import {
 } from './members.ts';
 import { type ImpliedAct, impliedActsOf, withImpliedActs } from './reading/implied-acts.ts';
 import { coversAct } from './reading/wording.ts';
-import { type Company, documentOf, type Representative } from './schema.ts';
+import { type Company, documentOf, type Path, type Representative } from './schema.ts';
 
 export type { Versioned };
 
@@ -124,28 +124,40 @@ export const mandateOf = (
     restrictions: compiled.flatMap(({ restrictions }) => restrictions),
     facts: compiled.flatMap(({ facts }) => facts),
     approvals: compiled.flatMap(({ approvals }) => approvals),
-    origins: compiled[0]?.origins ?? new Map(),
+    origins: compiled[0]?.origins ?? { rules: new Map(), members: new Map() },
   };
+};
+
+/** Returns the entry of the company's own record behind a JSON Pointer to a rule or membership of its engine input. */
+export const originAt = ({ rules, groups, origins }: Mandate, pointer: string): Path => {
+  const [, list, index, , member] = pointer.split('/');
+  if (list === 'rules') return origins.rules.get(rules[Number(index)]?.id ?? '') ?? [];
+
+  const position = origins.members.get(groups[Number(index)]?.id ?? '')?.[Number(member)];
+  return position === undefined ? [] : ['people', position];
 };
 
 /**
  * Adapts a holding company's compiled mandate so that its rules say who signs for it when it represents
  * another company.
  */
-const asPart = ({ id, aliases, content: { name } }: Part, compiled: Compiled): Compiled => {
+const asPart = ({ id, aliases, onlyRestricts, content: { name } }: Part, compiled: Compiled): Compiled => {
   if (id === null) return compiled;
   const {
     groups,
     rules,
     restrictions = [],
   } = withPersonIds(compiled, (document) => aliases.get(document) ?? document);
+  const isOwnPermission = (rule: Rule): boolean => rule.effect !== 'forbid' && !rule.onlyLimits && !rule.for;
+  const kept = onlyRestricts ? rules.filter((rule) => !isOwnPermission(rule)) : rules;
+
   return {
     ...compiled,
     groups,
     groupNames: compiled.groupNames.map(([group, role]) => [group, `${role} de ${name}`]),
     restrictions: restrictions.map((restriction) => ({ for: id, ...restriction })),
     facts: compiled.facts.map((fact) => ({ ...fact, text: `${fact.text} (${name})` })),
-    rules: rules.map((rule) => ({
+    rules: kept.map((rule) => ({
       for: id,
       ...rule,
       // Drop `counting`: in the rules of a company that acts as a representative, the quorum engine does not
@@ -162,7 +174,7 @@ const sourcesOf = ({ parts }: Mandate, ids: ReadonlySet<string>) =>
     [...rules, ...restrictions]
       .filter(({ id }) => ids.has(id))
       .map((item) => {
-        const [list, index] = origins.get(item) ?? [];
+        const [list, index] = origins.rules.get(item.id) ?? [];
         const rule = list === 'rules' ? content.rules?.[Number(index)] : undefined;
         const [paper] = rule ? chainOf(content, rule.instrument) : [content.instruments?.[Number(index)]];
         const source = { instrument: paper?.kind, issued: paper?.issued, clause: rule?.clause };
@@ -190,9 +202,9 @@ export const powersFor = (company: Company, mandate: Mandate, power: string): Co
     return { ...restriction, metBy: ways.length > 0 ? ways : metBy.slice(0, 1) };
   });
 
-  const restricting = rules.filter((rule) => rule.effect === 'forbid' || namesIn(rule, ['needs']).length > 0);
+  const restricting = rules.filter((rule) => rule.effect === 'forbid' || factsNamedBy([rule]).length > 0);
   const sources = sourcesOf(mandate, new Set([...restricting, ...restrictions].map(({ id }) => id)));
-  const needed = namesIn([rules, restrictions], ['needs', 'unless']);
+  const needed = factsNamedBy(rules, restrictions);
   const facts = mandate.facts.filter(({ id }) => needed.includes(id));
   const approvals = mandate.approvals.filter(
     (approval) => 'fact' in approval && needed.includes(approval.fact),

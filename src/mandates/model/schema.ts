@@ -8,6 +8,7 @@ import {
   day,
   documentReference,
   email,
+  fractionOf,
   instant,
   key,
   keys,
@@ -141,13 +142,24 @@ const representativeSchema = z
   .meta({ title: 'MandateRepresentative' });
 
 const count = z.union([z.int().min(1), z.enum(['all', 'majority'])]);
-const roles = z.record(
-  role,
-  z.union(
-    [count, z.strictObject({ weight: count })],
-    'expected a number from 1, "all", "majority" or { weight: … }',
-  ),
-);
+const fraction = z
+  .string()
+  .refine(
+    (given) => fractionOf(given) !== undefined,
+    'expected a share of the capital such as "majority", "2/3" or "75%"',
+  );
+
+const rolesWeighedBy = <Weight extends z.ZodType>(weight: Weight) =>
+  z.record(
+    role,
+    z.union(
+      [count, z.strictObject({ weight })],
+      'expected a number from 1, "all", "majority" or { weight: … }',
+    ),
+  );
+
+const roles = rolesWeighedBy(count);
+const rolesWithFractions = rolesWeighedBy(z.union([count, fraction]));
 
 const detailedSigners = z.strictObject({
   roles: roles.optional(),
@@ -158,6 +170,13 @@ const detailedSigners = z.strictObject({
   counting: z.enum(['distinct', 'cumulative']).optional(),
   needs: factIds.optional(),
 });
+
+const detailedAlternative = detailedSigners.extend({ roles: rolesWithFractions.optional() });
+const alternatives = z
+  .array(z.union([detailedAlternative, rolesWithFractions]))
+  .min(1)
+  .max(50)
+  .optional();
 
 const ruleSchema = z
   .strictObject({
@@ -170,6 +189,16 @@ const ruleSchema = z
     channels: keys.optional(),
     products: keys.optional(),
     for: cnpj.optional().describe('The rule says how this representative company is itself represented.'),
+    allow: alternatives.describe(
+      'Who may sign: any one of these alternatives. It takes nothing from other rules.',
+    ),
+    require: alternatives.describe(
+      'Who must be among the signers: any one of these alternatives. It lets nobody sign.',
+    ),
+    delegable: z
+      .boolean()
+      .optional()
+      .describe('The holder of a procuração for the act meets this rule too, if those who granted it do.'),
     signers: z
       .array(z.union([detailedSigners, roles]))
       .min(1)
@@ -331,7 +360,7 @@ export type Instrument = z.output<typeof instrumentSchema>;
 export type Representative = z.output<typeof representativeSchema>;
 export type MandateRule = z.output<typeof ruleSchema>;
 export type MandateApproval = z.output<typeof approvalSchema>;
-export type Signers = z.output<typeof detailedSigners>;
+export type Signers = z.output<typeof detailedAlternative>;
 
 export type Path = readonly PropertyKey[];
 
@@ -352,7 +381,7 @@ export const documentOf = ({ cpf, cnpj }: Representative): string => cpf ?? cnpj
  * Converts one alternative of a rule's `signers` to the long syntax. The short syntax, such as `{ diretor: 2
  * }`, only maps roles to counts.
  */
-export const signersOf = (given: NonNullable<MandateRule['signers']>[number]): Signers =>
+export const signersOf = (given: NonNullable<MandateRule['allow']>[number]): Signers =>
   isLongForm(given) ? (given as Signers) : { roles: given as Signers['roles'] };
 
 /** Whether an alternative of a rule's `signers` is written in the long syntax. It need not be valid. */
@@ -360,3 +389,22 @@ export const isLongForm = (given: object): boolean =>
   Object.entries(given).some(
     ([member, value]) => Object.hasOwn(detailedSigners.shape, member) && !count.safeParse(value).success,
   );
+
+/** The fields that list alternatives of signers. A valid rule has at most one. */
+export const alternativeFields = ['allow', 'require', 'signers'] as const;
+
+export const alternativeFieldOf = (rule: MandateRule): (typeof alternativeFields)[number] =>
+  alternativeFields.find((field) => rule[field]) ?? 'signers';
+
+/** Returns a rule's `allow`, `require` or `signers` in the long syntax. */
+export const alternativesOf = (rule: MandateRule): Signers[] =>
+  (rule[alternativeFieldOf(rule)] ?? []).map(signersOf);
+
+/** Whether a rule is an `allow` or a `require`, whose meaning depends on no other rule. */
+export const isExplicit = (rule: MandateRule): boolean => (rule.allow ?? rule.require) !== undefined;
+
+export type Count = NonNullable<Signers['roles']>[string];
+
+/** Whether a count is a proportion of a role or of the capital, rather than a number. */
+export const isProportional = (given: Count): boolean =>
+  typeof (typeof given === 'object' ? given.weight : given) === 'string';

@@ -1,9 +1,11 @@
 import { canonicalJson } from '../../shared/canonical-json.ts';
-import { roleId, roleStem } from '../../shared/wording/roles.ts';
+import { isCompoundOf, roleId, roleStem } from '../../shared/wording/roles.ts';
+import { countsAs } from './clauses/counted-people.ts';
 import { compile } from './compile.ts';
 import { holds } from './groups.ts';
 import { chainOf, termOf } from './instruments.ts';
 import {
+  boundsOf,
   candidateGrantsOf,
   grantsOf,
   inheritedGrantsOf,
@@ -11,7 +13,7 @@ import {
   isSameGrant,
   mandatoryPeople,
 } from './members.ts';
-import { hasPermittingRules, isAttorneyRole } from './papers/attorneys.ts';
+import { hasAllow, hasPermittingRules, isAttorneyRole } from './papers/attorneys.ts';
 import {
   hasUnheldPaper,
   holderWarnings,
@@ -22,7 +24,15 @@ import {
 import { countsWholeRole } from './papers/holders.ts';
 import { proposedRole } from './papers/titles.ts';
 import { clauseWarnings } from './reading/inference/warnings.ts';
-import { type Company, documentOf, type Issue, type Representative, signersOf } from './schema.ts';
+import {
+  alternativeFieldOf,
+  alternativesOf,
+  type Company,
+  documentOf,
+  type Issue,
+  isExplicit,
+  type Representative,
+} from './schema.ts';
 import { bindTemplate } from './templates.ts';
 import type { Warning } from './warning.ts';
 import { lacksCapital } from './whole-pools.ts';
@@ -30,13 +40,14 @@ import { lacksCapital } from './whole-pools.ts';
 const unheldRoles = ({ people = [], rules = [] }: Company): Warning[] => {
   const mayBeVacant = (role: string): boolean =>
     isAttorneyRole(role) && !people.some((entry) => isAttorneyRole(entry.role));
-  return rules.flatMap(({ signers = [] }, rule) =>
-    signers.flatMap((one, index) =>
-      Object.keys(signersOf(one).roles ?? {})
-        .filter((role) => !people.some((entry) => holds(entry, role)) && !mayBeVacant(role))
+  return rules.flatMap((rule, position) =>
+    alternativesOf(rule).flatMap(({ roles = {} }, index) =>
+      Object.keys(roles)
+        .filter((role) => !people.some((entry) => (isExplicit(rule) ? countsAs : holds)(entry, role)))
+        .filter((role) => !mayBeVacant(role))
         .map((role) => ({
           code: 'role_not_held' as const,
-          path: ['rules', rule, 'signers', index],
+          path: ['rules', position, alternativeFieldOf(rule), index],
           message: `nobody has the role "${role}"`,
         })),
     ),
@@ -48,7 +59,7 @@ export const namedRoles = (company: Company): string[] =>
   (company.rules ?? [])
     .flatMap((rule) => [
       ...(rule.template ? bindTemplate(company, rule).roles.values() : []),
-      ...(rule.signers ?? []).flatMap((one) => Object.keys(signersOf(one).roles ?? {})),
+      ...alternativesOf(rule).flatMap(({ roles = {} }) => Object.keys(roles)),
     ])
     .map(roleId);
 
@@ -78,14 +89,28 @@ const unnamedRoles = (company: Company): Warning[] => {
   const delegators = new Set(people.flatMap((entry) => grantsOf(company, entry)));
   const mayBeNamed = rules.length === 0 || rules.some(({ review, forbid }) => review && !forbid);
   const reported = new Set(named);
+  const namedBySigners = namedRoles({ ...company, rules: rules.filter((rule) => !isExplicit(rule)) });
+  const countsHalf = ({ role, title = role }: Representative, half: string): boolean =>
+    !namedBySigners.includes(half) && (isCompoundOf(role, half) || isCompoundOf(title, half));
+
   return people.flatMap((entry, index): Warning[] => {
-    const proposed = unconfirmedRole(company, entry, named);
+    const proposed = unconfirmedRole(
+      company,
+      entry,
+      named.filter((role) => !countsHalf(entry, role)),
+    );
     if (proposed) {
       const message = `"${entry.role}" does not count as "${proposed}" in ${name}; if it should, write: role: ${proposed}, title: ${entry.role}; if not, add: title: ${entry.role}`;
       return [{ code: 'title_unconfirmed', path: ['people', index, 'role'], message }];
     }
 
-    if (reported.has(roleId(entry.role)) || named.some((role) => holds(entry, role))) return [];
+    if (
+      reported.has(roleId(entry.role)) ||
+      named.some((role) => holds(entry, role) || countsHalf(entry, role))
+    )
+      return [];
+    // The preview says which of its listed acts a procuração cannot be used for.
+    if (hasAllow(company) && boundsOf(company, entry).some(({ powers }) => powers)) return [];
     if (inheritedGrantsOf(company, entry).some((one) => hasPermittingRules(company, one.instrument)))
       return [];
 
@@ -131,8 +156,8 @@ const ruleWarnings = (company: Company, now: number): Warning[] => {
   const message = `part of the capital of ${company.name} has no current holder in the roles that this rule counts, and still counts; enter who holds it in such a role, or remove the ended entries after a capital reduction`;
   const found = [
     ...clauseWarnings(company, compiled, now),
-    ...compiled.stated
-      .filter(({ rule }) => lacksCapital(rule, compiled, now))
+    ...[...compiled.stated, ...compiled.explicit]
+      .filter((one) => lacksCapital(one.rule, compiled.holdersFor(one), now))
       .map(({ path }): Warning => ({ code: 'capital_incomplete', path, message })),
   ];
   return [...new Map(found.map((one) => [JSON.stringify(one), one])).values()];

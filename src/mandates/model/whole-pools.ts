@@ -1,4 +1,5 @@
 import type { Alternative, Requirement, Rule } from '../../quorum/contract.ts';
+import type { Fraction } from './fields.ts';
 import { contains, datesOf, type Office, spanOf, timeline } from './terms.ts';
 
 /**
@@ -8,13 +9,16 @@ import { contains, datesOf, type Office, spanOf, timeline } from './terms.ts';
 
 export type OfficesOf = (group: string) => readonly Office[];
 
+/** A requirement before `ofWholeCapital`. With `fraction`, it asks for that part of "all" the capital. */
+export type ShareRequirement = Requirement & { fraction?: Fraction };
+
 const isProportion = ({ min }: Requirement): boolean => typeof min === 'string';
 
 const isOfCapital = (required: Requirement): boolean => required.by === 'weight' && isProportion(required);
 
 const mapRequirements = (
   rule: Rule,
-  change: (required: Requirement, alternative: Alternative) => Requirement,
+  change: (required: ShareRequirement, alternative: Alternative) => Requirement,
 ): Rule => ({
   ...rule,
   alternatives: rule.alternatives?.map((alternative) => ({
@@ -23,7 +27,7 @@ const mapRequirements = (
   })),
 });
 
-const requirementsOf = ({ alternatives = [] }: Rule): Requirement[] =>
+const requirementsOf = ({ alternatives = [] }: Rule): ShareRequirement[] =>
   alternatives.flatMap(({ requires = [] }) => requires);
 
 /**
@@ -110,10 +114,14 @@ const capitalAt = (capital: Capital, time: number): number => {
  * Returns the number of shares (`weight`) that the signers must hold together to meet a requirement at an
  * instant.
  */
-const weightNeeded = ({ min }: Requirement, capital: Capital, time: number): number => {
+const weightNeeded = ({ min, fraction }: ShareRequirement, capital: Capital, time: number): number => {
   if (typeof min === 'number') return min;
   const whole = capitalAt(capital, time);
-  return Math.max(1, min === 'all' ? whole : Math.floor(whole / 2) + 1);
+  if (!fraction) return Math.max(1, min === 'all' ? whole : Math.floor(whole / 2) + 1);
+
+  const [numerator, denominator] = [BigInt(fraction.numerator), BigInt(fraction.denominator)];
+  const roundedUp = (BigInt(whole) * numerator + denominator - 1n) / denominator;
+  return Math.max(1, Number(roundedUp));
 };
 
 const isShortAt = (capital: Capital, time: number): boolean =>
@@ -137,7 +145,7 @@ export const lacksCapital = (rule: Rule, holders: Holders, time: number): boolea
 
 /**
  * Rewrites a rule so that "all" and "majority" of the capital refer to the company's whole capital, since the
- * quorum engine counts only the shares of current members. If they hold less than the whole, the rule
+ * quorum engine counts only the shares of current members. For a fraction, or if they hold less than the whole, the rule
  * requires a fixed number of shares (`weight`) instead, and is split into a separate period at each increase
  * in capital.
  */
@@ -150,13 +158,17 @@ export const ofWholeCapital = (rule: Rule, holders: Holders): Rule[] => {
     // version, so that a reviewer's interpretation does not carry over to a later version.
     return [{ ...scope, id: `${rule.id}/v${rule.version}`, coverage: 'unknown', text }];
   }
-  if (!capitals.some(isEverShort)) return [rule];
+
+  const hasFraction = requirementsOf(rule).some(({ fraction }) => fraction);
+  if (!hasFraction && !capitals.some(isEverShort)) return [rule];
+
   const fixedAt = (time: number): Rule =>
-    mapRequirements(rule, (required, alternative) =>
-      isOfCapital(required)
-        ? { ...required, min: weightNeeded(required, capitalOf(holders, rule, required, alternative), time) }
-        : required,
-    );
+    mapRequirements(rule, (required, alternative) => {
+      if (!isOfCapital(required)) return required;
+
+      const { fraction: _, ...fixed } = required;
+      return { ...fixed, min: weightNeeded(required, capitalOf(holders, rule, required, alternative), time) };
+    });
   return timeline(spanOf(rule), capitals.flatMap(officesIn), fixedAt).map(({ value, ...span }, index) => ({
     ...value,
     ...datesOf(span),

@@ -81,14 +81,14 @@ const citedMandate = (
   const { cnpj, name } = headOffice?.content ?? content;
   const cite = (entry: Citing): Citation[] =>
     isOfHeadOffice(entry) === Boolean(headOffice) ? citationOf(content, entry) : [];
-  const indexOf = (origin: object): unknown => compiled.origins.get(origin)?.[1];
+  const positionsIn = (group: string): readonly number[] => compiled.origins.members.get(group) ?? [];
   const idsAt = Map.groupBy([...compiled.rules, ...compiled.restrictions], (one) =>
-    compiled.origins.get(one)?.join(),
+    compiled.origins.rules.get(one.id)?.join(),
   );
   const groupsAt = new Map(
     compiled.groups
       .flatMap((group) =>
-        group.members.map((member) => [`${wholeGroupOf(group.id)} ${indexOf(member)}`, group] as const),
+        positionsIn(group.id).map((position) => [`${wholeGroupOf(group.id)} ${position}`, group] as const),
       )
       .reverse(),
   );
@@ -107,7 +107,7 @@ const citedMandate = (
         const role = `${prefix}${roleId(entry.role)}`;
         const { id: group = role, members = [] } = groupsAt.get(`${role} ${index}`) ?? {};
         const office = officesOf(members.filter(({ person }) => person === documentOf(entry))).find(
-          ({ member }) => indexOf(member) === index,
+          ({ member }) => positionsIn(group)[members.indexOf(member)] === index,
         );
         if (!office) return [];
         const term = { start: finite(office.start), end: finite(office.end) };

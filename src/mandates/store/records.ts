@@ -5,7 +5,13 @@ import { type Db, prepared, type Tx, unnestBatch } from '../../platform/postgres
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { headOfficeOf, isCnpj } from '../../shared/cpf-cnpj.ts';
 import { searchWords } from '../../shared/search-words.ts';
-import { entriesInForce, holdingsOf, listedCompanies, type Versioned } from '../model/holdings.ts';
+import {
+  entriesInForce,
+  holdingsOf,
+  listedCompanies,
+  requiresSigners,
+  type Versioned,
+} from '../model/holdings.ts';
 import { countsAnyHolders, withFormerHolders } from '../model/papers/holders.ts';
 import type { Catalog } from '../model/reference-data.ts';
 import { type Content, documentOf, type Entry, type Kind, keyOf } from '../model/schema.ts';
@@ -248,7 +254,8 @@ export const readHoldings = async (own: Versioned, read: ReadCompany): Promise<M
       found.set(cnpj, holding);
       // Once a holding company's record has been read, the companies that represent it are considered even
       // beyond `maxHoldings`, because they may be closed.
-      if (signByOwnMandate.has(cnpj)) followed.add(holding);
+      const hasOwnSigners = followed.size <= maxHoldings && requiresSigners(entriesInForce(holding));
+      if (signByOwnMandate.has(cnpj) || hasOwnSigners) followed.add(holding);
     }
   }
   return found;

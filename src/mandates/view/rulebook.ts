@@ -115,7 +115,7 @@ const linesOf = <Item extends Rule | Restriction>(
 ): Line[] => {
   const { company, mandate, at } = context;
   const stated = items.flatMap((item) => {
-    const [list, index] = mandate.origins.get(item) ?? [];
+    const [list, index] = mandate.origins.rules.get(item.id) ?? [];
     const written = list === 'rules' ? company.rules?.[Number(index)] : undefined;
     const holders = written && item.under ? holdersOf(context, written.instrument) : undefined;
     if (!written || !isInside(item, at) || holders?.length === 0) return [];

@@ -1,6 +1,7 @@
 import { withFullStop } from '../../shared/written/sentence.ts';
 import type { Restriction, Rule } from '../contract.ts';
 import { type ActiveRestriction, inPlayOf } from '../engine/eligibility/in-play.ts';
+import { isConditionId } from '../ids.ts';
 import { printable, sentence } from './facts.ts';
 import type { PresentedRestriction } from './presentation-schema.ts';
 import { demandsOf, papersWithoutAct } from './rule-sentence.ts';
@@ -49,7 +50,7 @@ const ofProhibition = (scene: Scene, { id, unless = [], coverage }: Rule): Obsta
   if (unless.length > 0 && !lifting) return [];
 
   const remedy = coverage === 'unknown' ? scene.say.restriction.review : (lifting ?? null);
-  return [{ id, kind: unless.length > 0 && id.includes('/condicao-') ? 'approval' : 'prohibition', remedy }];
+  return [{ id, kind: unless.length > 0 && isConditionId(id) ? 'approval' : 'prohibition', remedy }];
 };
 
 /** A rule's own facts are an obstacle if its signers are otherwise at hand. */

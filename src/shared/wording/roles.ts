@@ -34,6 +34,14 @@ export const roleForTitle = (title: string, roles: readonly string[]): string | 
     : [...new Set(roles)].find((role) => offices.includes(roleStem(role)));
 };
 
+const compoundStems = ['sócio-administrador', 'sócio-gerente', 'sócio-diretor'].map(roleStem);
+
+/** Whether an office is that of a managing partner, in any gender, and `role` is one of its two halves. */
+export const isCompoundOf = (office: string, role: string): boolean => {
+  const stem = roleStem(office);
+  return compoundStems.includes(stem) && stem.split(' ').includes(roleStem(role));
+};
+
 const pluralWord = (word: string): string => {
   if (word.length < 4 || /^vice$|s$/i.test(word)) return word;
   if (/[rz]$/.test(word)) return `${word}es`;

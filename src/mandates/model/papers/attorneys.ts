@@ -4,7 +4,13 @@ import type { Company, Instrument, MandateRule } from '../schema.ts';
 
 /** Whether a rule lets somebody sign for the company itself. Prohibitions and restricting clauses define no acts. */
 export const isPermitting = (rule: MandateRule): boolean =>
-  rule.for === undefined && Boolean(rule.signers ?? rule.template ?? rule.addsSigners);
+  rule.for === undefined && Boolean(rule.allow ?? rule.signers ?? rule.template ?? rule.addsSigners);
+
+/** Whether a rule, if it is in a power of attorney, restricts only the holders. */
+export const limitsHolders = (rule: MandateRule): boolean =>
+  rule.binds === 'holders' || (rule.require !== undefined && rule.for === undefined);
+
+export const hasAllow = ({ rules = [] }: Company): boolean => rules.some(({ allow }) => allow);
 
 /** Identifies an instrument by its position. Its own id may name a person, and must stay out of certificates. */
 export const paperIdOf = (company: Company, id: string | undefined): string => {
@@ -20,7 +26,9 @@ export const isBounding = (company: Company, instrument: Instrument): boolean =>
   isPowerOfAttorney(instrument) &&
   ((instrument.powers ?? instrument.upTo) !== undefined ||
     hasPermittingRules(company, instrument.id) ||
-    (company.rules ?? []).some((rule) => rule.instrument === instrument.id && rule.binds === 'holders'));
+    (company.rules ?? []).some((rule) => rule.instrument === instrument.id && limitsHolders(rule)) ||
+    // A grantor's ceiling can limit the holders.
+    (instrument.grantedBy !== undefined && hasAllow(company)));
 
 /** Whether a representative or rule comes from a power of attorney. */
 export const citesPowerOfAttorney = (

@@ -4,7 +4,14 @@ import { boundsOf, grantTermOf, isSameGrant, validityOf } from '../members.ts';
 import { type Company, documentOf, type Representative } from '../schema.ts';
 import { spanOf } from '../terms.ts';
 import type { Warning } from '../warning.ts';
-import { citesPowerOfAttorney, isAttorneyRole, isBounding, isPermitting, mayOverlap } from './attorneys.ts';
+import {
+  citesPowerOfAttorney,
+  isAttorneyRole,
+  isBounding,
+  isPermitting,
+  limitsHolders,
+  mayOverlap,
+} from './attorneys.ts';
 import { presumedInstrumentOf } from './holders.ts';
 
 const endOf = (term: Term): number => spanOf(validityOf(term)).end;
@@ -25,7 +32,7 @@ export const holderWarnings = (company: Company, now: number): Warning[] => {
 
   const held = heldPapers(company);
   const unheld = rules.flatMap((rule, index): Warning[] => {
-    const isGrant = (isPermitting(rule) || rule.binds === 'holders') && citesPowerOfAttorney(company, rule);
+    const isGrant = (isPermitting(rule) || limitsHolders(rule)) && citesPowerOfAttorney(company, rule);
     if (!isGrant || held.has(rule.instrument ?? '') || endOf(termOf(company, rule)) <= now) return [];
     const message = `nobody in ${name} holds this rule's procuração, so the rule applies to nobody; add "instrument: ${rule.instrument}" to its attorneys`;
     return [{ code: 'holder_missing', path: ['rules', index, 'instrument'], message }];

@@ -5,9 +5,11 @@ import { holds } from '../groups.ts';
 import { chainOf, isPowerOfAttorney, termOf } from '../instruments.ts';
 import { boundsOf, grantOf, isSameGrant, isTransfer, validityOf } from '../members.ts';
 import {
+  alternativesOf,
   type Company,
   documentOf,
   type Instrument,
+  isProportional,
   type MandateRule,
   type Representative,
 } from '../schema.ts';
@@ -21,10 +23,11 @@ type Office = Pick<Representative, 'role' | 'title'>;
 const unlinked =
   'O cadastro não indica a procuração desta pessoa. Ela pode não ser outorgada na única que consta.';
 
-export const countsWholeRole = ({ signers, template }: MandateRule): boolean =>
-  /"(all|majority|todos-em-conjunto|maioria-dos-administradores|isoladamente-exceto)"/.test(
-    JSON.stringify([signers, template]),
-  );
+const wholeRoleTemplates = ['todos-em-conjunto', 'maioria-dos-administradores', 'isoladamente-exceto'];
+
+export const countsWholeRole = (rule: MandateRule): boolean =>
+  wholeRoleTemplates.includes(rule.template ?? '') ||
+  alternativesOf(rule).some(({ roles = {} }) => Object.values(roles).some(isProportional));
 
 /** Whether a power of attorney's rules depend on how many people it names. */
 const countsHolders = ({ rules = [] }: Company, { id }: Instrument): boolean =>

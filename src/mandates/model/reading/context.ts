@@ -8,7 +8,7 @@ import { coversAct, type RoleWording, type Stated } from './wording.ts';
 /** What the readers of a record's rules share, and how they add a restriction to the result. */
 
 export type Reading = {
-  /** The ways to sign. */
+  /** The ways to sign and, with `onlyLimits`, the ways to meet a restriction. */
   permissions: Rule[];
   /** What binds the company whoever signs, in the engine's two forms: by facts alone, or also by signers. */
   prohibitions: Rule[];
@@ -31,7 +31,10 @@ export type ReadingOptions = RoleWording & {
 export type Context = ReadingOptions & {
   company: Company;
   reading: Reading;
+  /** The rules other than `allow` and `require`. */
   all: readonly Stated[];
+  /** Whether an `allow`, such as one of a branch beside its head office's `signers`, covers some of these orders. */
+  isAllowed: (reach: Reach) => boolean;
   /** The other rules of the same by-laws, or of the same power of attorney, for the same company. */
   familyOf: (stated: Stated) => readonly Stated[];
   waysOf: (stated: Stated, as?: string) => Way[];
@@ -96,4 +99,24 @@ export const restrict = (
       coverage: 'complete',
       ...(way && { unless: way.needs }),
     });
+};
+
+/** Excepts further acts from permissions for `*`. A mortgage stays permitted if it secures the company's own debt. */
+export const withoutActs = (context: Context, rules: Rule[], excepted: readonly ImpliedAct[]): Rule[] => {
+  if (excepted.length === 0) return rules;
+
+  const acts = [...new Set(excepted.map(({ act }) => act))];
+  const doubtful = acts.filter((act) => excepted.every((one) => one.act !== act || one.isConditional));
+  return rules.flatMap(({ exceptPowers = [], ...rule }) => [
+    { ...rule, exceptPowers: [...exceptPowers, ...acts] },
+    ...(rule.alternatives ? doubtful : []).map((power) => ({
+      ...rule,
+      id: `${rule.id}/${power}`,
+      power,
+      alternatives: rule.alternatives?.map((one) => ({
+        ...one,
+        needs: [...(one.needs ?? []), ownDebtFact(context)],
+      })),
+    })),
+  ]);
 };

@@ -1,9 +1,10 @@
 import { hash } from 'node:crypto';
 import type { Group, QuorumInput, Restriction, Rule } from '../../../quorum/contract.ts';
-import { checkSigners, isInside, namesIn, ruleApplies } from '../../../quorum/quorum.ts';
+import { checkSigners, factsNamedBy, isInside, ruleApplies } from '../../../quorum/quorum.ts';
 import { endOfDay } from '../../../shared/local-days.ts';
-import { grantingAct } from '../papers/attorneys.ts';
-import type { Instrument } from '../schema.ts';
+import type { Seated } from '../groups.ts';
+import { citesPowerOfAttorney, grantingAct } from '../papers/attorneys.ts';
+import type { Company, Instrument, Representative } from '../schema.ts';
 import { contains, type Office, officesOf } from '../terms.ts';
 import { questionPrefix } from './implied-acts.ts';
 import { minOf, type Stated, signersOfRule } from './wording.ts';
@@ -11,17 +12,61 @@ import { minOf, type Stated, signersOfRule } from './wording.ts';
 /** Nobody grants more than they have: judges who granted a power of attorney by the company's own rules. */
 
 /** The groups of those who hold an office, without attorneys and without anybody's limits. */
-export type Officers = { groups: Group[]; people: QuorumInput['people'] };
+export type Officers = { groups: OfficerGroup[]; people: QuorumInput['people'] };
+
+type OfficerGroup = Pick<Group, 'id' | 'partOf' | 'under'> & { members: Seated[] };
+
+export const officersIn = (company: Company, groups: readonly OfficerGroup[]): Officers => {
+  const officers = groups
+    .filter(({ under }) => !under)
+    .map(({ id, partOf, members }) => ({
+      id,
+      partOf,
+      members: members.filter(({ entry }) => !entry.delegatedBy && !citesPowerOfAttorney(company, entry)),
+    }));
+  const people = new Map(
+    officers.flatMap(({ members }) => members.map(({ person, entry }) => [person, entry])),
+  );
+  return {
+    groups: officers.map((group) => ({
+      ...group,
+      members: group.members.map(({ reservations: _, ...rest }) => rest),
+    })),
+    people: [...people].map(([id, { cnpj }]) => ({ id, company: cnpj !== undefined })),
+  };
+};
+
+/** Returns the officers as if these entries could not sign. They still count towards "all" and "majority". */
+export const withSuspended = ({ groups, people }: Officers, entries: readonly Representative[]): Officers => {
+  const suspended = (member: Seated): Seated =>
+    entries.includes(member.entry) ? { ...member, reservations: [{ kind: 'suspended' }] } : member;
+  return { people, groups: groups.map((group) => ({ ...group, members: group.members.map(suspended) })) };
+};
 
 const granting: QuorumInput['act'] = { power: grantingAct, amountCents: null, channel: 'any' };
 
 /** By-laws whose rules are all by amount have none for a grant, which needs at least what their lowest band asks for. */
 const smallestGrant: QuorumInput['act'] = { ...granting, amountCents: 1 };
 
-const lastMomentOf = (day: string): string => new Date(Date.parse(endOfDay(day)) - 1_000).toISOString();
+export const lastMomentOf = (day: string): string =>
+  new Date(Date.parse(endOfDay(day)) - 1_000).toISOString();
+
+/** The instant at which grantors are judged. Without a date, only those whose term has no end can be. */
+export const grantedAt = ({ issued, from }: Pick<Instrument, 'issued' | 'from'>): string =>
+  lastMomentOf(issued ?? from ?? '9000-01-01');
 
 const officesHeld = (groups: readonly Group[], people: readonly string[]): Office[] =>
   groups.flatMap(({ members }) => officesOf(members.filter(({ person }) => people.includes(person))));
+
+/** Returns the entries under which these people held an office at an instant. */
+export const grantorsInOffice = (
+  { groups }: Officers,
+  grantors: readonly string[],
+  at: string,
+): Representative[] => {
+  const current = officesHeld(groups, grantors).filter((office) => contains(office, Date.parse(at)));
+  return [...new Set(current.map(({ member }) => (member as Seated).entry))];
+};
 
 /** Whether a term of a grantor had ended by an instant, and no other was running. */
 const hadLeft = (groups: readonly Group[], grantor: string, at: number): boolean => {
@@ -30,7 +75,7 @@ const hadLeft = (groups: readonly Group[], grantor: string, at: number): boolean
 };
 
 /** A record seldom has the earlier terms of its officers, so only grantors whom it has in office can be counted. */
-const areKnown = ({ groups, people }: Officers, grantors: readonly string[], at: string): boolean => {
+export const areKnown = ({ groups, people }: Officers, grantors: readonly string[], at: string): boolean => {
   const offices = officesHeld(groups, grantors);
   return grantors.every(
     (grantor) =>
@@ -39,7 +84,7 @@ const areKnown = ({ groups, people }: Officers, grantors: readonly string[], at:
   );
 };
 
-const suffice = (
+export const suffice = (
   officers: Officers,
   grantors: readonly string[],
   {
@@ -53,7 +98,7 @@ const suffice = (
     holds: boolean;
   },
 ): boolean => {
-  const facts = namesIn([rules, restrictions], ['needs']).map((id) => ({ id, holds }));
+  const facts = factsNamedBy(rules, restrictions).map((id) => ({ id, holds }));
   const input = {
     ...officers,
     version: 3 as const,
@@ -66,6 +111,15 @@ const suffice = (
   };
   return checkSigners(input, grantors);
 };
+
+/** Returns the rules by which grantors are judged. */
+export const byLawsOf = (reading: {
+  permissions: Rule[];
+  restrictions: Restriction[];
+}): { rules: Rule[]; restrictions: Restriction[] } => ({
+  rules: reading.permissions.filter(({ under }) => under === undefined),
+  restrictions: reading.restrictions.filter(({ kind }) => kind === 'special_clause'),
+});
 
 /**
  * Whether the record shows that those who granted a power of attorney could not grant any.
@@ -80,8 +134,7 @@ export const wereTooFew = (
 ): boolean => {
   if (!grantedBy || grantorsConfirmed) return false;
 
-  // Without a date, only those whose term has no end can be judged.
-  const at = lastMomentOf(issued ?? from ?? '9000-01-01');
+  const at = grantedAt({ issued, from });
   const act = [granting, smallestGrant].find((act) =>
     byLaws.rules.some(
       (rule) => rule.for === undefined && rule.alternatives && ruleApplies(rule, { at, act }),
@@ -130,21 +183,32 @@ export const metClause = (
 export const lacksAmount = ({ upTo }: Instrument, { written, rule }: Stated, clause: Stated): boolean =>
   minOf(clause.rule) > 0 && (upTo ?? rule.band?.maxCents ?? written.with?.['porAto']) === undefined;
 
+type Question = { id: string; text: string };
+
 /**
- * Returns the question whether a power of attorney takes a special clause's place. Its id changes with the wording of
- * either, so that a reviewer's answer is kept only for these two.
+ * Returns the question whether a procuração was granted `byWhom` it had to be. Its id changes with the procuração and
+ * with what it is `about`, so that a reviewer's answer is kept only for those.
  */
-export const grantQuestion = (
+export const grantorQuestion = (
   instrument: Instrument,
-  own: Stated,
-  clause: Stated,
-): { id: string; text: string } => {
+  about: readonly object[],
+  byWhom: string,
+): Question => {
   const { id, issued, grantedBy, powers, upTo } = instrument;
-  const wording = JSON.stringify([id, issued, grantedBy, powers, upTo, own.written, clause.written]);
+  const wording = JSON.stringify([id, issued, grantedBy, powers, upTo, ...about]);
   const dated = issued ? ` de ${issued.split('-').toReversed().join('/')}` : '';
-  const numbered = clause.written.clause ? ` (${clause.written.clause})` : '';
   return {
     id: `${questionPrefix}outorga-${hash('sha256', wording).slice(0, 10)}`,
-    text: `confirmação de que a procuração${dated} foi outorgada, para este ato e valor, por quem a cláusula especial${numbered} exige`,
+    text: `confirmação de que a procuração${dated} foi outorgada, para este ato e valor, ${byWhom}`,
   };
+};
+
+/** Returns the question whether a power of attorney takes a special clause's place. */
+export const grantQuestion = (instrument: Instrument, own: Stated, clause: Stated): Question => {
+  const numbered = clause.written.clause ? ` (${clause.written.clause})` : '';
+  return grantorQuestion(
+    instrument,
+    [own.written, clause.written],
+    `por quem a cláusula especial${numbered} exige`,
+  );
 };

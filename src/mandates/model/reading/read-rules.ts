@@ -1,10 +1,12 @@
 import type { Restriction, Rule } from '../../../quorum/contract.ts';
 import { isOfHeadOffice } from '../branches.ts';
-import { paperIdOf } from '../papers/attorneys.ts';
-import type { Company, Instrument } from '../schema.ts';
+import { readGrantorCeilings } from '../clauses/grantor-ceilings.ts';
+import { readClause } from '../clauses/read-clause.ts';
+import { hasAllow, paperIdOf } from '../papers/attorneys.ts';
+import { type Company, type Instrument, isExplicit } from '../schema.ts';
 import { type Context, type Reading, type ReadingOptions, reachOf, restrict, targetsOf } from './context.ts';
 import { inferPermissions, inferRestrictions } from './inference/inference.ts';
-import type { Stated } from './wording.ts';
+import { overlaps, type Stated } from './wording.ts';
 
 /**
  * The one place where the spellings of a record's rules get their meaning ("How a record is read" in
@@ -60,7 +62,9 @@ const readInstrument = (
 };
 
 /** Reads a record's rules and powers of attorney into permissions, restrictions of the company and limits of grants. */
-export const readRules = (company: Company, all: readonly Stated[], options: ReadingOptions): Reading => {
+export const readRules = (company: Company, rules: readonly Stated[], options: ReadingOptions): Reading => {
+  const explicit = rules.filter(({ written }) => isExplicit(written));
+  const all = rules.filter(({ written }) => !isExplicit(written));
   const reading: Reading = {
     permissions: [],
     prohibitions: [],
@@ -78,6 +82,7 @@ export const readRules = (company: Company, all: readonly Stated[], options: Rea
     company,
     reading,
     all,
+    isAllowed: (reach) => explicit.some(({ written, rule }) => written.allow && overlaps(rule, reach)),
     familyOf: (stated) => families.get(familyKey(stated)) ?? [],
     waysOf: (stated, as) =>
       (permissions.get(stated) ?? []).map(({ id }) => ({ rule: id, ...(as && { as }) })),
@@ -97,8 +102,12 @@ export const readRules = (company: Company, all: readonly Stated[], options: Rea
     else if (rule.alternatives) inferRestrictions(context, stated);
   }
 
+  for (const clause of explicit) readClause(context, clause);
+
   const granted = Map.groupBy(all, ({ written, rule }) => rule.under && written.instrument);
-  for (const [index, instrument] of (company.instruments ?? []).entries())
+  for (const [index, instrument] of (company.instruments ?? []).entries()) {
     readInstrument(context, instrument, index, granted.get(instrument.id) ?? []);
+    if (hasAllow(company)) readGrantorCeilings(context, instrument, index);
+  }
   return reading;
 };

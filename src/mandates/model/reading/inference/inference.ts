@@ -1,14 +1,14 @@
 import type { Rule } from '../../../../quorum/contract.ts';
-import type { Reach } from '../../../../quorum/quorum.ts';
+import { formatConditionId, type Reach } from '../../../../quorum/quorum.ts';
 import { chainOf, isPowerOfAttorney } from '../../instruments.ts';
 import {
   type Context,
   type Demand,
-  ownDebtFact,
   reachOf,
   restrict,
   targetsOf,
   type Way,
+  withoutActs,
 } from '../context.ts';
 import { grantQuestion, lacksAmount, metClause } from '../grantors.ts';
 import { actsImplying } from '../implied-acts.ts';
@@ -28,6 +28,7 @@ const readNeeds = (context: Context, stated: Stated, siblings: readonly Stated[]
   const needs = needsOf(rule);
   // If every permission for an order asks for the facts itself, a restriction would only repeat them.
   const canBeAvoided = (reach: Reach): boolean =>
+    context.isAllowed(reach) ||
     context.all.some(
       (other) =>
         other.rule.effect !== 'forbid' &&
@@ -38,7 +39,7 @@ const readNeeds = (context: Context, stated: Stated, siblings: readonly Stated[]
 
   for (const [index, reach] of reachOfNeeds(stated, reachOf(rule), siblings, context).entries()) {
     const demand: Demand = {
-      id: `${rule.id}/condicao-${index + 1}`,
+      id: formatConditionId(rule.id, index + 1),
       kind: 'approval',
       under: rule.under,
       ways: [{ needs }],
@@ -97,7 +98,7 @@ const readSpecialClause = (context: Context, stated: Stated, siblings: readonly 
         overlaps(other.rule, target.reach) &&
         (target.as !== undefined || (other !== stated && !further.includes(other))),
     );
-    if (restricts)
+    if (restricts || context.isAllowed(target.reach))
       restrict(context, stated, target, {
         id: `${rule.id}/especial`,
         kind: 'special_clause',
@@ -120,22 +121,7 @@ export const inferPermissions = (context: Context, stated: Stated): Rule[] => {
           overlaps(rule, { ...reachOf(stated.rule), power: act, exceptPowers: undefined }),
       );
   const excepted = actsImplying(context.implied, exceptPowers).filter(({ also }) => !permitted(also));
-  if (excepted.length === 0 || !stated.rule.alternatives) return stated.made;
-
-  const acts = [...new Set(excepted.map(({ act }) => act))];
-  const doubtful = acts.filter((act) => excepted.every((one) => one.act !== act || one.isConditional));
-  return stated.made.flatMap(({ exceptPowers: _, ...rule }) => [
-    { ...rule, exceptPowers: [...exceptPowers, ...acts] },
-    ...(rule.alternatives ? doubtful : []).map((power) => ({
-      ...rule,
-      id: `${rule.id}/${power}`,
-      power,
-      alternatives: rule.alternatives?.map((one) => ({
-        ...one,
-        needs: [...(one.needs ?? []), ownDebtFact(context)],
-      })),
-    })),
-  ]);
+  return stated.rule.alternatives ? withoutActs(context, stated.made, excepted) : stated.made;
 };
 
 /** Adds the restrictions that a rule with signers implies: a special clause, and approvals that bind other rules too. */

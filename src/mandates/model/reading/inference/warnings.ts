@@ -1,3 +1,4 @@
+import { isConditionId } from '../../../../quorum/quorum.ts';
 import type { Compiled } from '../../compile.ts';
 import type { Company } from '../../schema.ts';
 import { spanOf } from '../../terms.ts';
@@ -12,7 +13,8 @@ export const clauseWarnings = ({ name }: Company, compiled: Compiled, now: numbe
     ...compiled.restrictions,
     ...compiled.rules.filter(({ effect }) => effect === 'forbid'),
   ];
-  const restrictionsOf = ({ path }: Stated) => restrictions.filter((one) => origins.get(one) === path);
+  const restrictionsOf = ({ path }: Stated) =>
+    restrictions.filter((one) => origins.rules.get(one.id) === path);
 
   const meets = (one: Stated, clause: Stated): boolean =>
     restrictionsOf(clause).every(
@@ -72,7 +74,7 @@ export const clauseWarnings = ({ name }: Company, compiled: Compiled, now: numbe
           (isNarrower(one, other) && isCoveredBy(one.rule, [other])),
       );
     const binds = restrictionsOf(one).some(
-      (other) => other.id.includes('/condicao-') && rivalsOf(one).some(({ rule }) => overlaps(other, rule)),
+      (other) => isConditionId(other.id) && rivalsOf(one).some(({ rule }) => overlaps(other, rule)),
     );
     if (isPlain || !binds) return [];
 
