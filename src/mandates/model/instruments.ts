@@ -155,6 +155,8 @@ export const daysOf = ({ from, until, revokedAt }: Term): Pick<Term, 'from' | 'u
   until: earliest(until, revokedAt && addDays(dayInBrazil(new Date(revokedAt)), -1)),
 });
 
+export const isCharter = ({ kind }: Instrument): boolean => kind === 'contrato_social' || kind === 'estatuto';
+
 export const isPowerOfAttorney = ({ kind }: Pick<Instrument, 'kind'>): boolean =>
   kind === 'procuracao' || kind === 'substabelecimento';
 

@@ -5,6 +5,7 @@ import { prepared, unnestBatch } from '../../platform/postgres/pool.ts';
 import { headOfficeOf } from '../../shared/cpf-cnpj.ts';
 import { isLocalDate, startOfDay } from '../../shared/local-days.ts';
 import type { Person } from '../model/schema.ts';
+import { readInForce } from '../store/history.ts';
 import { readRecord } from '../store/records.ts';
 
 type Asked = { documents: readonly string[]; companies: readonly string[] };
@@ -50,12 +51,37 @@ const readCurrentContacts = batched<Pool, Asked, PersonContact[]>(async (db, ask
   );
 });
 
+/** Returns the contacts of people whom only an overwritten contract lists, while it still holds. */
+const readOutgoingContacts = async (
+  db: Pool,
+  { documents, companies }: Asked,
+  at: Date,
+): Promise<PersonContact[]> => {
+  if (documents.length === 0) return [];
+
+  const keys = [...new Set([...companies, ...companies.map(headOfficeOf)])];
+  const records = await Promise.all(
+    keys.map(async (key) => readInForce(db, await readRecord(db, 'companies', key), at)),
+  );
+  const people = records.flatMap((record) => record?.content.people ?? []);
+
+  return documents.flatMap((document) => {
+    const { name, email = null, phone = null } = people.find(({ cpf }) => cpf === document) ?? {};
+    return name ? { document, name, email, phone, alive: null } : [];
+  });
+};
+
 /**
  * Returns the contact details of those of these people who are stored. With `asOf`, whether each is alive and
  * legally capable is taken from their record at that instant.
  */
 export const readContacts = async (db: Pool, asked: Asked, asOf?: Date): Promise<PersonContact[]> => {
-  const contacts = await readCurrentContacts(db, asked);
+  const listed = await readCurrentContacts(db, asked);
+  const documents = asked.documents.filter((document) => !listed.some((one) => one.document === document));
+  const contacts = [
+    ...listed,
+    ...(await readOutgoingContacts(db, { ...asked, documents }, asOf ?? new Date())),
+  ];
   if (!asOf) return contacts;
   return Promise.all(
     contacts.map(async (current) => {

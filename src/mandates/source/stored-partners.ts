@@ -14,7 +14,7 @@ import { mandateOf, powersFor } from '../model/powers.ts';
 import { impliedActsOf } from '../model/reading/implied-acts.ts';
 import { type Catalog, parametersOf, referenceDataOf, withBuiltIn } from '../model/reference-data.ts';
 import { readCompanyAsKnown } from '../store/as-known.ts';
-import type { Hindsight } from '../store/history.ts';
+import { type Hindsight, readInForce } from '../store/history.ts';
 import {
   readHoldings,
   readOwnOrHeadOffice,
@@ -82,17 +82,18 @@ export const storedReferenceData = async ({ db, clock }: SourceDeps): Promise<Pa
   responseOf('domains', referenceDataOf(withBuiltIn(await readCatalog(db))), clock());
 
 const readCompany = async (
-  { db, asOf, powersAsOf, ignoresCorrections, hindsight }: SourceDeps,
+  { db, clock, asOf, powersAsOf, ignoresCorrections, hindsight }: SourceDeps,
   cnpj: string,
 ): Promise<Versioned | null> => {
   if (powersAsOf) return readCompanyAsKnown(db, cnpj, powersAsOf, { ...hindsight, undated: 'assumed' });
 
   const proposed = asOf ? undefined : hindsight?.proposed?.get(cnpj);
   if (proposed) return { content: proposed, version: 0 };
+  if (!asOf) return readInForce(db, await readRecord(db, 'companies', cnpj), clock());
 
   const seen = hindsight?.seenVersions?.[cnpj];
-  const stored = asOf && ignoresCorrections ? await readVersionAt(db, cnpj, asOf, seen) : null;
-  return stored ?? readRecord(db, 'companies', cnpj, asOf, hindsight);
+  const stored = ignoresCorrections ? await readVersionAt(db, cnpj, asOf, seen) : null;
+  return stored ? readInForce(db, stored, asOf) : readRecord(db, 'companies', cnpj, asOf, hindsight);
 };
 
 /** A company's powers; null if it is not stored. */
@@ -131,9 +132,7 @@ export const storedOperators = async (
   { db, clock, asOf, hindsight }: SourceDeps,
   { company, documents }: { company: string; documents: readonly string[] },
 ): Promise<{ isStored: boolean; answer: PartnerResult<RegistryOperator[]> }> => {
-  const own = await readOwnOrHeadOffice(company, (cnpj) =>
-    readRecord(db, 'companies', cnpj, asOf, hindsight),
-  );
+  const own = await readOwnOrHeadOffice(company, (cnpj) => readCompany({ db, clock, asOf, hindsight }, cnpj));
   const people = [own, own?.headOffice].flatMap((record) => record?.content.people ?? []);
   const operators = documents.map((document) => ({
     document,

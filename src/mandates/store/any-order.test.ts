@@ -11,6 +11,7 @@ import type { Company, Instrument, MandateRule, Representative } from '../model/
 import { undatedPart } from './as-known.ts';
 import { type CompanyVersion, withCorrections } from './corrections.ts';
 import { companyAsKnown } from './known-at.ts';
+import { withOutgoingContracts } from './outgoing-contracts.ts';
 
 // For dated entries, the answer for a past day does not depend on the order in which they were entered, or on typing
 // errors that were corrected. Revocations are excluded: one that was on record at the time is never undone.
@@ -18,6 +19,7 @@ import { companyAsKnown } from './known-at.ts';
 type Paper = { instrument: Instrument; people: Representative[]; rules: MandateRule[] };
 
 const day = (n: number): string => addDays('2026-01-01', n);
+const noonOf = (n: number): string => `${day(n)}T15:00:00Z`;
 const loan = 'sign_credit_contract';
 
 const paperTerms = fc.record({
@@ -115,20 +117,8 @@ const historyOf = (terms: readonly Terms[], overwrites: boolean): CompanyVersion
   return versions;
 };
 
-/**
- * If the last of these versions has dropped a contract, returns the day on which its successor starts. A removal takes
- * effect when it is stored, so earlier days are read from an earlier version.
- */
-const overwrittenUntil = (versions: readonly Company[]): number | undefined => {
-  const kept = versions.at(-1)?.instruments ?? [];
-  const all = versions.flatMap(({ instruments = [] }) => instruments);
-  if (all.every(({ id }) => kept.some((other) => other.id === id))) return undefined;
-
-  return 10 * Number(kept.find(({ kind }) => kind === 'contrato_social')?.id.replace('paper-', ''));
-};
-
 const signersOn = (company: Company, n: number): string => {
-  const input = caseOf(mandateOf({ content: company, version: 1 }), `${day(n)}T15:00:00Z`, (cpf) => cpf);
+  const input = caseOf(mandateOf({ content: company, version: 1 }), noonOf(n), (cpf) => cpf);
   const { verdict, coalitions } = decideUnhashed(
     caseFor(input, { power: loan, amountCents: 100, channel: 'any' }),
   );
@@ -158,14 +148,12 @@ it('the signers of a past day depend neither on the order in which papers were e
       const readings = [undatedPart(versions[0] as Company, true), ...versions];
       const at = stored % (readings.length - 2);
       const [base, ...later] = readings.slice(at);
-      const [known, papers] = [companyAsKnown(base as Company, later), recordOf(terms.map(paperOf))];
+      const papers = recordOf(terms.map(paperOf));
 
-      for (
-        let n = offset + (overwrittenUntil(versions.slice(0, at)) ?? -6);
-        n < 10 * terms.length + 10;
-        n += 6
-      )
-        expect(signersOn(known, n), day(n)).toBe(signersOn(papers, n));
+      for (let n = offset - 6; n < 10 * terms.length + 10; n += 6) {
+        const inForce = withOutgoingContracts(base as Company, readings.slice(1, at), new Date(noonOf(n)));
+        expect(signersOn(companyAsKnown(inForce, later), n), day(n)).toBe(signersOn(papers, n));
+      }
     }),
     { numRuns: times(120, 5_000) },
   );

@@ -3,7 +3,7 @@ import type { Versioned } from '../model/holdings.ts';
 import { type Dated, statedStartOf, termOf } from '../model/instruments.ts';
 import type { Company } from '../model/schema.ts';
 import { withCorrections } from './corrections.ts';
-import { type Hindsight, readVersionsSince } from './history.ts';
+import { type Hindsight, readAsKnown, readVersionsSince } from './history.ts';
 import { companyAsKnown } from './known-at.ts';
 
 const startUnknown = 'O cadastro é posterior a esta data e não diz desde quando a pessoa exerce o cargo.';
@@ -49,12 +49,12 @@ export const readCompanyAsKnown = async (
   { undated = 'uncertain', ...hindsight }: Hindsight & { undated?: 'uncertain' | 'assumed' } = {},
 ): Promise<(Versioned & { isBeforeRecord: boolean }) | null> => {
   const rows = await readVersionsSince(db, { kind: 'companies', key: cnpj, at }, hindsight);
-  const [first, ...later] = withCorrections(rows);
-  if (!rows[0] || !first) return null;
+  if (!rows[0]) return null;
 
   const { version, isLater: isBeforeRecord } = rows[0];
-  const content = isBeforeRecord
-    ? companyAsKnown(undatedPart(first, undated === 'assumed'), [first, ...later])
-    : companyAsKnown(first, later);
+  if (!isBeforeRecord) return { version, content: await readAsKnown(db, rows, at), isBeforeRecord };
+
+  const versions = withCorrections(rows);
+  const content = companyAsKnown(undatedPart(versions[0] as Company, undated === 'assumed'), versions);
   return { version, content, isBeforeRecord };
 };

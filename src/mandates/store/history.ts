@@ -1,7 +1,9 @@
 import type { Db } from '../../platform/postgres/pool.ts';
+import type { Versioned } from '../model/holdings.ts';
 import type { Company, Content, Kind } from '../model/schema.ts';
 import { type CompanyVersion, withCorrections } from './corrections.ts';
 import { companyAsKnown } from './known-at.ts';
+import { awaitsContract, withOutgoingContracts } from './outgoing-contracts.ts';
 
 /** What a reader of the past knows besides the stored versions. Both are by CNPJ. */
 export type Hindsight = {
@@ -43,6 +45,38 @@ export const readVersionsSince = async <K extends Kind>(
     : rows;
 };
 
+/** Returns a company's versions up to a number, or all of them for 0, oldest first. */
+const readVersionsUpTo = async (db: Db, cnpj: string, last: number): Promise<CompanyVersion[]> => {
+  const all = await readVersionsSince(db, { kind: 'companies', key: cnpj, at: new Date(0) });
+  return all.filter(({ version }) => last === 0 || version <= last);
+};
+
+/**
+ * Adds to a version of a company's record the contracts that it overwrote, if they still hold at an instant.
+ * Version 0 follows all stored ones.
+ */
+export const readInForce = async (db: Db, record: Versioned | null, at: Date): Promise<Versioned | null> => {
+  if (!record || !awaitsContract(record.content, at)) return record;
+
+  const earlier = withCorrections(await readVersionsUpTo(db, record.content.cnpj, record.version));
+  return { ...record, content: withOutgoingContracts(record.content, earlier, at) };
+};
+
+/** Returns a company at an instant as known today, from the version stored then and the later ones. */
+export const readAsKnown = async (
+  db: Db,
+  since: readonly Version<'companies'>[],
+  at: Date,
+): Promise<Company> => {
+  const [first, ...later] = withCorrections(since) as [Company, ...Company[]];
+  const previous = (since[0]?.version ?? 1) - 1;
+  if (previous === 0 || !awaitsContract(first, at)) return companyAsKnown(first, later);
+
+  const stored = await readVersionsUpTo(db, first.cnpj, previous);
+  const earlier = withCorrections([...stored, ...since]).slice(0, stored.length);
+  return companyAsKnown(withOutgoingContracts(first, earlier, at), later);
+};
+
 /**
  * Returns a record at a past instant as known today, with the number of the version stored at that time.
  * Returns null if it was not stored yet. If retention has removed that version, the oldest remaining one is
@@ -58,8 +92,8 @@ export const readRecordAsOf = async <K extends Kind>(
   if (!base || (base.isLater && base.version === 1)) return null;
   if (asked.kind !== 'companies') return base;
 
-  const [first, ...later] = withCorrections(rows as CompanyVersion[]);
-  return { version: base.version, content: companyAsKnown(first as Company, later) as Content<K> };
+  const content = await readAsKnown(db, rows as Version<'companies'>[], asked.at);
+  return { version: base.version, content: content as Content<K> };
 };
 
 /**

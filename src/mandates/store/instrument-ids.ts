@@ -31,7 +31,7 @@ const renamed = (company: Company, ids: ReadonlyMap<string, string>): Company =>
 type Listing = { instrument: Instrument; version: number; id: string };
 
 /** Whether an instrument has the id of an older one, as when a clerk enters a renewal over the expired paper. */
-const isReissued = (old: Instrument, now: Instrument): boolean =>
+export const isReissued = (old: Instrument, now: Instrument): boolean =>
   Boolean(old.issued && now.issued && old.issued !== now.issued) &&
   (startOf(now) ?? '') > (startOf(old) ?? '');
 

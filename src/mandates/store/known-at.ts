@@ -224,7 +224,7 @@ const outside = (
  * version moved a term's dates onto those of a removed term. The earlier entry in the list keeps the shared
  * days; entries from the original version come first.
  */
-const withoutOverlaps = (
+export const withoutOverlaps = (
   company: Pick<Company, 'instruments'>,
   people: readonly Representative[],
 ): Representative[] => {

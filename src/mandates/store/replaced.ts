@@ -1,4 +1,4 @@
-import { chainOf, startOf } from '../model/instruments.ts';
+import { chainOf, isCharter, startOf } from '../model/instruments.ts';
 import { isSameGrant } from '../model/members.ts';
 import type { Company, Instrument } from '../model/schema.ts';
 
@@ -39,8 +39,6 @@ const statedReplacements = (
     replacesRules: stated('replacesRules', last.rules),
   };
 };
-
-const isCharter = ({ kind }: Instrument): boolean => kind === 'contrato_social' || kind === 'estatuto';
 
 /**
  * Whether `newer` was stored in place of `older`, which version `lastCited` was the last to use: it is the next

@@ -7,6 +7,7 @@ import type { Company, Person } from '../model/schema.ts';
 import { capacityOf } from '../source/people.ts';
 import { readCatalog } from '../source/stored-partners.ts';
 import { readCompanyAsKnown } from '../store/as-known.ts';
+import { readInForce } from '../store/history.ts';
 import { readHoldings, readOwnOrHeadOffice, readRecord, readVersionAt } from '../store/records.ts';
 import type { Reading } from './schema.ts';
 
@@ -100,7 +101,13 @@ export const readRecordsAt = async (db: Pool, cnpj: string, moment: Moment): Pro
   };
   const stored = await read(cnpj);
   if (!stored) return null;
-  const own = (await readOwnOrHeadOffice(cnpj, async (key) => (key === cnpj ? stored : read(key)))) ?? stored;
-  const signers = await withHoldingsAndDoubts(db, own, moment, read);
+
+  const isAsStored = moment.isToday || moment.reading === 'stored';
+  const inForce = async (key: string): Promise<Versioned | null> => {
+    const record = key === cnpj ? stored : await read(key);
+    return isAsStored ? readInForce(db, record, moment.at) : record;
+  };
+  const own = (await readOwnOrHeadOffice(cnpj, inForce)) ?? stored;
+  const signers = await withHoldingsAndDoubts(db, own, moment, inForce);
   return { stored, ...signers, isBeforeRecord };
 };

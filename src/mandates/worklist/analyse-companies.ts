@@ -62,7 +62,7 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
   const today = dayInBrazil(now);
   const horizon = addDays(today, horizonDays);
   const isNear = ({ day }: End): boolean => day >= today && day <= horizon;
-  const own = endsOf(records.own.content);
+  const own = endsOf(records.stored.content);
   const ofHoldings = [...records.holdings.values()].flatMap(({ content }) => [
     ...endsOf(content),
     ...restrictionStartsOf(content),
@@ -94,7 +94,7 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
     return [{ list: 'quorum', day, kind, ref: '', loses_quorum: outcomes.includes(true) || null }];
   });
   // Release 0.4.0 does not expect past days among the lapses, so these have a list of their own.
-  const vacant = vacantTerms(records.own.content, now).map(({ day, kind, index, isLast }) => ({
+  const vacant = vacantTerms(records.stored.content, now).map(({ day, kind, index, isLast }) => ({
     list: 'vacant',
     day,
     kind,
