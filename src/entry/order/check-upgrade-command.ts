@@ -112,7 +112,7 @@ export const checkUpgradeCommand = async (
     ...(orders
       ? []
       : [
-          'orders were not checked: that needs a database of release 0.5.0. A worker checks the open ones after the upgrade',
+          'orders were not checked: that needs a database of release 0.5.0 or later. A worker checks the open ones after the upgrade',
         ]),
     ...(orders?.some(({ effect }) => effect === 'unchecked') ? ['some orders were not checked'] : []),
   ];

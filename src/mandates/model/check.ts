@@ -117,6 +117,13 @@ export const keysUsed = (content: object): KeyUse[] =>
     return kind && text !== '*' ? [{ kind, key: text, path }] : [];
   });
 
+/** Adds to the catalog's powers those that a record names and only a partner defines. */
+export const withPowersUsed = (content: object, powers: Catalog['powers']): Catalog['powers'] => {
+  const used = new Set(keysUsed(content).flatMap(({ kind, key }) => (kind === 'powers' ? key : [])));
+  const unlisted = [...used].filter((key) => !powers.some((power) => power.key === key));
+  return [...powers, ...unlisted.map((key) => ({ key, name: key }))];
+};
+
 /**
  * Returns an error message if a power, platform or signature method is not in the catalog; otherwise
  * undefined.

@@ -6,6 +6,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { version as ownVersion } from '../../platform/version.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import type { Versioned } from '../model/holdings.ts';
+import type { ImpliedAct } from '../model/reading/implied-acts.ts';
 import type { Company } from '../model/schema.ts';
 
 // Only an earlier release knows how it read a mandate, so its own code is asked. A release never changes, so the files
@@ -17,6 +18,7 @@ type Act = QuorumInput['act'];
 export type ReadMandate = (records: {
   own: Versioned;
   holdings: ReadonlyMap<string, Versioned>;
+  implied: readonly ImpliedAct[];
   at: string;
   idOf: (document: string) => string;
 }) => { whole: QuorumInput; forAct: (act: Act) => QuorumInput };
@@ -25,15 +27,19 @@ export type InstalledRelease = { version: string; read: ReadMandate };
 
 type Mandate = Pick<QuorumInput, 'rules'>;
 
-/** The functions of releases 0.3.0 to 0.5.0. The first has no `caseFor`. */
+/** The functions of releases 0.3.0 to 0.6.0. The first has no `caseFor`, and only the last reads `implied`. */
 type Model = {
-  mandateOf: (own: Versioned, holdings: ReadonlyMap<string, Versioned>) => Mandate;
+  mandateOf: (
+    own: Versioned,
+    holdings: ReadonlyMap<string, Versioned>,
+    implied: readonly ImpliedAct[],
+  ) => Mandate;
   powersFor: (company: Company, mandate: Mandate, power: string) => Mandate;
   caseOf: (mandate: Mandate, at: string, idOf: (document: string) => string) => QuorumInput;
   caseFor?: (input: QuorumInput, act: Act) => QuorumInput;
 };
 
-const readableReleases = ['0.3.0', '0.4.0', '0.5.0'];
+const readableReleases = ['0.3.0', '0.4.0', '0.5.0', '0.6.0'];
 
 const versionIn = async (folder: string): Promise<string | undefined> => {
   const text = await readFile(join(folder, 'package.json'), 'utf8').catch(() => '{}');
@@ -77,8 +83,8 @@ export const loadInstalledRelease = async (given: string | undefined): Promise<I
     caseOf,
     caseFor = (input, act) => ({ ...input, act }),
   } = await importModel(folder);
-  const read: ReadMandate = ({ own, holdings, at, idOf }) => {
-    const mandate = mandateOf(own, holdings);
+  const read: ReadMandate = ({ own, holdings, implied, at, idOf }) => {
+    const mandate = mandateOf(own, holdings, implied);
     return {
       whole: caseOf(mandate, at, idOf),
       // An order gets the rules of its own power, which can include one that sends it to review.
