@@ -2669,6 +2669,37 @@ export type MandateRule = {
   channels?: string[];
   products?: string[];
   for?: string;
+  allow?: (
+    | {
+        roles?: Record<
+          string,
+          number | 'all' | 'majority' | { weight: number | 'all' | 'majority' | string }
+        >;
+        mandatory?: string[];
+        mandatoryCounts?: boolean;
+        notTogether?: string[][];
+        excludesRequester?: boolean;
+        counting?: 'distinct' | 'cumulative';
+        needs?: string[];
+      }
+    | Record<string, number | 'all' | 'majority' | { weight: number | 'all' | 'majority' | string }>
+  )[];
+  require?: (
+    | {
+        roles?: Record<
+          string,
+          number | 'all' | 'majority' | { weight: number | 'all' | 'majority' | string }
+        >;
+        mandatory?: string[];
+        mandatoryCounts?: boolean;
+        notTogether?: string[][];
+        excludesRequester?: boolean;
+        counting?: 'distinct' | 'cumulative';
+        needs?: string[];
+      }
+    | Record<string, number | 'all' | 'majority' | { weight: number | 'all' | 'majority' | string }>
+  )[];
+  delegable?: boolean;
   signers?: (
     | {
         roles?: Record<string, number | 'all' | 'majority' | { weight: number | 'all' | 'majority' }>;
