@@ -101,6 +101,21 @@ test('a batch uses an identifier column, or else numbers its rows and copies the
   ).toMatchObject({ key: 'idcliente' });
 });
 
+test('a batch is compared with training, and has its reasons in the words of the definition', async () => {
+  const score = (from: string) => desk.model('score', 'p', '--from', from, '--table', 'c.notas');
+  expect((await score('c.p')).psi).toBeLessThan(0.01);
+
+  const { variables } = (await desk.model('show', 'p', '1')).artefact;
+  expect(
+    await desk.sql("SELECT DISTINCT motivos_descricao AS texto FROM c.notas WHERE motivos = 'uso'"),
+  ).toEqual([{ texto: variables.uso.reason }]);
+
+  const { psi, drift } = await score("SELECT * REPLACE ('9,4%' AS uso) FROM c.p");
+  expect(psi).toBeGreaterThan(0.25);
+  expect(drift.filter((each) => each.psi > each.psiLimit)).toMatchObject([{ variable: 'uso' }]);
+  expect(await score('SELECT * FROM c.p LIMIT 0')).toMatchObject({ psi: null, drift: [] });
+});
+
 test('a batch reads a file as the load did, by its name or in a query', async () => {
   const scoresFrom = async (from: string) => {
     await desk.model('score', 'p', '--from', from, '--table', 'c.notas');

@@ -27,6 +27,7 @@ import type { TrainDeps } from '../training/train.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
 import { readProvenance, type Version } from '../versions/versions.ts';
 import { type CopiedColumn, copiedColumns, keyOf, withNumbers, withVariableNames } from './source-rows.ts';
+import { type Stability, stabilityOf } from './stability.ts';
 
 export const scoreKind = 'model_score';
 
@@ -47,7 +48,7 @@ export type BatchRequest = {
   readonly signal?: AbortSignal;
 };
 
-export type BatchResult = {
+export type BatchResult = Stability & {
   readonly rows: number;
   readonly approved: number;
   readonly referred: number;
@@ -81,14 +82,20 @@ const columns = [
     type: 'string',
     doc: 'Variáveis com números muito fora da faixa do treino, separadas por vírgula',
   },
+  {
+    name: 'motivos_descricao',
+    type: 'string',
+    doc: 'Os motivos como o cliente os lê, separados por ponto e vírgula',
+  },
 ] as const satisfies TableDefinition['columns'];
 
 /**
  * Builds the SQL relation with each row's score and reasons: the variables that cost it the most points. An
  * imported ONNX model has no per-variable points in SQL, so it has no reasons.
  */
-const scoredSql = ({ card, onnx }: Artefact, score: string): string => {
-  if (onnx) return `(SELECT *, ${score} AS _pontos, NULL::VARCHAR AS _motivos FROM ${people})`;
+const scoredSql = ({ card, onnx, variables }: Artefact, score: string): string => {
+  if (onnx)
+    return `(SELECT *, ${score} AS _pontos, NULL::VARCHAR AS _motivos, NULL::VARCHAR AS _descricao FROM ${people})`;
   const { base, characteristics } = card;
   const points = characteristics.map((each, at) => `${pointsSql(each)} AS _p${at}`);
   // Encode each variable's points and position in one integer, so that `least` ranks the variables that cost
@@ -97,18 +104,24 @@ const scoredSql = ({ card, onnx }: Artefact, score: string): string => {
   const ranks = characteristics.map(
     (_, at) => `CASE WHEN _p${at} <= -${minReasonPoints} THEN _p${at} * ${size} + ${at} END AS _r${at}`,
   );
-  const names = `[${characteristics.map(({ variable }) => quoteText(variable)).join(', ')}]`;
   let relation = `(SELECT *, ${ranks.join(', ')} FROM (SELECT *, ${points.join(', ')} FROM ${people}))`;
-  const reasons: string[] = [];
+  const positions: string[] = [];
   for (let place = 0; place < Math.min(maxReasons, size); place++) {
     const left = characteristics.map((_, at) =>
       place === 0 ? `_r${at}` : `CASE WHEN _r${at} > _m${place - 1} THEN _r${at} END`,
     );
     relation = `(SELECT *, least(${left.join(', ')}) AS _m${place} FROM ${relation})`;
-    reasons.push(`${names}[(_m${place} % ${size} + ${size}) % ${size} + 1]`);
+    positions.push(`(_m${place} % ${size} + ${size}) % ${size} + 1`);
   }
+
+  const reasonsSql = (texts: readonly string[], separator: string): string => {
+    const chosen = positions.map((position) => `[${texts.map(quoteText).join(', ')}][${position}]`);
+    return `nullif(concat_ws('${separator}', ${chosen.join(', ')}), '')`;
+  };
+  const names = characteristics.map(({ variable }) => variable);
+  const labels = names.map((name) => variables[name]?.reason ?? name);
   const total = [base, ...characteristics.map((_, at) => `_p${at}`)].join(' + ');
-  return `(SELECT *, ${total} AS _pontos, nullif(concat_ws(',', ${reasons.join(', ')}), '') AS _motivos FROM ${relation})`;
+  return `(SELECT *, ${total} AS _pontos, ${reasonsSql(names, ',')} AS _motivos, ${reasonsSql(labels, '; ')} AS _descricao FROM ${relation})`;
 };
 
 const unknownNamesSql = ({ card, customer = '' }: Artefact): string => {
@@ -315,7 +328,8 @@ export const scoreBatch = (deps: TrainDeps, request: BatchRequest): Promise<Batc
       await session.connection.run(`CREATE OR REPLACE TABLE pontuadas AS
       SELECT _chave AS proposta_id, ${evidence.join('')} _pontos::INT AS pontuacao,
         1 / (1 + exp(-${doubleSql(calibration.intercept)} - ${doubleSql(calibration.slope)} * _pontos)) AS probabilidade,
-        _motivos AS motivos, ${unknownNamesSql(spelled)} AS desconhecidas, ${outOfRangeNamesSql(spelled)} AS fora_da_faixa,
+        _motivos AS motivos, _descricao AS motivos_descricao,
+        ${unknownNamesSql(spelled)} AS desconhecidas, ${outOfRangeNamesSql(spelled)} AS fora_da_faixa,
         CASE WHEN ${lacksKey} OR ${referralSql(spelled, '_pontos')} THEN 'encaminhada' WHEN _pontos >= ${approve.from} THEN 'aprovada' ELSE 'recusada' END AS decisao
       FROM ${scoredSql(spelled, score)}`);
       const [row] = await allRows(
@@ -328,6 +342,7 @@ export const scoreBatch = (deps: TrainDeps, request: BatchRequest): Promise<Batc
         approved: Number(row?.['aprovadas']),
         referred: Number(row?.['encaminhadas']),
       };
+      const stability = await stabilityOf(deps, spelled, 'pontuadas');
 
       const files = await writeDataFiles(
         deps,
@@ -342,7 +357,7 @@ export const scoreBatch = (deps: TrainDeps, request: BatchRequest): Promise<Batc
         (tx) =>
           run.finish(tx, { counts, details: { at: at.toISOString(), snapshots: read.snapshots ?? {} } }),
       );
-      return { ...counts, key: key ?? null };
+      return { ...counts, key: key ?? null, ...stability };
     },
   );
 };

@@ -6,7 +6,7 @@ import { applicationsOf, recentMonths } from '../monitoring/recent-months.ts';
 import type { Drift, Live, MonthFigures, Report } from '../monitoring/report.ts';
 
 export const nothingMeasured =
-  'nothing was measured: there are no dated applications, no rows loaded since training and no recent decisions';
+  'nothing was measured: there are no dated applications, no rows loaded since training and no recent decisions; `lastro model score` measures a batch';
 
 const newestMonths = 3;
 
@@ -14,7 +14,7 @@ const percent = (share: number): string => `${(share * 100).toFixed(1)} %`;
 
 const figure = (value: number | null): string => value?.toFixed(3) ?? 'unknown';
 
-const psiText = ({ psi, psiLimit }: { psi: number | null; psiLimit: number }): string =>
+export const psiText = ({ psi, psiLimit }: { psi: number | null; psiLimit: number }): string =>
   `PSI ${figure(psi)} (limit ${figure(psiLimit)})`;
 
 const monthText = (figures: MonthFigures): string => {
@@ -26,12 +26,12 @@ const monthText = (figures: MonthFigures): string => {
   return `${month.slice(0, 7)}: ${plainCount(applications, 'application')}, ${percent(approvalRate)} approved, ${psiText(figures)}; ${outcomes}`;
 };
 
-const poolingText = ({ pooledSince }: Drift): string =>
+const poolingText = ({ pooledSince }: Pick<Drift, 'pooledSince'>): string =>
   pooledSince
     ? `; months pooled since ${pooledSince.slice(0, 7)}, as the newest has under ${enoughApplications} applications`
     : '';
 
-const driftLines = (drift: readonly Drift[]): string[] =>
+export const driftLines = (drift: readonly Omit<Drift, 'unknown'>[]): string[] =>
   drift
     .toSorted((one, other) => other.psi - one.psi)
     .slice(0, 1)

@@ -19,6 +19,7 @@ import { NoChampionError } from '../versions/changes.ts';
 import { currentRoles } from '../versions/roles.ts';
 import { findVersion, listVersions, type Version } from '../versions/versions.ts';
 import { compareWithChampion } from './gate.ts';
+import { driftLines, psiText } from './monitoring-text.ts';
 
 const versionOrNewest = async (db: Db, name: string, named: string | undefined): Promise<Version> =>
   findVersion(db, name, named ?? String((await listVersions(db, name))[0]?.number ?? 1));
@@ -111,11 +112,17 @@ export const scoreCommand = async (
       counts.key === null
         ? 'the source has no key, so its rows were numbered and its columns copied; --key names one'
         : `proposta_id holds the source's ${counts.key}`;
+    const lines = [
+      `${table}: ${plainCount(counts.rows, 'row')} scored by version ${version.number}; ${counts.approved} approved, ${counts.referred} referred for too little data or an unknown value`,
+      ...(counts.key === key ? [] : [keyNote]),
+      `scores compared with training: ${psiText(counts)}`,
+      ...driftLines(counts.drift),
+    ];
     await writeOutput(
       context,
       json,
       { model: name, version: version.number, table, ...counts },
-      `${table}: ${plainCount(counts.rows, 'row')} scored by version ${version.number}; ${counts.approved} approved, ${counts.referred} referred for too little data or an unknown value${counts.key === key ? '' : `\n${keyNote}`}`,
+      lines.join('\n'),
     );
   });
 };

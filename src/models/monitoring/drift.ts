@@ -26,10 +26,10 @@ export const firstUnseenMonth = ({ artefact, trainedAsOf }: Watched): string =>
   `date_trunc('month', ${dateSql(trainedAsOf)} - INTERVAL ${artefact.months} MONTH)`;
 
 /**
- * Counts the rows whose category did not occur in the training months. The bin of rare categories would hide
+ * The share of rows whose category did not occur in the training months. The bin of rare categories would hide
  * them.
  */
-const countNewCategories = async (
+const newCategoryShare = async (
   { session }: PeopleDeps,
   watched: Watched,
   characteristic: Characteristic,
@@ -45,29 +45,28 @@ const countNewCategories = async (
   );
   const [row] = await allRows(
     session.connection,
-    `SELECT sum(_amostra)::DOUBLE AS novas FROM ${relation}
+    `SELECT sum(_amostra)::DOUBLE / (SELECT sum(_amostra) FROM ${relation}) AS novas FROM ${relation}
      WHERE ${column} IS NOT NULL AND NOT list_contains([${named.map(quoteText).join(', ')}]::VARCHAR[], ${column})
        AND ${column} NOT IN (SELECT ${column} FROM ${people} WHERE ${column} IS NOT NULL AND _mes < ${firstUnseenMonth(watched)})`,
   );
   return Number(row?.['novas']);
 };
 
-/** Compares each variable of the rows of `relation` with the applicants that the version was trained on. */
-export const driftOf = async (deps: PeopleDeps, watched: Watched, relation: string): Promise<Drift[]> => {
-  const { population, variables } = watched.artefact;
-  const card = await withSpellings(deps.session.connection, watched.artefact.card, relation);
+/** Compares each variable's bins in `relation` with those of training. `card` must have the relation's spellings. */
+export const binDriftOf = async (
+  deps: PeopleDeps,
+  { card, population, variables }: Artefact,
+  relation: string,
+): Promise<Omit<Drift, 'unknown'>[]> => {
   const counts = await countBins(deps, card, relation);
   const size = await effectiveSizeOf(deps, relation);
 
-  const found: Drift[] = [];
-  for (const characteristic of card.characteristics) {
-    const { variable, kind } = characteristic;
+  const found: Omit<Drift, 'unknown'>[] = [];
+  for (const { variable } of card.characteristics) {
     const [now, before] = [counts.get(variable) ?? [], [...(population.bins[variable] ?? []), 0]];
     const [total, totalBefore] = [sum(now), sum(before)];
     if (total === 0 || totalBefore === 0) continue;
     const [missing, missingBefore] = [now.at(-2) ?? 0, before.at(-2) ?? 0];
-    const unknown =
-      kind === 'category' ? await countNewCategories(deps, watched, characteristic, relation) : 0;
     found.push({
       variable,
       reason: variables[variable]?.reason ?? variable,
@@ -79,7 +78,23 @@ export const driftOf = async (deps: PeopleDeps, watched: Watched, relation: stri
       missing: missing / total,
       missingBefore: missingBefore / totalBefore,
       missingPsi: divergence([missingBefore, totalBefore - missingBefore], [missing, total - missing]) ?? 0,
-      unknown: unknown / total,
+    });
+  }
+  return found;
+};
+
+/** Compares each variable of the rows of `relation` with the applicants that the version was trained on. */
+export const driftOf = async (deps: PeopleDeps, watched: Watched, relation: string): Promise<Drift[]> => {
+  const card = await withSpellings(deps.session.connection, watched.artefact.card, relation);
+
+  const found: Drift[] = [];
+  for (const drift of await binDriftOf(deps, { ...watched.artefact, card }, relation)) {
+    const category = card.characteristics.find(
+      ({ variable, kind }) => variable === drift.variable && kind === 'category',
+    );
+    found.push({
+      ...drift,
+      unknown: category ? await newCategoryShare(deps, watched, category, relation) : 0,
     });
   }
   return found;
