@@ -41,6 +41,7 @@ const addConsolidate = (program: Command, context: CliContext): void => {
     .description('load many small JSON files into an Iceberg table, exactly once')
     .argument('[source]', 'a directory, or s3://bucket/prefix')
     .option('--dry-run', 'preview the run without changing anything')
+    .option('--read-bin', "make an existing table load Kafka Connect's .bin files from now on")
     .option('--every <minutes>', 'repeat at this interval until interrupted', positiveOption)
     .addHelpText(
       'after',

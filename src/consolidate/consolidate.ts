@@ -7,12 +7,14 @@ import {
   loadTable,
   type PartitionBy,
   requireTransactions,
+  setProperties,
   type Table,
 } from '../lake/lake.ts';
 import { type Assistance, removeTasks, taskResults, workOnTasks } from '../platform/jobs/run-tasks.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { type Tx, transaction } from '../platform/postgres/pool.ts';
-import { refreshDomains } from './domains/refresh.ts';
+import { type BuiltDomain, refreshDomains } from './domains/refresh.ts';
+import { ignoredNotices } from './ignored-files.ts';
 import { type BatchDeps, type BatchTools, ingestBatch, type Report } from './ingest-batch.ts';
 import type { Source } from './listing/source.ts';
 import type { Plan } from './plan.ts';
@@ -40,6 +42,8 @@ export type ConsolidateRequest = {
   readonly table: string;
   /** Partitioning, used if this run creates the table. Default: day(ingested_at). */
   readonly partitionBy?: readonly PartitionBy[];
+  /** Makes an existing table read Kafka Connect's `.bin` files from now on, as a new one does. */
+  readonly readBin?: boolean;
   /** Defers input smaller than `bytes` to a later run, until its oldest file is `forMs` old. */
   readonly wait?: { readonly bytes: number; readonly forMs: number };
   /** Input needed to restart the run; see `consolidateRun`. */
@@ -52,7 +56,18 @@ export type ConsolidateRequest = {
   readonly readers?: Readers;
 };
 
-export type Consolidated = { readonly runId: string; readonly summary: Summary };
+export type Consolidated = {
+  readonly runId: string;
+  readonly summary: Summary;
+  readonly domains: readonly BuiltDomain[];
+  /** What to do about ignored files. */
+  readonly notices: readonly string[];
+};
+
+/** A table without this property was created when `.bin` files were ignored, and its source may have unwanted ones. */
+const readBinProperty = 'lastro.read-bin';
+
+const readsBin = ({ metadata }: Table): boolean => metadata.properties[readBinProperty] === 'true';
 
 /** Returns the plan that a run would execute now. Changes nothing and takes no lease. */
 export const planOnly = async (
@@ -160,18 +175,23 @@ const runHeld = async (
   opened.defer(() => rm(folder, { recursive: true, force: true }));
   const session = opened.use(await openBatchSession(deps, folder));
   opened.defer(readers.close);
-  const summary = await runBatches(deps, request, { run, readers, folder, session, signal }, interval);
-  await refreshDomains(
+  const { summary, notices } = await runBatches(
+    deps,
+    request,
+    { run, readers, folder, session, signal },
+    interval,
+  );
+  const domains = await refreshDomains(
     { ...deps, session, notice: deps.report.notice },
     { run, rows: summary.rows, domains: deps.domains ?? [], signal },
   );
   await deps.failpoint?.('before-feedback');
-  return { runId: run.runId, summary };
+  return { runId: run.runId, summary, domains, notices };
 };
 
 async function* plan(
   { pool, limits, clock, report }: Pick<ConsolidateDeps, 'pool' | 'limits' | 'clock' | 'report'>,
-  { source, table: name, partitionBy = defaultPartitionBy, wait, signal }: ConsolidateRequest,
+  { source, table: name, partitionBy = defaultPartitionBy, readBin, wait, signal }: ConsolidateRequest,
   readers: Readers,
   table: Table | null,
 ): AsyncGenerator<Round> {
@@ -181,6 +201,7 @@ async function* plan(
   for (const message of listing.notices) report?.notice?.(message);
   yield* planRounds({ pool, table: name, sourceUrl: source.url }, listing, {
     split: { topic: columns.includes('topic'), kafkaPartition: columns.includes('kafka_partition') },
+    readBin: readBin || !table || readsBin(table),
     batchBytes: limits.batchBytes,
     batchFiles: limits.batchFiles,
     wait: wait && { ...wait, now: clock() },
@@ -193,12 +214,32 @@ async function* plan(
  */
 const sharedBatchFiles = 100_000;
 
+/** Creates the events table and its quarantine if they do not exist, and returns the former. */
+const prepareTables = async (
+  { lake }: ConsolidateDeps,
+  { table: name, partitionBy = defaultPartitionBy, readBin }: ConsolidateRequest,
+): Promise<Table> => {
+  const events = await ensureTable(lake, name, {
+    owner: 'consolidation',
+    columns: eventColumns,
+    partitionBy,
+    properties: { [autoCompactionProperty]: 'true', [readBinProperty]: 'true' },
+  });
+  await ensureTable(lake, quarantineTable(name), {
+    owner: 'consolidation',
+    columns: quarantineColumns,
+    partitionBy: [{ column: 'quarantined_at', transform: 'month' }],
+  });
+
+  return readBin && !readsBin(events) ? setProperties(lake, name, { [readBinProperty]: 'true' }) : events;
+};
+
 const runBatches = async (
   given: ConsolidateDeps,
   request: HeldRequest,
   tools: BatchTools & { readonly run: LeasedRun },
   interval: string,
-): Promise<Summary> => {
+): Promise<Pick<Consolidated, 'summary' | 'notices'>> => {
   const { assistance, limits } = given;
   const deps = assistance
     ? { ...given, limits: { ...limits, batchFiles: Math.min(limits.batchFiles, sharedBatchFiles) } }
@@ -206,18 +247,8 @@ const runBatches = async (
   const { run } = tools;
   const started = performance.now();
   const { pool, lake } = deps;
-  const { table: name, readers, partitionBy = defaultPartitionBy } = request;
-  const events = await ensureTable(lake, name, {
-    owner: 'consolidation',
-    columns: eventColumns,
-    partitionBy,
-    properties: { [autoCompactionProperty]: 'true' },
-  });
-  await ensureTable(lake, quarantineTable(name), {
-    owner: 'consolidation',
-    columns: quarantineColumns,
-    partitionBy: [{ column: 'quarantined_at', transform: 'month' }],
-  });
+  const { table: name, readers } = request;
+  const events = await prepareTables(deps, request);
   const committed: BatchCounts[] = [];
   let total = emptyPlan;
   /** Records the run's summary, in the transaction of the last commit. */
@@ -229,6 +260,7 @@ const runBatches = async (
       ms: performance.now() - started,
       snapshotId: (await loadTable(lake, name, tx)).metadata['current-snapshot-id'] ?? null,
     });
+    for (const notice of ignoredNotices(total)) run.note(notice);
     await finishIngestion(tx, run, { interval, summary, hasDomains: Boolean(deps.domains?.length) });
     return summary;
   };
@@ -267,5 +299,5 @@ const runBatches = async (
     );
     committed.push(...(await taskResults<BatchCounts>(pool, run.runId, tasks)));
   }
-  return summary ?? (await transaction(pool, finish));
+  return { summary: summary ?? (await transaction(pool, finish)), notices: ignoredNotices(total) };
 };

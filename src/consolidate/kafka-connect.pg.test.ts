@@ -8,6 +8,7 @@ import {
   eachTestConsolidates,
   eventsTable,
 } from '../../test/services/builders/consolidate.ts';
+import { setProperties } from '../lake/lake.ts';
 import { consolidate } from './consolidate.ts';
 
 let fixture: ConsolidateFixture;
@@ -68,4 +69,31 @@ it('quarantines an Avro file whole if it is too large to be decoded', async () =
   await fixture.run({ limits: { ...fixture.deps.limits, read } });
   expect(await documents()).toEqual([]);
   expect(await fixture.rows(`${eventsTable}_quarantine`)).toMatchObject([{ reason: 'bad_avro' }]);
+});
+
+it('reads .bin files as lines: in a new table always, in an older one once asked', {
+  tags: ['slow'],
+}, async () => {
+  await fixture.put(`${stem(0)}.bin`, '{"id":1}\nteste\n{"id":2}\n{"id":3}\n');
+  expect(await run()).toMatchObject({ summary: { rows: 3, quarantined: 1 }, notices: [] });
+  expect((await fixture.rows()).map((row) => Number(row.kafka_offset)).sort()).toEqual([0, 2, 3]);
+
+  await setProperties(fixture.lake, eventsTable, { 'lastro.read-bin': null });
+  await fixture.put(`${stem(4)}.bin`, '{"id":4}\n');
+  expect(await run()).toMatchObject({
+    summary: { rows: 0 },
+    notices: [expect.stringContaining('--read-bin')],
+  });
+
+  await consolidate(fixture.deps, { source: await fixture.source(), table: eventsTable, readBin: true });
+  await fixture.put(`${stem(5)}.bin`, '{"id":5}\n');
+  await run();
+  expect(await documents()).toHaveLength(5);
+});
+
+it('says what to do if it ignored every data file', { tags: ['slow'] }, async () => {
+  await fixture.put('_SUCCESS', '');
+  await fixture.put(`${stem(0)}.snappy.parquet`, 'PAR1');
+
+  expect((await run()).notices).toEqual(['every file was ignored: load Parquet files with `lastro load`']);
 });

@@ -1,6 +1,13 @@
 import { sumOf } from '../shared/sum.ts';
 import { type ListedFolder, versionAt } from './listing/listing.ts';
-import { isKeysOrHeaders, type KafkaPosition, parseObjectName } from './listing/object-name.ts';
+import {
+  type IgnoredKind,
+  ignoredKindOf,
+  isBin,
+  isKeysOrHeaders,
+  type KafkaPosition,
+  parseObjectName,
+} from './listing/object-name.ts';
 import { compareTexts, textAt } from './listing/packed-strings.ts';
 import { weightOf } from './listing/spool.ts';
 
@@ -56,6 +63,8 @@ export type Plan = {
   readonly ignored: number;
   /** Number of ignored objects that are Kafka Connect key or header files. Absent if zero. */
   readonly keysAndHeaders?: number;
+  /** The kinds of ignored objects that may hold data. */
+  readonly ignoredKinds: readonly IgnoredKind[];
   /**
    * Number of files deferred to a later run, because the new input for their table partition is still small
    * and recent.
@@ -70,6 +79,8 @@ export type PlanOptions = {
    * Whether the table is partitioned by each column. Files that differ in such a column never share a batch.
    */
   readonly split: { readonly topic: boolean; readonly kafkaPartition: boolean };
+  /** Whether Kafka Connect's `.bin` files are input. */
+  readonly readBin?: boolean;
   /** Max input bytes per batch. */
   readonly batchBytes: number;
   readonly batchFiles: number;
@@ -87,6 +98,7 @@ export type PlanOptions = {
 export const openPlanner = (options: PlanOptions) => {
   const places = new Map<string, { topic: string; kafkaPartition: number }>();
   const kept = openKeptFiles();
+  const ignoredKinds = new Set<IgnoredKind>();
   let skipped = 0;
   let ignored = 0;
   let keysAndHeaders = 0;
@@ -96,7 +108,9 @@ export const openPlanner = (options: PlanOptions) => {
       for (let index = 0; index < folder.sizes.length; index++) {
         const name = textAt(folder.names, index);
         const parsed = parseObjectName(name);
-        if (!parsed) {
+        if (!parsed || (!options.readBin && isBin(name))) {
+          const kind = ignoredKindOf(name);
+          if (kind) ignoredKinds.add(kind);
           ignored++;
           if (isKeysOrHeaders(name)) keysAndHeaders++;
           continue;
@@ -117,6 +131,7 @@ export const openPlanner = (options: PlanOptions) => {
       ...cutBatches(kept, mayWait ? options : { ...options, wait: undefined }),
       skipped,
       ignored,
+      ignoredKinds: [...ignoredKinds],
       ...(keysAndHeaders > 0 && { keysAndHeaders }),
       places: [...places.values()],
     }),

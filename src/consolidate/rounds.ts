@@ -47,6 +47,7 @@ export const addPlans = (a: Plan, b: Plan): Plan => ({
   bytes: a.bytes + b.bytes,
   skipped: a.skipped + b.skipped,
   ignored: a.ignored + b.ignored,
+  ignoredKinds: [...new Set([...a.ignoredKinds, ...b.ignoredKinds])],
   deferred: a.deferred + b.deferred,
   keysAndHeaders: (a.keysAndHeaders ?? 0) + (b.keysAndHeaders ?? 0),
   places: [
@@ -62,6 +63,7 @@ export const emptyPlan: Plan = {
   bytes: 0,
   skipped: 0,
   ignored: 0,
+  ignoredKinds: [],
   deferred: 0,
   places: [],
 };

@@ -4,6 +4,7 @@ import type { ConsolidateInput } from '../jobs.ts';
 /** Command-line options of a run. */
 export type RunOptions = Partial<ConsolidateInput> & {
   readonly waitMinutes: number;
+  readonly readBin?: boolean;
   readonly dryRun?: boolean;
   readonly json?: boolean;
   readonly every?: number;

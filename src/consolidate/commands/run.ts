@@ -4,13 +4,13 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { showBytes } from '../../shared/bytes.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import { type ConsolidateRequest, planOnly } from '../consolidate.ts';
+import { type Consolidated, type ConsolidateRequest, planOnly } from '../consolidate.ts';
 import { type CommandDeps, withDeps } from '../dependencies.ts';
+import { ignoredNotices } from '../ignored-files.ts';
 import type { Limits } from '../limits.ts';
 import type { Plan } from '../plan.ts';
 import { openProgress } from '../progress.ts';
 import type { Readers } from '../reading/pool.ts';
-import type { Summary } from '../runs.ts';
 import { consolidateUnattended } from '../unattended.ts';
 import { parsePartitionBy } from '../writing/tables.ts';
 import { inputOf, type RunOptions } from './options.ts';
@@ -28,6 +28,7 @@ export const planOrRun = (
   parseTableName(started.table);
   const request = {
     ...started,
+    readBin: options.readBin,
     input: inputOf(started.source.url, started.table, options),
     partitionBy: partition === undefined ? undefined : parsePartitionBy(partition),
     wait: waitMb === undefined ? undefined : { bytes: waitMb * 1e6, forMs: waitMinutes * 60_000 },
@@ -53,9 +54,9 @@ const runRepeatedly = async (
     const progress = openProgress(context.stderr);
     try {
       const round = first ? { ...request, readers } : request;
-      const { runId, summary } = await consolidateUnattended({ ...deps, report: progress }, round);
+      const result = await consolidateUnattended({ ...deps, report: progress }, round);
       progress.end();
-      await showSummary(context, runId, summary, options);
+      await showSummary(context, result, options);
     } catch (error) {
       progress.end();
       // With `--every`, a failure does not end the command: the next run ingests the remaining files, and an
@@ -75,11 +76,8 @@ const runRepeatedly = async (
 /** Approximate size of zstd Parquet relative to nested JSON input, measured on webhooks and order events. */
 const outputPerInput = 1 / 5.5;
 
-const showPlan = (
-  context: CliContext,
-  { batches, files, bytes, skipped, ignored, deferred }: Plan,
-  { json }: RunOptions,
-): Promise<void> => {
+const showPlan = (context: CliContext, planned: Plan, { json }: RunOptions): Promise<void> => {
+  const { batches, files, bytes, skipped, ignored, deferred } = planned;
   const shown = batches.map((batch) => ({
     files: batch.files.length,
     bytes: batch.bytes,
@@ -94,13 +92,12 @@ const showPlan = (
   });
   const head = `${plainCount(files, 'file')} to load, ${showBytes(bytes)}; ${skipped} already loaded, ${deferred} deferred, ${ignored} ignored (other file types)`;
   const plan = { files: files + skipped + deferred, skipped, ignored, deferred, bytes, batches: shown };
-  return writeOutput(context, json, plan, [head, ...lines].join('\n'));
+  return writeOutput(context, json, plan, [head, ...lines, ...ignoredNotices(planned)].join('\n'));
 };
 
 const showSummary = (
   context: CliContext,
-  runId: string,
-  summary: Summary,
+  { runId, summary, domains, notices }: Consolidated,
   { json }: RunOptions,
 ): Promise<void> => {
   const { files, skipped, documents, rows, quarantined, duplicates, gaps } = summary;
@@ -108,6 +105,14 @@ const showSummary = (
     `${runId}: ${plainCount(documents, 'document')} from ${plainCount(files - skipped, 'file')} → ${plainCount(rows, 'row')}, ${quarantined} quarantined, ${plainCount(duplicates, 'duplicate')}`,
     `${plainCount(skipped, 'file')} already loaded; ${plainCount(gaps, 'gap')} in the Kafka offsets`,
     `${showBytes(summary.bytesIn)} → ${showBytes(summary.bytesOut)} in ${plainCount(summary.dataFiles, 'data file')}, ${summary.seconds} s, snapshot ${summary.snapshotId ?? 'none'}`,
+    ...domains.map(({ table, rows, state }) => `${table}: ${plainCount(rows, 'row')}, ${state}`),
+    ...notices,
   ];
-  return writeOutput(context, json, summary, lines.join('\n'));
+
+  const result = {
+    ...summary,
+    ...(domains.length > 0 && { domains }),
+    ...(notices.length > 0 && { notices }),
+  };
+  return writeOutput(context, json, result, lines.join('\n'));
 };

@@ -98,3 +98,37 @@ it.each(['document', 'payload'])('suggests parentheses if AND takes %s away from
 
   await expect(fixture.run({ domains })).rejects.toThrow(/^(?!.*Ana).*put ->> in parentheses/);
 });
+
+it("leads from Debezium's decimals to the macro that reads them, and names the table that it built", async () => {
+  const contas = (saldo: string) => [
+    domain(
+      'contas',
+      'id',
+      `SELECT payload ->> '$.id' AS id, CAST(${saldo} AS DECIMAL(18, 2)) AS saldo FROM events`,
+    ),
+  ];
+  await fixture.put('a.jsonl', '{"id":1,"saldo":"Aeh6"}\n{"id":2,"saldo":"+x4="}');
+
+  await expect(fixture.run({ domains: contas("payload ->> '$.saldo'") })).rejects.toThrow(
+    'connect_decimal(text, scale)',
+  );
+  const { domains } = await fixture.run({ domains: contas("connect_decimal(payload ->> '$.saldo', 2)") });
+
+  expect(domains).toEqual([{ table: 'kconnect.contas', rows: 2, state: 'done' }]);
+  expect(await rowsOf('contas', 'id', 'saldo')).toEqual(['1 1250.5', '2 -12.5']);
+});
+
+it('names a computed floating-point column once, when the table gets it', async () => {
+  const notices: string[] = [];
+  const sql = `SELECT id, sum(saldo) / 100 AS total, sum(saldo) * 0.01 AS exato FROM (SELECT ${fields} FROM events) GROUP BY id`;
+
+  for (const id of [1, 2]) {
+    await fixture.put(`${id}.json`, event(id, 1, 1466555));
+    await fixture.run({
+      domains: [domain('totais', 'id', sql)],
+      report: { notice: (text) => notices.push(text) },
+    });
+  }
+
+  expect(notices).toEqual([expect.stringContaining('stores total in floating point')]);
+});

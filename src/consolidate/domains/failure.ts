@@ -1,8 +1,19 @@
+import { z } from 'zod';
 import { loadTable, type ModelDeps, type ModelError, type Predicate, scan } from '../../lake/lake.ts';
 import { allRows, quoteText } from '../../platform/duckdb/session.ts';
 
 /** Matches the value that one of DuckDB's conversion errors quotes. */
 const rejectedValue = /(?:Conversion|Invalid Input) Error: [^'"]*(['"])(.*?)\1/;
+
+/** The advice never includes TRY_CAST, which would empty a column whose values all have this form. */
+const adviceFor = (value: string, message: string): string => {
+  const mayBeDecimal =
+    value !== '' && z.base64().safeParse(value).success && /to '?(DECIMAL|DOUBLE|FLOAT|INT)/.test(message);
+
+  return mayBeDecimal
+    ? 'if it is a decimal of Kafka Connect or Debezium, in Base64, read it with connect_decimal(text, scale)'
+    : 'convert such text before the cast, or use nullif(text, value) if it stands for a missing value';
+};
 
 /**
  * Describes a domain's failure in one line, since workers and incidents quote only the last line of a command's
@@ -30,6 +41,6 @@ export const describeFailure = async (
      ORDER BY ingested_at DESC, object_key, position LIMIT 1`,
   );
   return found
-    ? `${line} (the value is in ${found['object_key']}#${found['position']}; TRY_CAST reads such values as null)`
+    ? `${line} (the value is in ${found['object_key']}#${found['position']}; ${adviceFor(value, line)})`
     : line;
 };

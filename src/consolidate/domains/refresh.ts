@@ -19,11 +19,19 @@ import type { Tx } from '../../platform/postgres/pool.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type Feedback, queueFeedback } from '../feedback/queue.ts';
 import type { TableRun } from '../runs.ts';
+import { connectDecimalMacro } from './connect-decimal.ts';
 import { eventsInput, grouping, isByIngestionDay } from './events.ts';
 import { describeFailure } from './failure.ts';
 import type { Domain } from './models.ts';
 
 export type DomainDeps = ModelDeps & { readonly feedbackTopic?: string };
+
+/** A domain that a run computed. For an incremental one, `rows` counts only the recomputed days. */
+export type BuiltDomain = {
+  readonly table: string;
+  readonly rows: number;
+  readonly state: 'done' | 'unchanged';
+};
 
 /**
  * Converts a `<domain>.sql` definition to a lake SQL model. For example, `pull_requests` over
@@ -59,7 +67,8 @@ export const refreshDomains = async (
     domains,
     signal,
   }: { run: TableRun; rows: number; domains: readonly Domain[]; signal?: AbortSignal },
-): Promise<void> => {
+): Promise<BuiltDomain[]> => {
+  const built: BuiltDomain[] = [];
   const failures: string[] = [];
   for (const domain of domains) {
     signal?.throwIfAborted();
@@ -68,7 +77,7 @@ export const refreshDomains = async (
     const stale = await readStaleness(deps.pool, model);
     if (!stale) continue;
     try {
-      const { changes, announce } = await build(
+      const { changes, computed, announce } = await build(
         { ...deps, signal },
         { ...run, changeId: run.runId },
         domain,
@@ -79,13 +88,14 @@ export const refreshDomains = async (
         await recordBuild(tx, model, stale);
         await announce(tx);
       });
+      built.push({ table: model.table, rows: computed, state: changes.length > 0 ? 'done' : 'unchanged' });
     } catch (error) {
       if (!(error instanceof ModelError)) throw error;
       const filter = model.input?.filter(stale.groups);
       failures.push(await describeFailure(deps, error, { table: run.table, filter }));
     }
   }
-  if (failures.length === 0) return;
+  if (failures.length === 0) return built;
 
   const current = `${domains.length - failures.length} of ${plainCount(domains.length, 'domain is', 'domains are')} up to date`;
   throw new ExpectedError(
@@ -151,13 +161,16 @@ const build = async (
       });
     }
   };
-  const { changes } = await buildModel(
+
+  await deps.session.connection.run(connectDecimalMacro);
+  const { changes, rows } = await buildModel(
     deps,
     model,
     groups,
     domain.feedback && deps.feedbackTopic !== undefined ? collect : undefined,
   );
   return {
+    computed: rows,
     changes: changes.map((change): Change => ({ ...change, id, summary: { 'lastro.run': runId } })),
     announce: async (tx: Tx): Promise<void> => {
       for (let at = 0; at < messages.length; at += 1_000)

@@ -4,7 +4,7 @@ import { parseObjectName } from './object-name.ts';
 describe('object names', () => {
   it("parses the object names of Confluent's S3 sink connector", () => {
     expect(parseObjectName('pay.in-v2+12+0000000042.json')).toEqual({
-      format: 'json',
+      format: 'connect',
       kafka: { topic: 'pay.in-v2', partition: 12, offset: 42 },
     });
     expect(parseObjectName('t+0+0000000000.json.gz')?.kafka).toEqual({ topic: 't', partition: 0, offset: 0 });
@@ -13,8 +13,8 @@ describe('object names', () => {
 
   it("parses the object names of Aiven's S3 sink connector, with or without an extension", () => {
     const kafka = { topic: 'orders-br', partition: 3, offset: 1200 };
-    expect(parseObjectName('orders-br-3-1200')).toEqual({ format: 'json', kafka });
-    expect(parseObjectName('orders-br-3-00000000000000001200.gz')).toEqual({ format: 'json', kafka });
+    expect(parseObjectName('orders-br-3-1200')).toEqual({ format: 'connect', kafka });
+    expect(parseObjectName('orders-br-3-00000000000000001200.gz')).toEqual({ format: 'connect', kafka });
     expect(parseObjectName('orders-br-3-1200.jsonl.gz')).toEqual({ format: 'lines', kafka });
   });
 
@@ -30,7 +30,16 @@ describe('object names', () => {
   });
 
   it('ignores hidden files and other file types', () => {
-    for (const name of ['_SUCCESS', '.part.json', '_package.json', 'README.md', 'data.parquet', 'LICENSE']) {
+    for (const name of [
+      '_SUCCESS',
+      '.part.json',
+      '_package.json',
+      'README.md',
+      'data.parquet',
+      'LICENSE',
+      'model.bin',
+      't+0+0000000000.keys.bin',
+    ]) {
       expect(parseObjectName(name)).toBeUndefined();
     }
   });

@@ -8,9 +8,9 @@ export type KafkaPosition = {
 
 /**
  * How a file holds JSON documents. `json`: one document in the whole file, or one per line. `lines`: always
- * one per line.
+ * one per line. `connect`: Kafka records, which are one per line unless they are pretty-printed.
  */
-export type DocumentFormat = 'json' | 'lines';
+export type DocumentFormat = 'json' | 'lines' | 'connect';
 
 export type ObjectName = {
   readonly format: DocumentFormat;
@@ -46,6 +46,20 @@ const keysOrHeaders = /\+\d+\+\d{10,}\.(?:keys|headers)\.\w+(?:\.gz)?$/;
 /** Whether a file holds the keys or headers of another file's events, and so no events of its own. */
 export const isKeysOrHeaders = (name: string): boolean => keysOrHeaders.test(name);
 
+const isHidden = (name: string): boolean => name.startsWith('_') || name.startsWith('.');
+
+/** Whether a file has the extension of Kafka Connect's ByteArrayFormat, which writes each record's bytes and a line break. */
+export const isBin = (name: string): boolean => name.endsWith('.bin') || name.endsWith('.bin.gz');
+
+export type IgnoredKind = 'bin' | 'parquet' | 'other';
+
+/** Classifies a file that a run ignores. Undefined if it is known to hold no events. */
+export const ignoredKindOf = (name: string): IgnoredKind | undefined => {
+  if (isHidden(name) || isKeysOrHeaders(name)) return undefined;
+  if (isBin(name) && parseObjectName(name)) return 'bin';
+  return name.endsWith('.parquet') ? 'parquet' : 'other';
+};
+
 const parseKafkaPosition = (stem: string): KafkaPosition | undefined => {
   const found = (confluent.exec(stem) ?? (dated.test(stem) ? null : aiven.exec(stem)))?.groups;
   if (!found) return undefined;
@@ -66,17 +80,22 @@ const parseKafkaPosition = (stem: string): KafkaPosition | undefined => {
  * `.ndjson`, optionally with `.gz`) and is not a Kafka Connect data file.
  */
 export const parseObjectName = (name: string): ObjectName | undefined => {
-  if (name.startsWith('_') || name.startsWith('.') || isKeysOrHeaders(name)) return undefined;
-  if (name.endsWith('.avro')) {
-    // Accept only Kafka Connect's Avro files. Others, such as Iceberg manifests, contain no events.
-    const kafka = confluent.test(name.slice(0, -5)) ? parseKafkaPosition(name.slice(0, -5)) : undefined;
-    return kafka && { format: 'lines', kafka };
+  if (isHidden(name) || isKeysOrHeaders(name)) return undefined;
+
+  if (name.endsWith('.avro') || isBin(name)) {
+    // Accept only Kafka Connect's files. Others, such as Iceberg manifests, contain no events.
+    const stem = name.replace(/\.(avro|bin|bin\.gz)$/, '');
+    const kafka = confluent.test(stem) ? parseKafkaPosition(stem) : undefined;
+    return kafka && { format: isBin(name) ? 'connect' : 'lines', kafka };
   }
+
   const found = extension.exec(name);
   if (found) {
-    const format = found.groups?.kind?.toLowerCase() === 'json' ? 'json' : 'lines';
-    return { format, kafka: parseKafkaPosition(name.slice(0, found.index)) };
+    const kafka = parseKafkaPosition(name.slice(0, found.index));
+    if (found.groups?.kind?.toLowerCase() !== 'json') return { format: 'lines', kafka };
+    return { format: kafka ? 'connect' : 'json', kafka };
   }
+
   const kafka = parseKafkaPosition(name.endsWith('.gz') ? name.slice(0, -3) : name);
-  return kafka ? { format: 'json', kafka } : undefined;
+  return kafka && { format: 'connect', kafka };
 };

@@ -200,3 +200,14 @@ describe('document splitting on random input', () => {
     );
   });
 });
+
+it.each([
+  ['{"id":1}\nteste\n{"id":2}\n{"id":3}\n', [true, false, true, true]],
+  ['a\nb\n{"id":\n{"id":1}', [false, false, false, true]],
+  ['\ufeff{"id":1}\n{"id":2}', [false, true]],
+  ['{\n  "id": 1\n}\n{\n  "id": 2\n}\n', [true, true]],
+  ['{"itens": [\n  {"id":1}\n]', [false]],
+  ['[\n{"id":1},\n{"id":2}\n', [false]],
+])('the valid records of the Kafka Connect file %j are %j', (content, valid) => {
+  expect(pieces(content, 'connect').map(({ fault }) => !fault)).toEqual(valid);
+});

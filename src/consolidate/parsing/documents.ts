@@ -33,6 +33,7 @@ export type CutDocuments = (bytes: Uint8Array, end: number, format: DocumentForm
 
 const newline = 0x0a;
 const openObject = 0x7b;
+const openArray = 0x5b;
 
 const isSpace = (byte: number): boolean =>
   byte === 0x20 || byte === newline || byte === 0x0d || byte === 0x09;
@@ -64,6 +65,33 @@ const findBadUtf8 = (bytes: Uint8Array, from: number, end: number): number => {
     at += length;
   }
   return end;
+};
+
+const isComplete = ({ fault }: Piece): boolean => !fault || fault.reason === 'duplicate_key';
+
+/**
+ * Whether a file that is invalid as a whole is JSON lines: all start with `{`, and at least half are complete. A broken
+ * pretty-printed document never matches: an object's first line cannot be followed by another `{`, and lines inside
+ * an array end with commas.
+ */
+const areJsonLines = (bytes: Uint8Array, lines: readonly Piece[]): boolean =>
+  lines.length >= 2 &&
+  lines.every(({ from }) => bytes[from] === openObject) &&
+  lines.filter(isComplete).length * 2 >= lines.length;
+
+/**
+ * Whether each line of a Kafka Connect file is a record. Not so if a document is pretty-printed, since some of its
+ * lines would pass for events: it starts with a lone bracket, or continues on an indented line.
+ */
+const areRecords = (bytes: Uint8Array, lines: readonly Piece[]): boolean => {
+  const startsPrettyDocument = ({ from, to, fault }: Piece, at: number): boolean => {
+    const next = lines[at + 1];
+    if (fault?.reason !== 'truncated' || !next) return false;
+
+    const isLoneBracket = to - from === 1 && (bytes[from] === openObject || bytes[from] === openArray);
+    return isLoneBracket || bytes[next.from - 1] !== newline;
+  };
+  return lines.some(isComplete) && !lines.some(startsPrettyDocument);
 };
 
 /** Creates a document splitter. It has state, so each thread needs its own. */
@@ -129,31 +157,18 @@ export const createDocumentCutter = (limits: DocumentLimits): CutDocuments => {
     return pieces;
   };
 
-  /**
-   * A `.json` file that is invalid as a whole may be JSON lines with some bad lines (Kafka Connect's
-   * JsonFormat writes such files). It is treated as lines if it has at least two, all start with `{`, and at
-   * least half are complete documents. A broken pretty-printed document never matches: an object's first line
-   * cannot be followed by another `{`, and lines inside an array end with commas.
-   */
-  const cutAsLines = (bytes: Uint8Array, start: number, end: number): Piece[] | undefined => {
-    const pieces = cutLines(bytes, start, end);
-    if (pieces.length < 2 || pieces.some(({ from }) => bytes[from] !== openObject)) return undefined;
-    const whole = pieces.filter(({ fault }) => !fault || fault.reason === 'duplicate_key').length;
-    return whole * 2 >= pieces.length ? pieces : undefined;
-  };
-
   return (bytes, end, format) => {
-    if (format === 'json' && hasBom(bytes, end)) {
-      return [{ from: 0, to: end, fault: { reason: 'bom', position: 0 } }];
-    }
     const start = skipSpace(bytes, 0, end);
     if (start === end) return [{ from: 0, to: end, fault: { reason: 'empty', position: 0 } }];
     if (format === 'lines') return cutLines(bytes, start, end);
     const utf8 = isUtf8(bytes.subarray(0, end));
     const cut = utf8 ? cutValues(bytes, start, end) : undefined;
     if (cut && !cut.fault) return cut.pieces;
-    const lines = cutAsLines(bytes, start, end);
-    if (lines) return lines;
+
+    const lines = cutLines(bytes, start, end);
+    if (areJsonLines(bytes, lines) || (format === 'connect' && areRecords(bytes, lines))) return lines;
+
+    if (hasBom(bytes, end)) return [{ from: 0, to: end, fault: { reason: 'bom', position: 0 } }];
     const fault = cut?.fault ?? { reason: 'bad_utf8', position: findBadUtf8(bytes, 0, end) };
     return [{ from: start, to: trimEnd(bytes, start, end), fault }];
   };

@@ -120,7 +120,7 @@ export const createReadWork = (limits: ReadLimits) => {
     const isWhole = content.length <= limits.maxFileBytes;
     // Avro is decoded only in memory, and its bytes must never be split into lines.
     const isAvro = isAvroFile(own);
-    const isLines = !isAvro && (name.format === 'lines' || name.kafka !== undefined);
+    const isLines = !isAvro && name.format !== 'json';
     // If only the start of a large JSON lines file was read, its hash cannot prove that the file is
     // unchanged, so it is not compared with the hashes from earlier runs.
     const object = identify(result, index, key, name, contentHash(own), isWhole || !isLines ? known : []);

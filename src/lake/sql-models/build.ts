@@ -25,7 +25,7 @@ import { lineageProperties, modelLineage } from '../lineage/model-lineage.ts';
 import { claimTable, ensureTable } from '../ownership.ts';
 import { scan } from '../scan.ts';
 import { runModel } from './choose-engine.ts';
-import { changedColumns, keptColumns } from './columns.ts';
+import { changedColumns, floatingPointNotice, keptColumns } from './columns.ts';
 import { declareProtection } from './declarations.ts';
 import { type Groups, ModelError, type SqlModel, subquery } from './model.ts';
 import type { ModelColumn, ModelDeps, ModelResult, Part } from './result.ts';
@@ -112,6 +112,9 @@ export const buildModel = async (
     throw new Error(
       `${model.label}: expected ${plainCount(rows, 'row')} in its files, found ${rowsIn(files)}; nothing was committed`,
     );
+
+  const inexact = floatingPointNotice(model, columns, found);
+  if (inexact) deps.notice?.(inexact);
   return {
     rows,
     changes: [

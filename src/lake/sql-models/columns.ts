@@ -2,8 +2,9 @@ import { quoteName } from '../../platform/duckdb/session.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import type { SchemaChange } from '../iceberg/schema/evolution.ts';
 import { isSameType } from '../iceberg/schema/replace-columns.ts';
-import type { Column } from '../iceberg/schema/schema.ts';
+import type { Column, Field } from '../iceberg/schema/schema.ts';
 import type { Table } from '../iceberg/table.ts';
+import type { SqlModel } from './model.ts';
 import type { ModelColumn, ModelResult } from './result.ts';
 
 /**
@@ -44,3 +45,18 @@ export const keptColumns = async (result: ModelResult, table: Table): Promise<Mo
 const fitsDouble = async ({ rows, relation }: ModelResult, column: string): Promise<boolean> =>
   (await rows(`SELECT 1 AS hit FROM ${relation} WHERE abs(${quoteName(column)}) > ${2 ** 53} LIMIT 1`))
     .length === 0;
+
+/** Names the floating-point columns that a table gains, if its SQL divides: on DuckDB, even decimals then give a double. */
+export const floatingPointNotice = (
+  { label, sql }: SqlModel,
+  columns: readonly Column[],
+  table: Table | null,
+): string | undefined => {
+  const doublesIn = (all: readonly (Column | Field)[]): string[] =>
+    all.filter(({ type }) => type === 'double').map(({ name }) => name);
+  const before = table ? doublesIn(currentSchema(table.metadata).fields) : [];
+  const gained = doublesIn(columns).filter((name) => !before.includes(name));
+
+  if (gained.length === 0 || !/\/|\bavg\s*\(/i.test(sql)) return undefined;
+  return `${label} stores ${gained.join(', ')} in floating point; for exact amounts, write * 0.01 for / 100, or cast to DECIMAL(18, 2)`;
+};
