@@ -3,10 +3,11 @@ import { createRequire } from 'node:module';
 import type { AddressInfo } from 'node:net';
 
 /**
- * An in-memory DynamoDB stand-in with the orders table, based on dynalite. Two parts are patched through its
+ * An in-memory DynamoDB stand-in with the orders table, based on dynalite. Three parts are patched through its
  * exports:
  * - dynalite compares lists and maps by reference, so conditions on them never match. DynamoDB compares by
  *   value.
+ * - DynamoDB refuses a condition of more than 4 KB.
  * - Orders are written directly to its store, which takes seconds. Its API manages only 300 to 500 puts per
  *   second.
  */
@@ -25,9 +26,10 @@ type Store = {
 type DynaliteDb = {
   create: (options: unknown) => Store;
   checkConditional: (
-    data: { _condition?: { expression: Expression } },
+    data: { ConditionExpression?: string; _condition?: { expression: Expression } },
     item: WireItem | undefined,
   ) => unknown;
+  validationError: (message: string) => Error;
   mapPath: (path: unknown[], item: WireItem) => Value | undefined;
   createKey: (item: WireItem, table: Table) => string;
   getIndexActions: (
@@ -80,6 +82,11 @@ const holds = (expression: Expression, item: WireItem): boolean => {
 };
 
 db.checkConditional = (data, item) => {
+  if (Buffer.byteLength(data.ConditionExpression ?? '') > 4096)
+    return db.validationError(
+      'Invalid ConditionExpression: Expression size has exceeded the maximum allowed size',
+    );
+
   const expression = data._condition?.expression;
   if (!expression || !item || !comparesDocuments(expression, item)) return original(data, item);
   if (holds(expression, item)) return null;

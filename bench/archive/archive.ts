@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { openDynamoDb } from '../../src/archive/dynamodb/client.ts';
 import type { OrdersTable, PagePosition } from '../../src/archive/dynamodb/orders-table.ts';
-import { withRetries } from '../../src/archive/dynamodb/throttling.ts';
+import { openPacing } from '../../src/archive/dynamodb/throttling.ts';
 import { parseAge } from '../../src/archive/eligibility.ts';
 import type { ArchiveDeps } from '../../src/archive/run/dependencies.ts';
 import { archiveOrders, defaultLimits } from '../../src/archive/run/run.ts';
@@ -150,6 +150,7 @@ try {
       table: 'ordens',
       region: 'us-east-1',
       endpoint: url,
+      pacing: openPacing({ readUnits: 1e9, writeUnits: 1e9 }),
       credentials: { accessKeyId: 'a', secretAccessKey: 'b' },
     });
     const started = performance.now();
@@ -164,7 +165,7 @@ try {
     console.log(
       `\ndynalite alone: ${read} orders scanned in ${seconds.toFixed(1)} s (${(read / seconds).toFixed(0)}/s)`,
     );
-    const table = withRetries(orders.table, { readUnits: 1e9, writeUnits: 1e9 });
+    const { table } = orders;
     printResult(
       'dynalite, in another process',
       due,

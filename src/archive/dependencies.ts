@@ -7,12 +7,15 @@ import { isWalCopied } from '../platform/postgres/wal-copy.ts';
 import { installationKeys } from '../platform/security/installation-secrets.ts';
 import { type DynamoDbOptions, openDynamoDb } from './dynamodb/client.ts';
 import { type OrdersTable, OrdersTableError } from './dynamodb/orders-table.ts';
-import { withRetries } from './dynamodb/throttling.ts';
+import { openPacing, type Pacing, type RetryDeps } from './dynamodb/throttling.ts';
 import { parseAge } from './eligibility.ts';
 import { areaAges } from './journal/area-rules.ts';
 import { sourceOf } from './journal/runs.ts';
 import { readMapping, type TableMapping } from './mapping/mapping.ts';
 import { defaultLimits } from './run/run.ts';
+
+export const configuredPacing = (config: Config, deps: RetryDeps): Pacing =>
+  openPacing({ readUnits: config.ARCHIVE_READ_UNITS, writeUnits: config.ARCHIVE_WRITE_UNITS }, deps);
 
 /** Opens the configured orders table, with retries and the configured rate limits. */
 export const openConfiguredOrders = async (
@@ -21,9 +24,8 @@ export const openConfiguredOrders = async (
 ): Promise<{ table: OrdersTable; mapping: TableMapping | undefined; close: () => void }> => {
   const { LASTRO_ORDERS_MAPPING: file } = config;
   const mapping = file === undefined ? undefined : await readMapping(file);
-  const { table, close } = openDynamoDb({ ...dynamoDbOptions(config), mapping });
-  const pace = { readUnits: config.ARCHIVE_READ_UNITS, writeUnits: config.ARCHIVE_WRITE_UNITS };
-  return { table: withRetries(table, pace, { signal, notice }), mapping, close };
+  const pacing = configuredPacing(config, { signal, notice });
+  return { ...openDynamoDb({ ...dynamoDbOptions(config), mapping, pacing }), mapping };
 };
 
 export const dynamoDbOptions = (config: Config): DynamoDbOptions => {

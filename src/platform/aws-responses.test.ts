@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isTest, readTree } from '../../test/tree/source-tree.ts';
 import { openDynamoDb } from '../archive/dynamodb/client.ts';
 import { areasOf } from '../archive/dynamodb/scan.ts';
-import { withRetries } from '../archive/dynamodb/throttling.ts';
+import { openPacing } from '../archive/dynamodb/throttling.ts';
 import { glueCatalog } from '../lake/catalog/glue.ts';
 import { mirrorCatalog } from '../lake/catalog/mirror.ts';
 import { awsRequests } from './proxy.ts';
@@ -60,10 +60,9 @@ it('a write that conflicts with a DynamoDB transaction is retried', async () => 
     { __type: 'com.amazonaws.dynamodb.v20120810#TransactionConflictException', message: 'in a transaction' },
     {},
   ];
-  const { table } = openDynamoDb({ table: 'ordens', ...(await serve(() => responses.shift())) });
-  await withRetries(table, { readUnits: 100, writeUnits: 100 }, { sleep: async () => {} }).put({
-    ordem_id: { S: 'o' },
-  });
+  const pacing = openPacing({ readUnits: 100, writeUnits: 100 }, { sleep: async () => {} });
+  const { table } = openDynamoDb({ table: 'ordens', pacing, ...(await serve(() => responses.shift())) });
+  await table.put({ ordem_id: { S: 'o' } });
   expect(responses).toEqual([]);
 });
 
@@ -160,4 +159,15 @@ describe('publishing to a Glue catalog that is shared with other teams', () => {
     });
     await expect(publishAll()).rejects.toThrow('CreateDatabase failed');
   });
+});
+
+it('a DynamoDB deletion that finds nothing after a failed attempt says that it was repeated', async () => {
+  const failure = (name) => ({ __type: `com.amazonaws.dynamodb.v20120810#${name}Exception` });
+  const responses = [...['TransactionConflict', 'ConditionalCheckFailed', 'Throttling'].map(failure), {}];
+  const pacing = openPacing({ readUnits: 100, writeUnits: 100 }, { sleep: async () => {} });
+  const { table } = openDynamoDb({ table: 'ordens', pacing, ...(await serve(() => responses.shift())) });
+
+  const removal = await table.remove('o', { expression: 'attribute_exists(versao)', names: {}, values: {} });
+
+  expect(removal).toMatchObject({ outcome: 'absent', repeated: true });
 });

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { openDynamoDb } from '../../src/archive/dynamodb/client.ts';
 import type { OrdersTable } from '../../src/archive/dynamodb/orders-table.ts';
-import { withRetries } from '../../src/archive/dynamodb/throttling.ts';
+import { openPacing } from '../../src/archive/dynamodb/throttling.ts';
 import { parseAge } from '../../src/archive/eligibility.ts';
 import type { TableMapping } from '../../src/archive/mapping/mapping.ts';
 import type { Failpoint } from '../../src/archive/run/dependencies.ts';
@@ -24,6 +24,7 @@ const orders = openDynamoDb({
   ...mapped,
   region: 'us-east-1',
   endpoint,
+  pacing: openPacing({ readUnits: 1e6, writeUnits: 1e6 }),
   credentials: { accessKeyId: 'a', secretAccessKey: 'b' },
 });
 /**
@@ -60,7 +61,7 @@ await archiveOrders(
     pool,
     lake: openLake({ store, catalog: jdbcCatalog({ db: pool }) }),
     ...mapped,
-    table: withRetries(source, { readUnits: 1e6, writeUnits: 1e6 }),
+    table: source,
     keys: await loadSigningKeys({ path: join(folder, 'keys.json') }),
     journal: { db: pool, store, secret: async () => 'test secret' },
     clock: () => new Date(),

@@ -5,7 +5,7 @@ import { customerDoubt, participantDoubt } from './ids.ts';
 import { attributeGuesses } from './names.ts';
 import { fitOf, nowhere, placesIn, valuesAt } from './places.ts';
 
-type Doubts = Partial<Record<AttributeKey | 'cliente_participante_id', string>>;
+type Doubts = Partial<Record<AttributeKey | 'cliente_participante_id' | 'relatedItems', string>>;
 
 /** The keys whose values a receipt states. */
 const permanent = ['area_id', 'data_criacao'] as const;
@@ -20,7 +20,10 @@ const correctable = [
 ] as const;
 
 /** Says which keys of a proposed mapping rest on weak evidence, or were left for the operator to choose. */
-export const doubtsOf = (items: readonly Item[], { attributes, participant }: TableMapping): Doubts => {
+export const doubtsOf = (
+  items: readonly Item[],
+  { attributes, participant, sortKey, relatedItems = {} }: TableMapping,
+): Doubts => {
   const places = placesIn(items);
   const fitsBelow = (key: keyof typeof attributeGuesses, fit: number): boolean =>
     places.some((place) => place.path === attributes[key] && fitOf(place, key, attributeGuesses[key]) < fit);
@@ -46,5 +49,9 @@ export const doubtsOf = (items: readonly Item[], { attributes, participant }: Ta
   if (attributes.area_id === nowhere && areas) doubts.area_id = `perhaps ${areas}; ${isFinal}`;
   if (!attributes.valor_centavos && !attributes.valor_reais && amounts)
     doubts.valor_reais = `the values of ${amounts} do not show a unit; map it as valor_reais or as valor_centavos`;
+
+  const related = Object.values(relatedItems).map((prefix) => JSON.stringify(prefix));
+  if (related.length > 0)
+    doubts.relatedItems = `items whose ${sortKey?.name} starts with ${related.join(' or ')} are deleted with their order`;
   return doubts;
 };

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { severalItemsMapping } from '../../../test/archive/keyed-tables.ts';
 import { itemOf, lia, type Plain, requester, rui } from '../../../test/archive/table-shapes.ts';
 import { doubtsOf } from './doubts.ts';
 import { proposeMapping } from './propose.ts';
@@ -51,4 +52,11 @@ it.each<[Fields, string, unknown]>([
 
   expect(attributes.cliente_requisitante_id).toBe(place);
   expect(doubts.cliente_requisitante_id).toEqual(doubt);
+});
+
+it('the related items that a run would delete are among the doubts', () => {
+  expect(doubtsOf([], severalItemsMapping).relatedItems).toMatch(
+    /SK starts with .*#SIGNER#.*#EVENT#.* deleted/,
+  );
+  expect(propose({}).doubts).not.toHaveProperty('relatedItems');
 });

@@ -5,7 +5,7 @@ import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type Adoption, assessMapping } from '../adopt/assess.ts';
 import { proposeMapping } from '../adopt/propose.ts';
-import { dynamoDbOptions } from '../dependencies.ts';
+import { configuredPacing, dynamoDbOptions } from '../dependencies.ts';
 import { inspectTable } from '../dynamodb/inspect.ts';
 import { before, parseAge } from '../eligibility.ts';
 import { attributeKeys, participantKeys, readMapping, type TableKey } from '../mapping/mapping.ts';
@@ -19,7 +19,8 @@ export const adoptCommand = async (
   { sample, mapping, out, json }: AdoptOptions,
 ): Promise<void> => {
   const config = context.config();
-  const inspected = await inspectTable({ ...dynamoDbOptions(config), table }, sample);
+  const pacing = configuredPacing(config, { signal: context.signal });
+  const inspected = await inspectTable({ ...dynamoDbOptions(config), table, pacing }, sample);
   const cutoff = before(new Date(), parseAge(config.ARCHIVE_OLDER_THAN));
   const chosen = mapping === undefined ? proposeMapping(inspected) : await readMapping(mapping);
   const adoption = assessMapping(inspected, chosen, { cutoff, isProposed: mapping === undefined });

@@ -1,9 +1,8 @@
-import { dynamoDbOptions, type OpenedArchive } from '../dependencies.ts';
+import { configuredPacing, dynamoDbOptions, type OpenedArchive } from '../dependencies.ts';
 import { openDynamoDb } from '../dynamodb/client.ts';
 import { textOf } from '../dynamodb/item.ts';
 import { OrdersTableError, ThrottledError } from '../dynamodb/orders-table.ts';
 import { findOrders } from '../dynamodb/scan.ts';
-import { withRetries } from '../dynamodb/throttling.ts';
 import type { LiveCopy, OrderInTable } from '../erasure/live-copies.ts';
 import { sourceOf } from '../journal/runs.ts';
 import type { TableKey, TableMapping } from '../mapping/mapping.ts';
@@ -42,13 +41,12 @@ const copiesIn = async (deps: Deps, name: string, orderIds: readonly string[]): 
   // DynamoDB refuses a whole request if a numeric key is given another table's id.
   const ids = orderIds.filter((id) => key?.key.type !== 'N' || key.orderId || /^-?[\d.]+$/.test(id));
 
-  const opened = openDynamoDb({
+  const { table, close } = openDynamoDb({
     ...dynamoDbOptions(config),
     table: name,
     mapping: key ? idMapping(key) : undefined,
+    pacing: configuredPacing(config, { tries: 4 }),
   });
-  const pace = { readUnits: config.ARCHIVE_READ_UNITS, writeUnits: config.ARCHIVE_WRITE_UNITS };
-  const table = withRetries(opened.table, pace, { tries: 4 });
   try {
     await table.describe();
     const copies: LiveCopy[] = [];
@@ -65,7 +63,7 @@ const copiesIn = async (deps: Deps, name: string, orderIds: readonly string[]): 
     const unknown = isRetired ? await restoredAmong(pool, ids) : ids;
     return unknown.map((orderId) => ({ table: name, orderId, error: error.message }));
   } finally {
-    opened.close();
+    close();
   }
 };
 

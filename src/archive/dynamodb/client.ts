@@ -15,7 +15,7 @@ import { asOrder } from '../mapping/as-order.ts';
 import { keyText, splitOrder } from '../mapping/item-keys.ts';
 import { keyOf, type TableMapping, usesItemKeys } from '../mapping/mapping.ts';
 import type { Item } from './item.ts';
-import { itemRequests, rawItems, unitsOf, wire } from './item-requests.ts';
+import { itemRequests, type PacedClient, rawItems, wire, withUnits } from './item-requests.ts';
 import { joinedOrders } from './joined-orders.ts';
 import {
   type OrdersTable,
@@ -26,6 +26,7 @@ import {
   type TableFacts,
   ThrottledError,
 } from './orders-table.ts';
+import { type Pacing, unpaced } from './throttling.ts';
 
 export type DynamoDbOptions = {
   readonly table: string;
@@ -37,6 +38,8 @@ export type DynamoDbOptions = {
   readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: string };
   /** Maps the attributes of a DynamoDB table with a non-standard schema to those of a standard order. */
   readonly mapping?: TableMapping | undefined;
+  /** Default: no rate limit and no retry. */
+  readonly pacing?: Pacing;
 };
 
 /** The partition key of the standard orders table. */
@@ -58,7 +61,14 @@ export const openClient = (options: DynamoDbOptions) => {
     work().catch((error: unknown) => {
       throw translated(error, options);
     });
-  return { client, known };
+
+  const { pacing = unpaced } = options;
+  const paced: PacedClient = {
+    client,
+    read: (request) => pacing.read((attempt) => known(() => request(attempt))),
+    write: (request) => pacing.write((attempt) => known(() => request(attempt))),
+  };
+  return { ...paced, known };
 };
 
 /**
@@ -66,9 +76,10 @@ export const openClient = (options: DynamoDbOptions) => {
  * retries instead, so that it can slow down when throttled.
  */
 export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; close: () => void } => {
-  const { client, known } = openClient(options);
+  const paced = openClient(options);
+  const { client, read } = paced;
   const { table: TableName, mapping } = options;
-  const requests = itemRequests(client, TableName, [(mapping?.key ?? ownKey).name, mapping?.sortKey?.name]);
+  const requests = itemRequests(paced, TableName, [(mapping?.key ?? ownKey).name, mapping?.sortKey?.name]);
   const joined = mapping && usesItemKeys(mapping) ? joinedOrders(requests, mapping) : undefined;
   const keyFor = (id: string): Item => (mapping ? keyOf(mapping, id) : { ordem_id: { S: id } });
   const orderOf = (item: Item): Item => asOrder(item, mapping) ?? item;
@@ -78,78 +89,90 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
   });
 
   const page = async (request: PageRequest): Promise<Page> => {
-    const response = await readPage(client, TableName, request);
+    const response = await read(() => readPage(client, TableName, request).then(withUnits));
     const stored = {
       items: rawItems(response.Items),
       next: response.LastEvaluatedKey as unknown as PagePosition | undefined,
-      units: unitsOf(response.ConsumedCapacity),
+      units: response.units,
     };
     return withOrders(joined ? await joined.inPage(stored) : stored);
   };
 
-  const get = async (ids: readonly string[]): Promise<Page> => {
-    const items: Item[] = [];
-    let units = 0;
+  const get = (ids: readonly string[]): Promise<Page> =>
     // DynamoDB refuses a request that repeats a key.
-    let keys = [...new Set(ids)].map(keyFor).map(wire);
-    while (keys.length > 0) {
-      const response = await client.send(
-        new BatchGetItemCommand({
-          RequestItems: { [TableName]: { Keys: keys, ConsistentRead: true } },
-          ReturnConsumedCapacity: 'TOTAL',
-        }),
-      );
-      const found = rawItems(response.Responses?.[TableName]);
-      items.push(...found);
-      units += response.ConsumedCapacity?.[0]?.CapacityUnits ?? found.length;
-      const left = response.UnprocessedKeys?.[TableName]?.Keys ?? [];
-      // A response with no items and with unprocessed keys means that the read was throttled.
-      if (found.length === 0 && left.length > 0)
-        throw new ThrottledError(`reads of ${TableName} are throttled`);
-      keys = left;
-    }
-    return { items, units };
-  };
+    joined ? joined.byId(ids) : batchGet(paced, TableName, [...new Set(ids)].map(keyFor));
 
   const table: OrdersTable = {
-    describe: () => known(() => describe(client, TableName, mapping)),
-    page: (request) => known(() => page(request)),
-    get: (ids) => known(async () => withOrders(await (joined ? joined.byId(ids) : get(ids)))),
-    remove: (orderId, condition) =>
-      known(async () => {
-        const removal = await requests.remove(keyFor(orderId), condition);
-        if (removal.outcome === 'removed') return { ...removal, old: orderOf(removal.old) };
-        return removal.outcome === 'changed' ? { ...removal, found: orderOf(removal.found) } : removal;
-      }),
-    put: (order) =>
-      known(async () => {
-        const [item, related] = splitOrder(order);
-        if (related)
-          throw new OrdersTableError(
-            'an order of several items needs a mapping of version 3; set LASTRO_ORDERS_MAPPING',
-          );
-        const put = await requests.put(item);
-        return put.found ? { ...put, found: orderOf(put.found) } : put;
-      }),
+    describe: () => describe(paced, TableName, mapping),
+    page,
+    get: async (ids) => withOrders(await get(ids)),
+    remove: async (orderId, condition) => {
+      const removal = await requests.remove(keyFor(orderId), condition);
+      if (removal.outcome === 'removed') return { ...removal, old: orderOf(removal.old) };
+      return removal.outcome === 'changed' ? { ...removal, found: orderOf(removal.found) } : removal;
+    },
+    put: async (order) => {
+      const [item, related] = splitOrder(order);
+      if (related)
+        throw new OrdersTableError(
+          'an order of several items needs a mapping of version 3; set LASTRO_ORDERS_MAPPING',
+        );
+
+      const put = await requests.put(item);
+      return put.found ? { ...put, found: orderOf(put.found) } : put;
+    },
     byKey: mapping &&
       joined && {
         isIdInPartitionKey: joined.isIdInPartitionKey,
         hasRelated: joined.hasRelated,
         keyOf: (item) => keyText(item, mapping),
-        read: (order) => known(() => joined.read(order)),
-        remove: (item, condition) => known(() => requests.remove(item, condition)),
-        put: (item) => known(() => requests.put(item)),
+        read: joined.read,
+        remove: requests.remove,
+        put: requests.put,
       },
   };
   return { table, close: () => client.destroy() };
 };
 
+const batchGet = async (
+  { client, read }: PacedClient,
+  TableName: string,
+  keys: readonly Item[],
+): Promise<Page> => {
+  const items: Item[] = [];
+  let units = 0;
+
+  for (let Keys = keys.map(wire); Keys.length > 0; ) {
+    const part = await read(async () => {
+      const response = await client.send(
+        new BatchGetItemCommand({
+          RequestItems: { [TableName]: { Keys, ConsistentRead: true } },
+          ReturnConsumedCapacity: 'TOTAL',
+        }),
+      );
+      const found = rawItems(response.Responses?.[TableName]);
+      const left = response.UnprocessedKeys?.[TableName]?.Keys ?? [];
+
+      if (left.length === Keys.length) throw new ThrottledError(`reads of ${TableName} are throttled`);
+      return { found, left, units: response.ConsumedCapacity?.[0]?.CapacityUnits ?? found.length };
+    });
+
+    items.push(...part.found);
+    units += part.units;
+    Keys = part.left;
+  }
+  return { items, units };
+};
+
 const describe = async (
-  client: DynamoDBClient,
+  { client, read }: PacedClient,
   TableName: string,
   mapping: TableMapping | undefined,
 ): Promise<TableFacts> => {
-  const { Table } = await client.send(new DescribeTableCommand({ TableName }));
+  const { Table } = await read(async () => ({
+    ...(await client.send(new DescribeTableCommand({ TableName }))),
+    units: 0,
+  }));
   const schemaText = (keys: readonly { name: string; type: string }[]): string =>
     keys.map(({ name, type }) => `${name} (${type})`).join(' and ');
   const { key = ownKey, sortKey } = mapping ?? {};

@@ -5,23 +5,27 @@ import {
   ScanCommand,
 } from '@aws-sdk/client-dynamodb';
 import { type DynamoDbOptions, keysOf, openClient } from './client.ts';
-import { rawItems } from './item-requests.ts';
+import { rawItems, withUnits } from './item-requests.ts';
 
 /** Number of scan segments that the sample is drawn from. */
 const parts = 8;
 
 /** Reads the table's definition and some of its items, spread over it. Changes nothing. @throws OrdersTableError */
 export const inspectTable = async (options: DynamoDbOptions, size: number) => {
-  const { client, known } = openClient(options);
+  const { client, known, read } = openClient(options);
   const { table: TableName } = options;
   try {
     return await known(async () => {
       const { Table } = await client.send(new DescribeTableCommand({ TableName }));
+      const scan = {
+        TableName,
+        TotalSegments: parts,
+        Limit: Math.ceil(size / parts),
+        ReturnConsumedCapacity: 'TOTAL',
+      } as const;
       const pages = await Promise.all(
         Array.from({ length: parts }, (_, Segment) =>
-          client.send(
-            new ScanCommand({ TableName, Segment, TotalSegments: parts, Limit: Math.ceil(size / parts) }),
-          ),
+          read(() => client.send(new ScanCommand({ ...scan, Segment })).then(withUnits)),
         ),
       );
       return {

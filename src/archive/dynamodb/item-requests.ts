@@ -1,6 +1,8 @@
 import {
   ConditionalCheckFailedException,
+  type ConsumedCapacity,
   DeleteItemCommand,
+  type DeleteItemCommandOutput,
   type DynamoDBClient,
   GetItemCommand,
   PutItemCommand,
@@ -9,14 +11,27 @@ import {
 } from '@aws-sdk/client-dynamodb';
 import type { Item } from './item.ts';
 import { type Condition, OrdersTableError, type Page, type Put, type Removal } from './orders-table.ts';
+import type { Pacing } from './throttling.ts';
 
 export type SdkItems = Record<string, SdkValue>[] | undefined;
 
 // The SDK's value type has an extra member for unknown types; `canonicalItem` rejects such values.
 export const rawItems = (items: SdkItems): Item[] => (items ?? []) as unknown as Item[];
 export const wire = (item: Item): Record<string, SdkValue> => item as unknown as Record<string, SdkValue>;
-export const unitsOf = (consumed: { CapacityUnits?: number | undefined } | undefined, least = 0.5): number =>
+const unitsOf = (consumed: { CapacityUnits?: number | undefined } | undefined, least = 0.5): number =>
   consumed?.CapacityUnits ?? least;
+
+export const withUnits = <Response extends { ConsumedCapacity?: ConsumedCapacity | undefined }>(
+  response: Response,
+): Response & { units: number } => ({ ...response, units: unitsOf(response.ConsumedCapacity) });
+
+/** The SDK's client, and the functions through which each of its requests must be sent. */
+export type PacedClient = Pacing & { readonly client: DynamoDBClient };
+
+const ifConditionFailed = (error: unknown): undefined => {
+  if (error instanceof ConditionalCheckFailedException) return undefined;
+  throw error;
+};
 
 export type KeyNames = readonly [partition: string, sort?: string];
 
@@ -24,18 +39,19 @@ export type KeyNames = readonly [partition: string, sort?: string];
  * Requests for items as DynamoDB stores them, with strongly consistent reads. Each takes its key from an item, which
  * may have other attributes too.
  */
-export const itemRequests = (client: DynamoDBClient, TableName: string, keyNames: KeyNames) => {
+export const itemRequests = ({ client, read, write }: PacedClient, TableName: string, keyNames: KeyNames) => {
   const [partitionKey, sortKey] = keyNames;
   const common = { TableName, ReturnConsumedCapacity: 'TOTAL' } as const;
   const keyIn = (item: Item) =>
     wire(Object.fromEntries(Object.entries(item).filter(([name]) => keyNames.includes(name))));
 
-  const get = async (item: Item): Promise<Page> => {
-    const response = await client.send(
-      new GetItemCommand({ ...common, Key: keyIn(item), ConsistentRead: true }),
-    );
-    return { items: rawItems(response.Item && [response.Item]), units: unitsOf(response.ConsumedCapacity) };
-  };
+  const get = (item: Item): Promise<Page> =>
+    read(async () => {
+      const response = await client.send(
+        new GetItemCommand({ ...common, Key: keyIn(item), ConsistentRead: true }),
+      );
+      return { items: rawItems(response.Item && [response.Item]), units: unitsOf(response.ConsumedCapacity) };
+    });
 
   /** Reads the items of an item's partition whose sort key starts with `prefix`. */
   const query = async (item: Item, prefix = ''): Promise<Page> => {
@@ -55,17 +71,26 @@ export const itemRequests = (client: DynamoDBClient, TableName: string, keyNames
     let units = 0;
     let ExclusiveStartKey: Record<string, SdkValue> | undefined;
     do {
-      const response = await client.send(new QueryCommand({ ...request, ExclusiveStartKey }));
+      const response = await read(() =>
+        client.send(new QueryCommand({ ...request, ExclusiveStartKey })).then(withUnits),
+      );
       items.push(...rawItems(response.Items));
-      units += unitsOf(response.ConsumedCapacity);
+      units += response.units;
       ExclusiveStartKey = response.LastEvaluatedKey;
     } while (ExclusiveStartKey);
     return { items, units };
   };
 
+  /** Sends a conditional write. `response` is undefined if the condition failed. */
+  const writeIf = (send: () => Promise<DeleteItemCommandOutput>) =>
+    write(async (attempt) => {
+      const response = await send().catch(ifConditionFailed);
+      return { response, isRetry: attempt > 1, units: unitsOf(response?.ConsumedCapacity, 1) };
+    });
+
   const remove = async (item: Item, { expression, names, values }: Condition): Promise<Removal> => {
-    try {
-      const response = await client.send(
+    const { response, isRetry, units } = await writeIf(() =>
+      client.send(
         new DeleteItemCommand({
           ...common,
           Key: keyIn(item),
@@ -74,37 +99,35 @@ export const itemRequests = (client: DynamoDBClient, TableName: string, keyNames
           ExpressionAttributeValues: wire(values),
           ReturnValues: 'ALL_OLD',
         }),
-      );
+      ),
+    );
+
+    if (response) {
       const [old] = rawItems(response.Attributes && [response.Attributes]);
       if (!old)
         throw new OrdersTableError(`${TableName} deleted an order but did not return the deleted item`);
-      return { outcome: 'removed', old, units: unitsOf(response.ConsumedCapacity, 1) };
-    } catch (error) {
-      if (!(error instanceof ConditionalCheckFailedException)) throw error;
-      const { items, units } = await get(item);
-      const [found] = items;
-      return found
-        ? { outcome: 'changed', found, units: units + 1 }
-        : { outcome: 'absent', units: units + 1 };
+      return { outcome: 'removed', old, units };
     }
+
+    const [found] = (await get(item)).items;
+    return found ? { outcome: 'changed', found, units } : { outcome: 'absent', units, repeated: isRetry };
   };
 
   const put = async (item: Item): Promise<Put> => {
-    try {
-      const response = await client.send(
+    const { response, units } = await writeIf(() =>
+      client.send(
         new PutItemCommand({
           ...common,
           Item: wire(item),
           ConditionExpression: 'attribute_not_exists(#key)',
           ExpressionAttributeNames: { '#key': partitionKey },
         }),
-      );
-      return { outcome: 'put', units: unitsOf(response.ConsumedCapacity, 1) };
-    } catch (error) {
-      if (!(error instanceof ConditionalCheckFailedException)) throw error;
-      const { items, units } = await get(item);
-      return { outcome: 'taken', found: items[0], units: units + 1 };
-    }
+      ),
+    );
+
+    return response
+      ? { outcome: 'put', units }
+      : { outcome: 'taken', found: (await get(item)).items[0], units };
   };
 
   return { get, query, remove, put };

@@ -18,13 +18,44 @@ const commonPrefix = (texts: readonly string[]): string => {
   return letters.join('');
 };
 
+/** DynamoDB orders strings by their UTF-8 bytes. */
+const sortsBefore = (one: string, other: string): boolean => Buffer.from(one).compare(Buffer.from(other)) < 0;
+
+/** Whether an order may have items on another page. A scan returns each partition in one piece, by sort key. */
+const mayCrossPage = (main: Item, { items }: Page, mapping: TableKey): boolean => {
+  const [first, last] = [items[0], items.at(-1)].map((edge) =>
+    edge && partitionOf(edge, mapping) === partitionOf(main, mapping) ? sortOf(edge, mapping) : undefined,
+  );
+  // If the partition key is the order's id, any item of the partition may be the order's.
+  const prefixes =
+    mapping.orderId === undefined ? [''] : relatedPrefixes(main, mapping).map(([, prefix]) => prefix);
+
+  return prefixes.some((prefix) => {
+    const mayStartEarlier = first !== undefined && sortsBefore(prefix, first);
+    const mayEndLater = last !== undefined && (sortsBefore(last, prefix) || last.startsWith(prefix));
+    return mayStartEarlier || mayEndLater;
+  });
+};
+
+/** Returns a `query` that reads each range once, since the orders of one partition may all need the same. */
+const cachedQuery = (query: ItemRequests['query'], mapping: TableKey): ItemRequests['query'] => {
+  const pages = new Map<string, Page>();
+
+  return async (item, prefix) => {
+    const range = JSON.stringify([partitionOf(item, mapping), prefix]);
+    const page = pages.get(range) ?? (await query(item, prefix));
+    pages.set(range, { ...page, units: 0 });
+    return page;
+  };
+};
+
 /** Reads whole orders from a table whose mapping uses the items' own keys. */
 export const joinedOrders = (requests: Pick<ItemRequests, 'get' | 'query'>, mapping: TableKey) => {
   const isIdInPartitionKey = mapping.orderId === undefined;
   const hasRelated = Object.keys(mapping.relatedItems ?? {}).length > 0;
 
   /** Reads the items that have one of an order's keys, its id, or the key of an item that would be related to it. */
-  const read = async (order: Item): Promise<Page> => {
+  const read = async (order: Item, query = requests.query): Promise<Page> => {
     const own = splitOrder(order);
     const [main] = own;
     const prefixes = relatedPrefixes(main, mapping).map(([, prefix]) => prefix);
@@ -38,24 +69,25 @@ export const joinedOrders = (requests: Pick<ItemRequests, 'get' | 'query'>, mapp
         sorts.has(sort) || (other ? other.id === id : prefixes.some((prefix) => sort.startsWith(prefix)))
       );
     };
-    const page = await requests.query(main, isIdInPartitionKey ? '' : commonPrefix([...sorts, ...prefixes]));
+    const page = await query(main, isIdInPartitionKey ? '' : commonPrefix([...sorts, ...prefixes]));
     return { ...page, items: page.items.filter(belongs) };
   };
 
   /**
-   * Joins the items of a scan's page. A scan returns each partition in one piece, so only the first and the last can
-   * continue on another page, and their orders are read again. Deletion checks each order's items once more.
+   * Joins the items of a scan's page, and reads again the orders that may continue on another. Deletion checks each
+   * order's items once more.
    */
   const inPage = async (page: Page): Promise<Page> => {
-    if (!isIdInPartitionKey && !hasRelated) return { ...page, items: joinItems(page.items, mapping) };
-
-    const edges = [page.items[0], page.items.at(-1)].map((item) => item && partitionOf(item, mapping));
-    const isAtEdge = (item: Item): boolean => edges.includes(partitionOf(item, mapping));
-    const inner = page.items.filter((item) => !isAtEdge(item));
+    const crossing = new Set(
+      page.items.filter((item) => identify(item, mapping) && mayCrossPage(item, page, mapping)),
+    );
+    const inner = page.items.filter((item) => !crossing.has(item));
     const items = joinItems(inner, mapping);
+
+    const query = cachedQuery(requests.query, mapping);
     let { units } = page;
-    for (const main of page.items.filter((item) => isAtEdge(item) && identify(item, mapping))) {
-      const whole = await read(main);
+    for (const main of crossing) {
+      const whole = await read(main, query);
       const key = keyText(main, mapping);
       items.push(...joinItems(whole.items, mapping).filter((order) => keyText(order, mapping) === key));
       units += whole.units;

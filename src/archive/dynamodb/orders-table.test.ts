@@ -6,9 +6,9 @@ import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-ta
 import { memoryOrders } from '../../../test/archive/memory-orders.ts';
 import { portSuite } from '../../../test/archive/port.ts';
 import { order } from '../../../test/archive/test-archive.ts';
+import { withRetries } from '../../../test/archive/with-retries.ts';
 import { openDynamoDb } from './client.ts';
 import { type OrdersTable, OrdersTableError, ThrottledError, unchangedCondition } from './orders-table.ts';
-import { withRetries } from './throttling.ts';
 
 describe('dynalite', () => {
   let standIn: OrdersStandIn;
@@ -27,6 +27,17 @@ describe('dynalite', () => {
     await standIn.close();
   });
   portSuite(() => ({ table: orders.table, set: (item) => standIn.load([item]) }));
+
+  it('deletes a small item of a table with many attribute names, within the 4 KB of a condition', async () => {
+    const item = { ordem_id: { S: 'small' } };
+    const names = Array.from({ length: 150 }, (_, at) => `field${at}`);
+    const condition = unchangedCondition(item, names) ?? expect.unreachable();
+    await standIn.load([item]);
+
+    const longer = { ...condition, expression: condition.expression.padEnd(4097) };
+    await expect(orders.table.remove('small', longer)).rejects.toThrow('maximum allowed size');
+    expect(await orders.table.remove('small', condition)).toMatchObject({ outcome: 'removed' });
+  });
 
   it('the error for a missing DynamoDB table names the table', async () => {
     const other = openDynamoDb({
@@ -90,7 +101,7 @@ describe('unchangedCondition', () => {
   });
 });
 
-describe('withRetries', () => {
+describe('pacing', () => {
   const failing = (failures: Error[]): OrdersTable & { calls: number } => {
     const table = memoryOrders([order('o1')]);
     const counted = {

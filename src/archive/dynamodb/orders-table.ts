@@ -109,6 +109,9 @@ export type Condition = {
 /** DynamoDB allows 300 operators and functions per expression. Each clause uses one, and each AND another. */
 const maxClauses = 140;
 
+/** DynamoDB's limit for an expression. The comparisons take at most half of it; the tests for absence are longer. */
+const maxExpressionBytes = 4096;
+
 /**
  * The attributes that every write to an order changes. They come first in the delete condition, so that they
  * remain if it is cut to `maxClauses`.
@@ -143,11 +146,17 @@ export const unchangedCondition = (item: Item, known: Iterable<string> = []): Co
     values[`:${at}`] = stored[name] as AttributeValue;
     clauses.push(`#${at}=:${at}`);
   }
+
+  let bytes = clauses.join(' AND ').length;
   for (const name of new Set(['versao', 'contrato_id', 'participantes', 'regras', 'metadados', ...known])) {
     if (clauses.length >= maxClauses) break;
     if (Object.hasOwn(stored, name)) continue;
+
+    const clause = `attribute_not_exists(#${clauses.length})`;
+    bytes += ` AND ${clause}`.length;
+    if (bytes > maxExpressionBytes) break;
     placeholders[`#${clauses.length}`] = name;
-    clauses.push(`attribute_not_exists(#${clauses.length})`);
+    clauses.push(clause);
   }
   return { expression: clauses.join(' AND '), names: placeholders, values };
 };

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type OrdersTable, OrdersTableError, type Removal, ThrottledError } from './orders-table.ts';
+import { OrdersTableError, ThrottledError } from './orders-table.ts';
 
 export type Pace = {
   /** Maximum read units per second. */
@@ -14,7 +14,7 @@ export type RetryDeps = {
   readonly now?: () => number;
   readonly random?: () => number;
   readonly signal?: AbortSignal;
-  /** Maximum attempts per call. The default of 8 takes about half a minute. */
+  /** Maximum attempts per request. The default of 8 takes about half a minute. */
   readonly tries?: number;
   readonly notice?: (message: string) => void;
 };
@@ -44,66 +44,53 @@ const openMeter = (cap: number, now: () => number, sleep: (ms: number) => Promis
   };
 };
 
+/** Sends one request, which returns the capacity units that it consumed. Attempts are counted from 1. */
+type Send = <Result extends { readonly units: number }>(
+  request: (attempt: number) => Promise<Result>,
+) => Promise<Result>;
+
+export type Pacing = { readonly read: Send; readonly write: Send };
+
+/** Sends each request at once, and only once. */
+export const unpaced: Pacing = { read: (request) => request(1), write: (request) => request(1) };
+
 /**
- * Wraps the table with the rate limits in `pace`, and retries throttled and transient failures. A failed
- * attempt may have taken effect, so callers of `remove` and `put` must distinguish that from another writer's
- * change.
+ * Sends requests within the rate limits in `pace`, and retries throttled and transient failures. A failed write may
+ * have taken effect, so its caller must distinguish that from another writer's change.
  */
-export const withRetries = (table: OrdersTable, pace: Pace, deps: RetryDeps = {}): OrdersTable => {
+export const openPacing = (pace: Pace, deps: RetryDeps = {}): Pacing => {
   const { signal, random = Math.random, tries = 8, now = () => performance.now() } = deps;
   const sleep = deps.sleep ?? ((ms: number) => pause(ms, undefined, { signal }));
-  const reads = openMeter(pace.readUnits, now, sleep);
-  const writes = openMeter(pace.writeUnits, now, sleep);
-  const call = async <T>(
-    meter: ReturnType<typeof openMeter>,
-    work: (turn: number) => Promise<T>,
-    units: (result: T) => number,
-  ): Promise<T> => {
-    for (let attempt = 1; ; attempt++) {
-      signal?.throwIfAborted();
-      await meter.wait();
-      try {
-        const result = await work(attempt);
-        meter.spent(units(result));
-        return result;
-      } catch (error) {
-        const isThrottled = error instanceof ThrottledError;
-        if (isThrottled)
-          deps.notice?.(
-            `${error.message}; continuing at ${meter.slower().toFixed(0)} capacity units per second`,
-          );
-        const again = isThrottled || (error instanceof OrdersTableError && error.transient);
-        if (!again) throw error;
-        if (attempt >= tries) {
-          throw isThrottled ? new OrdersTableError(`${error.message} (${tries} attempts)`, error) : error;
-        }
-        await sleep(random() * Math.min(10_000, 50 * 2 ** attempt));
-      }
-    }
-  };
-  const unitsOf = (result: { readonly units: number }): number => result.units;
-  const remove = (work: () => Promise<Removal>): Promise<Removal> =>
-    call(
-      writes,
-      async (attempt) => {
-        const removal = await work();
-        return removal.outcome === 'absent' && attempt > 1 ? { ...removal, repeated: true } : removal;
-      },
-      unitsOf,
-    );
 
-  const { byKey } = table;
+  const sendWithin =
+    (meter: ReturnType<typeof openMeter>): Send =>
+    async (request) => {
+      for (let attempt = 1; ; attempt++) {
+        signal?.throwIfAborted();
+        await meter.wait();
+        try {
+          const result = await request(attempt);
+          meter.spent(result.units);
+          return result;
+        } catch (error) {
+          const isThrottled = error instanceof ThrottledError;
+          if (isThrottled) {
+            const rate = meter.slower();
+            deps.notice?.(`${error.message}; continuing at ${rate.toFixed(0)} capacity units per second`);
+          }
+
+          const again = isThrottled || (error instanceof OrdersTableError && error.transient);
+          if (!again) throw error;
+          if (attempt >= tries) {
+            throw isThrottled ? new OrdersTableError(`${error.message} (${tries} attempts)`, error) : error;
+          }
+          await sleep(random() * Math.min(10_000, 50 * 2 ** attempt));
+        }
+      }
+    };
+
   return {
-    describe: () => call(reads, table.describe, () => 0),
-    page: (request) => call(reads, () => table.page(request), unitsOf),
-    get: (ids) => call(reads, () => table.get(ids), unitsOf),
-    remove: (orderId, condition) => remove(() => table.remove(orderId, condition)),
-    put: (item) => call(writes, () => table.put(item), unitsOf),
-    byKey: byKey && {
-      ...byKey,
-      read: (order) => call(reads, () => byKey.read(order), unitsOf),
-      remove: (item, condition) => remove(() => byKey.remove(item, condition)),
-      put: (item) => call(writes, () => byKey.put(item), unitsOf),
-    },
+    read: sendWithin(openMeter(pace.readUnits, now, sleep)),
+    write: sendWithin(openMeter(pace.writeUnits, now, sleep)),
   };
 };

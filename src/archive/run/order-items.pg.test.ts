@@ -10,7 +10,8 @@ import {
 import { openTestArchive, type TestArchive } from '../../../test/archive/test-archive.ts';
 import { resetWork, type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { openDynamoDb } from '../dynamodb/client.ts';
-import type { ItemsByKey, OrdersTable } from '../dynamodb/orders-table.ts';
+import { type ItemsByKey, type OrdersTable, ThrottledError } from '../dynamodb/orders-table.ts';
+import { openPacing, type Pacing } from '../dynamodb/throttling.ts';
 import type { ArchiveDeps, Failpoint } from './dependencies.ts';
 import { restoreOrders } from './restore.ts';
 
@@ -210,4 +211,18 @@ it('does not restore an order of several items as one', async () => {
 
   await expect(restore(table).finally(close)).rejects.toThrow('needs a mapping of version 3');
   await expectItems();
+});
+
+it('archives an order although the first attempt of every read is throttled', async () => {
+  const { read, write } = openPacing({ readUnits: 100, writeUnits: 100 }, { sleep: async () => {} });
+  const pacing: Pacing = {
+    write,
+    read: (request) =>
+      read((attempt) => (attempt === 1 ? Promise.reject(new ThrottledError('slow')) : request(attempt))),
+  };
+  const { table, close } = openDynamoDb({ ...tables.connection, table: name, mapping, pacing });
+
+  await run({ table }).finally(close);
+
+  expect(await tables.contents(name)).toEqual(sortedTexts(others));
 });

@@ -71,7 +71,6 @@ describe('the JSON encoding of values', () => {
   it('decodes deeply nested `$map` keys without exponential work', () => {
     let value: AttributeValue = { S: 'x' };
     for (let depth = 0; depth < 30; depth++) value = { M: { $map: value, z: { N: '1' } } };
-    expect(decodeValue(encodeValue(value))).toEqual(expect.objectContaining({}));
     expect(canonicalItem({ v: decodeValue(encodeValue(value)) })).toBe(canonicalItem({ v: value }));
   });
 

@@ -1,11 +1,11 @@
 import { type Command, Option } from 'commander';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
-import type { LakeView } from '../iceberg/catalog.ts';
 import { listLake } from '../listing.ts';
 import { configuredPolicies } from '../policies/policies.ts';
 import { openCommandLake } from './dependencies.ts';
 import { batchOf, writeTable } from './sql-output.ts';
+import { athenaViewSql, trinoViewSql } from './view-statements.ts';
 
 /** `lastro tables`: lists the lake's tables and views. */
 export const addTablesCommand = (program: Command, context: CliContext): void => {
@@ -29,7 +29,14 @@ export const addTablesCommand = (program: Command, context: CliContext): void =>
       const lake = await commandLake.lake();
       if (views !== undefined) {
         const found = (await lake.catalog.views?.()) ?? [];
-        const statements = found.map((view) => ({ view: view.name, sql: createViewSql(view, views) }));
+        const engine = views === 'athena' ? await commandLake.engine('duckdb') : undefined;
+        const notice = (text: string): void => void context.stderr.write(`${text}\n`);
+
+        const statements = [];
+        for (const view of found) {
+          const sql = engine ? await athenaViewSql({ lake, engine, notice }, view) : trinoViewSql(view);
+          statements.push({ view: view.name, sql });
+        }
         return writeOutput(context, json, statements, statements.map(({ sql }) => `${sql}\n`).join('\n'));
       }
       const policies = await configuredPolicies(context.config(), await context.postgres());
@@ -41,10 +48,3 @@ export const addTablesCommand = (program: Command, context: CliContext): void =>
 };
 
 type Options = { json?: boolean; views?: 'trino' | 'athena' };
-
-/**
- * Trino needs SECURITY INVOKER, or the view would run with its creator's permissions. Athena always uses the
- * reader's.
- */
-const createViewSql = ({ name, sql }: LakeView, engine: 'trino' | 'athena'): string =>
-  `CREATE OR REPLACE VIEW ${name}${engine === 'trino' ? ' SECURITY INVOKER' : ''} AS${sql};`;

@@ -111,3 +111,12 @@ export const asAthenaRuns = async (
     target,
   };
 };
+
+/** @throws UserError if Athena would refuse a view with these columns, which it must store as Hive types */
+export const checkViewColumns = (columns: readonly { name: string; type: string }[]): void => {
+  const refused = columns.find(({ type }) => type.startsWith('time') && type !== 'timestamp(3)');
+  if (refused)
+    throw new UserError(
+      `Invalid column type for column ${refused.name}: Unsupported Hive type: ${refused.type}`,
+    );
+};
