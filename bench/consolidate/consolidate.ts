@@ -9,7 +9,7 @@ import { PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { startFauxqs } from 'fauxqs';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
-import { installRelease } from '../../test/upgrade/releases.ts';
+import { besideRelease } from '../beside-release.ts';
 import { machine } from '../machine.ts';
 import { cpuSecondsOf, type Measured, measure, median } from '../processes.ts';
 import { smallFiles } from './consolidate-data.ts';
@@ -17,7 +17,7 @@ import { smallFiles } from './consolidate-data.ts';
 // npm run bench -- consolidate [--files 70000 --runs 3 --sizes 7000,70000,280000 --cap 120 --parts
 // compare,linear,s3]
 // [-- --parts shared --shared-sizes 500000,1000000]: two processes share one consolidation
-// [-- --parts release]: compares this checkout with release 0.2.0
+// [-- --parts release --release 0.6.0]: compares this checkout with a release
 const { values } = parseArgs({
   options: {
     files: { type: 'string', default: '70000' },
@@ -26,6 +26,7 @@ const { values } = parseArgs({
     cap: { type: 'string', default: '120' },
     's3-files': { type: 'string', default: '70000' },
     'shared-sizes': { type: 'string', default: '500000,1000000' },
+    release: { type: 'string', default: '0.6.0' },
     parts: { type: 'string', default: 'compare,linear,s3' },
   },
 });
@@ -60,12 +61,8 @@ const duckdb = (how: string, folder: string): Promise<Measured> =>
   );
 
 let table = 0;
-const lastro = async (
-  source: string,
-  env: NodeJS.ProcessEnv,
-  checkout = root,
-): Promise<Measured & { summary: Summary }> => {
-  const entry = join(checkout, 'src/entry/lastro.ts');
+const lastro = async (source: string, env: NodeJS.ProcessEnv): Promise<Measured & { summary: Summary }> => {
+  const entry = join(root, 'src/entry/lastro.ts');
   const args = [entry, 'consolidate', source, '--table', `bench.events_${++table}`, '--json'];
   const measured = await measure(process.execPath, args, { env });
   return { ...measured, summary: JSON.parse(measured.stdout) as Summary };
@@ -231,33 +228,10 @@ const shared = async (): Promise<void> => {
   await pool.end();
 };
 
-/** Alternates between this checkout and release 0.2.0, each with one worker and its own database. */
-const besideRelease = async (): Promise<void> => {
-  const files = Number(values.files);
-  const folder = smallFiles(dataFolder, files);
-  const releaseHome = join(scratch, 'release');
-  const server = await startEmbeddedPostgres({ home: releaseHome });
-  const released = { LASTRO_HOME: releaseHome, DATABASE_URL: server.url };
-  const checkout = installRelease('0.2.0');
-  const [ours, theirs]: [Measured[], Measured[]] = [[], []];
-  try {
-    // The first round migrates the databases and warms the caches.
-    for (let turn = 0; turn <= runs; turn++) {
-      const pair = [await lastro(folder, env), await lastro(folder, released, checkout)] as const;
-      if (pair.some(({ summary }) => summary.rows !== files)) throw new Error(`expected ${files} rows`);
-      if (turn === 0) continue;
-      ours.push(pair[0]);
-      theirs.push(pair[1]);
-    }
-  } finally {
-    await server.stop();
-  }
-  const cpuOf = (all: Measured[]): number =>
-    all.map(({ cpuSeconds }) => cpuSeconds).sort((a, b) => a - b)[all.length >> 1] ?? 0;
-  console.log(`\n${files} files, one worker; ${machine()}; median of ${runs}`);
-  row('release 0.2.0', median(theirs), `CPU ${cpuOf(theirs).toFixed(2)} s`);
-  const ratios = `${(median(ours).seconds / median(theirs).seconds).toFixed(2)} x its time, ${(cpuOf(ours) / cpuOf(theirs)).toFixed(2)} x its CPU`;
-  row('this checkout', median(ours), `CPU ${cpuOf(ours).toFixed(2)} s; ${ratios}`);
+const release = (): Promise<void> => {
+  const rows = Number(values.files);
+  const args = ['consolidate', smallFiles(dataFolder, rows)];
+  return besideRelease(values.release, runs, [{ name: `${rows} files; ${machine()}`, args, rows }]);
 };
 
 try {
@@ -266,7 +240,7 @@ try {
     else if (part === 'linear') await linear();
     else if (part === 's3') await fromS3();
     else if (part === 'shared') await shared();
-    else if (part === 'release') await besideRelease();
+    else if (part === 'release') await release();
     else throw new Error(`--parts: expected compare, linear, s3, shared, release, found ${part}`);
   }
 } finally {
