@@ -10,10 +10,11 @@ export {
 } from './assumptions-text.ts';
 export { fieldsOf, fixedLayoutSchema, typeOfField } from './fixed-width/layout.ts';
 export { csv } from './formats/csv.ts';
-export { dataExtensions, secondaryExtensions } from './formats/formats.ts';
+export { extensionGroups } from './formats/extensions.ts';
 export { type Inspected, type InspectOptions, inspect } from './staging/inspect.ts';
 export { type DataFile, type LocalFile, type Scratch, spool, unpack } from './staging/local-files.ts';
 export { requireOneTable, splitMemberPath } from './staging/members.ts';
+export { isPartitionFolder, partitionsOf } from './staging/partitions.ts';
 export { noteJsonRecords, stageAsUtf8, stageForQuery } from './staging/query-files.ts';
 export { type StageRowsOptions, stageRows } from './staging/staged-rows.ts';
 export { commonType } from './staging/unify.ts';

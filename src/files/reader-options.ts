@@ -5,6 +5,8 @@ import type { ColumnType } from '../platform/columns/rule.ts';
 import type { DateOrder } from '../shared/written/date.ts';
 import type { DecimalMark } from '../shared/written/number.ts';
 
+export { dataExtensions } from './formats/extensions.ts';
+
 type PerColumn<Value> = Readonly<Record<string, Value>>;
 
 const flag = (help: string) => z.boolean().optional().describe(help);

@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { addReaderOptions, allReaderOptions } from '../files/reader-options.ts';
+import { addReaderOptions, allReaderOptions, dataExtensions } from '../files/reader-options.ts';
 import type { RegisterCommands } from '../platform/cli/context.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
@@ -27,13 +27,11 @@ const list = (text: string): string[] => text.split(',').map((name) => name.trim
 export const register: RegisterCommands = (program, context) => {
   const load = program
     .command('load')
-    .description(
-      'load CSV, Excel, Parquet, JSON, OFX, CNAB or fixed-width files, or a PostgreSQL or MySQL table, into a lake table',
-    )
+    .description('load files, or a PostgreSQL or MySQL table, into a lake table')
     .usage('<source...> --table <namespace.name> [options]')
     .argument(
       '[source...]',
-      'files (also gzip and zip), folders, patterns, s3://…, postgres://…, mysql://… or - for standard input',
+      `files (${dataExtensions.join(', ')} or fixed-width; also in gzip and zip), folders, patterns, s3://…, postgres://…, mysql://… or - for standard input`,
     )
     .option('--table <namespace.name>', 'the table to load into; created if it does not exist')
     .option('--replace', "replace the table's rows instead of appending")
@@ -56,6 +54,11 @@ export const register: RegisterCommands = (program, context) => {
       '--from-name <pattern>',
       "add columns from the file's name, such as 'pos_{filial}_{dia:yyyyMMdd}.csv'",
     )
+    .option(
+      '--partitions',
+      'add columns from name=value folders to an existing table, as a new one gets them',
+    )
+    .option('--no-partitions', 'add no columns from name=value folders')
     .option('--constant <column=value>', 'add a column with this value; repeatable', assignment)
     .option(
       '--evolve',

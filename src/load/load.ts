@@ -20,19 +20,12 @@ import { noteErasedPeople } from './erased-people.ts';
 import { loadKind, recordFiles, recordInterval } from './journal.ts';
 import { addPersonal, noteUndeclared, noteUndeclaredIn, requirePersonalColumns } from './personal.ts';
 import { openSteps } from './progress.ts';
-import {
-  countRows,
-  inspectFiles,
-  type Reading,
-  readParts,
-  recordedName,
-  type Selection,
-  selectFiles,
-} from './reading.ts';
+import { countRows, inspectFiles, type Reading, readParts, type Selection, selectFiles } from './reading.ts';
 import { recipeProperties, recipeProperty } from './recipe/recipe.ts';
 import type { LoadDeps, LoadRequest } from './request.ts';
 import { openLoadSession } from './session.ts';
 import { databaseName } from './sources/database.ts';
+import { recordedName } from './sources/files.ts';
 import { checkTypedFile } from './sources/typed-files.ts';
 import { type FileSummary, fileSummary, type LoadSummary, modeOf } from './summary.ts';
 import type { Work } from './work.ts';
@@ -145,7 +138,7 @@ export const previewLoad = (deps: LoadDeps, request: LoadRequest): Promise<LoadS
       if (selection.fresh.length === 0) return { ...summaryOf(work, selection, undefined, []), preview: [] };
       const { session } = work;
       await session.connection.run('SET preserve_insertion_order = true');
-      const reading = await inspectFiles(work, selection.fresh);
+      const reading = await inspectFiles(work, selection);
       const { schema } = reading;
       await checkRetyping(work, reading);
       requirePersonalColumns(work.request.personal, schema.columns);
@@ -198,7 +191,7 @@ const withRecipe = (
 const writeAndCommit = async (work: Work, selection: Selection, run: LeasedRun): Promise<LoadSummary> => {
   const { deps, request, target, session } = work;
   const { runId, fence, at } = run;
-  const reading = await inspectFiles(work, selection.fresh);
+  const reading = await inspectFiles(work, selection);
   const { schema } = reading;
   requirePersonalColumns(request.personal, schema.columns);
   const prepared = await prepareTable(deps, request.table, target, schema);

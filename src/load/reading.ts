@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { basename, dirname, resolve } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { requireOneTable, type StageRowsOptions } from '../files/files.ts';
 import { ExpectedError } from '../platform/cli/errors.ts';
 import { allRows, type DuckSession } from '../platform/duckdb/session.ts';
@@ -11,10 +11,11 @@ import { followRecipe, readableType } from './recipe/follow.ts';
 import { learnFrom, withTypes } from './recipe/learn.ts';
 import { followedNotices, optionsFor, withOptions } from './recipe/options.ts';
 import { type OriginColumn, originOf } from './recipe/origin.ts';
+import { isSamePartition, withPartitions } from './recipe/partitions.ts';
 import type { Recipe } from './recipe/recipe.ts';
 import type { LoadDeps, LoadRequest } from './request.ts';
 import { copyFromDatabase } from './sources/copy-database.ts';
-import { filesOf, hashOf, versionOf } from './sources/files.ts';
+import { filesOf, hashOf, recordedName, versionOf } from './sources/files.ts';
 import { describeInput, type Input, type SourceFile } from './sources/input.ts';
 import type { Work } from './work.ts';
 import { openOverlapFilter } from './writing/overlap.ts';
@@ -23,6 +24,8 @@ import { planSchema, type Schema, zoneIn } from './writing/schema.ts';
 
 export type Selection = {
   readonly fresh: readonly SourceFile[];
+  /** The recipe that the load starts from, with the files' partition columns. */
+  readonly recipe: Recipe;
   /**
    * Skipped duplicate files, each with the run that loaded it. `runId` is absent if it duplicates another
    * file of this load.
@@ -43,10 +46,6 @@ const valuesOf = (origin: readonly OriginColumn[]): string => {
 
 const sheetIn = (fingerprint: string): string | undefined => fingerprint.slice(64).split('\n')[0];
 
-/** The name under which a file is recorded: the same wherever the command is run from. */
-export const recordedName = (name: string): string =>
-  /^\w+:\/\/|^standard input/.test(name) ? name : resolve(name);
-
 /**
  * Returns the previously loaded files that count as duplicates. An upsert may load an older file again to
  * restore its values, so only the last load's files count for an upsert.
@@ -59,11 +58,37 @@ const comparable = (
   if (replace || force) return [];
   if (!key) return loaded;
   const last = loaded.filter(({ runId }) => runId === loaded.at(-1)?.runId);
-  return files.every((file) => last.some(({ fingerprint }) => fingerprint === file.fingerprint)) ? last : [];
+  const wasLoadedLast = (file: SourceFile): boolean =>
+    last.some(({ fingerprint, name }) => fingerprint === file.fingerprint && isSamePartition(file, name));
+  return files.every(wasLoadedLast) ? last : [];
+};
+
+/** Separates the new files from those with the content and partition of a loaded file, or of an earlier one of these. */
+const splitRepeated = <File extends SourceFile>(
+  request: LoadRequest,
+  loaded: readonly LoadedFile[],
+  files: readonly File[],
+): { fresh: File[] } & Pick<Selection, 'repeated'> => {
+  const known: Map<string, Selection['repeated']> = Map.groupBy(
+    comparable(request, loaded, files),
+    ({ fingerprint }) => fingerprint,
+  );
+  const fresh: File[] = [];
+  const repeated: Selection['repeated'][number][] = [];
+
+  for (const file of files) {
+    const equal = known.get(file.fingerprint) ?? [];
+    const earlier = equal.findLast(({ name }) => isSamePartition(file, name));
+
+    if (earlier) repeated.push({ name: file.name, runId: earlier.runId });
+    else fresh.push(file);
+    if (!earlier && !request.key) known.set(file.fingerprint, [...equal, file]);
+  }
+  return { fresh, repeated };
 };
 
 /**
- * A new file with the name of a loaded one, in any folder, is either a correction or the next export. Only the user
+ * A new file with the name of a loaded one, in any folder of its partition, is either a correction or the next export. Only the user
  * knows which, so it is appended, with one notice for each earlier load.
  */
 const sameNameNotices = async (
@@ -78,7 +103,10 @@ const sameNameNotices = async (
     if (file.name === 'standard input' || ('format' in file && file.format.identity)) continue;
     const alike = namesakes
       .get(basename(file.name))
-      ?.filter(({ fingerprint }) => sheetIn(fingerprint) === sheetIn(file.fingerprint));
+      ?.filter(
+        ({ fingerprint, name }) =>
+          sheetIn(fingerprint) === sheetIn(file.fingerprint) && isSamePartition(file, name),
+      );
     const atSamePath = alike?.findLast(({ name }) => recordedName(name) === recordedName(file.name));
     const earlier = atSamePath ?? alike?.at(-1);
     if (!earlier || notices.has(earlier.runId)) continue;
@@ -100,16 +128,8 @@ const sameNameNotices = async (
 };
 
 /** Fetches the sources and separates new files from those already loaded. */
-export const selectFiles = async ({
-  deps,
-  request,
-  target,
-  session,
-  signal,
-  runId,
-  notices,
-  step,
-}: Work): Promise<Selection> => {
+export const selectFiles = async (work: Work): Promise<Selection> => {
+  const { deps, request, target, session, signal, runId, notices, step } = work;
   const { from, reader: stated = {} } = request;
   const scratch = {
     ...deps,
@@ -124,12 +144,16 @@ export const selectFiles = async ({
   if ('url' in from) found.push(await copyFromDatabase(scratch, from));
   else for (const source of from) found.push(...(await filesOf(scratch, source)));
   const files: (SourceFile & { version: string })[] = [];
-  let { recipe } = target;
+  const partitioned = await withPartitions(
+    work,
+    found.filter((file) => 'format' in file),
+  );
+  let recipe = partitioned;
   notices.push(...followedNotices(recipe, stated));
   for (const file of found) {
     step(`checking ${file.name}`, { done: files.length, total: found.length, unit: 'files' });
     const version = await versionOf(file.path);
-    const origin = originOf(target.recipe, request, file.name, runId);
+    const origin = originOf(partitioned, request, file.name, runId);
     const reader = 'fields' in file ? stated : await optionsFor(file, recipe, stated);
     const sheet = 'format' in file && file.format.hasSheets ? reader.sheet : undefined;
     recipe = withOptions(recipe, {}, sheet);
@@ -149,22 +173,15 @@ export const selectFiles = async ({
       fingerprint: isKnown ? content : content + valuesOf(origin),
     });
   }
-  const known = new Map<string, string | undefined>(
-    comparable(request, target.loaded, files).map((file) => [file.fingerprint, file.runId]),
-  );
-  const [fresh, repeated] = [[] as typeof files, [] as Selection['repeated'][number][]];
-  for (const file of files) {
-    if (known.has(file.fingerprint)) repeated.push({ name: file.name, runId: known.get(file.fingerprint) });
-    else fresh.push(file);
-    if (!known.has(file.fingerprint) && !request.key) known.set(file.fingerprint, undefined);
-  }
+
+  const { fresh, repeated } = splitRepeated(request, target.loaded, files);
   if (!request.replace && !request.key) notices.push(...(await sameNameNotices(deps, target.loaded, fresh)));
   const checkUnchanged = async (): Promise<void> => {
     for (const { name, path, version } of fresh)
       if ((await versionOf(path)) !== version)
         throw new ExpectedError(`${name} changed while it was read; nothing was loaded`, 1);
   };
-  return { fresh, repeated, checkUnchanged };
+  return { fresh, repeated, recipe: partitioned, checkUnchanged };
 };
 
 const readingOptions = (
@@ -202,14 +219,15 @@ export type Reading = {
 };
 
 /** Decides the table's columns from all rows of the files. Nothing is written. @throws ExpectedError */
-export const inspectFiles = async (work: Work, files: readonly SourceFile[]): Promise<Reading> => {
+export const inspectFiles = async (work: Work, selection: Selection): Promise<Reading> => {
   const { request, target, session, notices } = work;
   const inputs: Reading['inputs'][number][] = [];
   const contradictions = new Set<string>();
-  let { recipe } = target;
-  for (const file of files) {
+  let { recipe } = selection;
+  for (const file of selection.fresh) {
     const input = await describeInput(session, file, readingOptions(work, recipe, file, 'inspecting'));
-    if (input.columns.length === file.origin.length) throw new FileError('header', file, 'the file is empty');
+    if (input.columns.length === input.file.origin.length)
+      throw new FileError('header', file, 'the file is empty');
     inputs.push({ input, recipe });
     recipe = learnFrom(recipe, input, request.reader ?? {}, contradictions);
   }

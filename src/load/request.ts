@@ -35,6 +35,8 @@ export type LoadRequest = {
   readonly origin?: boolean;
   /** Add columns from the file's name, by a pattern such as `pos_{dia:yyyyMMdd}.csv`. */
   readonly fromName?: string;
+  /** Whether to add columns for `name=value` folders. Default: only to a new table. */
+  readonly partitions?: boolean;
   /** Extra columns that have the same value in every loaded row, by column name. */
   readonly constants?: Readonly<Record<string, string>>;
   /**

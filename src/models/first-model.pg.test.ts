@@ -151,6 +151,7 @@ test('a report names its version, and after a rollback how to get that of the ch
   await desk.model('rollback', 'p', '--reason', 'mistake');
 
   expect(await report()).toEqual({
+    exitCode: 0,
     stdout: `wrote ${file}\n`,
     stderr: expect.stringMatching(/on version 2, but the champion is version 1.*lastro model report p 1/),
   });

@@ -26,6 +26,11 @@ export const addScheduleCommand = async (
   if (cron === undefined || table === undefined) {
     throw new ExpectedError('expected --table namespace.name and --cron "…"; see --help');
   }
+  if (options.readBin)
+    throw new ExpectedError(
+      '--read-bin is stored in the table: pass it to one run, and leave it out of the schedule',
+    );
+
   // Validate the options now, so that errors reach the person who adds the schedule instead of failing a
   // later run.
   parseTableName(table);

@@ -102,7 +102,6 @@ const openCnab = async (source: Source, options: RecordOptions): Promise<Records
 
 export const cnab: FileFormat = {
   label: 'a CNAB file',
-  extensions: ['ret'],
   // Position 19 starts the company's CNPJ, which may have letters.
   matches: ({ start }) =>
     /^(\xef\xbb\xbf)?(\d{3}00000 {8}[ \d]{2}[\dA-Z]|0[12](REMESSA|RETORNO))/.test(start),

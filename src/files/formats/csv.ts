@@ -107,7 +107,6 @@ const openCsv = async (source: Source, options: RecordOptions): Promise<Records>
 
 export const csv: FileFormat = {
   label: 'a CSV file',
-  extensions: ['csv', 'tsv', 'txt'],
   matches: () => true,
   open: openCsv,
   isGrid: true,

@@ -23,8 +23,6 @@ export type FileFormat = {
   readonly advice?: string;
   /** True for plain text, which is read with a fixed-width layout if one is given. */
   readonly takesLayout?: boolean;
-  /** The extensions of the files that are picked up when a folder is loaded. */
-  readonly extensions?: readonly string[];
   /** Opens a file of a format whose column types are inferred from its cells. @throws FileError */
   readonly open?: (source: Source, options: RecordOptions & LayoutOptions) => Promise<Records>;
   /** Returns the SQL relation of a local file, for a typed format that DuckDB reads directly. */

@@ -23,7 +23,7 @@ const isMarkup = ({ start, head }: FileStart): boolean =>
   /^(\xef\xbb\xbf)?\s*<(\?xml|!doctype|html|[a-z][\w:.-]*( xmlns|>\s*<))/i.test(start) ||
   (/^(\xef\xbb\xbf)?\s*</.test(start) && /<table/i.test(head.toString('latin1')));
 
-/** The known formats in detection order: the first match wins. Any other file is read as CSV. */
+/** The known formats in detection order: the first match wins. Any other file is read as CSV. See also `extensions.ts`. */
 const formats: readonly FileFormat[] = [
   parquet,
   xlsx,
@@ -47,14 +47,6 @@ const formats: readonly FileFormat[] = [
   { label: 'an HTML or XML document', matches: isMarkup },
   csv,
 ];
-
-/** The extensions of the formats that can be read. */
-export const dataExtensions: readonly string[] = formats.flatMap(({ extensions = [] }) => extensions);
-
-/** The extensions that a folder's files are loaded for only if it has no others: exports often lie beside their CSV copy. */
-export const secondaryExtensions: readonly string[] = [xls, ofx, cnab].flatMap(
-  ({ extensions = [] }) => extensions,
-);
 
 /** The format of a file that begins with these bytes. */
 export const formatOf = (name: string, head: Buffer, among = formats): FileFormat => {

@@ -45,7 +45,6 @@ export const openJsonLines = async (source: Source, { encoding }: RecordOptions)
 
 export const ndjson: FileFormat = {
   label: 'a file of JSON lines',
-  extensions: ['ndjson', 'jsonl'],
   matches: ({ name }) => /\.(ndjson|jsonl)(\.gz)?$/i.test(name),
   open: openJsonLines,
   isSparse: true,

@@ -179,7 +179,6 @@ const openOfx = async (
 
 export const ofx: FileFormat = {
   label: 'an OFX statement',
-  extensions: ['ofx'],
   matches: ({ name, start }) =>
     (/\.ofx$/i.test(name) && start.includes('<')) ||
     /^(\xef\xbb\xbf)?\s*(OFXHEADER:|(<\?xml[^>]*>\s*)?<\??OFX)/i.test(start),

@@ -3,7 +3,6 @@ import type { FileFormat } from './format.ts';
 
 export const parquet: FileFormat = {
   label: 'a Parquet file',
-  extensions: ['parquet'],
   matches: ({ start }) => start.startsWith('PAR1'),
   relation: (path) => `read_parquet(${literalPath(path)}, hive_partitioning = false)`,
 };

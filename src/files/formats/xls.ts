@@ -67,7 +67,6 @@ const openSheet = async (source: Source, options: RecordOptions): Promise<Record
 
 export const xls: FileFormat = {
   label: 'an .xls workbook',
-  extensions: ['xls'],
   matches: ({ start }) => start.startsWith('\xd0\xcf\x11\xe0'),
   open: openSheet,
   isGrid: true,

@@ -65,7 +65,6 @@ const openSheet = async (source: Source, options: RecordOptions): Promise<Record
  */
 export const xlsx: FileFormat = {
   label: 'a workbook',
-  extensions: ['xlsx'],
   matches: ({ start }) => isZip(Buffer.from(start, 'latin1')),
   open: openSheet,
   isGrid: true,

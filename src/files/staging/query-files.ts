@@ -1,6 +1,6 @@
 import { glob, mkdir, rename, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { basename, dirname, join, sep } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { titleKey } from '../../platform/columns/names.ts';
 import { sqlType } from '../../platform/columns/sql.ts';
 import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
@@ -14,6 +14,7 @@ import { openTable } from '../tables/table.ts';
 import { type Inspected, type InspectOptions, inspect } from './inspect.ts';
 import { type DataFile, type Scratch, spool, unpack } from './local-files.ts';
 import { requireOneTable, splitMemberPath } from './members.ts';
+import { partitionFolders } from './partitions.ts';
 import { stageRows } from './staged-rows.ts';
 import { commonType } from './unify.ts';
 
@@ -45,14 +46,11 @@ const copyPath = async (
   { name }: DataFile,
   extension: string,
 ): Promise<string> => {
-  const partitions = dirname(name)
-    .split(sep)
-    .filter((part) => /^[^=]+=[^=]*$/.test(part));
   const path = join(
     folder,
     'copies',
     String(index).padStart(6, '0'),
-    ...partitions,
+    ...partitionFolders(name),
     `${basename(name).replace(/[*?[]/g, '_')}.${extension}`,
   );
   await mkdir(dirname(path), { recursive: true });

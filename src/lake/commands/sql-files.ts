@@ -1,5 +1,6 @@
 import { basename, join } from 'node:path';
 import type { TypedOptions } from '../../files/files.ts';
+import { dataExtensions } from '../../files/reader-options.ts';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
 import { openDuckDb, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import {
@@ -31,8 +32,10 @@ type Mention = {
   readonly hasAlias?: boolean;
 };
 
-const tableExtensions = 'csv|tsv|txt|xls[xm]?|ofx|ret';
-const jsonExtensions = 'json|jsonl|ndjson';
+// DuckDB reads Parquet and JSON itself. Every other format goes through Lastro's reader.
+const isJson = (extension: string): boolean => extension.includes('json');
+const jsonExtensions = dataExtensions.filter(isJson).join('|');
+const tableExtensions = dataExtensions.filter((each) => each !== 'parquet' && !isJson(each)).join('|');
 
 const tableFile = new RegExp(String.raw`\.(${tableExtensions})(\.gz)?$|\.zip($|/)`, 'i');
 const jsonFile = new RegExp(String.raw`\.(${jsonExtensions})(\.gz)?$`, 'i');

@@ -27,6 +27,7 @@ export type LoadFlags = ReaderFlags &
     | 'readers'
     | 'origin'
     | 'fromName'
+    | 'partitions'
     | 'ignoreTotals'
   > & {
     readonly recipe?: string;
@@ -97,7 +98,7 @@ const retryArguments = (sources: readonly string[], flags: LoadFlags): string[] 
     if (name === 'header') return value ? [] : ['--no-header'];
     if (name === 'json' || value === undefined) return [];
     if (name === 'recipe' && !isInline(String(value))) return [`--recipe=${resolve(String(value))}`];
-    if (value === true) return [`--${flag}`];
+    if (typeof value === 'boolean') return [`--${value ? '' : 'no-'}${flag}`];
     if (typeof value !== 'object' || Array.isArray(value)) return [`--${flag}=${value}`];
     return Object.entries(value).map(
       ([key, one]) => `--${flag}=${key}${name === 'readers' ? ':' : '='}${one}`,
@@ -121,6 +122,7 @@ export const loadCommand = async (
   const request: LoadRequest = {
     ...{ from, table, replace, key, evolve, force, maxQuarantined, readers },
     personal: personalOf(flags),
+    partitions: flags.partitions,
     ignoreTotals: flags.ignoreTotals,
     ...{ origin: flags.origin, fromName: flags.fromName, constants: flags.constant },
     recipe: flags.recipe === undefined ? undefined : readRecipe(flags.recipe),

@@ -1,12 +1,15 @@
-// Columns that are not in the file: where a row came from, parts of the file's name, and constants.
+// Columns that are not in the file: where a row came from, parts of the file's path, and constants.
 
 import { basename } from 'node:path';
+import { z } from 'zod';
+import { partitionsOf } from '../../files/files.ts';
 import type { PrimitiveType } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { columnName } from '../../platform/columns/names.ts';
 import { ruleReader } from '../../platform/columns/read.ts';
 import { quoteText } from '../../platform/duckdb/session.ts';
 import type { LoadRequest } from '../request.ts';
+import { recordedName } from '../sources/files.ts';
 import { columnIn, type Recipe, type RecipeColumn } from './recipe.ts';
 
 export type OriginColumn = {
@@ -16,16 +19,18 @@ export type OriginColumn = {
   readonly sql: string;
   /** The column's constant value, if it distinguishes this file from another with the same content. */
   readonly value?: string;
+  /** Set if the value comes from a `key=value` folder. `type` is what that value suggests for the column. */
+  readonly partition?: { readonly key: string; readonly value: string | null; readonly type: PrimitiveType };
 };
 
 const placeholder = /\{([^{}:]+)(?::([^{}]+))?\}/g;
 const literal = (text: string): string => text.replace(/[\\^$.+?()[\]{}|]/g, '\\$&').replaceAll('*', '.*');
 
 /**
- * Returns the column for a placeholder of the file name pattern. A renamed column is found by the
- * placeholder's name, which stays in its `titles`.
+ * Returns the column for a placeholder of the file name pattern, or for a partition's key. A renamed column is found
+ * by that name, which stays in its `titles`.
  */
-const partColumn = ({ columns }: Recipe, title: string): string =>
+export const partColumn = ({ columns }: Recipe, title: string): string =>
   Object.entries(columns).find(
     ([, { from, titles }]) => from === 'name' && titles?.includes(columnName(title)),
   )?.[0] ?? columnName(title);
@@ -85,8 +90,24 @@ const partsOfName = (recipe: Recipe, pattern: string, file: string): Map<string,
   );
 };
 
+const isoDate = z.iso.date();
+
+/** `month=01` is a number like `month=10`, but a longer text with leading zeros, or one as long as a CPF, is a code. */
+const partitionType = (value: string | null): PrimitiveType => {
+  if (/^(\d\d?|-?[1-9]\d{0,9})$/.test(value ?? '')) return 'long';
+  return isoDate.safeParse(value).success ? 'date' : 'string';
+};
+
+const partsOfFolders = (recipe: Recipe, file: string): OriginColumn[] =>
+  [...partitionsOf(recordedName(file))].map(([key, value]) => ({
+    name: partColumn(recipe, key),
+    type: 'string',
+    sql: value === null ? 'NULL::VARCHAR' : quoteText(value),
+    partition: { key, value, type: partitionType(value) },
+  }));
+
 /**
- * Returns one file's values for the columns that the load adds: its name, line and run, parts of its name,
+ * Returns one file's values for the columns that the load adds: its name, line and run, parts of its path,
  * and constants.
  * @throws ExpectedError if a value cannot be determined
  */
@@ -97,14 +118,20 @@ export const originOf = (
   runId: string | null,
 ): OriginColumn[] => {
   const ofName = recipe.fileName === undefined ? undefined : partsOfName(recipe, recipe.fileName, file);
+  const ofFolders = partsOfFolders(recipe, file);
+
   return Object.entries(recipe.columns).flatMap(([name, column]): OriginColumn[] => {
     const { from } = column;
     if (from === undefined) return [];
     if (from === 'file') return [{ name, type: 'string', sql: quoteText(file) }];
     if (from === 'line') return [{ name, type: 'long', sql: 'line' }];
     if (from === 'run') return [{ name, type: 'string', sql: runId ? quoteText(runId) : 'NULL::VARCHAR' }];
-    const part = from === 'name' ? ofName?.get(name) : undefined;
+    const part =
+      from === 'name' ? (ofName?.get(name) ?? ofFolders.find((each) => each.name === name)) : undefined;
     if (part) return [part];
+    // A file outside the partition folders lacks their columns, as it may lack any other.
+    if (from === 'name' && !ofName && column.value === undefined) return [];
+
     const value = Object.entries(constants).find(([key]) => columnName(key) === name)?.[1] ?? column.value;
     if (value === undefined)
       throw new ExpectedError(`the column ${name} is not in the files; pass --constant ${name}=VALUE`);

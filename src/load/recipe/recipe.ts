@@ -40,7 +40,7 @@ const columnSchema = z.strictObject({
   percent: z.boolean().optional(),
   /**
    * For a column that the load adds, where its value comes from: the file, the line number, the run id, a
-   * part of the file's name, or a constant.
+   * part of the file's name or a `name=value` folder, or a constant.
    */
   from: z.enum(['file', 'line', 'run', 'name', 'constant']).optional(),
   /** The value of a constant column. If absent, each load must state one. */

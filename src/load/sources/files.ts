@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { glob, readdir, stat } from 'node:fs/promises';
-import { basename, join, matchesGlob } from 'node:path';
+import { basename, dirname, join, matchesGlob, resolve } from 'node:path';
 import {
   type DataFile,
-  dataExtensions,
+  extensionGroups,
+  isPartitionFolder,
   type LocalFile,
   type Scratch,
-  secondaryExtensions,
   splitMemberPath,
   spool,
   unpack,
@@ -23,16 +23,28 @@ export type SourceDeps = Scratch & {
   readonly stdin?: AsyncIterable<Uint8Array>;
 };
 
-const dataName = new RegExp(`\\.(${[...dataExtensions, 'gz', 'zip'].join('|')})$`, 'i');
-const secondaryName = new RegExp(`\\.(${secondaryExtensions.join('|')})$`, 'i');
-/** Hidden files, Spark's `_SUCCESS` and the lock file that Excel keeps beside an open workbook. */
-const auxiliaryName = /^([._]|~\$)/;
+/** Archives belong to the first group. */
+const groupPatterns = extensionGroups.map(
+  (group, at) => new RegExp(`\\.(${group.join('|')}${at === 0 ? '|gz|zip' : ''})$`, 'i'),
+);
+/** Hidden files, Spark's `_SUCCESS`, Hadoop's folder markers and the lock file that Excel keeps beside an open workbook. */
+const auxiliaryName = /^([._]|~\$)|_\$folder\$$/;
+/** The logs of Delta and Hudi tables, whose partitions also keep the files of deleted rows. */
+const tableLogs = ['_delta_log', '.hoodie'];
 const hasPattern = (text: string): boolean => /[*?[{]/.test(text);
+
+/** The name under which a file is recorded: the same wherever the command is run from. */
+export const recordedName = (name: string): string =>
+  /^\w+:\/\/|^standard input/.test(name) ? name : resolve(name);
+
+/** Athena, Glue and Hive write files without an extension. */
+const isUnnamedPart = (path: string): boolean =>
+  /[\\/][^.\\/]+$/.test(path) && isPartitionFolder(basename(dirname(path)));
 
 const dataNames = (deps: SourceDeps, folder: string, names: readonly string[]): string[] => {
   const visible = names.filter((name) => !auxiliaryName.test(basename(name)));
-  const isPrimary = (name: string): boolean => dataName.test(name) && !secondaryName.test(name);
-  const isLoaded = visible.some(isPrimary) ? isPrimary : (name: string) => dataName.test(name);
+  const group = groupPatterns.find((pattern) => visible.some((name) => pattern.test(name)));
+  const isLoaded = (name: string): boolean => (group ? group.test(name) : isUnnamedPart(name));
 
   const others = visible.filter((name) => !isLoaded(name));
   if (others.length > 0) {
@@ -44,21 +56,47 @@ const dataNames = (deps: SourceDeps, folder: string, names: readonly string[]): 
   return visible.filter(isLoaded);
 };
 
+const filesAmong = async (paths: readonly string[]): Promise<string[]> => {
+  const files: string[] = [];
+  for (const path of paths) if ((await stat(path)).isFile()) files.push(path);
+  return files;
+};
+
+/** A folder's own files. If none of them is a table, those in its `name=value` subfolders. */
+const filesInFolder = async (deps: SourceDeps, folder: string): Promise<string[]> => {
+  const names = (await readdir(folder)).sort();
+  const paths = names.map((name) => join(folder, name));
+  const files = new Set(await filesAmong(paths));
+  const own = dataNames({ ...deps, notice: undefined }, folder, [...files]);
+  // A JSON file beside partitions is their manifest.
+  const hasOwnData = own.some((path) => !path.endsWith('.json'));
+
+  if (!hasOwnData && names.some((name) => tableLogs.includes(name)))
+    throw new ExpectedError(
+      `${folder}: no data file found; it is a Delta or Hudi table, so export its current rows first`,
+    );
+
+  const partitions: string[][] = [];
+  for (const path of paths.filter((each) => !files.has(each))) {
+    if (hasOwnData || !isPartitionFolder(basename(path)))
+      deps.notice?.(`${path}: skipped; use a pattern such as '${join(folder, '**/*.csv')}' for subfolders`);
+    else partitions.push(await filesInFolder(deps, path));
+  }
+  return partitions.length > 0 ? partitions.flat() : [...files];
+};
+
 const localFiles = async (deps: SourceDeps, source: string): Promise<LocalFile[]> => {
   const found = await stat(source).catch(() => undefined);
   if (found && !found.isFile() && !found.isDirectory())
     return [await spool(deps, source, createReadStream(source))];
   if (!found?.isDirectory() && (found || !hasPattern(source))) return [{ name: source, path: source }];
+
   const paths = found
-    ? (await readdir(source)).map((name) => join(source, name))
-    : (await Array.fromAsync(glob(source))).filter((path) => !basename(path).startsWith('~$'));
-  const files: string[] = [];
-  for (const path of paths.sort()) {
-    if ((await stat(path)).isFile()) files.push(path);
-    else if (found)
-      deps.notice?.(`${path}: skipped; use a pattern such as '${join(source, '**/*.csv')}' for subfolders`);
-  }
-  return (found ? dataNames(deps, source, files) : files).map((path) => ({ name: path, path }));
+    ? dataNames(deps, source, await filesInFolder(deps, source))
+    : await filesAmong(
+        (await Array.fromAsync(glob(source))).filter((path) => !basename(path).startsWith('~$')),
+      );
+  return paths.sort().map((path) => ({ name: path, path }));
 };
 
 const s3Files = async (deps: SourceDeps, url: string): Promise<LocalFile[]> => {
@@ -75,7 +113,9 @@ const s3Files = async (deps: SourceDeps, url: string): Promise<LocalFile[]> => {
         : dataNames(
             deps,
             url,
-            listed.filter((key) => key.startsWith(folder)),
+            listed.filter(
+              (key) => key.startsWith(folder) && !key.includes('/_temporary/', folder.length - 1),
+            ),
           );
     const files: LocalFile[] = [];
     for (const key of keys.sort())

@@ -26,22 +26,36 @@ export type Input = { readonly columns: readonly InputColumn[] } & (
   | { readonly file: SourceFile; readonly typed: TypedFile }
 );
 
-const withOriginColumns = (
-  file: SourceFile,
+const addedColumn = (origin: OriginColumn, { types, known }: InspectOptions): InputColumn => {
+  const { name, partition } = origin;
+  const stated = optionFor(types, name);
+  const column = { name, title: name, origin };
+
+  if (partition && !stated && !known?.keepsTypes)
+    return { ...column, type: partition.type, empty: partition.value === null };
+  return { ...column, type: stated ?? known?.column(name).type ?? partition?.type ?? origin.type };
+};
+
+/** Appends the columns that the load adds. A file's own column takes the place of a folder's. */
+const withOriginColumns = <File extends SourceFile>(
+  file: File,
   columns: readonly InputColumn[],
   options: InspectOptions,
-): InputColumn[] => [
-  ...columns,
-  ...file.origin.map((origin): InputColumn => {
-    const { name } = origin;
-    if (columns.some((column) => titleKey(column.name) === titleKey(name)))
-      throw new ExpectedError(
-        `${file.name} has a column ${name} of its own; give the added column another name, or rename the file's with --columns`,
-      );
-    const type = optionFor(options.types, name) ?? options.known?.column(name).type ?? origin.type;
-    return { name, title: name, type, origin };
-  }),
-];
+): { file: File; columns: InputColumn[] } => {
+  const isOwn = ({ name }: OriginColumn): boolean =>
+    columns.some((column) => titleKey(column.name) === titleKey(name));
+  const origin = file.origin.filter((each) => !each.partition || !isOwn(each));
+
+  const clash = origin.find(isOwn);
+  if (clash)
+    throw new ExpectedError(
+      `${file.name} has a column ${clash.name} of its own; give the added column another name, or rename the file's with --columns`,
+    );
+  return {
+    file: { ...file, origin },
+    columns: [...columns, ...origin.map((each) => addedColumn(each, options))],
+  };
+};
 
 /**
  * Detects a file's columns and their types. A column whose type the options give keeps that type, or gets a
@@ -55,7 +69,7 @@ export const describeInput = async (
 ): Promise<Input> => {
   const declared = async (opened: TypedFile): Promise<Input> => {
     const { typed, columns } = await typedColumns(session, file, opened, options);
-    return { file, typed, columns: withOriginColumns(file, columns, options) };
+    return { typed, ...withOriginColumns(file, columns, options) };
   };
   if ('fields' in file) return declared(await openDatabaseFile(session, file));
   if (file.format.relation)
@@ -68,5 +82,5 @@ export const describeInput = async (
     empty,
     needs,
   }));
-  return { file, text, columns: withOriginColumns(file, columns, options) };
+  return { text, ...withOriginColumns(file, columns, options) };
 };

@@ -58,7 +58,9 @@ export const openSpark = async (databaseUrl: string, warehouse: string): Promise
     password ?? '',
     warehouse,
   ];
-  const child = spawn('java', call, { stdio: ['pipe', 'pipe', 'pipe'] });
+  // Java takes the encoding of file names and of its output from the locale.
+  const env = { ...process.env, LC_ALL: 'C.UTF-8' };
+  const child = spawn('java', call, { env, stdio: ['pipe', 'pipe', 'pipe'] });
   let log = '';
   child.stderr.on('data', (chunk: Buffer) => {
     log = (log + chunk.toString()).slice(-20_000);

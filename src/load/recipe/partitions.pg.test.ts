@@ -1,0 +1,79 @@
+// @module-tag slow
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { type Loading, startLoading, typesOf } from '../../../test/files/loading.ts';
+
+let t: Loading;
+beforeAll(async () => {
+  t = await startLoading();
+});
+afterAll(() => t.close());
+
+const balances = 'conta,saldo\nA,10.50\nB,14.00\n';
+const putDays = async (root: string, ...days: number[]): Promise<void> => {
+  for (const day of days) await t.file(`${root}/dt=2026-12-0${day}/part-00000.csv`, balances);
+};
+const load = (root: string, ...args: string[]) => t.load(join(t.folder, root), `p.${root}`, ...args);
+const daysOf = async (root: string, column = 'dt') =>
+  (await t.rows(`SELECT day(${column}) FROM p.${root} WHERE conta = 'A' ORDER BY 1`)).flat();
+
+it('a folder is a column, and equal days are each loaded once, by whichever path', async () => {
+  await putDays('dias', 4, 5, 6);
+  await t.file('dias/_SUCCESS', '');
+  const first = await t.load(join(t.folder, 'dias/*/*.csv'), 'p.dias');
+  expect([first.rows, typesOf(first).at(-1)]).toEqual([6, 'dt date']);
+
+  await t.lastro(['table', 'alter', 'p.dias', '--rename', 'dt=dia']);
+  await putDays('dias', 7);
+  expect(await load('dias', '--recipe', '{"columns":{}}')).toMatchObject({ rows: 2, notices: [] });
+
+  for (const copy of ['copia/dt=2026-12-07/outro.csv', 'copia/solto.csv'])
+    expect((await t.load(await t.file(copy, balances), 'p.dias')).rows).toBe(0);
+  expect(await daysOf('dias', 'dia')).toEqual([4, 5, 6, 7]);
+});
+
+it('an existing table gains the column only on request, and loads no file twice', async () => {
+  await putDays('antiga', 5, 6);
+  await load('antiga', '--no-partitions');
+  expect(await load('antiga')).toMatchObject({ rows: 0, notices: [expect.stringContaining('--partitions')] });
+
+  await load('antiga', '--partitions');
+  expect(await daysOf('antiga')).toEqual([6, null]);
+  await load('antiga', '--replace');
+  expect(await daysOf('antiga')).toEqual([5, 6]);
+});
+
+it("a file's own column and --from-name win over a folder", async () => {
+  await t.file('propria/uf=SP/loja=1/canal=app/v_centro.csv', 'UF,n\nRJ,1\n');
+  await t.file('propria/uf=SP/loja=1/canal=web/v_norte.csv', 'UF,n,canal\nMG,2,balcao\n');
+
+  await load('propria', '--from-name', 'v_{loja}.csv');
+
+  expect(await t.rows('SELECT uf, loja, canal FROM p.propria ORDER BY n')).toEqual([
+    ['RJ', 'centro', 'app'],
+    ['MG', 'norte', 'balcao'],
+  ]);
+});
+
+it('values are unescaped and typed, also if the first is null, and can be part of a key', async () => {
+  await t.file('tipos/mes=01/agencia=0001/dia=__HIVE_DEFAULT_PARTITION__/000000_0', 'n\n1\n');
+  await load('tipos', '--key', 'mes,n');
+  const next = await t.file("tipos/mes=10/agencia=d'%C3%A1gua%2F5%25+/dia=2026-10-01/000000_0", 'n\n1\n');
+
+  expect(typesOf(await t.load(next, 'p.tipos', '--key', 'mes,n')).slice(1)).toEqual([
+    'mes long',
+    'agencia string',
+    'dia date',
+  ]);
+  expect(await t.rows('SELECT mes, agencia, dia FROM p.tipos ORDER BY mes')).toEqual([
+    [1, '0001', null],
+    [10, "d'água/5%+", '2026-10-01'],
+  ]);
+});
+
+it("a Delta table's partitions are not loaded, since they keep deleted rows", async () => {
+  await putDays('delta', 4);
+  await t.file('delta/_delta_log/0.json', '{}');
+
+  await expect(load('delta')).rejects.toThrow('export its current rows');
+});

@@ -1,0 +1,71 @@
+import { type DataFile, partitionsOf } from '../../files/files.ts';
+import { recordedName } from '../sources/files.ts';
+import { describeInput, type SourceFile } from '../sources/input.ts';
+import type { Work } from '../work.ts';
+import { findColumn } from '../writing/schema.ts';
+import { followRecipe, nameIn } from './follow.ts';
+import { optionsFor } from './options.ts';
+import { partColumn } from './origin.ts';
+import { columnIn, type Recipe } from './recipe.ts';
+
+/** Whether a file may be the one at another path: no folder that gives it a column has another value there. */
+export const isSamePartition = ({ origin }: SourceFile, otherPath: string): boolean => {
+  const own = origin.flatMap(({ partition }) => partition ?? []);
+  if (own.length === 0) return true;
+
+  const other = partitionsOf(recordedName(otherPath));
+  return own.every(({ key, value }) => !other.has(key) || other.get(key) === value);
+};
+
+/** The partition keys of a load's files, each with the first file that has it. */
+const partitionKeys = (files: readonly DataFile[]): { key: string; file: DataFile }[] => {
+  const first = new Map<string, DataFile>();
+  for (const file of files)
+    for (const key of partitionsOf(recordedName(file.name)).keys()) if (!first.has(key)) first.set(key, file);
+
+  return [...first].map(([key, file]) => ({ key, file }));
+};
+
+const ownColumnsOf = async ({ request, target, session, signal }: Work, file: DataFile) => {
+  const reader = await optionsFor(file, target.recipe, request.reader ?? {});
+  const options = { ...followRecipe(target.recipe, reader, target.keepsTypes), signal };
+
+  return (await describeInput(session, { ...file, reader, origin: [], fingerprint: '' }, options)).columns;
+};
+
+/**
+ * Returns the load's recipe with a column for each `name=value` folder, unless the files or an option supply that
+ * column. An existing table gains columns only on request.
+ */
+export const withPartitions = async (work: Work, files: readonly DataFile[]): Promise<Recipe> => {
+  const { request, target, notices } = work;
+  const { recipe, stored } = target;
+  const columns = { ...recipe.columns };
+
+  const candidates: { name: string; file: DataFile }[] = [];
+  for (const { key, file } of partitionKeys(files)) {
+    if (columnIn(recipe, partColumn(recipe, key))?.from) continue;
+
+    // A --recipe describes the files' content, and need not repeat the table's partition columns.
+    const name = partColumn(stored, key);
+    const before = columnIn(stored, name);
+    if (before?.from === 'name') columns[name] = { ...before, ...columnIn(recipe, name) };
+    else candidates.push({ name, file });
+  }
+
+  if (request.partitions ?? target.columns.length === 0) {
+    for (const [file, group] of Map.groupBy(candidates, (each) => each.file)) {
+      const own = await ownColumnsOf(work, file);
+      for (const { name } of group.filter((each) => !findColumn(own, each.name))) {
+        columns[name] = { ...columnIn(recipe, name), from: 'name' };
+        notices.push(`the column ${name} comes from the folders' names`);
+      }
+    }
+  } else if (request.partitions === undefined) {
+    for (const { name } of candidates.filter((each) => !columnIn(recipe, nameIn(recipe, each.name))))
+      notices.push(
+        `${request.table} has no column for the folders ${name}=…, so equal files in them count as one; --partitions adds it (with --replace, also for earlier files)`,
+      );
+  }
+  return { ...recipe, columns };
+};
