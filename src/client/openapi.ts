@@ -2411,6 +2411,7 @@ export type SavedSummary = {
   owner: string;
   isOwn: boolean;
   changedAt: string;
+  redactedAt?: string;
 };
 
 export type SavedList = { items: SavedSummary[] };
@@ -2431,6 +2432,7 @@ export type SavedQuery = {
   owner: string;
   isOwn: boolean;
   changedAt: string;
+  redactedAt?: string;
   dashboards: { id: string; name: string; sharedWith: string | null }[];
 };
 
@@ -2456,6 +2458,7 @@ export type Dashboard = {
   owner: string;
   isOwn: boolean;
   changedAt: string;
+  redactedAt?: string;
   panels: { query: string; show: 'figure' | 'chart' | 'table' }[];
   queries: SavedQuery[];
   filters: {
@@ -4648,7 +4651,7 @@ export type Api = {
     };
   };
   'GET /v1/mandates/drafts': {
-    answer: { items: { name: string; title: string; page: string; savedAt: string }[] };
+    answer: { items: { name: string; title: string; page: string; savedAt: string; isRedacted: boolean }[] };
   };
   'GET /v1/mandates/drafts/{name}': { answer: { content: Record<string, unknown> | null } };
   'PUT /v1/mandates/drafts/{name}': {

@@ -31,6 +31,7 @@ export { isoTimestamp } from './engines/values.ts';
 export { eraseFromLake, type LakeErasure, type LakeRemainder } from './erasure/erase-lake.ts';
 export { declaredCpfs, findInLake, withLakeDeps } from './erasure/people.ts';
 export { type FileCache, openFileCache } from './file-cache.ts';
+export { heldCopyText } from './holds/holds.ts';
 export { parametersSchema, timeZoneSchema } from './http-schema.ts';
 export { formatTableName, isTableName, type LakeView, parseTableName } from './iceberg/catalog.ts';
 export { rowsIn } from './iceberg/deletes.ts';
@@ -88,7 +89,7 @@ export {
 } from './iceberg/schema/schema.ts';
 export { newTableMetadata } from './iceberg/schema/table-definition.ts';
 export { TableConflictError } from './iceberg/snapshots.ts';
-export type { Lake, PartitionBy, Table, TableDefinition } from './iceberg/table.ts';
+export type { HeldCopy, Lake, PartitionBy, Table, TableDefinition } from './iceberg/table.ts';
 export {
   changePartitioning,
   changeSchema,
@@ -136,6 +137,7 @@ export {
   rowGroupRows,
   writeDataFiles,
 } from './parquet/writer.ts';
+export { cpfColumns, undeclaredColumns } from './policies/cpf-columns.ts';
 export { grantedTables } from './policies/data-access.ts';
 export { type GovernedTable, governedTables, policyOfTable } from './policies/decide.ts';
 export { exposedByRollback } from './policies/downgrade.ts';

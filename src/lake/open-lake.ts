@@ -10,6 +10,7 @@ import { openHivePublisher } from './catalog/hive-manifests.ts';
 import { jdbcCatalog } from './catalog/jdbc.ts';
 import { mirrorCatalog } from './catalog/mirror.ts';
 import { openCluster } from './cluster/open-cluster.ts';
+import { keepHeldRows, releaseHeldRows } from './holds/holds.ts';
 import type { Lake } from './iceberg/table.ts';
 import { listTables, openLake } from './iceberg/tables.ts';
 import { describeMachine, jobLimits } from './limits.ts';
@@ -75,6 +76,10 @@ export const openConfiguredLake = async ({
     limits,
     cluster,
     recovery,
+    holds: {
+      keep: (table, options) => keepHeldRows({ config, pool, lake }, table, options?.isDropped),
+      release: () => releaseHeldRows({ config, pool, lake }),
+    },
     forbidRollback: async (sources) => {
       if (!sources || (await isAnyProtected(lake, await configuredPolicies(config, pool), sources)))
         await forbidRollback(pool);

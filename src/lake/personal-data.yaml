@@ -15,6 +15,7 @@
       redacted: motivo
       kept: cliente_id solicitante decidido_por
       plain: acesso_id tabela finalidade situacao
+    held_row_searches: { plain: table_uuid rules_hash changes }
     lake_views: { kept: sql, plain: name about unmasks }
     sql_models: { plain: table_name reads grouping hash }
     sql_model_stale: { kept: group_key, plain: table_name }

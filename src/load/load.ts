@@ -18,7 +18,13 @@ import { messageOf } from '../shared/errors.ts';
 import { sum } from '../shared/sum.ts';
 import { noteErasedPeople } from './erased-people.ts';
 import { loadKind, recordFiles, recordInterval } from './journal.ts';
-import { addPersonal, noteUndeclared, noteUndeclaredIn, requirePersonalColumns } from './personal.ts';
+import {
+  addPersonal,
+  noteHeldRows,
+  noteUndeclared,
+  noteUndeclaredIn,
+  requirePersonalColumns,
+} from './personal.ts';
 import { openSteps } from './progress.ts';
 import { countRows, inspectFiles, type Reading, readParts, type Selection, selectFiles } from './reading.ts';
 import { recipeProperties, recipeProperty } from './recipe/recipe.ts';
@@ -242,6 +248,7 @@ const writeAndCommit = async (work: Work, selection: Selection, run: LeasedRun):
     throw new ExpectedError(`${problem}: ${messageOf(cause)}`, 1, { cause });
   });
   await keepComments(deps.lake, request.table, reading);
+  await noteHeldRows(work);
   return committed;
 };
 

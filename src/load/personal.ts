@@ -1,16 +1,18 @@
 import {
+  cpfColumns,
   type DataFile,
   declaredPersonal,
   declarePersonal,
   findTable,
+  heldCopyText,
   type Lake,
   ownPolicy,
   type PersonalColumn,
   type Table,
 } from '../lake/lake.ts';
 import { ExpectedError } from '../platform/cli/errors.ts';
-import { allRows, type DuckSession, quoteName, quoteText } from '../platform/duckdb/session.ts';
-import { isCpf } from '../shared/wording/check-digits.ts';
+import { quoteText } from '../platform/duckdb/session.ts';
+import { messageOf } from '../shared/errors.ts';
 import type { LoadRequest } from './request.ts';
 import type { Work } from './work.ts';
 
@@ -89,31 +91,6 @@ export const addPersonal = async (
   return declarePersonal(lake, table, { ...known, ...Object.fromEntries(changed) });
 };
 
-const sampleRows = 200;
-
-/**
- * Returns the columns in which most sampled values are valid CPFs. One random number in a hundred is a valid
- * CPF by chance.
- */
-const cpfColumns = async (
-  { connection }: DuckSession,
-  relation: string,
-  columns: readonly { name: string; type: string }[],
-): Promise<string[]> => {
-  const candidates = columns
-    .filter(({ type }) => type === 'string' || type === 'long')
-    .map(({ name }) => name);
-  if (candidates.length === 0) return [];
-  const list = candidates.map((name) => `${quoteName(name)}::VARCHAR AS ${quoteName(name)}`);
-  const rows = await allRows(connection, `SELECT ${list.join(', ')} FROM ${relation} LIMIT ${sampleRows}`);
-  return candidates.filter((name) => {
-    const values = rows.flatMap((row) => (row[name] ? [String(row[name]).replace(/[.-]/g, '')] : []));
-    return (
-      2 * values.filter((value) => value.length >= 9 && isCpf(value.padStart(11, '0'))).length > values.length
-    );
-  });
-};
-
 /**
  * Warns about columns of `relation` that contain CPFs, but that neither the table nor an access policy
  * declares as personal data.
@@ -150,4 +127,16 @@ export const noteUndeclaredIn = async (
   if (!file) return;
   using held = await work.deps.files.hold([file.path]);
   await noteUndeclared(work, `read_parquet(${quoteText(held.localPath(file.path))})`, columns);
+};
+
+/** Says where the held rows are that a committed load replaced. If copying them fails, their snapshot still has them. */
+export const noteHeldRows = async ({ deps, request, notices }: Work): Promise<void> => {
+  try {
+    const copies = (await deps.lake.holds?.keep(request.table)) ?? [];
+    notices.push(...copies.map(heldCopyText));
+  } catch (error) {
+    notices.push(
+      `replaced rows under a legal hold are not copied yet, and maintenance will try again: ${messageOf(error)}`,
+    );
+  }
 };

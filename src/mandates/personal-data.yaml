@@ -25,7 +25,11 @@
     mandate_work_items: { plain: list cnpj kind ref }
     analysed_releases: { plain: release }
     mandate_analyses: { plain: cnpj }
-    mandate_drafts: { deleted: name title page content, kept: owner }
+    mandate_drafts:
+      deleted: name page
+      redacted: title content
+      work: { kind: "'draft'", id: name, owner: owner, json: content }
+      kept: owner
     mandate_subscriptions: { deleted: email, kept: client_id subject rights }
     documentos_a_remover: { plain: hash_sha256 }
     released_files: { plain: sha256 person_id }

@@ -13,6 +13,7 @@ import { loadWithCutOff } from './versions/cut-off.ts';
 import { roleHistory } from './versions/roles.ts';
 import { listVersions, type Version } from './versions/versions.ts';
 
+export { findDecision } from './decisions/decisions.ts';
 export { loadModels } from './definition/registry.ts';
 export { modelMessages } from './events.ts';
 export { replayModels } from './versions/after-restore.ts';

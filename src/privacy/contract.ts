@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import type { Lake, LakeErasure } from '../lake/lake.ts';
 import type { CliContext } from '../platform/cli/context.ts';
 import type { Config } from '../platform/config.ts';
-import type { ErasureHolds } from './holds/holds.ts';
+import type { RowHolds } from '../platform/privacy/holds.ts';
 import type { Subject } from './lookup.ts';
 
 /** The rows of a report on the archive, and the snapshot that was read; null if nothing was archived yet. */
@@ -38,7 +38,7 @@ export type DatabaseErasure = ErasureRequest &
 
 export type LakeErasureRequest = Pick<ErasureRequest, 'cpf' | 'at' | 'dryRun'> &
   Pick<Search, 'db' | 'config' | 'lake'> &
-  ErasureHolds & {
+  RowHolds & {
     readonly personIds?: readonly string[];
     readonly keepsSnapshots?: boolean;
   };

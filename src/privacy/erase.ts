@@ -1,13 +1,14 @@
-import type { Lake } from '../lake/lake.ts';
+import { formatTableName, type Lake, listTables } from '../lake/lake.ts';
 import { filesOfPerson } from '../orders/orders.ts';
 import type { CliContext } from '../platform/cli/context.ts';
 import { openJournal, publishJournal } from '../platform/journal/journal.ts';
 import { requireCurrentDatabase } from '../platform/journal/state.ts';
 import { transaction } from '../platform/postgres/pool.ts';
-import { readHolds } from '../platform/privacy/holds.ts';
+import { readHolds, rowHolds } from '../platform/privacy/holds.ts';
 import { recordAudit } from '../platform/security/audit.ts';
+import { completeReceipts } from '../publish/publish.ts';
 import type { ErasureRequest } from './contract.ts';
-import { holdsForErasure } from './holds/holds.ts';
+import { watchLoads } from './final-loads.ts';
 import { leftoversOf } from './leftovers.ts';
 import { lookUpPerson } from './lookup.ts';
 import { generalHolds, type KeptByHold, keptByHolds, keptRecords, outcomeOf } from './receipt/outcome.ts';
@@ -19,6 +20,11 @@ import { withPeriodsInForce } from './wording.ts';
 
 /** What `lastro erase --json` prints. */
 export type PersonErased = ErasureResult & { readonly holds: readonly KeptByHold[] };
+
+/** Expiring snapshots would copy their held rows only after the copies were searched for the person. */
+const updateHeldCopies = async (lake: Lake): Promise<void> => {
+  for (const name of await listTables(lake)) await lake.holds?.keep(formatTableName(name));
+};
 
 /**
  * Erases a person from every place, lists the data that remains, and stores a receipt. Safe to kill and to repeat.
@@ -37,13 +43,14 @@ export const erasePerson = async (
   const { archive } = await eraseStage('archive', { ...request, context });
 
   const at = new Date();
-  const holds = await holdsForErasure(db, cpf);
+  const inForce = await readHolds(db);
+  const holds = rowHolds(inForce, cpf);
   const isHeld = (holds.personHold ?? holds.broadHold) !== undefined;
   const subject = await lookUpPerson(journal, { cpf, at });
   const erasure = { ...request, ...subject, ...holds, db, at, config, lake, isHeld };
 
   const record = dryRun ? undefined : await openErasureJournal(journal, cpf);
-  const { desk, mandates, mail, reports } = await eraseStage('database', {
+  const { desk, mandates, mail, reports, freeText } = await eraseStage('database', {
     ...erasure,
     reports: archive?.reports ?? [],
   });
@@ -61,6 +68,8 @@ export const erasePerson = async (
     mails: mail.dropped,
   });
 
+  if (!dryRun) await updateHeldCopies(lake);
+  const finalLoadsOf = await watchLoads(db, lake);
   const { tables: inLake, queryResults } = (await eraseStage('lake', erasure)).lake;
   for (const { table: resource, rows, files } of dryRun ? [] : inLake.erased)
     await recordAudit(db, { at, by, action: 'lake.erase', resource, detail: { reference, rows, files } });
@@ -75,11 +84,12 @@ export const erasePerson = async (
     mandates,
     mail: { unsent: mail.unsent, sent: mail.sent },
     reports: [...new Set([...reports, ...queryResults])],
+    texts: freeText,
     lake: inLake,
+    finalLoads: finalLoadsOf(inLake),
     database: withPeriodsInForce(rest.columns.found, config),
     ...leftovers,
   };
-  const inForce = await readHolds(db);
   const general = generalHolds(inForce, result, cpf);
   const kept = keptRecords(result, general);
   const byHold = keptByHolds(inForce, kept, general);
@@ -88,6 +98,8 @@ export const erasePerson = async (
     const [holdIds, outcome] = [byHold.map(({ id }) => id), outcomeOf(result, kept)];
     const run = { reference, personIds: subject.personIds, erasedBy: by, erasedAt: at, holdIds, outcome };
     await transaction(db, (tx) => storeReceipt(tx, run));
+    // A worker may have refreshed a copy before the receipt was stored.
+    for (const each of rest.publications) await completeReceipts(db, each, subject.personIds);
     await publishJournal(journal);
   }
   return { ...result, holds: byHold };

@@ -45,6 +45,20 @@ const holdText = ({ id, kind, reason, kept }: KeptByHold): string => {
   return `hold ${id} (${kind}; ${reason}) kept: ${records.join(', ') || 'everything else that names the person'}`;
 };
 
+const redactionsText = ({ texts: { work, columns } }: PersonErased, would: string): string[] => [
+  ...work.map(({ kind, id, owner, change }) => {
+    const outcome =
+      change === 'deleted'
+        ? `${would}deleted, since it is about the person`
+        : `the person's data ${would}replaced`;
+    return `${kind} ${id} of ${owner}: ${outcome}`;
+  }),
+  ...columns.map(
+    ({ table, column, rows, change }) =>
+      `text: ${counted(rows, 'row')} of ${table}.${column} ${would}${change}`,
+  ),
+];
+
 /** The output of `lastro erase`. */
 export const erasureText = (erased: PersonErased): string => {
   const { dryRun, desk, mandates, mail, reports, lake, holds } = erased;
@@ -52,6 +66,7 @@ export const erasureText = (erased: PersonErased): string => {
 
   return [
     `desk: ${counted(desk.erased.length, 'order')} ${would}erased, ${desk.kept.length} kept`,
+    ...desk.erased.map((orderId) => `  ${orderId} ${would}erased`),
     ...desk.kept.map(keptText),
     ...archiveText(erased),
     `mandates: ${would}removed from ${counted(mandates.versions, 'version or change', 'versions and changes')}, kept in ${counted(mandates.kept.length, 'record')}`,
@@ -63,9 +78,14 @@ export const erasureText = (erased: PersonErased): string => {
       ? [`mail: ${counted(mail.sent + mail.unsent, 'e-mail')} ${would}deleted, ${mail.unsent} of them unsent`]
       : []),
     `reports: ${counted(reports.length, 'file')} ${would}deleted`,
+    ...redactionsText(erased, would),
     `lake: ${would}erased from ${counted(lake.erased.length, 'table')}`,
     ...lake.erased.map(
       ({ table, rows, files }) => `  ${table}: ${counted(rows, 'row')} in ${counted(files, 'file')}`,
+    ),
+    ...erased.finalLoads.map(
+      ({ table, runIds }) =>
+        `  ${table}: ${counted(runIds.length, 'load')} ${dryRun ? 'could' : 'can'} no longer be undone: ${runIds.join(', ')}`,
     ),
     ...holds.map(holdText),
     ...leftoversText(erased),

@@ -65,7 +65,7 @@ const inPublications = (
     const reasons = [
       ...(isPending
         ? [
-            `its copy awaits a refresh; wait for a worker or run \`lastro publish refresh ${name}\`, and erase again`,
+            `its copy awaits a refresh; wait for a worker or run \`lastro publish refresh ${name}\`, which updates the receipt`,
           ]
         : []),
       ...(kept.length > 0 ? [`it copies ${kept.join(', ')}, where the person stays`] : []),

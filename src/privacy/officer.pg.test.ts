@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { dotted, type ErasureDesk, listed, openErasureDesk } from '../../test/erasure/erasure-desk.ts';
 import { eventually } from '../../test/services/builders/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
@@ -37,10 +37,7 @@ afterAll(async () => {
   mailServer.close();
 });
 
-const lastro = async (name: string, ...args: string[]): Promise<string> => {
-  const { register } = await (commandGroups[name] ?? expect.unreachable()).load();
-  return desk.run(register, name, ...args);
-};
+const lastro: ErasureDesk['lastro'] = (...args) => desk.lastro(...args);
 
 /** A company with two directors who each sign alone. `her` is the data subject. */
 const companyOf = (n: number) => {
@@ -121,6 +118,16 @@ describe('retention', () => {
   const retainedUntil = async (): Promise<number> =>
     new Date((await desk.subjectReport(her.cpf)).currentOrders[0]?.retainedUntil ?? 0).getFullYear();
   beforeAll(() => store(her, him));
+  afterEach(async () => {
+    await desk.db.query('DELETE FROM envelopes WHERE requisitante_id = $1', [cnpj]);
+    await lastro('retention', 'JUR01', '--period', 'none');
+    await setEvidenceDays();
+  });
+
+  it('says that it deletes no rows of a lake table', async () => {
+    await desk.loadCsv('credito.antigos', 'n\n1\n');
+    await expect(lastro('retention', 'credito.antigos', '--period', '5y')).rejects.toThrow('is a lake table');
+  });
 
   it('a longer evidenceRetentionDays reaches stored orders, and a shorter one says that it does not', async () => {
     const [past, within] = [await oldOrder(cnpj, 3_651), await oldOrder(cnpj, 2_000)];
@@ -131,10 +138,10 @@ describe('retention', () => {
     expect((await setEvidenceDays(1_825)).stderr).toMatch(/a shorter one only to new ones.*lastro retention/);
     await expire();
     expect([await exists(past), await exists(within)]).toEqual([false, true]);
-    await setEvidenceDays();
   });
 
   it('`archive area --retention-months` lengthens desk orders, and keeps release 0.5.0 from starting', async () => {
+    await oldOrder(cnpj, 2_000);
     const stored = await retainedUntil();
     await lastro('archive', 'area', 'JUR01', '--retention-months', '240');
     expect((await retainedUntil()) - stored).toBeGreaterThanOrEqual(10);
@@ -150,6 +157,7 @@ describe('retention', () => {
   });
 
   it('a shorter period deletes nothing until its count is confirmed, and gives way to a later, longer setting', async () => {
+    await oldOrder(cnpj, 2_000);
     const { register } = await commandGroups.retention.load();
     const asked = await desk.runCommand(register, 'retention', 'JUR01', '--period', '5y');
     expect([asked.stdout, asked.exitCode]).toEqual([
@@ -172,7 +180,6 @@ describe('retention', () => {
       await expire();
     }
     expect(await exists(later)).toBe(true);
-    await lastro('retention', 'JUR01', '--period', 'none');
   });
 
   it("follows a partner's longer period, and deletes nothing of an area whose partner does not answer", async () => {
@@ -396,6 +403,15 @@ describe("the officer's documents", () => {
     });
   });
 
+  it('the search of mandates finds her by her e-mail address', async () => {
+    const as = await desk.token('*', 'mandates:read');
+    const { body } = await desk.call('POST', '/v1/mandates/search', {
+      as,
+      body: { q: her.email.toUpperCase() },
+    });
+    expect(body).toMatchObject({ people: [{ name: her.name }] });
+  });
+
   it('the audit search by CPF or name finds who read her mandate and downloaded her order, and says what it cannot find', async () => {
     const as = await desk.token('*', 'audit:read');
     const search = async (q: string) =>
@@ -444,8 +460,11 @@ describe("the officer's documents", () => {
   });
 
   it('the receipt is found by its reference, and has neither name nor CPF', async ({ skip }) => {
-    await withdraw(orderKey);
+    const { her, him, cnpj, store } = companyOf(8);
+    await store(her, him);
+    const orderKey = await oldOrder(cnpj, 0);
     await store(him);
+    await desk.loadCsv('credito.avais', `cpf,n\n${her.cpf},1\n`, '--personal', 'cpf:delete');
     await lastro('erase', her.cpf, '--reference', 'LGPD-120');
 
     const stored = await lastro('report', 'erasure', 'LGPD-120');
@@ -462,31 +481,38 @@ describe("the officer's documents", () => {
     await expect(lastro('report', 'erasure', 'LGPD-120', '--cpf', him.cpf)).rejects.toThrow(
       'No erasure of that CPF',
     );
-    await expect(lastro('report', 'erasure', 'LGPD-1')).rejects.toThrow('several people');
 
     const text = await download('/v1/privacy/erasure-receipt', { reference: 'LGPD-120', document: her.cpf });
     if (text === null) return skip('pdftotext is not installed');
     expect(text).toMatch(new RegExp(`LGPD-120.*${dotted(her.cpf)}.*Oquefoimantido.*${orderKey}`));
   });
 
+  it('a reference that was used for two people needs the CPF', async () => {
+    for (const n of [990, 991]) await lastro('erase', cpfNumber(n), '--reference', 'LGPD-121');
+    await expect(lastro('report', 'erasure', 'LGPD-121')).rejects.toThrow('several people');
+  });
+
   it('a load that brings her back names the erasure, and other loads do not', async () => {
     const noticesOf = async (cpf: string): Promise<string> =>
       (await desk.loadCsv('credito.socios', `cpf,limite\n${dotted(cpf)},1\n`)).notices.join('\n');
 
-    expect(await noticesOf(her.cpf)).toContain('who were erased (LGPD-120)');
+    await lastro('erase', cpfNumber(992), '--reference', 'LGPD-122');
+    expect(await noticesOf(cpfNumber(992))).toContain('who were erased (LGPD-122)');
     expect(await noticesOf(him.cpf)).not.toContain('who were erased');
   });
 
   it("the officer lists a month's access requests and erasures, and nothing else of the audit trail", async () => {
     const list = async (query: string) =>
       (await desk.call<AuditPage>('GET', `/v1/privacy/requests${query}`, { as: officer })).body.items;
+    await desk.subjectReport(cpfNumber(993));
+    await lastro('erase', cpfNumber(993), '--reference', 'LGPD-123');
     const all = await list('');
     const month = dayInBrazil(new Date(all[0]?.at ?? 0)).slice(0, 7);
 
     expect(new Set(all.map(({ action }) => action))).toEqual(
       new Set(['person.erase', 'report.subject_access']),
     );
-    expect((await list(`?month=${month}`))[0]).toMatchObject({ resource: 'LGPD-120' });
+    expect((await list(`?month=${month}`))[0]).toMatchObject({ resource: 'LGPD-123' });
     expect(await list('?month=2020-12')).toEqual([]);
   });
 

@@ -9,7 +9,7 @@ import {
   filesOfPerson,
   rememberFiles,
 } from '../orders/orders.ts';
-import { redactMentions } from '../platform/privacy/redact.ts';
+import { type Redactions, redactMentions } from '../platform/privacy/redact.ts';
 import { searchDatabase, searchStore } from '../platform/privacy/search.ts';
 import { eraseFromPublications } from '../publish/publish.ts';
 import {
@@ -70,13 +70,13 @@ const reports = {
 /** Reasons, purposes and other text that people typed. `columns` finds it. */
 const freeText = {
   find: async () => ({}),
-  erase: async (erasure) => {
+  erase: async (erasure): Promise<Redactions> => {
     const { db, cpf } = erasure;
-    if (erasure.dryRun || erasure.isHeld) return;
+    if (erasure.isHeld) return { work: [], columns: [] };
 
     const { kept } = await eraseFromMandates(db, cpf, { ...erasure, dryRun: true });
-    await blankReportsOnPerson(db, cpf);
-    await redactMentions(db, erasure, kept.length > 0 ? ['mandates'] : []);
+    if (!erasure.dryRun) await blankReportsOnPerson(db, cpf);
+    return redactMentions(db, erasure, kept.length > 0 ? ['mandates'] : []);
   },
 } satisfies PlaceIn<'database'>;
 

@@ -2,6 +2,7 @@ import { partnerConnections } from '../partners/partners.ts';
 import type { Config } from '../platform/config.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { usesSandbox } from '../platform/real-systems.ts';
+import type { PublishedTables } from '../publish/publish.ts';
 import type { Section } from '../signed-pdf/signed-pdf.ts';
 import type { SubjectsOrder } from './access/held-rows.ts';
 
@@ -23,9 +24,14 @@ const recipientKinds = {
   ],
   backups: ['Backup store: the whole database', 'Cópias de segurança: todo o banco de dados'],
   engines: ['Query engine: the lake', 'Motor de consultas: base analítica'],
+  publications: [
+    'BI databases: copies of lake tables',
+    'Bancos de dados de BI: cópias de tabelas da base analítica',
+  ],
 } as const;
 
 type RecipientKind = keyof typeof recipientKinds;
+type ConfiguredKind = Exclude<RecipientKind, 'publications'>;
 
 type Urls = readonly (string | undefined)[];
 
@@ -38,7 +44,7 @@ const recipientAt = (kind: RecipientKind, urls: Urls): Recipient => {
 };
 
 /** @param partners limits the partner systems to those with these names */
-const configuredUrls = (config: Config, partners?: readonly string[]): Record<RecipientKind, Urls> => {
+const configuredUrls = (config: Config, partners?: readonly string[]): Record<ConfiguredKind, Urls> => {
   const sandbox = usesSandbox(config) ? 'http://127.0.0.1' : undefined;
   const connected = Object.entries(partnerConnections(config))
     .filter(([name]) => partners?.includes(name) ?? true)
@@ -63,7 +69,7 @@ export const allRecipients = async (db: Db, config: Config): Promise<Recipient[]
   const urls = configuredUrls(config);
   urls.receivers = [...urls.receivers, ...delivered.map(({ url }) => url)];
 
-  return (Object.keys(urls) as RecipientKind[])
+  return (Object.keys(urls) as ConfiguredKind[])
     .map((kind) => recipientAt(kind, urls[kind]))
     .filter(({ hosts }) => hosts.length > 0);
 };
@@ -87,6 +93,11 @@ export const recipientsOfPerson = (
     ...(receivers.length > 0 ? [recipientAt('receivers', receivers)] : []),
     ...(wasMailed ? [recipientAt('mail', urls.mail)] : []),
   ];
+};
+
+export const publicationRecipients = (publications: readonly PublishedTables[]): Recipient[] => {
+  const addresses = publications.flatMap(({ address }) => address ?? []);
+  return publications.length > 0 ? [recipientAt('publications', addresses)] : [];
 };
 
 export const recipientsSection = (title: string, recipients: readonly Recipient[]): Section => ({

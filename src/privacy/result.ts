@@ -2,6 +2,7 @@ import type { LakeErasure } from '../lake/lake.ts';
 import type { MandateErasure } from '../mandates/mandates.ts';
 import type { PersonsOrder } from '../orders/orders.ts';
 import type { DatabaseFinding } from '../platform/privacy/search.ts';
+import type { FinalLoads } from './final-loads.ts';
 import type { Leftovers } from './leftovers.ts';
 import type { Erased } from './stages.ts';
 
@@ -13,6 +14,8 @@ export type ErasureResult = Leftovers & {
   readonly mandates: MandateErasure;
   readonly mail: Pick<Erased<'database'>['mail'], 'unsent' | 'sent'>;
   readonly reports: readonly string[];
+  readonly texts: Erased<'database'>['freeText'];
   readonly lake: LakeErasure;
+  readonly finalLoads: readonly FinalLoads[];
   readonly database: readonly DatabaseFinding[];
 };

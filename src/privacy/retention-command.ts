@@ -1,5 +1,5 @@
 import { changeArea, loadAreaCommands, parseAge } from '../archive/archive.ts';
-import { openConfiguredLake } from '../lake/lake.ts';
+import { findTable, isTableName, openConfiguredLake } from '../lake/lake.ts';
 import { type RetentionEffect, retentionEffect } from '../orders/orders.ts';
 import { type CliContext, withOpened, write, writeOutput } from '../platform/cli/context.ts';
 import { ExpectedError } from '../platform/cli/errors.ts';
@@ -86,12 +86,26 @@ const setPeriod = async (context: CliContext, areaId: string, period: string, op
   if (!isAgreed && !options.dryRun) context.setExitCode(1);
 };
 
+/** @throws ExpectedError if the id is a lake table's and no area's, since a period on it would delete nothing */
+const refuseTable = async (context: CliContext, id: string): Promise<void> => {
+  const [config, pool] = [context.config(), await context.postgres()];
+  if (!isTableName(id) || (await readRetention(pool, id)).length > 0) return;
+
+  if (await withOpened(openConfiguredLake({ config, pool }), ({ lake }) => findTable(lake, id)))
+    throw new ExpectedError(
+      `nothing was changed: ${id} is a lake table, and Lastro does not delete lake rows by age (\`retain\` only delays an erasure). Load the rows to keep with --replace`,
+      1,
+    );
+};
+
 /** Implements `lastro retention`. */
 export const retentionCommand = async (
   context: CliContext,
   areaId: string | undefined,
   options: RetentionOptions,
 ): Promise<void> => {
+  if (areaId !== undefined) await refuseTable(context, areaId);
+
   if (options.period !== undefined) {
     if (areaId === undefined) throw new ExpectedError('expected the id of the area whose period to set');
     return setPeriod(context, areaId, options.period, options);

@@ -21,6 +21,35 @@ type Erasure = {
   readonly dryRun: boolean;
 };
 
+/** The lake tables that a copy has, or will have after its next refresh. */
+const tablesBehind = ({ copy }: StoredPublication, plan: Plan): string[] => {
+  const reads = [...plan.tables, ...(copy?.tables ?? [])].flatMap((table) => table.reads);
+  return [...new Set(reads.map(({ table }) => table))];
+};
+
+export type PublishedTables = {
+  readonly name: string;
+  /** The target database; null before the first refresh. */
+  readonly address: string | null;
+  readonly tables: readonly string[];
+};
+
+/** Returns the publications that copy any of these lake tables, each with those that it copies. */
+export const publicationsOf = async (
+  deps: PlanDeps,
+  sought: readonly string[],
+): Promise<PublishedTables[]> => {
+  const found: PublishedTables[] = [];
+
+  for (const publication of await listPublications(deps.db)) {
+    const plan = await planPublication(deps, publication);
+    const tables = tablesBehind(publication, plan).filter((table) => sought.includes(table));
+    if (tables.length > 0)
+      found.push({ name: publication.name, address: publication.copy?.address ?? null, tables });
+  }
+  return found;
+};
+
 const mayHavePerson = async (
   { lake }: PlanDeps,
   { copy }: StoredPublication,
@@ -60,10 +89,9 @@ export const eraseFromPublications = async (
   const results: PublicationErasure[] = [];
 
   for (const publication of await listPublications(db)) {
-    const { name, copy } = publication;
+    const { name } = publication;
     const plan = await planPublication(deps, publication);
-    const reads = [...plan.tables, ...(copy?.tables ?? [])].flatMap((table) => table.reads);
-    const tables = [...new Set(reads.map(({ table }) => table))];
+    const tables = tablesBehind(publication, plan);
 
     const isAffected =
       (erasure.hasErasedOrders && tables.includes(exportedOrders)) ||
@@ -97,6 +125,26 @@ export const erasuresInLake = async (db: Db, name: string): Promise<PendingErasu
   return rows;
 };
 
+/**
+ * Takes a publication off what remains in these people's receipts, unless it still awaits a refresh or copies a table
+ * in which the person stays.
+ */
+export const completeReceipts = async (
+  db: Db,
+  { name, tables }: Pick<PublishedTables, 'name' | 'tables'>,
+  personIds: readonly string[],
+): Promise<void> => {
+  await db.query(
+    `WITH completed AS (
+       UPDATE erasure_receipts r SET outcome = jsonb_set(outcome, '{remaining}', (outcome->'remaining') - $2::text)
+       WHERE person_ids && $4 AND outcome->'remaining' ? $2 AND NOT outcome->'remaining' ?| $3
+         AND NOT EXISTS (SELECT FROM publication_erasures WHERE name = $1 AND person_id = ANY (r.person_ids))
+       RETURNING *)
+     INSERT INTO journal_entries (kind, body) SELECT 'privacy.receipt', to_jsonb(completed) FROM completed`,
+    [name, `publication ${name}`, tables.map((table) => `lake ${table}`), personIds],
+  );
+};
+
 /** Records that a refresh has carried these erasures into the copy, except those that still awaited the export. */
 export const clearErasures = async (
   tx: Tx,
@@ -104,7 +152,8 @@ export const clearErasures = async (
   erasures: readonly PendingErasure[],
   copies: readonly TableCopy[],
 ): Promise<void> => {
-  const hasOrders = copies.some(({ reads }) => reads.some(({ table }) => table === exportedOrders));
+  const tables = copies.flatMap(({ reads }) => reads.map(({ table }) => table));
+  const hasOrders = tables.includes(exportedOrders);
 
   for (const { personId, at } of erasures.filter(({ isExported }) => isExported || !hasOrders))
     await tx.query('DELETE FROM publication_erasures WHERE name = $1 AND person_id = $2 AND erased_at = $3', [
@@ -112,4 +161,7 @@ export const clearErasures = async (
       personId,
       at,
     ]);
+
+  const personIds = erasures.map(({ personId }) => personId);
+  await completeReceipts(tx, { name, tables }, personIds);
 };

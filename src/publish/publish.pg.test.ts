@@ -7,6 +7,7 @@ import { openPublishing, type Publishing } from '../../test/services/builders/pu
 import { currentArchivedOrders } from '../archive/table/current-view.ts';
 import { archivedOrdersDefinition, archivedOrdersTable } from '../archive/table/schema.ts';
 import { register as access } from '../entry/commands/access.ts';
+import { checkPersonalData } from '../entry/doctor/privacy-checks.ts';
 import { prepareRollback } from '../entry/downgrade.ts';
 import { deskViews } from '../insights/views.ts';
 import {
@@ -21,9 +22,12 @@ import {
 } from '../lake/lake.ts';
 import { withOpened } from '../platform/cli/context.ts';
 import { parseConfig } from '../platform/config.ts';
+import { openJournal } from '../platform/journal/journal.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { register as eraseCommand } from '../privacy/cli.ts';
 import type { Leftovers } from '../privacy/leftovers.ts';
+import { findReceipt } from '../privacy/receipt/receipts.ts';
+import { readProcessingRecord } from '../privacy/record/record.ts';
 import { register } from './cli.ts';
 import { enqueueDuePublications, publishQueues } from './jobs.ts';
 import { lockExclusively } from './locks.ts';
@@ -75,6 +79,8 @@ const erase = async (cpf: string, ...flags: string[]): Promise<string[]> => {
   const { remaining }: Leftovers = JSON.parse(output);
   return remaining.filter(({ place }) => place === `publication ${name}`).map(({ why }) => why);
 };
+const receiptOf = (cpf: string) =>
+  findReceipt(openJournal(parseConfig(site.env), site.desk.db, site.desk.parts.store.store), 'LGPD-1', cpf);
 const awaitsRefresh = [expect.stringContaining('awaits a refresh')];
 
 describe('the copy', () => {
@@ -278,10 +284,12 @@ describe('erasure', () => {
     expect(await due()).toEqual([]);
 
     expect([await erase(maria), await erase(maria)]).toEqual([awaitsRefresh, awaitsRefresh]);
+    expect((await receiptOf(maria)).remaining).toContain(`publication ${name}`);
     expect(await due()).toEqual([name]);
 
     await refresh();
     expect((await rowsOf('clientes')).map(({ cpf }) => cpf)).toEqual([joao, '93000455558']);
+    expect((await receiptOf(maria)).remaining).not.toContain(`publication ${name}`);
     expect([await erase(maria), await due()]).toEqual([[], []]);
   });
 
@@ -290,6 +298,29 @@ describe('erasure', () => {
     await set(`${name}.clientes`);
 
     expect(await erase(joao)).toEqual([`it copies ${name}.clientes, where the person stays`]);
+  });
+
+  it('`publish`, `doctor`, the record and the access answer agree on a copy of undeclared CPFs', async () => {
+    const [table, cpf, config] = [`${name}.campanha`, '82640193740', parseConfig(site.env)];
+    const recipientsOf = async (document: string) => {
+      const request = {
+        as: await site.desk.token('*', 'privacy:read'),
+        body: { document, purpose: 'Pedido do titular' },
+      };
+      return (await site.desk.call<{ recipients: object[] }>('POST', '/v1/reports/subject', request)).body
+        .recipients;
+    };
+    await site.load(table, `SELECT '${cpf}' AS documento, '12345678901' AS contrato`);
+
+    expect(JSON.stringify(await set(table))).toContain('the CPFs in documento are not declared');
+    expect((await checkPersonalData(config)).found).toContain(`${table}.documento (published)`);
+
+    const { lake, recipients } = await readProcessingRecord({ config, db: site.desk.db });
+    expect(lake).toContainEqual(
+      expect.objectContaining({ table, undeclared: ['documento'], publications: [name] }),
+    );
+    expect(recipients.at(-1)).toMatchObject({ kind: 'publications', hosts: [expect.any(String)] });
+    expect([await recipientsOf(cpf), await recipientsOf('35917402841')]).toEqual([[recipients.at(-1)], []]);
   });
 
   it('of an order stays listed until the order has left the lake and then the copy', async () => {

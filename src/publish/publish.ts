@@ -5,5 +5,11 @@
  * written afterwards, and only says when a refresh is due and what an erasure must list.
  */
 
-export { eraseFromPublications, type PublicationErasure } from './erasure.ts';
+export {
+  completeReceipts,
+  eraseFromPublications,
+  type PublicationErasure,
+  type PublishedTables,
+  publicationsOf,
+} from './erasure.ts';
 export { replayPublications } from './publications.ts';

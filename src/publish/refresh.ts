@@ -1,4 +1,5 @@
 import type { Pool } from 'pg';
+import { undeclaredColumns, withLakeDeps } from '../lake/lake.ts';
 import { ExpectedError } from '../platform/cli/errors.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { requireCurrentDatabase } from '../platform/journal/state.ts';
@@ -35,8 +36,25 @@ export type Refreshed = {
   readonly notices: readonly string[];
 };
 
+/** A publication leaves out only the columns that are declared personal. */
+const undeclaredNotices = (
+  { config, db: pool, lake }: RefreshDeps,
+  { tables }: PlannedTable,
+): Promise<string[]> =>
+  withLakeDeps({ config, pool, lake }, async (deps) => {
+    const notices: string[] = [];
+    for (const table of tables) {
+      const columns = await undeclaredColumns(deps, table);
+      if (columns.length > 0)
+        notices.push(
+          `${table.name}: the CPFs in ${columns.join(', ')} are not declared personal, so the copy has them in clear, with any names and addresses beside them; declare those columns (docs/reference/access-policies.md) and refresh`,
+        );
+    }
+    return notices;
+  });
+
 const refreshTable = async (
-  deps: CopyDeps,
+  deps: RefreshDeps,
   target: Target,
   plan: Plan,
   table: PlannedTable,
@@ -48,7 +66,10 @@ const refreshTable = async (
     return { outcome: 'withheld', rows: 0, notices: [`${table.source} is withheld: ${table.withheld}`] };
   }
   if (own?.version === table.version) return { outcome: 'unchanged', rows: own.rows, notices: [] };
-  return { outcome: 'copied', ...(await copyTable(deps, target, plan, table)) };
+
+  const undeclared = await undeclaredNotices(deps, table);
+  const { rows, notices } = await copyTable(deps, target, plan, table);
+  return { outcome: 'copied', rows, notices: [...notices, ...undeclared] };
 };
 
 /** Removes the tables that are no longer published, and returns the names of those that could only be emptied. */
@@ -69,7 +90,7 @@ const refuseOtherDatabase = ({ copy, connection }: StoredPublication, target: Ta
     );
 };
 
-const applyPlan = async (deps: CopyDeps, target: Target, plan: Plan, run: LeasedRun) => {
+const applyPlan = async (deps: RefreshDeps, target: Target, plan: Plan, run: LeasedRun) => {
   const { name } = target.publication;
   const names = plan.tables.map((table) => table.name);
   await refuseForeignTables(target, names);

@@ -16,6 +16,10 @@ const summary = z.object({
   owner: z.string().describe("The owner's name."),
   isOwn: z.boolean().describe('Only the owner can change it.'),
   changedAt: z.string(),
+  redactedAt: z
+    .string()
+    .optional()
+    .describe("When an erasure replaced a person's data in it. Absent once it is saved again."),
 });
 
 const stored = { owner: 'Iara Campos', isOwn: true, changedAt: '2026-12-18T15:05:12.000Z' };

@@ -48,6 +48,7 @@ const summaryOf = (user: User, saved: Saved<Kind>) => ({
   owner: saved.ownerName,
   isOwn: isOwner(user, saved),
   changedAt: saved.changedAt.toISOString(),
+  redactedAt: saved.redactedAt?.toISOString(),
 });
 
 const queryView = (user: User, saved: Saved<'query'>) => ({

@@ -11,4 +11,4 @@
     ground: Legítimo interesse (LGPD, art. 7º, IX)
     retention: Até que o dono as exclua
   tables:
-    saved_analyses: { redacted: definition, kept: client_id subject, plain: kind id shared_with }
+    saved_analyses: { redacted: definition, work: { kind: kind, id: id, owner: subject, json: definition }, kept: client_id subject, plain: kind id shared_with }

@@ -23,6 +23,8 @@ export type Saved<K extends Kind> = {
   readonly sharedWith: string | null;
   readonly definition: Definitions[K];
   readonly changedAt: Date;
+  /** When an erasure changed it, unless it was saved since. */
+  readonly redactedAt: Date | null;
   /** For a query, those of its owner's dashboards that show it and that the user may open. */
   readonly dashboards: { id: string; name: string; sharedWith: string | null }[];
 };
@@ -40,7 +42,8 @@ const isOpenSql = (row: string): string =>
 // Sharing a dashboard also shares its owner's queries on it. It cannot pass on a query of somebody else.
 const selectSql = `
   SELECT id, client_id AS "clientId", subject, coalesce(u.nome, subject) AS "ownerName", shared_with AS "sharedWith",
-    definition, changed_at AS "changedAt", coalesce(dashboards, '[]') AS dashboards
+    definition, changed_at AS "changedAt", coalesce(dashboards, '[]') AS dashboards,
+    CASE WHEN redacted_at >= changed_at THEN redacted_at END AS "redactedAt"
   FROM saved_analyses a LEFT JOIN usuarios_portal u ON u.usuario_id = a.subject
   CROSS JOIN LATERAL (
     SELECT jsonb_agg(jsonb_build_object('id', d.id, 'name', d.definition->'name', 'sharedWith', d.shared_with) ORDER BY d.id)

@@ -31,3 +31,10 @@ export const cpfsIn = (text: string): string[] => {
   );
   return [...new Set(candidates)].filter((cpf) => isCpf(cpf) && new RegExp(cpfPattern(cpf)).test(text));
 };
+
+/** Whether most of a column's filled values are valid CPFs. One random number in a hundred is one by chance. */
+export const areMostlyCpfs = (sample: readonly unknown[]): boolean => {
+  const values = sample.filter(Boolean).map((value) => String(value).replace(/[.-]/g, ''));
+  const cpfs = values.filter((value) => value.length >= 9 && isCpf(value.padStart(11, '0')));
+  return 2 * cpfs.length > values.length;
+};

@@ -1,6 +1,8 @@
+import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startOrdersTable } from '../../sandbox/orders-table.ts';
+import { commandGroups } from '../../src/entry/commands/groups.ts';
 import { register as load } from '../../src/load/cli.ts';
 import type { RegisterCommands } from '../../src/platform/cli/context.ts';
 import { allRows, openDuckDb, quoteText } from '../../src/platform/duckdb/session.ts';
@@ -95,6 +97,11 @@ export const openErasureDesk = async (settings: Record<string, string> = {}) => 
   return {
     ...desk,
     run,
+    /** Runs any command, and returns its output. */
+    lastro: async (name: string, ...args: string[]): Promise<string> => {
+      const { register } = await (commandGroups[name] ?? assert.fail(`no command ${name}`)).load();
+      return run(register, name, ...args);
+    },
     runCommand: (commands: RegisterCommands, ...args: string[]) =>
       runCommand(commands, args, { pool: desk.db, env }),
     file,

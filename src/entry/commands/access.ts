@@ -12,6 +12,7 @@ import {
 import { everyClient } from '../../platform/identity/known-callers.ts';
 import { registerRecord } from '../../privacy/privacy.ts';
 import { registerExplain } from '../access/explain.ts';
+import { listOwned, ownedText, registerOwned } from '../access/owned.ts';
 
 /** `lastro access`: explains a token's rights, and withdraws rights before tokens expire. */
 export const register: RegisterCommands = (program, context) => {
@@ -71,6 +72,7 @@ Examples:
         throw new ExpectedError(`${id} is not an active withdrawal; see \`lastro access list\``, 1);
       await writeOutput(context, json, { id }, `Lifted withdrawal ${id}.`);
     });
+  registerOwned(access, context);
   registerExplain(access, context);
   registerRecord(access, context);
 };
@@ -92,6 +94,8 @@ const withdraw = async (
     subjects,
     new Date(),
   );
+  const owned = await listOwned(await context.postgres(), subjects);
+
   const text = [
     table([rowOf(result)]),
     `If a token or secret leaked, ${leakSteps} before you restore access.`,
@@ -102,8 +106,14 @@ const withdraw = async (
     ...keptAnswers.map(
       (id) => `Their kept answer ${id} still applies; to end it: POST /v1/mandates/approvals/${id}/revoke`,
     ),
+    ...(owned.length > 0
+      ? [
+          `They still own these; to remove them: lastro access owned ${subjects[0]} --remove all`,
+          ownedText(owned),
+        ]
+      : []),
   ];
-  await writeOutput(context, json, { ...result, seen, pendingChanges, keptAnswers }, text.join('\n'));
+  await writeOutput(context, json, { ...result, seen, pendingChanges, keptAnswers, owned }, text.join('\n'));
 };
 
 const rowOf = ({

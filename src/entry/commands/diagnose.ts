@@ -25,7 +25,7 @@ import { identityChecks } from '../doctor/identity-checks.ts';
 import { checkMandates } from '../doctor/mandate-checks.ts';
 import { checkOrders } from '../doctor/order-checks.ts';
 import { withPartnerAlerts } from '../doctor/partner-alerts.ts';
-import { checkHolds } from '../doctor/privacy-checks.ts';
+import { checkHolds, checkPersonalData } from '../doctor/privacy-checks.ts';
 import { signatureChecks } from '../doctor/signature-checks.ts';
 import { readUpRecord } from '../home-lock.ts';
 import { connectedProcesses, withRunningDatabase } from '../installation/running.ts';
@@ -85,7 +85,7 @@ export const diagnose = async (config: Config): Promise<Diagnosis[]> => {
   );
 
   // Run these last and in turn, because each briefly starts a stopped embedded database.
-  const last = { 'legal holds': checkHolds, recovery: checkRecovery };
+  const last = { 'legal holds': checkHolds, 'personal data': checkPersonalData, recovery: checkRecovery };
   for (const [name, check] of Object.entries(last))
     found.push(await runCheck('data', name, () => check(config)));
   return found;

@@ -1,5 +1,7 @@
 import type { Config } from '../../platform/config.ts';
 import { broadHoldScope, readHolds } from '../../platform/privacy/holds.ts';
+import { readInventory } from '../../privacy/privacy.ts';
+import { messageOf } from '../../shared/errors.ts';
 import { counted } from '../../shared/wording/counted.ts';
 import { type Finding, ok, warn } from './finding.ts';
 import { startAndCheckStoredData } from './stored-data.ts';
@@ -14,5 +16,24 @@ export const checkHolds = (config: Config): Promise<Finding> =>
     return warn(
       `the legal hold on ${areas.join(', ')} may date from release 0.5.0 or earlier, so it also keeps ${broadHoldScope}`,
       `Hold the companies and people whose data the lawsuit needs, then run \`lastro hold ${areas[0]} --narrow\`. Until then, do not run release 0.6.0, which keeps less.`,
+    );
+  });
+
+/** The `lastro doctor` check that names the lake's undeclared columns of CPFs. */
+export const checkPersonalData = (config: Config): Promise<Finding> =>
+  startAndCheckStoredData(config, async (db) => {
+    const inventory = await readInventory({ config, db }).catch(messageOf);
+    if (typeof inventory === 'string')
+      return warn(`not checked: ${inventory}`, 'Make the lake readable, then run `lastro doctor` again.');
+
+    const columns = inventory.tables.flatMap(({ name, undeclared }) => {
+      const isPublished = inventory.publications.some(({ tables }) => tables.includes(name));
+      return undeclared.map((column) => `${name}.${column}${isPublished ? ' (published)' : ''}`);
+    });
+    if (columns.length === 0) return ok('no undeclared column of the lake looks like CPFs');
+
+    return warn(
+      `CPFs that are neither masked nor erased: ${columns.join(', ')}`,
+      'Declare them, with `lastro load … --personal COLUMN:delete` or `personal` in their pipeline; see docs/reference/access-policies.md.',
     );
   });

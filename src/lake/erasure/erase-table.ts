@@ -162,7 +162,7 @@ export const eraseTable = (
     if (!dryRun && replace.length > 0) {
       const properties = { [erasedProperty]: at.toISOString() };
       await commit(deps, { fence: 'none' }, [
-        { table, replace, with: written, forgetBounds: true, properties },
+        { table, replace, with: written, forgetBounds: true, properties, summary: properties },
       ]);
     }
     const columns = [...new Set(before.flatMap((each) => each.columns))];

@@ -1,5 +1,6 @@
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
-import type { PersonalColumn } from '../iceberg/governance.ts';
+import type { RowHolds } from '../../platform/privacy/holds.ts';
+import type { HeldSource, PersonalColumn } from '../iceberg/governance.ts';
 import type { Field, Schema } from '../iceberg/schema/schema.ts';
 import { type Lineage, originOf } from '../lineage/lineage.ts';
 import type { TablePolicy } from '../policies/table-policy.ts';
@@ -72,23 +73,12 @@ export const inheritedSubjects = (lineage: Lineage, table: string, subjects: rea
     })),
   );
 
-export type ErasureRequest = {
-  readonly cpf: string;
-  readonly at: Date;
-  /** The bank departments (areas) under a legal hold. */
-  readonly heldAreas: readonly string[];
-  /** The ids of the other legal holds, by what each names: an order's id, a CPF, or a CNPJ's root followed by `/`. */
-  readonly heldKeys?: Readonly<Record<string, string>>;
-  /** The id of a legal hold on the person, which keeps every row. */
-  readonly personHold?: string | undefined;
-  /** The id of a broad hold on an area, which also keeps the tables that belong to no area. */
-  readonly broadHold?: string | undefined;
-};
+export type ErasureRequest = RowHolds & { readonly cpf: string; readonly at: Date };
 
 /** The id of a legal hold that covers the whole table: on the person, or on an area that is among its readers. */
 const holdOnTable = (
-  { readers, area }: TablePolicy,
-  { heldAreas, personHold, broadHold }: ErasureRequest,
+  { readers, area }: HeldSource,
+  { heldAreas, personHold, broadHold }: RowHolds,
 ): string | undefined => {
   if (personHold !== undefined || area !== undefined) return personHold;
   return typeof readers === 'string' ? broadHold : heldAreas.find((held) => readers.areas.includes(held));
@@ -109,7 +99,8 @@ const keysSql = ({ name, type }: Field): string[] => {
 };
 
 /** SQL for the id of a legal hold that keeps a row, or null. A row whose area is empty may be a held area's. */
-const rowHoldSql = (policy: TablePolicy, fields: readonly Field[], request: ErasureRequest): string => {
+export const rowHoldSql = (own: TablePolicy, fields: readonly Field[], request: RowHolds): string => {
+  const policy = own.heldSource ?? own;
   const { heldAreas, heldKeys = {} } = request;
   const area = fields.find(({ name }) => name.toLowerCase() === policy.area?.toLowerCase());
   const whole =

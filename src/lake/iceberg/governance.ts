@@ -130,7 +130,21 @@ export const sourceProperty = 'lastro.source';
 export const declaredSource = (properties: TableProperties): SourceLayout =>
   sourceLayoutSchema.parse(JSON.parse(properties[sourceProperty] ?? '{}'));
 
-/** Table property with the time at which `lastro erase` last changed the table. */
+/** The namespace of the copies of rows that left their table under a legal hold. */
+export const heldNamespace = 'guarda_legal';
+
+/** Property of such a copy: its source's readers and area column as JSON, which say whose area's hold covers a row. */
+export const heldSourceProperty = 'lastro.held-source';
+
+const heldSourceSchema = z.object({ readers: readersSchema, area: z.string().optional() });
+export type HeldSource = z.output<typeof heldSourceSchema>;
+
+export const declaredHeldSource = ({
+  [heldSourceProperty]: json,
+}: TableProperties): HeldSource | undefined =>
+  json === undefined ? undefined : heldSourceSchema.parse(JSON.parse(json));
+
+/** Table property with the time at which `lastro erase` last changed the table. Its snapshots' summaries have it too. */
 export const erasedProperty = 'lastro.erased';
 
 /**

@@ -38,6 +38,21 @@ export type Lake = {
    * it acts only if one of them has masks or row filters to inherit.
    */
   readonly forbidRollback?: (sources?: readonly string[]) => Promise<void>;
+  /** If absent, no row is under a legal hold. */
+  readonly holds?: LakeHolds;
+};
+
+/** Held rows that a change removed: the table that now has them, and the ids of their holds. */
+export type HeldCopy = { readonly table: string; readonly rows: number; readonly holds: readonly string[] };
+
+export type LakeHolds = {
+  /**
+   * Copies the held rows that only a table's earlier snapshots have, or with `isDropped` all of them. Call it before
+   * discarding snapshots. Safe to kill and to repeat.
+   */
+  readonly keep: (table: string, options?: { isDropped?: boolean }) => Promise<HeldCopy[]>;
+  /** Deletes the copied rows whose holds were lifted. */
+  readonly release: () => Promise<void>;
 };
 
 /** A table as it was when it was loaded. Immutable: load again to see later commits. */

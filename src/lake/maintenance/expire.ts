@@ -33,7 +33,7 @@ export type Expired = { readonly snapshots: number; readonly files: number; read
 /**
  * Expires old snapshots, and deletes the files that no remaining snapshot refers to, at once or after the
  * recovery window. The current snapshot stays. Branches and tags follow their own retention settings, and are
- * removed once older than their `max-ref-age-ms`.
+ * removed once older than their `max-ref-age-ms`. Rows under a legal hold are copied first.
  *
  * A repeated commit id is recognised only while its snapshot exists, so keep snapshots for longer than any
  * job may take to retry.
@@ -42,11 +42,19 @@ export type Expired = { readonly snapshots: number; readonly files: number; read
  */
 export const expireSnapshots = async (lake: Lake, name: string, options: ExpireOptions): Promise<Expired> => {
   await requireCurrentCatalog(lake);
+  const { metadata: searched } = await loadTable(lake, name);
+  await lake.holds?.keep(name);
+  // A concurrent commit may remove held rows after that search.
+  const isUnsearched = (snapshot: Snapshot): boolean =>
+    snapshot['snapshot-id'] === searched['current-snapshot-id'] ||
+    snapshot['sequence-number'] > searched['last-sequence-number'];
+
   return removeSnapshots(lake, name, (metadata) => {
     const now = lake.clock();
     const expired = expiredRefs(metadata, now);
     const held = expired.length === 0 ? metadata : withoutRefs(metadata, expired);
-    const next = withSnapshots(held, retainedSnapshots(held, options, now));
+    const unsearched = held.snapshots.filter(isUnsearched).map((snapshot) => snapshot['snapshot-id']);
+    const next = withSnapshots(held, new Set([...retainedSnapshots(held, options, now), ...unsearched]));
     return next.snapshots.length === metadata.snapshots.length && expired.length === 0 ? null : next;
   });
 };

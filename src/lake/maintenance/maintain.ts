@@ -120,6 +120,7 @@ export const maintainTables = async (
     results.push(done);
     onTable?.(done, at + 1, all.length);
   }
+  if (!names) await lake.holds?.release();
   if (!names) await sweepWorkTables(lake);
   return results;
 };

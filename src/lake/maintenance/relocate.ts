@@ -24,6 +24,8 @@ export const relocateTable = async (lake: Lake, name: string): Promise<Relocated
     if (key === null) throw new ExpectedError(`${location} is outside the object store ${lake.store.url}`, 1);
     return `${lake.store.url}/${key}`;
   };
+  await lake.holds?.keep(name);
+
   let done: Relocated | null = null;
   const table = parseTableName(name);
   await commitTable(lake, table, undefined, async ({ metadata }) => {

@@ -1,9 +1,11 @@
 import { isForEveryArea } from '../../platform/http/every-area.ts';
 import {
+  declaredHeldSource,
   declaredPersonal,
   declaredReaders,
   descriptionProperty,
   formatReaders,
+  type HeldSource,
   type PersonalColumn,
   parsePersonal,
   type Readers,
@@ -54,6 +56,8 @@ export type TablePolicy = {
    * them.
    */
   readonly reasons: readonly string[];
+  /** Set for a copy of rows under a legal hold. */
+  readonly heldSource?: HeldSource | undefined;
 };
 
 type ReadersDecision = {
@@ -130,6 +134,7 @@ export const ownPolicy = (
     // An entry for this very table overrides its writer's description; one for a whole namespace does not.
     about: (builtIn || name === table ? undefined : properties[descriptionProperty]) ?? entry.about,
     source: entry.source,
+    heldSource: declaredHeldSource(properties),
     readers,
     readersEntry,
     area,

@@ -2,6 +2,7 @@ import {
   commit,
   dropTable,
   findTable,
+  type HeldCopy,
   type Lake,
   modelsReading,
   ownerProperty,
@@ -18,6 +19,8 @@ export type Dropped = {
   readonly tables: readonly string[];
   /** The time until which the files are kept for a restore. Null if there is no recovery window. */
   readonly filesKeptUntil: string | null;
+  /** The rows that stay under a legal hold. */
+  readonly held: readonly HeldCopy[];
 };
 
 /**
@@ -44,6 +47,10 @@ export const dropLoadedTable = (
       throw new ExpectedError(
         `this drops ${tables.join(' and ')} with all rows and snapshots; pass --yes to confirm`,
       );
+
+    const held: HeldCopy[] = [];
+    for (const name of tables) held.push(...((await lake.holds?.keep(name, { isDropped: true })) ?? []));
+
     const { recovery } = lake;
     const dropped = await commit(deps, { fence }, [], async (tx) => {
       const gone: Table[] = [];
@@ -60,6 +67,7 @@ export const dropLoadedTable = (
     if (!recovery) for (const one of dropped) await purgeDroppedTable(lake, one);
     return {
       tables,
+      held,
       filesKeptUntil: recovery ? new Date(lake.clock().getTime() + recovery.windowMs).toISOString() : null,
     };
   });

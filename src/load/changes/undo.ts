@@ -91,7 +91,10 @@ export const undoing = async (
   if (!snapshot) {
     if (metadata.snapshots.some((one) => one['snapshot-id'] === id)) return [];
     if (rolledBackSnapshots(metadata).includes(String(id))) return [];
-    throw new ExpectedError(`the snapshot of ${runId} has expired; load ${subject} again with --replace`, 1);
+    throw new ExpectedError(
+      `the snapshot of ${runId} has expired, by age or in an erasure; load ${subject} again with --replace`,
+      1,
+    );
   }
   const first = previous && runOf(previous) === runId ? previous : snapshot;
   const parent = history[history.indexOf(first) + 1]?.['snapshot-id'];

@@ -1,5 +1,6 @@
 import { stringify } from 'yaml';
 import { type ReaderFlags, readerOptions } from '../../files/reader-options.ts';
+import { heldCopyText } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { table as textTable } from '../../platform/cli/table.ts';
@@ -54,7 +55,8 @@ export const dropCommand = async (
   const kept = dropped.filesKeptUntil
     ? ` The files stay until ${dropped.filesKeptUntil.slice(0, 10)}, for the recovery window.`
     : '';
-  await writeOutput(context, json, dropped, `Dropped ${dropped.tables.join(' and ')}.${kept}`);
+  const lines = [`Dropped ${dropped.tables.join(' and ')}.${kept}`, ...dropped.held.map(heldCopyText)];
+  await writeOutput(context, json, dropped, lines.join('\n'));
 };
 
 export const recipeCommand = async (

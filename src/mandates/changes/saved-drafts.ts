@@ -26,7 +26,13 @@ const form = {
     .describe('The address of the form.'),
 };
 const content = z.record(z.string(), z.unknown());
-const summary = z.object({ name: z.string(), title: z.string(), page: z.string(), savedAt: z.string() });
+const summary = z.object({
+  name: z.string(),
+  title: z.string(),
+  page: z.string(),
+  savedAt: z.string(),
+  isRedacted: z.boolean().describe("An erasure has replaced a person's data in it since it was saved."),
+});
 const named = z.object({ name: z.string() }).meta({ examples: [{ name: 'empresa-nova' }] });
 
 const ownerOf = (request: FastifyRequest): string => {
@@ -50,8 +56,15 @@ const addReading = (app: App, { db }: Deps): void => {
       summary: "List the caller's drafts, oldest first",
     }),
     async (request) => {
-      const { rows } = await db.query<{ name: string; title: string; page: string; savedAt: Date }>(
-        'SELECT name, title, page, saved_at AS "savedAt" FROM mandate_drafts WHERE owner = $1 ORDER BY saved_at',
+      const { rows } = await db.query<{
+        name: string;
+        title: string;
+        page: string;
+        savedAt: Date;
+        isRedacted: boolean;
+      }>(
+        `SELECT name, title, page, saved_at AS "savedAt", (redacted_at >= saved_at) IS TRUE AS "isRedacted"
+         FROM mandate_drafts WHERE owner = $1 ORDER BY saved_at`,
         [ownerOf(request)],
       );
       return { items: rows.map((row) => ({ ...row, savedAt: row.savedAt.toISOString() })) };
@@ -91,7 +104,7 @@ const addWriting = (app: App, { db, clock }: Deps): void => {
         problems: ['conflict'],
         operationId: 'saveMandateDraft',
         summary: 'Save a draft',
-        description: `A person has at most ${maxDrafts}. A draft is deleted ${keptDays} days after it was last saved, or when somebody whom it names is erased.`,
+        description: `A person has at most ${maxDrafts}. A draft is deleted ${keptDays} days after it was last saved. An erasure replaces the person's data in it, and deletes it if its name or page has their CPF.`,
       }),
     },
     async (request) => {

@@ -120,7 +120,7 @@ describe('the owner of a proposal', () => {
   });
 });
 
-it('a draft is seen only by its author, and erasing a person deletes the drafts that name them', async () => {
+it('a draft is seen only by its author, and erasing a person replaces only them in it', async () => {
   const save = (name: string, content: object) =>
     desk.call('PUT', `/v1/mandates/drafts/${name}`, {
       as: clerk,
@@ -134,8 +134,20 @@ it('a draft is seen only by its author, and erasing a person deletes the drafts 
   expect([await names(clerk), await names(colleague)]).toEqual([['a', 'b'], []]);
   expect(await get('/mandates/drafts/b', colleague)).toEqual({ content: null });
 
-  await redactMentions(desk.db, { cpf: cpfNumber(77), aliases: [] }, []);
-  expect(await names(clerk)).toEqual(['b']);
+  await save(`revogar-${cpfNumber(77)}`, {});
+  const { work } = await redactMentions(
+    desk.db,
+    { cpf: cpfNumber(77), aliases: [], at: new Date(), dryRun: false },
+    [],
+  );
+  expect(work).toMatchObject([
+    { id: 'a', change: 'redacted' },
+    { id: 'revogar-00000000001', change: 'deleted' },
+  ]);
+  expect(await get('/mandates/drafts/a', clerk)).toEqual({ content: { cpf: '000.000.000-01' } });
+  expect(await get('/mandates/drafts', clerk)).toMatchObject({
+    items: [{ isRedacted: true }, { isRedacted: false }],
+  });
 });
 
 describe('an attorney with a renewed procuração', () => {

@@ -10,7 +10,7 @@ const listed = 20;
 const candidates = 200;
 
 /**
- * Searches companies and people by word prefixes of their name, or by CNPJ or CPF. An empty text returns the
+ * Searches companies and people by word prefixes of their name, by CNPJ or CPF, or by e-mail address. An empty text returns the
  * most recently changed companies. With `only`, returns just those companies and no people.
  */
 export const searchMandates = (pool: Pool, text: string, only: readonly string[] | null): Promise<Matches> =>
@@ -31,9 +31,12 @@ export const searchMandates = (pool: Pool, text: string, only: readonly string[]
         people: [],
       };
     const query = words.map((word) => `'${word}'${word.length > 1 ? ':*' : ''}`).join(' & ');
+    const byAddress = text.includes('@')
+      ? await people(db, 'email IS NOT NULL AND lower(email) = lower($1)', [text.trim()])
+      : [];
     return {
       companies: await companies(db, 'palavras @@ $1::tsquery', [query], 'nome', "tipo || '' = 'companies'"),
-      people: await people(db, 'palavras @@ $1::tsquery', [query]),
+      people: byAddress.length > 0 ? byAddress : await people(db, 'palavras @@ $1::tsquery', [query]),
     };
   });
 

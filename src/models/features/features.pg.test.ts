@@ -32,6 +32,7 @@ import {
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { setProperties } from '../../lake/iceberg/tables.ts';
 import { allRows } from '../../platform/duckdb/session.ts';
+import { answerDocument } from '../../privacy/access/document.ts';
 import { register as eraseCommand } from '../../privacy/cli.ts';
 import { register } from '../cli.ts';
 import { defineModel } from '../definition/define.ts';
@@ -328,13 +329,15 @@ describe('personal data', () => {
       const { stdout } = await runCommand(eraseCommand, args, { pool: desk.db, env });
       return JSON.parse(stdout);
     };
-    const { decisionId } = (await post({ customer: punctuated(cpf) })).body;
+    const { decisionId, explanation, parts } = (await post({ customer: punctuated(cpf) })).body;
     await score('SELECT id, cpf FROM c.propostas');
     const { body } = await desk.call('POST', '/v1/reports/subject', {
       as: await desk.token('*', 'admin'),
       body: { document: cpf, purpose: 'Pedido do titular 4711' },
     });
-    expect(body.creditDecisions).toMatchObject([{ decisionId }]);
+    const variables = parts.map(({ reason, value }) => ({ label: reason, value }));
+    expect(body.creditDecisions).toMatchObject([{ decisionId, explanation, variables }]);
+    expect(JSON.stringify(answerDocument(body, cpf, desk.parts.config))).toContain(explanation);
     expect(body.lake).toContainEqual(expect.objectContaining({ table: 'c.notas', rows: 1 }));
     const { remaining } = await erase();
     for (const place of ['database decisoes_credito.pessoa_id', 'lake gold.decisoes_credito', 'lake c.notas'])

@@ -224,3 +224,11 @@ it.each([
     expect(stdout).toContain("taxa: { type: 'decimal(18,6)' }");
   },
 );
+
+it('points out a column of CPFs', async () => {
+  const file = join(api.fixture.folder, 'titulares.json');
+  await writeFile(file, JSON.stringify([{ id: 1, titular: '529.982.247-25', conta: '12345678901' }]));
+
+  const { stdout } = await create('titulares', file);
+  expect(stdout.match(/\w+ has CPFs/g)).toEqual(['titular has CPFs']);
+});

@@ -9,6 +9,7 @@ import { databaseKind } from '../../shared/database-url.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { proposeForTable } from '../database/propose.ts';
 import { openTransport } from '../extract/http.ts';
+import { personalAdvice } from '../sample/columns.ts';
 import { probeApi } from '../sample/probe.ts';
 import { definitionFor, literal, type Proposal, propose, readSample } from '../sample/propose.ts';
 import { parametersOf, parseRequest } from '../sample/request.ts';
@@ -156,7 +157,8 @@ const draft = async (
   if (table !== undefined) return proposeForTable(name, { url: from, table }, context);
 
   const proposal = await proposeFrom(context, name, { from, header });
-  return { text: definitionFor(name, proposal), notes: describe(proposal, context.env) };
+  const advice = proposal.columns.flatMap((column) => personalAdvice(column.name, column.texts));
+  return { text: definitionFor(name, proposal), notes: [...describe(proposal, context.env), ...advice] };
 };
 
 /** `lastro pipeline new` */

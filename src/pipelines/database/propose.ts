@@ -8,7 +8,7 @@ import { wallClock } from '../../shared/zones.ts';
 import type { ChangeRecord } from '../cdc/change-record.ts';
 import type { SilverColumn } from '../definition/declaration.ts';
 import { dayMs } from '../definition/windows.ts';
-import { proposedNames } from '../sample/columns.ts';
+import { personalAdvice, proposedNames } from '../sample/columns.ts';
 import { literal } from '../sample/propose.ts';
 import { withTable } from './database-source.ts';
 import { hasRows, readRows, type SourceColumn, type TableReader } from './table-reader.ts';
@@ -20,6 +20,7 @@ type TableProposal = {
   readonly cursor: string | undefined;
   /** Why there is no cursor. */
   readonly reason: string;
+  readonly advice: readonly string[];
 };
 
 const zone = 'America/Sao_Paulo';
@@ -59,7 +60,7 @@ const describeTable = async (table: TableReader): Promise<TableProposal> => {
   const { records } = await readRows(table, {
     order: table.key,
     after: null,
-    limit: needsSample ? sampleRows : 1,
+    limit: needsSample ? sampleRows : 200,
   });
 
   const names = proposedNames(table.columns.map(({ name }) => name));
@@ -71,8 +72,10 @@ const describeTable = async (table: TableReader): Promise<TableProposal> => {
       { type: silverType(column, records), ...from, ...(column.comment && { doc: column.comment }) },
     ] as const;
   });
+  const valuesOf = (name: string): unknown[] => records.map((record) => record[name]);
 
   return {
+    advice: table.columns.flatMap(({ name }, at) => personalAdvice(names[at] ?? name, valuesOf(name))),
     about: table.comment ?? `Copy of the table ${table.name}`,
     columns,
     key: table.key.map((column) => names[table.columns.indexOf(column)] ?? column.name),
@@ -146,6 +149,7 @@ export const proposeForTable = async (
       ? `cursor: ${proposal.cursor}; check that every insert and update sets it`
       : `no cursor, because ${proposal.reason}: each run reads the whole table`,
     `the URL is not written to the file: ${variable ? `set ${urlFrom} for workers too` : `set ${urlFrom} to it, for workers too`}`,
+    ...proposal.advice,
   ];
   return { text: definitionText(name, { urlFrom, table }, proposal), notes };
 };

@@ -21,6 +21,11 @@ const tableSchema = z.strictObject({
   erased: columns,
   /** Free-text columns. An erasure replaces each text in them that mentions the person with a placeholder. */
   redacted: columns,
+  /**
+   * Set if each row is somebody's work, such as a saved query. An erasure then replaces only the person in its `redacted`
+   * columns, lists the row, and sets its `redacted_at`. `kind`, `id` and `owner` are SQL; `json` is the column with the work.
+   */
+  work: z.strictObject({ kind: z.string(), id: z.string(), owner: z.string(), json: z.string() }).optional(),
   /** Columns whose whole row is deleted if they name the person. */
   deleted: columns,
   /** Columns whose whole row is deleted by a clean-up job after `expiresAfter`. */

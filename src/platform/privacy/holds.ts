@@ -32,7 +32,32 @@ export const readHolds = async (db: Db): Promise<Hold[]> => {
 };
 
 /** The first eight characters of a CNPJ, which a company's branches share. */
-export const companyRoot = (cnpj: string): string => cnpj.slice(0, 8);
+const companyRoot = (cnpj: string): string => cnpj.slice(0, 8);
+
+/** The holds in force, in the form in which lake rows are compared with them. */
+export type RowHolds = {
+  /** The id of a hold on the person who is being erased, which keeps every row. */
+  readonly personHold?: string | undefined;
+  /** The id of a broad hold, which also keeps the tables that belong to no area. */
+  readonly broadHold?: string | undefined;
+  readonly heldAreas: readonly string[];
+  /** The ids of the other holds, by what each names: an order's id, a CPF, or a CNPJ's root followed by `/`. */
+  readonly heldKeys?: Readonly<Record<string, string>>;
+};
+
+/** @param cpf the person who is being erased, if any */
+export const rowHolds = (holds: readonly Hold[], cpf?: string) => {
+  const keyOf = ({ kind, subject }: Hold): string =>
+    kind === 'company' ? `${companyRoot(subject)}/` : subject;
+  const others = holds.filter(({ kind, subject }) => kind !== 'area' && subject !== cpf);
+
+  return {
+    personHold: holds.find(({ kind, subject }) => kind === 'person' && subject === cpf)?.id,
+    broadHold: holds.find(({ isBroad }) => isBroad)?.id,
+    heldAreas: holds.filter(({ kind }) => kind === 'area').map(({ id }) => id),
+    heldKeys: Object.fromEntries(others.map((hold) => [keyOf(hold), hold.id])),
+  } satisfies RowHolds;
+};
 
 /** A PostgreSQL regular expression that captures whatever is spelt like a CPF. */
 export const anyCpfPattern = '(?<![0-9])(?:000)?((?:[0-9]{3}[ ./-]?){3}[0-9]{2})(?![0-9])';

@@ -14,12 +14,16 @@ export const mentionSql = (column: string, { cpf, aliases }: Person): string => 
   // The regular expression costs far more than LIKE, and CASE keeps the planner from running it first.
   const byCpf = `CASE WHEN ${text} LIKE ANY (ARRAY[${fragments}]) THEN ${text} ~ ${escapeLiteral(cpfPattern(cpf))} ELSE false END`;
   const byAlias = aliases.map(
-    (alias) => `${text} ~* ${escapeLiteral(`(^|[^[:alnum:]._])${escaped(alias)}($|[^[:alnum:]])`)}`,
+    (alias) => `${text} ~* ${escapeLiteral(`(^|[^[:alnum:]._])${escapePattern(alias)}($|[^[:alnum:]])`)}`,
   );
   return `(${[byCpf, ...byAlias].join(' OR ')})`;
 };
 
-const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+export const escapePattern = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+
+/** Whether a value is a full name or an e-mail address. A single word is not enough to tell people apart. */
+export const isAlias = (value: unknown): value is string =>
+  typeof value === 'string' && /\S[ @]\S/.test(value);
 
 /** Looks up the names and e-mail addresses that are stored for a CPF, former ones included. */
 export const identify = async (db: Db, cpf: string): Promise<Person> => {
@@ -35,8 +39,7 @@ export const identify = async (db: Db, cpf: string): Promise<Person> => {
   );
   const { rows } = await db.query<{ alias: string | null }>([...selects, ...inJson].join(' UNION '), [cpf]);
 
-  // Drop single-word names, which are not enough to tell people apart.
-  return { cpf, aliases: rows.flatMap(({ alias }) => (alias && /\S[ @]\S/.test(alias) ? [alias] : [])) };
+  return { cpf, aliases: rows.map(({ alias }) => alias).filter(isAlias) };
 };
 
 /** A database column that mentions the person. */

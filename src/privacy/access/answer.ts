@@ -10,13 +10,14 @@ import { Problem } from '../../platform/http/problem.ts';
 import { openJournal } from '../../platform/journal/journal.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
+import { publicationsOf } from '../../publish/publish.ts';
 import { type Caller, purposeSchema, type ReportMaker, type ReportRequest } from '../../reports/reports.ts';
 import { maskText } from '../../shared/mask.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
 import { plainDocument } from '../../shared/written/document.ts';
 import type { ArchivedRows, Search } from '../contract.ts';
 import { lookUpPerson } from '../lookup.ts';
-import { recipientsOfPerson } from '../recipients.ts';
+import { publicationRecipients, recipientsOfPerson } from '../recipients.ts';
 import { findPerson } from '../stages.ts';
 import { withPeriodsInForce } from '../wording.ts';
 import { type ArchivedOrder, auditedResources, notRecorded, readsOf } from './readers.ts';
@@ -100,6 +101,7 @@ export const subjectReport = async (
     });
     const resources = await auditedResources(db, person, holdings.archive.orders as ArchivedOrder[]);
     const tables = holdings.lake.map(({ table }) => table);
+    const publications = await publicationsOf({ config, db, lake }, tables);
     const database = withPeriodsInForce(holdings.database, config);
 
     const about = { subject, purpose, generatedAt: at.toISOString() };
@@ -107,7 +109,7 @@ export const subjectReport = async (
       ...about,
       ...holdings,
       database,
-      recipients: recipientsOfPerson(holdings, config),
+      recipients: [...recipientsOfPerson(holdings, config), ...publicationRecipients(publications)],
       reads: await readsOf(db, [...resources, ...tables]),
       notes,
     };

@@ -165,11 +165,35 @@ const archiveSection = ({ archive }: SubjectReport): Section => ({
   ]),
 });
 
+type Variable = SubjectReport['creditDecisions'][number]['variables'][number];
+
+const valueWords = (value: Variable['value']): string => {
+  if (typeof value === 'number') return value.toLocaleString('pt-BR', { maximumFractionDigits: 4 });
+  if (typeof value === 'boolean') return value ? 'sim' : 'não';
+  return value === null ? 'sem informação' : maskText(value);
+};
+
+const decisionsSection = ({ creditDecisions }: SubjectReport): Section => ({
+  title: 'Decisões de crédito',
+  columns: [
+    ['Data', 0.12],
+    ['Proposta', 0.16],
+    ['Resultado e motivos', 0.38],
+    ['Dados usados', 0.34],
+  ],
+  rows: creditDecisions.map(({ decidedAt, applicationId, explanation, score, variables }) => [
+    dateWords(decidedAt),
+    applicationId,
+    `${maskText(explanation)} Pontuação: ${valueWords(score)}.`,
+    variables.map(({ label, value }) => `${label}: ${valueWords(value)}`).join('; '),
+  ]),
+});
+
 /** Leaves out the lake's copies of orders, which have sections of their own. */
 const banksTables = (lake: SubjectReport['lake']): SubjectReport['lake'] =>
   lake.filter(({ table }) => !/^(gold\.envelopes|ordens\.)/.test(table));
 
-const otherRecordsSection = ({ mandates, emails, creditDecisions, lake }: SubjectReport): Section => {
+const otherRecordsSection = ({ mandates, emails, lake }: SubjectReport): Section => {
   const cpfOnly = banksTables(lake).filter(
     ({ rows, records }) => records.length === 0 || rows > records.length,
   );
@@ -185,10 +209,6 @@ const otherRecordsSection = ({ mandates, emails, creditDecisions, lake }: Subjec
       ...emails.map(({ to, sentAt }) => [
         'E-mail',
         `Para ${to}, ${sentAt ? `enviado em ${dateWords(sentAt)}` : 'não enviado'}`,
-      ]),
-      ...creditDecisions.map(({ applicationId, decidedAt, score }) => [
-        'Decisão de crédito',
-        `Proposta ${applicationId}, em ${dateWords(decidedAt)}, com pontuação ${score.toLocaleString('pt-BR')}`,
       ]),
       ...(mandates.namedByOthers > 0
         ? [['Cadastro de outra pessoa', 'Cita o seu CPF, por exemplo como cônjuge']]
@@ -271,6 +291,7 @@ export const answerDocument = (report: SubjectReport, cpf: string, config: Confi
     companiesSection(report),
     ordersSection(report),
     archiveSection(report),
+    decisionsSection(report),
     otherRecordsSection(report),
     lakeSection(report, cpf),
     purposesSection(report, config),

@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import { type ArchivedOrderDeps, readWholeOrders } from '../../archive/archive.ts';
 import { partnersPartSql } from '../../mandates/mandates.ts';
+import { findDecision } from '../../models/models.ts';
 import { ordersOfPerson, type PersonsOrder } from '../../orders/orders.ts';
 import { notifiedThroughSql } from '../../platform/messaging/notifications.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
@@ -121,7 +122,8 @@ export const ordersOf = async (
 export const issuedReports = async (db: Db, cpf: string, personId: string): Promise<object[]> => {
   const { rows } = await db.query(
     `SELECT relatorio_id AS "reportId", pedido->>'kind' AS kind, status_relatorio AS status, solicitante AS "askedBy",
-       finalidade AS purpose, to_json(criado_em) #>> '{}' AS "askedAt", (visao->>'unmasked')::boolean AS unmasked,
+       finalidade AS purpose, to_json(criado_em) #>> '{}' AS "askedAt",
+       (visao->>'unmasked')::boolean OR coalesce(leituras @> '[{"isGranted": true}]', false) AS unmasked,
        (SELECT coalesce(json_agg(json_build_object('by', t.quem, 'at', t.quando, 'purpose', coalesce(${auditTextSql('t')}, t.detalhe)::json->>'purpose')
           ORDER BY t.quando), '[]')
         FROM trilha_auditoria t WHERE t.recurso = r.relatorio_id AND t.acao = 'report.download') AS downloads
@@ -134,20 +136,24 @@ export const issuedReports = async (db: Db, cpf: string, personId: string): Prom
   return rows;
 };
 
-type CreditDecision = {
-  decisionId: string;
-  model: string;
-  applicationId: string;
-  decidedAt: Date;
-  score: number;
+const explainedDecision = async (db: Db, decisionId: string) => {
+  const decision = await findDecision(db, { areas: new Set(['*']) }, decisionId);
+  const { model, applicationId, decidedAt, score, cutOff, outcome, explanation, parts } = decision;
+  const variables = parts.map(({ variable, reason: label, source, value }) => ({
+    variable,
+    label,
+    source,
+    value,
+  }));
+
+  return { decisionId, model, applicationId, decidedAt, score, cutOff, outcome, explanation, variables };
 };
 
-/** Returns the credit decisions whose request named this person as the `customer`. */
+/** Returns the credit decisions whose request named this person as the `customer`, with their criteria (LGPD, art. 20). */
 export const creditDecisions = async (db: Pool, personIds: readonly string[]) => {
-  const { rows } = await db.query<CreditDecision>(
-    `SELECT decisao_id AS "decisionId", modelo AS model, proposta_id AS "applicationId", data_decisao AS "decidedAt",
-       pontuacao AS score FROM decisoes_credito WHERE pessoa_id = ANY ($1) ORDER BY decisao_id`,
+  const { rows } = await db.query<{ id: string }>(
+    'SELECT decisao_id AS id FROM decisoes_credito WHERE pessoa_id = ANY ($1) ORDER BY decisao_id',
     [personIds],
   );
-  return rows.map((row) => ({ ...row, decidedAt: row.decidedAt.toISOString() }));
+  return Array.fromAsync(rows, ({ id }) => explainedDecision(db, id));
 };

@@ -31,3 +31,15 @@ it("shows the columns that are declared as the person's", () => {
     'nome: Ana; nome_mae: Eva',
   );
 });
+
+it("omits the columns that record a row's origin, but not a bank's own of the same name", () => {
+  const origin = {
+    source: '/srv/eventos',
+    object_key: 'a.json',
+    run_id: 'run_1',
+    hash_linha: 'ab',
+    posicao: 0,
+  };
+  expect(recordText({ cpf, ...origin }, personal, cpf)).toBe(`cpf: ${cpf}`);
+  expect(recordText({ cpf, source: 'agência' }, personal, cpf)).toBe(`cpf: ${cpf}; source: agência`);
+});

@@ -11,6 +11,13 @@ const otherPerson = new RegExp(
   ].join('|')})(a|e?s)?$|^pai$`,
 );
 
+/** The columns in which pipelines and consolidations record a row's origin, by the column that marks each set. */
+const provenanceColumns = {
+  hash_linha: ['captura_id', 'posicao'],
+  object_key: ['source', 'position', 'topic', 'kafka_partition', 'kafka_offset'],
+  run_id: [],
+};
+
 const wordsOf = (column: string): string[] =>
   column
     .normalize('NFD')
@@ -28,8 +35,11 @@ export const recordText = (
   personal: Readonly<Record<string, PersonalColumn>>,
   cpf: string,
 ): string => {
+  const technical = Object.entries(provenanceColumns).flatMap(([mark, others]) =>
+    mark in record ? [mark, ...others] : [],
+  );
   const cells = Object.entries(record).flatMap(([column, value]) =>
-    value === null
+    value === null || technical.includes(column)
       ? []
       : [{ column, value: String(value), citesOther: cpfsIn(String(value)).some((found) => found !== cpf) }],
   );

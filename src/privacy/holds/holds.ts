@@ -1,6 +1,6 @@
 import type { Journal } from '../../platform/journal/journal.ts';
-import { type Db, transaction } from '../../platform/postgres/pool.ts';
-import { companyRoot, type Hold, type HoldKind, readHolds } from '../../platform/privacy/holds.ts';
+import { transaction } from '../../platform/postgres/pool.ts';
+import type { Hold, HoldKind } from '../../platform/privacy/holds.ts';
 import { idsOfPerson } from '../../platform/privacy/person-ids.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { newId } from '../../shared/ids.ts';
@@ -46,28 +46,3 @@ export const releaseHold = ({ db }: Journal, { id, kind, subject }: Hold, { by, 
       await recordAudit(tx, { at, by, action: 'hold.release', resource, detail: { holdId: id, kind } });
     }
   });
-
-/** The holds in force, as the erasure of one person needs them. */
-export type ErasureHolds = {
-  /** The id of a hold on the person. Nothing of theirs is then erased. */
-  readonly personHold?: string | undefined;
-  /** The id of a broad hold on an area; see `Hold`. */
-  readonly broadHold?: string | undefined;
-  readonly heldAreas: readonly string[];
-  /** The ids of the remaining holds, by the key under which a row of the lake names their subject. */
-  readonly heldKeys: Readonly<Record<string, string>>;
-};
-
-export const holdsForErasure = async (db: Db, cpf: string): Promise<ErasureHolds> => {
-  const holds = await readHolds(db);
-  const keyOf = ({ kind, subject }: Hold): string =>
-    kind === 'company' ? `${companyRoot(subject)}/` : subject;
-  const others = holds.filter(({ kind, subject }) => kind !== 'area' && subject !== cpf);
-
-  return {
-    personHold: holds.find(({ kind, subject }) => kind === 'person' && subject === cpf)?.id,
-    broadHold: holds.find(({ isBroad }) => isBroad)?.id,
-    heldAreas: holds.filter(({ kind }) => kind === 'area').map(({ id }) => id),
-    heldKeys: Object.fromEntries(others.map((hold) => [keyOf(hold), hold.id])),
-  };
-};

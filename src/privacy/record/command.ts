@@ -37,9 +37,11 @@ const englishMarkdown = ({ controller, areas, recipients, activities, lake }: Pr
         ],
       ),
     ]),
-    ...lake.flatMap(({ table, about, readers, purposes, columns }) => [
+    ...lake.flatMap(({ table, about, readers, purposes, columns, undeclared, publications }) => [
       `## ${table}`,
       `- About: ${about}\n- Readers: ${readers}\n- Unmasked for: ${purposes.join('; ') || 'no purpose'}`,
+      ...publications.map((name) => `The publication ${name} copies it.`),
+      ...undeclared.map((column) => `**Undeclared:** ${column} has CPFs, and is neither masked nor erased.`),
       markdownTable(
         ['Column', 'Shown', 'On erasure', 'Retention', 'Ground'],
         columns.map(({ column, shown, erase, retention, ground }) => [

@@ -25,12 +25,24 @@ const readersWords: Readonly<Record<string, string>> = {
   all: 'Analistas de todas as áreas',
 };
 
-const lakeRow = ({ table, readers, purposes, columns }: ProcessingRecord['lake'][number]): string[] => {
+const lakeRow = ({
+  table,
+  readers,
+  purposes,
+  columns,
+  undeclared,
+  publications,
+}: ProcessingRecord['lake'][number]): string[] => {
   const { grounds, period } = declaredWords(columns);
+  const data = [
+    ...columns.map(({ column }) => column),
+    ...undeclared.map((column) => `${column} (CPFs não declarados)`),
+  ];
+
   return [
     table,
-    columns.map(({ column }) => column).join(', ') || 'Dados brutos da origem',
-    readersWords[readers] ?? readers,
+    data.join(', ') || 'Dados brutos da origem',
+    [readersWords[readers] ?? readers, ...publications.map((name) => `publicação ${name}`)].join('; '),
     [...purposes, ...grounds].join('; ') || 'Não declarada',
     table === archivedOrdersTable ? 'O prazo de guarda da área' : period,
   ];

@@ -1,16 +1,11 @@
 import type { Pool } from 'pg';
-import {
-  configuredPolicies,
-  governedTables,
-  openConfiguredLake,
-  type PersonalColumn,
-} from '../../lake/lake.ts';
-import { withOpened } from '../../platform/cli/context.ts';
+import { configuredPolicies, type PersonalColumn } from '../../lake/lake.ts';
 import type { Config } from '../../platform/config.ts';
 import { readCatalogue, treatments } from '../../platform/privacy/catalogue.ts';
 import { readRetention } from '../../platform/privacy/retention.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import { allRecipients } from '../recipients.ts';
+import { type Inventory, readInventory } from '../inventory.ts';
+import { allRecipients, publicationRecipients } from '../recipients.ts';
 import { withPeriods } from '../wording.ts';
 
 type Deps = { readonly config: Config; readonly db: Pool };
@@ -47,30 +42,32 @@ const columnOf = (column: string, { shown, erase, retain, ground }: PersonalColu
   ground: ground ?? null,
 });
 
-const lakeTablesOf = async ({ config, db: pool }: Deps) => {
-  const policies = await configuredPolicies(config, pool);
-  const tables = await withOpened(openConfiguredLake({ config, pool }), ({ lake }) =>
-    governedTables(lake, policies),
-  );
+const lakeTablesOf = async ({ config, db }: Deps, { tables, publications }: Inventory) => {
+  const policies = await configuredPolicies(config, db);
 
-  return tables
-    .filter(({ policy }) => policy.personal.size > 0 || policy.isRaw)
-    .map(({ name, policy }) => ({
-      table: name,
-      about: policy.closed ?? policy.about,
-      readers: typeof policy.readers === 'string' ? policy.readers : policy.readers.areas.join(', '),
-      purposes: policy.purposes.map((purpose) => policies.purposes[purpose] ?? purpose),
-      columns: [...policy.personal].map(([column, declared]) => columnOf(column, declared)),
-    }));
+  return tables.map(({ name, policy, undeclared }) => ({
+    table: name,
+    about: policy.closed ?? policy.about,
+    readers: typeof policy.readers === 'string' ? policy.readers : policy.readers.areas.join(', '),
+    purposes: policy.purposes.map((purpose) => policies.purposes[purpose] ?? purpose),
+    columns: [...policy.personal].map(([column, declared]) => columnOf(column, declared)),
+    undeclared,
+    publications: publications.filter((each) => each.tables.includes(name)).map((each) => each.name),
+  }));
 };
 
 /** Collects the record of processing activities (LGPD, art. 37), with the periods and recipients of this installation. */
-export const readProcessingRecord = async (deps: Deps) => ({
-  controller: deps.config.BANK_NAME,
-  activities: activitiesOf(deps.config, await usesConsorcio(deps)),
-  areas: await readRetention(deps.db),
-  recipients: await allRecipients(deps.db, deps.config),
-  lake: await lakeTablesOf(deps),
-});
+export const readProcessingRecord = async (deps: Deps) => {
+  const { config, db } = deps;
+  const inventory = await readInventory(deps);
+
+  return {
+    controller: config.BANK_NAME,
+    activities: activitiesOf(config, await usesConsorcio(deps)),
+    areas: await readRetention(db),
+    recipients: [...(await allRecipients(db, config)), ...publicationRecipients(inventory.publications)],
+    lake: await lakeTablesOf(deps, inventory),
+  };
+};
 
 export type ProcessingRecord = Awaited<ReturnType<typeof readProcessingRecord>>;

@@ -71,6 +71,7 @@ back:
   - epocas
   - etapas_por_dia
   - evidencias
+  - held_row_searches
   - iceberg_namespace_properties
   - interval_history
   - intervals

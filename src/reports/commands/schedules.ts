@@ -7,6 +7,7 @@ import { storedHourSql } from '../schedules.ts';
 type Row = {
   id: string;
   clientId: string;
+  subject: string;
   kind: string;
   format: string;
   every: keyof typeof cronDays;
@@ -22,12 +23,12 @@ const cronDays = { day: '* * *', week: '* * 1', month: '1 * *' };
 /** The unexpired report schedules of all API clients. */
 export const reportSchedules = async (db: Db, now: Date): Promise<Schedule[]> => {
   const { rows } = await db.query<Row>(
-    `SELECT programa_id AS id, cliente_id AS "clientId", pedido->>'kind' AS kind, pedido->>'format' AS format,
+    `SELECT programa_id AS id, cliente_id AS "clientId", solicitante AS subject, pedido->>'kind' AS kind, pedido->>'format' AS format,
        cada AS every, ${storedHourSql} AS hour, proximo AS next, ate AS until, falha AS error
      FROM relatorios_programados WHERE ate > $1`,
     [now],
   );
-  return rows.map(({ id, clientId, kind, format, every, hour, next, until, error }) => ({
+  return rows.map(({ id, clientId, subject, kind, format, every, hour, next, until, error }) => ({
     kind: 'report',
     name: id,
     cron: `0 ${hour} ${cronDays[every]}`,
@@ -35,7 +36,7 @@ export const reportSchedules = async (db: Db, now: Date): Promise<Schedule[]> =>
     nextRunAt: next < until ? next : null,
     lastRun: null,
     error,
-    details: `${kind} (${format}) for ${clientId}, until ${until.toISOString().slice(0, 10)}`,
+    details: `${kind} (${format}) for ${subject === clientId ? clientId : `${clientId} (${subject})`}, until ${until.toISOString().slice(0, 10)}`,
   }));
 };
 

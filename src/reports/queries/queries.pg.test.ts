@@ -387,6 +387,19 @@ queries:
   });
 });
 
+it('the access answer says that a result about the person was read under a grant', async () => {
+  const end = await grant();
+  const parameters = [{ name: 'cpf', type: 'text', value: osvaldo }];
+  const { reportId } = await produce(tokens.owner, {
+    sql: 'FROM loja.pagamentos WHERE cpf = $cpf',
+    parameters,
+  });
+  await end();
+
+  const { issuedReports } = await desk.subjectReport(osvaldo);
+  expect(issuedReports).toContainEqual(expect.objectContaining({ reportId, unmasked: true }));
+});
+
 it('an erasure deletes every stored result that read a table with the person, and no other', async () => {
   const end = await grant();
   const list = await produce(tokens.owner, { sql: 'FROM loja.pagamentos' });

@@ -70,6 +70,7 @@ const words: Record<string, string> = {
   'publication.remove': 'Removeu publicação',
   'lake.read_personal': 'Leu dados pessoais no lake',
   'person.erase': 'Atendeu pedido de eliminação de dados',
+  'access.remove': 'Removeu um item de outro usuário',
   'hold.place': 'Pôs registros sob guarda legal',
   'hold.release': 'Encerrou guarda legal',
   'archive.area': 'Arquivou ordens',

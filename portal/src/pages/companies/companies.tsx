@@ -154,7 +154,9 @@ const Results = ({
         icon={<IconBuilding size={24} stroke={1.5} />}
         title={q === '' ? 'Nenhuma empresa cadastrada' : 'Nada encontrado'}
         description={
-          q === '' ? advice : 'Busque pelo começo das palavras do nome, pelo CNPJ ou pelo CPF inteiro.'
+          q === ''
+            ? advice
+            : 'Busque pelo começo das palavras do nome, pelo CNPJ, ou pelo CPF ou e-mail inteiro.'
         }
       />
     );

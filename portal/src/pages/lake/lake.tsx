@@ -50,23 +50,29 @@ const SavedQueries = ({ chosen }: { chosen: string | undefined }) => {
   if (!data?.items.length) return null;
 
   return (
-    <details className="saved" open={chosen !== undefined}>
+    <details
+      className="saved"
+      open={chosen !== undefined || data.items.some(({ isOwn, redactedAt }) => isOwn && redactedAt)}
+    >
       <summary>
         <strong>Consultas salvas</strong> <small>{data.items.length}</small>
       </summary>
       <ul>
-        {[{ id: undefined, name: 'Nova consulta' }, ...data.items].map(({ id, name }) => (
-          <li key={id ?? ''}>
-            <Link
-              to="/lake"
-              search={{ consulta: id }}
-              activeOptions={{ exact: true }}
-              aria-current={id === chosen ? 'true' : undefined}
-            >
-              {name}
-            </Link>
-          </li>
-        ))}
+        {[{ id: undefined, name: 'Nova consulta', redactedAt: undefined }, ...data.items].map(
+          ({ id, name, redactedAt }) => (
+            <li key={id ?? ''}>
+              <Link
+                to="/lake"
+                search={{ consulta: id }}
+                activeOptions={{ exact: true }}
+                aria-current={id === chosen ? 'true' : undefined}
+              >
+                {name}
+                {redactedAt && <small> alterada (LGPD)</small>}
+              </Link>
+            </li>
+          ),
+        )}
       </ul>
     </details>
   );

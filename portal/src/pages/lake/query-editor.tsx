@@ -7,6 +7,7 @@ import { useAction } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Violations } from '../../parts/field.tsx';
 import { Form } from '../../parts/form.tsx';
+import { Notice } from '../../parts/notice.tsx';
 import { Page } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { useScratch } from '../../session/drafts.ts';
@@ -85,6 +86,12 @@ export const QueryEditor = ({
       isListed={!saved}
       panel={table && <TablePanel key={table} table={table} insert={insert} />}
     >
+      {saved?.redactedAt && (
+        <Notice tone="warn" title="Os dados de uma pessoa foram apagados desta consulta (LGPD)">
+          O CPF foi trocado por 000.000.000-01, e o nome por “Pessoa apagada”. O resultado pode ter mudado.
+          {saved.isOwn && ' Confira a consulta e salve-a de novo.'}
+        </Notice>
+      )}
       <Violations value={problem?.violations ?? []}>
         <Form id="consulta" send={runQuery.run} className="stack">
           <SqlEditor

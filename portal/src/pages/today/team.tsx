@@ -29,10 +29,12 @@ export const useSavedDrafts = (): TaskList => {
   const drafts = useApiQuery('GET /v1/mandates/drafts', { when: !useIsClient() && may('mandates:write') });
 
   const tasks = (drafts.data?.items ?? []).map(
-    ({ name, title, page, savedAt }): Task => ({
+    ({ name, title, page, savedAt, isRedacted }): Task => ({
       key: name,
       link: <FormAddress href={page} title={title} />,
-      about: 'Ainda não enviado',
+      about: isRedacted
+        ? 'Os dados de uma pessoa foram apagados (LGPD). Confira antes de enviar.'
+        : 'Ainda não enviado',
       state: { tone: 'off', word: `salvo ${instantAfterVerb(savedAt)}` },
       action: (
         <RowAction

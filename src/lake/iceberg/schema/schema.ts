@@ -53,6 +53,17 @@ export type Column = {
   readonly doc?: string;
 };
 
+/** Returns the definition of optional columns with these fields' names and types. */
+export const withoutIds = (fields: readonly Field[]): Column[] =>
+  fields.map(({ name, type }) => ({ name, type: typeWithoutIds(type) }));
+
+const typeWithoutIds = (type: Type): ColumnType => {
+  if (typeof type === 'string') return type;
+  if (type.type === 'list') return { list: typeWithoutIds(type.element) };
+  if (type.type === 'map') return { map: [typeWithoutIds(type.key), typeWithoutIds(type.value)] };
+  return { struct: withoutIds(type.fields) };
+};
+
 const simpleTypes = new Set(
   'boolean int long float double date time timestamp timestamptz string uuid binary'.split(' '),
 );

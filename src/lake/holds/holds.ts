@@ -1,0 +1,101 @@
+import { hash } from 'node:crypto';
+import type { Pool } from 'pg';
+import type { Config } from '../../platform/config.ts';
+import { transaction } from '../../platform/postgres/pool.ts';
+import { type Hold, readHolds } from '../../platform/privacy/holds.ts';
+import { counted } from '../../shared/wording/counted.ts';
+import type { LakeDeps } from '../erasure/erase-lake.ts';
+import { withLakeDeps } from '../erasure/people.ts';
+import { formatTableName } from '../iceberg/catalog.ts';
+import { heldNamespace, heldSourceProperty } from '../iceberg/governance.ts';
+import type { HeldCopy, Lake, Table } from '../iceberg/table.ts';
+import { findTable, listTables } from '../iceberg/tables.ts';
+import { recordedLineages, savedAtProperty } from '../lineage/lineage.ts';
+import { requireCurrentCatalog } from '../maintenance/expired-files.ts';
+import { policyOfTable } from '../policies/decide.ts';
+import { builtInTables, configuredPolicies } from '../policies/policies.ts';
+import { copyHeldRows, releaseRows } from './held-rows.ts';
+import { type Removal, removalsOf } from './removed-rows.ts';
+
+type Deps = { readonly config: Config; readonly pool: Pool; readonly lake: Lake };
+
+/** One process at a time changes the copies, so that none drops a copy on which another has just relied. */
+const withCopies = <T>(deps: Deps, work: (tools: LakeDeps, holds: Hold[]) => Promise<T>): Promise<T> =>
+  transaction(deps.pool, async (tx) => {
+    await tx.query('SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0');
+    await tx.query("SELECT pg_advisory_xact_lock(hashtextextended('held rows', 0))");
+
+    const holds = await readHolds(tx);
+    return withLakeDeps(deps, (tools) => work(tools, holds));
+  });
+
+/** Lastro's own tables and SQL models repeat records that a hold keeps at their source. */
+const isDerived = async ({ name, metadata: { properties } }: Table): Promise<boolean> => {
+  const isModel = recordedLineages(properties).length > 0 && !(savedAtProperty in properties);
+  return isModel || heldSourceProperty in properties || (await builtInTables()).has(formatTableName(name));
+};
+
+const keyOf = ({ from, to }: Removal): string => `${from} ${to}`;
+
+/** Implements `LakeHolds.keep`. */
+export const keepHeldRows = async (deps: Deps, name: string, isDropped = false): Promise<HeldCopy[]> => {
+  const { config, pool, lake } = deps;
+  const inForce = await readHolds(pool);
+  const table = inForce.length > 0 ? await findTable(lake, name) : null;
+  if (!table || (await isDerived(table))) return [];
+
+  const { 'table-uuid': uuid, 'current-snapshot-id': current } = table.metadata;
+  const policy = await policyOfTable(lake, await configuredPolicies(config, pool), table, 'all');
+  const rulesHash = hash(
+    'sha256',
+    JSON.stringify([inForce, policy.readers, policy.area, [...policy.personal]]),
+  );
+  const { rows } = await pool.query<{ changes: string[] }>(
+    'SELECT changes FROM held_row_searches WHERE table_uuid = $1 AND rules_hash = $2',
+    [uuid, rulesHash],
+  );
+
+  const history = removalsOf(table.metadata);
+  const pending = history.filter((removal) => !rows[0]?.changes.includes(keyOf(removal)));
+  if (isDropped && current) pending.push({ from: current, to: null });
+  if (pending.length === 0) return [];
+
+  return withCopies(deps, async (tools, holds) => {
+    const copies: HeldCopy[] = [];
+    for (const removal of pending) {
+      const copy = await copyHeldRows(tools, holds, { name, table, policy }, removal);
+      if (copy) copies.push(copy);
+    }
+
+    await pool.query(
+      `INSERT INTO held_row_searches (table_uuid, rules_hash, changes) VALUES ($1, $2, $3)
+       ON CONFLICT (table_uuid) DO UPDATE SET rules_hash = $2, changes = $3`,
+      [uuid, rulesHash, history.map(keyOf)],
+    );
+    return copies;
+  });
+};
+
+/** Implements `LakeHolds.release`. */
+export const releaseHeldRows = async (deps: Deps): Promise<void> => {
+  const { lake } = deps;
+  const names = (await listTables(lake, heldNamespace)).map(formatTableName);
+  if (names.length === 0) return;
+  await requireCurrentCatalog(lake);
+
+  await withCopies(deps, async (tools, holds) => {
+    for (const name of names) {
+      const table = await findTable(lake, name);
+      if (!table || !(heldSourceProperty in table.metadata.properties)) continue;
+
+      await releaseRows(tools, holds, {
+        name,
+        table,
+        policy: await policyOfTable(lake, tools.policies, table),
+      });
+    }
+  });
+};
+
+export const heldCopyText = ({ table, rows, holds }: HeldCopy): string =>
+  `the legal hold ${holds.join(', ')} keeps ${counted(rows, 'removed row')} in ${table} until it is lifted`;

@@ -1,0 +1,46 @@
+import { allRows, type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
+import { areMostlyCpfs } from '../../shared/cpf-mentions.ts';
+import { planFiles } from '../iceberg/scan/scan.ts';
+import { type ScanDeps, scanPlan } from '../scan.ts';
+import type { GovernedTable } from './decide.ts';
+import { builtInTables } from './policies.ts';
+
+const sampleRows = 200;
+
+/** Returns the columns of a relation in which most sampled values are valid CPFs. */
+export const cpfColumns = async (
+  { connection }: DuckSession,
+  relation: string,
+  columns: readonly { name: string; type: unknown }[],
+): Promise<string[]> => {
+  const candidates = columns
+    .filter(({ type }) => type === 'string' || type === 'long')
+    .map(({ name }) => name);
+  if (candidates.length === 0) return [];
+
+  const list = candidates.map((name) => `${quoteName(name)}::VARCHAR AS ${quoteName(name)}`);
+  const rows = await allRows(connection, `SELECT ${list.join(', ')} FROM ${relation} LIMIT ${sampleRows}`);
+  return candidates.filter((name) => areMostlyCpfs(rows.map((row) => row[name])));
+};
+
+/**
+ * Returns a table's columns that look like CPFs and are not declared personal. It samples the stored rows, so the
+ * answer does not depend on which command, release or engine wrote them.
+ */
+export const undeclaredColumns = async (
+  deps: ScanDeps & { readonly session: DuckSession },
+  { name, table, policy }: GovernedTable,
+): Promise<string[]> => {
+  if (policy.isRaw || (await builtInTables()).has(name)) return [];
+
+  const plan = await planFiles(deps.lake, table);
+  const columns = plan.schema.fields.filter((field) => !policy.personal.has(field.name.toLowerCase()));
+  const byAge = plan.files.toSorted((one, next) => one.file.sequenceNumber - next.file.sequenceNumber);
+
+  const found = new Set<string>();
+  for (const file of new Set([...byAge.slice(0, 1), ...byAge.slice(-1)])) {
+    using rows = await scanPlan(deps, { ...plan, files: [file] });
+    for (const column of await cpfColumns(deps.session, rows.relation, columns)) found.add(column);
+  }
+  return [...found];
+};

@@ -1,0 +1,96 @@
+// @module-tag slow
+// What an erasure and a withdrawal of access do to other people's work.
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { dotted, type ErasureDesk, openErasureDesk } from '../../test/erasure/erasure-desk.ts';
+import { cpfNumber } from '../../test/services/builders/document-numbers.ts';
+import type { SavedQuery } from '../client/openapi.ts';
+
+/** A subscription needs a mail server, though nothing is sent. */
+const mailServer = createServer((socket) => socket.destroy());
+let desk: ErasureDesk;
+beforeAll(async () => {
+  await once(mailServer.listen(0, '127.0.0.1'), 'listening');
+  const { port } = mailServer.address() as AddressInfo;
+  desk = await openErasureDesk({ SMTP_URL: `smtp://127.0.0.1:${port}` });
+});
+afterAll(async () => {
+  await desk.close();
+  mailServer.close();
+});
+
+it('an erasure replaces only her CPF in a query, tells its owner, and lists it with the loads that become final', async () => {
+  const [her, him] = [cpfNumber(1), cpfNumber(2)];
+  const { runId } = await desk.loadCsv(
+    'mkt.lista',
+    `cpf,n\n${her},1\n${him},2\n`,
+    '--personal',
+    'cpf:delete',
+  );
+  const as = await desk.token('CRD01', 'lake:read');
+  const queryOn = (cpf: string) => ({
+    name: 'Carteira',
+    sql: `FROM mkt.lista WHERE cpf NOT IN ('${cpf}', '${him}')`,
+  });
+  const { id } = (await desk.call<SavedQuery>('POST', '/v1/queries', { as, body: queryOn(dotted(her)) }))
+    .body;
+  const stored = async () => (await desk.call<SavedQuery>('GET', `/v1/queries/${id}`, { as })).body;
+
+  const listed = new RegExp(`query ${id} of .*replaced.*no longer be undone: ${runId}`, 's');
+  expect(await desk.lastro('erase', her, '--dry-run')).toMatch(listed);
+  expect(await stored()).toMatchObject(queryOn(dotted(her)));
+
+  expect(await desk.lastro('erase', her, '--reference', 'L1')).toMatch(listed);
+  expect(await stored()).toMatchObject({ ...queryOn('000.000.000-01'), redactedAt: expect.any(String) });
+  await expect(desk.lastro('load', 'rollback', runId)).rejects.toThrow('in an erasure');
+  expect(await desk.erase(her)).toMatchObject({ exitCode: 0, texts: { work: [] }, finalLoads: [] });
+
+  await desk.call('PUT', `/v1/queries/${id}`, { as, body: queryOn(him) });
+  expect(await stored()).not.toHaveProperty('redactedAt');
+});
+
+it("`access withdraw` lists what a leaver owns, and `access owned` removes it and nobody else's", async () => {
+  const [leaver, colleague] = [await desk.token('*', 'admin'), await desk.token('CRD02', 'lake:read')];
+  const store = async (method: 'POST' | 'PUT', path: string, body: object, as = leaver) => {
+    const response = await desk.call<{ id: string; subject: string }>(method, `/v1/${path}`, { as, body });
+    expect(response.status, response.text).toBeLessThan(300);
+    return response.body;
+  };
+  await desk.loadCsv('mkt.alvos', `cpf,n\n${cpfNumber(3)},1\n`, '--personal', 'cpf');
+  const { id } = await store('POST', 'queries', { name: 'Dela', sql: 'SELECT 1', sharedWith: '*' });
+  const other = await store('POST', 'queries', { name: 'Dele', sql: 'SELECT 2' }, colleague);
+  await store('POST', 'dashboards', { name: 'Painel', panels: [{ query: id, show: 'table' }] });
+  await store('PUT', 'mandates/drafts/nova', { title: 'Nova', page: '/portal/empresas/nova', content: {} });
+  await store('PUT', 'mandates/worklist/subscription', { email: 'ela@banco.example', days: 30 });
+  const until = new Date(Date.now() + 30 * 86_400_000);
+  const report = { kind: 'query', query: { queryId: id }, format: 'csv', purpose: 'Fechamento do mês' };
+  await store('POST', 'reports/schedules', { every: 'week', until, report });
+  const { subject } = await store('POST', 'data-access', {
+    table: 'mkt.alvos',
+    purpose: 'fraude',
+    reason: 'Análise da campanha',
+    until,
+  });
+
+  const access = async (...args: string[]) => JSON.parse(await desk.lastro('access', ...args, '--json'));
+  const { owned } = await access('withdraw', '--subject', subject, '--reason', 'Saiu');
+  expect(owned.map(({ kind }) => kind)).toEqual([
+    'grant',
+    'schedule',
+    'subscription',
+    'dashboard',
+    'query',
+    'draft',
+  ]);
+
+  await expect(access('owned', subject, '--remove', `query:${other.id}`)).rejects.toThrow(
+    'nothing was removed',
+  );
+  await access('owned', subject, '--remove', ...owned.slice(0, -1).map((item) => `${item.kind}:${item.id}`));
+  expect(await access('owned', subject, '--remove', 'all')).toMatchObject({ removed: [{ kind: 'draft' }] });
+  expect((await desk.db.query('SELECT FROM mandate_drafts')).rowCount).toBe(0);
+  expect((await desk.call('GET', '/v1/queries', { as: colleague })).body).toMatchObject({
+    items: [{ id: other.id }],
+  });
+});

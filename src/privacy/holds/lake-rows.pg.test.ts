@@ -1,0 +1,109 @@
+// @module-tag slow
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { dotted, type ErasureDesk, openErasureDesk } from '../../../test/erasure/erasure-desk.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { allRows, openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
+import { readHolds } from '../../platform/privacy/holds.ts';
+
+let desk: ErasureDesk;
+beforeAll(async () => {
+  desk = await openErasureDesk();
+});
+afterEach(async () => {
+  for (const { id } of await readHolds(desk.db)) await desk.lastro('hold', id, '--release');
+});
+afterAll(() => desk.close());
+
+const hold = (id: string) => desk.lastro('hold', id, '--reason', 'Processo 1');
+const expire = (table: string) => desk.lastro('table', 'expire', table, '--older-than', '2999-01-01');
+const load = (table: string, rows: string[], ...flags: string[]) =>
+  desk.loadCsv(
+    table,
+    `cpf,nota\n${rows.join('\n')}\n`,
+    '--type',
+    'cpf=string',
+    '--type',
+    'nota=string',
+    '--personal',
+    'cpf:delete',
+    ...flags,
+  );
+
+/** The notes in a person's held rows, as the officer's access answer has them. */
+const heldNotes = async (cpf: string): Promise<unknown[]> => {
+  const copies = (await desk.subjectReport(cpf)).lake.filter(({ table }) =>
+    table.startsWith('guarda_legal.'),
+  );
+  return copies.flatMap(({ records }) => records.map(({ nota }) => nota)).sort();
+};
+
+it("`load --replace` and `table drop` name the hold, and keep her rows and nobody else's until it is lifted", async () => {
+  const [her, him] = [cpfNumber(1), cpfNumber(2)];
+  await load(
+    'a.parcelas',
+    [`${dotted(her)},x`, `${dotted(her)},x`, `${her},y`, `${him},z`],
+    '--readers',
+    'lake',
+  );
+  await hold(her);
+
+  const { notices } = await load('a.parcelas', [`${her},y`], '--replace');
+  expect(notices).toContainEqual(expect.stringMatching(/hold hld_\w+ keeps 2 removed rows in guarda_legal/));
+  expect(await desk.erase(him)).toMatchObject({ exitCode: 0 });
+  expect(await desk.lastro('table', 'drop', 'a.parcelas', '--yes')).toMatch(/hld_\w+ keeps 1 removed row/);
+  await desk.lastro('table', 'maintain');
+  expect(await heldNotes(her)).toEqual(['x', 'x', 'y']);
+
+  const tables = await desk.call('GET', '/v1/tables', { as: await desk.token('*', 'lake:read') });
+  expect([tables.status, tables.text]).toEqual([200, expect.not.stringContaining('guarda_legal')]);
+
+  await desk.lastro('hold', her, '--release');
+  await desk.lastro('table', 'maintain');
+  expect(await heldNotes(her)).toEqual([]);
+});
+
+it('expiry keeps the rows that an update and a rollback removed before the hold, each once', async () => {
+  const [her, him] = [cpfNumber(3), cpfNumber(4)];
+  await load('b.clientes', [`${her},primeira`, `${him},dele`], '--key', 'cpf');
+  await load('b.clientes', [`${her},segunda`], '--key', 'cpf');
+  const { runId } = await load('b.clientes', [`${her},desfeita`], '--key', 'cpf');
+  await desk.lastro('load', 'rollback', runId);
+
+  await hold(her);
+  await desk.lastro('table', 'maintain', 'b.clientes');
+  await hold(him);
+  await expire('b.clientes');
+  expect([await heldNotes(her), await heldNotes(him)]).toEqual([['desfeita', 'primeira', 'segunda'], []]);
+});
+
+it.each([
+  { kind: 'company', subject: cnpjNumber(1), her: cpfNumber(5) },
+  { kind: 'area', subject: 'JUR01', her: cpfNumber(6) },
+])('her erasure keeps and lists a replaced row of a held $kind', async ({ kind, subject, her }) => {
+  await load(`c.${kind}`, [`${her},${subject}`], '--readers', 'areas:JUR01');
+  await load(`c.${kind}`, [`${cpfNumber(7)},outra`], '--replace');
+  await hold(subject);
+
+  expect(await desk.erase(her)).toMatchObject({
+    exitCode: 1,
+    holds: [{ kind, kept: [{ id: expect.stringContaining(`guarda_legal.c_${kind}`) }] }],
+  });
+  expect(await heldNotes(her)).toEqual([subject]);
+
+  await desk.lastro('hold', subject, '--release');
+  expect(await desk.erase(her)).toMatchObject({ exitCode: 0 });
+});
+
+it('keeps a dropped column, nested values, and a row that names her in a text', async () => {
+  const [her, file] = [cpfNumber(8), await desk.file('notas.parquet', '')];
+  await using duck = await openDuckDb({ threads: 1 });
+  const row = `SELECT 'aval de ${dotted(her)}' AS texto, [{'parcela': 4711}] AS itens`;
+  await allRows(duck.connection, `COPY (${row}) TO ${quoteText(file)}`);
+  await desk.lastro('load', file, '--table', 'd.notas');
+  await hold(her);
+
+  await desk.lastro('table', 'alter', 'd.notas', '--drop-column', 'itens');
+  await expire('d.notas');
+  const copy = /guarda_legal\.d_notas_\w+/.exec(await desk.lastro('tables'));
+  expect(await desk.lastro('sql', `SELECT itens FROM ${copy}`)).toContain('4711');
+});
