@@ -17,7 +17,7 @@ import { personIds } from '../platform/privacy/person-ids.ts';
 import type { Reader } from './callers.ts';
 import type { OrderFacts } from './decide/facts.ts';
 import { codeOf } from './document/confirmation.ts';
-import { revalidate } from './recheck/recheck.ts';
+import { recheckOrder } from './recheck/recheck.ts';
 import { replayOrders } from './restore/replay.ts';
 import type { SignedDocument } from './signed-document/schema.ts';
 import { receiveSignedDocument, type SignedDocumentDeps } from './signed-document/signed-document.ts';
@@ -124,7 +124,7 @@ describe('rechecking a decided order', () => {
     };
     const deps = { ...desk.deps, partners: { ...partners, powers } };
     await expect(
-      revalidate(deps, order.orderKey, { cause: 'request', author: 'test', requestId: 'req' }),
+      recheckOrder(deps, order.orderKey, { cause: 'request', author: 'test', requestId: 'req' }),
     ).rejects.toMatchObject({ type: 'partner-unavailable' });
     expect(await desk.read(order)).toMatchObject({
       signingState: 'awaiting_signatures',

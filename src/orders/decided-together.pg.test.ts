@@ -4,13 +4,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Desk, openDesk, orderOf } from '../../test/services/builders/desk.ts';
 import { recordChanges } from '../partners/partners.ts';
 import { transaction } from '../platform/postgres/pool.ts';
-import type { SigningRow } from './lifecycle/signing-state.ts';
 import { insertEvidence, readEvidence } from './store/evidence.ts';
 import { loadOrder, markProcessing } from './store/orders.ts';
-import type { Outcome } from './store/outcome.ts';
-import { writeOutcomeInBatch } from './store/outcome.ts';
-import { maxSignatures, storeSignatures } from './store/signatures.ts';
-import { readSigning } from './store/signing.ts';
+import { type Outcome, writeOutcomeInBatch } from './store/outcome.ts';
 
 // Concurrent orders share batched statements. These tests check that one order never affects another.
 
@@ -214,37 +210,4 @@ it('an unchanged response is stored once per order, with every time at which it 
   expect(rows.map(({ corpo }) => corpo)).toEqual(['"a"', '"b"', '"a"']);
   expect(await readEvidence(desk.db, orderKey)).toEqual(items);
   expect(await readEvidence(desk.db, other)).toEqual(items.slice(0, 1));
-});
-
-it('without a lock, signatures are stored only if the order is unchanged and has room for them', async () => {
-  const orderKey = await placed();
-  const read = async () => (await readSigning(desk.db, orderKey)) as SigningRow;
-  const store = (order: SigningRow, people: string[]) =>
-    storeSignatures(
-      desk.db,
-      order,
-      people.map((person) => ({ person, document: '52998224725', at: new Date(0) })),
-      { author: 'platform', requestId: 'req_1', at: new Date(), isLocked: false },
-    );
-
-  const before = await read();
-  const results = await Promise.all(['a', 'b', 'c'].map((person) => store(before, [person])));
-  expect(results.filter(Boolean)).toEqual([{ added: 1, total: 1 }]);
-
-  const after = await read();
-  expect(after).toMatchObject({ checks: before.checks + 1, markedAt: expect.any(String) });
-  expect(
-    await store(
-      after,
-      Array.from({ length: maxSignatures }, (_, index) => `p${index}`),
-    ),
-  ).toBeNull();
-  expect(await store(after, ['a', 'b', 'c'])).toEqual({ added: 2, total: 3 });
-  expect(await store(await read(), ['a'])).toEqual({ added: 0, total: 3 });
-
-  const { rows } = await desk.db.query(
-    "SELECT FROM trilha_auditoria WHERE recurso = $1 AND acao = 'order.signatures'",
-    [orderKey],
-  );
-  expect(rows).toHaveLength(2);
 });

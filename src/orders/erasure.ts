@@ -9,6 +9,7 @@ import { mentionSql } from '../platform/privacy/search.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import { ObjectNotFoundError, readText, type Store } from '../platform/store/store.ts';
 import { cpfPattern } from '../shared/cpf-mentions.ts';
+import { deleteOrders } from './store/orders.ts';
 
 /**
  * An order that mentions a person. `kept` says why and until when it must be retained, or is null if it can
@@ -134,7 +135,7 @@ export const eraseOrders = async (
     await tx.query('DELETE FROM chaves_idempotencia WHERE local_http = ANY ($1)', [
       keys.map((key) => `/v1/orders/${key}`),
     ]);
-    await tx.query('DELETE FROM envelopes WHERE envelope_id = ANY ($1)', [keys]);
+    await deleteOrders(tx, keys);
     for (const { orderId: resource, areaId } of orders)
       await recordAudit(tx, { at, by, action: 'order.erase', resource, areaId, detail: { reference } });
   });

@@ -13,11 +13,14 @@ import { type SealDeps, sealAudit } from '../platform/security/audit.ts';
 import type { Store } from '../platform/store/store.ts';
 import { newId } from '../shared/ids.ts';
 import { retryOrders } from './assembly/assembly.ts';
+import type { OrderHead } from './judge/change.ts';
 import { notificationQueue } from './lifecycle/notification-queue.ts';
 import { dueOrders, expiredAmongSql, type RetentionTarget, refreshSourcePeriods } from './retention.ts';
 import { announceOutdated, expireOverdue } from './store/deadlines.ts';
-import { lifecycleColumns } from './store/signing.ts';
-import { applyEvent, type LockedOrder } from './store/write-change.ts';
+import { deleteExpiredEvidence, removeOrders } from './store/expired.ts';
+import type { OrderAttempt } from './store/orders.ts';
+import { headColumns } from './store/signing.ts';
+import { applyEvent } from './store/write-change.ts';
 
 const once = { retryLimit: 0, retryDelaySeconds: 1, retryDelayMaxSeconds: 1, expireInSeconds: 3_000 };
 
@@ -108,8 +111,8 @@ export const removeExpired = async (
 /** Orders past the area's time limit get one more attempt, which decides them or ends them as undetermined. */
 const decideOverdue = ({ db, jobs }: HousekeepingDeps, now: Date): Promise<number> =>
   transaction(db, async (tx) => {
-    const { rows } = await tx.query<{ envelope_id: string; tentativas: number }>(
-      `SELECT envelope_id, tentativas FROM order_states
+    const { rows } = await tx.query<OrderAttempt>(
+      `SELECT envelope_id AS "orderKey", tentativas AS attempt FROM order_states
        WHERE is_undecided AND prazo_decisao <= $1
        ORDER BY prazo_decisao LIMIT $2 FOR NO KEY UPDATE SKIP LOCKED`,
       [now, batch],
@@ -124,8 +127,8 @@ const decideOverdue = ({ db, jobs }: HousekeepingDeps, now: Date): Promise<numbe
  */
 const endAbandonedDrafts = (deps: HousekeepingDeps, now: Date): Promise<number> =>
   transaction(deps.db, async (tx) => {
-    const { rows } = await tx.query<LockedOrder>(
-      `SELECT ${lifecycleColumns} FROM order_states
+    const { rows } = await tx.query<OrderHead>(
+      `SELECT ${headColumns} FROM order_states e
        WHERE first_status = 'rascunho' AND prazo_decisao <= $1
          AND data_criacao < $1::timestamptz - make_interval(days => (parametros->>'draftRetentionDays')::int)
        ORDER BY prazo_decisao LIMIT $2 FOR NO KEY UPDATE SKIP LOCKED`,
@@ -142,16 +145,6 @@ const endAbandonedDrafts = (deps: HousekeepingDeps, now: Date): Promise<number> 
 const expiredKeysSql = `
   DELETE FROM chaves_idempotencia WHERE ctid = ANY (ARRAY(
     SELECT ctid FROM chaves_idempotencia WHERE expira_em < $1 LIMIT ${batch} FOR UPDATE SKIP LOCKED))`;
-
-/** Deletes those of the orders that have expired, with their parties, people and evidence. */
-const removeOrders = async ({ db }: RetentionDeps, keys: readonly string[], now: Date): Promise<number> => {
-  const { rowCount } = await db.query(
-    `DELETE FROM envelopes WHERE envelope_id = ANY (ARRAY(
-       SELECT envelope_id FROM envelopes WHERE envelope_id = ANY (ARRAY(${expiredAmongSql('orders')})) FOR UPDATE SKIP LOCKED))`,
-    [now, keys],
-  );
-  return rowCount ?? 0;
-};
 
 /**
  * With `ORDER_RETENTION=evidence`: deletes only the evidence and signed papers. An archived order is brought back first,
@@ -171,12 +164,7 @@ const removeEvidence = async (deps: RetentionDeps, keys: readonly string[], now:
       ),
     );
 
-  let removed = 0;
-  for (const table of ['evidencias', 'papeis_assinados']) {
-    const sql = `DELETE FROM ${table} WHERE envelope_id = ANY (ARRAY(${expiredAmongSql('evidence')}))`;
-    removed += (await deps.db.query(sql, [now, keys])).rowCount ?? 0;
-  }
-  return removed;
+  return deleteExpiredEvidence(deps.db, keys, now);
 };
 
 /**

@@ -2,26 +2,30 @@ import type { Pool } from 'pg';
 import type { PartnerName, Partners } from '../../partners/partners.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { type JobContext, type Jobs, PermanentJobError, type Queue } from '../../platform/jobs/jobs.ts';
-import { briefCause } from '../../platform/jobs/outcomes/run-errors.ts';
 import type { Log } from '../../platform/log.ts';
 import { type Deliveries, planDeliveries, targetsOf } from '../../platform/messaging/outbox.ts';
-import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
+import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { DecisionFailure, type Decisions } from '../../quorum/quorum.ts';
 import { newId } from '../../shared/ids.ts';
-import { maskText } from '../../shared/mask.ts';
 import { certify } from '../decide/certify.ts';
 import { decideOrder, UndecidableOrder } from '../decide/decision.ts';
 import type { EvidenceItem, OrderFacts } from '../decide/facts.ts';
-import { insertUses } from '../decide/limit-charges.ts';
+import { chargesOfDecision } from '../decide/limit-charges.ts';
 import { limitedCompanies } from '../decide/period-limits.ts';
 import type { OrderMessage } from '../lifecycle/messages.ts';
 import { type OpenOrder, type OrderDecision, secondsToNextAttempt } from '../model.ts';
 import type { DecidedOrder } from '../order-metrics.ts';
 import { insertEvidence } from '../store/evidence.ts';
-import { lockLimits, readUses } from '../store/limits.ts';
-import { countAttempts, type LoadedOrder, loadOrder, markProcessing } from '../store/orders.ts';
+import { insertCharges, lockLimits, readUses } from '../store/limits.ts';
+import {
+  countAttempts,
+  type LoadedOrder,
+  loadOrder,
+  markProcessing,
+  type OrderAttempt,
+} from '../store/orders.ts';
 import {
   deleteParties,
   effectsOf,
@@ -29,6 +33,7 @@ import {
   writeOutcome,
   writeOutcomeInBatch,
 } from '../store/outcome.ts';
+import { lastWaitCause, recordPartnerError } from '../store/timeline.ts';
 import { gatherFacts } from './facts.ts';
 import { type Ended, notifyLater, notifyNow } from './notification.ts';
 import { type EvidenceStore, recordedEvidence } from './partner-queries.ts';
@@ -232,25 +237,6 @@ const deliveriesOf = ({ orderKey, areaId, request }: OpenOrder, { id }: OrderMes
   callbackUrl: request.callbackUrl ?? null,
 });
 
-const lastWaitCause = async (db: Db, orderKey: string): Promise<string | undefined> => {
-  const { rows } = await db.query<{ cause: string | null }>(
-    `SELECT detalhe->>'cause' AS cause FROM eventos_envelope WHERE envelope_id = $1 AND tipo_evento = 'waiting'
-     ORDER BY sequencia DESC LIMIT 1`,
-    [orderKey],
-  );
-  return rows[0]?.cause ?? undefined;
-};
-
-/** Puts a partner's error on the order's current `waiting` event. Further attempts add no events, so they replace it. */
-const recordPartnerError = async (tx: Tx, orderKey: string, error: string): Promise<void> => {
-  await tx.query(
-    `UPDATE eventos_envelope SET detalhe = detalhe || jsonb_build_object('error', $2::text)
-     WHERE envelope_id = $1 AND detalhe->>'error' IS DISTINCT FROM $2 AND sequencia = (
-       SELECT max(sequencia) FROM eventos_envelope WHERE envelope_id = $1 AND tipo_evento = 'waiting')`,
-    [orderKey, briefCause(maskText(error))],
-  );
-};
-
 /**
  * Leaves an undetermined order in processing with its wait reason, and notifies no signer. A scheduled retry or
  * a review resumes it.
@@ -321,7 +307,8 @@ const finalizeOrder = async (
     ? await within(deps, open, async (tx) => {
         if (order.attempts > 0) await deleteParties(tx, orderKey);
         if (!(await writeOutcome(tx, outcome))) return false;
-        if (open && outcome.status === 'completed') await insertUses(tx, order, { facts, decision, at });
+        if (open && outcome.status === 'completed')
+          await insertCharges(tx, orderKey, chargesOfDecision({ facts, decision, at }), 'keep');
         await planDeliveries(deps, tx, deliveries);
         await deps.reached?.('outcome-written');
         return true;
@@ -343,13 +330,13 @@ const finalizeOrder = async (
 export const retryOrders = (
   jobs: Pick<Jobs, 'enqueueAll'>,
   tx: Tx,
-  orders: readonly { envelope_id: string; tentativas: number }[],
+  orders: readonly OrderAttempt[],
   at: Date,
 ): Promise<void> =>
   jobs.enqueueAll(
     tx,
     assemblyQueue,
-    orders.map(({ envelope_id: orderKey, tentativas: attempt }) => ({
+    orders.map(({ orderKey, attempt }) => ({
       orderKey,
       requestId: newId('req', at),
       attempt,
@@ -365,8 +352,8 @@ export const resumeWaiting = async (
   let after = '';
   for (;;) {
     const page = await transaction(db, async (tx) => {
-      const { rows } = await tx.query<{ envelope_id: string; tentativas: number }>(
-        `SELECT envelope_id, tentativas FROM order_states
+      const { rows } = await tx.query<OrderAttempt>(
+        `SELECT envelope_id AS "orderKey", tentativas AS attempt FROM order_states
          WHERE wait_reason IS NOT NULL AND parceiro_esperado = $1 AND envelope_id > $2
          ORDER BY envelope_id LIMIT 200`,
         [partner, after],
@@ -377,7 +364,7 @@ export const resumeWaiting = async (
     resumed += page.length;
     const last = page.at(-1);
     if (!last) break;
-    after = last.envelope_id;
+    after = last.orderKey;
   }
   if (resumed > 0) log.info({ partner, resumed }, 'partner recovered; resuming waiting orders');
   return resumed;

@@ -6,10 +6,15 @@ import { batched, batchLockTimeout } from '../../platform/postgres/coalesce.ts';
 import { prepared, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { Decisions } from '../../quorum/quorum.ts';
 import { type NotificationJob, notificationQueue, type Reminder } from '../lifecycle/notification-queue.ts';
-import type { FailureReason, OpenOrder, OrderDecision, StoredParty } from '../model.ts';
-import { partiesAsStored } from '../model.ts';
+import {
+  type FailureReason,
+  type OpenOrder,
+  type OrderDecision,
+  partiesAsStored,
+  type StoredParty,
+} from '../model.ts';
 import { noticeMessage } from '../presentation/notices.ts';
-import { storedPartiesSql } from '../store/decisions.ts';
+import { addContacts, storedPartiesSql } from '../store/decisions.ts';
 import { insertEvidence } from '../store/evidence.ts';
 import { declinedSql } from '../store/orders.ts';
 import { toPresent } from '../view/stored-parties.ts';
@@ -389,11 +394,6 @@ const learnContacts = async (
   if (documents.length === 0) return false;
   const answer = await partners.people(documents, call);
   await insertEvidence(db, { orderKey, items: [{ ...answer, query: digest(documents) }] });
-  await db.query(
-    `UPDATE participantes p SET nome = coalesce(p.nome, c.name), email = c.email, telefone = c.phone
-     FROM json_to_recordset($2) AS c (document text, name text, email text, phone text)
-     WHERE p.envelope_id = $1 AND p.documento = c.document`,
-    [orderKey, JSON.stringify(answer.value)],
-  );
+  await addContacts(db, orderKey, answer.value);
   return true;
 };

@@ -1,6 +1,6 @@
 import { isOrBranchOfSql } from '../../mandates/mandates.ts';
 import { version } from '../../platform/version.ts';
-import { hasErasedSigner } from '../judge/judge.ts';
+import { hasErasedSigner } from '../judge/signature-results.ts';
 import { type RehearsalDeps, rehearseRecheck } from '../recheck/rehearsal.ts';
 import { isFromStoredPowersSql } from '../view/cited-mandates.ts';
 import { examineEarlierOrder } from './upgrade.ts';

@@ -5,13 +5,13 @@ import { version } from '../../platform/version.ts';
 import { newId } from '../../shared/ids.ts';
 import { type Replay, uncountedSigners } from '../judge/upgrade-review.ts';
 import { replayDecision } from '../recheck/earlier-release.ts';
-import type { RevalidationDeps } from '../recheck/recheck.ts';
+import type { RecheckDeps } from '../recheck/recheck.ts';
 import { type RehearsalDeps, rehearseRecheck } from '../recheck/rehearsal.ts';
 import { markOrder } from '../store/affected-orders.ts';
-import { loadOrder } from '../store/orders.ts';
-import { readSigning } from '../store/signing.ts';
+import { confirmDecision } from '../store/decisions.ts';
+import { loadSnapshot } from '../store/load-snapshot.ts';
 
-type Deps = RevalidationDeps & { log: Log };
+type Deps = RecheckDeps & { log: Log };
 
 const uncheckedSql = 'is_open AND recorded_hold IS NULL AND versao_decisao IS DISTINCT FROM $1';
 
@@ -23,12 +23,11 @@ export const examineEarlierOrder = async (
   deps: RehearsalDeps,
   orderKey: string,
 ): Promise<Examined | null> => {
-  const now = deps.clock();
-  const loaded = await loadOrder(deps.db, { orderKey, now, freshSeconds: 0 });
-  if (!loaded) return null;
+  const snapshot = await loadSnapshot(deps.db, { orderKey });
+  if (!snapshot) return null;
 
-  const replay = await replayDecision(deps, loaded, newId('req', now));
-  if (!(await readSigning(deps.db, orderKey))?.hasSignatures) return { ...replay, uncounted: [] };
+  const replay = await replayDecision(deps, snapshot, newId('req', deps.clock()));
+  if (snapshot.signatures.length === 0) return { ...replay, uncounted: [] };
 
   const rehearsal = await rehearseRecheck(deps, orderKey);
   if (!rehearsal) return { ...replay, outcome: 'unknown', uncounted: [] };
@@ -36,17 +35,13 @@ export const examineEarlierOrder = async (
 };
 
 /** Marks an open order of an earlier release for a recheck if this release reads it differently. */
-export const checkEarlierDecision = async (deps: RevalidationDeps, orderKey: string): Promise<void> => {
+export const checkEarlierDecision = async (deps: RecheckDeps, orderKey: string): Promise<void> => {
   await recallOrder(deps, orderKey);
   const examined = await examineEarlierOrder(deps, orderKey);
   if (!examined || examined.outcome === 'unknown') return;
 
   if (examined.outcome !== 'same' || examined.uncounted.length > 0) await markOrder(deps.db, orderKey);
-  else
-    await deps.db.query('UPDATE envelopes SET versao_decisao = $2 WHERE envelope_id = $1', [
-      orderKey,
-      version,
-    ]);
+  else await confirmDecision(deps.db, orderKey);
 };
 
 /**

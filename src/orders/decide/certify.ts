@@ -1,11 +1,10 @@
 import type { PartnerName } from '../../partners/partners.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { signCertificate } from '../../quorum/quorum.ts';
-import type { OrderDecision } from '../model.ts';
-import type { LoadedOrder } from '../store/orders.ts';
+import type { OpenOrder, OrderDecision } from '../model.ts';
 import type { OrderFacts } from './facts.ts';
 import { partyName } from './quorum-input.ts';
-import { reviewEvidence } from './review/records.ts';
+import { type ReviewRecord, reviewEvidence } from './review/records.ts';
 
 /**
  * Signs one certificate per party. Each certificate lists as evidence the partner responses and that party's
@@ -13,7 +12,7 @@ import { reviewEvidence } from './review/records.ts';
  */
 export const certify = (
   { keys }: { keys: SigningKeys },
-  { order: { orderKey }, reviews }: Pick<LoadedOrder, 'order' | 'reviews'>,
+  { order: { orderKey }, reviews }: { order: OpenOrder; reviews: readonly ReviewRecord[] },
   decision: OrderDecision,
   facts: OrderFacts,
 ): Promise<string[]> => {

@@ -1,9 +1,8 @@
-import type { Tx } from '../../platform/postgres/pool.ts';
 import type { Group, QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 import { namesIn, rulesInPlay, sourceFor } from '../../quorum/quorum.ts';
-import type { OpenOrder, OrderDecision } from '../model.ts';
+import type { OrderDecision } from '../model.ts';
 import type { OrderFacts, PartyFacts } from './facts.ts';
-import { grantorsOf, groupsOf, isLimited, withDelegators } from './period-limits.ts';
+import { grantorsOf, groupsOf, isLimited, limitsOf, withDelegators } from './period-limits.ts';
 
 type Decided = { input: QuorumInput; output: QuorumOutput };
 
@@ -35,7 +34,8 @@ const usableGrants = ({ input, output }: Decided, people: Iterable<string>): Map
   return grants;
 };
 
-type Charge = { company: string; person: string; power: string; at: Date };
+/** An order's amount counts against this person's limit per period, granted by this company. */
+export type Charge = { company: string; person: string; power: string; at: Date };
 
 /**
  * Returns the people and companies whose period limits the order counts against if `people` sign. Signing
@@ -69,35 +69,21 @@ const chargesOf = (
 };
 
 /**
- * Records the order's amount against each signer's period limit, unless it is already recorded. A person who
- * signs for both the borrower and a guarantor under one company's grant of power is counted once.
+ * Returns what a decision with a quorum reserves of the period limits. It is not known yet which signers will sign,
+ * so the amount is reserved for each of them.
  */
-const insertCharges = async (
-  tx: Tx,
-  { orderKey, request, terms }: OpenOrder,
-  charges: readonly Charge[],
-): Promise<void> => {
-  if (request.amountCents === null || charges.length === 0) return;
-  await tx.query(
-    `INSERT INTO usos_de_limite (envelope_id, empresa, pessoa_id, poder, outro_poder, canal, produto, valor_centavos, em)
-     SELECT $1, company, person, min(power), nullif(max(power), min(power)), $3, $4, $5, min(at)
-     FROM json_to_recordset($2::json) AS u (company text, person text, power text, at timestamptz)
-     GROUP BY company, person ON CONFLICT DO NOTHING`,
-    [orderKey, JSON.stringify(charges), request.platform, terms.product, request.amountCents],
-  );
-};
+export const chargesOfDecision = ({
+  facts,
+  decision,
+  at,
+}: {
+  facts: OrderFacts;
+  decision: OrderDecision;
+  at: Date;
+}): Charge[] => {
+  if (limitsOf(facts).length === 0) return [];
 
-/**
- * Reserves an order's amount against its signers' period limits, in the transaction that finds its quorum, so
- * a failed order reserves nothing. It is not known yet which signers will sign, so the amount is reserved for
- * each of them.
- */
-export const insertUses = (
-  tx: Tx,
-  order: OpenOrder,
-  { facts, decision, at }: { facts: OrderFacts; decision: OrderDecision; at: Date },
-): Promise<void> => {
-  const charges = decision.parties.flatMap(({ party, participants, output, input: text }) => {
+  return decision.parties.flatMap(({ party, participants, output, input: text }) => {
     const input = JSON.parse(text) as QuorumInput;
     // A company that acts as a representative signs through people, so it is never listed as a signer and is
     // added here.
@@ -106,7 +92,6 @@ export const insertUses = (
     );
     return chargesOf({ input, output }, facts.parties[party.index] as PartyFacts, { people, at });
   });
-  return insertCharges(tx, order, charges);
 };
 
 /** The signers, and the companies that they can sign for. */
@@ -124,7 +109,8 @@ const seatedIn = ({ groups, rules }: QuorumInput, signers: readonly string[]): S
   return seated;
 };
 
-const actingIn = (input: QuorumInput, signers: readonly string[]): string[] => [
+/** Returns whose limits these signatures use: the signers, the companies they sign for, and whoever delegated to either. */
+export const actingIn = (input: QuorumInput, signers: readonly string[]): string[] => [
   ...withDelegators(seatedIn(input, signers), input.groups),
 ];
 
@@ -140,35 +126,14 @@ export type SignedAct = {
 };
 
 /**
- * Records the order's amount against the period limits of the grants of power that the signatures used, even
- * if the latest decision no longer has those grants. It is recorded for signers missing from that decision
- * even if they have no limit, because a limit added later would otherwise miss this order.
- * @returns the ids of those whose limits the order still counts against: the signers, the companies they
- * signed for, and whoever delegated power to either
+ * Returns the charges for the grants of power that the signatures used, even if the latest decision no longer has those
+ * grants. A signer missing from that decision is charged even without a limit, because a limit added later would
+ * otherwise miss this order.
  */
-export const chargeSigners = async (
-  tx: Tx,
-  order: OpenOrder,
-  acts: readonly SignedAct[],
-): Promise<string[]> => {
-  const charges = acts.flatMap(({ person, reading, facts, at, isAsked }) =>
+export const chargesOfSignatures = (acts: readonly SignedAct[]): Charge[] =>
+  acts.flatMap(({ person, reading, facts, at, isAsked }) =>
     chargesOf(reading, facts, { people: seatedIn(reading.input, [person]), at, evenUnlimited: !isAsked }),
   );
-  await insertCharges(tx, order, charges);
-  return acts.flatMap(({ person, reading }) => actingIn(reading.input, [person]));
-};
-
-/**
- * Returns the people whose period limits the order still counts against once these signers have signed,
- * according to its stored decision. Used for signatures that are reapplied after a database restore without
- * being checked again.
- */
-export const readActing = async (tx: Tx, orderKey: string, signers: readonly string[]): Promise<string[]> => {
-  const { rows } = await tx.query<{ entrada: string }>('SELECT entrada FROM partes WHERE envelope_id = $1', [
-    orderKey,
-  ]);
-  return rows.flatMap(({ entrada }) => actingIn(JSON.parse(entrada), signers));
-};
 
 /** The people whom a limit per period blocks in a decision. */
 export const peopleOverLimit = ({ parties }: OrderDecision): string[] => {

@@ -21,6 +21,8 @@ export type LimitUse = {
   otherPower: string | null;
   channel: string;
   product: string | null;
+  /** The usage came after the instant for which it was read. */
+  isLater?: boolean;
   day: number;
   week: number;
   month: number;

@@ -121,6 +121,14 @@ const judge = ({ now, accepted }: Judging, reading: Reading, person: string): Ju
 
 const rank = ({ rejection, completes }: Judged): number => Number(rejection === null) + Number(completes);
 
+/** Chooses between two results that differ: the better one if a reviewer confirmed the power, else the worse one. */
+const byAnswer = (hadPower: boolean | undefined, one: Judged, other: Judged): Judged | null => {
+  if (hadPower === undefined) return null;
+
+  const [worse, better] = rank(one) < rank(other) ? [one, other] : [other, one];
+  return hadPower ? better : worse;
+};
+
 /**
  * Evaluates one signature. Returns null if the data from before and after the signature give different
  * results, and no reviewer has answered.
@@ -135,8 +143,7 @@ const judgeSignature = (judging: Judging, { person, readings, answer }: Signatur
   if (later === earlier) return before;
   const after = judge(judging, later, person);
   if (rank(before) === rank(after)) return before;
-  if (answer === undefined) return null;
-  return rank(before) > rank(after) === answer ? before : after;
+  return byAnswer(answer, before, after);
 };
 
 /**
@@ -161,8 +168,7 @@ const judgeOnPaper = (judging: Judging, signature: Signature, isDayConfirmed: bo
   const wasUnclear = rank(onItsDay) < rank(atReport) && onItsDay.reading.output.verdict === 'undetermined';
   if (!hasLost && !wasUnclear) return onItsDay;
 
-  if (answer === undefined) return null;
-  return hasLost === answer ? onItsDay : atReport;
+  return byAnswer(answer, onItsDay, atReport);
 };
 
 /**

@@ -1,5 +1,3 @@
-import type { Db, Tx } from '../../platform/postgres/pool.ts';
-import { forbidRollback } from '../../platform/postgres/upgrade/rollback-guard.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 import { type Decisions, namesIn, toVersion2 } from '../../quorum/quorum.ts';
@@ -7,7 +5,7 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { decideOrder } from '../decide/decision.ts';
 import type { OrderFacts, PartyFacts } from '../decide/facts.ts';
 import type { SignedAct } from '../decide/limit-charges.ts';
-import { limitedCompanies } from '../decide/period-limits.ts';
+import { type LimitUse, limitedCompanies } from '../decide/period-limits.ts';
 import type { Reading } from '../decide/powers.ts';
 import {
   checkParty,
@@ -18,23 +16,26 @@ import {
 import type { ConditionalSigners, SignatureQuestion, SigningRow } from '../lifecycle/signing-state.ts';
 import type { OrderDecision, PartyDecision } from '../model.ts';
 import { orderWordings } from '../presentation/wording.ts';
-import { readUses } from '../store/limits.ts';
-import type { LoadedOrder } from '../store/orders.ts';
 import { withConditionalSigners } from './conditional-signers.ts';
-import type { ReportedSignature } from './snapshot.ts';
+import type { OrderToJudge, ReportedSignature } from './snapshot.ts';
 
 export type CheckDeps = { decisions: Pick<Decisions, 'decide'>; idOf: PersonIds };
 
-/** The input of a signature check. */
-export type Checked = {
-  signing: SigningRow;
-  loaded: LoadedOrder;
-  signatures: readonly ReportedSignature[];
-  /** The decision made from the current `facts`, and the instant (`at`) for which it was made. */
-  decision: OrderDecision;
-  facts: OrderFacts;
-  at: Date;
-};
+/** The input of a signature check: an order, with the decision that the current facts give. */
+export type Checked = OrderToJudge & { decision: OrderDecision };
+
+/** Decides an order again, from its `facts` and `uses` at the instant `at`. */
+export const decideAgain = (
+  { decisions, idOf }: CheckDeps,
+  {
+    order,
+    settlements,
+    facts,
+    uses,
+    at,
+  }: Pick<OrderToJudge, 'order' | 'settlements' | 'facts' | 'uses' | 'at'>,
+): Promise<OrderDecision> =>
+  decideOrder({ decisions, client: order.areaId }, { ...order, facts, settlements, uses, at, idOf });
 
 export type SignatureCheck = {
   parties: PartySufficiency[];
@@ -65,7 +66,7 @@ const isStableAt = ({ output: { stableUntil } }: Reading, at: Date): boolean =>
  * against the limits. That amount belongs to the period of the order's decision, so later orders do not count
  * against this order.
  */
-const limitsReadAt = ({ chargedAt }: SigningRow, at: Date): Date =>
+export const limitsReadAt = ({ chargedAt }: SigningRow, at: Date): Date =>
   chargedAt && chargedAt < at ? chargedAt : at;
 
 /**
@@ -83,28 +84,25 @@ const holdsAt = ({ facts, at: now }: Checked, at: Date): boolean => {
   );
 };
 
+const usesAt = ({ pastUses }: Checked, facts: OrderFacts, at: Date): readonly LimitUse[] => {
+  const found = pastUses.find((one) => one.facts === facts && +one.at === +at);
+  if (!found) throw new Error(`the usage of limits at ${at.toISOString()} was not loaded`);
+  return found.uses;
+};
+
 /**
  * Returns a function that decides the order's parties from given data at a past instant. Calls must be in
  * chronological order.
  */
-const pastReadings = (deps: CheckDeps, db: Db, decide: Decide, { signing, loaded }: Checked) => {
-  const { order, settlements } = loaded;
+const pastReadings = (deps: CheckDeps, decide: Decide, checked: Checked) => {
   const last = new Map<OrderFacts, { key: string; readings: Reading[] }>();
   return async (facts: OrderFacts, at: Date): Promise<Reading[]> => {
     // Limit usage can change at any instant, so with period limits cache by instant instead of by day.
     const key = limitedCompanies(facts).length > 0 ? at.toISOString() : dayInBrazil(at);
     const known = last.get(facts);
     if (known?.key === key && known.readings.every((one) => isStableAt(one, at))) return known.readings;
-    const uses = await readUses(db, facts, {
-      at: limitsReadAt(signing, at),
-      idOf: deps.idOf,
-      orderKey: order.orderKey,
-      signedAt: at,
-    });
-    const { parties } = await decideOrder(
-      { decisions: deps.decisions, client: order.areaId },
-      { ...order, facts, settlements, uses, at, idOf: deps.idOf },
-    );
+
+    const { parties } = await decideAgain(deps, { ...checked, facts, uses: usesAt(checked, facts, at), at });
     const readings = await Promise.all(parties.map((party) => readingOf(decide, party)));
     last.set(facts, { key, readings });
     return readings;
@@ -138,12 +136,11 @@ type PastReadings = Sources<Reading[]> & { atReceipt: Reading[]; onDay: Sources<
  */
 const readingsOfSignatures = async (
   deps: CheckDeps,
-  db: Db,
   decide: Decide,
   checked: Checked,
   current: Reading[],
 ): Promise<PastReadings[]> => {
-  const read = pastReadings(deps, db, decide, checked);
+  const read = pastReadings(deps, decide, checked);
   const past: PastReadings[] = [];
   for (const { facts, at, receipt, moments = [] } of checked.signatures) {
     const isCurrent = Object.values(facts).includes(checked.facts) && holdsAt(checked, at);
@@ -153,7 +150,7 @@ const readingsOfSignatures = async (
 
     const onDay: PastReadings['onDay'] = [];
     for (const moment of moments) {
-      const readThen = pastReadings(deps, db, decide, checked);
+      const readThen = pastReadings(deps, decide, checked);
       onDay.push(await mapSources(moment.facts, (one) => readThen(one, moment.at)));
     }
 
@@ -163,35 +160,11 @@ const readingsOfSignatures = async (
       // Signatures are not necessarily received in the order in which they were made, so evaluate the time of
       // receipt with a fresh cache.
       atReceipt: receipt
-        ? await pastReadings(deps, db, decide, checked)(receipt.facts, receipt.at)
+        ? await pastReadings(deps, decide, checked)(receipt.facts, receipt.at)
         : sources.later,
     });
   }
   return past;
-};
-
-type Recorded = {
-  party: number;
-  signers: string[];
-  documents: string[];
-  decidedAt: Date;
-  stableUntil: Date | null;
-};
-
-/** Every stored decision of each party, oldest first. */
-const readDecisions = async (db: Db, orderKey: string): Promise<Recorded[]> => {
-  const { rows } = await db.query<Recorded>(
-    `SELECT party, signers, documents, (entrada::json->>'at')::timestamptz AS "decidedAt",
-       (saida::json->>'stableUntil')::timestamptz AS "stableUntil" FROM (
-       SELECT parte, signatarios, documentos, entrada, saida FROM outras_decisoes WHERE envelope_id = $1
-       UNION ALL
-       SELECT parte, ARRAY(SELECT pessoa_id FROM participantes q WHERE q.envelope_id = $1 AND q.parte = p.parte AND signatario),
-         ARRAY(SELECT documento FROM participantes q WHERE q.envelope_id = $1 AND q.parte = p.parte), entrada, saida
-       FROM partes p WHERE envelope_id = $1
-     ) d (party, signers, documents, entrada, saida) ORDER BY "decidedAt"`,
-    [orderKey],
-  );
-  return rows;
 };
 
 /**
@@ -218,12 +191,11 @@ const questionOf = (orderKey: string, party: number, signature: ReportedSignatur
 };
 
 const actsOf = (
-  { signing, signatures }: Checked,
+  { signing, signatures, decisions }: Checked,
   parties: readonly PartySufficiency[],
-  recorded: readonly Recorded[],
 ): SignedAct[] =>
   parties.flatMap(({ accepted, rejections }, party) => {
-    const asked = recorded.findLast((one) => one.party === party)?.signers ?? [];
+    const asked = decisions.findLast((one) => one.party === party)?.signers ?? [];
     return accepted
       .filter(({ index }) => rejections[index] === null)
       .map(({ index, person, reading }) => {
@@ -238,9 +210,9 @@ const actsOf = (
       });
   });
 
-/** Judges an order's signatures for every party. It writes nothing. */
-export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked): Promise<SignatureCheck> => {
-  const { signing, loaded, signatures, decision, at } = checked;
+/** Judges an order's signatures for every party. */
+export const checkSignatures = async (deps: CheckDeps, checked: Checked): Promise<SignatureCheck> => {
+  const { signing, settlements, signatures, decisions, decision, at } = checked;
   const { orderKey, areaId, deadline } = signing;
   const decide: Decide = async (input) => {
     const decided = await deps.decisions.decide(areaId, input);
@@ -249,13 +221,10 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
     return decided.output;
   };
   const current = await Promise.all(decision.parties.map((party) => readingOf(decide, party)));
-  const past = await readingsOfSignatures(deps, db, decide, checked, current);
-  const recorded = await readDecisions(db, orderKey);
+  const past = await readingsOfSignatures(deps, decide, checked, current);
   const answerTo = (party: number, signature: ReportedSignature): boolean | undefined => {
     const fact = factOf(orderKey, signature);
-    const found = loaded.settlements.find(
-      (one) => one.kind === 'fact' && one.party === party && one.fact === fact,
-    );
+    const found = settlements.find((one) => one.kind === 'fact' && one.party === party && one.fact === fact);
     if (found?.kind === 'fact') return found.outcome === 'holds';
     // On a signed order, a signature that counted is presumed valid: only data that definitely excludes the
     // signer contradicts it.
@@ -264,7 +233,7 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
 
   const parties: (PartySufficiency & { toReview?: string[] })[] = [];
   for (const [index, party] of decision.parties.entries()) {
-    const own = recorded.filter((one) => one.party === index);
+    const own = decisions.filter((one) => one.party === index);
     const known = new Set([...new Set(own.flatMap(({ documents }) => documents))].map(deps.idOf));
     const judged = signatures.map((signature, n) => {
       const reading = (which: Exclude<keyof PastReadings, 'onDay'>) => past[n]?.[which][index] as Reading;
@@ -304,7 +273,7 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
     parties,
     rejections: signatures.map((_, index) => rejectionOf(parties, index)),
     completedAt: ends.length === parties.length ? new Date(Math.max(...ends)) : null,
-    acts: actsOf(checked, parties, recorded),
+    acts: actsOf(checked, parties),
     conditionalSigners: parties.flatMap(({ toReview: people = [] }, party) =>
       people.length > 0 ? [{ party, people }] : [],
     ),
@@ -312,37 +281,4 @@ export const checkSignatures = async (deps: CheckDeps, db: Db, checked: Checked)
       doubts.map((index) => questionOf(orderKey, party, signatures[index] as ReportedSignature)),
     ),
   };
-};
-
-/** Stores the result of a signature check. A signed order keeps the results from when it became signed. */
-export const storeCheck = async (
-  tx: Tx,
-  { signing: { orderKey, state }, signatures }: Checked,
-  { parties, rejections }: SignatureCheck,
-): Promise<void> => {
-  const results = parties.map(({ completedAt, completions }) => ({
-    sufficient: completedAt !== null,
-    completions,
-  }));
-  await tx.query(
-    `WITH parte AS (
-       UPDATE partes SET conferencia = $5::jsonb->parte WHERE envelope_id = $1 AND NOT $6
-     )
-     UPDATE assinaturas a SET motivo_recusa = r.motivo, nome = r.nome
-     FROM unnest($2::text[], $3::timestamptz[], $4::text[], $7::text[]) AS r (pessoa_id, assinada_em, motivo, nome)
-     WHERE a.envelope_id = $1 AND a.pessoa_id = r.pessoa_id AND a.assinada_em = r.assinada_em
-       AND (NOT $6 OR a.motivo_recusa = 'unconfirmed')`,
-    [
-      orderKey,
-      signatures.map(({ person }) => person),
-      signatures.map(({ signedAt }) => signedAt),
-      rejections,
-      JSON.stringify(results),
-      state === 'signed',
-      signatures.map(({ name }) => name),
-    ],
-  );
-  // Forbid a downgrade of Lastro, because release 0.3.0 would evaluate the rejected signatures again using
-  // only the order's decision.
-  if (state !== 'signed' && rejections.some((reason) => reason !== null)) await forbidRollback(tx);
 };

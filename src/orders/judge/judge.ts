@@ -1,302 +1,314 @@
-import { isDeepStrictEqual } from 'node:util';
-import { namesErasedPerson } from '../../mandates/mandates.ts';
-import type { Tx } from '../../platform/postgres/pool.ts';
+import { isOnlyFromMandates, versionsIn } from '../../mandates/mandates.ts';
+import type { PartnerName } from '../../partners/partners.ts';
+import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay } from '../../shared/local-days.ts';
-import type { AssemblyDeps } from '../assembly/assembly.ts';
-import { chargeSigners, peopleOverLimit } from '../decide/limit-charges.ts';
-import { type Cause, causes, planRecheck, type RecheckPlan } from '../lifecycle/recheck-rules.ts';
-import { type ConditionalSigners, isOutdated } from '../lifecycle/signing-state.ts';
-import { type CountedSignature, stableUntilOf } from '../lifecycle/transitions.ts';
-import { scheduleRecheck } from '../store/recheck-queue.ts';
-import { applyEvent, type LifecycleDeps, type LockedOrder } from '../store/write-change.ts';
-import { type CheckDeps, checkSignatures, type SignatureCheck, storeCheck } from './check-signatures.ts';
+import { certify } from '../decide/certify.ts';
+import type { EvidenceItem } from '../decide/facts.ts';
 import {
-  asksDeclined,
-  isFromOtherData,
-  keepRefusal,
-  lastDeclineReason,
-  type Redecision,
-  replaceDecision,
-  updateContacts,
-} from './decisions.ts';
-import { withoutRepeats } from './repeats.ts';
+  actingIn,
+  chargesOfDecision,
+  chargesOfSignatures,
+  peopleOverLimit,
+} from '../decide/limit-charges.ts';
+import type { RejectionReason } from '../decide/sufficiency.ts';
+import {
+  type Cause,
+  causes,
+  type Findings,
+  planRecheck,
+  type RecheckPlan,
+} from '../lifecycle/recheck-rules.ts';
+import { isOutdated, type StoredHold } from '../lifecycle/signing-state.ts';
+import { stableUntilOf } from '../lifecycle/transitions.ts';
+import { type Actor, partiesAsStored, type StoredParty } from '../model.ts';
+import { type OrderChange, withEvent } from './change.ts';
+import {
+  type CheckDeps,
+  type Checked,
+  checkSignatures,
+  decideAgain,
+  type SignatureCheck,
+} from './check-signatures.ts';
+import { afterRedecision, asksDeclined, correctedContacts, isFromOtherData } from './decisions.ts';
+import {
+  countedSignatures,
+  hasErasedSigner,
+  haveCountedChanged,
+  withRejections,
+} from './signature-results.ts';
 import { type Replay, type UpgradeReview, upgradeReviewOf } from './upgrade-review.ts';
 
-export type SettleDeps = LifecycleDeps & CheckDeps & Pick<AssemblyDeps, 'jobs' | 'keys'>;
+export type JudgeDeps = CheckDeps & { keys: SigningKeys };
 
-export type Settling = Redecision & { cause: Cause; keepsOpen: boolean; replay: Replay };
-
-/** Checks the order's signatures and stores the results. Returns null if there are none. */
-const judgeSignatures = async (
-  deps: SettleDeps,
-  tx: Tx,
-  settling: Settling,
-): Promise<SignatureCheck | null> => {
-  if (settling.signatures.length === 0) return null;
-
-  const check = await checkSignatures(deps, tx, settling);
-  await storeCheck(tx, settling, check);
-  return check;
+/** Who asked for a recheck, and why. */
+export type Occasion = Actor & {
+  cause: Cause;
+  /** If `cause` is `request` and the order has lost its quorum: put it on hold instead of withdrawing it. */
+  keepsOpen?: boolean;
 };
 
-type Rejections = SignatureCheck['rejections'];
+type Case = Checked & Occasion & { replay: Replay };
 
-/** Returns the signatures that count, given each one's rejection, without repeats. */
-const counting = ({ signatures }: Settling, rejections: Rejections): Settling['signatures'] =>
-  withoutRepeats(
-    signatures.flatMap((signature, index) =>
-      rejections[index] === null ? { ...signature, counts: true } : [],
-    ),
-  );
+export type Judgement = {
+  change: OrderChange;
+  /** The partner whose outage prevented the check. */
+  unavailable?: PartnerName;
+};
 
-const countedSignatures = (settling: Settling, rejections: Rejections): CountedSignature[] =>
-  counting(settling, rejections).map(({ person, document, signedAt }) => ({
-    person,
-    document,
-    signedAt: signedAt.toISOString(),
-  }));
+/**
+ * Judges a decided order against the current signing powers, and returns what to write. It uses no database, partner
+ * or clock, and is asynchronous only because the engine may run in a thread.
+ * @param pending what is to be written in any case, such as newly reported signatures
+ */
+export const judgeOrder = async (
+  deps: JudgeDeps,
+  input: Omit<Case, 'decision'>,
+  pending: OrderChange,
+): Promise<Judgement> => {
+  const order = { ...input, decision: await decideAgain(deps, input) };
+  const { revision, state, markedAt } = order.signing;
+  const expected = {
+    revision,
+    hasEnded: state === 'signed',
+    mandateVersions: versionsIn(order.facts.evidence),
+  };
 
-const haveCountedChanged = (settling: Settling, rejections: Rejections): boolean => {
-  const stored = settling.signatures.map(({ rejection }) => rejection);
-  return !isDeepStrictEqual(countedSignatures(settling, stored), countedSignatures(settling, rejections));
+  const unavailable = unavailablePartner(order);
+  if (unavailable) return { change: awaitSource({ ...pending, expected }, order), unavailable };
+
+  const change: OrderChange = { ...pending, expected, queued: { markedAt, outcome: 'finished' } };
+  const judge = state === 'signed' ? judgeSigned : judgeOpen;
+  return { change: await judge(deps, change, order) };
+};
+
+/** Signatures are checked first: those made in time complete the order, whatever changed afterwards. */
+const judgeOpen = async (deps: JudgeDeps, change: OrderChange, order: Case): Promise<OrderChange> => {
+  const { signing, decision } = order;
+  const check = order.signatures.length > 0 ? await checkSignatures(deps, order) : null;
+
+  // A review that admits a conditional signer belongs in the signed order's decision and certificate.
+  const awaitsDecision =
+    signing.hold?.conditionalSigners !== undefined && decision.verdict === 'quorum' && isFromOtherData(order);
+  const isComplete = Boolean(check?.completedAt) && !awaitsDecision;
+
+  const updated = isComplete ? { change, check } : await followPowers(deps, { change, check }, order);
+  const result = updated.check ? withCheck(updated.change, order, updated.check) : updated.change;
+
+  // Partner responses prove what the powers were at this time. Stored mandates keep their own history.
+  const wereMandatesUsed = isComplete || result.decision || result.refusal;
+  return { ...result, evidence: wereMandatesUsed ? order.facts.evidence : partnerResponses(order) };
 };
 
 /**
  * Marks the order as signed if its signatures are sufficient. Otherwise announces those that count, if they have
  * changed or a new decision may have changed who is missing.
  */
-const applySignatures = async (
-  deps: SettleDeps,
-  tx: Tx,
-  settling: Settling,
-  { order, check, isRedecided }: { order: LockedOrder; check: SignatureCheck; isRedecided?: boolean },
-): Promise<void> => {
-  const { loaded, actor } = settling;
-  const signatures = countedSignatures(settling, check.rejections);
+const withCheck = (before: OrderChange, order: Case, check: SignatureCheck): OrderChange => {
+  const { parties, rejections, completedAt: endedAt, acts } = check;
+  const checks = parties.map(({ completedAt, completions }) => ({
+    sufficient: completedAt !== null,
+    completions,
+  }));
+  const change = { ...withRejections(before, order, rejections), checks };
+  const signatures = countedSignatures(order, rejections);
 
-  if (check.completedAt) {
-    const charged = await chargeSigners(tx, loaded.order, check.acts);
-    await applyEvent(
-      deps,
-      tx,
-      order,
-      { type: 'signed', endedAt: check.completedAt, signatures, charged },
-      actor,
-    );
-    return;
+  if (endedAt) {
+    const charged = acts.flatMap(({ person, reading }) => actingIn(reading.input, [person]));
+    const charges = chargesOfSignatures(acts);
+    return withEvent({ ...change, charges }, { type: 'signed', endedAt, signatures, charged }, order);
   }
 
-  const missing = check.parties.flatMap(({ completedAt, completions }, party) =>
-    completedAt ? [] : [{ party, anyOf: completions }],
+  const isNews = haveCountedChanged(order, rejections) || (change.decision && signatures.length > 0);
+  const missing = checks.flatMap(({ sufficient, completions }, party) =>
+    sufficient ? [] : [{ party, anyOf: completions }],
   );
-  if (haveCountedChanged(settling, check.rejections) || (isRedecided && signatures.length > 0))
-    await applyEvent(deps, tx, order, { type: 'partially_signed', signatures, missing }, actor);
+  return isNews ? withEvent(change, { type: 'partially_signed', signatures, missing }, order) : change;
 };
 
-/**
- * Whether a signer's personal data was erased from past mandate versions. The signer's absence from those
- * versions then does not contradict the signature.
- */
-export const hasErasedSigner = ({ signatures }: Pick<Settling, 'signatures'>): boolean =>
-  signatures.some(
-    ({ document, rejection, facts: { earlier } }) =>
-      rejection === null &&
-      earlier.evidence.some(namesErasedPerson) &&
-      !earlier.evidence.some(({ raw }) => raw.includes(`"${document}"`)),
-  );
+type Progress = { change: OrderChange; check: SignatureCheck | null };
 
-/**
- * Rechecks a signed order. It stays signed, but is flagged while current data shows its signatures to be
- * insufficient.
- * @returns whether the order is flagged now or was flagged before this check
- */
-export const settleSigned = async (deps: SettleDeps, tx: Tx, settling: Settling): Promise<boolean> => {
-  const check = await checkSignatures(deps, tx, settling);
-  await storeCheck(tx, settling, check);
-  if (hasErasedSigner(settling)) return false;
-
-  const { signing, actor } = settling;
-  // Signatures that were already judged keep their result.
-  const rejections = settling.signatures.map(({ rejection }, index) =>
-    rejection === 'unconfirmed' ? (check.rejections[index] as Rejections[number]) : rejection,
-  );
-  if (haveCountedChanged(settling, rejections)) {
-    const signatures = countedSignatures(settling, rejections);
-    await applyEvent(deps, tx, signing, { type: 'signatures_changed', signatures }, actor);
+/** Keeps or replaces the decision of an order that is not complete, or holds or withdraws the order. */
+const followPowers = async (deps: JudgeDeps, { change, check }: Progress, order: Case): Promise<Progress> => {
+  if (asksDeclined(order) && order.decision.failureReason === 'signers_not_enough') {
+    const event = { type: 'withdrawn', cause: 'not_signed', reason: order.declineReason } as const;
+    return { change: withEvent(change, event, order), check };
   }
 
-  const areSufficient = check.completedAt !== null;
-  await applyEvent(deps, tx, signing, { type: 'signatures_rechecked', areSufficient }, actor);
-  return !areSufficient || signing.contradictedAt !== null;
+  const upgrade = upgradeReviewOf(order, order.replay, check);
+  const review = reviewOf(upgrade, check);
+  const plan = planRecheck(order.cause, findingsOf(order, check, review));
+  if (plan.step !== 'keep' && plan.step !== 'redecide')
+    return { change: await loseQuorum(deps, change, order, { ...plan, review }), check };
+
+  const next =
+    plan.step === 'redecide'
+      ? await redecide(deps, { change, check }, order)
+      : { change: keepDecision(change, order), check };
+  const remaining = reviewOf(upgrade, next.check);
+  if (!hasQuestions(remaining)) return next;
+
+  const hold = { reason: 'needs_review', verdict: 'quorum', failureReason: null, ...remaining } as const;
+  return { ...next, change: withEvent(next.change, { type: 'held', hold, parties: null }, order) };
 };
 
-const settleWithoutQuorum = async (
-  deps: SettleDeps,
-  tx: Tx,
-  settling: Settling,
-  {
-    step,
-    storesDecision,
-    questions,
-    conditionalSigners,
-    mark,
-  }: RecheckPlan & UpgradeReview & { conditionalSigners: ConditionalSigners[] },
-): Promise<LockedOrder> => {
-  const { signing, decision, at, actor } = settling;
+/** What a reviewer must answer besides the engine's own questions. */
+type NeededReview = Pick<StoredHold, 'questions' | 'conditionalSigners' | 'isFromUpgrade' | 'heldBy'>;
+
+const reviewOf = (upgrade: UpgradeReview, check: SignatureCheck | null): NeededReview => {
+  const { questions = [], conditionalSigners = [] } = check ?? {};
+  return {
+    questions: [...upgrade.questions, ...questions],
+    ...(conditionalSigners.length > 0 && { conditionalSigners }),
+    ...upgrade.mark,
+  };
+};
+
+const hasQuestions = ({ questions, conditionalSigners }: NeededReview): boolean =>
+  questions.length > 0 || conditionalSigners !== undefined;
+
+const findingsOf = (order: Case, check: SignatureCheck | null, review: NeededReview): Findings => {
+  const { signing, decision, replay, keepsOpen, at } = order;
+  const isReadDifferently = replay.outcome !== 'same' && signing.hold === null;
+  // The reviewer's questions about conditional signers come from the stored decision, so it must be current.
+  const needsRenewal = review.conditionalSigners !== undefined && isOutdated(signing, at);
+  // The signatures of a party that has finished stay valid, so the other parties can still complete the order.
+  const hasCompleteParty = check?.parties.some(({ completedAt }) => completedAt !== null) ?? false;
+
+  return {
+    hold: signing.hold,
+    verdict: decision.verdict,
+    isChanged: isReadDifferently || needsRenewal || asksDeclined(order) || isFromOtherData(order),
+    isOutdated: isOutdated(signing, at),
+    hasQuestions: hasQuestions(review),
+    mustStayOpen: keepsOpen || hasCompleteParty,
+    awaitsUpgradeReview: review.isFromUpgrade === true,
+  };
+};
+
+const keepDecision = (before: OrderChange, order: Case): OrderChange => {
+  const change = { ...before, contacts: correctedContacts(order) };
+  return order.signing.isChanged ? withEvent(change, { type: 'unaffected' }, order) : change;
+};
+
+const redecide = async (
+  deps: JudgeDeps,
+  { change: before, check }: Progress,
+  order: Case,
+): Promise<Progress> => {
+  const { decision, facts, cause } = order;
+  const certificates = await certify(deps, order, decision, facts);
+  const reservations = chargesOfDecision(order);
+
+  const asksSigners = causes[cause].runs !== 'before_notices';
+  const change = withEvent(
+    { ...before, decision: { parties: decision.parties, certificates }, reservations },
+    { type: 'redecided', decision, certificates, asksSigners },
+    order,
+  );
+
+  // The new decision may have listed, or reserved the limit of, somebody who has already signed. That matters only
+  // for a signature that was rejected, and for whom a signed order is charged to.
+  const mayDiffer = check?.completedAt || check?.rejections.some((reason) => reason !== null);
+  if (!mayDiffer) return { change, check };
+  return { change, check: await checkSignatures(deps, afterRedecision(order, reservations)) };
+};
+
+const loseQuorum = async (
+  deps: JudgeDeps,
+  before: OrderChange,
+  order: Case,
+  { step, storesDecision, review }: RecheckPlan & { review: NeededReview },
+): Promise<OrderChange> => {
+  const { decision, at } = order;
   const { verdict, failureReason } = decision;
-  const parties = storesDecision ? await keepRefusal(deps, tx, settling) : undefined;
+  const change = storesDecision ? { ...before, refusal: await certifiedParties(deps, order) } : before;
 
   if (step === 'withdraw') {
     const event = { type: 'withdrawn', cause: 'quorum_lost', reason: failureReason } as const;
-    return applyEvent(deps, tx, signing, event, { ...actor, author: 'lastro' });
+    return withEvent(change, event, { ...order, author: 'lastro' });
   }
 
-  // The quorum may return when a term of office begins, or when a period limit resets at midnight.
+  const reason = step === 'hold_for_review' ? 'needs_review' : 'no_quorum';
   const overLimit = peopleOverLimit(decision);
+  const hold = { reason, verdict, failureReason, overLimit, ...review } as const;
+  const held = withEvent(change, { type: 'held', hold, parties: change.refusal }, order);
+
+  // The quorum may return when a term of office begins, or when a period limit resets at midnight.
   const next = Math.min(
     overLimit.length > 0 ? Date.parse(endOfDay(dayInBrazil(at))) : Infinity,
     stableUntilOf(decision)?.getTime() ?? Infinity,
   );
-  if (Number.isFinite(next)) await scheduleRecheck(tx, signing.orderKey, new Date(next));
+  return Number.isFinite(next) ? { ...held, recheckAt: new Date(next) } : held;
+};
 
-  const reason = step === 'hold_for_review' ? 'needs_review' : 'no_quorum';
+const certifiedParties = async (deps: JudgeDeps, order: Case): Promise<StoredParty[]> => {
+  const certificates = await certify(deps, order, order.decision, order.facts);
+  return partiesAsStored(order.decision).map((party, index) => ({
+    ...party,
+    certificate: certificates[index] ?? null,
+  }));
+};
+
+/** A signed order stays signed, but is flagged while current data shows its signatures to be insufficient. */
+const judgeSigned = async (deps: JudgeDeps, before: OrderChange, order: Case): Promise<OrderChange> => {
+  const hasEvidence = canReconstruct(order);
+  if (!hasEvidence && order.cause !== 'signatures') return before;
+
+  // Signatures that were already judged keep their result.
+  const check = await checkSignatures(deps, order);
+  const rejections = order.signatures.map(({ rejection }, index) =>
+    rejection === 'unconfirmed' ? (check.rejections[index] as RejectionReason | null) : rejection,
+  );
+  let change = withRejections(before, order, rejections);
+  if (hasErasedSigner(order)) return change;
+
+  if (haveCountedChanged(order, rejections)) {
+    const signatures = countedSignatures(order, rejections);
+    change = withEvent(change, { type: 'signatures_changed', signatures }, order);
+  }
+
+  const areSufficient = check.completedAt !== null;
+  change = withEvent(change, { type: 'signatures_rechecked', areSufficient }, order);
+
+  // The responses show why the flag was set or cleared, and the partner may later stop listing the signer.
+  const isDisputed = !areSufficient || order.signing.contradictedAt !== null;
+  return isDisputed && hasEvidence ? { ...change, evidence: partnerResponses(order) } : change;
+};
+
+/** False once retention has removed the evidence of the powers at the time of the signatures. */
+const canReconstruct = ({ evidence, signatures, order }: Case): boolean =>
+  evidence.length > 0 || signatures.length === 0 || !order.terms.consultsPowers;
+
+const partnerResponses = ({ facts }: Case): EvidenceItem[] =>
+  facts.evidence.filter((item) => !isOnlyFromMandates(item));
+
+const unavailablePartner = ({ facts, signatures, decision }: Case): PartnerName | undefined => {
+  const past = signatures.flatMap((one) => [...Object.values(one.facts), one.receipt?.facts ?? facts]);
+  const [partner] = [facts, ...past].flatMap(({ missing }) => missing);
+  const isIncomplete = decision.parties.some(({ reasons }) => reasons.includes('source_unavailable'));
+
+  return partner ?? (isIncomplete ? 'powers' : undefined);
+};
+
+/** If an outage prevents checking a change of powers or a signature, retries later. An open order is held until then. */
+const awaitSource = (before: OrderChange, order: Case): OrderChange => {
+  const { markedAt, state, hold: current } = order.signing;
+  const { cause } = order.facts;
+  if (markedAt === null && before.signatures.length === 0) return before;
+
+  const change: OrderChange = { ...before, queued: { markedAt, outcome: 'retry' } };
+  const isHeld = current?.reason === 'source_unavailable' && current.cause === cause;
+  if (state === 'signed' || isHeld) return change;
+
+  const { verdict = 'quorum', failureReason = null, isFromUpgrade, heldBy } = current ?? {};
   const hold = {
-    reason,
+    reason: 'source_unavailable',
+    ...(cause && { cause }),
     verdict,
     failureReason,
-    questions,
-    overLimit,
-    ...(conditionalSigners.length > 0 && { conditionalSigners }),
-    ...mark,
+    questions: [],
+    ...(isFromUpgrade && { isFromUpgrade, heldBy }),
   } as const;
-  return applyEvent(deps, tx, signing, { type: 'held', hold, parties }, actor);
-};
-
-type Settled = { order: LockedOrder; check: SignatureCheck | null };
-
-const redecide = async (
-  deps: SettleDeps,
-  tx: Tx,
-  settling: Settling,
-  first: SignatureCheck | null,
-): Promise<Settled> => {
-  const { signing, decision, cause, at, actor } = settling;
-  const certificates = await replaceDecision(deps, tx, settling);
-
-  const asksSigners = causes[cause].runs !== 'before_notices';
-  const event = { type: 'redecided', decision, certificates, asksSigners } as const;
-  const order = await applyEvent(deps, tx, signing, event, { ...actor, at });
-
-  // The new decision may have listed, or reserved the limit of, somebody who has already signed. That matters only
-  // for a signature that was rejected, and for whom a signed order is charged to.
-  if (!first || first.completedAt || first.rejections.some((reason) => reason !== null))
-    return { order, check: await judgeSignatures(deps, tx, settling) };
-
-  await storeCheck(tx, settling, first);
-  return { order, check: first };
-};
-
-const keepDecision = async (
-  deps: SettleDeps,
-  tx: Tx,
-  { signing, decision, actor }: Settling,
-): Promise<LockedOrder> => {
-  await updateContacts(tx, signing.orderKey, decision);
-  return signing.isChanged ? applyEvent(deps, tx, signing, { type: 'unaffected' }, actor) : signing;
-};
-
-const settleWithQuorum = async (
-  deps: SettleDeps,
-  tx: Tx,
-  settling: Settling,
-  first: RecheckPlan & Pick<Settled, 'check'>,
-  upgrade: UpgradeReview,
-): Promise<Settled> => {
-  const { order, check } = first.storesDecision
-    ? await redecide(deps, tx, settling, first.check)
-    : { order: await keepDecision(deps, tx, settling), check: first.check };
-  const questions = [...upgrade.questions, ...(check?.questions ?? [])];
-  const conditionalSigners = check?.conditionalSigners ?? [];
-  if (questions.length + conditionalSigners.length === 0) return { order, check };
-
-  const hold = {
-    reason: 'needs_review',
-    verdict: 'quorum',
-    failureReason: null,
-    questions,
-    ...(conditionalSigners.length > 0 && { conditionalSigners }),
-    ...upgrade.mark,
-  } as const;
-  return {
-    order: await applyEvent(deps, tx, order, { type: 'held', hold, parties: null }, settling.actor),
-    check,
-  };
-};
-
-/**
- * Updates a locked order that awaits signatures to match the current signing powers. Signatures are checked
- * first: those made in time complete the order, whatever changed afterwards.
- * @returns whether a decision was stored or the order was signed
- */
-export const settleOpen = async (deps: SettleDeps, tx: Tx, settling: Settling): Promise<boolean> => {
-  const { signing, decision, cause, keepsOpen, replay, at } = settling;
-
-  const check = await judgeSignatures(deps, tx, settling);
-  // A review that admits a conditional signer belongs in the signed order's decision and certificate.
-  const awaitsDecision =
-    signing.hold?.conditionalSigners !== undefined &&
-    decision.verdict === 'quorum' &&
-    (await isFromOtherData(tx, signing.orderKey, decision));
-  if (check?.completedAt && !awaitsDecision) {
-    await applySignatures(deps, tx, settling, { order: signing, check });
-    return true;
-  }
-
-  const isNewlyDeclined = await asksDeclined(tx, settling.loaded.order);
-  if (isNewlyDeclined && decision.failureReason === 'signers_not_enough') {
-    const reason = await lastDeclineReason(tx, signing.orderKey);
-    await applyEvent(deps, tx, signing, { type: 'withdrawn', cause: 'not_signed', reason }, settling.actor);
-    return false;
-  }
-
-  const upgrade = upgradeReviewOf(settling, replay, check);
-  const isReadDifferently = replay.outcome !== 'same' && signing.hold === null;
-  const questions = [...upgrade.questions, ...(check?.questions ?? [])];
-  const conditionalSigners = check?.conditionalSigners ?? [];
-  // The reviewer's questions about conditional signers come from the stored decision, so it must be current.
-  const needsRenewal = conditionalSigners.length > 0 && isOutdated(signing, at);
-  // The signatures of a party that has finished stay valid, so the other parties can still complete the order.
-  const hasCompleteParty = check?.parties.some(({ completedAt }) => completedAt !== null) ?? false;
-  const plan = planRecheck(cause, {
-    hold: signing.hold,
-    verdict: decision.verdict,
-    isChanged:
-      isReadDifferently ||
-      needsRenewal ||
-      isNewlyDeclined ||
-      (await isFromOtherData(tx, signing.orderKey, decision)),
-    isOutdated: isOutdated(signing, at),
-    hasQuestions: questions.length + conditionalSigners.length > 0,
-    mustStayOpen: keepsOpen || hasCompleteParty,
-    awaitsUpgradeReview: upgrade.mark !== undefined,
-  });
-
-  const settled =
-    plan.step === 'keep' || plan.step === 'redecide'
-      ? await settleWithQuorum(deps, tx, settling, { ...plan, check }, upgrade)
-      : {
-          order: await settleWithoutQuorum(deps, tx, settling, {
-            ...plan,
-            ...upgrade,
-            questions,
-            conditionalSigners,
-          }),
-          check,
-        };
-  const isRedecided = plan.step === 'redecide';
-  if (settled.check)
-    await applySignatures(deps, tx, settling, { ...settled, check: settled.check, isRedecided });
-
-  return plan.storesDecision;
+  return withEvent(change, { type: 'held', hold }, order);
 };

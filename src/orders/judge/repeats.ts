@@ -5,10 +5,12 @@ type Signed = {
   readonly counts: boolean;
 };
 
+/** Whether one signature is for every party that another is for. */
+export const coversParties = (one: Pick<Signed, 'parties'>, other: Pick<Signed, 'parties'>): boolean =>
+  !one.parties || (other.parties?.every((party) => one.parties?.includes(party)) ?? false);
+
 const covers = (earlier: Signed, later: Signed): boolean =>
-  earlier.counts &&
-  earlier.person === later.person &&
-  (!earlier.parties || (later.parties?.every((party) => earlier.parties?.includes(party)) ?? false));
+  earlier.counts && earlier.person === later.person && coversParties(earlier, later);
 
 /**
  * Leaves out each signature that counts where an earlier one of the same person already does, as when a retry reports

@@ -68,9 +68,9 @@ export const upgradeReviewOf = (
   replay: Replay,
   check: SignatureCheck | null,
 ): UpgradeReview => {
-  const { loaded, decision } = checked;
-  const fact = `${upgradeFactPrefix}${loaded.order.orderKey}:${version}`;
-  const answer = loaded.settlements
+  const { order, settlements, decision } = checked;
+  const fact = `${upgradeFactPrefix}${order.orderKey}:${version}`;
+  const answer = settlements
     .filter((settled) => settled.kind === 'fact')
     .find((settled) => settled.fact === fact);
   if (answer?.outcome === 'holds') return nothingToReview;

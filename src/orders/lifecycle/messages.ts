@@ -1,6 +1,13 @@
 import { newId } from '../../shared/ids.ts';
-import { decidingParty, type OpenOrder, type OrderDecision } from '../model.ts';
+import { decidingParty, type OrderDecision } from '../model.ts';
+import type { OrderRequest } from '../request/request.ts';
 import type { OrderState } from './states.ts';
+
+/** An order's request without its long lists, which no message repeats. */
+export type AnnouncedRequest = Omit<
+  OrderRequest,
+  'signing' | 'representatives' | 'guarantors' | 'guarantorDetails'
+>;
 
 /** A message as it is stored and delivered: `body` is the JSON text, the same bytes to every reader. */
 export type OrderMessage = {
@@ -17,7 +24,7 @@ export type OrderMessage = {
  * `contractId` and `metadata`, so that its receiver needs no second request.
  */
 export const messageOf = (
-  { orderKey, areaId, request }: Pick<OpenOrder, 'orderKey' | 'areaId' | 'request'>,
+  { orderKey, areaId, request }: { orderKey: string; areaId: string; request: AnnouncedRequest },
   state: OrderState,
   content: { type: string; fields: object } | undefined,
   at: Date,

@@ -2,6 +2,7 @@ import type { Verdict } from '../../quorum/contract.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import type { FailureReason, WaitCause } from '../model.ts';
 import { conflict } from '../problems.ts';
+import type { AnnouncedRequest } from './messages.ts';
 import type { OrderState } from './states.ts';
 
 /** The signing states of an order with a quorum. All but the first are final. */
@@ -57,6 +58,7 @@ export type StoredHold = Partial<UpgradeMark> & {
 export type SigningRow = {
   orderKey: string;
   areaId: string;
+  request: AnnouncedRequest;
   isDecided: boolean;
   orderState: OrderState;
   lapsesAt: Date | null;
@@ -73,11 +75,8 @@ export type SigningRow = {
   hasSignatures: boolean;
   /** The latest release that made the decision, or would have made the same one. Null: 0.4.0 or earlier. */
   release: string | null;
-  /**
-   * Counter incremented by each recheck of the order, each report of signatures and each review. Used as a
-   * version for optimistic locking.
-   */
-  checks: number;
+  /** Raised by every change that a recheck must not overwrite: the version for optimistic locking. */
+  revision: number;
   /** Timestamp of the order's pending recheck in `reconferencias`, or null if there is none. */
   markedAt: string | null;
   /** True if a mandate or partner change affects the order and has not been processed yet. */

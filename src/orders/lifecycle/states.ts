@@ -5,8 +5,8 @@
 //        ▼
 //   awaiting_signatures ⇄ outdated | on_hold ──► signed (⇄ contradicted) | withdrawn | expired
 //
-// `transitions.ts` says what an event does, `apply-event.ts` stores that, and readers select from the view
-// `order_states`.
+// `transitions.ts` says what an event does, `store/write-change.ts` stores that, and readers select from the
+// view `order_states`.
 
 export const undecidedStates = ['deciding', 'needs_review'] as const;
 

@@ -4,13 +4,12 @@ import type { Certificate } from '../../quorum/quorum.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { gatherFacts } from '../assembly/facts.ts';
 import { recordedEvidence } from '../assembly/partner-queries.ts';
-import { decideOrder } from '../decide/decision.ts';
 import type { EvidenceItem } from '../decide/facts.ts';
-import type { CheckDeps } from '../judge/check-signatures.ts';
+import { type CheckDeps, decideAgain } from '../judge/check-signatures.ts';
+import type { OrderSnapshot } from '../judge/snapshot.ts';
 import { isInvited, type Person, type Replay } from '../judge/upgrade-review.ts';
 import { readEvidence } from '../store/evidence.ts';
 import { readUses } from '../store/limits.ts';
-import type { LoadedOrder } from '../store/orders.ts';
 import type { HistoryDeps } from './source-history.ts';
 
 const combinationsKey = (combinations: readonly (readonly string[])[]): string =>
@@ -55,7 +54,7 @@ const certifiedIn = (
  */
 export const replayDecision = async (
   { db, partners, decisions, idOf }: HistoryDeps & CheckDeps,
-  { order, settlements }: LoadedOrder,
+  { order, settlements }: OrderSnapshot,
   requestId: string,
 ): Promise<Replay> => {
   const { orderKey, areaId } = order;
@@ -76,10 +75,7 @@ export const replayDecision = async (
   if (facts.missing.length > 0) return { outcome: 'unknown', uninvited: [] };
 
   const uses = await readUses(db, facts, { at, idOf, orderKey, signedAt: at });
-  const decision = await decideOrder(
-    { decisions, client: areaId },
-    { ...order, facts, settlements, uses, at, idOf },
-  );
+  const decision = await decideAgain({ decisions, idOf }, { order, settlements, facts, uses, at });
   const uninvited = stored.flatMap((earlier, party) =>
     usefulSigners(earlier)
       .filter((person) => !isInvited(decision, party, person))

@@ -2,14 +2,8 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay, startOfDay } from '../../shared/local-days.ts';
 import type { OrderFacts } from '../decide/facts.ts';
 import type { Sources } from '../decide/sufficiency.ts';
-import type { Moment, ReportedSignature } from '../judge/snapshot.ts';
+import type { Moment, OrderSnapshot, ReportedSignature, StoredSignature } from '../judge/snapshot.ts';
 import { factsAt, type HistoryDeps, type SourceHistory } from './source-history.ts';
-
-type SignatureRow = Omit<ReportedSignature, 'facts'> & {
-  receivedAt: Date | null;
-  day: string | null;
-  decidedAt: Date;
-};
 
 const nameIn = ({ parties }: OrderFacts, document: string): string | null =>
   parties
@@ -17,42 +11,47 @@ const nameIn = ({ parties }: OrderFacts, document: string): string | null =>
     .find((one) => one.document === document)?.name ?? null;
 
 /**
- * Loads an order's signatures, oldest first, with the parties' signing powers and other data at each signing
- * time. It calls partners, so it must not run in a transaction.
+ * The signing platform's clock may differ slightly from Lastro's, so a signature is evaluated between the order's
+ * decision and its report. Lastro's own clock is only good to a second, so a signature within that of its report keeps
+ * its instant, and stays on its side of a revocation.
  */
-export const readSignatures = async (
+const evaluatedAt = ({ signedAt, reportedAt }: StoredSignature, decidedAt: Date): Date => {
+  const at = +signedAt > +reportedAt + 1_000 ? reportedAt : signedAt;
+  return at < decidedAt ? decidedAt : at;
+};
+
+/**
+ * Adds to each signature the parties' signing powers and other data at its time. It may call partners, so it must not
+ * run in a transaction.
+ */
+export const gatherSignatureFacts = async (
   deps: HistoryDeps,
-  history: SourceHistory,
+  history: SourceHistory & Pick<OrderSnapshot, 'signatures' | 'decidedAt'>,
 ): Promise<ReportedSignature[]> => {
-  // The signing platform's clock may differ slightly from Lastro's, so `at` is clamped between the order's
-  // decision and the time at which the signature was reported. Lastro's own clock is only good to a second, so a
-  // signature within that of its report keeps its instant, and stays on its side of a revocation.
-  const { rows } = await deps.db.query<SignatureRow>(
-    `SELECT pessoa_id AS person, documento AS document, nome AS name, assinada_em AS "signedAt", motivo_recusa AS rejection,
-       greatest(CASE WHEN assinada_em > informada_em + interval '1 second' THEN informada_em ELSE assinada_em END,
-         e.decidido_em) AS at, recebida_em AS "receivedAt",
-       partes AS parties, assinada_no_dia::text AS day, e.decidido_em AS "decidedAt"
-     FROM assinaturas JOIN envelopes e USING (envelope_id) WHERE envelope_id = $1 ORDER BY assinada_em, pessoa_id`,
-    [history.order.orderKey],
-  );
-  const signatures: ReportedSignature[] = [];
+  const { decidedAt } = history;
   const readers = new Map<number, ReturnType<typeof factsAt>>();
   const factsOf = (signer: string, at: Date): Promise<Sources<OrderFacts>> => {
     const factsFor = readers.get(at.getTime()) ?? factsAt(deps, history, at);
     readers.set(at.getTime(), factsFor);
     return factsFor(signer);
   };
-  for (const { receivedAt, day, decidedAt, ...row } of rows) {
-    const facts = await factsOf(row.document, row.at);
+
+  const signatures: ReportedSignature[] = [];
+  for (const stored of history.signatures) {
+    const { document, receivedAt, signedOn: day } = stored;
+    const at = evaluatedAt(stored, decidedAt);
+    const facts = await factsOf(document, at);
+
     const moments =
       day &&
       receivedAt &&
-      (await momentsOfDay(deps, history, { ...row, day, decidedAt, reportedAt: receivedAt }));
-    const names = [{ facts }, ...(moments || [])].map((one) => nameIn(one.facts.earlier, row.document));
-    const name = row.name ?? names.find(Boolean) ?? null;
-    const provenAt = receivedAt && new Date(Math.max(+receivedAt, +row.at));
-    const receipt = provenAt && { at: provenAt, facts: (await factsOf(row.document, provenAt)).later };
-    signatures.push({ ...row, name, facts, ...(receipt && { receipt }), ...(moments && { moments }) });
+      (await momentsOfDay(deps, history, { document, day, decidedAt, reportedAt: receivedAt }));
+    const provenAt = receivedAt && new Date(Math.max(+receivedAt, +at));
+    const receipt = provenAt && { at: provenAt, facts: (await factsOf(document, provenAt)).later };
+
+    const names = [{ facts }, ...(moments || [])].map((one) => nameIn(one.facts.earlier, document));
+    const name = stored.name ?? names.find(Boolean) ?? null;
+    signatures.push({ ...stored, name, at, facts, ...(receipt && { receipt }), ...(moments && { moments }) });
   }
   return signatures;
 };
@@ -61,7 +60,7 @@ export const readSignatures = async (
  * Returns the moments at which a signature of this day is evaluated, latest first: the end of the day or the
  * report, the order's decision if it was on that day, and the start of the day.
  */
-export const momentsOfDay = async (
+const momentsOfDay = async (
   deps: HistoryDeps,
   history: SourceHistory,
   {

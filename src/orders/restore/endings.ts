@@ -5,9 +5,11 @@ import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { newId } from '../../shared/ids.ts';
-import { readActing } from '../decide/limit-charges.ts';
+import { actingIn } from '../decide/limit-charges.ts';
 import { withdrawalCauses } from '../lifecycle/signing-state.ts';
 import type { OrderEvent } from '../lifecycle/transitions.ts';
+import { loadOfferedInputs } from '../store/decisions.ts';
+import { reinsertSignatures } from '../store/signatures.ts';
 import { readSigning } from '../store/signing.ts';
 import { applyEvent, type LifecycleDeps } from '../store/write-change.ts';
 
@@ -62,22 +64,10 @@ const withRestoredIds = async (tx: Tx, idOf: PersonIds, ended: Ended): Promise<E
  * restored database.
  */
 const restoreSignatures = async (tx: Tx, { order, signatures, endedAt }: Ended): Promise<Ending> => {
-  const { rows } = await tx.query<{ person: string; document: string; signedAt: Date }>(
-    `INSERT INTO assinaturas (envelope_id, pessoa_id, assinada_em, documento, nome, informada_em, assinada_no_dia, recebida_em)
-     SELECT DISTINCT ON (person, "signedAt") $1, person, "signedAt", documento, nome, $3::timestamptz,
-       "signedOn", CASE WHEN "signedOn" IS NOT NULL THEN now() END
-     FROM json_to_recordset($2) AS s (person text, "signedAt" timestamptz, "signedOn" date)
-       JOIN participantes ON envelope_id = $1 AND pessoa_id = person
-     ON CONFLICT (envelope_id, pessoa_id, assinada_em) DO UPDATE SET motivo_recusa = NULL
-     RETURNING pessoa_id AS person, documento AS document, assinada_em AS "signedAt"`,
-    [order, JSON.stringify(signatures), endedAt],
-  );
-  const stored = rows.map((row) => ({ ...row, signedAt: row.signedAt.toISOString() }));
-  const charged = await readActing(
-    tx,
-    order,
-    rows.map(({ person }) => person),
-  );
+  const stored = await reinsertSignatures(tx, order, signatures, endedAt);
+
+  const signers = stored.map(({ person }) => person);
+  const charged = (await loadOfferedInputs(tx, order)).flatMap((input) => actingIn(input, signers));
   return { type: 'signed', endedAt, signatures: stored, charged };
 };
 

@@ -4,6 +4,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { addJournalEntry } from '../../platform/journal/journal.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
+import { replaceUses } from '../store/limits.ts';
 
 const uses = z.array(z.record(z.string(), z.unknown()));
 
@@ -29,24 +30,7 @@ export const restoreUses = async (
     await transaction(db, async (tx) => {
       const keys = orders.slice(from, from + batch);
       const rows = JSON.stringify(keys.flatMap((key) => newest.get(key) ?? []));
-      await tx.query(
-        `DELETE FROM usos_de_limite u USING order_states e
-         WHERE u.envelope_id = ANY ($1) AND e.envelope_id = u.envelope_id AND signing_state <> 'awaiting_signatures'`,
-        [keys],
-      );
-      await tx.query(
-        `INSERT INTO usos_de_limite SELECT u.* FROM jsonb_populate_recordset(NULL::usos_de_limite, $1) u
-           JOIN order_states USING (envelope_id)
-         WHERE decidido_em IS NOT NULL AND recorded_state NOT IN ('withdrawn', 'expired')
-         ON CONFLICT DO NOTHING`,
-        [rows],
-      );
-      await tx.query('DELETE FROM lost_limit_uses WHERE envelope_id = ANY ($1)', [keys]);
-      await tx.query(
-        `INSERT INTO lost_limit_uses SELECT * FROM jsonb_populate_recordset(NULL::lost_limit_uses, $1) u
-         WHERE NOT EXISTS (SELECT FROM envelopes e WHERE e.envelope_id = u.envelope_id) ON CONFLICT DO NOTHING`,
-        [rows],
-      );
+      await replaceUses(tx, keys, rows);
     });
 };
 

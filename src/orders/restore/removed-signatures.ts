@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { type Backlog, entriesOf } from '../../platform/journal/replay.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
-import { recheckAfterRemoval } from '../signing/signatures.ts';
+import { deleteSignatures, recheckAfterRemoval } from '../store/signatures.ts';
 import { readSigning } from '../store/signing.ts';
 
 /** `reportedAt` tells the removed signature from the same one if it is reported again after the restore. */
@@ -13,11 +13,6 @@ const removalEntry = z.object({
   signedAt: z.string(),
   reportedAt: z.string(),
 });
-
-const removeSql = `
-  DELETE FROM assinaturas a
-  USING json_to_recordset($2) AS r (person text, "signedAt" timestamptz, "reportedAt" timestamptz)
-  WHERE (a.envelope_id, a.pessoa_id, a.assinada_em, a.informada_em) = ($1, person, "signedAt", "reportedAt")`;
 
 const text = 'dropped a signature whose day was corrected or whose certificate was revoked';
 
@@ -31,8 +26,7 @@ export const removeSignaturesAgain = async (db: Pool, backlog: Backlog): Promise
       const order = await readSigning(tx, id, { lock: true });
       if (order?.state !== 'awaiting_signatures') return;
 
-      const { rowCount } = await tx.query(removeSql, [id, JSON.stringify(entries)]);
-      if (rowCount) await recheckAfterRemoval(tx, id);
+      if (await deleteSignatures(tx, id, entries)) await recheckAfterRemoval(tx, id);
       undone.push({ area: order.areaId, kind: 'order', id, at: entries[0]?.at ?? '', reapplied: true, text });
     });
 

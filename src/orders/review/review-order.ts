@@ -116,6 +116,7 @@ export const reviewOrder = async (
     const isStored = await insertReview(tx, {
       ...review,
       settlements,
+      document,
       id,
       orderKey,
       areaId: order.areaId,
@@ -124,7 +125,6 @@ export const reviewOrder = async (
       requestId: reader.requestId,
     });
     if (!isStored) throw new Problem('conflict', 'The order is no longer awaiting review.');
-    if (document) await tx.query('UPDATE revisoes SET documento = $2 WHERE revisao_id = $1', [id, document]);
     // Store each answer under its party's own power, because the power that a guarantor needs may differ from
     // the order's.
     const answers = settlements.map((settlement) => ({

@@ -8,6 +8,7 @@ import { assertAwaiting, type SigningRow } from '../lifecycle/signing-state.ts';
 import { conflict } from '../problems.ts';
 import { insertPaper, listPapers, type OpenedOrder, type PaperDeps } from '../signing/papers.ts';
 import { clockSkewMs } from '../signing/signatures.ts';
+import { setContract } from '../store/orders.ts';
 import { readSigning } from '../store/signing.ts';
 import { recordEvent } from '../store/timeline.ts';
 import type { OrderView } from '../view/view.ts';
@@ -108,10 +109,7 @@ export const attachContract = async (
       );
     if (named === undefined) {
       await assertUnsigned(tx, order);
-      await tx.query(
-        `UPDATE envelopes SET pedido = jsonb_set(pedido, '{contract}', $2) WHERE envelope_id = $1`,
-        [orderKey, { sha256, length: size }],
-      );
+      await setContract(tx, orderKey, { sha256, length: size });
     }
     const at = deps.clock();
     const isNew = await insertPaper(tx, orderKey, { ...file, isScan: false, author, at });

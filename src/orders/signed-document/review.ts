@@ -9,7 +9,7 @@ import { compareText } from '../../signed-pdf/signed-pdf.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import type { Actor } from '../model.ts';
 import { conflict } from '../problems.ts';
-import { revalidate } from '../recheck/recheck.ts';
+import { recheckOrder } from '../recheck/recheck.ts';
 import { listPapers } from '../signing/papers.ts';
 import { recordEvent } from '../store/timeline.ts';
 import type { OrderView } from '../view/view.ts';
@@ -83,7 +83,7 @@ const review = async (
     return (await reportStored(deps, tx, order, { sha256, ...actor })) || hasDropped;
   });
 
-  if (needsCheck) await revalidate(deps, orderKey, { ...actor, cause: 'signatures' });
+  if (needsCheck) await recheckOrder(deps, orderKey, { ...actor, cause: 'signatures' });
 };
 
 /**

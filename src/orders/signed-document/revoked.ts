@@ -6,7 +6,7 @@ import type { PdfVerdict } from '../authority/check-schema.ts';
 import type { SigningRow } from '../lifecycle/signing-state.ts';
 import type { Actor } from '../model.ts';
 import type { PaperDeps } from '../signing/papers.ts';
-import { recheckAfterRemoval } from '../signing/signatures.ts';
+import { deleteFileSignature, recheckAfterRemoval } from '../store/signatures.ts';
 import { recordEvent } from '../store/timeline.ts';
 import { isSound, recordedTimeOf } from './standings.ts';
 import { readRevocations, readVerdicts, writeVerdict } from './store.ts';
@@ -94,11 +94,7 @@ export const dropRevoked = async (
     if (!today || revoked.length === 0) continue;
     await writeVerdict(tx, orderKey, { ...verdict, check: { ...today, signatures } });
     for (const one of revoked)
-      await tx.query(
-        `DELETE FROM assinaturas
-         WHERE (envelope_id, documento, assinada_em) = ($1, $2, $3) AND papel_sha256 IS NOT NULL`,
-        [orderKey, one.cpf, recordedTimeOf(one, receivedAt, order)],
-      );
+      await deleteFileSignature(tx, orderKey, one.cpf, recordedTimeOf(one, receivedAt, order));
     const event = { type: 'certificate_revoked', action: 'order.certificate_revoked' };
     await recordEvent(tx, order, { ...event, ...by, detail: { sha256, count: revoked.length } });
     isChanged = true;

@@ -10,7 +10,7 @@ import { actorOf, type Reader } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
 import { assertAwaiting, type SigningRow } from '../lifecycle/signing-state.ts';
 import type { Actor } from '../model.ts';
-import { revalidate } from '../recheck/recheck.ts';
+import { recheckOrder } from '../recheck/recheck.ts';
 import { insertPaper, listPapers, type PaperDeps } from '../signing/papers.ts';
 import { recordSignatures } from '../signing/signatures.ts';
 import { readSigning } from '../store/signing.ts';
@@ -210,7 +210,7 @@ export const receiveSignedDocument = async (
     }
     return (await reportStored(deps, tx, order, { sha256, ...actor })) || hasDropped;
   });
-  if (needsCheck) await revalidate(deps, orderKey, { ...actor, cause: 'signatures' });
+  if (needsCheck) await recheckOrder(deps, orderKey, { ...actor, cause: 'signatures' });
   return sha256;
 };
 

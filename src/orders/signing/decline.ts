@@ -9,10 +9,9 @@ import { actorOf, type Reader } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
 import { assertAwaiting } from '../lifecycle/signing-state.ts';
 import { conflict } from '../problems.ts';
-import { revalidate } from '../recheck/recheck.ts';
+import { recheckOrder } from '../recheck/recheck.ts';
 import { declinedSql } from '../store/orders.ts';
-import { scheduleRecheck } from '../store/recheck-queue.ts';
-import { checkWithinMs } from '../store/signatures.ts';
+import { requireRecheck } from '../store/recheck-queue.ts';
 import { readSigning } from '../store/signing.ts';
 import { recordEvent } from '../store/timeline.ts';
 import { getOrder, requireOrder } from '../view/find-orders.ts';
@@ -76,12 +75,10 @@ export const declineOrder = async (
 
     const event = { type: 'declined', action: 'order.decline', at: deps.clock(), detail: {}, person, reason };
     await recordEvent(tx, order, { ...actor, ...event });
-    // A check in progress starts again, and a worker takes over if this request dies.
-    await tx.query('UPDATE envelopes SET conferencias = conferencias + 1 WHERE envelope_id = $1', [orderKey]);
-    await scheduleRecheck(tx, orderKey, new Date(Date.now() + checkWithinMs));
+    await requireRecheck(tx, orderKey);
     return true;
   });
 
-  if (needsCheck) await revalidate(deps, orderKey, { ...actor, cause: 'signatures' });
+  if (needsCheck) await recheckOrder(deps, orderKey, { ...actor, cause: 'signatures' });
   return getOrder(deps, reader, orderKey);
 };

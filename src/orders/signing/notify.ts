@@ -1,7 +1,7 @@
 import type { JobContext } from '../../platform/jobs/jobs.ts';
 import { type NotificationDeps, notifyParticipants } from '../assembly/notification.ts';
 import type { NotificationJob } from '../lifecycle/notification-queue.ts';
-import { type RevalidationDeps, revalidate } from '../recheck/recheck.ts';
+import { type RecheckDeps, recheckOrder } from '../recheck/recheck.ts';
 import { markAffectedOrders } from '../store/affected-orders.ts';
 import { withoutDeparted } from './departed.ts';
 
@@ -10,13 +10,13 @@ import { withoutDeparted } from './departed.ts';
  * anybody is asked to sign. If a partner is down the job fails and is retried.
  */
 export const runNotificationJob = async (
-  deps: NotificationDeps & RevalidationDeps,
+  deps: NotificationDeps & RecheckDeps,
   job: NotificationJob,
   context: Pick<JobContext, 'signal'>,
 ): Promise<void> => {
   const { orderKey, requestId, reminder } = job;
   await markAffectedOrders(deps.db);
-  await revalidate(deps, orderKey, { author: 'lastro', requestId, cause: 'notification' });
+  await recheckOrder(deps, orderKey, { author: 'lastro', requestId, cause: 'notification' });
   if (reminder?.template !== 'quorum_missing') return notifyParticipants(deps, job, context);
   const people = await withoutDeparted(deps.db, { orderKey, people: reminder.people, at: deps.clock() });
   await notifyParticipants(deps, { ...job, reminder: { ...reminder, people } }, context);

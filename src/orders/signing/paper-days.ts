@@ -5,6 +5,7 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import type { SigningRow } from '../lifecycle/signing-state.ts';
 import type { Actor } from '../model.ts';
 import { conflict } from '../problems.ts';
+import { deleteOtherDays, type PaperSignature } from '../store/signatures.ts';
 import { recordEvent } from '../store/timeline.ts';
 
 // A signature on paper has a day but no hour, and that day may precede the order.
@@ -21,11 +22,6 @@ export const problemOfDay = (day: string, now: Date): string | undefined => {
     : `expected a day within the last ${maxYears} years, found ${day}`;
 };
 
-/** `parties` are CPFs or CNPJs. Without them, the signature is for all. */
-export type PaperSignature = { document: string; day: string; parties: string[] | undefined };
-
-type Correction = { from: string; to: string; person: string; document: string; paper: string | null };
-
 /**
  * Removes from a locked order the signatures on paper that are now reported with another day, and audits each as a
  * correction. The day of a digital signature comes from its file, and stays.
@@ -39,17 +35,9 @@ export const dropMistypedDays = async (
   reported: readonly PaperSignature[],
   by: Actor & { at: Date },
 ): Promise<Map<string, string>> => {
-  const { rows } = await tx.query<Correction>(
-    `DELETE FROM assinaturas a USING json_to_recordset($2) AS s (document text, day date, parties text[])
-     WHERE a.envelope_id = $1 AND a.documento = s.document AND a.assinada_no_dia <> s.day
-       AND (a.partes IS NULL OR s.parties IS NULL OR a.partes && ARRAY(
-         SELECT parte::int FROM partes p WHERE p.envelope_id = $1 AND p.documento = ANY (s.parties)))
-       AND NOT EXISTS (SELECT FROM documentos_assinados d WHERE (d.envelope_id, d.hash_sha256) = ($1, a.papel_sha256)
-         AND d.verificacao->'signatures' @> jsonb_build_array(jsonb_build_object('cpf', a.documento)))
-     RETURNING a.assinada_no_dia::text AS "from", s.day::text AS "to", a.pessoa_id AS person, s.document,
-       a.papel_sha256 AS paper`,
-    [order.orderKey, JSON.stringify(reported)],
-  );
+  if (reported.length === 0) return new Map();
+
+  const rows = await deleteOtherDays(tx, order.orderKey, reported);
   if (rows[0] && order.state === 'signed')
     throw conflict(
       'signed',

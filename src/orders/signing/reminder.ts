@@ -7,7 +7,7 @@ import { needsReplay } from '../judge/upgrade-review.ts';
 import { notificationQueue } from '../lifecycle/notification-queue.ts';
 import { assertAwaiting, assertNotHeld } from '../lifecycle/signing-state.ts';
 import { conflict } from '../problems.ts';
-import { revalidate } from '../recheck/recheck.ts';
+import { recheckOrder } from '../recheck/recheck.ts';
 import { markAffectedOrders } from '../store/affected-orders.ts';
 import { readSigning } from '../store/signing.ts';
 import { recordEvent } from '../store/timeline.ts';
@@ -52,7 +52,7 @@ export const remind = async (deps: CertifyingDeps, reader: Reader, orderKey: str
   if (!isRefused) {
     if (needsReplay(found)) await checkEarlierDecision(deps, orderKey);
     await markAffectedOrders(deps.db);
-    await revalidate(deps, orderKey, { ...actor, cause: 'reminder' });
+    await recheckOrder(deps, orderKey, { ...actor, cause: 'reminder' });
     order = await getOrder(deps, reader, orderKey);
   }
   const reminded = remindedPeople(order);

@@ -6,7 +6,7 @@ import { optional } from '../../shared/optional-field.ts';
 import { actorOf, type Reader, readerOf } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
 import { assertAwaiting, assertNotHeld } from '../lifecycle/signing-state.ts';
-import { revalidate } from '../recheck/recheck.ts';
+import { recheckOrder } from '../recheck/recheck.ts';
 import { readSigning } from '../store/signing.ts';
 import { getOrder, requireOrder } from '../view/find-orders.ts';
 import { orderKeyParams, orderSchema } from '../view/schema.ts';
@@ -58,7 +58,7 @@ const revalidateOrder = async (
   await requireOrder(deps, reader, orderKey);
 
   assertAwaiting(await readSigning(deps.db, orderKey));
-  await revalidate(deps, orderKey, { ...actorOf(reader), cause: 'request', keepsOpen });
+  await recheckOrder(deps, orderKey, { ...actorOf(reader), cause: 'request', keepsOpen });
   const after = await readSigning(deps.db, orderKey);
   if (after?.hold?.reason === 'needs_review') assertNotHeld(after);
   return getOrder(deps, reader, orderKey);

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { sha256Parameter } from '../../mandates/mandates.ts';
+import { isOnlyFromMandates, sha256Parameter } from '../../mandates/mandates.ts';
 import { mayUseArea } from '../../platform/http/auth.ts';
 import { type FieldViolation, Problem } from '../../platform/http/problem.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
@@ -10,15 +10,21 @@ import { optional } from '../../shared/optional-field.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
+import { type NewSignature, type PendingOrder, withReport } from '../judge/report.ts';
+import type { OrderSnapshot } from '../judge/snapshot.ts';
 import { assertAwaiting, type SigningRow } from '../lifecycle/signing-state.ts';
-import type { Actor } from '../model.ts';
-import { revalidate } from '../recheck/recheck.ts';
-import { scheduleRecheck } from '../store/recheck-queue.ts';
-import { checkWithinMs, maxSignatures, storeSignatures } from '../store/signatures.ts';
+import { type Actor, type OpenOrder, partiesOf } from '../model.ts';
+import { recheckOrder, recheckSnapshot } from '../recheck/recheck.ts';
+import { loadSnapshot } from '../store/load-snapshot.ts';
+import { takeoverTime } from '../store/recheck-queue.ts';
+import type { PaperSignature } from '../store/signatures.ts';
 import { readSigning } from '../store/signing.ts';
+import { writeChange } from '../store/write-change.ts';
 import { getOrder, isOrderKey, missingOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
-import { dropMistypedDays, type PaperSignature, problemOfDay } from './paper-days.ts';
+import { dropMistypedDays, problemOfDay } from './paper-days.ts';
+
+const maxSignatures = 500;
 
 /** How far the signing platform's clock may be off. */
 export const clockSkewMs = 5 * 60_000;
@@ -111,21 +117,12 @@ const checkPapers = async (db: Db, orderKey: string, { signatures }: Report): Pr
  * Returns the numbers of the parties that each signature is for, or undefined if it names none.
  * @throws Problem `validation-failed` if one is not a party of the order
  */
-const readCapacities = async (
-  db: Db,
-  orderKey: string,
-  { signatures }: Report,
-): Promise<(number[] | undefined)[]> => {
-  if (signatures.every(({ parties }) => parties === undefined)) return [];
-
-  const { rows } = await db.query<{ party: number; document: string }>(
-    'SELECT parte AS party, documento AS document FROM partes WHERE envelope_id = $1 ORDER BY parte',
-    [orderKey],
-  );
+const capacitiesOf = ({ request }: OpenOrder, { signatures }: Report): (number[] | undefined)[] => {
+  const known = partiesOf(request);
   const message = "expected the CPF or CNPJ of the order's requester or of one of its guarantors";
   const violations = signatures.flatMap(({ parties = [] }, index) =>
     parties.flatMap((given, position) =>
-      rows.some(({ document }) => document === given)
+      known.some(({ document }) => document === given)
         ? []
         : [{ pointer: `/signatures/${index}/parties/${position}`, message }],
     ),
@@ -134,64 +131,70 @@ const readCapacities = async (
 
   return signatures.map(
     ({ parties }) =>
-      parties && rows.filter(({ document }) => parties.includes(document)).map(({ party }) => party),
+      parties && known.filter(({ document }) => parties.includes(document)).map(({ index }) => index),
   );
 };
 
-/** Has a locked order checked again after a signature was removed from it. A check in progress starts again. */
-export const recheckAfterRemoval = async (tx: Tx, orderKey: string): Promise<void> => {
-  // The stored result is cleared here, because the check writes nothing for an order with no signatures left.
-  await tx.query('UPDATE partes SET conferencia = NULL WHERE envelope_id = $1', [orderKey]);
-  await tx.query('UPDATE envelopes SET conferencias = conferencias + 1 WHERE envelope_id = $1', [orderKey]);
-  await scheduleRecheck(tx, orderKey, new Date(Date.now() + checkWithinMs));
-};
-
-/** Validates and stores a report. Returns whether a check is due, or null if the order must be locked first. */
-const storeReport = async (
+/** Validates a report and adds it to a loaded order. It writes nothing. @throws Problem `validation-failed` */
+const addReport = async (
   { idOf, clock }: CertifyingDeps,
   db: Db,
-  order: SigningRow,
+  snapshot: OrderSnapshot,
   report: Report,
-  options: Actor & { isLocked: boolean },
-): Promise<boolean | null> => {
+  actor: Actor,
+): Promise<PendingOrder> => {
+  const { order } = snapshot;
   const at = clock();
   checkInstants(report, order.createdAt, at);
   await checkPapers(db, order.orderKey, report);
-  const capacities = await readCapacities(db, order.orderKey, report);
+  const capacities = capacitiesOf(order, report);
 
-  const signatures = report.signatures.map(({ signedAt, recorder, ...one }, index) => ({
-    ...one,
-    parties: capacities[index],
-    person: idOf(one.document),
-    at: new Date(signedAt ?? startOfDay(one.signedOn ?? '')),
-    ...(one.signedOn && { receivedAt: at, author: recorder ?? options.author }),
-  }));
-  const counts = await storeSignatures(db, order, signatures, { ...options, at });
-  if (!counts) return null;
-  if (counts.total > maxSignatures)
+  const signatures = report.signatures.map(
+    (one, index): NewSignature => ({
+      person: idOf(one.document),
+      document: one.document,
+      signedAt: new Date(one.signedAt ?? startOfDay(one.signedOn ?? '')),
+      signedOn: one.signedOn ?? null,
+      receivedAt: one.signedOn ? at : (one.receivedAt ?? null),
+      recorder: one.signedOn ? (one.recorder ?? actor.author) : null,
+      reference: one.reference ?? null,
+      paper: one.paper ?? null,
+      parties: capacities[index] ?? null,
+    }),
+  );
+  const pending = withReport(snapshot, signatures, { ...actor, at });
+
+  const total = pending.snapshot.signatures.length;
+  if (total > maxSignatures)
     throw invalid([
-      {
-        pointer: '/signatures',
-        message: `expected at most ${maxSignatures} per order, found ${counts.total}`,
-      },
+      { pointer: '/signatures', message: `expected at most ${maxSignatures} per order, found ${total}` },
     ]);
-
-  // If no signature is new but a check is pending, an earlier request was interrupted, so this one runs the check.
-  return counts.added > 0 || order.markedAt !== null;
+  return pending;
 };
 
+/** If no signature is new but a check is queued, an earlier request was interrupted, so this one runs the check. */
+const needsCheck = ({ snapshot, change }: PendingOrder): boolean =>
+  change.signatures.length > 0 || snapshot.signing.markedAt !== null;
+
 /**
- * Stores the signatures of a locked order and schedules their check. Returns whether a check is due, which the caller
- * starts with `revalidate` after the commit.
+ * Stores the signatures of a locked order as `unconfirmed`, and queues their check. Returns whether a check is due,
+ * which the caller starts with `recheckOrder` after the commit.
  * @throws Problem `validation-failed`
  */
 export const recordSignatures = async (
   deps: CertifyingDeps,
   tx: Tx,
-  order: SigningRow,
+  { orderKey }: SigningRow,
   report: Report,
   actor: Actor,
-): Promise<boolean> => (await storeReport(deps, tx, order, report, { ...actor, isLocked: true })) ?? false;
+): Promise<boolean> => {
+  const snapshot = (await loadSnapshot(tx, { orderKey })) as OrderSnapshot;
+  const pending = await addReport(deps, tx, snapshot, report, actor);
+
+  if (pending.change.signatures.length > 0)
+    await writeChange(deps, tx, { ...pending.change, recheckAt: takeoverTime() });
+  return needsCheck(pending);
+};
 
 /** Returns the signatures on paper. @throws Problem `validation-failed` if a signer has two days for one party */
 const onPaperIn = ({ signatures }: Report): PaperSignature[] => {
@@ -228,26 +231,58 @@ export const reportSignatures = async (
   orderKey: string,
   report: Report,
 ): Promise<OrderView> => {
-  const order = isOrderKey(orderKey) ? await readSigning(deps.db, orderKey) : undefined;
-  if (!order || !mayUseArea(reader.principal, order.areaId)) throw await missingOrder(deps, reader, orderKey);
-  assertAcceptsSignatures(order);
+  const snapshot = isOrderKey(orderKey) ? await loadSnapshot(deps.db, { orderKey, withHistory: true }) : null;
+  if (!snapshot || !mayUseArea(reader.principal, snapshot.order.areaId))
+    throw await missingOrder(deps, reader, orderKey);
+  assertAcceptsSignatures(snapshot.signing);
 
   const actor = actorOf(reader);
-  const onPaper = onPaperIn(report);
-  const needsCheck =
-    (onPaper.length > 0
-      ? null
-      : await storeReport(deps, deps.db, order, report, { ...actor, isLocked: false })) ??
-    (await transaction(deps.db, async (tx) => {
-      const locked = await readSigning(tx, orderKey, { lock: true });
-      assertAcceptsSignatures(locked);
-      const scans = await dropMistypedDays(tx, locked, onPaper, { ...actor, at: deps.clock() });
-      const signatures = report.signatures.map((one) =>
-        one.signedOn ? { ...one, paper: one.paper ?? scans.get(one.document) } : one,
-      );
-      return recordSignatures(deps, tx, locked, { signatures }, actor);
-    }));
+  const isStored = !mustStoreFirst(snapshot, report) && (await checkAndStore(deps, snapshot, report, actor));
+  if (!isStored) await storeAndCheck(deps, orderKey, report, actor);
 
-  if (needsCheck) await revalidate(deps, orderKey, { ...actor, cause: 'signatures' });
   return getOrder(deps, reader, orderKey);
+};
+
+/**
+ * A partner may be slow, and the order must not expire or lose the signature meanwhile. A day on paper may correct
+ * a stored signature, which needs the order's lock.
+ */
+const mustStoreFirst = ({ evidence }: OrderSnapshot, { signatures }: Report): boolean =>
+  !evidence.every(isOnlyFromMandates) || signatures.some(({ signedOn }) => signedOn !== undefined);
+
+/** Writes signatures with their result, in one commit. Returns false if the order has changed since it was loaded. */
+const checkAndStore = async (
+  deps: CertifyingDeps,
+  loaded: OrderSnapshot,
+  report: Report,
+  actor: Actor,
+): Promise<boolean> => {
+  const pending = await addReport(deps, deps.db, loaded, report, actor);
+  if (!needsCheck(pending)) return true;
+
+  const { snapshot, change } = pending;
+  return (await recheckSnapshot(deps, snapshot, { ...actor, cause: 'signatures' }, change)) === 'done';
+};
+
+/** Commits signatures under the order's lock, and then their result. */
+const storeAndCheck = async (
+  deps: CertifyingDeps,
+  orderKey: string,
+  report: Report,
+  actor: Actor,
+): Promise<void> => {
+  const onPaper = onPaperIn(report);
+
+  const isCheckDue = await transaction(deps.db, async (tx) => {
+    const order = await readSigning(tx, orderKey, { lock: true });
+    assertAcceptsSignatures(order);
+
+    const scans = await dropMistypedDays(tx, order, onPaper, { ...actor, at: deps.clock() });
+    const signatures = report.signatures.map((one) =>
+      one.signedOn ? { ...one, paper: one.paper ?? scans.get(one.document) } : one,
+    );
+    return recordSignatures(deps, tx, order, { signatures }, actor);
+  });
+
+  if (isCheckDue) await recheckOrder(deps, orderKey, { ...actor, cause: 'signatures' });
 };

@@ -44,7 +44,7 @@ export const markOrder = async (db: Db, orderKey: string): Promise<void> => {
   await db.query(markSql('envelope_id = $1 AND is_open'), [orderKey]);
 };
 
-type Change = { documento: string; versao: number | null };
+type Change = { document: string; version: number | null };
 
 /** SQL condition: the order involves one of the CPFs or CNPJs in `$1`. */
 export const involvesSql = `envelope_id = ANY (ARRAY(${takingPartSql}))`;
@@ -55,17 +55,17 @@ export const involvesSql = `envelope_id = ANY (ARRAY(${takingPartSql}))`;
  * because a correction without a date can lift the flag.
  */
 const markSignedOrders = async (db: Db, changes: readonly Change[]): Promise<void> => {
-  const dated: { documento: string; since: number }[] = [];
-  for (const { documento, versao } of changes)
+  const dated: { document: string; since: number }[] = [];
+  for (const { document, version } of changes)
     dated.push({
-      documento,
-      since: versao === null ? 0 : (await readChangedSince(db, documento, versao)).getTime(),
+      document,
+      since: version === null ? 0 : (await readChangedSince(db, document, version)).getTime(),
     });
 
   for (const [since, group] of Map.groupBy(dated, ({ since }) => since)) {
     const documents = await withRepresented(
       db,
-      group.map(({ documento }) => documento),
+      group.map(({ document }) => document),
     );
     await db.query(
       markSql(`${involvesSql} AND is_signed AND (data_atualizacao >= $2 OR contradicted_at IS NOT NULL)`),
@@ -89,10 +89,11 @@ export const markAffectedOrders = async (db: Pool): Promise<boolean> => {
     await tx.query("SELECT pg_advisory_xact_lock(hashtextextended('affected orders', 0))");
     const { rows } = await tx.query<Change>(
       `DELETE FROM mudancas_a_propagar WHERE sequencia = ANY (ARRAY(
-         SELECT sequencia FROM mudancas_a_propagar ORDER BY sequencia LIMIT ${documentsPerBatch})) RETURNING documento, versao`,
+         SELECT sequencia FROM mudancas_a_propagar ORDER BY sequencia LIMIT ${documentsPerBatch}))
+       RETURNING documento AS document, versao AS version`,
     );
 
-    const changed = rows.map(({ documento }) => documento);
+    const changed = rows.map(({ document }) => document);
     if (changed.includes('*')) await tx.query(markSql(isOpenSql));
     const affected = await withRepresented(tx, changed);
     await tx.query(markSql(`${involvesSql} AND ${isOpenSql}`), [affected]);

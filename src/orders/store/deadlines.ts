@@ -2,8 +2,9 @@ import type { Pool } from 'pg';
 import { batch } from '../../platform/postgres/batches.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { newId } from '../../shared/ids.ts';
-import { lifecycleColumns } from './signing.ts';
-import { applyEvent, type LifecycleDeps, type LockedOrder } from './write-change.ts';
+import type { OrderHead } from '../judge/change.ts';
+import { headColumns } from './signing.ts';
+import { applyEvent, type LifecycleDeps } from './write-change.ts';
 
 type Deps = LifecycleDeps & { db: Pool };
 
@@ -25,8 +26,8 @@ const applyDue = async (deps: Deps, type: keyof typeof timers, orderKey: string 
   let applied = 0;
   for (let found = batch; found === batch; applied += found)
     found = await transaction(deps.db, async (tx) => {
-      const { rows } = await tx.query<LockedOrder & { dueAt: Date }>(
-        `SELECT ${lifecycleColumns}, ${column} AS "dueAt" FROM order_states e
+      const { rows } = await tx.query<OrderHead & { dueAt: Date }>(
+        `SELECT ${headColumns}, ${column} AS "dueAt" FROM order_states e
          WHERE ${column} <= $1 AND is_open AND ($2::text IS NULL OR envelope_id = $2) AND ${condition}
          ORDER BY ${column} LIMIT ${batch} FOR NO KEY UPDATE ${orderKey === null ? 'SKIP LOCKED' : ''}`,
         [now, orderKey],

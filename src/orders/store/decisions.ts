@@ -1,6 +1,9 @@
-import type { Db } from '../../platform/postgres/pool.ts';
+import type { PersonContact } from '../../partners/partners.ts';
+import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import { version } from '../../platform/version.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
-import { partyRole, personType } from '../model.ts';
+import type { Contact } from '../judge/snapshot.ts';
+import { partyRole, personType, type StoredParty } from '../model.ts';
 
 /** The parties of the order `e`, as a JSON array of `StoredParty`. */
 export const storedPartiesSql = `to_json(ARRAY(SELECT json_build_object(
@@ -13,12 +16,90 @@ export const storedPartiesSql = `to_json(ARRAY(SELECT json_build_object(
       FROM participantes q WHERE q.envelope_id = p.envelope_id AND q.parte = p.parte ORDER BY q.pessoa_id))
   FROM partes p WHERE p.envelope_id = e.envelope_id ORDER BY p.parte))`;
 
+/** The engine's inputs of the last decision of `order_states e`, party by party, as a JSON array of texts. */
+export const inputsSql = `to_json(ARRAY(SELECT coalesce(e.held_parties->p.parte->>'input', p.entrada)
+  FROM partes p WHERE p.envelope_id = e.envelope_id ORDER BY p.parte))`;
+
 /** The engine's inputs of the last decision, party by party. */
 export const loadInputs = async (db: Db, orderKey: string): Promise<QuorumInput[]> => {
-  const { rows } = await db.query<{ entrada: string }>(
-    `SELECT coalesce(e.held_parties->parte->>'input', entrada) AS entrada
-     FROM partes JOIN order_states e USING (envelope_id) WHERE envelope_id = $1 ORDER BY parte`,
+  const { rows } = await db.query<{ inputs: string[] }>(
+    `SELECT ${inputsSql} AS inputs FROM order_states e WHERE envelope_id = $1`,
     [orderKey],
   );
-  return rows.map(({ entrada }) => JSON.parse(entrada) as QuorumInput);
+  return rows.flatMap(({ inputs }) => inputs.map((input) => JSON.parse(input) as QuorumInput));
+};
+
+/** Like `loadInputs`, for the last decision with a quorum. */
+export const loadOfferedInputs = async (db: Db, orderKey: string): Promise<QuorumInput[]> => {
+  const { rows } = await db.query<{ input: QuorumInput }>(
+    'SELECT entrada::json AS input FROM partes WHERE envelope_id = $1 ORDER BY parte',
+    [orderKey],
+  );
+  return rows.map(({ input }) => input);
+};
+
+/** Two columns about the party `p`: the ids of its signers, and the CPFs of all its people. */
+export const listedPeopleSql = `
+  ARRAY(SELECT pessoa_id FROM participantes q WHERE (q.envelope_id, q.parte) = (p.envelope_id, p.parte) AND signatario),
+  ARRAY(SELECT documento FROM participantes q WHERE (q.envelope_id, q.parte) = (p.envelope_id, p.parte))`;
+
+export const historyTable = `outras_decisoes
+  (envelope_id, decisao, parte, substituida, veredito, entrada, saida, certificado, signatarios, documentos)`;
+
+export const nextDecisionSql = (orderKey: string): string =>
+  `(SELECT coalesce(max(decisao), 0) + 1 FROM outras_decisoes d WHERE d.envelope_id = ${orderKey})`;
+
+/** Adds a decision without a quorum to a locked order's history. */
+export const insertRefusal = async (
+  tx: Tx,
+  orderKey: string,
+  parties: readonly StoredParty[],
+): Promise<void> => {
+  const rows = parties.map(({ verdict, input, output, certificate, people }, party) => ({
+    party,
+    verdict,
+    input,
+    output: JSON.stringify(output),
+    certificate,
+    documents: people.map(({ document }) => document),
+  }));
+
+  await tx.query(
+    `INSERT INTO ${historyTable}
+     SELECT $1, ${nextDecisionSql('$1')}, party, false, verdict, input, output, certificate, '{}', documents
+     FROM json_to_recordset($2) AS p (party int, verdict text, input text, output text, certificate text, documents text[])`,
+    [orderKey, JSON.stringify(rows)],
+  );
+};
+
+export const updateContacts = async (
+  tx: Tx,
+  orderKey: string,
+  contacts: readonly Contact[],
+): Promise<void> => {
+  await tx.query(
+    `UPDATE participantes p SET nome = c.name, email = c.email, telefone = c.phone
+     FROM json_to_recordset($2) AS c (party int, id text, name text, email text, phone text)
+     WHERE (p.envelope_id, p.parte, p.pessoa_id) = ($1, c.party, c.id)`,
+    [orderKey, JSON.stringify(contacts)],
+  );
+};
+
+/** Stores the contact details that arrived after the decision. */
+export const addContacts = async (
+  db: Db,
+  orderKey: string,
+  contacts: readonly PersonContact[],
+): Promise<void> => {
+  await db.query(
+    `UPDATE participantes p SET nome = coalesce(p.nome, c.name), email = c.email, telefone = c.phone
+     FROM json_to_recordset($2) AS c (document text, name text, email text, phone text)
+     WHERE p.envelope_id = $1 AND p.documento = c.document`,
+    [orderKey, JSON.stringify(contacts)],
+  );
+};
+
+/** Records that this release would have made the same decision as the one that did. */
+export const confirmDecision = async (db: Db, orderKey: string): Promise<void> => {
+  await db.query('UPDATE envelopes SET versao_decisao = $2 WHERE envelope_id = $1', [orderKey, version]);
 };

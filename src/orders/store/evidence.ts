@@ -1,7 +1,8 @@
 import type { Pool } from 'pg';
 import { batched, batchLockTimeout } from '../../platform/postgres/coalesce.ts';
-import { type Db, prepared, type Tx, unnestBatch } from '../../platform/postgres/pool.ts';
+import { type Db, prepared, unnestBatch } from '../../platform/postgres/pool.ts';
 import type { EvidenceItem } from '../decide/facts.ts';
+import { jsonRows } from './columns.ts';
 
 // If a query gets the same response as the time before, only the time is added to the stored row: it proves that the
 // powers had not changed by then. The view `evidence_receipts` has one row for each time. A response that returns after
@@ -9,19 +10,14 @@ import type { EvidenceItem } from '../decide/facts.ts';
 
 type OrderEvidence = { orderKey: string; items: readonly EvidenceItem[] };
 
-const storeSql = prepared(
-  'orders.evidence',
-  `WITH settings AS MATERIALIZED (
-     SELECT set_config('synchronous_commit', coalesce($1, current_setting('synchronous_commit')), true),
-       set_config('lock_timeout', coalesce($2, current_setting('lock_timeout')), true)
-   )
+/** SQL that stores evidence. `items` selects the order's key, the partner, query, time, hash, body and address. */
+export const insertEvidenceSql = (items: string): string => `
    INSERT INTO evidencias AS e (envelope_id, parceiro, consulta, recebida_em, repetida_em, hash_sha256, corpo, endereco)
    SELECT DISTINCT ON (1, 2, 3, 4) v.envelope_id, v.parceiro, v.consulta, coalesce(same.recebida_em, v.at),
      array_agg(v.at) FILTER (WHERE same.recebida_em < v.at)
        OVER (PARTITION BY v.envelope_id, v.parceiro, v.consulta, coalesce(same.recebida_em, v.at)),
      v.hash, v.corpo, v.endereco
-   FROM settings, ${unnestBatch('$3::text[]', '$4::text[]', '$5::text[]', '$6::timestamptz[]', '$7::text[]', '$8::text[]', '$9::text[]')}
-       AS v (envelope_id, parceiro, consulta, at, hash, corpo, endereco)
+   FROM (${items}) AS v (envelope_id, parceiro, consulta, at, hash, corpo, endereco)
      LEFT JOIN LATERAL (
        SELECT recebida_em, corpo, endereco FROM evidencias s
        WHERE (s.envelope_id, s.parceiro, s.consulta) = (v.envelope_id, v.parceiro, v.consulta) AND s.recebida_em <= v.at
@@ -29,7 +25,24 @@ const storeSql = prepared(
      ) same ON same.corpo = v.corpo AND same.endereco IS NOT DISTINCT FROM v.endereco
    ON CONFLICT (envelope_id, parceiro, consulta, recebida_em) DO UPDATE
      SET repetida_em = ARRAY(SELECT DISTINCT unnest(e.repetida_em || excluded.repetida_em))
-     WHERE excluded.repetida_em IS NOT NULL`,
+     WHERE excluded.repetida_em IS NOT NULL`;
+
+const batchSql = unnestBatch(
+  '$2::text[]',
+  '$3::text[]',
+  '$4::text[]',
+  '$5::timestamptz[]',
+  '$6::text[]',
+  '$7::text[]',
+  '$8::text[]',
+);
+
+const storeSql = prepared(
+  'orders.store-evidence',
+  `WITH settings AS MATERIALIZED (
+     SELECT set_config('synchronous_commit', 'off', true),
+       set_config('lock_timeout', coalesce($1, current_setting('lock_timeout')), true)
+   ) ${insertEvidenceSql(`SELECT i.* FROM settings, ${batchSql} i`)}`,
 );
 
 const columnsOf = (orders: readonly OrderEvidence[]): unknown[][] => {
@@ -44,24 +57,30 @@ const columnsOf = (orders: readonly OrderEvidence[]): unknown[][] => {
  * again.
  */
 export const insertEvidence = batched<Pool, OrderEvidence, void>(async (db, orders) => {
-  await db.query(storeSql(['off', batchLockTimeout(orders), ...columnsOf(orders)]));
+  await db.query(storeSql([batchLockTimeout(orders), ...columnsOf(orders)]));
   return orders.map(() => undefined);
 });
 
-/** Stores partner responses as evidence, within the caller's transaction. */
-export const appendEvidence = async (
-  tx: Tx,
-  orderKey: string,
-  items: readonly EvidenceItem[],
-): Promise<void> => {
-  if (items.length > 0) await tx.query(storeSql([null, null, ...columnsOf([{ orderKey, items }])]));
-};
+/** SQL for the responses `v` that meet a condition, oldest first, as `parseEvidence` takes them. */
+export const evidenceSql = (condition: string): string =>
+  jsonRows<Omit<EvidenceItem, 'address'>>(
+    {
+      partner: 'v.parceiro',
+      query: 'v.consulta',
+      raw: 'v.corpo',
+      sha256: 'v.hash_sha256',
+      receivedAt: 'v.recebida_em',
+    },
+    `evidence_receipts v WHERE ${condition} ORDER BY v.recebida_em`,
+  );
+
+export const parseEvidence = (items: readonly EvidenceItem[]): EvidenceItem[] =>
+  items.map((item) => ({ ...item, receivedAt: new Date(item.receivedAt).toISOString() }));
 
 export const readEvidence = async (db: Db, orderKey: string): Promise<EvidenceItem[]> => {
-  const { rows } = await db.query<Omit<EvidenceItem, 'receivedAt'> & { receivedAt: Date }>(
-    `SELECT parceiro AS partner, consulta AS query, corpo AS raw, hash_sha256 AS sha256, recebida_em AS "receivedAt"
-     FROM evidence_receipts WHERE envelope_id = $1 ORDER BY recebida_em`,
+  const { rows } = await db.query<{ items: EvidenceItem[] }>(
+    `SELECT ${evidenceSql('v.envelope_id = $1')} AS items`,
     [orderKey],
   );
-  return rows.map((row) => ({ ...row, receivedAt: row.receivedAt.toISOString() }));
+  return parseEvidence(rows[0]?.items ?? []);
 };

@@ -1,32 +1,13 @@
 import { type Db, prepared, type Tx } from '../../platform/postgres/pool.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { OrderFacts } from '../decide/facts.ts';
+import type { Charge } from '../decide/limit-charges.ts';
 import { type LimitUse, limitedCompanies, limitsOf, withDelegators } from '../decide/period-limits.ts';
-
-/**
- * Releases an order's usage of period limits, except for the people in `kept`, and queues a recheck of orders
- * on hold for those limits. Participants without a usage row count as released too, because an order decided
- * before a limit was added counts against that limit without a row.
- */
-export const releaseLimits = async (
-  tx: Tx,
-  orderKey: string,
-  kept: readonly string[] = [],
-): Promise<void> => {
-  await tx.query(
-    `WITH livres AS (DELETE FROM usos_de_limite WHERE envelope_id = $1 AND pessoa_id <> ALL ($2) RETURNING pessoa_id)
-     INSERT INTO mudancas_a_propagar (documento)
-     SELECT DISTINCT requisitante_id FROM order_states WHERE recorded_hold IS NOT NULL AND recorded_hold->'overLimit' ?| ARRAY(
-       SELECT pessoa_id FROM livres
-       UNION SELECT pessoa_id FROM participantes WHERE envelope_id = $1 AND pessoa_id <> ALL ($2))`,
-    [orderKey, kept],
-  );
-};
 
 // An order decided before a limit was added has no usage row, so its usage is derived from its signers. Among
 // such orders that are still open, older ones have first claim on the limit.
 const usesSql = prepared(
-  'limits.uses',
+  'limits.usage',
   `WITH anterior AS (
      SELECT e.envelope_id, l.empresa, l.pessoa_id, min(a.poder) AS poder, nullif(max(a.poder), min(a.poder)) AS outro_poder,
        e.plataforma_id AS canal, e.parametros->>'product' AS produto, e.valor_centavos, e.decidido_em AS em
@@ -59,6 +40,7 @@ const usesSql = prepared(
        FROM lost_limit_uses WHERE empresa = ANY ($1)
    )
    SELECT empresa AS company, pessoa_id AS person, poder AS power, outro_poder AS "otherPower", canal AS channel, produto AS product,
+     em > $2 AS "isLater",
      coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('day', $2::timestamptz, 'America/Sao_Paulo')), 0)::float8 AS day,
      coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('week', $2::timestamptz, 'America/Sao_Paulo')), 0)::float8 AS week,
      coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('month', $2::timestamptz, 'America/Sao_Paulo')), 0)::float8 AS month,
@@ -71,7 +53,7 @@ const usesSql = prepared(
    WHERE ($4::timestamptz IS NULL OR em <= $2 OR (em <= $4 AND NOT EXISTS (SELECT FROM usos_de_limite r
        WHERE r.envelope_id = $3 AND r.empresa = uso.empresa AND r.pessoa_id = uso.pessoa_id)))
      AND em >= least(date_trunc('year', $2::timestamptz, 'America/Sao_Paulo'), date_trunc('week', $2::timestamptz, 'America/Sao_Paulo'))
-   GROUP BY empresa, pessoa_id, poder, outro_poder, canal, produto`,
+   GROUP BY empresa, pessoa_id, poder, outro_poder, canal, produto, em > $2`,
 );
 
 type UseQuery = { at: Date; idOf: PersonIds; orderKey?: string; signedAt?: Date };
@@ -110,4 +92,51 @@ export const readUses = async (
 export const lockLimits = async (tx: Tx, companies: readonly string[]): Promise<void> => {
   for (const company of companies)
     await tx.query("SELECT pg_advisory_xact_lock(hashtextextended('limits of ' || $1, 0))", [company]);
+};
+
+/**
+ * Records an order's amount against period limits. A person who signs for both the borrower and a guarantor under one
+ * company's grant of power is counted once.
+ * @param existing what happens to a charge that the order already has for the same company and person
+ */
+export const insertCharges = async (
+  tx: Tx,
+  orderKey: string,
+  charges: readonly Charge[],
+  existing: 'keep' | 'replace',
+): Promise<void> => {
+  if (charges.length === 0) return;
+
+  await tx.query(
+    `INSERT INTO usos_de_limite (envelope_id, empresa, pessoa_id, poder, outro_poder, canal, produto, valor_centavos, em)
+     SELECT e.envelope_id, company, person, min(power), nullif(max(power), min(power)), e.plataforma_id,
+       e.parametros->>'product', e.valor_centavos, min(at)
+     FROM envelopes e, json_to_recordset($2::json) AS u (company text, person text, power text, at timestamptz)
+     WHERE e.envelope_id = $1 AND e.valor_centavos IS NOT NULL GROUP BY e.envelope_id, company, person
+     ON CONFLICT (envelope_id, empresa, pessoa_id) DO UPDATE
+       SET poder = excluded.poder, outro_poder = excluded.outro_poder, em = excluded.em WHERE $3`,
+    [orderKey, JSON.stringify(charges), existing === 'replace'],
+  );
+};
+
+/** Sets the usage of these orders after a restore. `rows` is a JSON array of whole rows, from the recovery journal. */
+export const replaceUses = async (tx: Tx, keys: readonly string[], rows: string): Promise<void> => {
+  await tx.query(
+    `DELETE FROM usos_de_limite u USING order_states e
+         WHERE u.envelope_id = ANY ($1) AND e.envelope_id = u.envelope_id AND signing_state <> 'awaiting_signatures'`,
+    [keys],
+  );
+  await tx.query(
+    `INSERT INTO usos_de_limite SELECT u.* FROM jsonb_populate_recordset(NULL::usos_de_limite, $1) u
+           JOIN order_states USING (envelope_id)
+         WHERE decidido_em IS NOT NULL AND recorded_state NOT IN ('withdrawn', 'expired')
+         ON CONFLICT DO NOTHING`,
+    [rows],
+  );
+  await tx.query('DELETE FROM lost_limit_uses WHERE envelope_id = ANY ($1)', [keys]);
+  await tx.query(
+    `INSERT INTO lost_limit_uses SELECT * FROM jsonb_populate_recordset(NULL::lost_limit_uses, $1) u
+         WHERE NOT EXISTS (SELECT FROM envelopes e WHERE e.envelope_id = u.envelope_id) ON CONFLICT DO NOTHING`,
+    [rows],
+  );
 };

@@ -9,14 +9,10 @@ import { type Db, prepared, type Tx, unnestBatch } from '../../platform/postgres
 import type { EvidenceItem } from '../decide/facts.ts';
 import type { ReviewRecord } from '../decide/review/records.ts';
 import type { BoundResolution } from '../decide/review/resolution.ts';
-import {
-  fromStatusEnvelope,
-  type OpenOrder,
-  type OrderTerms,
-  personType,
-  type WaitReason,
-} from '../model.ts';
+import { fromStatusEnvelope, type OpenOrder, type OrderTerms, personType } from '../model.ts';
 import type { OrderRequest } from '../request/request.ts';
+import { type InJson, selectList } from './columns.ts';
+import { evidenceSql, parseEvidence } from './evidence.ts';
 import { reviewRecordsSql } from './reviews.ts';
 
 export type NewOrder = {
@@ -92,24 +88,6 @@ export const insertOrders = async (tx: Tx, orders: readonly NewOrder[]): Promise
   return orders.map((_, n) => stored.has(n));
 };
 
-type OpenOrderRow = {
-  n: number;
-  area_id: string;
-  status_envelope: string;
-  pedido: OrderRequest;
-  parametros: OrderTerms;
-  data_criacao: Date;
-  criado_por: string;
-  prazo_decisao: Date;
-  tentativas: number;
-  motivo_espera: WaitReason | null;
-  /** The order's evidence, with timestamps in PostgreSQL's format. */
-  evidencias: EvidenceItem[];
-  declined: string[];
-  acertos: BoundResolution[][] | null;
-  revisoes: ReviewRecord[];
-};
-
 export type LoadedOrder = {
   order: OpenOrder;
   evidence: EvidenceItem[];
@@ -122,25 +100,49 @@ export const declinedSql = `ARRAY(SELECT v.detalhe->>'person' FROM eventos_envel
   WHERE v.envelope_id = e.envelope_id AND v.tipo_evento = 'declined' AND NOT EXISTS (SELECT FROM assinaturas a
     WHERE a.envelope_id = e.envelope_id AND a.pessoa_id = v.detalhe->>'person' AND a.informada_em >= v.data_evento))`;
 
-const loadOrdersSql = prepared(
-  'orders.load',
-  `SELECT q.n::int, e.area_id, e.status_envelope, e.pedido, e.parametros, e.data_criacao, e.prazo_decisao,
-       e.criado_por, e.tentativas, e.motivo_espera,
-       CASE WHEN e.decidido_em IS NULL THEN '{}' ELSE ${declinedSql} END AS declined,
-       to_json(ARRAY(SELECT json_build_object('partner', v.parceiro, 'query', v.consulta, 'raw', v.corpo, 'sha256', v.hash_sha256,
-           'receivedAt', v.recebida_em) FROM evidence_receipts v
-        WHERE v.envelope_id = e.envelope_id AND v.recebida_em >= q.agora - make_interval(
+export type OrderRow = {
+  order: InJson<Omit<OpenOrder, 'status'>> & { status: string };
+  /** The answers of each review, oldest first. */
+  answers: BoundResolution[][];
+  reviews: ReviewRecord[];
+};
+
+const openOrderColumns = selectList<OpenOrder>({
+  orderKey: 'e.envelope_id',
+  areaId: 'e.area_id',
+  createdBy: 'e.criado_por',
+  status: 'e.first_status',
+  request: 'e.pedido',
+  terms: 'e.parametros',
+  createdAt: 'e.data_criacao',
+  decideBy: 'e.prazo_decisao',
+  attempts: 'e.tentativas',
+  wait: 'e.wait_reason',
+  declined: `CASE WHEN e.decidido_em IS NULL THEN '{}' ELSE ${declinedSql} END`,
+});
+
+/** The columns of an `OrderRow`, from `order_states e`. */
+export const orderRowColumns = selectList<OrderRow>({
+  order: `(SELECT to_json(o) FROM (SELECT ${openOrderColumns}) o)`,
+  answers:
+    'to_json(ARRAY(SELECT r.acertos FROM revisoes r WHERE r.envelope_id = e.envelope_id ORDER BY r.revisao_id))',
+  reviews: `CASE WHEN e.tentativas = 0 THEN '[]' ELSE ${reviewRecordsSql} END`,
+});
+
+const freshEvidenceSql =
+  evidenceSql(`v.envelope_id = e.envelope_id AND v.recebida_em >= q.agora - make_interval(
            secs => greatest(q.segundos, (e.parametros->>'evidenceMaxAgeSeconds')::int))
           AND NOT EXISTS (SELECT FROM mudancas_parceiros m WHERE m.parceiro = v.parceiro AND m.alterada_em >= v.recebida_em
             AND m.documento IN (SELECT '*' UNION ALL SELECT d #>> '{}' FROM jsonb_path_query(e.pedido, '$.**.document') d
               UNION ALL SELECT p.documento FROM participantes p WHERE p.envelope_id = e.envelope_id))
-          AND NOT EXISTS (SELECT FROM reconferencias r WHERE r.envelope_id = v.envelope_id AND r.marcada_em >= v.recebida_em)
-        ORDER BY v.recebida_em)) AS evidencias,
-       (SELECT json_agg(r.acertos ORDER BY r.revisao_id) FROM revisoes r
-        WHERE r.envelope_id = e.envelope_id) AS acertos,
-       CASE WHEN e.tentativas = 0 THEN '[]' ELSE ${reviewRecordsSql} END AS revisoes
-     FROM ${unnestBatch('$1::text[]', '$2::timestamptz[]', '$3::int[]')} WITH ORDINALITY AS q (envelope_id, agora, segundos, n)
-       CROSS JOIN LATERAL (SELECT * FROM envelopes WHERE envelope_id = q.envelope_id OFFSET 0) e`,
+          AND NOT EXISTS (SELECT FROM reconferencias r WHERE r.envelope_id = v.envelope_id AND r.marcada_em >= v.recebida_em)`);
+
+const loadOrdersSql = prepared(
+  'orders.load-open',
+  `SELECT q.n::int, o.*
+   FROM ${unnestBatch('$1::text[]', '$2::timestamptz[]', '$3::int[]')} WITH ORDINALITY AS q (envelope_id, agora, segundos, n),
+     LATERAL (SELECT ${orderRowColumns}, ${freshEvidenceSql} AS evidence
+       FROM order_states e WHERE e.envelope_id = q.envelope_id OFFSET 0) o`,
 );
 
 /**
@@ -154,7 +156,7 @@ export const loadOrder = batched<
   { orderKey: string; now: Date; freshSeconds: number },
   LoadedOrder | null
 >(async (db, asked) => {
-  const { rows } = await db.query<OpenOrderRow>(
+  const { rows } = await db.query<OrderRow & { n: number; evidence: EvidenceItem[] }>(
     loadOrdersSql([
       asked.map(({ orderKey }) => orderKey),
       asked.map(({ now }) => now),
@@ -162,30 +164,22 @@ export const loadOrder = batched<
     ]),
   );
   const found = new Map(rows.map((row) => [row.n, row]));
-  return asked.map(({ orderKey }, index) => {
+  return asked.map((_, index) => {
     const row = found.get(index + 1);
-    return row ? loadedOrder(orderKey, row) : null;
+    return row ? { ...parseOrderRow(row), evidence: parseEvidence(row.evidence) } : null;
   });
 });
 
-const loadedOrder = (orderKey: string, row: OpenOrderRow): LoadedOrder => ({
+export const parseOrderRow = ({ order, answers, reviews }: OrderRow): Omit<LoadedOrder, 'evidence'> => ({
   order: {
-    orderKey,
-    areaId: row.area_id,
-    createdBy: row.criado_por,
-    status: fromStatusEnvelope(row.status_envelope),
-    request: row.pedido,
-    terms: row.parametros,
-    createdAt: row.data_criacao,
-    decideBy: row.prazo_decisao,
-    attempts: row.tentativas,
-    wait: row.motivo_espera,
-    declined: row.declined,
+    ...order,
+    status: fromStatusEnvelope(order.status),
+    createdAt: new Date(order.createdAt),
+    decideBy: new Date(order.decideBy),
   },
-  evidence: row.evidencias.map((item) => ({ ...item, receivedAt: new Date(item.receivedAt).toISOString() })),
   // Newest first, so that a later answer to the same review question overrides an earlier answer.
-  settlements: (row.acertos ?? []).reverse().flat(),
-  reviews: row.revisoes,
+  settlements: answers.toReversed().flat(),
+  reviews,
 });
 
 const processingSql = prepared(
@@ -208,4 +202,24 @@ export const countAttempts = async (db: Db, orderKey: string): Promise<number> =
     [orderKey],
   );
   return rows[0]?.attempts ?? 0;
+};
+
+/** An undecided order, and how many attempts to decide it have stored their outcome. */
+export type OrderAttempt = { orderKey: string; attempt: number };
+
+/** Names the contract of a locked order. */
+export const setContract = async (
+  tx: Tx,
+  orderKey: string,
+  contract: NonNullable<OrderRequest['contract']>,
+): Promise<void> => {
+  await tx.query(`UPDATE envelopes SET pedido = jsonb_set(pedido, '{contract}', $2) WHERE envelope_id = $1`, [
+    orderKey,
+    contract,
+  ]);
+};
+
+/** Deletes orders, with their parties, people, signatures and evidence. */
+export const deleteOrders = async (tx: Tx, orderKeys: readonly string[]): Promise<void> => {
+  await tx.query('DELETE FROM envelopes WHERE envelope_id = ANY ($1)', [orderKeys]);
 };

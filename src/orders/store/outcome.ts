@@ -88,7 +88,7 @@ const orderRow = (outcome: Outcome, n: number) => ({
   motivo_falha: outcome.failureReason,
   motivo_espera: outcome.wait?.reason ?? null,
   parceiro_esperado: outcome.wait?.partner ?? null,
-  pessoas: new Set(peopleWhoMaySign(outcome.parties)).size,
+  pessoas: countEnabled(outcome.parties),
   em: outcome.at,
   tipo_evento: outcome.event?.type ?? null,
   detalhe: outcome.event?.detail ?? {},
@@ -99,12 +99,13 @@ const orderRow = (outcome: Outcome, n: number) => ({
   vence_em: outcome.lapsesAt,
 });
 
-const peopleWhoMaySign = (parties: readonly PartyDecision[]): string[] =>
-  parties.flatMap(({ participants }) =>
-    participants.flatMap(({ document, enabled }) => (enabled ? [document] : [])),
-  );
+/** Counts the people who may sign for any party. */
+export const countEnabled = (parties: readonly PartyDecision[]): number => {
+  const people = parties.flatMap(({ participants }) => participants.filter(({ enabled }) => enabled));
+  return new Set(people.map(({ document }) => document)).size;
+};
 
-const partyRows = ({ parties, certificates }: Pick<Outcome, 'parties' | 'certificates'>, n: number) =>
+export const partyRows = ({ parties, certificates }: Pick<Outcome, 'parties' | 'certificates'>, n = 0) =>
   parties.map(({ party, name, verdict, failureReason, input, output, remaining }, index) => ({
     n,
     parte: party.index,
@@ -121,7 +122,7 @@ const partyRows = ({ parties, certificates }: Pick<Outcome, 'parties' | 'certifi
     certificado: certificates[index] ?? null,
   }));
 
-const personRows = ({ parties }: Pick<Outcome, 'parties'>, n: number) =>
+export const personRows = ({ parties }: Pick<Outcome, 'parties'>, n = 0) =>
   parties.flatMap(({ party, participants }) =>
     participants.map(({ id, document, name, email, phone, reserved, enabled, signer }) => ({
       n,
@@ -194,34 +195,6 @@ const outcomesSql = prepared(
   )
   SELECT n FROM envelope`,
 );
-
-/** Replaces the parties and people of a locked, completed order with those of a new decision. */
-export const replaceParties = async (
-  tx: Tx,
-  decided: Pick<Outcome, 'orderKey' | 'at' | 'parties' | 'certificates'>,
-): Promise<void> => {
-  const { orderKey: envelope_id, at, parties } = decided;
-  const json = (rows: readonly object[]): string =>
-    JSON.stringify(rows.map((row) => ({ ...row, envelope_id })));
-  await tx.query('DELETE FROM partes WHERE envelope_id = $1', [envelope_id]);
-  await tx.query(
-    `WITH parte AS (
-       INSERT INTO partes SELECT * FROM json_populate_recordset(NULL::partes, $2)
-     ), participante AS (
-       INSERT INTO participantes SELECT * FROM json_populate_recordset(NULL::participantes, $3)
-     )
-     UPDATE envelopes SET numero_participantes = $4, data_atualizacao = $5, atualizado_por = 'lastro', versao_decisao = $6
-     WHERE envelope_id = $1`,
-    [
-      envelope_id,
-      json(partyRows(decided, 0)),
-      json(personRows(decided, 0)),
-      new Set(peopleWhoMaySign(parties)).size,
-      at,
-      version,
-    ],
-  );
-};
 
 /**
  * Locks an open order and deletes the parties of its earlier, undetermined attempt. Does nothing if the order

@@ -1,4 +1,5 @@
 import type { Tx } from '../../platform/postgres/pool.ts';
+import type { ReviewRecord } from '../decide/review/records.ts';
 import type { BoundResolution } from '../decide/review/resolution.ts';
 import type { Review } from '../decide/review/schema.ts';
 
@@ -18,6 +19,7 @@ export const insertReview = async (
   tx: Tx,
   review: Pick<Review, 'reason' | 'evidence'> & {
     settlements: readonly BoundResolution[];
+    document: ReviewRecord['document'];
     id: string;
     orderKey: string;
     areaId: string;
@@ -35,8 +37,8 @@ export const insertReview = async (
        INSERT INTO reconferencias (envelope_id) SELECT $2 FROM aberto WHERE status_envelope = 'concluido'
        ON CONFLICT (envelope_id) DO UPDATE SET tentar_em = excluded.tentar_em
      ), revisao AS (
-       INSERT INTO revisoes (revisao_id, envelope_id, autor, motivo, evidencia, acertos, data_revisao)
-       SELECT $1, $2, $3, $4, $5, $6, $7 FROM aberto
+       INSERT INTO revisoes (revisao_id, envelope_id, autor, motivo, evidencia, acertos, data_revisao, documento)
+       SELECT $1, $2, $3, $4, $5, $6, $7, $10 FROM aberto
      ), trilha AS (
        INSERT INTO trilha_auditoria (quando, quem, acao, recurso, area_id, requisicao, detalhe)
        SELECT $7, $3, 'order.review', $2, $9, $8, json_build_object('review', $1::text)::text FROM aberto
@@ -55,6 +57,7 @@ export const insertReview = async (
       review.at,
       review.requestId,
       review.areaId,
+      review.document,
     ],
   );
   return rows.length > 0;

@@ -1,4 +1,6 @@
-import { prepared, type Tx } from '../../platform/postgres/pool.ts';
+import { briefCause } from '../../platform/jobs/outcomes/run-errors.ts';
+import { type Db, prepared, type Tx } from '../../platform/postgres/pool.ts';
+import { maskText } from '../../shared/mask.ts';
 import type { Actor } from '../model.ts';
 
 const recordSql = prepared(
@@ -35,4 +37,23 @@ export const recordEvent = async (
 ): Promise<void> => {
   const [inTimeline, audited] = [{ ...detail, person, ...(reason && { reason }) }, JSON.stringify(detail)];
   await tx.query(recordSql([orderKey, type, at, author, inTimeline, action, areaId, requestId, audited]));
+};
+
+export const lastWaitCause = async (db: Db, orderKey: string): Promise<string | undefined> => {
+  const { rows } = await db.query<{ cause: string | null }>(
+    `SELECT detalhe->>'cause' AS cause FROM eventos_envelope WHERE envelope_id = $1 AND tipo_evento = 'waiting'
+     ORDER BY sequencia DESC LIMIT 1`,
+    [orderKey],
+  );
+  return rows[0]?.cause ?? undefined;
+};
+
+/** Puts a partner's error on the order's current `waiting` event. Further attempts add no events, so they replace it. */
+export const recordPartnerError = async (tx: Tx, orderKey: string, error: string): Promise<void> => {
+  await tx.query(
+    `UPDATE eventos_envelope SET detalhe = detalhe || jsonb_build_object('error', $2::text)
+     WHERE envelope_id = $1 AND detalhe->>'error' IS DISTINCT FROM $2 AND sequencia = (
+       SELECT max(sequencia) FROM eventos_envelope WHERE envelope_id = $1 AND tipo_evento = 'waiting')`,
+    [orderKey, briefCause(maskText(error))],
+  );
 };

@@ -26,7 +26,9 @@ export const openTimedDesk = async () => {
     enqueue: async (_tx, queue, job) => {
       if (queue.name === 'notification') state.queued.push(job as NotificationJob);
     },
-    enqueueAll: async () => {},
+    enqueueAll: async (tx, queue, all) => {
+      for (const job of all) await jobs.enqueue(tx, queue, job);
+    },
   };
   const { partners, keys, log, orders, authenticate } = desk.parts;
   const notify: typeof partners.notify = async (notification, call) => {

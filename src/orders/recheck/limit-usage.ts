@@ -1,0 +1,35 @@
+import type { Db } from '../../platform/postgres/pool.ts';
+import type { PersonIds } from '../../platform/privacy/person-ids.ts';
+import { limitsReadAt } from '../judge/check-signatures.ts';
+import type { GatheredOrder, OrderToJudge, PastUses, ReportedSignature } from '../judge/snapshot.ts';
+import { readUses } from '../store/limits.ts';
+
+/** Returns each version of the powers by which a signature is evaluated, with its instant. */
+const evaluationsOf = (signature: ReportedSignature): Omit<PastUses, 'uses'>[] => {
+  const { moments = [], receipt } = signature;
+  const whenSigned = [signature, ...moments].flatMap(({ at, facts: sources }) =>
+    [...new Set(Object.values(sources))].map((facts) => ({ facts, at })),
+  );
+  return receipt ? [...whenSigned, receipt] : whenSigned;
+};
+
+/** Adds the present time, and the usage of limits per period now and at each signature. Without limits it reads nothing. */
+export const withLimitUsage = async (
+  { idOf, clock }: { idOf: PersonIds; clock: () => Date },
+  db: Db,
+  order: GatheredOrder,
+): Promise<OrderToJudge> => {
+  const { signing, signatures } = order;
+  const { orderKey } = signing;
+
+  const pastUses: PastUses[] = [];
+  for (const { facts, at } of signatures.flatMap(evaluationsOf)) {
+    if (pastUses.some((known) => known.facts === facts && +known.at === +at)) continue;
+
+    const uses = await readUses(db, facts, { at: limitsReadAt(signing, at), idOf, orderKey, signedAt: at });
+    pastUses.push({ facts, at, uses });
+  }
+
+  const at = clock();
+  return { ...order, at, pastUses, uses: await readUses(db, order.facts, { at, idOf, orderKey }) };
+};
