@@ -1,13 +1,14 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { mintToken } from '../../sandbox/token.ts';
+import { mapSettled } from '../../src/platform/concurrency.ts';
+import { checkout, installRelease } from '../../test/upgrade/releases.ts';
 import { machine, quantile } from '../machine.ts';
 import { companyOf } from '../mandates/mandates-data.ts';
 import { cpuSecondsOf, measure, postmasterPid } from '../processes.ts';
-import { openDesk } from './desk.ts';
+import { type Desk, openDesk } from './desk.ts';
 
 // Benchmarks a mandate change that re-evaluates many open orders, and measures the read latency of another
 // bank department (area) during the change.
@@ -18,32 +19,27 @@ const { values } = parseArgs({
 
 if (values.help) {
   process.stdout.write(`npm run bench -- order-changes [--orders 10000]
-Removes a director of a company with that many open orders. Fails if a read of another area then takes over 200 ms.\n`);
+Removes a director of a company with that many open orders, beside 0.6.0.
+Fails if a read of another area then takes over 200 ms.\n`);
   process.exit(0);
 }
 
 const orders = Number(values.orders);
+const baseline = '0.6.0';
 const limitMs = 200;
 const round = (value: number): number => Number(value.toFixed(1));
 const report = (name: string, result: unknown): void =>
   void process.stdout.write(`${name}: ${JSON.stringify(result)}\n`);
 
-await using cleanup = new AsyncDisposableStack();
-const home = await mkdtemp(join(tmpdir(), 'lastro-bench-'));
-cleanup.defer(() => rm(home, { recursive: true, force: true }));
-const desk = cleanup.use(
-  await openDesk({ home, env: { PARTNERS_URL: '', RATE_LIMIT_PER_MINUTE: '100000000' } }),
-);
-const postgres = await postmasterPid(desk.db);
-
-const apply = async (mandates: object): Promise<void> => {
+const apply = async ({ home, settings }: Desk, source: string, mandates: object): Promise<void> => {
   const file = join(home, 'mandates.json');
   await writeFile(file, JSON.stringify(mandates));
-  const env = { LASTRO_HOME: home, DATABASE_URL: desk.db.options.connectionString, PARTNERS_URL: '' };
-  await measure(process.execPath, ['src/entry/lastro.ts', 'mandates', 'apply', file], { env });
+  await measure(process.execPath, [join(source, 'src/entry/lastro.ts'), 'mandates', 'apply', file], {
+    env: settings,
+  });
 };
 
-const clientOf = async (area: string) => {
+const clientOf = async (desk: Desk, area: string) => {
   const { token } = await mintToken({
     issuer: desk.issuer,
     area,
@@ -70,34 +66,22 @@ const clientOf = async (area: string) => {
   return { call, place };
 };
 
-const countOf = async (rows: string): Promise<number> =>
+const countOf = async (desk: Desk, rows: string): Promise<number> =>
   (await desk.db.query<{ n: number }>(`SELECT count(*)::int AS n FROM ${rows}`)).rows[0]?.n ?? 0;
 
-const untilNone = async (rows: string): Promise<void> => {
-  while ((await countOf(rows)) > 0) await sleep(200);
+const untilNone = async (desk: Desk, rows: string): Promise<void> => {
+  while ((await countOf(desk, rows)) > 0) await sleep(100);
 };
-
-const [changed, other] = [companyOf(0), companyOf(1)];
-await apply({
-  areas: ['BUSY', 'QUIET'].map((id) => ({ id, name: id, notify: false })),
-  companies: [changed, other],
-});
-const [busy, quiet] = [await clientOf('BUSY'), await clientOf('QUIET')];
-const { orderKey } = await quiet.place(other.cnpj);
-await untilNone('mudancas_a_propagar');
-let left = orders;
-await Promise.all(
-  Array.from({ length: 16 }, async () => {
-    while (left-- > 0) await busy.place(changed.cnpj);
-  }),
-);
-await untilNone('envelopes WHERE decidido_em IS NULL');
 
 /**
  * Until `work` ends, alternately fetches one order and the order list of a bank department (area) that the
  * mandate change does not affect. Returns the latencies.
  */
-const readDuring = async (work: Promise<unknown>) => {
+const readDuring = async (
+  quiet: Awaited<ReturnType<typeof clientOf>>,
+  orderKey: string,
+  work: Promise<unknown>,
+) => {
   let isDone = false;
   const done = work.finally(() => {
     isDone = true;
@@ -114,24 +98,54 @@ const readDuring = async (work: Promise<unknown>) => {
   return { reads: times.length, p50Ms: at(0.5), p99Ms: at(0.99), maxMs: at(1) };
 };
 
-const cpu = (): number => cpuSecondsOf(desk.worker.pid) + cpuSecondsOf(postgres);
+/** Times the change from the end of the command that stores it. */
+const measureChange = async (source: string) => {
+  await using desk = await openDesk({
+    source,
+    env: { PARTNERS_URL: '', RATE_LIMIT_PER_MINUTE: '100000000' },
+  });
+  // A periodic job would fall into one version's measurement and not the other's.
+  await desk.db.query('DELETE FROM pgboss.schedule');
+  const postgres = await postmasterPid(desk.db);
+
+  const [changed, other] = [companyOf(0), companyOf(1)];
+  const areas = ['BUSY', 'QUIET'].map((id) => ({ id, name: id, notify: false }));
+  await apply(desk, source, { areas, companies: [changed, other] });
+  await untilNone(desk, 'mudancas_a_propagar');
+
+  const [busy, quiet] = [await clientOf(desk, 'BUSY'), await clientOf(desk, 'QUIET')];
+  const { orderKey } = await quiet.place(other.cnpj);
+  await mapSettled(Array.from({ length: orders }), 16, () => busy.place(changed.cnpj));
+  await untilNone(desk, 'envelopes WHERE decidido_em IS NULL');
+
+  await readDuring(quiet, orderKey, sleep(1_000));
+  const readsBefore = await readDuring(quiet, orderKey, sleep(3_000));
+
+  await apply(desk, source, { companies: [{ ...changed, people: changed.people.slice(1) }] });
+  const before = {
+    at: performance.now(),
+    worker: cpuSecondsOf(desk.worker.pid),
+    postgres: cpuSecondsOf(postgres),
+  };
+  const followed = untilNone(desk, 'mudancas_a_propagar').then(() => untilNone(desk, 'reconferencias'));
+  const readsDuring = await readDuring(quiet, orderKey, followed);
+
+  const msPerOrder = (seconds: number): number => round((seconds * 1_000) / orders);
+  return {
+    seconds: round((performance.now() - before.at) / 1_000),
+    workerCpuMsPerOrder: msPerOrder(cpuSecondsOf(desk.worker.pid) - before.worker),
+    postgresCpuMsPerOrder: msPerOrder(cpuSecondsOf(postgres) - before.postgres),
+    decidedAgain: await countOf(desk, 'outras_decisoes'),
+    readsBefore,
+    readsDuring,
+  };
+};
 
 report('machine', machine());
-await readDuring(sleep(1_000));
-report('reads before', await readDuring(sleep(3_000)));
-const before = { at: performance.now(), cpu: cpu() };
-const change = async (): Promise<void> => {
-  await apply({ companies: [{ ...changed, people: changed.people.slice(1) }] });
-  await untilNone('mudancas_a_propagar');
-  await untilNone('reconferencias');
-};
-const during = await readDuring(change());
-const decidedAgain = await countOf('outras_decisoes');
-report('reads during the change', during);
-report('change', {
-  orders,
-  decidedAgain,
-  seconds: round((performance.now() - before.at) / 1_000),
-  cpuMsPerOrder: round(((cpu() - before.cpu) * 1_000) / orders),
-});
-if (decidedAgain !== orders || during.maxMs > limitMs) process.exitCode = 1;
+const released = await measureChange(installRelease(baseline));
+report(baseline, released);
+const current = await measureChange(checkout);
+report('current', current);
+report('ratio', { orders, ordersPerSecond: round(released.seconds / current.seconds) });
+
+if (current.decidedAgain !== orders || current.readsDuring.maxMs > limitMs) process.exitCode = 1;

@@ -14,7 +14,7 @@ import { type Desk, openDesk } from './desk.ts';
 // Measures orders from the request to the second signature, beside a released version. One client places the orders
 // and reports each signature in a request of its own. Powers come from stored mandates.
 
-const baseline = '0.5.0';
+const baseline = '0.6.0';
 const rounds = 3;
 
 export type SignedOptions = { orders: number; companies: number; concurrency: number; latencyMs: number };

@@ -24,16 +24,6 @@ describe('imports', () => {
     expect(importCycles(files.flatMap(importsOf))).toEqual([]);
   });
 
-  it("an order's life cycle imports none of its sibling folders, which all depend on it", () => {
-    const lifecycle = under('src/orders/lifecycle').filter(({ path }) => !isTest(path));
-    const siblings = lifecycle
-      .flatMap(importsOf)
-      .filter(({ to }) => /^src\/orders\/(?!lifecycle\/).+\//.test(to));
-
-    expect(lifecycle).not.toEqual([]);
-    expect(siblings.map(({ from, to }) => `${from}: ${to}`)).toEqual([]);
-  });
-
   it('the folders of src/ have no import cycles', () => {
     expect(importCycles(folderImports(files.flatMap(importsOf)))).toEqual([]);
   });

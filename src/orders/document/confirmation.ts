@@ -5,12 +5,12 @@ import { inBrasilia } from '../../platform/http/confirmation-page.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { PublicJwks } from '../../platform/security/signing-keys.ts';
-import type { Verdict } from '../../quorum/contract.ts';
 import { verifyCertificate } from '../../quorum/quorum.ts';
 import { isOverdue } from '../lifecycle/signing-state.ts';
 import { decidingParty } from '../model.ts';
 import { holdReasonSchema, signingStateSchema } from '../presentation/signing-schema.ts';
 import { orderWordings } from '../presentation/wording.ts';
+import { listCertificates } from '../store/decisions.ts';
 import { readSigning } from '../store/signing.ts';
 import { isOrderKey } from '../view/find-orders.ts';
 
@@ -62,31 +62,16 @@ export const confirmationSchema = z
 
 type Confirmation = z.output<typeof confirmationSchema>;
 
-type PartyRow = {
-  decisao: number | null;
-  ultima: number | null;
-  veredito: Verdict;
-  certificado: string | null;
-  estavel: string | null;
-};
-
 /** Finds the current or superseded decision whose PDF has this verification code. */
 const findDecision = async (db: Db, orderKey: string, code: string) => {
-  const { rows } = await db.query<PartyRow>(
-    `SELECT decisao, max(decisao) OVER () AS ultima, veredito, certificado, saida::json->>'stableUntil' AS estavel FROM (
-       SELECT NULL::int AS decisao, parte, veredito, certificado, saida FROM partes WHERE envelope_id = $1
-       UNION ALL
-       SELECT decisao, parte, veredito, certificado, saida FROM outras_decisoes WHERE envelope_id = $1
-     ) d ORDER BY decisao NULLS FIRST, parte`,
-    [orderKey],
-  );
-  for (const parties of Map.groupBy(rows, ({ decisao }) => decisao).values()) {
-    const party = parties[decidingParty(parties.map(({ veredito }) => veredito))];
-    if (!party?.certificado || codeOf(party.certificado) !== code.toUpperCase()) continue;
+  const rows = await listCertificates(db, orderKey);
+  for (const parties of Map.groupBy(rows, ({ decision }) => decision).values()) {
+    const party = parties[decidingParty(parties.map(({ verdict }) => verdict))];
+    if (!party?.certificate || codeOf(party.certificate) !== code.toUpperCase()) continue;
     const ends = parties
-      .flatMap(({ estavel }) => estavel ?? [])
+      .flatMap(({ stableUntil }) => stableUntil ?? [])
       .sort((one, other) => Date.parse(one) - Date.parse(other));
-    return { ...party, certificado: party.certificado, stableUntil: ends[0] ?? null };
+    return { ...party, certificate: party.certificate, stableUntil: ends[0] ?? null };
   }
   return undefined;
 };
@@ -117,9 +102,9 @@ export const confirm = async (
     ? ((await findDecision(db, orderKey, code)) ??
       (await findArchivedDecision({ db, store }, orderKey, code)))
     : undefined;
-  const verified = found && (await verifyCertificate({ jwks: await jwks() }, found.certificado));
+  const verified = found && (await verifyCertificate({ jwks: await jwks() }, found.certificate));
   const signing = verified?.valid && (await readSigning(db, orderKey));
-  if (!found || !verified?.valid || !signing || (found.veredito === 'undetermined' && signing.state === null))
+  if (!found || !verified?.valid || !signing || (found.verdict === 'undetermined' && signing.state === null))
     throw new Problem(
       'not-found',
       'No decision matches this code. A code is valid for as long as its order is stored.',
@@ -127,7 +112,7 @@ export const confirm = async (
   const now = clock();
   const { stableUntil } = found;
   const showsHeld = signing.hold !== null && signing.hold.verdict !== 'quorum';
-  const superseded = found.decisao !== (showsHeld ? found.ultima : null);
+  const superseded = found.decision !== (showsHeld ? found.lastDecision : null);
   const isChanged = signing.isChanged && signing.state === 'awaiting_signatures';
   const hold = isChanged ? 'changed' : (signing.hold?.reason ?? null);
   const isCurrent =
@@ -137,7 +122,7 @@ export const confirm = async (
     (stableUntil === null || now < new Date(stableUntil));
   return {
     orderKey,
-    verdict: found.veredito,
+    verdict: found.verdict,
     decidedAt: verified.certificate.decidedAt,
     stableUntil,
     keyId: verified.kid,

@@ -22,6 +22,7 @@ import { readSigning } from '../store/signing.ts';
 import { applyEvent } from '../store/write-change.ts';
 import { getOrder } from '../view/find-orders.ts';
 import type { createdOrderSchema } from '../view/schema.ts';
+import { requestedFields } from '../view/summary.ts';
 import type { OrderView } from '../view/view.ts';
 import { type AcceptedOrder, checkOrder } from './check-order.ts';
 import { openFairPriority } from './fair-priority.ts';
@@ -134,12 +135,7 @@ const createdView = (
   verdict: null,
   failureReason: null,
   waiting: null,
-  platform: request.platform,
-  signatureMethod: request.signatureMethod,
-  power: request.power,
-  amountCents: request.amountCents,
-  requester: request.requester,
-  guarantors: request.guarantors,
+  ...requestedFields(request),
   createdAt: createdAt.toISOString(),
   decideBy: decideBy.toISOString(),
   decidedAt: null,

@@ -1,7 +1,7 @@
 import type { PersonContact } from '../../partners/partners.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { version } from '../../platform/version.ts';
-import type { QuorumInput } from '../../quorum/contract.ts';
+import type { QuorumInput, Verdict } from '../../quorum/contract.ts';
 import type { Contact } from '../judge/snapshot.ts';
 import { partyRole, personType, type StoredParty } from '../model.ts';
 
@@ -102,4 +102,27 @@ export const addContacts = async (
 /** Records that this release would have made the same decision as the one that did. */
 export const confirmDecision = async (db: Db, orderKey: string): Promise<void> => {
   await db.query('UPDATE envelopes SET versao_decisao = $2 WHERE envelope_id = $1', [orderKey, version]);
+};
+
+/** One party in one decision. `decision` is its number in the history, or null for the current one. */
+type CertifiedParty = {
+  decision: number | null;
+  lastDecision: number | null;
+  verdict: Verdict;
+  certificate: string | null;
+  stableUntil: string | null;
+};
+
+/** Lists the certificates of all of an order's decisions, the current one first. */
+export const listCertificates = async (db: Db, orderKey: string): Promise<CertifiedParty[]> => {
+  const { rows } = await db.query<CertifiedParty>(
+    `SELECT decisao AS decision, max(decisao) OVER () AS "lastDecision", veredito AS verdict, certificado AS certificate,
+       saida::json->>'stableUntil' AS "stableUntil" FROM (
+       SELECT NULL::int AS decisao, parte, veredito, certificado, saida FROM partes WHERE envelope_id = $1
+       UNION ALL
+       SELECT decisao, parte, veredito, certificado, saida FROM outras_decisoes WHERE envelope_id = $1
+     ) d ORDER BY decisao NULLS FIRST, parte`,
+    [orderKey],
+  );
+  return rows;
 };

@@ -47,6 +47,16 @@ const namedParty = z.discriminatedUnion('type', [
  */
 const author = z.object({ id: z.string(), name: z.string().nullable() });
 
+/** The fields that every response about an order repeats from its request. `requestedFields` fills them in. */
+export const requestedFieldsSchema = z.object({
+  platform: z.string(),
+  signatureMethod: z.string(),
+  power: z.string(),
+  amountCents: z.int().nullable(),
+  requester: party,
+  guarantors: z.array(party),
+});
+
 const createdOrder = z.object({
   orderKey: z.string(),
   areaId: z.string(),
@@ -56,12 +66,7 @@ const createdOrder = z.object({
   verdict: verdict.nullable(),
   failureReason: failureReason.nullable(),
   waiting: waiting.nullable(),
-  platform: z.string(),
-  signatureMethod: z.string(),
-  power: z.string(),
-  amountCents: z.int().nullable(),
-  requester: party,
-  guarantors: z.array(party),
+  ...requestedFieldsSchema.shape,
   createdAt: instant,
   decideBy: instant,
   decidedAt: instant.nullable(),

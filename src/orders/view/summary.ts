@@ -4,7 +4,7 @@ import type { OrderState } from '../lifecycle/states.ts';
 import { type FailureReason, fromStatusEnvelope, type WaitReason } from '../model.ts';
 import type { OrderRequest, Party } from '../request/request.ts';
 import { type ProgressRow, progressOf, progressSql } from './progress.ts';
-import type { orderSummarySchema } from './schema.ts';
+import type { orderSummarySchema, requestedFieldsSchema } from './schema.ts';
 
 /** An order in a list. */
 export type OrderSummary = z.output<typeof orderSummarySchema>;
@@ -55,6 +55,11 @@ export const summaryColumns = `e.envelope_id, e.area_id, e.state, e.first_status
   (SELECT to_json(combinacoes) FROM partes p WHERE p.envelope_id = e.envelope_id AND p.parte = 0) AS combinacoes,
   ${progressSql} AS progress`;
 
+export const requestedFields = (request: OrderRequest): z.output<typeof requestedFieldsSchema> => {
+  const { platform, signatureMethod, power, amountCents, requester, guarantors } = request;
+  return { platform, signatureMethod, power, amountCents, requester, guarantors };
+};
+
 export const summaryOf = (row: SummaryRow): OrderSummary => {
   const named = (party: Party): NamedParty => ({ ...party, name: row.nomes[party.document] ?? null });
   const { hold } = row;
@@ -72,10 +77,7 @@ export const summaryOf = (row: SummaryRow): OrderSummary => {
     verdict: row.verdict,
     failureReason: row.failure_reason,
     waiting: row.wait_reason && { reason: row.wait_reason, partner: row.parceiro_esperado },
-    platform: row.pedido.platform,
-    signatureMethod: row.pedido.signatureMethod,
-    power: row.pedido.power,
-    amountCents: row.pedido.amountCents,
+    ...requestedFields(row.pedido),
     requester: named(row.pedido.requester),
     guarantors: row.pedido.guarantors.map(named),
     combinations: hold && hold.verdict !== 'quorum' ? null : row.combinacoes,

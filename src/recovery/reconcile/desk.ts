@@ -3,7 +3,7 @@ import { archivedOrdersTable } from '../../archive/archive.ts';
 import { type Lake, narrowUndoneReaders, openConfiguredLake, replayEndedAccess } from '../../lake/lake.ts';
 import { replayMandates } from '../../mandates/mandates.ts';
 import { replayModels } from '../../models/models.ts';
-import { replayOrders } from '../../orders/orders.ts';
+import { type LifecycleDeps, replayOrders } from '../../orders/orders.ts';
 import { withOpened } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
 import { endRestoredSessions } from '../../platform/http/session/store.ts';
@@ -13,7 +13,7 @@ import type { Backlog } from '../../platform/journal/replay.ts';
 import { replayRotations } from '../../platform/journal/secrets.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
 import { watchJournal } from '../../platform/journal/watch.ts';
-import { type OutboxDeps, subscribersOf } from '../../platform/messaging/outbox.ts';
+import { subscribersOf } from '../../platform/messaging/outbox.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { type GaugeDeps, queriedGauge } from '../../platform/postgres/queried-gauge.ts';
 import { personIdsFromKeys } from '../../platform/privacy/person-ids.ts';
@@ -23,7 +23,7 @@ import { replayPublications } from '../../publish/publish.ts';
 import { replayUnshared } from '../../queries/queries.ts';
 import { replayDeletedSchedules } from '../../reports/reports.ts';
 
-export type DeskReplayDeps = OutboxDeps & { readonly journal: Journal; readonly clock: () => Date };
+export type DeskReplayDeps = LifecycleDeps & { readonly journal: Journal };
 
 /**
  * Reapplies the revocations and restrictions that a restore undid, and returns them with the operations that

@@ -31,7 +31,7 @@ import {
 } from '../../platform/journal/replay.ts';
 import { findForeignStore, markBehind } from '../../platform/journal/state.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
-import { type OutboxDeps, subscribersOf } from '../../platform/messaging/outbox.ts';
+import { subscribersOf } from '../../platform/messaging/outbox.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { installationKeys } from '../../platform/security/installation-secrets.ts';
@@ -39,7 +39,7 @@ import { loadErasureReplay } from '../../privacy/privacy.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { ReconcileRequest } from '../contract.ts';
-import { narrowReaders, replayDesk } from './desk.ts';
+import { type DeskReplayDeps, narrowReaders, replayDesk } from './desk.ts';
 import { type Reconciliation, reconciliationText } from './reconciliation.ts';
 
 type LoadQueues = () => Promise<readonly Queue<object>[]>;
@@ -161,7 +161,10 @@ const replayWithJobs = async (
     opened.defer(() => jobs.close());
     return jobs;
   });
-  const jobs: OutboxDeps['jobs'] = { enqueue: async (...job) => (await open()).enqueue(...job) };
+  const jobs: DeskReplayDeps['jobs'] = {
+    enqueue: async (...job) => (await open()).enqueue(...job),
+    enqueueAll: async (...all) => (await open()).enqueueAll(...all),
+  };
   return await replayDesk({ journal, jobs, clock: () => new Date(), ...subscribersOf(config) }, backlog);
 };
 
