@@ -2,8 +2,10 @@ import { expect, test } from 'vitest';
 import {
   formatApprovalId,
   formatConditionId,
+  formatDelegatedId,
   formatGroupId,
   isConditionId,
+  isDelegatedId,
   parseApprovalId,
   parseGroupId,
 } from './ids.ts';
@@ -31,4 +33,11 @@ test('an approval id is formatted and parsed back', () => {
 test("a condition's id is told from its rule's", () => {
   expect(formatConditionId('regra-2', 1)).toBe('regra-2/condicao-1');
   expect(['regra-2/condicao-1/issue_credit_note', 'regra-2'].map(isConditionId)).toEqual([true, false]);
+});
+
+test("a delegated rule's id is told from its rule's", () => {
+  expect([formatDelegatedId('regra-2', 'instrumento-1'), 'regra-2'].map(isDelegatedId)).toEqual([
+    true,
+    false,
+  ]);
 });

@@ -40,3 +40,9 @@ export const formatConditionId = (rule: string, position: number): string =>
   `${rule}${conditionMark}${position}`;
 
 export const isConditionId = (id: string): boolean => id.includes(conditionMark);
+
+/** The id of the rule through which a procuração's holders meet a `delegable` rule. */
+export const formatDelegatedId = (rule: string, instrument: string): string =>
+  `${rule}/delegada/${instrument}`;
+
+export const isDelegatedId = (id: string): boolean => id.includes('/delegada/');

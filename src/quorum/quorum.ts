@@ -29,8 +29,10 @@ export { decisionExample, inputExample } from './http-schema.ts';
 export {
   formatApprovalId,
   formatConditionId,
+  formatDelegatedId,
   formatGroupId,
   isConditionId,
+  isDelegatedId,
   parseApprovalId,
   parseGroupId,
 } from './ids.ts';
@@ -39,7 +41,6 @@ export { parseInput } from './input/parse.ts';
 export { actClassesOf } from './lint/acts.ts';
 export { lintRules } from './lint/lint.ts';
 export { replayCase } from './replay/replay.ts';
-export { factsNamedBy, groupsCountedBy, groupsNamedBy, mandatoryIn } from './rule-references.ts';
 export { expandTemplate, fromTemplate, listTemplates, templateParameters } from './templates/templates.ts';
 export type { Decided, DecisionToExplain } from './threads/decision-responses.ts';
 export { DecisionFailure, type Decisions, openDecisions } from './threads/decision-threads.ts';

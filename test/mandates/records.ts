@@ -63,9 +63,10 @@ export const company = (
 
 export type Order = {
   power: string;
-  reais?: number;
+  reais?: number | null;
   at?: string;
   headOffice?: Company | undefined;
+  holding?: Company | undefined;
   isGuarantor?: boolean;
   implied?: ImpliedAct[];
 };
@@ -73,20 +74,30 @@ export type Order = {
 /** Compiles a record once, and returns the engine input of any order for it, built as the desk builds it. */
 export const ordersOf = (
   content: Company,
-  { headOffice, implied }: Pick<Order, 'headOffice' | 'implied'> = {},
+  { headOffice, holding, implied }: Pick<Order, 'headOffice' | 'holding' | 'implied'> = {},
 ) => {
   const own: Versioned = {
     content,
     version: 1,
     ...(headOffice && { headOffice: { content: headOffice, version: 1 } }),
   };
-  const mandate = mandateOf(own, new Map(), implied);
+  const mandate = mandateOf(
+    own,
+    new Map(holding && [[holding.cnpj, { content: holding, version: 1 }]]),
+    implied,
+  );
 
   return ({ power, reais = 10, at = now, isGuarantor = false }: Order): QuorumInput => {
     const party = { type: 'company', document: content.cnpj } as const;
     const facts = {
       orderKey: '',
-      request: { platform: 'any', power, amountCents: reais * 100, requester: party, guarantors: [] },
+      request: {
+        platform: 'any',
+        power,
+        amountCents: reais && reais * 100,
+        requester: party,
+        guarantors: [],
+      },
       terms: {
         consultsPowers: true,
         requiresRegistry: false,

@@ -63,7 +63,7 @@ export function* actsOf(
     ]),
     people: cases.flatMap(({ people }) => people),
   };
-  const [channels = [], products = []] = ['channels', 'products'].map((field) => namesIn(all, [field]));
+  const [channels, products] = [namesIn(all, ['channels']), namesIn(all, ['products'])];
   for (const power of [...namedPowers(cases), '*'])
     for (const { channel, product, range } of actClassesOf(all, power)) {
       // Skip a product that no rule names: it is decided like an act without a product, since neither matches

@@ -1,5 +1,5 @@
 import type { QuorumInput } from '../../quorum/contract.ts';
-import { lintRules, namesIn } from '../../quorum/quorum.ts';
+import { isDelegatedId, lintRules, namesIn, parseGroupId } from '../../quorum/quorum.ts';
 import { isAttorneyRole } from '../model/papers/attorneys.ts';
 
 type Finding = ReturnType<typeof lintRules>[number];
@@ -14,7 +14,9 @@ const vacancies = ['empty_group', 'group_too_small', 'unsatisfiable_alternative'
 
 /** Lints the rules as they are worded, with the members of each subgroup back in their role. */
 const lintWholeGroups = ({ restrictions: _, ...input }: QuorumInput, days: number): Finding[] => {
-  const rules = input.rules.map(({ under: _under, onlyLimits: _onlyLimits, ...rule }) => rule);
+  const rules = input.rules.map(({ under: _under, onlyLimits: _onlyLimits, ...rule }) =>
+    isDelegatedId(rule.id) ? { ...rule, alternatives: [] } : rule,
+  );
   const groups = input.groups.map(({ id, members }) => {
     const parts = input.groups.filter(({ partOf }) => partOf?.includes(id));
     return { id, members: [...members, ...parts.flatMap((part) => part.members)] };
@@ -61,15 +63,18 @@ export const lintMandate = (input: QuorumInput, days: number): Finding[] => {
     const alternative = rule?.alternatives?.[Number(position)];
     const isGrant = rule?.under !== undefined;
 
-    if (rule?.alternatives?.length === 0) return false;
+    if (rule && (rule.alternatives?.length === 0 || isDelegatedId(rule.id))) return false;
+    // A group of several roles repeats the members of each.
+    if (code === 'membership_ends')
+      return parseGroupId(input.groups[Number(index)]?.id ?? '').roles.length === 1;
     // The engine's linter knows neither that a rule can displace or bind another, nor that it can be for some holders only.
     if (code === 'redundant_alternative') return !hasRestrictions && !alternative?.needs;
-    if (code === 'band_gap' || code === 'band_open_top') return !isGrant;
+    if (code === 'band_gap' || code === 'band_open_top') return !isGrant && !rule?.onlyLimits;
     if (!vacancies.includes(code) || isGrant) return !harmless.includes(code);
 
-    const awaitsAttorney = namesIn(alternative?.requires?.[Number(seat)] ?? alternative ?? {}, [
-      'group',
-    ]).some(isAttorneyRole);
+    const awaitsAttorney = namesIn(alternative?.requires?.[Number(seat)] ?? alternative, ['group']).some(
+      isAttorneyRole,
+    );
     return (
       !awaitsAttorney ||
       findings.some((one) => one.code === 'unsatisfiable_rule' && one.pointer === `/rules/${index}`)

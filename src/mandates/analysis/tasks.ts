@@ -1,6 +1,7 @@
 import type { Approval } from '../../partners/contract.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import type { Budget } from './acts.ts';
+import { type Examined, findDeadEntries } from './dead-entries.ts';
 import { checkGrantors, type Grant } from './grantors.ts';
 import { impactOf } from './impact.ts';
 import { lintMandate } from './lint.ts';
@@ -33,6 +34,10 @@ export const tasks = {
   ) => impactOf(before, input, budget, powers),
   grantors: ({ input, grant }: { input: QuorumInput; grant: Grant }, _budget: Budget) =>
     checkGrantors(input, grant),
+  deadEntries: ({ input, entries }: { input: QuorumInput; entries: Examined[] }, budget: Budget) => ({
+    dead: findDeadEntries(input, entries, budget),
+    isWhole: !budget.isSpent(),
+  }),
   lint: ({ input }: { input: QuorumInput }, _budget: Budget) => lintMandate(input, lookAheadDays),
 };
 

@@ -44,6 +44,7 @@ import {
   readServedPowers,
   type ServedPowers,
 } from './in-force.ts';
+import { ruleAdvice } from './rule-advice.ts';
 import type { Preview } from './schema.ts';
 
 /** A record's new content, and the version that it replaces: 0 if there is none. */
@@ -268,7 +269,14 @@ const companyImpact = async (
   );
   const warnings = after.active === false ? [] : await yieldAfter(() => changeWarnings(before, after, at));
   const powers = catalog.powers.map(({ key }) => key);
-  const grants = await grantFindings({ before, after }, { caller, input, idOf, powers });
+  const versions = {
+    before: before && { company: before, mandate: old },
+    after: { company: after, mandate: next },
+  };
+  const advice = [
+    ...(await grantFindings({ before, after }, { caller, input, idOf, powers })),
+    ...(await ruleAdvice(versions, caller, at)),
+  ];
 
   const { nameOf, named } = namesOf([old, next], idOf);
   const table = await analyse(caller, 'overview', { input, approvals: next.approvals, ends: [] });
@@ -278,7 +286,7 @@ const companyImpact = async (
   return {
     names: Object.fromEntries([
       ...catalog.powers
-        .filter(({ key }) => grants.some(({ power }) => power === key))
+        .filter(({ key }) => advice.some(({ power }) => power === key))
         .map(({ key, name }) => [key, name]),
       ...documents.map(({ sha256, name }) => [`sha256:${sha256}`, name]),
       ...(after.people ?? []).map(({ name }, index) => [fieldOf(['people', index]), name]),
@@ -321,7 +329,7 @@ const companyImpact = async (
           field: fieldOf(path),
           message,
         })),
-      ...grants,
+      ...advice,
       ...(await amendmentFindings({ before, after }, at)),
       ...(findings ?? [unchecked]).map(({ severity, code, pointer, message }) => ({
         severity,

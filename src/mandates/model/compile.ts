@@ -1,6 +1,6 @@
 import type { Approval } from '../../partners/contract.ts';
 import type { Fact, Group, Membership, Restriction, Rule } from '../../quorum/contract.ts';
-import { factsNamedBy, formatApprovalId } from '../../quorum/quorum.ts';
+import { formatApprovalId, namesIn } from '../../quorum/quorum.ts';
 import { headOfficeVersionOf, isOfHeadOffice } from './branches.ts';
 import { firstAttorneyOf } from './clauses/counted-people.ts';
 import { delegatedRules } from './clauses/delegation.ts';
@@ -212,7 +212,9 @@ export const compile = (record: Company, options: CompileOptions = standalone): 
     ),
     rules,
     restrictions,
-    facts: factsNamedBy([...sourceRules.map(({ rule }) => rule), ...rules], restrictions).map(factOf),
+    facts: namesIn([sourceRules.map(({ rule }) => rule), rules, restrictions], ['needs', 'unless']).map(
+      factOf,
+    ),
     approvals: approvalsOf(company, compilation),
     stated: sourceRules.filter(({ written }) => !isExplicit(written)),
     explicit: sourceRules.filter(({ written }) => isExplicit(written)),

@@ -1,5 +1,5 @@
 import type { Alternative, Rule } from '../../quorum/contract.ts';
-import { groupsNamedBy } from '../../quorum/quorum.ts';
+import { namesIn } from '../../quorum/quorum.ts';
 import { isCompoundOf } from '../../shared/wording/roles.ts';
 import type { ExpandedRule } from './expand-rules.ts';
 import type { Roles, Seated } from './groups.ts';
@@ -39,7 +39,7 @@ const titleDoubtsOf = (roles: Roles, named: readonly string[], prefix: string): 
 
 /** The ids of the roles and titles that these rules count, unless they are never in force. */
 export const rolesNamedBy = (roles: Roles, rules: readonly ExpandedRule[]): string[] =>
-  groupsNamedBy(rules.map(({ rule }) => rule).filter(isEverInForce)).flatMap(roles.rolesOf);
+  namesIn(rules.map(({ rule }) => rule).filter(isEverInForce), ['group']).flatMap(roles.rolesOf);
 
 export type Pools = {
   holdersFor: (rule: ExpandedRule) => Holders;

@@ -1,5 +1,5 @@
 import type { CompanyPowers } from '../../partners/partners.ts';
-import { mandatoryIn } from '../../quorum/quorum.ts';
+import { namesIn } from '../../quorum/quorum.ts';
 import { officesOf } from './terms.ts';
 
 /**
@@ -25,7 +25,7 @@ export const withoutFormerPeople = (powers: CompanyPowers, now: Date): CompanyPo
   const kept = new Set([
     ...offices.filter((office) => !hasLeft(office)).map(({ member }) => member.person),
     ...representatives.filter(({ company }) => company).map(({ document }) => document),
-    ...mandatoryIn(rules),
+    ...namesIn(rules, ['mandatory']),
   ]);
   // Keep the delegator of every remaining sub-delegate, because the quorum engine requires it.
   for (const person of kept)

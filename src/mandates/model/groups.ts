@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Group, Membership, Reservation, Rule } from '../../quorum/contract.ts';
-import { formatGroupId, groupsNamedBy, parseGroupId } from '../../quorum/quorum.ts';
+import { formatGroupId, namesIn, parseGroupId } from '../../quorum/quorum.ts';
 import { roleForTitle, roleId, roleStem } from '../../shared/wording/roles.ts';
 import { isOfHeadOffice } from './branches.ts';
 import {
@@ -240,7 +240,7 @@ export const sourceRulesOf = (
   const own = groups.filter(({ seat }) => seat === delegator);
   const papers = own.flatMap(({ under = [] }) => under);
   const naming = rules.flatMap(({ id: rule, under, alternatives }) =>
-    groupsNamedBy([{ alternatives }]).flatMap((id) => {
+    namesIn(alternatives, ['group']).flatMap((id) => {
       const group =
         own.find(({ partOf }) => partOf?.includes(id))?.id ?? (rolesOf(id).includes(delegator) && id);
       if (!group) return [];

@@ -1,6 +1,6 @@
 import { type CompanyPowers, type Representative as Signer, withPersonIds } from '../../partners/partners.ts';
 import type { Restriction, Rule } from '../../quorum/contract.ts';
-import { factsNamedBy, versionFor } from '../../quorum/quorum.ts';
+import { namesIn, versionFor } from '../../quorum/quorum.ts';
 import { type Compiled, compile } from './compile.ts';
 import { type Part, partsOf, type Versioned } from './holdings.ts';
 import { chainOf } from './instruments.ts';
@@ -202,9 +202,9 @@ export const powersFor = (company: Company, mandate: Mandate, power: string): Co
     return { ...restriction, metBy: ways.length > 0 ? ways : metBy.slice(0, 1) };
   });
 
-  const restricting = rules.filter((rule) => rule.effect === 'forbid' || factsNamedBy([rule]).length > 0);
+  const restricting = rules.filter((rule) => rule.effect === 'forbid' || namesIn(rule, ['needs']).length > 0);
   const sources = sourcesOf(mandate, new Set([...restricting, ...restrictions].map(({ id }) => id)));
-  const needed = factsNamedBy(rules, restrictions);
+  const needed = namesIn([rules, restrictions], ['needs', 'unless']);
   const facts = mandate.facts.filter(({ id }) => needed.includes(id));
   const approvals = mandate.approvals.filter(
     (approval) => 'fact' in approval && needed.includes(approval.fact),

@@ -11,6 +11,7 @@ import {
   rowActWords,
   sentence,
 } from '../../shared/wording/mandates.ts';
+import { ruleScopeWords } from '../../shared/wording/rules.ts';
 import type { Section, TableDocument } from '../../signed-pdf/signed-pdf.ts';
 import { type Company, documentOf, type Representative } from '../model/schema.ts';
 import { statesOf } from '../view/ends.ts';
@@ -22,7 +23,6 @@ import {
   instantWords,
   limitWords,
   ruleEffectWords,
-  ruleScopeWords,
   signersWords,
   termWords,
 } from './words.ts';

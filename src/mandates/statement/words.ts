@@ -2,22 +2,19 @@ import { listTemplates } from '../../quorum/quorum.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
 import { dayWords } from '../../shared/wording/formats.ts';
 import {
-  alternativeWords,
   combinationWords,
   conditionWords,
-  everyActWords,
-  holdersOnlyWords,
   type Names,
   named,
   outcomeWords,
-  prohibitionWords,
   reais,
   restrictionWords,
   scopeWords,
   sentence,
 } from '../../shared/wording/mandates.ts';
+import { ruleDemandWords } from '../../shared/wording/rules.ts';
 import { amount as amountField } from '../model/fields.ts';
-import { type Company, type MandateRule, type Representative, signersOf } from '../model/schema.ts';
+import type { Company, MandateRule, Representative } from '../model/schema.ts';
 import type { CompanyView, EntryState } from '../view/schema.ts';
 
 /** Builds the Portuguese sentences of a statement of powers. */
@@ -69,16 +66,6 @@ export const limitWords = (entry: Representative, names: Names): string =>
     '; ',
   );
 
-export const ruleScopeWords = (rule: MandateRule, names: Names): string =>
-  sentence([
-    rule.for && `por ${named([rule.for], names)}`,
-    rule.power === '*' ? everyActWords(rule, names) : named([rule.power].flat(), names),
-    rule.exceptPowers && `exceto ${named(rule.exceptPowers, names)}`,
-    rule.above && `acima de ${reais(rule.above)}`,
-    rule.upTo && `até ${reais(rule.upTo)}`,
-    ...scopeWords(rule, names),
-  ]);
-
 const templateWords = ({ template, with: given = {} }: MandateRule, names: Names): string[] => {
   const found = listTemplates().find(({ id }) => id === template);
   if (!found) return [];
@@ -94,14 +81,7 @@ const templateWords = ({ template, with: given = {} }: MandateRule, names: Names
 
 export const ruleEffectWords = (rule: MandateRule, names: Names): string =>
   sentence(
-    [
-      rule.signers?.map((one) => alternativeWords(signersOf(one), names)).join('; ou '),
-      ...templateWords(rule, names),
-      rule.forbid && prohibitionWords(rule, names),
-      rule.holdersOnly && holdersOnlyWords,
-      rule.review && 'um revisor lê a cláusula',
-      rule.needs && `sempre com ${named(rule.needs, names)}`,
-    ],
+    [ruleDemandWords(rule, names), ...templateWords(rule, names), rule.review && 'um revisor lê a cláusula'],
     '; ',
   );
 

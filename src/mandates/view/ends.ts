@@ -73,13 +73,13 @@ export const endsOf = (company: Company): End[] => {
 };
 
 /**
- * Returns the start of each prohibition, and of each free-text clause that needs a reviewer, in the same form
+ * Returns the start of each prohibition and `require`, and of each free-text clause that needs a reviewer, in the same form
  * as an expiry (`End`), because signing powers that other rules grant may end at that moment.
  */
 export const restrictionStartsOf = (company: Company): End[] =>
   (company.rules ?? []).flatMap((rule, index): End[] => {
     const { from } = termOf(company, rule);
-    if (from === undefined || !(rule.forbid || (rule.review && !rule.addsSigners))) return [];
+    if (from === undefined || !(rule.forbid || rule.require || (rule.review && !rule.addsSigners))) return [];
     const at = startOfDay(from);
     return [{ kind: 'rule', index, at, day: lastDayOf(at), isRevocation: false }];
   });

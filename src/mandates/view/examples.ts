@@ -13,7 +13,7 @@ export const companyExample = {
   cnpj,
   name,
   people: [{ cpf: '90000030163', name: 'Helena Prado', role: 'diretor' }],
-  rules: [{ power: '*', signers: [{ diretor: 1 }] }],
+  rules: [{ power: '*', allow: [{ diretor: 1 }] }],
 };
 
 export const documentExample = {

@@ -1,5 +1,5 @@
 import type { Alternative, Restriction, Rule } from '../../quorum/contract.ts';
-import { isInside, type Reach } from '../../quorum/quorum.ts';
+import { isDelegatedId, isInside, namesIn, type Reach } from '../../quorum/quorum.ts';
 import { decimalText } from '../../shared/decimal.ts';
 import { dayWords } from '../../shared/wording/formats.ts';
 import {
@@ -14,12 +14,19 @@ import {
   scopeWords,
   sentence,
 } from '../../shared/wording/mandates.ts';
+import { ruleDemandWords } from '../../shared/wording/rules.ts';
 import { isOfHeadOffice } from '../model/branches.ts';
 import { chainOf, isPowerOfAttorney, termOf } from '../model/instruments.ts';
 import { boundsOf, grantTermOf, validityOf } from '../model/members.ts';
 import type { Mandate } from '../model/powers.ts';
 import { ownDebt } from '../model/reading/implied-acts.ts';
-import { type Company, documentOf, type MandateRule, type Representative } from '../model/schema.ts';
+import {
+  type Company,
+  documentOf,
+  isExplicit,
+  type MandateRule,
+  type Representative,
+} from '../model/schema.ts';
 import type { Rulebook } from './schema.ts';
 
 /** Puts the three lists that a record is read into in plain Portuguese, as they stand at an instant. */
@@ -107,6 +114,13 @@ const demandWords = (context: Context, restriction: Restriction | Rule): string 
   ]).join('; ');
 };
 
+/** Words an `allow` or `require` as it is written. For a mortgage, it can depend on whose debt that secures. */
+const explicitWords = ({ names }: Context, written: MandateRule, item: Rule | Restriction): string => {
+  const dependsOnDebt = namesIn(item, ['needs']).includes(ownDebt.id);
+  const condition = written.allow ? 'se garantir dívida própria' : 'se garantir dívida de terceiro';
+  return given([dependsOnDebt && condition, ruleDemandWords(written, names)]).join(', ');
+};
+
 /** Returns one line for each entry of the record and each thing that it says, with the acts that it says it of. */
 const linesOf = <Item extends Rule | Restriction>(
   context: Context,
@@ -119,7 +133,9 @@ const linesOf = <Item extends Rule | Restriction>(
     const written = list === 'rules' ? company.rules?.[Number(index)] : undefined;
     const holders = written && item.under ? holdersOf(context, written.instrument) : undefined;
     if (!written || !isInside(item, at) || holders?.length === 0) return [];
-    return [{ item, written, holders, effect: effectOf(item), index }];
+
+    const effect = isExplicit(written) ? explicitWords(context, written, item) : effectOf(item);
+    return [{ item, written, holders, effect, index }];
   });
 
   const groups = Map.groupBy(stated, ({ item, effect, index }) =>
@@ -189,7 +205,12 @@ export const rulebookOf = (mandate: Mandate, keyNames: Names, instant: Date): Ru
   const demands = (items: readonly (Rule | Restriction)[]): Line[] =>
     linesOf(context, items, (item) => demandWords(context, item));
 
-  const permissions = compiled.rules.filter(({ effect, onlyLimits }) => effect !== 'forbid' && !onlyLimits);
+  // The line of a `require` or `delegable` rule already says how it is met.
+  const required = new Set(
+    compiled.explicit.flatMap(({ written, made }) => (written.require ? made.map(({ id }) => id) : [])),
+  );
+  const listed = compiled.rules.filter(({ id }) => !required.has(id) && !isDelegatedId(id));
+  const permissions = listed.filter(({ effect, onlyLimits }) => effect !== 'forbid' && !onlyLimits);
   const ofCompany = compiled.restrictions.filter(({ under }) => !under);
   const ofHolders = compiled.restrictions.filter(({ under }) => under);
   const signers = (rules: readonly Rule[]): Line[] =>
@@ -199,7 +220,7 @@ export const rulebookOf = (mandate: Mandate, keyNames: Names, instant: Date): Ru
     restrictions: demands([...compiled.rules.filter(({ effect }) => effect === 'forbid'), ...ofCompany]),
     limits: [
       ...instrumentLines(context),
-      ...signers(compiled.rules.filter(({ onlyLimits }) => onlyLimits)),
+      ...signers(listed.filter(({ onlyLimits }) => onlyLimits)),
       ...demands(ofHolders),
       ...personLines(context),
     ],

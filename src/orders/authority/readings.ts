@@ -24,7 +24,7 @@ const otherPlatform = '(other)';
 
 /** Returns every combination of platform and product that the mandates distinguish. */
 export const settingsOf = (known: readonly KnownPowers[]): Setting[] => {
-  const named = (key: string): string[] =>
+  const named = (key: 'channels' | 'products'): string[] =>
     namesIn(
       known.map(({ powers }) => powers),
       [key],

@@ -1,8 +1,21 @@
+/** The names of the fields that a type declares, at any depth. */
+type DeclaredField<Value> = Value extends readonly (infer Item)[]
+  ? DeclaredField<Item>
+  : Value extends object
+    ? {
+        [Key in keyof Value & string]: string extends Key ? never : Key | DeclaredField<Value[Key]>;
+      }[keyof Value & string]
+    : never;
+
+/** Unvalidated input declares no field, and may have any. */
+type FieldOf<Value> = [DeclaredField<Value>] extends [never] ? string : DeclaredField<Value>;
+
 /**
- * Collects the distinct strings under any of the given keys, at any depth, such as the ids that unvalidated
- * rules and groups refer to. Rules can then be parsed on their own, by assuming that all those ids exist.
+ * Collects the distinct strings under any of the given fields, at any depth, such as the ids that rules and groups refer
+ * to. A typed value must declare those fields, so that renaming one is a compile error here.
  */
-export const namesIn = (value: unknown, keys: readonly string[]): string[] => {
+export const namesIn = <Value>(value: Value, fields: readonly NoInfer<FieldOf<Value>>[]): string[] => {
+  const keys: readonly unknown[] = fields;
   const names = new Set<string>();
   const collect = (node: unknown, isNamed: boolean): void => {
     if (typeof node === 'string') {

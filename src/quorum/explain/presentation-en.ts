@@ -47,6 +47,12 @@ export const presentationEnglish: PresentationWording = {
     ofCompany: (company, alternatives) =>
       withFullStop(`For ${company} it requires ${alternatives.join('; or ')}`),
     special: (alternatives) => withFullStop(`A special clause also requires ${alternatives.join('; or ')}`),
+    required: (alternatives, bound, unless) => {
+      const subject = bound.length > 0 ? `For ${all(bound)}, a clause` : 'A clause';
+      return withFullStop(
+        [`${subject} requires, among the signers, ${alternatives.join('; or ')}`, ...unless].join(', '),
+      );
+    },
     requirement,
     alone: 'alone',
     jointly: 'jointly',

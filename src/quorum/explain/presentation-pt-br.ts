@@ -61,6 +61,12 @@ export const presentationPtBr = {
       withFullStop(`Por ${company}, pede ${alternatives.join('; ou ')}`),
     special: (alternatives: readonly string[]) =>
       withFullStop(`Uma cláusula especial pede também ${alternatives.join('; ou ')}`),
+    required: (alternatives: readonly string[], bound: readonly string[], unless: readonly string[]) => {
+      const subject = bound.length > 0 ? `Para ${all(bound)}, uma cláusula` : 'Uma cláusula';
+      return withFullStop(
+        [`${subject} exige, entre os signatários, ${alternatives.join('; ou ')}`, ...unless].join(', '),
+      );
+    },
     requirement,
     alone: 'isoladamente',
     jointly: 'em conjunto',

@@ -1,6 +1,7 @@
 import { withFullStop } from '../../shared/written/sentence.ts';
 import type { Alternative, Group, Membership, Requirement, Rule } from '../contract.ts';
 import {
+  type ActiveRestriction,
   type CountedAlternative,
   type CountedRule,
   type InPlay,
@@ -75,7 +76,7 @@ const alternativeText = (
   const { needs = [], excludesRequester } = alternative;
   return [
     say.all(signers) + soleSignersText(scene, alternative),
-    ...(isSingle(alternative) ? [say.rule.alone] : []),
+    ...(isSingle(alternative) && !rule.onlyLimits ? [say.rule.alone] : []),
     ...(isJoint(alternative) ? [say.rule.jointly] : []),
     ...bandText(scene, rule),
     ...(needs.length > 0 ? [say.rule.needs(needs.map(fact))] : []),
@@ -98,13 +99,16 @@ const alternativesOf = (scene: Scene, rules: readonly CountedRule[]): string[] =
   return all.map(({ text }) => text);
 };
 
-/** Words what a restriction of the party asks of the signers, by the first rule that meets it. */
+/** Words what a restriction of the party asks of the signers, by its own rules, or else the first permission that meets it. */
 export const demandsOf = (scene: Scene, restriction: string): string[] => {
-  const { ways = [] } =
-    inPlayOf(scene.input).restrictions.find((one) => one.restriction.id === restriction) ?? {};
+  const inPlay = inPlayOf(scene.input);
+  const { ways = [] } = inPlay.restrictions.find((one) => one.restriction.id === restriction) ?? {};
+  const own = ways.filter(({ rule }, index) => index === 0 || rule?.onlyLimits);
   return alternativesOf(
     scene,
-    scene.rules.filter(({ id }) => id === ways[0]?.rule?.id),
+    (own[0]?.rule?.onlyLimits ? usableRules(scene, inPlay) : scene.rules).filter(({ id }) =>
+      own.some(({ rule }) => rule?.id === id),
+    ),
   );
 };
 
@@ -112,8 +116,8 @@ export const demandsOf = (scene: Scene, restriction: string): string[] => {
 export const papersWithoutAct = ({ restrictions }: Pick<InPlay, 'restrictions'>): Set<string> =>
   new Set(restrictions.flatMap(({ restriction, ways }) => (ways.length === 0 && restriction.under) || []));
 
-/** Returns the permissions in play, without the attorneys who were not granted the act or its amount. */
-const permissionsOf = ({ input, rules }: Scene, inPlay: InPlay): CountedRule[] => {
+/** Returns the rules in play, without the attorneys who were not granted the act or its amount. */
+const usableRules = ({ input, rules }: Scene, inPlay: InPlay): CountedRule[] => {
   const papers = papersWithoutAct(inPlay);
   const isAboveCeiling = ({ reservations = [] }: Membership): boolean =>
     reservations.some(
@@ -138,18 +142,42 @@ const permissionsOf = ({ input, rules }: Scene, inPlay: InPlay): CountedRule[] =
 
   const { holders } = indexGroups(input);
   return rules
-    .filter(({ id }) => inPlay.rules.some((rule) => rule.id === id))
     .filter(({ under }) => under === undefined || holders(under).some(({ id }) => !barred.has(id)))
     .map((rule) =>
       rule.under && rule.alternatives ? { ...rule, alternatives: rule.alternatives.map(narrowed) } : rule,
     );
 };
 
+/** Says in one sentence whom a restriction asks for among the signers, unless facts on record have lifted it. */
+const restrictionSentence = (scene: Scene, { restriction, ways, isImplied }: ActiveRestriction): string[] => {
+  const { say, input, fact, names } = scene;
+  const isRequirement = ways[0]?.rule?.onlyLimits;
+  const concernsOneSeat = (restriction.under ?? restriction.for) !== undefined;
+  if (isImplied || (concernsOneSeat && !isRequirement)) return [];
+
+  const demands = demandsOf(scene, restriction.id);
+  if (demands.length === 0) return [];
+  if (!isRequirement) return [say.rule.special(demands)];
+
+  const waivers = ways.filter(({ rule }) => !rule).map(({ needs }) => needs);
+  const holds = (id: string): boolean => input.facts?.find((one) => one.id === id)?.holds === true;
+  if (waivers.some((needs) => needs.every(holds))) return [];
+
+  const holders = indexGroups(input)
+    .holders(restriction.under ?? '')
+    .flatMap(({ members }) => members.map(({ person }) => person));
+  const bound = restriction.under ? [...new Set(holders)] : [restriction.for ?? []].flat();
+  const unless = waivers.map((needs) => say.rule.unless(needs.map(fact)));
+  return concernsOneSeat && bound.length === 0 ? [] : [say.rule.required(demands, names(bound), unless)];
+};
+
 /** What the applicable rules of a company require, in a sentence; null if no readable rule applies. */
 export const ruleSentence = (scene: Scene): string | null => {
   const { say, input, output, person } = scene;
   const inPlay = inPlayOf(input);
-  const permissions = permissionsOf(scene, inPlay);
+  const permissions = usableRules(scene, inPlay).filter(({ id }) =>
+    inPlay.rules.some((rule) => rule.id === id),
+  );
   const alternativesFor = (company: string | undefined): string[] =>
     alternativesOf(
       scene,
@@ -165,12 +193,15 @@ export const ruleSentence = (scene: Scene): string | null => {
       const theirs = alternativesFor(id).slice(0, maxAlternatives);
       return theirs.length > 0 ? [say.rule.ofCompany(person(id), theirs)] : [];
     });
-  const special = inPlay.restrictions
-    .filter(
-      ({ restriction, isImplied }) => !isImplied && (restriction.under ?? restriction.for) === undefined,
-    )
-    .map(({ restriction }) => demandsOf(scene, restriction.id))
-    .flatMap((demands) => (demands.length > 0 ? say.rule.special(demands) : []));
+
+  const barred = papersWithoutAct(inPlay);
+  const ofCompany = inPlay.restrictions.filter(({ restriction }) => !restriction.under);
+  const ofHolders = inPlay.restrictions.filter(
+    ({ restriction: { under }, ways }) => under && !barred.has(under) && ways[0]?.rule?.onlyLimits,
+  );
+  const special = [...ofCompany, ...ofHolders.slice(0, maxAlternatives)].flatMap((one) =>
+    restrictionSentence(scene, one),
+  );
   return [
     say.rule.sentence(own.slice(0, maxAlternatives), own.length - maxAlternatives),
     ...special,
@@ -189,6 +220,7 @@ const demandOf = (naming: Naming, rule: CountedRule): string => {
 
   const alternatives = [...new Set(rule.alternatives?.map((one) => alternativeText(naming, rule, one)))];
   if (alternatives.length === 0) return say.rule.nobody;
+  if (rule.onlyLimits) return say.rule.required(alternatives, rule.for ? [person(rule.for)] : [], []);
   return rule.for === undefined
     ? say.rule.sentence(alternatives, 0)
     : say.rule.ofCompany(person(rule.for), alternatives);

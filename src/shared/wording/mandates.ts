@@ -153,6 +153,8 @@ export type Alternative = {
 };
 
 const seatWords = ([role, count]: [string, Count]): string => {
+  if (typeof count === 'object' && /[/%]/.test(String(count.weight)))
+    return `${pluralRole(role)} com ao menos ${count.weight} do capital`;
   if (typeof count === 'object')
     return `${{ all: 'todas as', majority: 'a maioria das' }[count.weight] ?? count.weight} quotas dos ${pluralRole(role)}`;
   return count === 1

@@ -1,5 +1,5 @@
 import type { Alternative, Reservation, Rule } from '../../../quorum/contract.ts';
-import { groupsNamedBy } from '../../../quorum/quorum.ts';
+import { formatDelegatedId, namesIn } from '../../../quorum/quorum.ts';
 import { roleId } from '../../../shared/wording/roles.ts';
 import type { Roles } from '../groups.ts';
 import { chainOf, isPowerOfAttorney } from '../instruments.ts';
@@ -85,7 +85,7 @@ const backingsOf = (
 
   // This record does not say who acted for a company that holds one of the roles.
   const counted = officers.groups
-    .filter(({ id }) => groupsNamedBy(rules).includes(id))
+    .filter(({ id }) => namesIn(rules, ['group']).includes(id))
     .flatMap(({ members }) => members);
   const candidates = [...counted.map(({ person }) => person), ...(alternative.mandatory ?? [])];
   const countsCompany = officers.people.some(({ id, company }) => company && candidates.includes(id));
@@ -131,7 +131,7 @@ const delegatedRule = (
   const instrumentId = paperIdOf(company, instrument.id);
   return [
     {
-      id: `${rule.id}/${instrumentId}`,
+      id: formatDelegatedId(rule.id, instrumentId),
       version: rule.version,
       coverage: 'complete',
       ...reachOf(rule),

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import type { Group, QuorumInput, Restriction, Rule } from '../../../quorum/contract.ts';
-import { checkSigners, factsNamedBy, isInside, ruleApplies } from '../../../quorum/quorum.ts';
+import { checkSigners, isInside, namesIn, ruleApplies } from '../../../quorum/quorum.ts';
 import { endOfDay } from '../../../shared/local-days.ts';
 import type { Seated } from '../groups.ts';
 import { citesPowerOfAttorney, grantingAct } from '../papers/attorneys.ts';
@@ -98,7 +98,7 @@ export const suffice = (
     holds: boolean;
   },
 ): boolean => {
-  const facts = factsNamedBy(rules, restrictions).map((id) => ({ id, holds }));
+  const facts = namesIn([rules, restrictions], ['needs']).map((id) => ({ id, holds }));
   const input = {
     ...officers,
     version: 3 as const,

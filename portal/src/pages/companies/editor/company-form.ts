@@ -1,10 +1,10 @@
 import type { MandateCompany, MandateDocument, MandateTemplate } from '../../../../../src/client/openapi.ts';
 import { instrumentName } from '../../../../../src/shared/wording/mandates.ts';
+import { longForm } from '../../../../../src/shared/wording/rules.ts';
 import type { Violation } from '../../../api/problem.ts';
 import { plainDocument } from '../../../format.ts';
 import type { Option } from '../../../parts/field.tsx';
 import { nextId } from '../../../parts/next-id.ts';
-import { longForm } from '../words/rules.ts';
 import { approvalFields, fact, instrumentFields, isGrant, personFields, rare } from './entry-fields.ts';
 import {
   type Choices,

@@ -1,5 +1,6 @@
 import type { MandateTemplate } from '../../../../../src/client/openapi.ts';
-import { longForm, parameterLabel } from '../words/rules.ts';
+import { longForm } from '../../../../../src/shared/wording/rules.ts';
+import { parameterLabel } from '../words/rules.ts';
 import {
   channels,
   clause,

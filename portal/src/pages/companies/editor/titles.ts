@@ -1,6 +1,6 @@
 import type { MandateCompany } from '../../../../../src/client/openapi.ts';
 import { roleForTitle, roleStem, usualOffices } from '../../../../../src/shared/wording/roles.ts';
-import { longForm } from '../words/rules.ts';
+import { longForm } from '../../../../../src/shared/wording/rules.ts';
 import { type Row, textIn, type Values } from './rows.ts';
 
 /** Proposes a role for a title as the user types. */

@@ -22,6 +22,14 @@ const findings: Names = {
   clause_binds: 'Esta regra manda as ordens para revisão, mesmo as que outra regra permite.',
   needs_binds:
     'Outra regra admite os mesmos signatários sem esta aprovação. Ela passa a ser exigida de todos, nos atos que as duas regras cobrem.',
+  allow_adds_nobody:
+    'Esta permissão não acrescenta ninguém. Se só estas pessoas podem assinar, registre-a como exigência. Se é uma forma mais fácil, excetue estes atos das exigências que os cobrem.',
+  require_unmet:
+    'Ninguém consegue assinar com esta exigência. Cadastre as pessoas que ela pede, com o mesmo cargo ou título, e uma permissão para o ato.',
+  grant_act_unusable:
+    'A procuração outorga este ato, mas os outorgados não podem assiná-lo. Inclua procuradores nas regras, se o contrato social ou o estatuto os cita, ou marque-as como delegáveis, se ele é omisso. Se a procuração vai além dele, deixe como está.',
+  mortgage_unrestricted:
+    'Esta regra restringe a venda de imóveis, e nenhuma trata de onerá-los. Inclua “Onerar imóvel”, salvo se o documento o permite (Código Civil, art. 1.420).',
   rule_without_effect:
     'Outra regra já admite estes signatários, e esta não muda quem assina. Diga se ela prevalece.',
   rule_bypassed:

@@ -2,42 +2,16 @@
 
 import type { MandateRule, MandateTemplate } from '../../../../../src/client/openapi.ts';
 import {
-  type Alternative,
-  alternativeWords,
-  type Count,
   everyActWords,
   given,
-  holdersOnlyWords,
   type Names,
   named,
-  prohibitionWords,
   reais,
   scopeWords,
 } from '../../../../../src/shared/wording/mandates.ts';
+import { ruleDemandWords } from '../../../../../src/shared/wording/rules.ts';
 import { upperFirst } from '../../../words/words.ts';
 import { citationWords, cited, termWords, who } from './phrases.ts';
-
-const isCount = (value: unknown): boolean =>
-  typeof value === 'number' || value === 'all' || value === 'majority';
-
-const longMembers = [
-  'roles',
-  'mandatory',
-  'mandatoryCounts',
-  'notTogether',
-  'excludesRequester',
-  'counting',
-  'needs',
-];
-
-/**
- * Returns a signer combination in its long form, `{ roles: { diretor: 2 } }`. The short form, `{ diretor: 2
- * }`, is detected by the same test as in the API.
- */
-export const longForm = (alternative: object): Alternative =>
-  Object.entries(alternative).some(([member, value]) => longMembers.includes(member) && !isCount(value))
-    ? alternative
-    : { roles: alternative as Record<string, Count> };
 
 /**
  * Returns a template parameter's label without the suffix about command-line syntax: `Sócios e quotas
@@ -70,11 +44,8 @@ const parameterWords = (
   return `${names[`parameter ${template} ${name}`] ?? name}: ${Array.isArray(value) ? named(value, names) : value}`;
 };
 
-const effectWords = (
-  { signers, template, with: values = {}, forbid, binds, unless, review, addsSigners }: MandateRule,
-  names: Names,
-): string => {
-  if (signers) return signers.map((one) => alternativeWords(longForm(one), names)).join('; ou ');
+const effectWords = (rule: MandateRule, names: Names): string => {
+  const { template, with: values = {}, forbid, review, addsSigners } = rule;
   if (template) {
     const parameters = Object.entries(values).map((parameter) => parameterWords(template, parameter, names));
     const wording = names[`template ${template}`] ?? template.replaceAll('-', ' ');
@@ -82,12 +53,12 @@ const effectWords = (
   }
   if (addsSigners)
     return 'permite que outras pessoas também assinem; um revisor lê a cláusula se as outras regras não derem quórum';
-  if (!forbid) return 'um revisor lê a cláusula a cada ordem';
-  return `${prohibitionWords({ binds, unless }, names)}${review ? ', se um revisor confirmar que a cláusula se aplica' : ''}`;
+  if (review && !forbid) return 'um revisor lê a cláusula a cada ordem';
+  return `${ruleDemandWords(rule, names)}${review ? ', se um revisor confirmar que a cláusula se aplica' : ''}`;
 };
 
 export const ruleWords = (rule: MandateRule, names: Names): string => {
-  const { power, exceptPowers, above, upTo, needs, text } = rule;
+  const { power, exceptPowers, above, upTo, text } = rule;
   const scope = given([
     rule.for && `Por ${who([rule.for], names)}`,
     power === '*'
@@ -98,13 +69,8 @@ export const ruleWords = (rule: MandateRule, names: Names): string => {
     ...scopeWords(rule, names),
     termWords(rule),
   ]);
-  const effect = given([
-    effectWords(rule, names),
-    rule.holdersOnly && holdersOnlyWords,
-    needs && `sempre com ${named(needs, names)}`,
-  ]).join('; ');
   return given([
-    `${upperFirst(scope.join(', '))}: ${effect}.`,
+    `${upperFirst(scope.join(', '))}: ${effectWords(rule, names)}.`,
     rule.prevails === true && 'Prevalece sobre as outras regras.',
     rule.prevails === false && 'É mais uma forma de assinar: as outras regras valem sem as exigências desta.',
     text && `“${text}”`,

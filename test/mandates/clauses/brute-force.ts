@@ -1,0 +1,142 @@
+import type {
+  Company,
+  Instrument,
+  MandateRule,
+  Representative,
+  Signers,
+} from '../../../src/mandates/model/schema.ts';
+
+/**
+ * Decides from the manual alone whether a set of people certainly binds a company, by trying every assignment. It shares
+ * no code with the product, and reads only what `random-company.ts` writes.
+ */
+
+export type Order = { power: string; reais: number | null; day: string; facts: readonly string[] };
+type Dated = { from?: string; until?: string; issued?: string };
+
+const isCurrent = ({ issued = '', from = issued, until = '9' }: Dated, day: string) =>
+  from <= day && day <= until;
+const isWithin = ({ upTo }: { upTo?: string }, { reais }: Order) => (reais ?? 0) <= Number(upTo ?? Infinity);
+const hold = (facts: readonly string[] | undefined, order: Order) =>
+  (facts ?? []).every((fact) => order.facts.includes(fact));
+const actsOf = ({ power }: Order) =>
+  power === 'issue_credit_note' ? [power, 'sign_credit_contract'] : [power];
+const sum = (entries: Representative[]) => entries.reduce((total, { weight = 0 }) => total + weight, 0);
+
+export const subsetsOf = <T>(items: readonly T[]): T[][] =>
+  items.reduce<T[][]>((sets, item) => sets.concat(sets.map((set) => [...set, item])), [[]]);
+
+const covers = (rule: MandateRule, order: Order): boolean => {
+  const names = (act: string) =>
+    rule.power === '*' ? !rule.exceptPowers?.includes(act) : [rule.power].flat().includes(act);
+  const isForAct = rule.allow
+    ? (rule.power === '*' ? actsOf(order) : [order.power]).every(names)
+    : actsOf(order).some(names);
+  const isInBand =
+    order.reais === null
+      ? !rule.above && !rule.upTo
+      : order.reais > Number(rule.above ?? -1) && isWithin(rule, order);
+  return isForAct && isInBand && isCurrent(rule, order.day);
+};
+
+export const signs = (
+  company: Company,
+  order: Order,
+  names: readonly string[],
+  holding?: Company,
+): boolean => {
+  const { people = [], rules = [], instruments = [] } = company;
+  const chainOf = (entry: Representative): Representative[] => [
+    entry,
+    ...people.filter(({ cpf }) => entry.delegatedBy && cpf === entry.delegatedBy.cpf),
+  ];
+  const grantOf = (entry: Representative) => chainOf(entry).at(-1) ?? entry;
+  const papersOf = (entry: Representative) =>
+    instruments.filter(({ id }) => chainOf(entry).some(({ instrument }) => instrument === id));
+  const has = ({ role, title }: Representative, name: string) => [title, ...role.split('-')].includes(name);
+
+  const fill = ({ roles = {}, mandatory = [] }: Signers, present: Representative[], day: string): boolean => {
+    const [[role, count] = [], ...rest] = Object.entries(roles);
+    if (!mandatory.every((cpf) => present.some((entry) => entry.cpf === cpf))) return false;
+    if (!role || !count) return true;
+
+    const size = people.filter((entry) => has(entry, role) && isCurrent(entry, day)).length;
+    const capital = sum(people.filter(({ from = '' }) => from <= day));
+    const isEnough = (set: Representative[]): boolean => {
+      if (typeof count === 'object')
+        return count.weight === '2/3' ? sum(set) * 3 >= capital * 2 : sum(set) * 2 > capital;
+      const heads = new Set(set.map((entry) => grantOf(entry).name)).size;
+      return count === 'majority' ? heads * 2 > size : heads >= (count === 'all' ? size : count);
+    };
+    const free = present.filter(({ cpf = '' }) => !mandatory.includes(cpf));
+    const without = (set: Representative[]) =>
+      free.filter((entry) => set.every((one) => grantOf(one).name !== grantOf(entry).name));
+    return subsetsOf(free.filter((entry) => has(grantOf(entry), role))).some(
+      (set) =>
+        set.length > 0 && isEnough(set) && fill({ roles: Object.fromEntries(rest) }, without(set), day),
+    );
+  };
+
+  const alternativesOf = (rule: MandateRule) => (rule.allow ?? rule.require ?? []) as Signers[];
+  const isSuspended = ({ suspended }: Representative) =>
+    actsOf(order).some((act) => [suspended].flat().includes(act));
+  const grantorsOf = ({ grantedBy = [] }: Instrument) =>
+    people.filter(
+      (entry) => !entry.instrument && grantedBy.includes(entry.cpf ?? '') && isWithin(entry, order),
+    );
+
+  const wasGranted = (paper: Instrument, day = paper.issued ?? ''): boolean => {
+    const rulesFor = (reais: number | null) =>
+      rules.filter(
+        (rule) =>
+          !rule.instrument &&
+          !rule.forbid &&
+          covers(rule, { ...order, power: 'grant_power_of_attorney', reais, day }),
+      );
+    const judging = [null, 0.01].map(rulesFor).find(({ length }) => length > 0);
+    if (!paper.grantedBy || !judging) return true;
+
+    const met = judging.filter(
+      (rule) => rule.unless || alternativesOf(rule).some((one) => fill(one, grantorsOf(paper), day)),
+    );
+    return met.some(({ allow }) => allow) && judging.every((rule) => rule.allow || met.includes(rule));
+  };
+
+  const isMet = (rule: MandateRule, present: Representative[]): boolean => {
+    const delegating = rule.delegable ? present.flatMap(papersOf).filter(({ powers }) => powers) : [];
+    const byGrantors = (one: Signers, paper: Instrument) =>
+      fill(
+        one,
+        grantorsOf(paper).filter((entry) => !isSuspended(entry)),
+        paper.issued ?? '',
+      );
+    const open = alternativesOf(rule).filter(({ needs }) => hold(needs, order) && hold(rule.needs, order));
+    const isLifted = rule.unless !== undefined && hold(rule.unless, order);
+    return (
+      isLifted ||
+      open.some((one) => fill(one, present, order.day) || delegating.some((paper) => byGrantors(one, paper)))
+    );
+  };
+
+  const applying = rules.filter((rule) => covers(rule, order));
+  const obey = (present: Representative[], instrument?: string) =>
+    applying.every((rule) => rule.allow || rule.instrument !== instrument || isMet(rule, present));
+  const counted = (present: Representative[]): Representative[] => {
+    const kept = present.filter((entry) => papersOf(entry).every(({ id }) => obey(present, id)));
+    return kept.length === present.length ? kept : counted(kept);
+  };
+
+  const able = people
+    .filter(({ name, cnpj }) => (cnpj ? holding && signs(holding, order, names) : names.includes(name)))
+    .filter((entry) =>
+      [...chainOf(entry), ...papersOf(entry)].every(
+        (one) => isCurrent(one, order.day) && isWithin(one, order),
+      ),
+    )
+    .filter((entry) => !chainOf(entry).some(isSuspended))
+    .filter((entry) =>
+      papersOf(entry).every((paper) => paper.powers?.includes(order.power) !== false && wasGranted(paper)),
+    );
+  const present = counted(able);
+  return obey(present) && applying.some((rule) => rule.allow && isMet(rule, present));
+};

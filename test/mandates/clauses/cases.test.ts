@@ -1,0 +1,77 @@
+import { expect, test } from 'vitest';
+import { ruleAdvice } from '../../../src/mandates/changes/rule-advice.ts';
+import { fieldOf } from '../../../src/mandates/file/read.ts';
+import { checkEntry } from '../../../src/mandates/model/check.ts';
+import { mandateOf } from '../../../src/mandates/model/powers.ts';
+import { ownDebt } from '../../../src/mandates/model/reading/implied-acts.ts';
+import type { Company } from '../../../src/mandates/model/schema.ts';
+import { companyWarnings } from '../../../src/mandates/model/warnings.ts';
+import { decideUnhashed } from '../../../src/quorum/quorum.ts';
+import { cnpjNumber } from '../../services/builders/document-numbers.ts';
+import { cpfOf, inputFor, now } from '../records.ts';
+import { answerOf, orderOf, readCases } from './cases.ts';
+
+type Expected = Record<string, string>;
+type Related = { headOffice?: Company | undefined; holding?: Company | undefined };
+type EdgeCase = Partial<Company> &
+  Related & { papers: string; expected?: Expected; advice?: string[]; refused?: string };
+
+/** Completes a record in which letters stand for people. */
+const recordOf = (fields: Partial<Company>, cnpj = cnpjNumber(1)): Company => {
+  const people = fields.people?.map((entry) => ({ ...entry, name: `${entry.cpf ?? 'Holding'} Prado` }));
+  const text = JSON.stringify({ ...fields, people, cnpj, name: 'Aurora' });
+  return JSON.parse(text.replaceAll('HOLDING', cnpjNumber(2)).replaceAll(/(?<=")[A-Z](?=")/g, cpfOf));
+};
+
+/** A secured loan needs signers for the loan, and for a mortgage that secures the company's own debt. */
+const answerFor = (record: Company, label: string, related: Related): string | undefined => {
+  const { furtherAct, ...order } = orderOf(label);
+  const first = decideUnhashed(inputFor(record, { ...order, ...related }));
+  if (!furtherAct || first.verdict === 'no_quorum') return answerOf(first.verdict, first.coalitions.minimal);
+
+  const input = inputFor(record, { ...order, ...related, power: furtherAct });
+  const facts = input.facts?.map((fact) => (fact.id === ownDebt.id ? { ...fact, holds: true } : fact));
+  const second = decideUnhashed({ ...input, facts });
+  const minimal: string[][] = [];
+  const unions = first.coalitions.minimal.flatMap((one) =>
+    second.coalitions.minimal.map((other) => [...new Set([...one, ...other])]),
+  );
+  for (const set of unions.sort((one, other) => one.length - other.length))
+    if (!minimal.some((smaller) => smaller.every((name) => set.includes(name)))) minimal.push(set);
+  return answerOf(second.verdict === 'quorum' ? first.verdict : second.verdict, minimal);
+};
+
+const answersFor = (record: Company, expected: Expected, related: Related = {}) =>
+  Object.fromEntries(Object.keys(expected).map((label) => [label, answerFor(record, label, related)]));
+
+test.each(readCases<{ company: Company; expected: Expected }>('companies.yaml'))(
+  '$company.name has the signers of its papers',
+  ({ company, expected }) => {
+    const initialOf = (cpf: string): string =>
+      company.people?.find((entry) => entry.cpf === cpf)?.name.normalize('NFD')[0] ?? '';
+    const record = recordOf(JSON.parse(JSON.stringify(company).replaceAll(/\b\d{11}\b/g, initialOf)));
+    expect(answersFor(record, expected)).toEqual(expected);
+  },
+);
+
+test.each(readCases<EdgeCase>('edge-cases.yaml'))('$papers', async (edgeCase) => {
+  const { papers: _, expected = {}, advice = [], refused, headOffice, holding, ...fields } = edgeCase;
+  const company = recordOf(fields);
+  const issues = checkEntry('companies', company).issues.map(
+    ({ path, message }) => `${fieldOf(path)}: ${message}`,
+  );
+  expect(issues).toEqual(refused ? [expect.stringContaining(refused)] : []);
+  if (refused) return;
+
+  const related = {
+    headOffice: headOffice && recordOf(headOffice),
+    holding: holding && recordOf(holding, cnpjNumber(2)),
+  };
+  expect(answersFor(company, expected, related)).toEqual(expected);
+
+  const [after, at] = [{ company, mandate: mandateOf({ content: company, version: 1 }) }, new Date(now)];
+  const warnings = companyWarnings(company, at).map(({ code, path }) => ({ code, field: fieldOf(path) }));
+  const findings = [...warnings, ...(await ruleAdvice({ before: null, after }, '', at))];
+  expect(findings.map(({ code, field }) => `${code} ${field}`)).toEqual(advice);
+  if (advice.length > 0) expect(await ruleAdvice({ before: after, after }, '', at)).toEqual([]);
+});
