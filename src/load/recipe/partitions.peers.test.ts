@@ -27,7 +27,7 @@ const places = [
 // Every file has the same content, so only its folders tell it from the others.
 const rows = places.map((praca, at) => ({
   conta: 'A',
-  saldo: 10,
+  n: 10,
   dt: [null, '2026-12-04', '2026-12-05'][at % 3],
   lote: [7, -1, 2026, null][at % 4],
   praca,
@@ -73,7 +73,7 @@ describe('Spark', () => {
       const source = `USING ${format} OPTIONS (header true, inferSchema true, path '${join(t.folder, name)}')`;
 
       await spark.sql(`CREATE TABLE spark_catalog.default.${name} ${source} PARTITIONED BY (dt, lote, praca) AS
-      SELECT inline(from_json(${json}, 'array<struct<conta string, saldo int, dt date, lote int, praca string>>'))`);
+      SELECT inline(from_json(${json}, 'array<struct<conta string, n int, dt date, lote int, praca string>>'))`);
       await spark.sql(`CREATE OR REPLACE TEMPORARY VIEW written ${source}`);
 
       await expectToLoad(name, await spark.sql('SELECT * FROM written'));

@@ -64,7 +64,7 @@ export const withPartitions = async (work: Work, files: readonly DataFile[]): Pr
   } else if (request.partitions === undefined) {
     for (const { name } of candidates.filter((each) => !columnIn(recipe, nameIn(recipe, each.name))))
       notices.push(
-        `${request.table} has no column for the folders ${name}=…, so equal files in them count as one; --partitions adds it (with --replace, also for earlier files)`,
+        `${request.table} has no column for the folders ${name}=…, so equal files in them count as one; --partitions adds it, as null in earlier rows`,
       );
   }
   return { ...recipe, columns };
