@@ -4,8 +4,10 @@ import { integerOption } from '../platform/cli/numbers.ts';
 import type { ColumnType } from '../platform/columns/rule.ts';
 import type { DateOrder } from '../shared/written/date.ts';
 import type { DecimalMark } from '../shared/written/number.ts';
+import { extensionGroups } from './formats/extensions.ts';
 
-export { dataExtensions } from './formats/extensions.ts';
+/** Every extension that Lastro reads. */
+export const dataExtensions: readonly string[] = extensionGroups.flat();
 
 type PerColumn<Value> = Readonly<Record<string, Value>>;
 

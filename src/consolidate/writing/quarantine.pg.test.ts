@@ -78,7 +78,8 @@ describe('quarantine', () => {
 
   it('a quarantined document is replayed once, at its original position, even by concurrent replays, and only into the requested table', async () => {
     await fixture.put('t+0+0000000007.json', `{"a":1}\n${deep(9)}\n{"a":3}`);
-    await fixture.put('packed.json.gz', gzipSync(deep(7)));
+    // This file is quarantined whole; of Kafka Connect's, only the deep line is.
+    await fixture.put('packed.json.gz', gzipSync(`${deep(7)}\n{"b":1}`));
     const limits = withDepth(5);
     await fixture.run({ limits });
     const other = 'kconnect.other';
@@ -108,6 +109,7 @@ describe('quarantine', () => {
     expect(rows.sort()).toEqual(
       [
         ['packed.json.gz', 0, null, deep(7)],
+        ['packed.json.gz', 1, null, '{"b":1}'],
         ['t+0+0000000007.json', 0, 7n, '{"a":1}'],
         ['t+0+0000000007.json', 1, 8n, deep(9)],
         ['t+0+0000000007.json', 2, 9n, '{"a":3}'],
@@ -118,11 +120,11 @@ describe('quarantine', () => {
     expect(await fixture.rows(`${table}_quarantine`)).toHaveLength(2);
 
     const { runId, rows: count } = await replayQuarantine(fixture.deps, { ...request, table: other });
-    expect(count).toBe(4);
+    expect(count).toBe(3);
     await rollbackRun(fixture.deps, { runId: runId ?? '' });
     await rollbackRun(fixture.deps, { runId: inOther.runId });
     expect(await fixture.rows(other)).toEqual([]);
-    expect(await fixture.rows()).toHaveLength(4);
+    expect(await fixture.rows()).toHaveLength(5);
   });
 });
 

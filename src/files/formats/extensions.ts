@@ -7,5 +7,3 @@ export const extensionGroups: readonly (readonly string[])[] = [
   ['xls', 'ofx', 'ret'],
   ['xlsm', 'json'],
 ];
-
-export const dataExtensions: readonly string[] = extensionGroups.flat();
