@@ -39,6 +39,10 @@ export const register: RegisterCommands = (program, context) => {
     .option('--dry-run', 'read and check everything, show a preview, and change nothing')
     .option('--source-table <name>', 'the table to read from postgres://… or mysql://…')
     .option('--query <sql>', 'the query to read from postgres://… or mysql://…')
+    .option(
+      '--source-zone <zone>',
+      "the time zone in which a view or query is evaluated: server, a name or an offset (default: that of the table's earlier loads, or server)",
+    )
     .addOption(
       new Option(
         '--list',

@@ -6,14 +6,20 @@ import type { Db, Tx } from '../platform/postgres/pool.ts';
 /** The name that loads use as their run kind, ledger pipeline and table owner. */
 export const loadKind = 'load';
 
-export type LoadedFile = { readonly fingerprint: string; readonly name: string; readonly runId: string };
+export type LoadedFile = {
+  readonly fingerprint: string;
+  readonly name: string;
+  readonly runId: string;
+  /** The zone in which a database evaluated the rows, `none` for a plain table, or null if unrecorded (UTC). */
+  readonly sourceZone: string | null;
+};
 
 type Run = { readonly runId: string; readonly fence: Fence };
 
 /** The files whose rows are in the table, oldest first. */
 export const loadedFiles = async (db: Db, { metadata }: Table): Promise<LoadedFile[]> => {
   const { rows } = await db.query<LoadedFile & { snapshotId: string | null; replacedIn: string | null }>(
-    `SELECT fingerprint, name, run_id AS "runId", snapshot_id AS "snapshotId",
+    `SELECT fingerprint, name, run_id AS "runId", snapshot_id AS "snapshotId", source_zone AS "sourceZone",
        (SELECT snapshot_id FROM loaded_files r WHERE r.run_id = f.replaced_by LIMIT 1) AS "replacedIn"
      FROM loaded_files f WHERE table_uuid = $1 ORDER BY seq`,
     [metadata['table-uuid']],
@@ -49,9 +55,16 @@ export const recordFiles = async (
     await tx.query('UPDATE loaded_files SET replaced_by = $2 WHERE run_id = ANY ($1)', [replaced, runId]);
   }
   await tx.query(
-    `INSERT INTO loaded_files (table_uuid, run_id, snapshot_id, fingerprint, name)
-     SELECT $1, $2, $3, * FROM unnest($4::text[], $5::text[])`,
-    [uuid, runId, snapshotId, files.map(({ fingerprint }) => fingerprint), files.map(({ name }) => name)],
+    `INSERT INTO loaded_files (table_uuid, run_id, snapshot_id, fingerprint, name, source_zone)
+     SELECT $1, $2, $3, * FROM unnest($4::text[], $5::text[], $6::text[])`,
+    [
+      uuid,
+      runId,
+      snapshotId,
+      files.map(({ fingerprint }) => fingerprint),
+      files.map(({ name }) => name),
+      files.map(({ sourceZone }) => sourceZone),
+    ],
   );
 };
 

@@ -235,7 +235,11 @@ const writeAndCommit = async (work: Work, selection: Selection, run: LeasedRun):
   const committed = await commit(deps, { fence, id: runId, runId }, changes, async (tx, { snapshots }) => {
     const snapshotId = snapshots[request.table];
     const counts = { files: results.length, rows, updated, quarantined: summary.quarantined };
-    const files = selection.fresh.map(({ name, fingerprint }) => ({ name: recordedName(name), fingerprint }));
+    const files = selection.fresh.map((file) => ({
+      name: recordedName(file.name),
+      fingerprint: file.fingerprint,
+      sourceZone: 'sourceZone' in file ? file.sourceZone : null,
+    }));
     await recordFiles(tx, basis, { runId, snapshotId, replace: request.replace === true, files });
     await recordInterval(tx, request.table, run, { ...counts, snapshotId: snapshotId ?? null });
     const details = { mode: summary.mode, snapshotId, tableUuid: basis.metadata['table-uuid'] };

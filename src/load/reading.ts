@@ -141,7 +141,8 @@ export const selectFiles = async (work: Work): Promise<Selection> => {
   };
   step('fetching');
   const found = [];
-  if ('url' in from) found.push(await copyFromDatabase(scratch, from));
+  if ('url' in from)
+    found.push(await copyFromDatabase(scratch, from, { loaded: target.loaded, replace: request.replace }));
   else for (const source of from) found.push(...(await filesOf(scratch, source)));
   const files: (SourceFile & { version: string })[] = [];
   const partitioned = await withPartitions(

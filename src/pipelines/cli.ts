@@ -8,6 +8,11 @@ import type { QuarantineFilter } from './commands/quarantine.ts';
 import { pipelineQuarantine, streamQuarantine } from './commands/quarantine-kinds.ts';
 import type { RunCommandOptions } from './commands/run.ts';
 
+const columnList = (text: string, earlier: string[] = []): string[] => [
+  ...earlier,
+  ...text.split(',').map((name) => name.trim()),
+];
+
 // The implementations are imported lazily, when a command is called.
 const load = () => import('./commands/run.ts');
 const loadChanges = () => import('./commands/change.ts');
@@ -279,7 +284,9 @@ const addNew = (pipeline: Command, context: CliContext): void => {
       '--from <url-or-file>',
       'propose pagination, key and column types from this API, database (postgres://… or mysql://…) or saved JSON response',
     )
-    .option('--source-table <name>', 'the table to read from the database in --from')
+    .option('--source-table <name>', 'the table or view to read from the database in --from')
+    .option('--key <columns>', "the columns that identify a view's rows", columnList)
+    .option('--exclude <columns>', 'columns to leave in the database', columnList)
     .option(
       '--header <header>',
       "header for --from URL, such as 'authorization: Bearer $API_TOKEN'; repeatable",

@@ -27,5 +27,5 @@ export class ContractError extends PipelineError {
 
 /** Explains why a pipeline cannot follow a source table, and how to copy it instead. */
 export const noPrimaryKey = (table: string): string =>
-  `${table} has no primary key, which is needed to identify its rows; add one, or copy the whole table with ` +
+  `${table} has no primary key, which is needed to identify its rows; add one, name a view's key with pipeline new --key, or copy the whole table with ` +
   `lastro load URL --source-table ${table} --table NAMESPACE.TABLE --replace`;

@@ -5,6 +5,7 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { openProgressLine } from '../../platform/cli/progress-line.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
+import { isSourceZone, sourceZoneExpected } from '../../platform/databases/zone.ts';
 import { knownPersonIdKeys } from '../../platform/security/installation-secrets.ts';
 import { isInline } from '../../platform/yaml-file.ts';
 import { databaseKind } from '../../shared/database-url.ts';
@@ -34,6 +35,7 @@ export type LoadFlags = ReaderFlags &
     readonly constant?: LoadRequest['constants'];
     readonly table?: string;
     readonly sourceTable?: string;
+    readonly sourceZone?: string;
     readonly query?: string;
     readonly list?: boolean;
     readonly dryRun?: boolean;
@@ -69,7 +71,7 @@ export const withDeps = async <Result>(
 
 const sourceOf = (
   sources: readonly string[],
-  { sourceTable: table, query }: LoadFlags,
+  { sourceTable: table, query, sourceZone: zone }: LoadFlags,
 ): LoadRequest['from'] => {
   const [url] = sources;
   if (url === undefined) throw new ExpectedError('expected a file to load; see lastro load --help');
@@ -77,12 +79,17 @@ const sourceOf = (
   if (!kind) {
     if (table !== undefined || query !== undefined)
       throw new ExpectedError('--source-table and --query need a postgres:// source, or a mysql:// one');
+    if (zone !== undefined)
+      throw new ExpectedError('--source-zone needs a database; for a file, see --time-zone');
     return sources;
   }
+
+  if (zone !== undefined && !isSourceZone(zone))
+    throw new ExpectedError(`--source-zone: ${sourceZoneExpected}, found ${zone}`);
   if (sources.length > 1)
     throw new ExpectedError(`a ${kind}:// source cannot be combined with other sources`);
-  if (table !== undefined && query === undefined) return { url, table };
-  if (query !== undefined && table === undefined) return { url, query };
+  if (table !== undefined && query === undefined) return { url, table, zone };
+  if (query !== undefined && table === undefined) return { url, query, zone };
   throw new ExpectedError(`a ${kind}:// source needs either --source-table or --query`);
 };
 

@@ -1,16 +1,76 @@
-import type { Scratch } from '../../files/files.ts';
+import { type Scratch, spool } from '../../files/files.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { withRelation } from '../../platform/databases/databases.ts';
+import type { Relation } from '../../platform/databases/relation.ts';
+import { isUtc } from '../../platform/databases/zone.ts';
 import { databaseKind } from '../../shared/database-url.ts';
 import { messageOf } from '../../shared/errors.ts';
+import type { LoadedFile } from '../journal.ts';
 import { type DatabaseFile, type DatabaseSource, databaseName } from './database.ts';
-import { copyFromMysql } from './mysql.ts';
-import { copyFromPostgres } from './postgres.ts';
 
-/** Copies a table or a query's result to a local file. @throws ExpectedError */
-export const copyFromDatabase = async (scratch: Scratch, source: DatabaseSource): Promise<DatabaseFile> => {
-  const copy = databaseKind(source.url) === 'mysql' ? copyFromMysql : copyFromPostgres;
+type Destination = { readonly loaded: readonly LoadedFile[]; readonly replace?: boolean | undefined };
+
+/** The zone of the table's rows from views and queries: null if it was not recorded, undefined without such rows. */
+const earlierZone = ({ loaded }: Destination): string | null | undefined =>
+  loaded.findLast(({ name, sourceZone }) => sourceZone !== 'none' && databaseKind(name))?.sourceZone;
+
+/** The zone to record for a load, and what to tell its user about it. */
+const zoneOutcome = (
+  { isComputed, serverZone }: Relation,
+  stated: string | undefined,
+  destination: Destination,
+): { sourceZone: string | null; notice?: string } => {
+  if (!isComputed) return { sourceZone: 'none' };
+
+  const earlier = earlierZone(destination);
+  if (stated === undefined && earlier === null && !isUtc(serverZone))
+    return {
+      sourceZone: null,
+      notice: `evaluated in UTC, like the table's earlier rows, but the server's zone is ${serverZone}; pass --source-zone server --replace to change that, or --source-zone UTC to keep it`,
+    };
+
+  const resolved = (zone: string): string => (zone === 'server' ? serverZone : zone);
+  const zone = stated ?? earlier ?? 'server';
+  const [before, now] = [earlier ?? 'UTC', zone].map(resolved).map((each) => (isUtc(each) ? 'UTC' : each));
+  const mixesZones = earlier !== undefined && !destination.replace && before !== now;
+  return {
+    sourceZone: now === 'UTC' ? now : zone,
+    ...(mixesZones && {
+      notice: `evaluated in ${now}, but the table's earlier rows in ${before}; see --replace`,
+    }),
+  };
+};
+
+/** Copies a table or a query's result to a local file, from one snapshot. @throws ExpectedError */
+export const copyFromDatabase = async (
+  scratch: Scratch,
+  source: DatabaseSource,
+  destination: Destination,
+): Promise<DatabaseFile> => {
+  const copy = async (relation: Relation): Promise<DatabaseFile> => {
+    const columns = relation.columns.filter(({ isInvisible }) => !isInvisible);
+    const { sourceZone, notice } = zoneOutcome(relation, source.zone, destination);
+    if (notice) scratch.notice?.(`${databaseName(source)}: ${notice}`);
+    if (relation.denied)
+      scratch.notice?.(
+        `${relation.name}: this user may read only ${columns.map(({ name }) => name).join(', ')}`,
+      );
+
+    const { chunks, fits, mayHaveZeroDates } = relation.copy(columns);
+    const file = await spool(scratch, databaseName(source), chunks);
+    return {
+      ...file,
+      fields: columns.map(({ name, type }) => ({ title: name, type, fits: fits(type) })),
+      comments: { table: relation.comment, fields: columns.map(({ comment }) => comment) },
+      mayHaveZeroDates: mayHaveZeroDates(),
+      sourceZone,
+    };
+  };
+
+  const earlier = earlierZone(destination);
+  const zone = source.zone ?? (earlier === null ? 'UTC' : earlier);
   try {
-    return await copy(scratch, source);
+    return await withRelation({ ...source, zone }, { env: process.env, signal: scratch.signal }, copy);
   } catch (error) {
     scratch.signal?.throwIfAborted();
     const reason = messageOf(error instanceof AggregateError ? error.errors[0] : error);

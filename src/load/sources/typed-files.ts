@@ -1,9 +1,9 @@
 import { type Column, type DataFile, tableLimits } from '../../files/files.ts';
 import { duckType, icebergType, type PrimitiveType } from '../../lake/lake.ts';
 import { fittingDecimal } from '../../platform/columns/database-type.ts';
+import { zeroDate } from '../../platform/databases/mysql/columns.ts';
 import { allRows, type DuckSession, literalPath, quoteName } from '../../platform/duckdb/session.ts';
 import { FileError } from '../../platform/io/file-error.ts';
-import { zeroDate } from '../../platform/mysql/columns.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { DatabaseFile } from './database.ts';
 

@@ -1,4 +1,4 @@
-import { recordValue } from './pg-value.ts';
+import { recordValue } from '../../platform/databases/postgres/values.ts';
 import type { OldRow, Relation, Tuple } from './pgoutput.ts';
 
 /**

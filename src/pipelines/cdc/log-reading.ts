@@ -5,7 +5,7 @@ import {
   type TransactionFacts,
   toRecords,
 } from './change-record.ts';
-import { keyColumns, type SourceTable } from './pg-table.ts';
+import type { TableName } from './pg-table.ts';
 import type { Message, Relation } from './pgoutput.ts';
 import { retryWhileInUse } from './replication-slot.ts';
 import { openReplication, type ReplicationRequest } from './replication-stream.ts';
@@ -22,6 +22,12 @@ export type LogPage = {
   readonly complete: bigint;
 };
 
+/** A table, its key, and the columns that its records must not have. */
+export type LoggedTable = TableName & {
+  readonly key: readonly string[];
+  readonly withheld: readonly string[];
+};
+
 export type LogLimits = { readonly changes: number; readonly bytes: number };
 
 /**
@@ -31,7 +37,7 @@ export type LogLimits = { readonly changes: number; readonly bytes: number };
  */
 export const readLogPage = async (
   request: Omit<ReplicationRequest, 'from' | 'signal'>,
-  table: SourceTable,
+  table: LoggedTable,
   cursor: LogCursor,
   { upTo, limits, signal }: { upTo: bigint; limits: LogLimits; signal: AbortSignal },
 ): Promise<LogPage> => {
@@ -55,11 +61,11 @@ export const readLogPage = async (
 
 type Open = { facts: TransactionFacts; count: number };
 
-const openPage = (table: SourceTable, cursor: LogCursor) => {
+const openPage = (table: LoggedTable, cursor: LogCursor) => {
   const records: ChangeRecord[] = [];
   const missing: MissingValue[] = [];
   const relations = new Map<number, Relation>();
-  const key = keyColumns(table).map(({ name }) => name);
+  const { key, withheld } = table;
   let transaction: Open | undefined;
   let complete = cursor.lsn;
   // Number of changes to skip in the page's first transaction.
@@ -124,14 +130,15 @@ const openPage = (table: SourceTable, cursor: LogCursor) => {
     transaction.count++;
     if (transaction.count <= skip) return;
     const made = toRecords(relation, key, change, transaction.facts, transaction.count * 2);
+    for (const record of made.records) for (const column of withheld) delete record[column];
     records.push(...made.records);
-    missing.push(...made.missing);
+    missing.push(...made.missing.filter(({ column }) => !withheld.includes(column)));
     page.changes++;
   };
   return page;
 };
 
-const ofTable = (relation: Relation, { schema, table }: SourceTable): Relation => {
+const ofTable = (relation: Relation, { schema, table }: LoggedTable): Relation => {
   if (relation.schema === schema && relation.table === table && relation.identity === 'nothing') {
     throw new Error(
       `${schema}.${table} has REPLICA IDENTITY NOTHING, so its updates and deletes cannot ` +

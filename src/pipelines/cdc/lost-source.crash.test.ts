@@ -4,8 +4,8 @@ import {
   startLogicalPostgres,
 } from '../../../test/services/servers/logical-postgres.ts';
 import { startTcpProxy, type TcpProxy } from '../../../test/services/servers/tcp-proxy.ts';
+import { withPostgres } from '../../platform/databases/postgres/connection.ts';
 import { pgLogicalSource } from './pg-logical.ts';
-import { withClient } from './pg-source.ts';
 
 // If the source's host silently disappears, a waiting run must fail, so that other runs can proceed.
 
@@ -22,7 +22,7 @@ afterAll(async () => {
 });
 
 it('fails a pending statement when the source host disappears', async () => {
-  const answer = withClient(proxy.url, async (db) => {
+  const answer = withPostgres(proxy.url, async (db) => {
     setTimeout(proxy.lose, 200);
     return db.query('SELECT pg_sleep(1)');
   });

@@ -1,6 +1,6 @@
 import { tableSource } from '../database/database-source.ts';
+import type { SourceDatabase } from '../database/source-table.ts';
 import type { CustomSource } from '../definition/declaration.ts';
-import type { SourceDatabase } from './pg-source.ts';
 
 export type CursorSourceOptions = SourceDatabase & {
   /** `schema.table`; without a schema it is `public`. It needs a primary key. */

@@ -1,12 +1,18 @@
+import { withPostgres } from '../../platform/databases/postgres/connection.ts';
 import { formatLsn, parseLsn } from '../../platform/postgres/lsn.ts';
-import { withTable } from '../database/database-source.ts';
-import { postgresTable } from '../database/postgres-table.ts';
-import { columnChanges, readRows, type TableReader } from '../database/table-reader.ts';
+import { columnChanges } from '../database/source-columns.ts';
+import {
+  readRows,
+  type SourceDatabase,
+  type SourceTable,
+  sourceUrl,
+  tableRequest,
+  withTable,
+} from '../database/source-table.ts';
 import type { CustomSource, SourcePage } from '../definition/declaration.ts';
 import { type LogLimits, readLogPage } from './log-reading.ts';
 import { lookUp } from './pg-rows.ts';
-import { type SourceDatabase, sourceUrl, withClient } from './pg-source.ts';
-import { parseTable, readTable, type SourceTable, sourceAddress } from './pg-table.ts';
+import { parseTable } from './pg-table.ts';
 import {
   checkPublication,
   confirmSlot,
@@ -51,6 +57,7 @@ type Reading = {
   readonly slot: string;
   readonly options: LogicalSourceOptions;
   readonly limits: LogLimits;
+  readonly open: <T>(work: (table: SourceTable) => Promise<T>) => Promise<T>;
 };
 
 const slotOf = ({ slot, table }: LogicalSourceOptions): string => {
@@ -66,45 +73,34 @@ const slotOf = ({ slot, table }: LogicalSourceOptions): string => {
   return made;
 };
 
+const transactionFields = ['_xid', '_commit'];
+
 const toBody = (records: readonly unknown[]): Uint8Array => Buffer.from(JSON.stringify(records));
 
 /** Reads a page of the table's rows, as the records of a snapshot at the WAL position `lsn`. */
 const snapshotPage = async (
-  table: TableReader,
+  table: SourceTable,
   { after, lsn, limits }: { after: string[] | null; lsn: bigint; limits: LogLimits },
-): Promise<{ body: Uint8Array; next: string[] | null }> => {
-  const { records, next } = await readRows(table, {
-    order: table.key,
-    after,
-    limit: Math.min(limits.changes, 20_000),
-  });
+): Promise<{ body: Uint8Array; address: string; next: string[] | null }> => {
+  const { records, next } = await readRows(table, { after, limit: Math.min(limits.changes, 20_000) });
   const body = toBody(
     records.map((record, n) => ({ ...record, _op: 'snapshot', _lsn: lsn.toString(), _seq: n })),
   );
-  return { body, next };
+  return { body, address: table.address, next };
 };
 
-const tablePage = (
-  { url, limits }: Reading,
+const tablePage = async (
+  { url, limits, open }: Reading,
   next: Extract<Next, { phase: 'table' }>,
-  table: SourceTable,
-): Promise<SourcePage> =>
-  withClient(url, async (db) => {
-    const start = parsePosition(next.from);
-    const page = await snapshotPage(await postgresTable(db, url, table), {
-      after: next.after,
-      lsn: start.lsn,
-      limits,
-    });
-    const following: Next = page.next
-      ? { ...next, after: page.next }
-      : logFrom(start, await currentPosition(db));
-    return {
-      body: page.body,
-      address: sourceAddress(url, table),
-      next: JSON.stringify(following),
-    };
-  });
+): Promise<SourcePage> => {
+  const start = parsePosition(next.from);
+  const page = await open((table) => snapshotPage(table, { after: next.after, lsn: start.lsn, limits }));
+
+  const following: Next = page.next
+    ? { ...next, after: page.next }
+    : logFrom(start, await withPostgres(url, currentPosition));
+  return { ...page, next: JSON.stringify(following) };
+};
 
 /**
  * Returns a cursor for the WAL up to its current position. The end is fixed, so that the read ends despite
@@ -119,25 +115,25 @@ const logFrom = (from: LogPosition, now: LogPosition): Extract<Next, { phase: 'l
 });
 
 const logPage = async (
-  { url, slot, options, limits }: Reading,
+  { url, slot, options, limits, open }: Reading,
   next: Extract<Next, { phase: 'log' }>,
-  table: SourceTable,
   signal: AbortSignal,
 ): Promise<SourcePage> => {
+  const { key, withheld, address } = await open(async (table) => table);
   const page = await readLogPage(
     { url, slot, publication: options.publication },
-    table,
+    { ...parseTable(options.table), key: key.map(({ name }) => name), withheld },
     { lsn: parseLsn(next.lsn), skip: next.skip },
     { upTo: parseLsn(next.upTo), limits, signal },
   );
-  if (page.missing.length > 0) await withClient(url, (db) => lookUp(db, table, page.missing));
+  if (page.missing.length > 0) await open((table) => lookUp(table, page.missing));
 
   const watermark = formatPosition({ system: next.system, lsn: page.complete });
   let following: Next | null = next.thenTable ? { phase: 'table', after: null, from: watermark } : null;
   if (page.next) following = { ...next, lsn: formatLsn(page.next.lsn), skip: page.next.skip };
   return {
     body: toBody(page.records),
-    address: `${sourceAddress(url, table)} slot ${slot} from ${next.lsn}`,
+    address: `${address} slot ${slot} from ${next.lsn}`,
     next: following && JSON.stringify(following),
     watermark,
   };
@@ -157,45 +153,53 @@ export const pgLogicalSource = (options: LogicalSourceOptions): CustomSource => 
     changes: options.pageRows ?? 20_000,
     bytes: options.pageBytes ?? 16 * 1024 * 1024,
   };
+  const readingFor = (request: Parameters<NonNullable<CustomSource['readTable']>>[0]): Reading => {
+    // The log identifies rows only by a primary key.
+    const table = { ...tableRequest(options, request), key: undefined };
+    return { url: table.url, slot, options, limits, open: (work) => withTable(table, request, work) };
+  };
+
   return {
     kind: 'custom',
     // WAL positions restart if the source is restored or moved, so they cannot order records across windows.
     inOrder: true,
     changesOnly: true,
-    optionalFields: ['_xid', '_commit'],
+    optionalFields: transactionFields,
     name: `postgres log ${options.table} publication ${options.publication} slot ${slot}`,
-    read: async ({ next, watermark, knownColumns, env, signal }) => {
-      const reading: Reading = { url: sourceUrl(options, env), slot, options, limits };
+    read: async (request) => {
+      const { next, watermark, knownColumns, signal } = request;
+      const reading = readingFor(request);
+      const pageAt = (position: Next): Promise<SourcePage> =>
+        position.phase === 'table' ? tablePage(reading, position) : logPage(reading, position, signal);
+
       const before = watermark === null ? null : parsePosition(watermark);
-      const { table, place, changes } = await withClient(reading.url, async (db) => {
+      const start = await withPostgres(reading.url, async (db) => {
         await checkPublication(db, options.publication, options.table);
-        const start = await openSlot(db, slot, before);
-        const table = await readTable(db, options.table);
-        if (next !== null) return { table, place: JSON.parse(next) as Next };
-
-        const changes = columnChanges(await postgresTable(db, reading.url, table), knownColumns);
-        const first: Next = before
-          ? { ...logFrom(start, await currentPosition(db)), thenTable: changes.readsAll }
-          : { phase: 'table', after: null, from: formatPosition(start) };
-        return { table, place: first, changes };
+        return openSlot(db, slot, before);
       });
+      if (next !== null) return pageAt(JSON.parse(next) as Next);
 
-      const page = await (place.phase === 'table'
-        ? tablePage(reading, place, table)
-        : logPage(reading, place, table, signal));
-      return { ...page, columns: changes?.columns, notice: changes?.notice };
+      const { columns, readsAll, notice } = await reading.open(async (table) =>
+        columnChanges(table, knownColumns),
+      );
+      const first: Next = before
+        ? { ...logFrom(start, await withPostgres(reading.url, currentPosition)), thenTable: readsAll }
+        : { phase: 'table', after: null, from: formatPosition(start) };
+      // Only a pipeline's first read reports them, so that a table without these columns stays as it is.
+      const types = before ? undefined : transactionFields.map((field) => [field, 'string'] as const);
+      return { ...(await pageAt(first)), columns, types, notice };
     },
     readTable: (request) =>
-      withTable({ url: sourceUrl(options, request.env), table: options.table }, request, async (table) => {
+      readingFor(request).open(async (table) => {
         const after = request.next === null ? null : (JSON.parse(request.next) as string[]);
-        const { body, next } = await snapshotPage(table, { after, lsn: 0n, limits });
-        return { body, address: table.address, next: next && JSON.stringify(next) };
+        const page = await snapshotPage(table, { after, lsn: 0n, limits });
+        return { ...page, next: page.next && JSON.stringify(page.next) };
       }),
     acknowledge: (watermark, env) =>
-      withClient(sourceUrl(options, env), (db) => confirmSlot(db, slot, parsePosition(watermark))),
+      withPostgres(sourceUrl(options, env), (db) => confirmSlot(db, slot, parsePosition(watermark))),
     hold: async (env) => {
       const limits = { connectionTimeoutMillis: 5_000, query_timeout: 5_000 };
-      const found = await withClient(sourceUrl(options, env), (db) => slotRetention(db, slot), limits);
+      const found = await withPostgres(sourceUrl(options, env), (db) => slotRetention(db, slot), limits);
       return found && { ...found, what: `slot ${slot}`, limitBytes: options.keptBytesLimit ?? 1024 ** 3 };
     },
   };

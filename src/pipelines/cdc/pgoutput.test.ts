@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { recordValue } from '../../platform/databases/postgres/values.ts';
 import { formatLsn, parseLsn } from '../../platform/postgres/lsn.ts';
-import { recordValue } from './pg-value.ts';
 import { decodeMessage } from './pgoutput.ts';
 
 const text = (value: string): Buffer => Buffer.concat([Buffer.from(value), Buffer.from([0])]);

@@ -1,5 +1,7 @@
 import { EventEmitter, on } from 'node:events';
 import type pg from 'pg';
+import { connectPostgres } from '../../platform/databases/postgres/connection.ts';
+import { textSettings } from '../../platform/databases/postgres/values.ts';
 import { formatLsn } from '../../platform/postgres/lsn.ts';
 import {
   isLogData,
@@ -8,7 +10,6 @@ import {
   type Wire,
   wireOf,
 } from '../../platform/postgres/replication-protocol.ts';
-import { connectSource } from './pg-source.ts';
 import { pgName } from './pg-table.ts';
 import { decodeMessage, type Message } from './pgoutput.ts';
 
@@ -32,6 +33,9 @@ export type ReplicationRequest = {
   readonly signal: AbortSignal;
 };
 
+/** The log prints values with the settings of its connection. */
+const logSettings = [...textSettings, 'TimeZone = UTC', 'IntervalStyle = iso_8601'];
+
 /** Max buffered messages before the socket is paused. */
 const maxWaiting = 5_000;
 /** Interval for polling the server's WAL position, which an idle server does not send unprompted. */
@@ -46,7 +50,7 @@ const nothingFlushed = 0n;
 export const openReplication = async (request: ReplicationRequest): Promise<ReplicationStream> => {
   const { url, from, signal } = request;
   // The driver supports the `replication` option, but its types omit it.
-  const client = await connectSource(url, { replication: 'database' } as pg.ClientConfig);
+  const client = await connectPostgres(url, { replication: 'database' } as pg.ClientConfig);
   const connection = wireOf(client);
   const { stream } = connection;
   const inbox = Object.assign(new EventEmitter(), {
@@ -86,6 +90,7 @@ export const openReplication = async (request: ReplicationRequest): Promise<Repl
   signal.addEventListener('abort', abort, { once: true });
   try {
     signal.throwIfAborted();
+    await client.query(logSettings.map((setting) => `SET ${setting}`).join('; '));
     await start(client, connection, request, fail);
   } catch (error) {
     await close();

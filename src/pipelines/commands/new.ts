@@ -95,6 +95,8 @@ export type NewOptions = {
   folder?: string;
   from?: string;
   sourceTable?: string;
+  key?: string[];
+  exclude?: string[];
   header?: string[];
   print?: boolean;
   json?: boolean;
@@ -146,15 +148,18 @@ const describe = ({ request, paging, count, key }: Proposal, env: NodeJS.Process
 const draft = async (
   context: CliContext,
   name: string,
-  { from, sourceTable: table, header = [] }: NewOptions,
+  { from, sourceTable: table, key, exclude, header = [] }: NewOptions,
 ): Promise<{ text: string; notes: string[] }> => {
   const isDatabase = from !== undefined && databaseKind(from) !== undefined;
   if (isDatabase !== (table !== undefined))
     throw new ExpectedError(
       'a database needs both options, as in --from postgres://reader@db/erp --source-table public.contratos',
     );
+  if (!isDatabase && (key || exclude))
+    throw new ExpectedError('--key and --exclude need a database in --from');
+
   if (from === undefined) return { text: example(name, context.config().LASTRO_SANDBOX_PORT), notes: [] };
-  if (table !== undefined) return proposeForTable(name, { url: from, table }, context);
+  if (table !== undefined) return proposeForTable(name, { url: from, table, key, exclude }, context);
 
   const proposal = await proposeFrom(context, name, { from, header });
   const advice = proposal.columns.flatMap((column) => personalAdvice(column.name, column.texts));

@@ -77,14 +77,14 @@ const valueColumns = ({ silver }: Pipeline, columns: readonly ResultColumn[]): R
 /** Reads what the next run would. */
 const pendingPages = async (
   deps: CompareDeps,
-  name: string,
+  { name, silver }: Pipeline,
   source: CustomSource,
   signal: AbortSignal,
 ): Promise<IndexedCapture[]> => {
   const watermark = source.changesOnly ? (await latestWatermarked(deps.pool, name))?.watermark : undefined;
   if (!watermark) return [];
   const request = { from: deps.clock(), to: deps.clock(), slice: {}, watermark, env: deps.env, signal };
-  return savePages(deps, 'pending', (next) => fromSource(name, source.read({ ...request, next })));
+  return savePages(deps, 'pending', (next) => fromSource(name, source.read({ ...request, silver, next })));
 };
 
 const fromSource = (pipeline: string, page: Promise<SourcePage>): Promise<SourcePage> =>
@@ -188,7 +188,9 @@ export const compareWithSource = async (
       1,
     );
 
-  const pages = await savePages(deps, 'source', (next) => fromSource(name, readTable({ next, env, signal })));
+  const pages = await savePages(deps, 'source', (next) =>
+    fromSource(name, readTable({ next, silver: pipeline.silver, env, signal })),
+  );
 
   // Runs are held off only while silver and the changes after its watermark are taken.
   const lease = {
@@ -201,7 +203,7 @@ export const compareWithSource = async (
   const { table, history, changes } = await whenFree(lease, async () => ({
     table: await loadTable(lake, silverTable(name)),
     history: await loadTable(lake, historyTable(name)),
-    changes: await pendingPages(deps, name, source, signal),
+    changes: await pendingPages(deps, pipeline, source, signal),
   }));
   using current = await scan(deps, table);
   using past = await scan(deps, history);

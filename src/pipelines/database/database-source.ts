@@ -1,23 +1,21 @@
 import { z } from 'zod';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { connectMysql } from '../../platform/mysql/connection.ts';
-import { databaseKind } from '../../shared/database-url.ts';
-import { type SourceDatabase, sourceUrl, withClient } from '../cdc/pg-source.ts';
-import { readTable } from '../cdc/pg-table.ts';
+import type { SourceColumn } from '../../platform/databases/relation.ts';
+import { isSourceZone, sourceZoneExpected } from '../../platform/databases/zone.ts';
 import type { CustomSource, SourcePage } from '../definition/declaration.ts';
-import { openMysqlTable } from './mysql-table.ts';
-import { postgresTable } from './postgres-table.ts';
+import { columnChanges, silverType } from './source-columns.ts';
 import {
-  columnChanges,
+  columnNamed,
   hasRows,
-  type RowsPage,
   readRows,
-  type SourceColumn,
-  type TableReader,
-} from './table-reader.ts';
+  type SourceDatabase,
+  type SourceTable,
+  tableRequest,
+  withTable,
+} from './source-table.ts';
 
 export type DatabaseSourceOptions = SourceDatabase & {
-  /** `table` or `schema.table`. It needs a primary key. */
+  /** `table` or `schema.table`. Without a primary key, as for a view, `silver.key` identifies its rows. */
   readonly table: string;
   /**
    * A column that grows with every insert and update: `atualizado_em`, or a number from a sequence. Without it, every
@@ -32,6 +30,10 @@ export type DatabaseSourceOptions = SourceDatabase & {
   readonly overlap?: string;
   /** Max rows per page. Default 20,000. */
   readonly pageRows?: number;
+  /** The time zone in which a view is evaluated: a name, or an offset such as `-03:00`. Default: the server's. */
+  readonly zone?: string;
+  /** Reads values as `lastro load` does, and gives a new column the database's type instead of text. */
+  readonly nativeTypes?: boolean;
 };
 
 const optionsSchema = z
@@ -41,6 +43,9 @@ const optionsSchema = z
     cursor: z.string().optional(),
     overlap: z.string().optional(),
     pageRows: z.int().min(1).optional(),
+    exclude: z.array(z.string()).optional(),
+    zone: z.string().refine(isSourceZone, sourceZoneExpected).optional(),
+    nativeTypes: z.boolean().optional(),
   })
   .refine(
     ({ cursor, overlap }) => (cursor === undefined) === (overlap === undefined),
@@ -49,36 +54,36 @@ const optionsSchema = z
 
 type Request = Parameters<CustomSource['read']>[0];
 
-/** Runs `work` with a table of the PostgreSQL, MySQL or MariaDB at `url`, on a connection of its own. */
-export const withTable = async <T>(
-  { url, table }: { url: string; table: string },
-  context: Pick<Request, 'env' | 'signal'>,
-  work: (table: TableReader) => Promise<T>,
-): Promise<T> => {
-  if (databaseKind(url) !== 'mysql')
-    return withClient(url, async (db) => work(await postgresTable(db, url, await readTable(db, table))));
+/** Where a page starts: after this key, among the rows whose cursor is at least `start`. */
+type Position = { readonly after: string[] | null; readonly start: string | null };
 
-  using session = await connectMysql(url, context);
-  return await work(await openMysqlTable(session, url, table));
+const beginning: Position = { after: null, start: null };
+
+const sinceSql = ({ orderSql, literal }: SourceColumn, start: string | null): string =>
+  start === null ? 'true' : `${orderSql} >= ${literal(start)}`;
+
+/** Pages follow the key, and the cursor only filters them, so that a read scans the table once even without an index. */
+const readPage = async (
+  table: SourceTable,
+  { cursor, nativeTypes, pageRows: limit = 20_000 }: DatabaseSourceOptions,
+  { after, start }: Position,
+): Promise<SourcePage> => {
+  const where = cursor === undefined ? undefined : sinceSql(columnNamed(table, cursor), start);
+  const { records, next } = await readRows(table, { after, limit, where });
+
+  // Any change of columns causes a whole read.
+  const reportsTypes = nativeTypes && after === null && start === null;
+  return {
+    body: Buffer.from(JSON.stringify(records)),
+    address: table.address,
+    next: next && JSON.stringify({ after: next, start } satisfies Position),
+    types: reportsTypes
+      ? table.columns.map((column) => [column.name, silverType(column, records)])
+      : undefined,
+  };
 };
 
-const sourcePage = ({ address }: TableReader, { records, next }: RowsPage): SourcePage => ({
-  body: Buffer.from(JSON.stringify(records)),
-  address,
-  next: next && JSON.stringify(next),
-});
-
-const positionsIn = (next: string | null): string[] | null =>
-  next === null ? null : (JSON.parse(next) as string[]);
-
-const cursorColumn = (table: TableReader, name: string): SourceColumn => {
-  const cursor = table.columns.find((column) => column.name === name);
-  if (cursor) return cursor;
-  const names = table.columns.map((column) => column.name).join(', ');
-  throw new Error(`no column ${name} in ${table.name}; its columns are ${names}`);
-};
-
-const requireCursorValues = async (table: TableReader, { name, orderSql }: SourceColumn): Promise<void> => {
+const requireCursorValues = async (table: SourceTable, { name, orderSql }: SourceColumn): Promise<void> => {
   // In MySQL, IS NULL also finds zero dates, which sort first and so are read.
   const [[nulls] = []] = await table.query(
     `SELECT concat(count(*) - count(${orderSql})) FROM ${table.fromSql} WHERE ${orderSql} IS NULL`,
@@ -90,59 +95,67 @@ const requireCursorValues = async (table: TableReader, { name, orderSql }: Sourc
   );
 };
 
-/** Reads a page of the rows whose cursor column is at least the watermark minus the overlap. */
-const changesPage = async (
-  table: TableReader,
-  { cursor: name = '', overlap = '', pageRows: limit = 20_000 }: DatabaseSourceOptions,
-  { next, watermark, knownColumns }: Request,
+/** Reads the first page of the rows whose cursor column is at least the watermark minus the overlap. */
+const firstChangesPage = async (
+  table: SourceTable,
+  options: DatabaseSourceOptions,
+  { watermark, knownColumns }: Request,
 ): Promise<SourcePage> => {
-  const cursor = cursorColumn(table, name);
-  const order = [cursor, ...table.key.filter((column) => column !== cursor)];
-  if (next !== null) {
-    const page = await readRows(table, { order, after: positionsIn(next), limit });
-    return { ...sourcePage(table, page), watermark: page.last?.[0] };
-  }
-
+  const { cursor: name = '', overlap = '', nativeTypes } = options;
+  const cursor = columnNamed(table, name);
   await requireCursorValues(table, cursor);
+
   const { columns, readsAll, notice } = columnChanges(table, knownColumns);
   const since = readsAll ? null : watermark;
-  const [[start] = []] =
+  const [[start = null] = []] =
     since === null ? [] : await table.query(`SELECT ${table.minusSql(cursor, since, overlap)}`);
-  const where = start ? `${cursor.orderSql} >= ${cursor.literal(start)}` : undefined;
-  const page = await readRows(table, { order, after: null, limit, where });
 
+  // The watermark is taken before the rows, so that the next read has those which change behind this one.
+  const [[latest] = []] = await table.query(
+    `SELECT ${cursor.positionSql} FROM ${table.fromSql} WHERE ${sinceSql(cursor, start)} ORDER BY ${cursor.orderSql} DESC LIMIT 1`,
+  );
   const isEveryRow =
-    start != null &&
-    page.records.length > 0 &&
+    start !== null &&
+    latest != null &&
     !(await hasRows(table, `${cursor.orderSql} < ${cursor.literal(start)}`));
+
+  const advice = nativeTypes ? '' : '; a new one is text until silver.columns declares its type';
   return {
-    ...sourcePage(table, page),
-    watermark: page.last?.[0] ?? since ?? undefined,
+    ...(await readPage(table, options, { after: null, start })),
+    watermark: latest ?? since ?? undefined,
     columns,
-    notice,
+    notice: notice && notice + advice,
     isEveryRow,
   };
 };
 
 /** Like `databaseSource`, but does not validate its options. */
 export const tableSource = (options: DatabaseSourceOptions): CustomSource => {
-  const { table: name, cursor, overlap, pageRows: limit = 20_000 } = options;
+  const { table: name, cursor, overlap } = options;
   const open = (
-    request: Pick<Request, 'env' | 'signal'>,
-    work: (table: TableReader) => Promise<SourcePage>,
-  ) => withTable({ url: sourceUrl(options, request.env), table: name }, request, work);
-  const readWholeTable: CustomSource['readTable'] = (request) =>
-    open(request, async (table) =>
-      sourcePage(table, await readRows(table, { order: table.key, after: positionsIn(request.next), limit })),
+    request: Pick<Request, 'env' | 'signal' | 'silver'>,
+    work: (table: SourceTable) => Promise<SourcePage>,
+  ) => withTable(tableRequest(options, request), request, work);
+  const readTable: CustomSource['readTable'] = (request) =>
+    open(request, (table) =>
+      readPage(table, options, request.next === null ? beginning : JSON.parse(request.next)),
     );
 
-  const shared = { kind: 'custom', readTable: readWholeTable } as const;
-  if (cursor === undefined) return { ...shared, name: `database rows ${name}`, read: readWholeTable };
+  const whole: CustomSource = {
+    kind: 'custom',
+    name: `database rows ${name}`,
+    read: readTable,
+    readTable,
+  };
+  if (cursor === undefined) return whole;
   return {
-    ...shared,
-    name: `database rows ${name} by ${cursor} less ${overlap}`,
+    ...whole,
+    name: `${whole.name} by ${cursor} less ${overlap}`,
     changesOnly: true,
-    read: (request) => open(request, (table) => changesPage(table, options, request)),
+    read: (request) =>
+      request.next === null
+        ? open(request, (table) => firstChangesPage(table, options, request))
+        : readTable(request),
   };
 };
 

@@ -215,7 +215,6 @@ const follow = async (
   expect(await differingKeys()).toEqual([]);
   await run({ rebuild: true });
   expect(await differingKeys()).toEqual([]);
-  expect(Object.keys((await fixture.rows(`silver.${name}`))[0] ?? {}).join()).not.toMatch(/xid|commit/);
 };
 
 /** The others run in the long suite. */

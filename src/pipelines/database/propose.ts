@@ -1,17 +1,17 @@
 /** Proposes a pipeline for a database table, from its declared types, key and comments. */
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { fittingDecimal } from '../../platform/columns/database-type.ts';
 import { snakeCase } from '../../platform/columns/names.ts';
+import { listSql } from '../../platform/databases/relation.ts';
 import { databaseAddress } from '../../shared/database-url.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { wallClock } from '../../shared/zones.ts';
-import type { ChangeRecord } from '../cdc/change-record.ts';
 import type { SilverColumn } from '../definition/declaration.ts';
 import { dayMs } from '../definition/windows.ts';
 import { personalAdvice, proposedNames } from '../sample/columns.ts';
 import { literal } from '../sample/propose.ts';
-import { withTable } from './database-source.ts';
-import { hasRows, readRows, type SourceColumn, type TableReader } from './table-reader.ts';
+import type { DatabaseSourceOptions } from './database-source.ts';
+import { silverType } from './source-columns.ts';
+import { hasRows, readRows, type SourceTable, type TableRequest, withTable } from './source-table.ts';
 
 type TableProposal = {
   readonly about: string;
@@ -30,21 +30,7 @@ const sampleRows = 20_000;
 const changeTime =
   /(^|_)(updated?|modified|changed|atualiza(d[oa]|cao)|altera(d[oa]|cao)|modifica(d[oa]|cao))(_|$)/;
 
-const silverType = ({ name, type }: SourceColumn, sample: readonly ChangeRecord[]): SilverColumn['type'] => {
-  if (type === 'binary' || type === 'uuid' || type === 'time') return 'string';
-  if (type !== 'numeric') return type;
-
-  const digits = sample.map((record) =>
-    String(record[name] ?? '')
-      .replace('-', '')
-      .split('.'),
-  );
-  const whole = digits.reduce((most, [before = '']) => Math.max(most, before.length), 0);
-  const scale = digits.reduce((most, [, after = '']) => Math.max(most, after.replace(/0+$/, '').length), 0);
-  return fittingDecimal(whole, scale);
-};
-
-const findCursor = async (table: TableReader): Promise<Pick<TableProposal, 'cursor' | 'reason'>> => {
+const findCursor = async (table: SourceTable): Promise<Pick<TableProposal, 'cursor' | 'reason'>> => {
   const times = table.columns.filter(({ type }) => type.startsWith('timestamp'));
   const candidate =
     times.find(({ isSetOnUpdate }) => isSetOnUpdate) ??
@@ -55,13 +41,43 @@ const findCursor = async (table: TableReader): Promise<Pick<TableProposal, 'curs
   return { cursor: hasNulls ? undefined : candidate.name, reason: `${candidate.name} is empty in some rows` };
 };
 
-const describeTable = async (table: TableReader): Promise<TableProposal> => {
+const checkStatedKey = async (
+  { name, key, primaryKey, fromSql, query }: SourceTable,
+  stated: readonly string[],
+): Promise<void> => {
+  if (primaryKey.length > 0) {
+    if (stated.toSorted().join() === primaryKey.toSorted().join()) return;
+    throw new Error(`${name} has the primary key ${primaryKey.join(', ')}; leave --key out`);
+  }
+
+  const repeats = await query(
+    `SELECT 'x' FROM ${fromSql} GROUP BY ${listSql(key, 'orderSql')} HAVING count(*) > 1 LIMIT 1`,
+  );
+  if (repeats.length > 0)
+    throw new Error(`several rows have the same ${stated.join(', ')}; add a column to --key`);
+};
+
+const remarksOn = (
+  { name, columns, denied, isComputed, serverZone }: SourceTable,
+  cursor: string | undefined,
+): string[] => {
+  const lacksIndex = !isComputed && columns.some((column) => column.name === cursor && !column.isIndexed);
+  return [
+    ...(lacksIndex
+      ? [`${cursor} has no index, so each run scans ${name}; create one if the table is large`]
+      : []),
+    ...(denied ? [`this user may read only ${columns.map((column) => column.name).join(', ')}`] : []),
+    ...(isComputed
+      ? [`the view is evaluated in the server's zone, ${serverZone}; the source's option zone names another`]
+      : []),
+  ];
+};
+
+const describeTable = async (table: SourceTable, statedKey: TableRequest['key']): Promise<TableProposal> => {
+  if (statedKey) await checkStatedKey(table, statedKey);
+
   const needsSample = table.columns.some(({ type }) => type === 'numeric');
-  const { records } = await readRows(table, {
-    order: table.key,
-    after: null,
-    limit: needsSample ? sampleRows : 200,
-  });
+  const { records } = await readRows(table, { after: null, limit: needsSample ? sampleRows : 200 });
 
   const names = proposedNames(table.columns.map(({ name }) => name));
   const columns = table.columns.map((column, at) => {
@@ -74,18 +90,23 @@ const describeTable = async (table: TableReader): Promise<TableProposal> => {
   });
   const valuesOf = (name: string): unknown[] => records.map((record) => record[name]);
 
+  const { cursor, reason } = await findCursor(table);
   return {
-    advice: table.columns.flatMap(({ name }, at) => personalAdvice(names[at] ?? name, valuesOf(name))),
+    advice: [
+      ...remarksOn(table, cursor),
+      ...table.columns.flatMap(({ name }, at) => personalAdvice(names[at] ?? name, valuesOf(name))),
+    ],
     about: table.comment ?? `Copy of the table ${table.name}`,
     columns,
     key: table.key.map((column) => names[table.columns.indexOf(column)] ?? column.name),
-    ...(await findCursor(table)),
+    cursor,
+    reason,
   };
 };
 
 const definitionText = (
   name: string,
-  source: { urlFrom: string; table: string },
+  source: DatabaseSourceOptions,
   { about, columns, key, cursor }: TableProposal,
 ): string => {
   const yesterday = wallClock(new Date(Date.now() - dayMs), zone)
@@ -116,6 +137,7 @@ const definitionText = (
     `  zone: '${zone}',`,
     ...reading,
     '  silver: {',
+    "    // To leave a column in the database, remove it here and add exclude: ['its_name'] to the source.",
     '    columns: {',
     ...columns.map(([columnName, column]) => `      ${columnName}: ${literal(column)},`),
     '    },',
@@ -132,11 +154,13 @@ const definitionText = (
  */
 export const proposeForTable = async (
   name: string,
-  source: { url: string; table: string },
+  source: Pick<TableRequest, 'url' | 'table' | 'key' | 'exclude'>,
   context: { env: NodeJS.ProcessEnv; signal: AbortSignal },
 ): Promise<{ text: string; notes: string[] }> => {
-  const { url, table } = source;
-  const proposal = await withTable(source, context, describeTable).catch((cause: unknown) => {
+  const { url, table, key, exclude } = source;
+  const proposal = await withTable({ ...source, nativeTypes: true }, context, (found) =>
+    describeTable(found, key),
+  ).catch((cause: unknown) => {
     const reason = messageOf(cause instanceof AggregateError ? cause.errors[0] : cause);
     throw new ExpectedError(`--from: cannot read ${databaseAddress(url)} ${table}: ${reason}`, 1, { cause });
   });
@@ -151,5 +175,6 @@ export const proposeForTable = async (
     `the URL is not written to the file: ${variable ? `set ${urlFrom} for workers too` : `set ${urlFrom} to it, for workers too`}`,
     ...proposal.advice,
   ];
-  return { text: definitionText(name, { urlFrom, table }, proposal), notes };
+  const options = { urlFrom, table, nativeTypes: true, ...(exclude && { exclude }) };
+  return { text: definitionText(name, options, proposal), notes };
 };

@@ -97,6 +97,8 @@ export type SourcePage = {
   readonly isEveryRow?: boolean;
   /** For the first page: the source's columns. The next read gets them back as `knownColumns`. */
   readonly columns?: readonly string[];
+  /** For the first page: fields and their types. From then on, each gets such a column unless it is declared or ignored. */
+  readonly types?: readonly (readonly [field: string, type: SilverColumn['type']])[];
   /** A line for the run's report. */
   readonly notice?: string;
 };
@@ -125,6 +127,8 @@ export type CustomSource = {
      * returns every row. Empty in a backfill.
      */
     readonly knownColumns?: readonly string[];
+    /** What the pipeline declares, for a source that has no key of its own. */
+    readonly silver?: Pick<Silver, 'columns' | 'key'>;
     readonly env: NodeJS.ProcessEnv;
     readonly signal: AbortSignal;
   }) => Promise<SourcePage>;
@@ -136,10 +140,11 @@ export type CustomSource = {
   /** For a database table: returns a page of all its current rows, to compare silver with. */
   readonly readTable?: (request: {
     readonly next: string | null;
+    readonly silver?: Pick<Silver, 'columns' | 'key'>;
     readonly env: NodeJS.ProcessEnv;
     readonly signal: AbortSignal;
   }) => Promise<SourcePage>;
-  /** Fields that describe a record rather than its row. They get a column in silver only if it is declared. */
+  /** Fields that describe a record rather than its row. They get a column in silver only if it is declared, or in `types`. */
   readonly optionalFields?: readonly string[];
   /** Called once the window that ends at `watermark` is committed; earlier data may then be discarded. */
   readonly acknowledge?: (watermark: string, env: NodeJS.ProcessEnv) => Promise<void>;
@@ -256,7 +261,7 @@ export type FullSnapshot = {
 export type ColumnOrigin = string | { readonly slice: string } | { readonly request: 'from' | 'to' };
 
 export type SilverColumn = {
-  readonly type: Exclude<PrimitiveType, 'binary' | 'uuid' | 'time' | `fixed[${string}]`>;
+  readonly type: Exclude<PrimitiveType, `fixed[${string}]`>;
   /**
    * The record field or request parameter that the column is filled from. Default: the field with the
    * column's name.

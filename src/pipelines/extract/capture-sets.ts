@@ -1,6 +1,6 @@
 import type { Window } from '../../platform/ledger/ledger.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
-import type { Pipeline, Slice } from '../definition/declaration.ts';
+import type { Pipeline, SilverColumn, Slice, SourcePage } from '../definition/declaration.ts';
 import { type CadenceName, returnsChanges } from '../definition/windows.ts';
 import { firstPage, type PageState } from './pagination.ts';
 
@@ -34,6 +34,7 @@ export type Progress = PageState & {
   readonly shortfall?: string | undefined;
   /** The columns that a database table had. */
   readonly columns?: readonly string[] | undefined;
+  readonly types?: SourcePage['types'];
   /** True if the set is no extraction, but the keys that a backfill removed (see `removals.ts`). */
   readonly removes?: boolean | undefined;
 };
@@ -139,6 +140,16 @@ export const waitingSets = (db: Db, pipeline: string): Promise<CaptureSet[]> =>
  */
 export const allSets = (db: Db, pipeline: string): Promise<CaptureSet[]> =>
   setsIn(db, pipeline, `'complete', 'merged'`);
+
+/** Returns the latest type that the source has reported for each field. */
+export const reportedTypes = async (db: Db, pipeline: string): Promise<Map<string, SilverColumn['type']>> => {
+  const { rows } = await db.query<Required<Pick<SourcePage, 'types'>>>(
+    `SELECT progress -> 'types' AS types FROM pipeline_sets
+     WHERE pipeline = $1 AND state IN ('complete', 'merged') AND progress ? 'types' GROUP BY 1 ORDER BY max(completed_at)`,
+    [pipeline],
+  );
+  return new Map(rows.flatMap(({ types }) => types));
+};
 
 /** Returns the latest merged extraction that has a watermark. */
 export const latestWatermarked = async (db: Db, pipeline: string): Promise<CaptureSet | undefined> => {

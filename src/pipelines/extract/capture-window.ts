@@ -94,7 +94,12 @@ const planHash = (
   }: { env: NodeJS.ProcessEnv; since: Date | undefined } & Pick<CaptureRequest, 'knownColumns'>,
 ): string => {
   const plan = canonicalJson(requests.map((request) => ({ slice: request.slice, ...isoWindow(request) })));
-  if (source.kind !== 'http') return sha256(plan + (JSON.stringify(knownColumns) ?? '')).slice(0, 16);
+  if (source.kind !== 'http') {
+    // Releases up to 0.6.0 stored a table's position in another order.
+    const order = source.readTable ? 'by key' : '';
+    return sha256(plan + order + (JSON.stringify(knownColumns) ?? '')).slice(0, 16);
+  }
+
   const lists = [source, source.parent].map(
     (list) => list && [list.method, list.path, list.body, list.records, list.pagination],
   );
@@ -206,6 +211,7 @@ const readWindow = async (
         zone: pipeline.zone,
         watermark: request.watermark,
         knownColumns,
+        silver: pipeline.silver,
         isParent,
         keyPaths: keyPathsOf(pipeline, isParent),
         isFullList: 'full' in pipeline.windows,

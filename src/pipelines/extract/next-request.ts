@@ -54,6 +54,7 @@ export const nextStep = (
     notice: at.notice ?? read.notice,
     shortfall: at.shortfall ?? read.shortfall,
     columns: at.columns ?? read.columns,
+    types: at.types ?? read.types,
     isEveryRow: at.isEveryRow ?? read.isEveryRow,
   };
   const go = (page: PageState | null | undefined, rest?: Progress['children']): Progress =>

@@ -5,7 +5,14 @@ import { retryAfterMs } from '../../platform/connections/retry-after.ts';
 import { FileError } from '../../platform/io/file-error.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import type { BaseUrl, CustomSource, HttpSource, Secret } from '../definition/declaration.ts';
+import type {
+  BaseUrl,
+  CustomSource,
+  HttpSource,
+  Secret,
+  Silver,
+  SourcePage,
+} from '../definition/declaration.ts';
 import {
   fillTemplate,
   hasPlaceholder,
@@ -152,6 +159,7 @@ export type PageRead = {
   readonly shortfall?: string | undefined;
   readonly isEveryRow?: boolean | undefined;
   readonly columns?: readonly string[] | undefined;
+  readonly types?: SourcePage['types'];
 };
 
 /** The parameters of a page request, including the template values shared by all pages. */
@@ -159,6 +167,7 @@ export type PageRequest = RangeRequest &
   Pick<TemplateValues, 'last' | 'zone' | 'since'> &
   Pick<PagingFacts, 'knownSize' | 'isFullList' | 'keyPaths'> & {
     readonly watermark: string | null;
+    readonly silver?: Silver;
     readonly knownColumns?: readonly string[] | undefined;
     /**
      * True to request the parent list (such as orders) instead of the source's own records (such as each
@@ -382,7 +391,7 @@ const readCustom = async (
   state: PageState,
   signal: AbortSignal,
 ): Promise<PageRead> => {
-  const { from, to, slice, watermark, knownColumns } = request;
+  const { from, to, slice, watermark, knownColumns, silver } = request;
   const { page, offset, next } = state;
   const begun = performance.now();
   const place = `${source.name} ${from.toISOString()} ${JSON.stringify(slice)} ${next ?? ''}`;
@@ -407,7 +416,7 @@ const readCustom = async (
   try {
     // A cancelled run must not wait for a custom source that may never return.
     const given = await unlessAborted(
-      source.read({ from, to, slice, next, watermark, knownColumns, env: deps.env, signal }),
+      source.read({ from, to, slice, next, watermark, knownColumns, silver, env: deps.env, signal }),
       signal,
     );
     const records = countRecords(textOf(given.body), source.records);
@@ -419,7 +428,8 @@ const readCustom = async (
     });
     const after =
       given.next === null ? undefined : { page: page + 1, offset: offset + records, next: given.next };
-    return { capture, after, isEveryRow: given.isEveryRow, columns: given.columns, notice: given.notice };
+    const { isEveryRow, columns, types, notice } = given;
+    return { capture, after, isEveryRow, columns, types, notice };
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof PaginationLostError) throw error;

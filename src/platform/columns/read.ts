@@ -40,7 +40,16 @@ const textReader =
     return (document && /^\d+$/.test(text) && readDocument(text, document)) || text;
   };
 
+/** These types have one form each, which is how PostgreSQL prints them. */
+const exactForms: Partial<Record<ColumnRule['type'], (text: string) => boolean>> = {
+  binary: (text) => text.length % 2 === 0 && /^\\x[\da-f]*$/i.test(text),
+  uuid: (text) => /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(text),
+  time: (text) => /^(([01]\d|2[0-3]):[0-5]\d:[0-5]\d(\.\d{1,6})?|24:00:00)$/.test(text),
+};
+
 const typeReader = (rule: ColumnRule): ReadValue => {
+  const hasForm = exactForms[rule.type];
+  if (hasForm) return (text) => (hasForm(text) ? text : undefined);
   if (rule.type === 'string') return textReader(rule);
   if (rule.type === 'boolean') return booleanReader(rule);
   return isTemporal(rule.type) ? dateReader(rule) : numberReader(rule);

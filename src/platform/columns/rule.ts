@@ -21,6 +21,9 @@ export type ColumnType =
   | 'timestamp'
   | 'timestamptz';
 
+/** Also the types that are never inferred from text, but that a database declares. */
+export type RuleType = ColumnType | 'binary' | 'uuid' | 'time';
+
 /**
  * The lenient options: formats that a rule may accept beyond plain numbers, `true`, `false` and ISO 8601. The
  * default (`common`) rules enable all of them.
@@ -52,7 +55,7 @@ export const commonLeniencies = [
 export type Leniency = (typeof commonLeniencies)[number];
 
 export type ColumnRule = {
-  readonly type: ColumnType;
+  readonly type: RuleType;
   readonly accept: readonly Leniency[];
   /** The decimal mark. If unset, it is a point, and a number with a comma is rejected. */
   readonly decimal?: DecimalMark | undefined;
@@ -77,13 +80,13 @@ export type ColumnRule = {
  */
 export type ReadValue = (text: string, isNumber?: boolean) => string | null | undefined;
 
-export const isTemporal = (type: ColumnType): boolean => type === 'date' || type.startsWith('timestamp');
+export const isTemporal = (type: RuleType): boolean => type === 'date' || type.startsWith('timestamp');
 
 export const isEpoch = ({ type, format }: ColumnRule): boolean =>
   isTemporal(type) && (format === 'epoch' || format === 'epoch_ms');
 
 /** Precision and scale of a decimal type. */
-export const decimalDigits = (type: ColumnType): { precision: number; scale: number } | undefined => {
+export const decimalDigits = (type: RuleType): { precision: number; scale: number } | undefined => {
   const [, precision, scale] = /^decimal\((\d+), ?(\d+)\)$/.exec(type) ?? [];
   return precision === undefined ? undefined : { precision: Number(precision), scale: Number(scale) };
 };

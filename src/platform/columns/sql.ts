@@ -1,26 +1,32 @@
 import { quoteText } from '../duckdb/session.ts';
 import { plainOffset, plainTime } from './read-date.ts';
-import { type ColumnRule, type ColumnType, decimalDigits, isEpoch, isTemporal } from './rule.ts';
+import { type ColumnRule, decimalDigits, isEpoch, isTemporal, type RuleType } from './rule.ts';
 
-const renamed: Partial<Record<ColumnType, string>> = { string: 'VARCHAR', int: 'INTEGER', long: 'BIGINT' };
+const renamed: Partial<Record<RuleType, string>> = {
+  string: 'VARCHAR',
+  int: 'INTEGER',
+  long: 'BIGINT',
+  binary: 'BLOB',
+};
 
 /** A column type as DuckDB names it. */
-export const sqlType = (type: ColumnType): string => renamed[type] ?? type.toUpperCase();
+export const sqlType = (type: RuleType): string => renamed[type] ?? type.toUpperCase();
 
 const matches = (text: string, pattern: string): string =>
   `regexp_full_match(${text}, ${quoteText(pattern)})`;
 
 /**
- * Whether a parsed value needs more than a SQL cast (see `canonicalSql`). The JavaScript parser leaves epochs
- * and time zones for DuckDB to convert.
+ * Whether a parsed value needs more than a SQL cast (see `canonicalSql`). The JavaScript parser leaves epochs,
+ * time zones and bytes for DuckDB to convert.
  */
 export const needsConversion = (rule: ColumnRule): boolean =>
-  isEpoch(rule) || (rule.type === 'timestamptz' && rule.zone !== undefined);
+  isEpoch(rule) || rule.type === 'binary' || (rule.type === 'timestamptz' && rule.zone !== undefined);
 
 /** Returns SQL that converts the JavaScript parser's canonical text to the column's type. */
 export const canonicalSql = (rule: ColumnRule, text: string): string => {
   const cast = `CAST(${text} AS ${sqlType(rule.type)})`;
   if (!needsConversion(rule)) return cast;
+  if (rule.type === 'binary') return `unhex(${text}[3:])`;
   const inZone = `AT TIME ZONE ${quoteText(rule.zone ?? 'UTC')}`;
   if (!isEpoch(rule))
     return `CASE WHEN regexp_matches(${text}, ':.*[-+Z]') THEN ${cast} ELSE CAST(${text} AS TIMESTAMP) ${inZone} END`;
@@ -84,6 +90,7 @@ export const plainForms = (
   cast = `TRY_CAST(${text} AS ${sqlType(rule.type)})`,
 ): PlainForm[] => {
   const { type, accept, document } = rule;
+  if (type === 'binary' || type === 'uuid' || type === 'time') return [];
   if (type === 'boolean') return [[`${text} IN ('true', 'false', 'TRUE', 'FALSE', 'True', 'False')`, cast]];
   if (type !== 'string') return (isTemporal(type) ? temporalForms : numberForms)(rule, text, cast);
   const conditions = [

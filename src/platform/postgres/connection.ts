@@ -58,14 +58,10 @@ export type ConnectionLimits = {
 };
 
 /**
- * Connection options for every pool: a connect timeout, rejection of read-only servers, and detection of lost
- * connections. `passwordfrom` in the URL names a source from which the password is reread for each connection
- * (`password.ts`).
+ * The driver's options for a URL, with a connect timeout. `passwordfrom` in the URL names a source from which the
+ * password is reread for each connection (`password.ts`).
  */
-export const connectionOptions = (
-  url: string,
-  { statementSeconds, idleCheckMs, keepTimeZone, commitsLocally, setUp }: ConnectionLimits = {},
-): pg.PoolConfig => {
+export const clientOptions = (url: string): pg.ClientConfig => {
   const address = parseIntoClientConfig(url);
   const { searchParams } = new URL(url);
   const source = searchParams.get('passwordfrom');
@@ -77,7 +73,15 @@ export const connectionOptions = (
     keepAlive: true,
     keepAliveInitialDelayMillis: 10_000,
   };
-  const options = fallbacks === null ? single : withFallbackHosts(single, fallbacks);
+  return fallbacks === null ? single : withFallbackHosts(single, fallbacks);
+};
+
+/** Connection options for every pool, which reject read-only servers and detect lost connections. */
+export const connectionOptions = (
+  url: string,
+  { statementSeconds, idleCheckMs, keepTimeZone, commitsLocally, setUp }: ConnectionLimits = {},
+): pg.PoolConfig => {
+  const options = clientOptions(url);
   const watch = watchConnections(options, idleCheckMs);
   return {
     ...options,

@@ -13,6 +13,9 @@ const timesLost = 2;
 /** The driver's client, with members that its typings omit. */
 type Client = pg.ClientBase & { processID: number; readyForQuery: boolean; connection: { stream: Socket } };
 
+/** SQL that tells apart the servers behind one address. */
+export const serverSql = 'extract(epoch FROM pg_postmaster_start_time())::text';
+
 type Silence = { bytes: number; since: number; lost: number };
 
 /**
@@ -20,10 +23,13 @@ type Silence = { bytes: number; since: number; lost: number };
  * separate connection checks whether the server is still running the statement. If it is not, or the server
  * is unreachable, the statement fails as a lost connection. Slow statements are unaffected. Returns a
  * function that registers a client.
+ *
+ * An address may lead to several replicas. If `server` (see `serverSql`) is given, another one's answer is ignored.
  */
 export const watchConnections = (
   options: pg.ClientConfig,
   idleCheckMs = 5_000,
+  server?: string,
 ): ((client: pg.ClientBase) => void) => {
   const watched = new Map<Client, Silence>();
   let timer: NodeJS.Timeout | undefined;
@@ -35,6 +41,7 @@ export const watchConnections = (
     const active = await activeAmong(
       options,
       silent.map(({ processID }) => processID),
+      server,
     );
     isPolling = false;
     for (const client of silent) {
@@ -82,21 +89,26 @@ const silentAmong = (watched: Map<Client, Silence>, idleCheckMs: number): Client
  * Returns the backend pids that are running a statement: all of them if that cannot be determined, none if
  * the server is unreachable.
  */
-const activeAmong = async (options: pg.ClientConfig, pids: readonly number[]): Promise<Set<number>> => {
+const activeAmong = async (
+  options: pg.ClientConfig,
+  pids: readonly number[],
+  server: string | undefined,
+): Promise<Set<number>> => {
   const client = new pg.Client({ ...options, connectionTimeoutMillis: 5_000, query_timeout: 5_000 });
   client.on('error', () => {});
   try {
     await client.connect();
-    const { rows } = await client.query<{ self: number; active: number[] }>(
+    const { rows } = await client.query<{ self: number; server: string; active: number[] }>(
       // A backend counts as active if this role is not allowed to see its state in pg_stat_activity.
-      `SELECT pg_backend_pid() AS self, ARRAY (
+      `SELECT pg_backend_pid() AS self, ${serverSql} AS server, ARRAY (
          SELECT pid FROM pg_stat_activity WHERE pid = ANY ($1) AND coalesce(state, '') NOT LIKE 'idle%') AS active`,
       [pids],
     );
     // A connection pooler reports made-up backend pids and detects a lost server itself, so treat all
     // connections as active.
     if (rows[0]?.self !== (client as pg.ClientBase as Client).processID) return new Set(pids);
-    return new Set(rows[0].active);
+    const isOtherServer = server !== undefined && rows[0].server !== server;
+    return new Set(isOtherServer ? pids : rows[0].active);
   } catch (error) {
     // A server error (too many connections, starting up) shows that the server is alive, so check again
     // later.

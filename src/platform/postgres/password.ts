@@ -18,13 +18,13 @@ export const passwordFrom = (source: string, address: pg.ClientConfig): (() => P
   }
   if (source !== 'aws-iam')
     throw new ExpectedError(
-      `passwordfrom in DATABASE_URL: expected aws-iam or file:///path, found ${source}`,
+      `passwordfrom in the database's URL: expected aws-iam or file:///path, found ${source}`,
     );
   const { host = '', port = 5432, user = '' } = address;
   const region = /\.([a-z0-9-]+)\.rds\.amazonaws\.com(\.cn)?$/.exec(host)?.[1];
   if (region === undefined)
     throw new ExpectedError(
-      `passwordfrom=aws-iam in DATABASE_URL requires the database's endpoint at rds.amazonaws.com, found ${host}`,
+      `passwordfrom=aws-iam requires the database's endpoint at rds.amazonaws.com, found ${host}`,
     );
   // Imported lazily, since the AWS credential chain is slow to load.
   const credentials = import('../store/aws-credentials.ts').then((module) =>

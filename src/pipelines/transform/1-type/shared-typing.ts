@@ -26,10 +26,12 @@ import {
   type TypedBatch,
   typeBatch,
 } from './type-batch.ts';
+import { type TypedField, withTypedFields } from './typed-fields.ts';
 
 type TypingTask = {
   readonly pipeline: string;
   readonly codeHash: string;
+  readonly typedFields?: readonly TypedField[];
   readonly known: readonly (readonly [string, string])[];
   /** The object store prefix under which an assisting worker puts its files. */
   readonly prefix: string;
@@ -60,11 +62,13 @@ export const typeShared = async (
   pipeline: Pipeline,
   batches: readonly Batch[],
   target: BatchTarget,
+  typedFields: readonly TypedField[],
 ): Promise<TypedBatch[]> => {
   const { pool, run, lake } = deps;
   const common = {
     pipeline: pipeline.name,
     codeHash: silverHash(pipeline),
+    typedFields,
     known: [...target.known],
     prefix: newWorkPrefix(lake),
   };
@@ -125,7 +129,8 @@ export const assistTyping = (
   workOnTasks<TypingTask>(
     { pool: deps.pool, runId, signal, role: 'assistant' },
     async ({ input, finish }) => {
-      const pipeline = deps.pipelines.find(({ name }) => name === input.pipeline);
+      const declared = deps.pipelines.find(({ name }) => name === input.pipeline);
+      const pipeline = declared && withTypedFields(declared, input.typedFields ?? []);
       if (!pipeline || silverHash(pipeline) !== input.codeHash) {
         throw new ExpectedError(
           `this worker has a different definition of pipeline ${input.pipeline} than run ${runId}; check LASTRO_PIPELINES`,

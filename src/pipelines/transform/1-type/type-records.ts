@@ -19,6 +19,7 @@ import {
   typeBatch,
   typedColumns,
 } from './type-batch.ts';
+import { type TypedField, typedFields, withTypedFields } from './typed-fields.ts';
 
 export type Typed = Tables<'captures' | 'typed' | 'faults'> & {
   readonly columns: readonly ResultColumn[];
@@ -43,11 +44,14 @@ export type TypingDeps = Omit<SharingDeps, 'assistance' | 'run'> & {
  */
 export const typeRecords = async (
   deps: TypingDeps,
-  pipeline: Pipeline,
+  declared: Pipeline,
   captures: readonly IndexedCapture[],
   { known, table, bodies, prefix = '' }: Omit<BatchTarget, 'folder'> & { readonly prefix?: string },
 ): Promise<Typed> => {
   const { session, assistance, run } = deps;
+  const reported = await typedFields(deps.pool, declared, { known, table });
+  const pipeline = withTypedFields(declared, reported);
+
   const copies = equalCaptures(pipeline, captures);
   const planned = batchesOf(
     copies.map(([first]) => first),
@@ -61,7 +65,7 @@ export const typeRecords = async (
   const target = { known: names, table, bodies, folder: await workFolder(session) };
   const shared =
     assistance && run && planned.length > 1
-      ? await typeShared({ ...deps, assistance, run }, pipeline, planned, target)
+      ? await typeShared({ ...deps, assistance, run }, pipeline, planned, target, reported)
       : [];
   const batches: TypedBatch[] = [];
   for (const [index, batch] of planned.entries()) {
@@ -76,7 +80,7 @@ export const typeRecords = async (
   }
   const summaries = batches.map(({ summary }) => summary);
   const extras = summaries.flatMap((summary) => summary.extras);
-  const fields = new Map(extras.map(({ column, field }) => [column, field]));
+  const fields = new Map([...reported, ...extras].map(({ column, field }) => [column, field]));
   const columns = typedColumns(pipeline, extras).map((column) => ({
     ...column,
     doc: fieldDoc(fields.get(column.name)),
@@ -85,7 +89,7 @@ export const typeRecords = async (
   return {
     columns,
     batches,
-    notices: noticesOf(pipeline, known, summaries),
+    notices: [...noticesOf(declared, known, summaries), ...(table ? addedNotices(reported, known) : [])],
     captures: staged,
     typed: await view(session, 'typed', typedSql(staged, columns, batches), prefix),
     faults: await loadFaults(session, prefix, batches),
@@ -229,6 +233,11 @@ const loadFaults = async (
   );
   return faults;
 };
+
+const addedNotices = (fields: readonly TypedField[], known: ReadonlyMap<string, string>): string[] =>
+  fields
+    .filter(({ field }) => !known.has(field))
+    .map(({ field, type }) => `new field ${JSON.stringify(field)}: added as ${type}`);
 
 /**
  * @throws ContractError if a declared field is missing from every record and the data contract forbids column

@@ -4,8 +4,12 @@
 const oid = { bool: 16, timestamp: 1114, timestamptz: 1184 } as const;
 
 /** Session settings that fix the text form of values, regardless of the server's defaults. */
-export const valueSettings =
-  '-c TimeZone=UTC -c DateStyle=ISO -c IntervalStyle=iso_8601 -c extra_float_digits=1 -c bytea_output=hex';
+export const textSettings = [
+  'DateStyle = ISO',
+  'extra_float_digits = 3',
+  'bytea_output = hex',
+  'client_encoding = UTF8',
+];
 
 /**
  * Converts PostgreSQL's text to a record value: booleans become JSON booleans, timestamps become ISO 8601

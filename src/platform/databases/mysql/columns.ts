@@ -1,18 +1,9 @@
 /** How the columns of MySQL and MariaDB become exact text and lake types. */
 import type { FieldPacket } from 'mysql2';
-import { type DatabaseType, decimalType } from '../columns/database-type.ts';
-
-export type MysqlColumn = {
-  readonly name: string;
-  readonly type: DatabaseType;
-  /** SQL for a value that converts to text without loss. For a `binary` column it is the bytes. */
-  readonly exactSql: string;
-};
+import { type DatabaseType, decimalType } from '../../columns/database-type.ts';
+import type { SourceColumn } from '../relation.ts';
 
 export const mysqlName = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
-
-/** Quotes `pedidos` or `vendas.pedidos`. The default database is that of the URL. */
-export const mysqlTable = (name: string): string => name.split('.').map(mysqlName).join('.');
 
 /** MySQL's way to say "no date" in a column that cannot be null. */
 export const zeroDate = /^0000-00-00( 00:00:00(\.0+)?)?$/;
@@ -99,9 +90,62 @@ const exactSql = ({ name, columnType, flags }: FieldPacket): string => {
   return isPadded || columnType === typeCodes.bit ? `${column} + 0` : column;
 };
 
+export const textLiteral = (text: string): string => `'${text.replaceAll(/['\\]/g, '$&$&')}'`;
+
+/** A number in quotes would be compared as a double, which cannot tell large keys apart. */
+const numberLiteral = (text: string): string => {
+  if (/^-?\d+(\.\d+)?(e[+-]?\d+)?$/.test(text)) return text;
+  throw new Error(`expected a number, found ${JSON.stringify(text)}`);
+};
+
+const literalOf = (type: DatabaseType): SourceColumn['literal'] => {
+  if (type === 'binary') return (hex) => `UNHEX(${textLiteral(hex)})`;
+  return /^(string|date|timestamp)/.test(type) ? textLiteral : numberLiteral;
+};
+
+/** Values are written as those of PostgreSQL are, so that a definition reads both alike. */
+const recordValue = (type: DatabaseType): SourceColumn['recordValue'] => {
+  if (type === 'binary') return (hex) => `\\x${hex}`;
+  if (!/^(date|timestamp)/.test(type)) return (text) => text;
+  const zone = type === 'timestamptz' ? 'Z' : '';
+  return (text) => (zeroDate.test(text) ? null : `${text.replace(' ', 'T')}${zone}`);
+};
+
+/** SQL for a value that the driver does not parse. */
+export const textSql = (type: DatabaseType, sql: string): string =>
+  type === 'binary' ? sql : `CAST(${sql} AS CHAR)`;
+
+/** Unlike CONVERT_TZ, UNIX_TIMESTAMP is exact in the hour that repeats when clocks go back. */
+const inUtcSql = (column: string): Pick<SourceColumn, 'orderSql' | 'valueSql' | 'positionSql'> => {
+  const orderSql = `(TIMESTAMP '1970-01-01 00:00:00' + INTERVAL UNIX_TIMESTAMP(${column}) SECOND)`;
+  const positionSql = `CAST(${orderSql} AS CHAR)`;
+  return {
+    orderSql,
+    positionSql,
+    valueSql: `IF(UNIX_TIMESTAMP(${column}) > 0, ${positionSql}, CAST(${column} AS CHAR))`,
+  };
+};
+
 /** Describes a column of a result. */
-export const mysqlColumn = (field: FieldPacket): MysqlColumn => ({
-  name: field.name,
-  type: typeOf(field),
-  exactSql: exactSql(field),
-});
+export const mysqlColumn = (
+  field: FieldPacket,
+  { sourceType, isUtcSession }: { sourceType: string; isUtcSession: boolean },
+): SourceColumn => {
+  const [type, valueSql, orderSql] = [typeOf(field), exactSql(field), `t.${mysqlName(field.name)}`];
+  // An ENUM or SET sorts by its number, but compares with text by its label.
+  const isNumbered = /^(enum|set)\(/.test(sourceType);
+
+  return {
+    name: field.name,
+    sourceType,
+    type,
+    comment: null,
+    isIndexed: false,
+    valueSql,
+    orderSql,
+    positionSql: textSql(type, isNumbered ? `${orderSql} + 0` : valueSql),
+    ...(type === 'timestamptz' && !isUtcSession && inUtcSql(orderSql)),
+    literal: isNumbered ? numberLiteral : literalOf(type),
+    recordValue: recordValue(type),
+  };
+};

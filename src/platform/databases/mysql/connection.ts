@@ -2,7 +2,9 @@
 import { readFile } from 'node:fs/promises';
 import { connect as connectSocket, isIP } from 'node:net';
 import type { ConnectionOptions, FieldPacket, SslOptions } from 'mysql2';
-import { codeOf } from '../../shared/errors.ts';
+import { codeOf } from '../../../shared/errors.ts';
+import { passwordFrom } from '../../postgres/password.ts';
+import type { ConnectionContext } from '../relation.ts';
 import { streamLines } from './lines.ts';
 
 export type MysqlResult = { readonly rows: (string | Buffer | null)[][]; readonly fields: FieldPacket[] };
@@ -13,14 +15,15 @@ export type MysqlSession = Disposable & {
   readonly lines: (sql: string) => AsyncIterable<Buffer>;
 };
 
+const parameters = ['ssl-mode', 'ssl-ca', 'passwordfrom'];
 const sslModes = ['DISABLED', 'PREFERRED', 'REQUIRED', 'VERIFY_CA', 'VERIFY_IDENTITY'];
 
 /** Reads `ssl-mode` and `ssl-ca`, which mean what they do for the `mysql` client. */
 const tlsOptions = async ({ searchParams, hostname }: URL): Promise<{ mode: string; ssl?: SslOptions }> => {
   // A misspelled parameter could leave the connection unverified.
-  const unknown = [...searchParams.keys()].find((name) => name !== 'ssl-mode' && name !== 'ssl-ca');
+  const unknown = [...searchParams.keys()].find((name) => !parameters.includes(name));
   if (unknown !== undefined)
-    throw new Error(`unknown parameter ${unknown} in the URL; the parameters are ssl-mode and ssl-ca`);
+    throw new Error(`unknown parameter ${unknown} in the URL; the parameters are ${parameters.join(', ')}`);
 
   const authorityFile = searchParams.get('ssl-ca');
   const usualMode = authorityFile === null ? 'PREFERRED' : 'VERIFY_CA';
@@ -73,16 +76,29 @@ const openSession = async (
 
   try {
     signal?.throwIfAborted();
-    // TIMESTAMP values are shown in the session's zone, and a server-wide sql_select_limit would cut results silently.
+    // A server-wide sql_select_limit would cut results silently, and a time limit would end a long copy. Only MySQL
+    // runs the first comment, and only MariaDB the second.
     await query(
-      "SET NAMES utf8mb4, time_zone = '+00:00', sql_select_limit = 18446744073709551615, net_write_timeout = 600",
+      `SET NAMES utf8mb4, sql_select_limit = 18446744073709551615, net_write_timeout = 600
+       /*!50708 , max_execution_time = 0 */ /*M!100101 , max_statement_time = 0 */`,
     );
     await query('START TRANSACTION READ ONLY');
   } catch (error) {
     close();
-    throw error;
+    if (codeOf(error) !== 'PUBLIC_KEY_RETRIEVAL_NOT_ALLOWED') throw error;
+    throw new Error(
+      "this user's login needs TLS; turn it on at the server, and use ssl-mode=REQUIRED or a stricter mode",
+      { cause: error },
+    );
   }
   return { query, lines: (sql) => streamLines(connection, sql, lost), [Symbol.dispose]: close };
+};
+
+const passwordOf = async (url: URL, env: NodeJS.ProcessEnv): Promise<string | undefined> => {
+  const source = url.searchParams.get('passwordfrom');
+  if (source === null) return decodeURIComponent(url.password) || env['MYSQL_PWD'];
+  if (!source.startsWith('file:///')) throw new Error('passwordfrom: expected file:///path for MySQL');
+  return passwordFrom(source, {})();
 };
 
 /**
@@ -91,7 +107,7 @@ const openSession = async (
  */
 export const connectMysql = async (
   address: string,
-  { env, signal }: { env: NodeJS.ProcessEnv; signal?: AbortSignal | undefined },
+  { env, signal }: ConnectionContext,
 ): Promise<MysqlSession> => {
   const url = URL.parse(address);
   if (!url?.hostname) throw new Error('expected a URL such as mysql://reader@host:3306/database');
@@ -101,7 +117,7 @@ export const connectMysql = async (
     host: url.hostname.replace(/^\[|\]$/g, ''),
     port: Number(url.port || 3306),
     user: decodeURIComponent(url.username),
-    password: decodeURIComponent(url.password) || env['MYSQL_PWD'],
+    password: await passwordOf(url, env),
     database: decodeURIComponent(url.pathname.slice(1)) || undefined,
     connectTimeout: 10_000,
     rowsAsArray: true,

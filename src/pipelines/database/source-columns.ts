@@ -1,0 +1,45 @@
+/** The silver types of a source table's columns, and how those columns have changed. */
+import { fittingDecimal } from '../../platform/columns/database-type.ts';
+import type { SourceColumn } from '../../platform/databases/relation.ts';
+import type { ChangeRecord } from '../cdc/change-record.ts';
+import type { SilverColumn } from '../definition/declaration.ts';
+import type { SourceTable } from './source-table.ts';
+
+/** PostgreSQL gives a quotient of at least 0.0001 at most this many decimals, unless an operand has more. */
+const quotientScale = 20;
+
+/** The type that `lastro load` gives, but with room for the later values of a `numeric` without a scale. */
+export const silverType = (
+  { name, type, sourceType }: SourceColumn,
+  sample: readonly ChangeRecord[],
+): SilverColumn['type'] => {
+  if (type !== 'numeric') return type;
+
+  const digits = sample.map((record) =>
+    String(record[name] ?? '')
+      .replace('-', '')
+      .split('.'),
+  );
+  const whole = digits.reduce((max, [before = '']) => Math.max(max, before.length), 0);
+  const scale = digits.reduce((max, [, after = '']) => Math.max(max, after.replace(/0+$/, '').length), 0);
+
+  const mayGrow = !sourceType.includes('(') && whole + quotientScale <= 38;
+  return fittingDecimal(whole, mayGrow ? Math.max(scale, quotientScale) : scale);
+};
+
+/**
+ * Compares the table's columns with those of the previous read. A new or retyped column changes rows without any sign
+ * in a cursor or a log, so all rows must be read again.
+ */
+export const columnChanges = (
+  table: SourceTable,
+  known: readonly string[] | undefined,
+): { columns: string[]; readsAll: boolean; notice: string | undefined } => {
+  const columns = table.columns.map(({ name, sourceType }) => `${name} ${sourceType}`);
+  const changed = known ? columns.filter((column) => !known.includes(column)) : [];
+  const notice =
+    known?.length && changed.length > 0
+      ? `all rows were read again, because ${table.name} has new or changed columns: ${changed.join(', ')}`
+      : undefined;
+  return { columns, readsAll: changed.length > 0, notice };
+};

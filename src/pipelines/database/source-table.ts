@@ -1,0 +1,157 @@
+/** A database's table or view as a pipeline sees it: with a key, without the excluded columns, and in pages of records. */
+import { withRelation } from '../../platform/databases/databases.ts';
+import type { ConnectionContext, Relation, SourceColumn } from '../../platform/databases/relation.ts';
+import { databaseAddress, databaseKind } from '../../shared/database-url.ts';
+import type { ChangeRecord } from '../cdc/change-record.ts';
+import { parseTable, pgTable } from '../cdc/pg-table.ts';
+import type { Silver } from '../definition/declaration.ts';
+import { noPrimaryKey } from '../errors.ts';
+
+export type SourceDatabase = {
+  /** The environment variable that holds the source database's URL. */
+  readonly urlFrom: string;
+  /** Columns that are left at the source, and so reach neither bronze nor silver. */
+  readonly exclude?: readonly string[];
+};
+
+export type TableRequest = Pick<SourceDatabase, 'exclude'> & {
+  readonly url: string;
+  readonly table: string;
+  readonly zone?: string | undefined;
+  readonly nativeTypes?: boolean | undefined;
+  /** The columns that identify a row, if there is no primary key. */
+  readonly key?: readonly string[] | undefined;
+  /** The columns that silver reads. */
+  readonly required?: readonly string[];
+};
+
+export type SourceTable = Relation & {
+  /** Where it is, without credentials. */
+  readonly address: string;
+  readonly key: readonly SourceColumn[];
+  /** The columns that are excluded, or not granted. */
+  readonly withheld: readonly string[];
+};
+
+/** @throws Error naming the variable, if it is unset or not a URL */
+export const sourceUrl = ({ urlFrom }: SourceDatabase, env: NodeJS.ProcessEnv): string => {
+  const url = env[urlFrom];
+  if (url && URL.canParse(url)) return url;
+  throw new Error(
+    `${urlFrom} is not set; set it to the URL of the source database (postgres://… or mysql://…)`,
+  );
+};
+
+/** Completes a source's options with its URL, and with the columns that silver needs. */
+export const tableRequest = (
+  options: SourceDatabase & Omit<TableRequest, 'url'>,
+  { env, silver }: { readonly env: NodeJS.ProcessEnv; readonly silver?: Pick<Silver, 'columns' | 'key'> },
+): TableRequest => {
+  const { columns = {}, key = [] } = silver ?? {};
+  const fieldsOf = (names: readonly string[]): string[] =>
+    names.map((name) => columns[name]?.from ?? name).filter((field) => typeof field === 'string');
+  return {
+    ...options,
+    url: sourceUrl(options, env),
+    key: fieldsOf(key),
+    required: fieldsOf(Object.keys(columns)),
+  };
+};
+
+/** @throws Error that lists the table's columns */
+export const columnNamed = (table: Relation, name: string): SourceColumn => {
+  const found = table.columns.find((column) => column.name === name);
+  if (found) return found;
+  const names = table.columns.map((column) => column.name).join(', ');
+  throw new Error(`no column ${name} in ${table.name}; its columns are ${names}`);
+};
+
+/**
+ * Without `nativeTypes`, PostgreSQL's values are cast to text, intervals are in ISO 8601, and generated columns are
+ * omitted. The hashes of stored rows depend on that.
+ */
+const castColumns = async ({ query, columns }: Relation): Promise<SourceColumn[]> => {
+  await query('SET LOCAL IntervalStyle = iso_8601');
+
+  return columns
+    .filter(({ isGenerated }) => !isGenerated)
+    .map((column) => {
+      // A domain over one of these types keeps its text, as in the log.
+      const isConverted = /^(boolean|timestamp\S* with(out)? time zone)$/.test(column.sourceType);
+      return {
+        ...column,
+        valueSql: column.positionSql,
+        recordValue: isConverted ? column.recordValue : String,
+      };
+    });
+};
+
+const sourceTable = async (relation: Relation, request: TableRequest): Promise<SourceTable> => {
+  const { url, exclude = [], required = [], nativeTypes } = request;
+  const { name, primaryKey, denied } = relation;
+  const key = primaryKey.length > 0 ? primaryKey : (request.key ?? []);
+  if (key.length === 0) throw new Error(noPrimaryKey(name));
+
+  // A misspelled or renamed column would be copied. One that MySQL hides cannot be checked.
+  for (const excluded of exclude) {
+    const mayBeDenied = denied?.length === 0 || denied?.includes(excluded);
+    if (!mayBeDenied) columnNamed(relation, excluded);
+  }
+
+  const withheld = [...exclude, ...(denied ?? [])];
+  const needed = withheld.find((column) => key.includes(column) || required.includes(column));
+  if (needed !== undefined) {
+    const reason = exclude.includes(needed) ? 'it is in exclude' : 'this user may not select it';
+    throw new Error(
+      `${name}: ${key.includes(needed) ? 'the key' : 'silver.columns'} needs ${needed}, but ${reason}`,
+    );
+  }
+
+  const columns =
+    nativeTypes || databaseKind(url) === 'mysql' ? relation.columns : await castColumns(relation);
+  return {
+    ...relation,
+    address: `${databaseAddress(url)} ${name}`,
+    columns: columns.filter((column) => !exclude.includes(column.name)),
+    key: key.map((part) => columnNamed(relation, part)),
+    withheld,
+  };
+};
+
+/** Runs `work` with a table, on a connection of its own. @throws Error if it does not exist or has no key */
+export const withTable = async <T>(
+  request: TableRequest,
+  context: ConnectionContext,
+  work: (table: SourceTable) => Promise<T>,
+): Promise<T> => {
+  const { url, zone } = request;
+  const table = databaseKind(url) === 'mysql' ? request.table : pgTable(parseTable(request.table));
+  return withRelation({ url, table, zone }, context, async (relation) =>
+    work(await sourceTable(relation, request)),
+  );
+};
+
+export const hasRows = async (table: Relation, where: string): Promise<boolean> =>
+  (await table.query(`SELECT 'x' FROM ${table.fromSql} WHERE ${where} LIMIT 1`)).length > 0;
+
+/** Reads a page of rows by their key. `next` is the following page's `after`. */
+export const readRows = async (
+  table: SourceTable,
+  { after, limit, where = 'true' }: { after: readonly string[] | null; limit: number; where?: string },
+): Promise<{ records: ChangeRecord[]; next: string[] | null }> => {
+  const { columns, key, primaryKey } = table;
+  const unchecked = primaryKey.length === 0 && after === null ? key : [];
+  for (const { name, orderSql } of unchecked)
+    if (await hasRows(table, `${where} AND ${orderSql} IS NULL`))
+      throw new Error(
+        `${table.name}: the key column ${name} is null in some rows; choose a key that every row has`,
+      );
+
+  const { rows, next } = await table.page({ columns, key, after, limit, where });
+  const records = rows.map((row) =>
+    Object.fromEntries(
+      columns.map(({ name, recordValue }, at) => [name, row[at] == null ? null : recordValue(row[at])]),
+    ),
+  );
+  return { records, next };
+};

@@ -1,0 +1,59 @@
+import pg from 'pg';
+import { clientOptions } from '../../postgres/connection.ts';
+import { serverSql, watchConnections } from '../../postgres/lost-connections.ts';
+
+type SourceOptions = pg.ClientConfig & { readonly idleCheckMs?: number };
+
+/** A hanging read would block all other runs of its pipeline, so the connection is closed if its server disappears. */
+const watchServer = async (
+  client: pg.Client,
+  options: pg.ClientConfig,
+  idleCheckMs?: number,
+): Promise<void> => {
+  const identity = { text: `SELECT pg_backend_pid() AS pid, ${serverSql} AS server`, query_timeout: 120_000 };
+  const [found] = (await client.query<{ pid: number; server: string }>(identity)).rows;
+
+  // A pooler makes up the pid, and watches its servers itself.
+  const isDirect = found?.pid === (client as pg.Client & { processID: number }).processID;
+  if (isDirect) watchConnections(options, idleCheckMs, found?.server)(client);
+};
+
+/** Connects to a source, which may be a replica. It sends no startup options, because poolers refuse them. */
+export const connectPostgres = async (
+  url: string,
+  { idleCheckMs, ...config }: SourceOptions = {},
+): Promise<pg.Client> => {
+  const options = { application_name: 'lastro pipelines', ...clientOptions(url) };
+  // The driver knows this value, but its URL parser drops it.
+  if (new URL(url).searchParams.get('ssl') === 'no-verify') options.ssl ??= { rejectUnauthorized: false };
+  // A lost connection already fails the running statement. An unhandled `error` event would crash the process.
+  const client = new pg.Client({ ...options, ...config }).on('error', () => {});
+
+  try {
+    await client.connect();
+    await watchServer(client, options, idleCheckMs);
+  } catch (error) {
+    client.connection.stream.destroy();
+    throw error;
+  }
+  return client;
+};
+
+/** Runs `work` on a connection of its own, which `signal` closes. */
+export const withPostgres = async <T>(
+  url: string,
+  work: (db: pg.Client) => Promise<T>,
+  { signal, ...options }: SourceOptions & { readonly signal?: AbortSignal | undefined } = {},
+): Promise<T> => {
+  const client = await connectPostgres(url, options);
+  const stop = (): void => void client.connection.stream.destroy();
+  signal?.addEventListener('abort', stop);
+
+  try {
+    signal?.throwIfAborted();
+    return await work(client);
+  } finally {
+    signal?.removeEventListener('abort', stop);
+    await client.end().catch(() => {});
+  }
+};
