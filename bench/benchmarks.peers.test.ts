@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { chromiumMissing } from '../test/services/servers/chromium.ts';
 import { npmStart } from '../test/services/servers/lastro-process.ts';
-import { mariadbMissing } from '../test/services/servers/mariadb.ts';
+import { mariadbMissing } from '../test/services/servers/mysql.ts';
 import { installRelease } from '../test/upgrade/releases.ts';
 import { benchmarks } from './benchmarks.ts';
 

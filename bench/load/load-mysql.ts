@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { pythonPrograms } from '../../test/services/runner/python.ts';
-import { startMariaDb } from '../../test/services/servers/mariadb.ts';
+import { startMariaDb } from '../../test/services/servers/mysql.ts';
 import { machine } from '../machine.ts';
 import { cpuSecondsOf, type Measured, measure, median } from '../processes.ts';
 

@@ -201,6 +201,12 @@ const addedAfterSixthRelease: Restriction[] = [
     sql: `${openOrders} AND EXISTS (SELECT FROM evidencias p, versoes_mandato v
       WHERE p.envelope_id = e.envelope_id AND has_allow_or_require(v.conteudo) AND strpos(p.corpo, v.chave) > 0)`,
   },
+  {
+    what: "Tables with rows of a database's view or query that were not evaluated in UTC",
+    advice: 'Drop them, or load them again with `--replace --source-zone UTC`',
+    sql: `SELECT DISTINCT coalesce(r.subject, f.name) AS name FROM loaded_files f LEFT JOIN runs r USING (run_id)
+      WHERE source_zone NOT IN ('none', 'UTC') AND replaced_by IS NULL`,
+  },
 ];
 
 /** Only release 0.6.0 ignores these: earlier ones respect them. */

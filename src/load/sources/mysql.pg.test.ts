@@ -7,16 +7,25 @@ import {
   valuesAsText,
   valuesTableSql,
 } from '../../../test/services/builders/mysql-values.ts';
-import { type MariaDb, mariadbMissing, startMariaDb } from '../../../test/services/servers/mariadb.ts';
+import {
+  type MysqlServer,
+  mysqlMissing,
+  startMysql,
+  usesPeers,
+} from '../../../test/services/servers/mysql.ts';
 
-const missing = mariadbMissing();
+const missing = mysqlMissing();
 let t: Loading;
-let mysql: MariaDb;
+let mysql: MysqlServer;
 
 beforeAll(async () => {
   if (missing) return;
-  [t, mysql] = await Promise.all([startLoading(), startMariaDb(['--max-allowed-packet=1M'])]);
-  await mysql.run('SET GLOBAL sql_select_limit = 1');
+  [t, mysql] = await Promise.all([startLoading(), startMysql(['--max-allowed-packet=1M'])]);
+  await mysql.run(
+    `CREATE TABLE numeros (seq int PRIMARY KEY);
+     INSERT INTO numeros WITH RECURSIVE s (n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM s WHERE n < 249) SELECT 250 * a.n + b.n + 1 FROM s a, s b;
+     SET GLOBAL sql_select_limit = 1`,
+  );
 }, 120_000);
 beforeEach(({ skip }) => skip(missing !== undefined, missing));
 afterAll(() => Promise.all([t?.close(), mysql?.close()]));
@@ -47,7 +56,7 @@ it('reads the same values if no date is doubtful, and finds a day that its month
 it('streams a query, keeps bytes, and quarantines a date that does not exist', async () => {
   await mysql.run(
     `CREATE TABLE muitos (id int PRIMARY KEY, chave varbinary(4), dia date);
-     INSERT INTO muitos SELECT seq, IF(seq = 1, '', x'00ff'), IF(seq = 12345, '2024-00-15', '2024-01-15') FROM seq_1_to_30000`,
+     INSERT INTO muitos SELECT seq, IF(seq = 1, '', x'00ff'), IF(seq = 12345, '2024-00-15', '2024-01-15') FROM numeros WHERE seq <= 30000`,
   );
   const summary = await t.load(mysql.url, 'loja.muitos', '--query', 'SELECT * FROM muitos WHERE id <> 2;');
 
@@ -60,7 +69,7 @@ it('streams a query, keeps bytes, and quarantines a date that does not exist', a
 });
 
 it('keeps a long value, and the rows around it', async () => {
-  const query = "SELECT seq, repeat('ã€😀', IF(seq = 2, 50000, seq)) AS texto FROM seq_1_to_3";
+  const query = "SELECT seq, repeat('ã€😀', IF(seq = 2, 50000, seq)) AS texto FROM numeros WHERE seq <= 3";
   await t.load(mysql.url, 'loja.longos', '--query', query);
 
   expect(await t.rows('SELECT texto FROM loja.longos ORDER BY seq')).toEqual(
@@ -80,14 +89,41 @@ it('loads nothing if the connection is lost among the rows', async () => {
     mysql.url,
     'loja.cortada',
     '--query',
-    'SELECT seq, IF(seq = 50000, sleep(30), 0) AS s FROM seq_1_to_60000',
+    'SELECT seq, IF(seq = 50000, sleep(30), 0) AS s FROM numeros',
   );
   const failure = expect(loading).rejects.toThrow('cannot read mysql://');
 
-  const sleeping = "SELECT id FROM information_schema.processlist WHERE state = 'User sleep'";
+  const sleeping = "SELECT id AS id FROM information_schema.processlist WHERE state = 'User sleep'";
   await expect.poll(() => mysql.run(sleeping), { timeout: 20_000 }).toHaveLength(1);
   await mysql.run(`KILL ${(await mysql.run(sleeping))[0]?.id}`);
   await failure;
+});
+
+it("is not stopped by the server's time limit for statements", async () => {
+  const setLimit = (seconds: number) =>
+    mysql.run(
+      `SET GLOBAL ${usesPeers ? `max_execution_time = ${1000 * seconds}` : `max_statement_time = ${seconds}`}`,
+    );
+  await setLimit(0.2);
+  const loading = t.load(
+    mysql.url,
+    'loja.lenta',
+    '--query',
+    'SELECT seq FROM numeros WHERE seq < 4 AND sleep(0.1) = 0',
+  );
+
+  expect(await loading.finally(() => setLimit(0))).toMatchObject({ rows: 3 });
+});
+
+it('explains that only one side wants TLS', async () => {
+  // MySQL 8 has TLS, and needs it for a login that it has not cached. MariaDB has none.
+  await mysql.run('FLUSH PRIVILEGES');
+  const [mode, message] = usesPeers
+    ? ['disabled', 'login needs TLS']
+    : ['required', 'does not support secure conn'];
+  await expect(
+    t.load(`${mysql.url}?ssl-mode=${mode}`, 'loja.nada', '--source-table', 'nada'),
+  ).rejects.toThrow(message);
 });
 
 it.each([
@@ -97,7 +133,6 @@ it.each([
     /cannot read mysql:\/\/127.0.0.1:\d+\/loja nada: Table 'loja.nada' doesn't exist/,
   ],
   ['a wrong password', (url: string) => url.replace('secreta', 'errada'), /^(?!.*errada).*Access denied/],
-  ['a server without TLS', (url: string) => `${url}?ssl-mode=required`, /does not support secure conn/],
   ['an identity that cannot be verified', (url: string) => `${url}?ssl-mode=VERIFY_IDENTITY`, /host name/],
   ['a misspelled parameter', (url: string) => `${url}?sslmode=verify-full`, /unknown parameter sslmode/],
 ])('explains %s', async (_, address, message) => {

@@ -163,3 +163,36 @@ it('reports the WAL retained by an unread slot in the status, metrics and alerts
   expect(unreachable.holdError).toContain('ECONNREFUSED');
   expect(unreachable.hold).toBeNull();
 });
+
+it("a new table has the transaction's fields unless it ignores them, and no excluded column", {
+  tags: ['slow'],
+}, async () => {
+  await source.run(`CREATE TABLE logins (id bigint PRIMARY KEY, saldo int, senha text);
+    CREATE PUBLICATION logins FOR TABLE logins; INSERT INTO logins VALUES (1, 1, 'a')`);
+  const logins = definePipeline({
+    name: 'logins',
+    about: 'a table with a secret',
+    windows: pipeline.windows,
+    source: pgLogicalSource({
+      urlFrom: 'SOURCE_URL',
+      table: 'logins',
+      publication: 'logins',
+      exclude: ['senha'],
+    }),
+    silver: { ...pipeline.silver, sql: undefined, ignore: ['_commit'] },
+  });
+  const runAt = (at: string) => {
+    fixture.setClock(at);
+    return fixture.run(logins, {}, { env: { SOURCE_URL: source.url } });
+  };
+
+  await runAt('2024-02-01T01:05:00Z');
+  const { rows } = await source.run("INSERT INTO logins VALUES (2, 2, 'b') RETURNING xmin");
+  await runAt('2024-02-01T02:05:00Z');
+
+  const stored = await fixture.rows('silver.logins', "id, COLUMNS('xid|commit|senha')");
+  expect(stored.map(Object.values)).toEqual([
+    ['1', null],
+    ['2', rows[0].xmin],
+  ]);
+});

@@ -8,7 +8,7 @@ import {
   type LogicalPostgres,
   startLogicalPostgres,
 } from '../../../test/services/servers/logical-postgres.ts';
-import { type MariaDb, mariadbMissing, startMariaDb } from '../../../test/services/servers/mariadb.ts';
+import { type MysqlServer, mysqlMissing, startMysql } from '../../../test/services/servers/mysql.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { pgCursorSource } from '../cdc/pg-cursor.ts';
 import { pgLogicalSource } from '../cdc/pg-logical.ts';
@@ -26,7 +26,7 @@ import { databaseSource } from './database-source.ts';
 let database: TestDatabase;
 let fixture: PipelineFixture;
 let postgres: LogicalPostgres;
-let mysql: MariaDb;
+let mysql: MysqlServer;
 
 beforeAll(async () => {
   [database, postgres] = await Promise.all([
@@ -34,7 +34,7 @@ beforeAll(async () => {
     startLogicalPostgres({ max_replication_slots: '200' }),
   ]);
   fixture = await pipelineFixture(database.pool);
-  if (!mariadbMissing()) mysql = await startMariaDb();
+  if (!mysqlMissing()) mysql = await startMysql();
 }, 120_000);
 
 afterAll(async () => {
@@ -49,7 +49,7 @@ type Server = {
   readonly connect: () => Promise<{ query: (sql: string) => Promise<unknown>; end: () => Promise<void> }>;
 };
 
-const servers: Record<'PostgreSQL' | 'MariaDB', () => Server> = {
+const servers: Record<'PostgreSQL' | 'MySQL', () => Server> = {
   PostgreSQL: () => ({
     url: postgres.url,
     run: async (sql) => (await postgres.run(sql)).rows,
@@ -59,7 +59,7 @@ const servers: Record<'PostgreSQL' | 'MariaDB', () => Server> = {
       return client;
     },
   }),
-  MariaDB: () => mysql,
+  MySQL: () => mysql,
 };
 
 const windowKinds = {
@@ -109,10 +109,10 @@ const cases = [
   ['PostgreSQL', 'log', 'full'],
   ['PostgreSQL', 'log', 'daily'],
   ['PostgreSQL', 'log', 'hourly and daily'],
-  ['MariaDB', 'cursor', 'full'],
-  ['MariaDB', 'cursor', 'daily'],
-  ['MariaDB', 'cursor', 'hourly and daily'],
-  ['MariaDB', 'table', 'full'],
+  ['MySQL', 'cursor', 'full'],
+  ['MySQL', 'cursor', 'daily'],
+  ['MySQL', 'cursor', 'hourly and daily'],
+  ['MySQL', 'table', 'full'],
 ] as const;
 
 const id = fc.integer({ min: 1, max: 9 });
@@ -218,14 +218,14 @@ const follow = async (
 };
 
 /** The others run in the long suite. */
-const everyday = ['PostgreSQL cursor full', 'PostgreSQL log hourly and daily', 'MariaDB cursor daily'];
+const everyday = ['PostgreSQL cursor full', 'PostgreSQL log hourly and daily', 'MySQL cursor daily'];
 
 for (const [at, [server, kind, windows]] of cases.entries()) {
   const title = `silver equals a changing ${server} table, by ${kind} with ${windows} windows, or the comparison names the rows`;
   const tags = everyday.includes(`${server} ${kind} ${windows}`) ? [] : ['long'];
 
   it(title, { tags, timeout: 600_000 }, async ({ skip }) => {
-    skip(server === 'MariaDB' && mariadbMissing() !== undefined, mariadbMissing());
+    skip(server === 'MySQL' && mysqlMissing() !== undefined, mysqlMissing());
     const seed = (fc.readConfigureGlobal().seed ?? Date.now()) + at;
     await fc.assert(
       fc.asyncProperty(fc.array(round, { minLength: 2, maxLength: 2 }), (rounds) =>

@@ -1,18 +1,17 @@
-import { execFile, spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { eventually, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 import { freePort } from '../../../test/services/runner/free-port.ts';
+import { pgbouncerMissing, startPgbouncer } from '../../../test/services/servers/pgbouncer.ts';
 import { testDatabase } from '../../../test/services/servers/postgres.ts';
 import { diagnose } from '../../entry/commands/diagnose.ts';
 import { openCommandPostgres } from '../../entry/commands/postgres.ts';
 import { parseConfig } from '../config.ts';
-import { openPool } from './pool.ts';
 import { minPostgresVersion } from './requirements.ts';
 
 /**
@@ -25,11 +24,8 @@ const programsOf = (major: number): string | undefined =>
   );
 
 const [oldest, tooOld] = [programsOf(minPostgresVersion), programsOf(minPostgresVersion - 1)];
-const pgbouncer = ['pgbouncer', '/usr/sbin/pgbouncer'].find(
-  (program) => spawnSync(program, ['-V']).status === 0,
-);
 
-/** PostgreSQL and PgBouncer refuse to run as root, so root starts them as nobody. */
+/** PostgreSQL refuses to run as root, so root starts it as nobody. */
 const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 
 const newFolder = async (): Promise<string> => {
@@ -122,38 +118,14 @@ it.skipIf(!oldest)(
   },
 );
 
-describe.skipIf(!pgbouncer)(
+describe.skipIf(pgbouncerMissing())(
   'Lastro works behind PgBouncer only in session pooling mode (needs pgbouncer)',
   () => {
     const startPooler = async (...settings: string[]): Promise<string> => {
       const database = await testDatabase();
       onTestFinished(database.drop);
-      const { hostname, port, pathname, username, password } = new URL(database.url);
-      const [folder, own] = [await newFolder(), await freePort()];
-      const target = `host=${hostname} port=${port} dbname=${pathname.slice(1)} user=${username} password=${password}`;
-      const lines = [
-        '[databases]',
-        `desk = ${target}`,
-        '[pgbouncer]',
-        'listen_addr = 127.0.0.1',
-        `listen_port = ${own}`,
-        'unix_socket_dir =',
-        'auth_type = any',
-        'default_pool_size = 60',
-      ];
-      await writeFile(join(folder, 'pgbouncer.ini'), [...lines, ...settings].join('\n'));
-      const child = spawn(pgbouncer, ['pgbouncer.ini'], { cwd: folder, stdio: 'ignore', ...user });
-      onTestFinished(async () => {
-        child.kill('SIGKILL');
-        await once(child, 'exit');
-      });
-      const url = `postgres://desk@127.0.0.1:${own}/desk`;
-      // Make PgBouncer open several server connections, as it would under real use.
-      const pool = openPool({ url });
-      await eventually('PgBouncer', () =>
-        Promise.all([1, 2, 3, 4, 5].map(() => pool.query('SELECT pg_sleep(0.1)'))).catch(() => undefined),
-      );
-      await pool.end();
+      const { url, close } = await startPgbouncer(database.url, settings);
+      onTestFinished(close);
       return url;
     };
 

@@ -10,7 +10,7 @@ export const valuesTableSql = `
   ) COMMENT 'Valores difíceis';
   INSERT INTO valores VALUES
     (18446744073709551615, -1234567890123456789012345678.1234567891, 12.5, 4294967295, 2, '2024-03-01 22:30:00.000001',
-     '2024-03-01 22:30:00', '2024-02-29', '{"a": 1.10}', 'São João €', 'a,"b"\\n\\\\ 😀', 42, b'101', '-838:59:59', 1234567.5,
+     '2024-03-01 22:30:00', '2024-02-29', '{"a": 9007199254740993}', 'São João €', 'a,"b"\\n\\\\ 😀', 42, b'101', '-838:59:59', 1234567.5,
      0.1, 2024),
     (18446744073709551614, NULL, NULL, NULL, 0, '0000-00-00 00:00:00', '0000-00-00 00:00:00', '0000-00-00', NULL, '', NULL,
      NULL, NULL, NULL, 0.1, NULL, NULL)`;
@@ -25,7 +25,7 @@ export const expectedValues: Record<string, [type: string, ...values: (string | 
   criado: ['timestamp', null, '2024-03-01 22:30:00.000001'],
   visto: ['timestamptz', null, '2024-03-02 01:30:00+00'],
   vence: ['date', null, '2024-02-29'],
-  dados: ['string', null, '{"a": 1.10}'],
+  dados: ['string', null, '{"a": 9007199254740993}'],
   nome: ['string', '', 'São João €'],
   nota: ['string', null, 'a,"b"\n\\ 😀'],
   agencia: ['long', null, '42'],

@@ -77,6 +77,11 @@ export const suiteNamed = (name: string): Suite => {
       const withLongTests = everyday.filter((path) => hasTag(path, 'long') || hasLongVariants(path));
       return { files: [...named('crash'), ...withLongTests], leftOut: {} };
     }
+    case 'peers': {
+      // The tests of database sources run again, with MySQL 8 and PgBouncer.
+      const ofSources = everyday.filter((path) => /\b(startMysql|startSources)\(/.test(read(path)));
+      return { files: [...named('peers'), ...ofSources], leftOut: {} };
+    }
     default:
       return { files: named(name), leftOut: {} };
   }

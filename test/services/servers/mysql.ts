@@ -14,13 +14,26 @@ const program = (name: string): string | undefined =>
     .map((folder) => join(folder, name))
     .find(existsSync);
 
-/** Returns the reason to skip MySQL tests, or undefined if MariaDB is installed. */
+/** Returns the reason to skip, or undefined if MariaDB is installed. */
 export const mariadbMissing = (): string | undefined =>
   program('mariadbd') && program('mariadb-install-db')
     ? undefined
     : 'no MariaDB: apt-get install mariadb-server';
 
-export type MariaDb = {
+/** `test:peers` repeats the tests of database sources with MySQL 8 and PgBouncer. */
+export const usesPeers = process.env.LASTRO_TEST_SUITE === 'peers';
+
+const mysql8Folder = process.env.LASTRO_TEST_MYSQL;
+
+export const mysql8Program = (name: string): string => join(mysql8Folder ?? '', name);
+
+/** Returns the reason to skip the tests that use `startMysql`, if there is one. */
+export const mysqlMissing = (): string | undefined => {
+  if (!usesPeers) return mariadbMissing();
+  return mysql8Folder ? undefined : 'no MySQL 8: set LASTRO_TEST_MYSQL to the folder of mysqld and mysql';
+};
+
+export type MysqlServer = {
   /** The database `loja`, for a user who can only read. Its password needs escaping. */
   readonly url: string;
   readonly pid: number;
@@ -31,9 +44,14 @@ export type MariaDb = {
   readonly close: () => Promise<void>;
 };
 
-/** Starts a MariaDB of its own. Its time zone is not UTC, as is usual in Brazil. */
-export const startMariaDb = async (options: readonly string[] = []): Promise<MariaDb> => {
-  const home = await mkdtemp(join(tmpdir(), 'lastro-mariadb-'));
+type Command = readonly [program: string, ...options: string[]];
+
+/** Starts a server of its own. Its time zone is not UTC, as is usual in Brazil. */
+const startServer = async (
+  [installer, ...install]: Command,
+  [daemon, ...options]: Command,
+): Promise<MysqlServer> => {
+  const home = await mkdtemp(join(tmpdir(), 'lastro-mysql-'));
   const [port, socketPath] = [await freePort(), join(home, 's')];
   const shared = [
     '--no-defaults',
@@ -41,8 +59,7 @@ export const startMariaDb = async (options: readonly string[] = []): Promise<Mar
     `--user=${userInfo().username}`,
     '--innodb-log-file-size=16M',
   ];
-  const install = ['--auth-root-authentication-method=normal', '--skip-test-db', '--skip-name-resolve'];
-  await promisify(execFile)(program('mariadb-install-db') ?? '', [...shared, ...install]);
+  await promisify(execFile)(installer, [...shared, ...install]);
 
   const address = [
     `--port=${port}`,
@@ -51,7 +68,7 @@ export const startMariaDb = async (options: readonly string[] = []): Promise<Mar
     '--skip-name-resolve',
   ];
   const settings = ['--default-time-zone=-03:00', '--innodb-flush-log-at-trx-commit=0', ...options];
-  const server = spawn(program('mariadbd') ?? '', [...shared, ...address, ...settings], { stdio: 'ignore' });
+  const server = spawn(daemon, [...shared, ...address, ...settings], { stdio: 'ignore' });
   const stop = async (): Promise<void> => {
     if (server.kill('SIGKILL')) await once(server, 'exit');
     await rm(home, { recursive: true, force: true });
@@ -71,7 +88,7 @@ export const startMariaDb = async (options: readonly string[] = []): Promise<Mar
     owner = await open().catch(async (cause: unknown) => {
       if (attempt < 600 && server.exitCode === null) return sleep(100, undefined);
       await stop();
-      throw new Error('MariaDB did not start', { cause });
+      throw new Error(`${daemon} did not start`, { cause });
     });
   }
 
@@ -90,4 +107,25 @@ export const startMariaDb = async (options: readonly string[] = []): Promise<Mar
       await stop();
     },
   };
+};
+
+export const startMariaDb = (options: readonly string[] = []): Promise<MysqlServer> =>
+  startServer(
+    [
+      program('mariadb-install-db') ?? '',
+      '--auth-root-authentication-method=normal',
+      '--skip-test-db',
+      '--skip-name-resolve',
+    ],
+    [program('mariadbd') ?? '', ...options],
+  );
+
+/** Starts MySQL 8 in `test:peers`, and MariaDB otherwise. */
+export const startMysql = (options: readonly string[] = []): Promise<MysqlServer> => {
+  if (!usesPeers) return startMariaDb(options);
+  const daemon = mysql8Program('mysqld');
+  return startServer(
+    [daemon, '--initialize-insecure'],
+    [daemon, '--mysqlx=OFF', '--skip-log-bin', ...options],
+  );
 };
