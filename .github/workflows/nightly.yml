@@ -36,12 +36,17 @@ jobs:
       - if: matrix.script == 'test:peers'
         name: Install the programs that the tests do not install themselves
         run: |
-          apt-get install -y -qq buildah default-jdk-headless jq maven pgbouncer postgresql-15 prometheus python3-venv
+          apt-get install -y -qq buildah default-jdk-headless jq mariadb-server maven pgbouncer postgresql-15 prometheus python3-pip python3-venv
           conda() { micromamba create -q -y -c conda-forge -p "$@"; }
           conda ~/.cache/lastro/opentofu opentofu=1.11.5 terraform-provider-aws=6.46.0
           conda ~/.cache/lastro/compose docker-compose=5.5.1 caddy=2.11.2
           conda /opt/peers openjdk=25 seaweedfs=4.18 postgresql=16
           echo LASTRO_TEST_POSTGRES_16=/opt/peers/bin >> "$GITHUB_ENV"
+          conda /opt/mysql mysql-server=8 mysql-client=8
+          echo LASTRO_TEST_MYSQL=/opt/mysql/bin >> "$GITHUB_ENV"
+          # PowerShell loads Microsoft's T-SQL parser.
+          conda /opt/powershell powershell
+          ln -s /opt/powershell/powershell/pwsh /usr/local/bin/
           ln -s /opt/peers/bin/weed /usr/local/bin/
           # Trino needs Java 24 or later, and finds it here. It must stay off the PATH, because Spark needs Java 17.
           ln -s /opt/peers/lib/jvm /usr/lib/jvm/openjdk-25

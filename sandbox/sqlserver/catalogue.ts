@@ -141,6 +141,7 @@ export const catalogueAdditionsSql = `
   ALTER TABLE sys.check_constraints ADD IF NOT EXISTS object_id integer DEFAULT nextval('sys.object_ids');
   ALTER TABLE sys.indexes ADD IF NOT EXISTS key_id integer DEFAULT nextval('sys.object_ids');
   CREATE TABLE IF NOT EXISTS sys.sql_modules (object_id integer, uses_ansi_nulls smallint);
+  CREATE TABLE IF NOT EXISTS sys.extended_properties (class smallint, major_id integer, minor_id integer, name text);
   CREATE TABLE IF NOT EXISTS sys.memory_optimized (object_id integer);
   CREATE OR REPLACE VIEW sys.tables AS
     SELECT *, (object_id IN (TABLE sys.memory_optimized))::integer AS is_memory_optimized FROM sys.objects WHERE type = 'U';

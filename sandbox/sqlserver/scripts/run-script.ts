@@ -3,6 +3,7 @@ import { transaction } from '../../../src/platform/postgres/pool.ts';
 import { messageOf } from '../../../src/shared/errors.ts';
 import { isWord, treeOf } from '../dialect.ts';
 import { StandInError, UnsupportedError } from '../errors.ts';
+import { addExtendedProperty } from '../extended-properties.ts';
 import { isSetting, runStatement } from '../run-statement.ts';
 import { withTypedConstants } from './constants.ts';
 import { type DateFormat, DateOrderError, isDayFirst } from './dates.ts';
@@ -107,6 +108,10 @@ const runSimple = async (batch: Batch, statement: SimpleStatement): Promise<void
   const { text } = statement;
   if (isAssignment(text)) return assign(batch.pool, text, batch.variables);
   if (/^set\b/i.test(text)) return runSet(batch, statement);
+
+  const [, property] = /^exec(?:ute)? \S*sp_addextendedproperty\]? (.*)/is.exec(text) ?? [];
+  if (property !== undefined) return addExtendedProperty(batch.pool, property);
+
   if (/^(fetch|exec.* out(put)?)\b/is.test(text)) batch.variables.clear();
   batch.hasReturned = /^return\b/i.test(text);
   if (batch.hasReturned || isHarmless(text)) return;

@@ -80,7 +80,7 @@ const neutralOptions = [
   /^(nocount|xact_abort|arithabort|arithignore|quoted_identifier|cursor_close_on_commit|implicit_transactions) (on|off)$/,
   /^(ansi_warnings|concat_null_yields_null|ansi_null_dflt_on|ansi_defaults) on$/,
   /^(numeric_roundabort|ansi_null_dflt_off|noexec|parseonly|fmtonly) off$/,
-  /^(identity_insert|statistics|transaction isolation|lock_timeout|deadlock_priority|textsize)\b/,
+  /^(identity_insert|statistics|transaction isolation|lock_timeout|deadlock_priority|textsize|context_info)\b/,
   /^(rowcount 0|datefirst 7)$/,
 ];
 

@@ -80,3 +80,22 @@ INSERT INTO dbo.Parametro VALUES (1, '2026-03-04 10:00:07.123'), (2, '1.23456789
       },
     ),
 );
+
+it("Management Studio's diagrams are not migrated, and descriptions are listed", () =>
+  withMigration(
+    `CREATE TABLE dbo.Conta (Id int PRIMARY KEY); CREATE TABLE dbo.sysdiagrams (diagram_id int PRIMARY KEY)
+GO
+CREATE PROCEDURE dbo.sp_helpdiagrams AS SELECT 1
+GO
+EXEC sp_addextendedproperty 'microsoft_database_tools_support', 1, 'SCHEMA', dbo, 'TABLE', [sysdiagrams];
+EXEC sp_addextendedproperty 'microsoft_database_tools_support', 1, 'SCHEMA', dbo, 'PROCEDURE', sp_helpdiagrams;
+EXEC sys.sp_addextendedproperty @name = N'MS_Description', @value = N'Número, sem ''dígito''', @level0type = N'SCHEMA',
+  @level0name = N'dbo', @level1type = N'TABLE', @level1name = N'Conta', @level2type = N'COLUMN', @level2name = N'Id'`,
+    async ({ assess }) => {
+      const { findings, inventory } = await assess();
+      expect(findings.map(({ id }) => id)).toEqual(['descriptions:dbo.Conta']);
+      expect(inventory.filter(({ name }) => name.includes('diagrams'))).toEqual([
+        { kind: 'table', name: 'dbo.sysdiagrams', status: 'left-behind' },
+      ]);
+    },
+  ));

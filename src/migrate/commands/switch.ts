@@ -2,6 +2,7 @@ import { type CliContext, withOpened, writeOutput } from '../../platform/cli/con
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { installationKeys } from '../../platform/security/installation-secrets.ts';
+import { scriptText } from '../switch/batches.ts';
 import { cutOver } from '../switch/cutover.ts';
 import { confirmReturn, rollBack } from '../switch/rollback.ts';
 import { openMigration } from './open.ts';
@@ -97,7 +98,7 @@ export const rollbackCommand = async (
         done,
         `Removed from the target: ${done.removed.join(', ') || 'nothing'}`,
       );
-    const script = `${done.statements.join('\n')}\n`;
+    const script = scriptText(done.statements);
     if (options.out === undefined) return writeOutput(context, options.json, done, script.trimEnd());
     // Without a byte order mark, sqlcmd reads the file in the code page of its machine.
     await writeOutputFile(options.out, `\ufeff${script}`);

@@ -117,6 +117,8 @@ export type SourceTable = {
   readonly filteredBy?: string | undefined;
   /** Whether the table is memory-optimized, and so cannot be read under snapshot isolation (error 41332). */
   readonly isMemoryOptimized?: boolean;
+  /** Whether Management Studio created the table for itself, as it does `sysdiagrams`. */
+  readonly isToolObject?: boolean;
   /** True if the SQL Server login lacks the SELECT permission on the table. */
   readonly isUnreadable?: boolean;
   /**

@@ -20,7 +20,7 @@ const matches = (object: SourceTable | SourceView, pattern: string): boolean => 
 
 /**
  * Selects the tables to migrate and the candidate views. `include` applies to tables only; a view is migrated
- * if the tables it reads are.
+ * if the tables it reads are. Management Studio's own tables are migrated only if `include` matches them.
  * @throws ExpectedError if a pattern matches nothing or no table is left
  */
 export const selectObjects = (
@@ -35,9 +35,9 @@ export const selectObjects = (
     throw new ExpectedError(`No table or view of ${model.database} matches "${unused}"`);
   const isKept = (object: SourceTable | SourceView): boolean =>
     !exclude.some((each) => matches(object, each));
-  const tables = model.tables.filter(
-    (table) => isKept(table) && (include.length === 0 || include.some((each) => matches(table, each))),
-  );
+  const isIncluded = (table: SourceTable): boolean =>
+    (include.length === 0 && !table.isToolObject) || include.some((each) => matches(table, each));
+  const tables = model.tables.filter((table) => isKept(table) && isIncluded(table));
   if (tables.length === 0 && include.length + exclude.length > 0)
     throw new ExpectedError('--include and --exclude leave no table to move');
   return { tables, views: model.views.filter(isKept) };

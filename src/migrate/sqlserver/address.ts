@@ -8,6 +8,7 @@ const parameters: Readonly<Record<string, readonly string[] | undefined>> = {
   encrypt: ['true', 'false'],
   trustServerCertificate: ['true', 'false'],
   applicationIntent: ['ReadOnly', 'ReadWrite'],
+  multiSubnetFailover: ['true', 'false'],
   instanceName: undefined,
   ca: undefined,
   domain: undefined,
@@ -78,6 +79,8 @@ export const configurationOf = (address: string): ConnectionConfiguration => {
       encrypt,
       appName: 'lastro migrate',
       readOnlyIntent: is('applicationIntent', 'readonly'),
+      // An Always On listener has an address in each subnet, and only one answers. Trying them in turn can time out.
+      multiSubnetFailover: !is('multiSubnetFailover', 'false'),
       trustServerCertificate: is('trustServerCertificate', 'true'),
       ...(ca === null ? {} : { cryptoCredentialsDetails: { ca: readAuthority(ca) } }),
       // The largest packet sizes that SQL Server allows ("network packet size"), since fewer packets cost

@@ -7,7 +7,14 @@ import type {
   SourceTable,
 } from '../plan/model.ts';
 import type { SqlServer } from './connection.ts';
-import { majorVersion, readAccess, readDatabase, readOthers, readSequences } from './database.ts';
+import {
+  isToolObjectSql,
+  majorVersion,
+  readAccess,
+  readDatabase,
+  readOthers,
+  readSequences,
+} from './database.ts';
 import { isTrue, type Row, select, selectByObject } from './select.ts';
 
 /** Groups catalog rows by name and builds one object per group. The first row supplies the shared fields. */
@@ -236,6 +243,7 @@ const readObjects = (server: SqlServer) =>
       definition: "CASE WHEN o.type IN ('V', 'TR') THEN OBJECT_DEFINITION(o.object_id) END",
       readable: `CASE WHEN o.type IN ('U', 'V') THEN ${permits('SELECT')} END`,
       tracked: `CASE WHEN o.object_id IN (SELECT object_id FROM sys.change_tracking_tables) THEN ${permits('VIEW CHANGE TRACKING')} END`,
+      tool: `CASE WHEN ${isToolObjectSql} THEN 1 ELSE 0 END`,
       ansiNulls: '(SELECT m.uses_ansi_nulls FROM sys.sql_modules m WHERE m.object_id = o.object_id)',
       disabled: '(SELECT t.is_disabled FROM sys.triggers t WHERE t.object_id = o.object_id)',
     },
@@ -300,7 +308,8 @@ export const readModel = async (server: SqlServer): Promise<SourceModel> => {
     objects.filter(({ type }) => /^T[RA]$/.test(type)),
     ({ parent }) => parent,
   );
-  const isOther = ({ type, schema, name, parent }: (typeof objects)[number]): boolean =>
+  const isOther = ({ type, schema, name, parent, tool }: (typeof objects)[number]): boolean =>
+    !isTrue(tool) &&
     !/^(U|V|IT|S|PK|UQ|F|C|TT)$/.test(type) &&
     !(type === 'D' && parent !== '0') &&
     !tableIds.has(parent) &&
@@ -309,7 +318,7 @@ export const readModel = async (server: SqlServer): Promise<SourceModel> => {
     ...database,
     access: await readAccess(server, major),
     tables: tables.map(
-      ({ object, schema, name, readable, tracked }): SourceTable => ({
+      ({ object, schema, name, readable, tracked, tool }): SourceTable => ({
         schema,
         name,
         rows: Number(rowsOf(object)[0]?.rows ?? 0),
@@ -325,6 +334,7 @@ export const readModel = async (server: SqlServer): Promise<SourceModel> => {
         ...featuresOf(object),
         tracking: tracked === '' ? undefined : isTrue(tracked) ? 'on' : 'denied',
         isUnreadable: !isTrue(readable),
+        isToolObject: isTrue(tool),
         hidesDefinitions: hidden.has(object),
       }),
     ),

@@ -10,7 +10,7 @@ import { type Login, type ResultSet, serveTds, type TdsServer } from '../../../s
 import { startTcpProxy } from '../../../test/services/servers/tcp-proxy.ts';
 import { localCertificate, startTlsFront } from '../../../test/services/servers/tds-tls.ts';
 import { parseConfig } from '../../platform/config.ts';
-import { sourceName } from './address.ts';
+import { configurationOf, sourceName } from './address.ts';
 import { openSqlServer, SourceUnavailableError } from './connection.ts';
 import { newReadProgress } from './result-set.ts';
 
@@ -175,3 +175,16 @@ describe('a TLS connection', () => {
     );
   });
 });
+
+it.each([
+  ['', true],
+  ['?multiSubnetFailover=True', true],
+  ['?multiSubnetFailover=false', false],
+])(
+  "tries all of a listener's addresses at once, unless the URL forbids it: %j",
+  (query, multiSubnetFailover) => {
+    expect(configurationOf(`sqlserver://a:b@listener/erp${query}`).options).toMatchObject({
+      multiSubnetFailover,
+    });
+  },
+);

@@ -106,6 +106,10 @@ export const objectKinds: Readonly<Record<string, string>> = {
   ...{ SP: 'security-policies', TR: 'triggers', TA: 'triggers', SO: 'sequences' },
 };
 
+/** SQL condition: the object `o` belongs to Management Studio, as `sysdiagrams` and its procedures do. */
+export const isToolObjectSql = `o.object_id IN (SELECT e.major_id FROM sys.extended_properties e
+  WHERE e.class = 1 AND e.minor_id = 0 AND e.name = 'microsoft_database_tools_support')`;
+
 /** Queries for the kinds of objects that sys.objects does not list. */
 const furtherObjects: Readonly<Record<string, string>> = {
   triggers: 'SELECT name FROM sys.triggers WHERE parent_class = 0 AND is_ms_shipped = 0',
@@ -117,6 +121,9 @@ const furtherObjects: Readonly<Record<string, string>> = {
   'users-and-roles': 'SELECT name FROM sys.database_principals WHERE principal_id > 4 AND is_fixed_role = 0',
   'full-text-indexes': `SELECT CONCAT(s.name, '.', o.name) FROM sys.fulltext_indexes f
     JOIN sys.objects o ON o.object_id = f.object_id JOIN sys.schemas s ON s.schema_id = o.schema_id`,
+  // An object is listed once, for its own description and those of its columns.
+  descriptions: `SELECT CONCAT(s.name, '.', o.name) FROM sys.objects o JOIN sys.schemas s ON s.schema_id = o.schema_id
+    WHERE o.object_id IN (SELECT e.major_id FROM sys.extended_properties e WHERE e.class = 1 AND e.name = 'MS_Description')`,
   'view-indexes': `SELECT CONCAT(s.name, '.', o.name, '.', i.name) FROM sys.indexes i
     JOIN sys.objects o ON o.object_id = i.object_id JOIN sys.schemas s ON s.schema_id = o.schema_id WHERE o.type = 'V'`,
 };

@@ -1,6 +1,6 @@
 import type { SourceRoutine } from '../plan/routines.ts';
 import type { SqlServer } from './connection.ts';
-import { objectKinds } from './database.ts';
+import { isToolObjectSql, objectKinds } from './database.ts';
 import { select } from './select.ts';
 
 const routineTypes = Object.entries(objectKinds)
@@ -14,7 +14,8 @@ export const readRoutines = async (server: SqlServer): Promise<SourceRoutine[]> 
     server,
     { ...columns, schema: 's.name', type: 'RTRIM(o.type)' },
     `FROM sys.objects o JOIN sys.schemas s ON s.schema_id = o.schema_id
-     WHERE o.is_ms_shipped = 0 AND o.type IN (${routineTypes.join(', ')}) ORDER BY s.name, o.name`,
+     WHERE o.is_ms_shipped = 0 AND NOT ${isToolObjectSql}
+       AND o.type IN (${routineTypes.join(', ')}) ORDER BY s.name, o.name`,
   );
   const databaseTriggers = await select(
     server,

@@ -26,6 +26,8 @@ export type CutoverFixture = StandInFixture & {
    */
   readonly frozenQueries: readonly string[];
   readonly frozenRows: () => number;
+  /** Every batch that the source database has received. */
+  readonly queries: readonly string[];
 };
 
 /**
@@ -43,11 +45,13 @@ export const withCutover = (
     action: () => Promise<unknown>;
     left: number;
   }>();
+  const queries: string[] = [];
   const frozenQueries: string[] = [];
   let [marks, isFrozen, frozenRows] = ['', false, 0];
   const hooks = async (): Promise<string[]> =>
     (await readFile(marks, 'utf8').catch(() => '')).split('\n').slice(0, -1);
   const recorded = async (sql: string): Promise<undefined> => {
+    queries.push(sql);
     const last = (await hooks()).at(-1);
     isFrozen = last === 'freeze';
     if (isFrozen) frozenQueries.push(sql);
@@ -65,7 +69,7 @@ export const withCutover = (
     marks = join(fixture.env.LASTRO_HOME ?? '', 'hooks');
     if (isMoved) await fixture.move();
     await work({
-      ...{ ...fixture, hooks, frozenQueries },
+      ...{ ...fixture, hooks, queries, frozenQueries },
       frozenRows: () => frozenRows,
       when: (hook, query, action, left = 1) => void waiting.add({ hook, query, action, left }),
       cutover: async (...options) => {
