@@ -8,7 +8,10 @@ COPY portal/package.json portal/
 # Without `--ignore-scripts`, `prepare` would build before the source is here. The build uses the base image's Node.
 RUN npm ci --ignore-scripts && rm -f node_modules/.bin/node
 COPY . .
-RUN npm run build && node infra/image/rds-authorities.js > rds.pem
+RUN npm run build
+# If this is empty or cannot be reached, the build warns and uses only the pinned authorities.
+ARG RDS_BUNDLE=https://truststore.pki.rds.amazonaws.com/global/global-bundle.pem
+RUN NODE_USE_ENV_PROXY=1 node infra/image/rds-authorities.js "$RDS_BUNDLE" > rds.pem
 RUN sh infra/image/prune.sh && sh infra/image/forward.sh forwarding
 
 FROM ${NODE_IMAGE}

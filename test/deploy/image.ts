@@ -109,7 +109,8 @@ export const buildImage = async (checkout: string, folder: string): Promise<Imag
   await build('localhost/node', base);
 
   const cache = `${await run('npm', 'config', 'get', 'cache')}:${npmCache}`;
-  await build('localhost/lastro', '--build-arg', 'NODE_IMAGE=localhost/node', '--volume', cache, checkout);
+  const offline = ['--build-arg', 'NODE_IMAGE=localhost/node', '--build-arg', 'RDS_BUNDLE='];
+  await build('localhost/lastro', ...offline, '--volume', cache, checkout);
 
   const config: ImageConfig = JSON.parse(await buildah('inspect', '--type', 'image', 'localhost/lastro'))
     .Docker.config;
