@@ -17,6 +17,7 @@ const tinyRuns = Object.entries(benchmarks).filter(([, args]) => args !== null);
 const missingParts: Record<string, () => string | undefined> = {
   'portal.ts': chromiumMissing,
   'load/load-mysql.ts': mariadbMissing,
+  'pipelines/database-first-read.ts': mariadbMissing,
   'portal-paper.ts': chromiumMissing,
   'publish.ts': () => (spawnSync('psql', ['--version']).error ? 'psql is not installed' : undefined),
   'models/scorecards.ts': () => (process.env.LASTRO_TEST_DATA ? undefined : 'LASTRO_TEST_DATA is not set'),
