@@ -92,11 +92,8 @@ const sourceTable = async (relation: Relation, request: TableRequest): Promise<S
   const key = primaryKey.length > 0 ? primaryKey : (request.key ?? []);
   if (key.length === 0) throw new Error(noPrimaryKey(name));
 
-  // A misspelled or renamed column would be copied. One that MySQL hides cannot be checked.
-  for (const excluded of exclude) {
-    const mayBeDenied = denied?.length === 0 || denied?.includes(excluded);
-    if (!mayBeDenied) columnNamed(relation, excluded);
-  }
+  // Each excluded column must exist, because a misspelled or renamed one would be copied.
+  for (const excluded of exclude) if (!denied?.includes(excluded)) columnNamed(relation, excluded);
 
   const withheld = [...exclude, ...(denied ?? [])];
   const needed = withheld.find((column) => key.includes(column) || required.includes(column));

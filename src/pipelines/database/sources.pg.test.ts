@@ -165,6 +165,12 @@ describe.each(['postgres', 'mysql'] as const)('%s', (kind) => {
     expect(notices.join()).toContain('may read only id, nome');
     const { records } = await readPage({ urlFrom, table: 'clientes' }, { env: { [urlFrom]: url.href } });
     expect(records).toEqual([{ id: '1', nome: 'Ana' }]);
+
+    // Only PostgreSQL tells a revoked column from a dropped one.
+    if (kind !== 'postgres') return;
+    const silver = { columns: { senha_hash: { type: 'string' } }, key: ['id'] } as const;
+    const revoked = readPage({ urlFrom, table: 'clientes' }, { silver, env: { [urlFrom]: url.href } });
+    await expect(revoked).rejects.toThrow('may not select it');
   });
 
   it('a row that changes behind a read is in the next one', async () => {
