@@ -11,11 +11,13 @@ import { type Measured, measure, median } from '../processes.ts';
 
 // npm run bench -- database-first-read [--sizes 500000,5000000 --servers postgres,mariadb --release 0.6.0 --runs 3]
 // Times the first run of a proposed pipeline, with its comparison, on tables whose cursor has no index. With --release,
-// also times `lastro load` of the first table beside that release. Whole processes are timed.
+// also times `lastro load` of the first table beside that release. Whole processes are timed. --memory is LAKE_MEMORY,
+// whose default would be a fifth of the machine.
 const { values } = parseArgs({
   options: {
     sizes: { type: 'string', default: '500000,5000000' },
     servers: { type: 'string', default: 'postgres,mariadb' },
+    memory: { type: 'string', default: '400MB' },
     release: { type: 'string' },
     runs: { type: 'string', default: '3' },
   },
@@ -57,7 +59,7 @@ const openSource = async (server: string): Promise<Source> => {
 const install = async (name: string, checkout: string): Promise<Lastro> => {
   await pool.query(`CREATE DATABASE ${name}`);
   const DATABASE_URL = Object.assign(new URL(postgres.url), { pathname: name }).href;
-  const env = { LASTRO_HOME: join(scratch.path, name), DATABASE_URL };
+  const env = { LASTRO_HOME: join(scratch.path, name), LAKE_MEMORY: values.memory, DATABASE_URL };
   const entry = join(checkout, 'src/entry/lastro.ts');
 
   await measure(process.execPath, [entry, 'schema', 'upgrade'], { env });
@@ -99,9 +101,9 @@ const compareLoads = async (source: Source, table: string, peer: Lastro): Promis
     theirs.push(await peer(source, ...args));
   }
 
-  const { seconds } = median(own);
+  const [{ seconds, cpuSeconds }, before] = [median(own), median(theirs)];
   console.log(
-    `  load of ${sizes[0]} rows: ${seconds.toFixed(2)} s, ${(seconds / median(theirs).seconds).toFixed(2)}x ${values.release}`,
+    `  load of ${sizes[0]} rows: ${seconds.toFixed(2)} s, ${(seconds / before.seconds).toFixed(2)}x ${values.release}; CPU ${(cpuSeconds / before.cpuSeconds).toFixed(2)}x`,
   );
 };
 
