@@ -58,6 +58,7 @@ export const tableSchema = z
         shown: z
           .enum(['clear', 'masked', 'hidden'])
           .describe('How the column appears without an access grant. `hidden` columns are null.'),
+        pseudonym: z.string().optional().describe('The column that stands for its CPFs in joins and counts.'),
       }),
     ),
     versions: z
@@ -138,6 +139,23 @@ export const querySchema = z
     examples: [{ sql: 'SELECT area_id, count(*) AS ordens FROM gold.envelopes GROUP BY ALL', maxRows: 100 }],
   });
 
+export const noticesSchema = z
+  .array(
+    z
+      .object({
+        code: z.literal('masked_column'),
+        table: z.string(),
+        column: z.string(),
+        pseudonym: z.string().nullable().describe('The column of the table to use instead.'),
+        message: z.string(),
+      })
+      .meta({ title: 'QueryNotice' }),
+  )
+  .optional()
+  .describe(
+    'The masked columns by which the query joins, groups, filters or counts distinct values. Different people share a mask, so the result may be wrong.',
+  );
+
 export const queryResultSchema = z
   .object({
     columns: z.array(z.object({ name: z.string(), type: z.string() })),
@@ -147,6 +165,7 @@ export const queryResultSchema = z
     timeZone: z
       .string()
       .describe('The zone that the query ran in. Instants in `rows` are always written in UTC.'),
+    notices: noticesSchema,
   })
   .meta({
     title: 'LakeAnswer',

@@ -24,6 +24,7 @@ export {
   type Scratch,
   type SqlValue,
 } from './engines/engine.ts';
+export type { MaskNotice } from './engines/guard.ts';
 export { type NamedValue, valueError } from './engines/named-values.ts';
 export { openEngine, openRemoteEngine } from './engines/open-engine.ts';
 export { resolveTable } from './engines/table-names.ts';
@@ -32,7 +33,7 @@ export { eraseFromLake, type LakeErasure, type LakeRemainder } from './erasure/e
 export { declaredCpfs, findInLake, withLakeDeps } from './erasure/people.ts';
 export { type FileCache, openFileCache } from './file-cache.ts';
 export { heldCopyText } from './holds/holds.ts';
-export { parametersSchema, timeZoneSchema } from './http-schema.ts';
+export { noticesSchema, parametersSchema, timeZoneSchema } from './http-schema.ts';
 export { formatTableName, isTableName, type LakeView, parseTableName } from './iceberg/catalog.ts';
 export { rowsIn } from './iceberg/deletes.ts';
 export {
@@ -144,8 +145,10 @@ export { exposedByRollback } from './policies/downgrade.ts';
 export { replayEndedAccess } from './policies/ended-access.ts';
 export { guardTables } from './policies/guard-tables.ts';
 export { type KeptRead, mayHaveRead, mayRepeatRead, noteReads } from './policies/kept-reads.ts';
+export { distinctNotices } from './policies/mask-notices.ts';
 export { recordPersonalRead } from './policies/personal-reads.ts';
 export { configuredPolicies, type Policies, readPolicies } from './policies/policies.ts';
+export { pseudonymColumns, pseudonymKey } from './policies/pseudonyms.ts';
 export { reviewConfiguredPolicies } from './policies/review.ts';
 export { hasMasks, mayRead, namedColumns, ownPolicy } from './policies/table-policy.ts';
 export { type ResultStyle, resultFile } from './results/result-file.ts';

@@ -9,6 +9,7 @@ import type { Lake } from './iceberg/table.ts';
 import { findTable } from './iceberg/tables.ts';
 import { governedTables, policyOfTable } from './policies/decide.ts';
 import type { Policies } from './policies/policies.ts';
+import { pseudonymColumns, pseudonymName } from './policies/pseudonyms.ts';
 import { mayRead, protectionOf, type TablePolicy } from './policies/table-policy.ts';
 import { describeTable } from './table-description.ts';
 
@@ -156,6 +157,7 @@ export const showTable = async (lake: Lake, policies: Policies, name: string, re
   const policy = await policyOfTable(lake, policies, table);
   if (!mayRead(policy, reader)) return null;
   const found = await describeTable(lake, table);
+  const pseudonyms = pseudonymColumns(policy, currentSchema(table.metadata));
   return {
     table: name,
     kind: 'table' as const,
@@ -173,6 +175,7 @@ export const showTable = async (lake: Lake, policies: Policies, name: string, re
       type,
       about,
       shown: protectionOf(policy, column) ?? ('clear' as const),
+      ...(pseudonyms.has(pseudonymName(column)) && { pseudonym: pseudonymName(column) }),
     })),
     versions: found.snapshots.toReversed().slice(0, 50),
   };

@@ -34,7 +34,7 @@ Examples:
     .requiredOption('--area <area>', 'the area whose masks and row filters apply')
     .option(
       '--personal <columns>',
-      'personal columns to include, as namespace.table.column, separated by commas',
+      'personal columns or their pseudonyms to include, as namespace.table.column, separated by commas',
     )
     .option('--every <minutes>', 'how often a worker copies changed tables', integerOption(1, 44_640), 15)
     .option(...jsonOption)

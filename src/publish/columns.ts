@@ -128,7 +128,15 @@ export const columnsOf = async (
       columns.push({ name: shortName(name, columns), type, about, value: valueSql(quoteName(name), type) });
   }
 
+  for (const name of table.pseudonyms)
+    columns.push({
+      name: shortName(name),
+      type: 'text',
+      about: 'Pseudônimo: igual para a mesma pessoa em todas as tabelas',
+      value: quoteName(name),
+    });
+
   if (columns.length === 0)
     throw new ExpectedError(`${table.source} has only personal columns; name one with --personal`);
-  return { columns, leftOut, all: found.map(({ name }) => name.toLowerCase()) };
+  return { columns, leftOut, all: [...found.map(({ name }) => name.toLowerCase()), ...table.pseudonyms] };
 };

@@ -13,8 +13,11 @@ import {
   type Policies,
   policyOfTable,
   savedResultOwner,
+  pseudonymColumns,
+  pseudonymKey,
   tablesOfView,
 } from '../lake/lake.ts';
+
 import type { Config } from '../platform/config.ts';
 import type { Principal } from '../platform/http/auth.ts';
 import { readWithdrawals, withoutWithdrawn } from '../platform/http/withdrawals.ts';
@@ -33,6 +36,8 @@ export type PlannedTable = Omit<TableCopy, 'rows'> & {
   readonly tables: readonly GovernedTable[];
   /** The personal columns to include, in lower case. */
   readonly personal: readonly string[];
+  /** Those of them that are pseudonyms. */
+  readonly pseudonyms: readonly string[];
   /** Why it must be empty, if so. */
   readonly withheld: string | null;
   /** A hash of the rules that decide which rows and values the area sees. */
@@ -126,11 +131,17 @@ const planTable = async (
     .map((column) => column.slice(source.length + 1).toLowerCase());
   const readable = withheld === null ? tables : [];
 
+  const pseudonyms = (view ? [] : readable)
+    .flatMap(({ policy, table }) => [...pseudonymColumns(policy, currentSchema(table.metadata)).keys()])
+    .filter((name) => personal.includes(name));
+  // A new key must reach all tables at once, or their pseudonyms would no longer join.
+  const keys = pseudonyms.length > 0 ? [pseudonymKey(policies, publication.area)] : [];
+
   const rules = readable.map(({ policy }) => [
     policy.area,
     [...policy.personal].map(([column, { shown }]) => `${column} ${shown}`).sort(),
   ]);
-  const access = digest(publication.area, withheld, personal, view?.unmasks, rules);
+  const access = digest(publication.area, withheld, personal, view?.unmasks, rules, ...keys);
   const contents = readable.map(({ table: { metadata } }) => [
     metadata['table-uuid'],
     metadata['current-snapshot-id'],
@@ -149,6 +160,7 @@ const planTable = async (
     view,
     tables,
     personal,
+    pseudonyms,
     withheld,
     access,
     version,

@@ -62,7 +62,9 @@ const queryEntry = (id: string, { name, about, sql, parameters, timeZone, chart 
     parameters.length === 0
       ? undefined
       : parameters.map(({ name, type, value }) => ({ name, type, value: value ?? undefined })),
-  chart: chart ? { axis: chart.axis, value: chart.value, split: chart.split } : undefined,
+  chart: chart
+    ? { axis: chart.axis, value: chart.value, split: chart.split, type: chart.type, unit: chart.unit }
+    : undefined,
   sql,
 });
 

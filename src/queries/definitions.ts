@@ -32,7 +32,21 @@ export const queryDefinitionSchema = z.strictObject({
   parameters: parametersSchema.default([]).describe('The `$name` placeholders, with their default values.'),
   timeZone: timeZoneSchema.default(brazilZone),
   chart: z
-    .strictObject({ axis: text(255), value: text(255).optional(), split: text(255).optional() })
+    .strictObject({
+      axis: text(255),
+      value: text(255).optional(),
+      split: text(255).optional(),
+      type: z
+        .enum(['line', 'columns', 'bars'])
+        .optional()
+        .describe(
+          '`bars` are horizontal. Default: a line for dates, and otherwise columns or bars, whichever fits the labels.',
+        ),
+      unit: z
+        .enum(['reais', 'percent', 'fraction'])
+        .optional()
+        .describe('`percent` shows 12.5 as 12,5%, and `fraction` shows 0.125 so.'),
+    })
     .nullable()
     .default(null)
     .describe('The columns to draw. If null, the portal guesses them.'),

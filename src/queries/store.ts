@@ -3,6 +3,7 @@ import { Problem } from '../platform/http/problem.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import type { Definitions, Kind } from './definitions.ts';
+import { withoutCpfDefaults } from './shared-defaults.ts';
 
 /** Whoever opens or changes a saved query or a dashboard. */
 export type User = Pick<Principal, 'clientId' | 'subject' | 'areas'>;
@@ -55,7 +56,7 @@ const selectSql = `
     AND ($1::text IS NULL OR ${isOpenSql('a')} OR dashboards IS NOT NULL)
   ORDER BY lower(definition->>'name'), id`;
 
-/** Lists by name what a user may open, or everything if `user` is null. */
+/** Lists by name what a user may open, or everything if `user` is null. Others' queries lack their default CPFs. */
 export const listSaved = async <K extends Kind>(
   db: Db,
   user: User | null,
@@ -63,7 +64,13 @@ export const listSaved = async <K extends Kind>(
   ids?: readonly string[],
 ): Promise<Saved<K>[]> => {
   const who = [user?.clientId ?? null, user?.subject ?? null, [...(user?.areas ?? [])]];
-  return (await db.query<Saved<K>>(selectSql, [...who, kind, ids ?? null])).rows;
+  const { rows } = await db.query<Saved<K>>(selectSql, [...who, kind, ids ?? null]);
+
+  return rows.map((saved) =>
+    user === null || isOwner(user, saved)
+      ? saved
+      : { ...saved, definition: withoutCpfDefaults(saved.definition) },
+  );
 };
 
 /** @throws Problem `not-found`, also for one that is not shared with the user */

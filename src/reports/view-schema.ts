@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { noticesSchema } from '../lake/lake.ts';
 import { resolvedQuerySchema } from '../queries/queries.ts';
 
 // Response schemas of the report routes.
@@ -98,6 +99,7 @@ export const reportSchema = z
       }),
     }),
     unmasked: z.boolean(),
+    notices: noticesSchema,
     progress: z
       .object({ rows: z.int().nullable(), expectedRows: z.int().nullable() })
       .describe('Progress while the report is generated; the counts are null until known.'),

@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import { distinctNotices } from '../lake/lake.ts';
 import { fileName, type Report, verificationPath } from './report.ts';
 import type { reportSchema } from './view-schema.ts';
 
@@ -21,6 +22,7 @@ export const reportView = (report: Report, now: Date): ReportView => {
     purpose: report.purpose,
     request: report.request,
     unmasked: report.viewer.unmasked || (file?.reads ?? []).some(({ isGranted }) => isGranted),
+    ...(file?.reads && { notices: distinctNotices(file.reads.flatMap(({ notices = [] }) => notices)) }),
     progress: report.progress ?? { rows: null, expectedRows: null },
     failure: report.failure,
     rows: file?.rows ?? null,

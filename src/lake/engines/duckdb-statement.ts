@@ -65,6 +65,8 @@ const isFileName = (name: string): boolean =>
 const deniedFunctions = new Set([
   'current_setting',
   'getvariable',
+  // It plans the SQL in its argument, which evaluates the other functions of this list.
+  'json_serialize_plan',
   'getenv',
   'write_log',
   'nextval',

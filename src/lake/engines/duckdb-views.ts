@@ -5,10 +5,12 @@ import { type LocalPath, planFiles, type ScanOptions, type ScanPlan, scanSql } f
 import type { Lake, Table } from '../iceberg/table.ts';
 import { listTables, loadTable } from '../iceberg/tables.ts';
 import { factsFinder, factsOf } from '../policies/decide.ts';
-import { columnsRead } from './duckdb-columns.ts';
+import type { QuerySource } from '../policies/mask-notices.ts';
+import { columnsNamed, columnsRead } from './duckdb-columns.ts';
 import { findFilters, toPredicate } from './duckdb-filters.ts';
 import {
   lower,
+  type Node,
   parseStatement,
   type Statement,
   type TableReference,
@@ -32,7 +34,7 @@ export const viewSql = (view: SessionView, localPath: LocalPath): string => {
   if ('sql' in view) return view.sql;
   const relation = scanSql(view.plan, localPath);
   const { access } = view;
-  return access && (access.rows.length > 0 || access.masks.size > 0)
+  return access && (access.rows.length > 0 || access.masks.size > 0 || access.added?.size)
     ? guardedSql(relation, view.plan.schema, access)
     : `SELECT * FROM ${relation} AS t`;
 };
@@ -45,6 +47,8 @@ type PlanDeps = {
   readonly snapshots?: Readonly<Record<string, string>> | undefined;
   /** The zone in which the statement will run. Default: UTC. */
   readonly timeZone?: string | undefined;
+  /** Receives what each table reference stands for, also those inside lake views. */
+  readonly sources?: Map<Node, QuerySource>;
 };
 
 /** Maximum nesting depth of views. Anything deeper is treated as a cycle. */
@@ -56,7 +60,8 @@ const maxViewDepth = 10;
  * view stored in the catalog is read with the caller's access to its underlying tables.
  */
 export const planViews = async (deps: PlanDeps, statement: Statement): Promise<SessionView[]> => {
-  const { lake, connection, guard, snapshots = {}, timeZone } = deps;
+  const { lake, connection, guard, snapshots = {}, timeZone, sources } = deps;
+  const namedColumns = columnsNamed(statement.tree);
   const tables = (await listTables(lake)).map(formatTableName);
   const declared = new Map<string, LakeView>(
     (await lake.catalog.views?.())?.map((view) => [view.name, view]),
@@ -95,12 +100,14 @@ export const planViews = async (deps: PlanDeps, statement: Statement): Promise<S
           ? currentSchema(table.metadata)
           : (await planMentioned(lake, table, mention, options)).schema;
       const versions = Object.keys(options).length === 0 ? 'current' : 'all';
+      const columns = columnsRead(tree, mention);
       const allowed = await guard?.({
         table: fullName,
         schema,
         current: currentSchema(table.metadata),
         properties: table.metadata.properties,
-        columns: columnsRead(tree, mention),
+        columns,
+        named: namedColumns,
         sequence: factsOf(table, versions).sequence,
         find: factsFinder(lake, versions),
       });
@@ -109,6 +116,7 @@ export const planViews = async (deps: PlanDeps, statement: Statement): Promise<S
         ...allowed,
         masks: new Map(allowed.masks.entries().filter(([column]) => !unmasks.includes(column))),
       };
+      if (access) sources?.set(mention.node, { table: fullName, schema, columns, access });
       // Conditions on masked columns cannot prune files: they compare masked values, whereas a file's column
       // bounds describe the real values.
       const conditions = (filters.get(mention.node) ?? []).filter(
@@ -127,13 +135,14 @@ export const planViews = async (deps: PlanDeps, statement: Statement): Promise<S
   };
 
   /** Plans what a lake view reads, and returns its SQL. */
-  const seeView = async ({ at }: TableReference, view: LakeView, depth: number): Promise<string> => {
+  const seeView = async ({ at, node }: TableReference, view: LakeView, depth: number): Promise<string> => {
     if (at !== undefined)
       throw new QueryError(`${view.name} is a view and has no versions: use AT on the tables that it reads`);
     if (depth === maxViewDepth)
       throw new QueryError(`the view ${view.name} refers to itself`, { fault: 'engine' });
 
     const statement = await parseStatement(connection, view.sql);
+    sources?.set(node, { view: statement.tree });
     await see(statement, depth + 1, view);
     return view.unmasks?.length ? toSql(connection, statement.tree) : view.sql;
   };

@@ -15,7 +15,8 @@ import { formatTableName } from '../iceberg/catalog.ts';
 import { scanLocations } from '../iceberg/scan/scan.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { listTables } from '../iceberg/tables.ts';
-import { parseStatement, toSql } from './duckdb-statement.ts';
+import { findMaskNotices, type QuerySource } from '../policies/mask-notices.ts';
+import { type Node, parseStatement, toSql } from './duckdb-statement.ts';
 import { planViews, viewSql } from './duckdb-views.ts';
 import { type LakeEngine, QueryError, type QueryOptions, querySignal } from './engine.ts';
 import { copyInChildProcess, runInChildProcess } from './isolation/run-in-process.ts';
@@ -145,7 +146,7 @@ const prepare = async (
   open: DuckDbEngineDeps['open'],
   { connection, signal, held }: Running,
   sql: string,
-  { parameters = [], named, timeZone, localFiles = false, guard, snapshots }: QueryOptions,
+  { parameters = [], named, timeZone, localFiles = false, guard, onNotices, snapshots }: QueryOptions,
 ): Promise<PreparedQuery> => {
   const withoutTables = { sql, parameters, timeZone, views: [], files: localFiles ? null : [] };
   const show = localFiles && /^show\s+(?:all\s+)?tables(?:\s+from\s+([\w.]+))?\s*;?$/i.exec(sql.trim());
@@ -161,7 +162,9 @@ const prepare = async (
   if (statement.tables.length === 0) return parsed;
 
   const { lake, cache } = await open();
-  const views = await planViews({ lake, connection, guard, snapshots, timeZone }, statement);
+  const sources = new Map<Node, QuerySource>();
+  const views = await planViews({ lake, connection, guard, snapshots, timeZone, sources }, statement);
+  onNotices?.(findMaskNotices(statement.tree, sources));
   signal.throwIfAborted();
   const plans = views.flatMap((view) => ('plan' in view ? [view.plan] : []));
   const locations = [...new Set(plans.flatMap(scanLocations))];
@@ -170,6 +173,7 @@ const prepare = async (
   return {
     ...parsed,
     sql: travels ? await toSql(connection, statement.tree) : sql,
+    variables: Object.assign({}, ...views.map((view) => 'plan' in view && view.access?.variables)),
     views: views.flatMap((view) => {
       const [namespace, name] = [quoteName(view.namespace), quoteName(view.name)];
       return [

@@ -1,6 +1,6 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Store } from '../../platform/store/store.ts';
-import type { Guard } from './guard.ts';
+import type { Guard, MaskNotice } from './guard.ts';
 import type { NamedValue } from './named-values.ts';
 
 /**
@@ -53,6 +53,8 @@ export type QueryOptions = {
    * control, and reject any query that sets this option.
    */
   readonly guard?: Guard | undefined;
+  /** Called before the query runs, with the columns that it compares although `guard` masks them. */
+  readonly onNotices?: (notices: MaskNotice[]) => void;
   /**
    * Snapshot ids to read, by full table name. Other tables are read at their current snapshot. DuckDB only.
    */

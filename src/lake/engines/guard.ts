@@ -14,6 +14,8 @@ export type TableRead = {
   readonly current: Schema;
   readonly properties: TableProperties;
   readonly columns: ReadonlySet<string> | 'all';
+  /** The lower-case column names that the query's text has. A pseudonym is computed only if it is among them. */
+  readonly named?: ReadonlySet<string>;
   /** Sequence number of the oldest snapshot that the query can reach. */
   readonly sequence?: number | undefined;
   /**
@@ -28,6 +30,22 @@ export type TableAccess = {
   readonly rows: Predicate;
   /** Masked columns, each with the DuckDB expression over the table's columns that replaces its value. */
   readonly masks: ReadonlyMap<string, string>;
+  /** The names of the table's pseudonym columns, used or not. */
+  readonly pseudonyms?: readonly string[];
+  /** Columns to add after the stored ones, each with its DuckDB expression. */
+  readonly added?: ReadonlyMap<string, string>;
+  /** Secret DuckDB variables that those expressions read. */
+  readonly variables?: Readonly<Record<string, string>>;
+};
+
+/** Says that a query joins, groups, filters or counts distinct values by a column that is masked for its reader. */
+export type MaskNotice = {
+  readonly code: 'masked_column';
+  readonly table: string;
+  readonly column: string;
+  /** The column to use instead, if there is one. */
+  readonly pseudonym: string | null;
+  readonly message: string;
 };
 
 /**
@@ -41,10 +59,12 @@ export type Guard = (read: TableRead) => Promise<TableAccess>;
  * must never be evaluated on hidden rows or values, because an error, or its absence, could reveal them. The
  * no-op LIMIT stops DuckDB from pushing them down.
  */
-export const guardedSql = (relation: string, schema: Schema, { rows, masks }: TableAccess): string => {
+export const guardedSql = (relation: string, schema: Schema, { rows, masks, added }: TableAccess): string => {
   const columns = schema.fields.map(({ name }) => {
     const mask = masks.get(name);
     return mask === undefined ? quoteName(name) : `${mask} AS ${quoteName(name)}`;
   });
+  for (const [name, sql] of added ?? []) columns.push(`${sql} AS ${quoteName(name)}`);
+
   return `SELECT ${columns.join(', ')} FROM ${relation} AS t WHERE ${predicateSql(schema, rows)} LIMIT 9223372036854775807`;
 };

@@ -64,7 +64,7 @@ const keywords = /^(current_(date|time|timestamp)|localtime|localtimestamp)$/;
  * Returns everything that a name may refer to: a column, a struct member of a column, an alias in the select
  * list, or a whole row.
  */
-const candidates = (path: readonly string[], scope: Scope | undefined): Flow[] => {
+export const candidates = (path: readonly string[], scope: Scope | undefined): Flow[] => {
   if (!scope) return [];
   const qualified = scope.fields.filter(({ alias, name }) =>
     path.some((part, at) => part === alias && path[at + 1] === name),

@@ -22,7 +22,12 @@ export type Trace = {
   readonly relationOf: (node: Node) => Relation;
   readonly conditions: Set<Origin>;
   readonly matches: Lineage['matches'][number][];
+  /** Called for each join, SELECT and set operation, after those inside it, with the columns in its scope. */
+  readonly observe?: (node: Node, scope: Scope) => void;
 };
+
+/** Nested stars multiply the columns, and a reader's query is traced in the API's own process. */
+const maxColumns = 10_000;
 
 type Place = {
   readonly trace: Trace;
@@ -122,6 +127,7 @@ const joinFrom = (node: Node, place: Place): From => {
   const using = usingPairs(node, left, right);
   for (const [a, b] of using) place.trace.matches.push([allOrigins([a]), allOrigins([b])]);
   const pairs = [...using, ...traceCondition(node.condition, scope, place)];
+  place.trace.observe?.(node, scope);
   const joined = (own: From, other: From): Field[] =>
     own.fields.map((field) => {
       const equal = other.fields.filter((each) =>
@@ -158,7 +164,7 @@ const renamed = (relation: Relation, aliases: readonly string[]): Relation => {
 /** VALUES and table functions: every column counts as computed from every argument. */
 const computedRelation = (expressions: unknown, columns: readonly string[], place: Place): Relation => {
   const scope = scopeOf(place, []);
-  const uses = originsIn(expressions, scope);
+  const uses = unique(originsIn(expressions, scope));
   return {
     columns: columns.map((name) => ({ name, copies: [], uses, pins: [] })),
     reads: scope.otherReads,
@@ -205,7 +211,7 @@ const flowOf = (expression: Node, name: string, scope: Scope): Flow => {
   const field = plainField(expression, scope);
   return field
     ? { name, copies: field.copies, uses: field.uses, pins: field.pins }
-    : { name, copies: [], uses: originsIn(expression, scope), pins: [] };
+    : { name, copies: [], uses: unique(originsIn(expression, scope)), pins: [] };
 };
 
 const starFlows = (star: Node, scope: Scope): Flow[] => {
@@ -244,6 +250,7 @@ const traceModifiers = (node: Node, scope: Scope, place: Place): boolean => {
 
 const finish = (node: Node, scope: Scope, reads: readonly Read[], place: Place): Relation => {
   const choosesRows = traceModifiers(node, scope, place) || isNode(node.sample);
+  place.trace.observe?.(node, scope);
   return {
     columns: scope.selected.map(({ name, copies, uses, pins }) => ({
       name,
@@ -268,6 +275,7 @@ const selectRelation = (node: Node, place: Place): Relation => {
     selected.push(
       ...(expression.class === 'STAR' ? starFlows(expression, scope) : [flowOf(expression, name, scope)]),
     );
+    if (selected.length > maxColumns) throw new UntraceableError('too many columns');
   }
   traceCondition(node.where_clause, scope, place);
   const groups = nodes(node.group_expressions).filter((group) => !plainField(group, scope));

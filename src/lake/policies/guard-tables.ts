@@ -7,6 +7,7 @@ import { duckType } from '../iceberg/schema/duckdb-types.ts';
 import type { Field } from '../iceberg/schema/schema.ts';
 import { loadPolicy } from './decide.ts';
 import { missingColumnsMessage, type Policies } from './policies.ts';
+import { keyVariable, pseudonymArea, pseudonymColumns, pseudonymKey, pseudonymSql } from './pseudonyms.ts';
 import { auditedColumns, mayRead, personalColumns, type TablePolicy } from './table-policy.ts';
 
 /** The caller of a lake query. */
@@ -48,8 +49,12 @@ export const guardTables =
     const clear = reader.granted.has(table);
     const missing = clear ? undefined : missingColumnsMessage(policies, table, current);
     if (missing) throw new QueryError(missing);
+
+    const pseudonyms = pseudonymColumns(policy, schema, current);
+    const used = [...pseudonyms].filter(([name]) => read.named?.has(name));
     const seen = auditedColumns(policy, schema, current).filter(
-      (name) => columns === 'all' || columns.has(name.toLowerCase()),
+      (name) =>
+        columns === 'all' || columns.has(name.toLowerCase()) || used.some(([, field]) => field.name === name),
     );
     if (policy.needsGrant && !clear && seen.some((name) => personal.has(name)))
       throw new QueryError(
@@ -57,9 +62,14 @@ export const guardTables =
       );
     if (seen.length > 0)
       await record({ table, columns: seen, clear: clear || seen.some((name) => !personal.has(name)) });
+
+    const area = pseudonymArea(reader.areas);
     const masked = clear ? [] : schema.fields;
     return {
       rows,
+      pseudonyms: [...pseudonyms.keys()],
+      added: new Map(used.map(([name, field]) => [name, pseudonymSql(field, area)])),
+      variables: used.length > 0 ? { [keyVariable]: pseudonymKey(policies, area) } : {},
       masks: new Map(
         masked.flatMap((field) => {
           const shown = personal.get(field.name);

@@ -5,6 +5,7 @@ import { openOnce } from '../../platform/concurrency.ts';
 import type { Config } from '../../platform/config.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { knownPersonIdKeys } from '../../platform/security/installation-secrets.ts';
 import { nounFor } from '../../shared/wording/counted.ts';
 import { personalSchema } from '../iceberg/governance.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
@@ -54,6 +55,8 @@ export type Policies = PolicyFile & {
   readonly builtIn?: PolicyFile;
   /** The tables that each SQL model reads, for models that an earlier release built without recording their lineage. */
   readonly modelSources?: ReadonlyMap<string, readonly string[]>;
+  /** Returns the values of PERSON_ID_KEY, the current one first. The keys of pseudonyms are derived from them. */
+  readonly personIdKeys?: () => readonly string[];
 };
 
 const ownFile = fileURLToPath(new URL('./policies.json', import.meta.url));
@@ -80,7 +83,7 @@ export const readPolicies = async (file: string = ownFile): Promise<Policies> =>
 
 /** The policies that LAKE_POLICIES and LAKE_DEFAULT_READERS describe. @throws ExpectedError */
 export const configuredPolicies = async (
-  config: Pick<Config, 'LAKE_POLICIES' | 'LAKE_DEFAULT_READERS'>,
+  config: Pick<Config, 'LAKE_POLICIES' | 'LAKE_DEFAULT_READERS'> & Parameters<typeof knownPersonIdKeys>[0],
   db?: Db,
 ): Promise<Policies> => {
   const policies = await readPolicies(config.LAKE_POLICIES);
@@ -88,7 +91,12 @@ export const configuredPolicies = async (
     'SELECT table_name AS name, reads FROM sql_models WHERE reads IS NOT NULL',
   );
   const modelSources = new Map(models?.rows.map(({ name, reads }) => [name, reads]));
-  return { ...policies, defaultReaders: config.LAKE_DEFAULT_READERS, modelSources };
+  return {
+    ...policies,
+    defaultReaders: config.LAKE_DEFAULT_READERS,
+    modelSources,
+    personIdKeys: () => knownPersonIdKeys(config),
+  };
 };
 
 /** The tables that Lastro writes itself. No pipeline, model or load may use their names. */

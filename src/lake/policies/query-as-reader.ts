@@ -8,6 +8,7 @@ import {
   QueryTimeoutError,
   type SqlValue,
 } from '../engines/engine.ts';
+import type { MaskNotice } from '../engines/guard.ts';
 import type { NamedValue } from '../engines/named-values.ts';
 import { grantedTables } from './data-access.ts';
 import { guardTables } from './guard-tables.ts';
@@ -35,6 +36,7 @@ export type ReaderQueryResult = {
   readonly truncated: boolean;
   readonly elapsedMs: number;
   readonly timeZone: string;
+  readonly notices: MaskNotice[];
 };
 
 /** Maximum size of a result, which is built in memory and displayed in a web page. */
@@ -55,8 +57,15 @@ export const queryAsReader = async (
   const granted = await grantedTables(db, principal, clock());
   const record = recordPersonalRead({ db, clock }, { by: principal.subject, requestId, sql });
   const guard = guardTables(policies, { ...principal, granted }, record);
-  const result: Omit<ReaderQueryResult, 'elapsedMs'> = { columns: [], rows: [], truncated: false, timeZone };
-  const options = { guard, maxRows, named, timeZone, signal, timeoutMs: seconds * 1_000 };
+  const result: Omit<ReaderQueryResult, 'elapsedMs'> = {
+    columns: [],
+    rows: [],
+    truncated: false,
+    timeZone,
+    notices: [],
+  };
+  const onNotices = (notices: MaskNotice[]) => result.notices.push(...notices);
+  const options = { guard, onNotices, maxRows, named, timeZone, signal, timeoutMs: seconds * 1_000 };
   let bytes = 0;
   try {
     for await (const batch of engine.query(sql, options)) {

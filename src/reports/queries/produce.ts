@@ -5,6 +5,7 @@ import {
   grantedTables,
   guardTables,
   type KeptRead,
+  type MaskNotice,
   mayRepeatRead,
   noteReads,
   openConfiguredLake,
@@ -132,6 +133,8 @@ export const produceQueryReport = async (
 
   const path = join(folder, `query.${request.format}`);
   const reads: KeptRead[] = [];
+  const notices: MaskNotice[] = [];
+  const onNotices = (found: MaskNotice[]) => notices.push(...found);
   const sheets: Sheet[] = [];
   let expectedRows = 0;
   const output = {
@@ -153,7 +156,14 @@ export const produceQueryReport = async (
     const trail = { by: requester.subject, requestId: requester.requestId, sql };
     const noting = noteReads(guard(recordPersonalRead({ db: deps.db, clock }, trail)), granted, reads);
     const refused: string[] = [];
-    const options = { guard: noteRefusals(noting, refused), named, timeZone, signal, rowLimit: maxRows + 1 };
+    const options = {
+      guard: noteRefusals(noting, refused),
+      onNotices,
+      named,
+      timeZone,
+      signal,
+      rowLimit: maxRows + 1,
+    };
     const result = await stageResult({ engine, workFolder: async () => folder }, sql, options).catch(
       (error: unknown) => {
         omitted += 1;
@@ -192,6 +202,6 @@ export const produceQueryReport = async (
     contentType,
     snapshotId: null,
     coverage: { until, sources: [] },
-    reads,
+    reads: reads.map((read) => ({ ...read, notices: notices.filter(({ table }) => table === read.table) })),
   };
 };

@@ -6,7 +6,7 @@ import {
   type DuckDBType,
   type DuckDBValue,
 } from '@duckdb/node-api';
-import { quoteText } from '../../../platform/duckdb/session.ts';
+import { quoteName, quoteText } from '../../../platform/duckdb/session.ts';
 import { confineToFiles } from '../duckdb-confinement.ts';
 import { exportProjection } from '../duckdb-export.ts';
 import { rowsOf, typeName } from '../duckdb-values.ts';
@@ -19,6 +19,8 @@ export type PreparedQuery = {
   readonly parameters: readonly string[];
   /** Statements that create the views that the query refers to. */
   readonly views: readonly string[];
+  /** Secrets that the views read. They are bound, because an error message may quote SQL. */
+  readonly variables?: Readonly<Record<string, string>>;
   /** The only files that the query may open. Null allows any file, for the CLI user. */
   readonly files: readonly string[] | null;
   readonly named?: readonly NamedValue[];
@@ -51,10 +53,12 @@ const bindingsOf = ({ parameters, named = [] }: PreparedQuery): Bindings =>
 /** Gives a connection the query's zone and views, and confines it to the query's files and to `outputs`. */
 const setUp = async (
   connection: DuckDBConnection,
-  { timeZone, views, files }: PreparedQuery,
+  { timeZone, variables = {}, views, files }: PreparedQuery,
   outputs: readonly string[] = [],
 ): Promise<void> => {
   if (timeZone !== undefined) await connection.run(`SET TimeZone = ${quoteText(timeZone)}`);
+  for (const [name, value] of Object.entries(variables))
+    await connection.run(`SET VARIABLE ${quoteName(name)} = $1`, [value]);
   for (const view of views) await connection.run(view);
   if (files) await confineToFiles(connection, [...files, ...outputs]);
 };

@@ -1,0 +1,83 @@
+import type { Node } from '../engines/duckdb-statement.ts';
+import type { MaskNotice, TableAccess, TableRead } from '../engines/guard.ts';
+import { comparedNames, observeComparisons } from '../lineage/comparisons.ts';
+import { type Relation, UntraceableError } from '../lineage/expressions.ts';
+import { type Origin, originOf } from '../lineage/lineage.ts';
+import { type Trace, traceQuery } from '../lineage/trace-query.ts';
+import { pseudonymName, pseudonymSuffix } from './pseudonyms.ts';
+
+type TableSource = Pick<TableRead, 'table' | 'schema' | 'columns'> & { readonly access: TableAccess };
+
+/** What a table reference stands for: a table as the reader sees it, or the syntax tree of a lake view. */
+export type QuerySource = TableSource | { readonly view: Node };
+
+const has = (names: TableRead['columns'], column: string): boolean =>
+  names === 'all' || names.has(column.toLowerCase());
+
+/** A table's columns. Only masked ones and pseudonyms have an origin. */
+const tableRelation = ({ table, schema, access: { masks, added } }: TableSource): Relation => ({
+  columns: [...schema.fields.map(({ name }) => name), ...(added?.keys() ?? [])].map((name) => ({
+    name: name.toLowerCase(),
+    copies: masks.has(name) || added?.has(name) ? [originOf(table, name)] : [],
+    uses: [],
+    pins: [],
+  })),
+  reads: [],
+});
+
+/** Returns a test of whether the query compares a column. */
+const comparisonTest = (
+  tree: Node,
+  sources: ReadonlyMap<Node, QuerySource>,
+): ((notice: MaskNotice) => boolean) => {
+  const compared = new Set<Origin>();
+  const trace: Trace = {
+    conditions: new Set(),
+    matches: [],
+    relationOf: (node) => {
+      const source = sources.get(node);
+      if (!source) throw new UntraceableError('a table with the name of a CTE');
+      return 'view' in source ? traceQuery(source.view, trace) : tableRelation(source);
+    },
+    observe: observeComparisons((origins) => {
+      // Grouping by a mask together with its pseudonym keeps people apart.
+      const key = new Set(origins);
+      for (const origin of key) if (!key.has(origin + pseudonymSuffix)) compared.add(origin);
+    }),
+  };
+
+  try {
+    traceQuery(tree, trace);
+    return ({ table, column }) => compared.has(originOf(table, column));
+  } catch (error) {
+    if (!(error instanceof UntraceableError)) throw error;
+
+    const names = comparedNames(tree);
+    return ({ column }) => has(names, column);
+  }
+};
+
+const noticeOf = ({ table, access }: TableSource, column: string): MaskNotice => {
+  const pseudonym = access.pseudonyms?.find((name) => name === pseudonymName(column)) ?? null;
+  const remedy = pseudonym
+    ? `To join, group or count CPFs, use ${pseudonym}; to find one person, request access`
+    : 'Request access';
+  const message = `${table}.${column} is masked for you, so the query compared masks, and its result may be wrong. ${remedy} (POST /v1/data-access).`;
+
+  return { code: 'masked_column', table, column, pseudonym, message };
+};
+
+export const distinctNotices = (notices: readonly MaskNotice[]): MaskNotice[] => [
+  ...new Map(notices.map((notice) => [originOf(notice.table, notice.column), notice])).values(),
+];
+
+/** Returns a notice for each masked or hidden column by which a query joins, groups, filters or counts values. */
+export const findMaskNotices = (tree: Node, sources: ReadonlyMap<Node, QuerySource>): MaskNotice[] => {
+  const possible = [...sources.values()].flatMap((source) => {
+    if ('view' in source) return [];
+    const read = [...source.access.masks.keys()].filter((column) => has(source.columns, column));
+    return read.map((column) => noticeOf(source, column));
+  });
+
+  return possible.length === 0 ? [] : distinctNotices(possible).filter(comparisonTest(tree, sources));
+};
