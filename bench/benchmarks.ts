@@ -27,6 +27,7 @@ export const benchmarks: Record<string, string | null> = {
     '--rows 5000 --runs 1 --dlt-rows 2000 --tables narrow:5000 --beside-dlt narrow:5000 --days 2 --parts layers,dlt,growth,worker,first-load',
   'portal.ts': '--orders 2000 --times 1',
   'portal-paper.ts': '--pages 3 --times 1',
+  'pseudonyms.ts': '--rows 2000 --runs 1',
   'publish.ts': '--rows 2000 --runs 1',
   'quorum/attorneys.ts': '--rounds 1',
   'quorum/quorum.ts': '',

@@ -184,6 +184,16 @@ const addedAfterFifthRelease: Restriction[] = [
 
 const addedAfterSixthRelease: Restriction[] = [
   {
+    what: 'The table of orders, which its export and erasure would miss',
+    advice: 'Run `lastro orders-table remove`',
+    sql: "SELECT 'gold.ordens' AS name FROM orders_table WHERE opened_at IS NOT NULL",
+  },
+  {
+    what: 'Publications with pseudonyms',
+    advice: 'Run `lastro publish set` without those columns',
+    sql: 'SELECT name FROM publications WHERE has_pseudonym(personal)',
+  },
+  {
     what: 'Mandates with allow or require',
     advice: 'State the same with signers and prevails',
     sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)

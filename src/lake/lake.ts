@@ -146,6 +146,7 @@ export { replayEndedAccess } from './policies/ended-access.ts';
 export { guardTables } from './policies/guard-tables.ts';
 export { type KeptRead, mayHaveRead, mayRepeatRead, noteReads } from './policies/kept-reads.ts';
 export { distinctNotices } from './policies/mask-notices.ts';
+export { exportedOrderTables, isOrderList, orderListOwner, orderListTable } from './policies/order-list.ts';
 export { recordPersonalRead } from './policies/personal-reads.ts';
 export { configuredPolicies, type Policies, readPolicies } from './policies/policies.ts';
 export { pseudonymColumns, pseudonymKey } from './policies/pseudonyms.ts';

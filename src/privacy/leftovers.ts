@@ -47,7 +47,8 @@ const lakeGround = ({ ground, columns, until, ref, table }: LakeRemainder): stri
     rebuild: 'it was built from erased rows; run its pipeline or consolidation',
     source: `it is built from records in ${ref} that have the CPF; keep the CPF as a personal column that declares erase`,
     dropped: `the table was dropped, and its files stay for a restore until ${until}`,
-    scored: 'it has batch scores of the person; score the batch again without them',
+    scored:
+      'it has batch scores of the person; score the batch again without them. If it is a query result with their pseudonym, replace it',
     deleted_rows: `a file still has deleted rows; run \`lastro table compact ${table}\``,
   })[ground];
 
@@ -95,7 +96,7 @@ export const leftoversOf = ({
   const stays = ({ treatment }: DatabaseFinding): boolean =>
     treatment !== 'expires' && (!dryRun || treatment === 'kept' || (isHeld && treatment !== 'erased'));
   const isExported = ({ table, ground }: LakeRemainder): boolean =>
-    table === 'gold.envelopes' && ground !== 'pinned' && desk.kept.length === 0;
+    lake.exported.includes(table) && ground !== 'pinned' && desk.kept.length === 0;
   const inLake = lake.remaining.filter(
     (each) => !isExported(each) && !(dryRun && each.table === archivedOrdersTable),
   );
@@ -142,7 +143,9 @@ export const leftoversOf = ({
         expires(`lake ${table}`, 'with its earlier snapshots; until then a rollback brings the person back'),
       ),
       ...(hasExports
-        ? [expires('lake gold.envelopes', 'current rows within a minute, then with the older snapshots')]
+        ? lake.exported.map((table) =>
+            expires(`lake ${table}`, 'current rows within a minute, then with the older snapshots'),
+          )
         : []),
       ...(hasFiles && !broadHold ? [expires(documentsPlace, 'after a day')] : []),
     ],

@@ -1,10 +1,7 @@
-import { type LakeErasure, mayHaveRead } from '../lake/lake.ts';
+import { exportedOrderTables, type LakeErasure, mayHaveRead } from '../lake/lake.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
 import { type Plan, type PlanDeps, planPublication } from './plan.ts';
 import { listPublications, type StoredPublication, type TableCopy } from './publications.ts';
-
-/** The table that follows an erasure of orders only with the next export. */
-const exportedOrders = 'gold.envelopes';
 
 export type PublicationErasure = {
   readonly name: string;
@@ -94,7 +91,7 @@ export const eraseFromPublications = async (
     const tables = tablesBehind(publication, plan);
 
     const isAffected =
-      (erasure.hasErasedOrders && tables.includes(exportedOrders)) ||
+      (erasure.hasErasedOrders && tables.some((table) => exportedOrderTables.includes(table))) ||
       (await mayHavePerson(deps, publication, plan, erasure));
     if (isAffected && !erasure.dryRun)
       await db.query(
@@ -153,7 +150,7 @@ export const clearErasures = async (
   copies: readonly TableCopy[],
 ): Promise<void> => {
   const tables = copies.flatMap(({ reads }) => reads.map(({ table }) => table));
-  const hasOrders = tables.includes(exportedOrders);
+  const hasOrders = tables.some((table) => exportedOrderTables.includes(table));
 
   for (const { personId, at } of erasures.filter(({ isExported }) => isExported || !hasOrders))
     await tx.query('DELETE FROM publication_erasures WHERE name = $1 AND person_id = $2 AND erased_at = $3', [

@@ -1,6 +1,7 @@
 // @module-tag slow
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { runCommand } from '../../test/services/builders/command-line.ts';
+import { customersSql } from '../../test/services/builders/customers.ts';
 import { eventually, orderOf } from '../../test/services/builders/desk.ts';
 import { exportNow } from '../../test/services/builders/export-now.ts';
 import { openPublishing, type Publishing } from '../../test/services/builders/publishing.ts';
@@ -531,4 +532,43 @@ it('a worker refreshes a publication that is due', async () => {
   const runs = `SELECT FROM runs WHERE kind = 'publish' AND trigger = 'schedule' AND state = 'done'`;
   await eventually('a finished run', async () => (await site.desk.db.query(runs)).rows[0]);
   expect(await rowsOf('t')).toEqual([{ n: 1 }, { n: 2 }]);
+});
+
+it('joins 50,000 masked customers exactly by their pseudonym, in the API and in a copy, and erasure follows it', async () => {
+  const [base, saldos] = [`${name}.base`, `${name}.saldos`];
+  for (const table of [base, saldos])
+    await site.load(
+      table,
+      `${customersSql(49_999)} UNION ALL SELECT '${maria}', 100`,
+      '--personal',
+      'cpf:masked:delete',
+    );
+  const join = (column: string, [a, b] = [base, saldos]): string =>
+    `SELECT count(DISTINCT a.${column})::int AS people, sum(b.saldo)::int AS total FROM ${a} a JOIN ${b} b USING (${column})`;
+  const as = await site.desk.token('CRD01', 'lake:read');
+  const query = async (sql: string) =>
+    (await site.desk.call<{ rows: unknown[][] }>('POST', '/v1/sql', { as, body: { sql } })).body;
+
+  const byMask = await query(join('cpf'));
+  expect(byMask.rows[0]?.[1]).toBeGreaterThan(5_000_000);
+  expect(byMask).toMatchObject({
+    notices: [base, saldos].map((table) => ({ table, message: expect.stringContaining('cpf_pseudonimo') })),
+  });
+  expect(await query(join('cpf_pseudonimo'))).toMatchObject({ rows: [[50_000, 5_000_000]], notices: [] });
+
+  await set(base, saldos, '--personal', `${base}.cpf_pseudonimo,${saldos}.cpf_pseudonimo`);
+  const inCopy = () => read(join('cpf_pseudonimo', [copyOf('base'), copyOf('saldos')]));
+  expect(await inCopy()).toEqual([{ people: 50_000, total: 5_000_000 }]);
+  await expect(prepareRollback(parseConfig(site.env), site.desk.db, '0.6.0')).rejects.toThrow(
+    `pseudonyms: ${name}`,
+  );
+
+  const { rows } = await query(`SELECT cpf_pseudonimo FROM ${base} WHERE cpf = '***.982.247-**'`);
+  await site.load(`${name}.baixado`, `SELECT unnest(['${rows.join("', '")}']) AS cpf_pseudonimo`);
+  const { remaining }: Leftovers = JSON.parse(
+    await site.run(eraseCommand, 'erase', maria, '--reference', 'LGPD-1', '--json'),
+  );
+  expect(remaining).toContainEqual(expect.objectContaining({ place: `lake ${name}.baixado`, rows: 1 }));
+  await refresh();
+  expect(await inCopy()).toEqual([{ people: 49_999, total: 4_999_900 }]);
 });

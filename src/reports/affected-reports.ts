@@ -1,12 +1,13 @@
 import type { Pool } from 'pg';
 import { archivedOrdersTable } from '../archive/archive.ts';
+import { exportedOrderTables } from '../lake/lake.ts';
 import { erasedText } from '../platform/privacy/redact.ts';
 import { mentionSql } from '../platform/privacy/search.ts';
 
 type ReportedOrder = { readonly orderId: string; readonly areaId: string; readonly createdAt: Date };
 
 /** A SQL condition: the report is on orders, or is the result of a query that read a table of them. */
-const hasOrdersSql = `(NOT pedido ? 'query' OR ${[archivedOrdersTable, 'gold.envelopes']
+const hasOrdersSql = `(NOT pedido ? 'query' OR ${[archivedOrdersTable, ...exportedOrderTables]
   .map((table) => `leituras @> '${JSON.stringify([{ table }])}'`)
   .join(' OR ')})`;
 

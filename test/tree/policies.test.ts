@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { archivedOrdersDefinition, archivedOrdersTable } from '../../src/archive/table/schema.ts';
 import { lakeTables } from '../../src/insights/export/tables.ts';
+import { ownerProperty, type TableDefinition } from '../../src/lake/lake.ts';
 import { readPolicies } from '../../src/lake/policies/policies.ts';
 import { ownPolicy } from '../../src/lake/policies/table-policy.ts';
 import { findKind } from '../../src/reports/kinds/kinds.ts';
@@ -8,9 +9,12 @@ import { reportKinds } from '../../src/reports/reports.ts';
 
 it('lake access policies name only columns that exist in their tables', async () => {
   const policies = await readPolicies();
-  const tables = { ...lakeTables, [archivedOrdersTable]: archivedOrdersDefinition };
-  const missing = Object.entries(tables).flatMap(([table, { columns }]) => {
-    const { area, personal } = ownPolicy(policies, table);
+  const tables: Record<string, TableDefinition> = {
+    ...lakeTables,
+    [archivedOrdersTable]: archivedOrdersDefinition,
+  };
+  const missing = Object.entries(tables).flatMap(([table, { columns, owner = '' }]) => {
+    const { area, personal } = ownPolicy(policies, table, { [ownerProperty]: owner });
     const there = new Set(columns.map(({ name }) => name));
     const named = [...(area === undefined ? [] : [area]), ...personal.keys()];
     return named.filter((name) => !there.has(name)).map((name) => `${table}.${name}`);

@@ -95,6 +95,7 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
         };
       },
     },
+    'orders-table': { about: 'open or remove gold.ordens', load: () => import('../../insights/cli.ts') },
     dashboard: { about: 'list, export and apply dashboards', load: () => import('../../queries/cli.ts') },
     publish: {
       about: 'copy tables to a PostgreSQL database for BI tools',

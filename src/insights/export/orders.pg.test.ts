@@ -2,7 +2,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
 import { openFileCache } from '../../lake/file-cache.ts';
 import { planFiles } from '../../lake/iceberg/scan/scan.ts';
-import { changeSchema, dropTable, loadTable } from '../../lake/iceberg/tables.ts';
+import { changeSchema, createTable, dropTable, findTable, loadTable } from '../../lake/iceberg/tables.ts';
+import { readPolicies } from '../../lake/policies/policies.ts';
+import { ownPolicy } from '../../lake/policies/table-policy.ts';
 import { withLease } from '../../platform/ledger/leases.ts';
 import { newId } from '../../shared/ids.ts';
 import { exportDeskChanges } from './export-desk.ts';
@@ -87,6 +89,16 @@ describe('exportOrders', () => {
     await expectSame();
     const gone = await fixture.rows('gold.envelopes', {}, `SELECT * FROM t WHERE envelope_id = '${third}'`);
     expect(gone).toMatchObject([{ area_id: 'CRD01', requisitante_id: null }]);
+    expect(
+      await fixture.rows(
+        'gold.ordens',
+        {},
+        'SELECT empresa, documento, situacao FROM t ORDER BY ordem_id LIMIT 2 OFFSET 1',
+      ),
+    ).toEqual([
+      { empresa: 'Pessoa física', documento: '52998224725', situacao: 'Sem quórum' },
+      { empresa: 'Pessoa física', documento: null, situacao: 'Excluída' },
+    ]);
     expect(
       await fixture.rows(
         'gold.etapas_envelope',
@@ -188,4 +200,26 @@ it('leaves changes that arrive during an export for the next export, so that ste
   const signal = AbortSignal.timeout(60_000);
   expect(await exportDeskChanges({ pool, lake, files, folder: fixture.folder, signal })).toBe(1);
   await pool.query('DROP FUNCTION arrive CASCADE');
+});
+
+it("leaves a user's own gold.ordens, its policy and its name alone", async () => {
+  const { lake } = fixture;
+  const exportOne = () => place(noon(50)).then(() => run());
+  await exportOne();
+  await dropTable(lake, 'gold.ordens');
+  const own = await createTable(lake, 'gold.ordens', {
+    columns: [{ name: 'documento', type: 'string' }],
+    owner: 'load',
+  });
+
+  await exportOne();
+  expect((await loadTable(lake, 'gold.ordens')).metadataLocation).toBe(own.metadataLocation);
+  expect(ownPolicy(await readPolicies(), 'gold.ordens', own.metadata.properties)).toMatchObject({
+    readers: 'admin',
+    area: undefined,
+  });
+
+  await dropTable(lake, 'gold.ordens');
+  await exportOne();
+  expect(await findTable(lake, 'gold.ordens')).toBeNull();
 });

@@ -15,10 +15,12 @@ import {
 } from '../../lake/lake.ts';
 import { allRows } from '../../platform/duckdb/session.ts';
 import { assertFence, type Fence } from '../../platform/ledger/leases.ts';
-import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
+import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { addFigures } from '../figures/day-tables.ts';
 import { stepSql } from '../figures/steps.ts';
 import { dayOf } from '../views.ts';
+import { openOrderList, writeOrderList } from './order-list.ts';
+import { queueAll } from './queue.ts';
 import { lakeTables } from './tables.ts';
 
 export type ExportDeps = RewriteDeps & {
@@ -94,6 +96,7 @@ const stagedColumns = {
 export const exportOrders = async (deps: ExportDeps, lease: ExportLease): Promise<number> => {
   const { pool, session } = deps;
   const tables = await openTables(deps, lease.fence);
+  const list = await openOrderList(deps, lease.fence);
   const { rows } = await pool.query<ChangedRow>(changedSql, [batchSize]);
   if (rows.length === 0) return 0;
   const lines = rows.map(({ ordem }) => ordem);
@@ -109,9 +112,15 @@ export const exportOrders = async (deps: ExportDeps, lease: ExportLease): Promis
   // The old rows of orders deleted from PostgreSQL must leave no trace, either in data files or in the column
   // bounds that Iceberg manifests keep for old files.
   const erase = '(FROM mudadas WHERE area_id IS NULL)';
+  const batch = {
+    ids: rows.map(({ envelope_id }) => envelope_id),
+    envelopes: tables.orders,
+    rows: 'ordens_novas',
+  };
   const changes = [
     await orders.write({ add: 'ordens_novas', erase, mergeSmallFiles: true }),
     await stages.write({ add: 'etapas_novas', mergeSmallFiles: true }),
+    ...(list ? [await writeOrderList(deps, list, batch, lease.signal)] : []),
   ].map((change) => ({ ...change, forgetBounds: true }));
   const figures = {
     orders: await allRows(session.connection, orderFiguresSql(oldOrders)),
@@ -164,17 +173,6 @@ const openTables = async (
       stages: stages ?? (await createTable(lake, stagesTable, lakeTables[stagesTable], { tx })),
     };
   });
-};
-
-/**
- * Queues every order for export. The queue entries of deleted orders are kept, because only their export
- * removes those orders' requesters from the lake.
- */
-const queueAll = async (tx: Db): Promise<void> => {
-  await tx.query('DELETE FROM envelopes_a_exportar f USING envelopes e WHERE e.envelope_id = f.envelope_id');
-  await tx.query(
-    'INSERT INTO envelopes_a_exportar (envelope_id) SELECT envelope_id FROM envelopes ORDER BY envelope_id',
-  );
 };
 
 const oldRows = ({ matched }: Upsert): string =>

@@ -1,4 +1,4 @@
-import { autoCompactionProperty, type TableDefinition } from '../../lake/lake.ts';
+import { autoCompactionProperty, orderListOwner, type TableDefinition } from '../../lake/lake.ts';
 
 /**
  * The order desk's tables in the lake. The names and columns of the first five follow the business data model
@@ -74,6 +74,44 @@ export const lakeTables = {
       { name: 'status_envelope', type: 'string', required: true },
       { name: 'descricao_status', type: 'string', required: true },
     ],
+  },
+  'gold.ordens': {
+    columns: [
+      { name: 'empresa', type: 'string', doc: 'Razão social, ou “Pessoa física”' },
+      { name: 'documento', type: 'string', doc: 'CNPJ ou CPF, sem pontuação' },
+      { name: 'contrato_id', type: 'string', doc: 'Contrato' },
+      { name: 'ato', type: 'string' },
+      { name: 'valor', type: 'decimal(18, 2)', doc: 'Em reais' },
+      {
+        name: 'situacao',
+        type: 'string',
+        required: true,
+        doc: 'Como na lista de ordens. “Excluída”, se saiu da mesa e só entra nas contagens',
+      },
+      { name: 'assinaturas', type: 'string', doc: 'Por exemplo, “1 de 3”' },
+      { name: 'falta_assinar', type: 'string' },
+      { name: 'motivo', type: 'string', doc: 'Por que terminou sem assinatura' },
+      { name: 'area_id', type: 'string', required: true, doc: 'Área que a pediu; o nome está em gold.areas' },
+      { name: 'data_criacao', type: 'timestamptz', required: true, doc: 'Criada em' },
+      { name: 'dia_assinatura', type: 'date', doc: 'Assinada em, no horário de Brasília' },
+      {
+        name: 'ordem_id',
+        type: 'string',
+        required: true,
+        doc: 'Número da ordem; envelope_id nas outras tabelas',
+      },
+      {
+        name: 'com_quorum',
+        type: 'boolean',
+        doc: 'Na primeira decisão, como nos Indicadores; sem valor se não houve decisão',
+      },
+    ],
+    partitionBy: [{ column: 'data_criacao', transform: 'month' }],
+    sortBy: [{ column: 'ordem_id' }],
+    properties: { [autoCompactionProperty]: 'true' },
+    owner: orderListOwner,
+    // Its built-in policy opens it. A release that lacks that policy shows it only to administrators.
+    readers: 'admin',
   },
   'gold.etapas_envelope': {
     columns: [

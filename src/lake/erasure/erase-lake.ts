@@ -7,6 +7,7 @@ import { loadTable } from '../iceberg/tables.ts';
 import { originOf, savedAtProperty } from '../lineage/lineage.ts';
 import { expireSnapshots } from '../maintenance/expire.ts';
 import { factsOf, type GovernedTable, governedTables, lineagesOf } from '../policies/decide.ts';
+import { isOrderList } from '../policies/order-list.ts';
 import { builtInTables, type Policies } from '../policies/policies.ts';
 import { type SideTable, sideTableOf } from '../policies/side-tables.ts';
 import { findInDropped } from './dropped.ts';
@@ -75,6 +76,8 @@ export type LakeErasure = {
   readonly expiring: readonly string[];
   /** Tables without erasure settings that hold the person's data only in earlier snapshots. */
   readonly inSnapshots: readonly string[];
+  /** The tables that the desk's next export erases. */
+  readonly exported: readonly string[];
 };
 
 /**
@@ -341,6 +344,9 @@ export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promi
     [],
   ];
   const inSnapshots: string[] = [];
+  const orderLists = tables.values().filter(({ table }) => isOrderList(table.metadata.properties));
+  const exported = ['gold.envelopes', ...orderLists.map(({ name }) => name)];
+  const builtIn = new Set([...(await builtInTables()), ...exported]);
   const visited = new Map<string, Done | undefined>();
   const visit = async (name: string): Promise<Done | undefined> => {
     const governed = tables.get(name);
@@ -357,7 +363,7 @@ export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promi
     const { rows, files, columns, left } = outcome;
     if (files > 0) erased.push({ table: name, columns, rows, files });
     if (rule && (await expireEarlier(walk, governed, outcome))) expiring.push(name);
-    const isUnlisted = !rule && left.length === 0 && !(await builtInTables()).has(name);
+    const isUnlisted = !rule && left.length === 0 && !builtIn.has(name);
     if (isUnlisted && (await isInEarlierSnapshots(deps, await loadTable(deps.lake, name), request.cpf)))
       inSnapshots.push(name);
     const remainder = { table: name, rows: 0, columns: [], until: null, ref: null };
@@ -385,8 +391,8 @@ export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promi
     if (done?.left.length && name.startsWith('bronze.'))
       remaining.push(...(await silversWithoutCpf(walk, name)));
   for (const [table, governed] of tables) {
-    if ((await builtInTables()).has(table)) continue;
-    const { rows, pins, isInSnapshots } = await findPersonIds(deps, governed, request.personIds ?? []);
+    if (builtIn.has(table)) continue;
+    const { rows, pins, isInSnapshots } = await findPersonIds(deps, governed, request);
     const remainder = { table, columns: [], until: null };
     if (rows > 0) remaining.push({ ...remainder, rows, ground: 'scored', ref: null });
     for (const pin of pins) remaining.push({ ...remainder, ...pin, ground: 'pinned' });
@@ -394,5 +400,5 @@ export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promi
   }
   for (const each of await findInDropped(deps, request.cpf))
     remaining.push({ ...each, ground: 'dropped', ref: null });
-  return { erased, remaining, expiring, inSnapshots };
+  return { erased, remaining, expiring, inSnapshots, exported };
 };

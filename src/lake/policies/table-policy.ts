@@ -12,6 +12,7 @@ import {
   type TableProperties,
 } from '../iceberg/governance.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
+import { isOrderList, orderListPolicy } from './order-list.ts';
 import { entriesOf, type Policies } from './policies.ts';
 
 export type Shown = 'masked' | 'hidden';
@@ -77,7 +78,8 @@ const readersOf = (policies: Policies, table: string, properties: TablePropertie
   // The catch-all policy entry `*` decides who may read a table only if no entry names that table.
   const general = isNamed && name === '*' ? undefined : entry?.readers;
   if (general === 'admin') return { readers: general, why: `the entry ${name} says so`, readersEntry: name };
-  if (table in builtIn.tables) return { readers: 'lake', why: "it is one of Lastro's own tables" };
+  if (table in builtIn.tables || isOrderList(properties))
+    return { readers: 'lake', why: "it is one of Lastro's own tables" };
   const declared = declaredReaders(properties);
   if (declared !== 'undeclared' && declared !== 'legacy')
     return { readers: declared, why: 'its definition declares them' };
@@ -121,7 +123,8 @@ export const ownPolicy = (
   table: string,
   properties: TableProperties = {},
 ): TablePolicy => {
-  const builtIn = table in policies.tables ? undefined : policies.builtIn?.tables[table];
+  const reserved = table in policies.tables ? undefined : policies.builtIn?.tables[table];
+  const builtIn = isOrderList(properties) ? orderListPolicy : reserved;
   const [name, matched] = entriesOf(policies, table)[0] ?? [];
   const entry = builtIn ?? matched;
   if (!matched || !entry) throw new Error('expected a policy for "*"');

@@ -1,4 +1,5 @@
 // @module-tag slow
+import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { mintToken } from '../../../sandbox/token.ts';
 import { archiveDesk } from '../../../test/archive/desk-archive.ts';
@@ -7,10 +8,14 @@ import {
   openChangingDesk,
   representative,
 } from '../../../test/services/builders/changing-desk.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { eventually } from '../../../test/services/builders/desk.ts';
 import { exportNow } from '../../../test/services/builders/export-now.ts';
 import { hasPoppler, pagesOf } from '../../../test/services/builders/presented.ts';
+import { prepareRollback } from '../../entry/downgrade.ts';
+import { register as ordersTable } from '../../insights/cli.ts';
 import { publicJwks } from '../../platform/security/signing-keys.ts';
+import { parseDashboardFile } from '../../queries/dashboard-file.ts';
 import { verifyDocument } from '../../quorum/certificate/verify-order.ts';
 import type { ReportView } from '../../reports/view.ts';
 import { assemble } from '../assembly/assembly.ts';
@@ -343,4 +348,53 @@ it('archiving changes no order, list, document, public check or report row, and 
   // Only the orders that wait for a partner or a reviewer stay whole.
   const whole = (await list('')).filter(({ archivedAt }) => archivedAt === null);
   expect(namesOf(whole)).toEqual(['review', 'partnerDown', 'heldForReview']);
+}, 180_000);
+
+it('gold.ordens has the rows of the list and the counts of the figures, also if it is opened after archiving', async () => {
+  const command = (verb: string) =>
+    runCommand(ordersTable, ['orders-table', verb], { pool: desk.db, env: { LASTRO_HOME: desk.home } });
+  const query = async (body: object, as?: string) =>
+    (
+      await desk.call<{ rows: unknown[][] }>('POST', '/v1/sql', {
+        as: as ?? (await desk.own('lake:read')),
+        body,
+      })
+    ).body;
+  const expectList = async (from: string): Promise<void> => {
+    await desk.settle();
+    await exportNow(desk);
+    const { rows } = await query({
+      sql: `SELECT {ordem_id: ordem_id, empresa: empresa, contrato_id: contrato_id, ato: ato, situacao: situacao,
+          valor_centavos: (valor * 100)::BIGINT, assinaturas: assinaturas, motivo: motivo,
+          dia_assinatura: strftime(dia_assinatura, '%d/%m/%Y')} FROM gold.ordens WHERE situacao <> 'Excluída'`,
+    });
+    const listed = await reportRows('orders-overview', from);
+    expect(listed).toHaveLength(rows.length);
+    expect(listed).toEqual(expect.arrayContaining(rows.map(([row]) => expect.objectContaining(row))));
+  };
+
+  await command('remove');
+  await archiveDesk(desk);
+  await exportNow(desk);
+  await desk.db.query('DELETE FROM envelopes WHERE envelope_id = $1', [named('review').orderKey]);
+  const fresh = await desk.orderFor((await company(a, b)).cnpj, { amountCents: 1_234_567 });
+  await exportNow(desk);
+  expect(await query({ sql: 'FROM gold.ordens' })).toMatchObject({ status: 422 });
+
+  await command('open');
+  await expectList('2020-01-03T00:00:00Z');
+  await desk.sign(fresh, 'A');
+  await expectList('2020-01-04T00:00:00Z');
+
+  const { queries } = parseDashboardFile(await readFile('examples/dashboards/ordens.yaml', 'utf8'));
+  const panels = [];
+  for (const { sql, parameters, timeZone } of queries)
+    panels.push(await query({ sql, parameters, timeZone }));
+  const { total } = await get<{ total: Record<string, number> }>('/v1/insights/orders');
+  expect(panels).toMatchObject(queries.map(() => ({ notices: [] })));
+  expect(panels[0]?.rows).toEqual([[total.orders, total.quorum, total.noQuorum, 2]]);
+
+  expect((await query({ sql: 'SELECT max(falta_assinar) FROM gold.ordens' })).rows).toEqual([[null]]);
+  expect((await query({ sql: 'FROM gold.ordens' }, await desk.token('CRD02', 'lake:read'))).rows).toEqual([]);
+  await expect(prepareRollback(desk.parts.config, desk.db, '0.6.0')).rejects.toThrow('orders-table remove');
 }, 180_000);

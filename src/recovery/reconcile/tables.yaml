@@ -107,6 +107,7 @@ back:
   - notificacoes
   - opinioes
   - ordens_por_dia
+  - orders_table
   - order_authorisations
   - outras_decisoes
   - partes

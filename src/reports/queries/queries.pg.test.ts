@@ -117,6 +117,36 @@ describe("a query's report", () => {
     ]);
   });
 
+  it('has the notice of a compared mask in its status, and not in its file', async () => {
+    const report = await produce(tokens.colleague, {
+      sql: 'SELECT count(DISTINCT cpf) AS n FROM loja.pagamentos',
+    });
+
+    expect(report.notices).toMatchObject([{ column: 'cpf', pseudonym: 'cpf_pseudonimo' }]);
+    expect(String(await fileOf(tokens.colleague, report))).toBe('n\r\n2\r\n');
+  });
+
+  it("never gives the author's default CPF to another reader, and a dashboard's file keeps the chart", async () => {
+    const values = [gaspar, 'de 012.345.678-90', '1234567890', '11222333000181', '10000000000'];
+    const parameters = values.map((value, at) => ({ name: `p${at}`, type: 'text', value }));
+    const chart = { axis: 'a', type: 'bars', unit: 'reais' };
+    const queryId = await save({ name: 'Cliente', sql: 'SELECT $p0 AS a', parameters, chart });
+    const body = { name: 'Cliente', sharedWith: 'CRD01', panels: [{ query: queryId, show: 'table' }] };
+    const { id } = (await desk.call<Dashboard>('POST', '/v1/dashboards', { as: tokens.owner, body })).body;
+    const open = (as: string, path: string) => desk.call<SavedQuery>('GET', `/v1/${path}`, { as });
+
+    const shared = await open(tokens.colleague, `queries/${queryId}`);
+    expect(shared.body.parameters.map(({ value }) => value)).toEqual([null, null, null, ...values.slice(3)]);
+    for (const path of [`dashboards/${id}`, `dashboards/${id}/file`]) {
+      expect((await open(tokens.owner, path)).text).toContain(gaspar);
+      expect((await open(tokens.colleague, path)).text).not.toContain(gaspar);
+    }
+    expect(JSON.stringify(await produce(tokens.colleague, { queryId }))).not.toContain(gaspar);
+    expect((await open(tokens.colleague, `dashboards/${id}/file`)).text).toMatch(/type: bars.*unit: reais/);
+    await desk.call('DELETE', `/v1/dashboards/${id}`, { as: tokens.owner });
+    await desk.call('DELETE', `/v1/queries/${queryId}`, { as: tokens.owner });
+  });
+
   it("keeps the order of 300,000 rows, and shows instants in the query's zone", async () => {
     const sql = "SELECT i, TIMESTAMPTZ '2026-03-01 01:30:00Z' AS em FROM range($n) t(i) ORDER BY i DESC";
     const query = { sql, parameters: [{ name: 'n', type: 'integer', value: '300000' }], timeZone: 'UTC' };

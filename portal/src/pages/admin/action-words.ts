@@ -66,6 +66,8 @@ const words: Record<string, string> = {
   'query.delete': 'Excluiu consulta',
   'dashboard.save': 'Salvou painel',
   'dashboard.delete': 'Excluiu painel',
+  'orders_table.open': 'Abriu a tabela de ordens às áreas',
+  'orders_table.remove': 'Removeu a tabela de ordens',
   'publication.set': 'Publicou tabelas para BI',
   'publication.remove': 'Removeu publicação',
   'lake.read_personal': 'Leu dados pessoais no lake',

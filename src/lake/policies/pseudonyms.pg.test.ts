@@ -1,0 +1,158 @@
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { type TestLake, testLake } from '../../../test/services/builders/lake.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
+import { personIdsFromKeys } from '../../platform/privacy/person-ids.ts';
+import { declareViews } from '../catalog/views.ts';
+import { openDuckDbEngine } from '../engines/duckdb.ts';
+import type { LakeEngine } from '../engines/engine.ts';
+import type { MaskNotice } from '../engines/guard.ts';
+import { openFileCache } from '../file-cache.ts';
+import { declarePersonal } from '../ownership.ts';
+import { guardTables, type PersonalRead } from './guard-tables.ts';
+import { type Policies, readPolicies } from './policies.ts';
+import { pseudonymKey, pseudonymsOf } from './pseudonyms.ts';
+
+let database: TestDatabase;
+let test: TestLake;
+let engine: LakeEngine;
+let policies: Policies;
+
+const key = 'ab'.repeat(32);
+const cpf = '01234567890';
+const spellings = [cpf, '012.345.678-90', ' 012 345 678/90', '1234567890', '1234567890.0', `000${cpf}`];
+
+beforeAll(async () => {
+  policies = { ...(await readPolicies()), personIdKeys: () => [key] };
+  database = await testDatabase();
+  test = await testLake(database.pool);
+  const cache = await openFileCache({ store: test.lake.store, folder: join(test.folder, 'cache') });
+  engine = openDuckDbEngine({ open: async () => ({ lake: test.lake, cache }) });
+
+  const texts = ['cpf', 'uf', 'cpf_oculto'].map((name) => ({ name, type: 'string' }) as const);
+  const numbers = ['cpf_numero', 'renda'].map((name) => ({ name, type: 'long' }) as const);
+  const table = await test.create('an.t', {
+    columns: [...texts, ...numbers],
+    readers: 'lake',
+    owner: 'test',
+  });
+  await declarePersonal(test.lake, table, {
+    cpf: 'masked',
+    cpf_oculto: 'hidden',
+    cpf_numero: 'masked',
+    renda: 'masked',
+  });
+  await test.add(
+    'an.t',
+    `(SELECT *, cpf AS cpf_oculto, ${Number(cpf)} AS cpf_numero, 5000 AS renda FROM (
+       SELECT unnest(['${spellings.join("', '")}']) AS cpf, 'SP' AS uf
+       UNION ALL SELECT unnest(['11.222.333/0001-81', '11222333000181']), 'PJ'
+       UNION ALL SELECT unnest(['Maria', '', '0', '01310-100', NULL]), 'XX'))`,
+  );
+  await declareViews(database.pool, [{ name: 'an.v', about: '', sql: 'SELECT cpf AS quem, uf FROM an.t' }]);
+});
+afterAll(async () => {
+  await engine.close();
+  await test.close();
+  await database.drop();
+});
+
+const run = async (sql: string, { area = 'CRD01', granted = false } = {}) => {
+  const reads: PersonalRead[] = [];
+  const notices: MaskNotice[] = [];
+  const reader = { scopes: new Set(['lake:read']), areas: new Set([area]), granted: { has: () => granted } };
+  const guard = guardTables(policies, reader, async (read) => void reads.push(read));
+
+  const batches = await Array.fromAsync(
+    engine.query(sql, { guard, onNotices: (found) => notices.push(...found) }),
+  );
+  return { values: batches.flatMap(({ rows }) => rows.flat()), reads, notices };
+};
+
+describe('a pseudonym', () => {
+  const ofPerson =
+    "SELECT DISTINCT unnest([cpf_pseudonimo, cpf_numero_pseudonimo]) FROM an.t WHERE uf = 'SP'";
+
+  it('is equal for every spelling and for a number, also under a grant, and its read is audited', async () => {
+    const { values, reads } = await run(ofPerson);
+
+    expect(values).toEqual(pseudonymsOf(policies, 'CRD01', cpf));
+    expect((await run(ofPerson, { granted: true })).values).toEqual(values);
+    expect(reads).toEqual([{ table: 'an.t', columns: ['cpf', 'cpf_numero'], clear: false }]);
+  });
+
+  it('differs by area, by key and from the id in certificates', async () => {
+    const ids = [
+      ...(await run(ofPerson, { area: 'CRD02' })).values,
+      ...pseudonymsOf({ ...policies, personIdKeys: () => [key, 'cd'.repeat(32)] }, 'CRD01', cpf),
+      personIdsFromKeys(key, [])(cpf),
+    ];
+
+    expect(new Set(ids.map((id) => String(id).slice(-20))).size).toBe(4);
+  });
+
+  it('counts a CNPJ once, and is null for any other value', async () => {
+    const { values } = await run(
+      'SELECT uf, count(cpf_pseudonimo), count(DISTINCT cpf_pseudonimo) FROM an.t GROUP BY 1 ORDER BY 1',
+    );
+
+    expect(values).toEqual(['PJ', 2, 1, 'SP', 6, 1, 'XX', 0, 0]);
+  });
+
+  it.each([
+    'SELECT cpf_oculto_pseudonimo FROM an.t',
+    'SELECT renda_pseudonimo FROM an.t',
+    `SELECT cpf_pseudonimo FROM (SELECT '${cpf}' AS cpf FROM an.t)`,
+  ])('does not exist in %s', (sql) => expect(run(sql)).rejects.toThrow('not found'));
+
+  it('is not among the columns of SELECT *', async () => {
+    expect((await run("FROM an.t WHERE uf = 'SP' LIMIT 1")).values).toHaveLength(5);
+  });
+
+  it('has a key that a query cannot read', async () => {
+    const reading = (value: string) =>
+      run(`SELECT ${value} FROM range(50000) r(i), (SELECT min(cpf_pseudonimo) FROM an.t)`);
+    const definitions = String((await reading('string_agg(pg_get_viewdef(i))')).values);
+
+    expect(definitions).toContain('cpf_pseudonimo');
+    expect(definitions).not.toContain(pseudonymKey(policies, 'CRD01'));
+    for (const call of ["getvariable('pseudonym_key')", "json_serialize_plan('FROM an.t')"])
+      await expect(reading(call)).rejects.toThrow('not allowed');
+  });
+});
+
+describe('the notice of a masked column', () => {
+  it.each([
+    'SELECT count(*) FROM an.t a JOIN an.t b USING (cpf)',
+    `SELECT uf FROM an.t WHERE cpf = '${cpf}'`,
+    'SELECT count(DISTINCT cpf) FROM an.t',
+    'SELECT cpf, count(*) FROM an.t GROUP BY 1',
+    'SELECT cpf.trim(), count(*) FROM an.t GROUP BY ALL',
+    'WITH c AS (SELECT upper(cpf) AS x FROM an.t) SELECT DISTINCT x FROM c',
+    'SELECT cpf FROM an.t UNION SELECT uf FROM an.t',
+    "SELECT 1 WHERE 'x' IN (SELECT cpf FROM an.t)",
+    'SELECT uf FROM an.t QUALIFY row_number() OVER (PARTITION BY cpf) = 1',
+    "SELECT count(*) FILTER (cpf LIKE '0%') FROM an.t",
+    'SELECT count(*) FROM an.v GROUP BY quem',
+    'SELECT count(DISTINCT x) FROM (SELECT cpf AS x FROM an.t TABLESAMPLE 5)',
+  ])('is given for %s', async (sql) => {
+    expect((await run(sql)).notices).toMatchObject([
+      { table: 'an.t', column: 'cpf', pseudonym: 'cpf_pseudonimo' },
+    ]);
+  });
+
+  it.each([
+    "SELECT * FROM an.t a JOIN an.v b USING (uf) WHERE uf = 'SP' ORDER BY cpf LIMIT 5",
+    'SELECT uf, min(cpf) FROM an.t GROUP BY ALL HAVING count(cpf) > 1',
+    'SELECT cpf_pseudonimo, cpf, count(*) FROM an.t GROUP BY ALL',
+    'SELECT cpf FROM an.t UNION ALL SELECT quem FROM an.v',
+    'SELECT cpf FROM an.t TABLESAMPLE 5',
+  ])('is not given for %s', async (sql) => expect((await run(sql)).notices).toEqual([]));
+
+  it('names no pseudonym for a hidden column, and is not given under a grant', async () => {
+    const sql = 'SELECT uf FROM an.t WHERE cpf_oculto IS NOT NULL';
+
+    expect((await run(sql)).notices).toMatchObject([{ column: 'cpf_oculto', pseudonym: null }]);
+    expect((await run(sql, { granted: true })).notices).toEqual([]);
+  });
+});
