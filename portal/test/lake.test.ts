@@ -1,34 +1,41 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { openDuckDbEngine } from '../../src/lake/engines/duckdb.ts';
 import { cellText } from '../src/pages/lake/cells.ts';
-import { chartOf, guessChart } from '../src/pages/lake/chart.ts';
+import { chartOf, guessChart, unitText } from '../src/pages/lake/chart.ts';
 import { exampleQuery } from '../src/pages/lake/example-query.ts';
-import { tokensOf } from '../src/pages/lake/sql-tokens.ts';
+import { errorRange, sqlErrorWords } from '../src/pages/lake/sql-errors.ts';
 
-describe('SQL highlighting', () => {
-  it("the SQL highlighter's tokens concatenate to the original query", () => {
-    const piece = fc.constantFrom('SELECT', "'", '--', '/*', '*/', '\n', ' ', '12.5', 'à', 'ordem', '"');
-    fc.assert(
-      fc.property(fc.array(piece), (pieces) => {
-        const sql = pieces.join('');
-        expect(
-          tokensOf(sql)
-            .map(({ text }) => text)
-            .join(''),
-        ).toBe(sql);
-      }),
-    );
-  });
+const padding = `'${'ação '.repeat(40)}'`;
 
-  it('distinguishes SQL keywords from identifiers, strings and comments', () => {
-    const kinds = tokensOf("SELECT selecao, 'de from' FROM x -- from").filter(({ kind }) => kind !== 'plain');
-    expect(kinds.map(({ kind, text }) => [kind, text])).toEqual([
-      ['word', 'SELECT'],
-      ['text', "'de from'"],
-      ['word', 'FROM'],
-      ['comment', '-- from'],
-    ]);
-  });
+it.each([
+  ['SELECT a,\n  b c d FROM t', 'Erro de escrita perto de “d”', 'd'],
+  [`SELECT ${padding}, FROM FROM t`, 'Erro de escrita', 'FROM'],
+  ['SELECT a FROM t WHERE ', 'incompleta', 'WHERE'],
+  [`SELECT ${padding}, vlor, ${padding} FROM t`, 'A coluna “vlor” não existe', 'vlor'],
+  ['SELECT t.c FROM t', 'A coluna “c” não existe', 't.c'],
+  ['SELECT a FROM t, t u', 'Mais de uma tabela', 'a'],
+  ['SELECT b, sum(a) FROM t', 'Falta agrupar por “b”', 'b'],
+  ['SELECT soma(a) FROM t', 'A função “soma” não existe', 'soma'],
+  ['SELECT sum(b) FROM t', '“sum” não aceita', 'sum'],
+  ['FROM t WHERE b > 1', 'tipos diferentes', '>'],
+  ["SELECT CAST('31/01/2026' AS DATE)", 'não foi lido como data', 'CAST'],
+])("translates DuckDB's error %#, and finds its place", async (query, title, word) => {
+  const sql = `WITH t AS (SELECT 1 AS a, 'x' AS b)\n${query}`;
+  const engine = openDuckDbEngine({ open: () => Promise.reject(new Error('expected no table')) });
+  const detail = await Array.fromAsync(engine.query(sql)).then(String, (error: Error) => error.message);
+  const range = errorRange(sql, detail);
+
+  expect(sqlErrorWords(detail)?.title).toContain(title);
+  expect(sql.slice(range?.from, range?.to)).toBe(word);
+});
+
+it('writes reais, percentages and fractions', () => {
+  expect([unitText(1250.5, 'reais'), unitText(12.5, 'percent'), unitText(0.125, 'fraction')]).toEqual([
+    'R$\u00a01.250,50',
+    '12,5%',
+    '12,5%',
+  ]);
 });
 
 describe('query result chart', () => {
@@ -162,7 +169,7 @@ it.each([
 });
 
 it('the example query names only a table that its reader may read', () => {
-  const [payments, orders] = [{ table: 'exemplo.pagamentos' }, { table: 'gold.envelopes' }];
+  const [payments, orders] = ['exemplo.pagamentos', 'gold.envelopes'];
 
   expect(exampleQuery([payments, orders])).toContain('FROM gold.envelopes');
   expect(exampleQuery([payments])).toBe('SELECT * FROM exemplo.pagamentos LIMIT 100');

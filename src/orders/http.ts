@@ -287,11 +287,15 @@ export const orderRoutes =
 const addAreas = (app: Parameters<Routes>[0], deps: OrdersDeps): void => {
   app.get(
     '/v1/areas',
-    areaOperation('orders:read', {
-      response: { 200: areasSchema },
-      operationId: 'listAreas',
-      summary: 'List the areas that the token allows',
-    }),
+    areaOperation(
+      'orders:read',
+      {
+        response: { 200: areasSchema },
+        operationId: 'listAreas',
+        summary: 'List the areas that the token allows',
+      },
+      { orAccess: 'lake:read' },
+    ),
     async (request) => findAreas(deps, callerOf(request)),
   );
   app.get(

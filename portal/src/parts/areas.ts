@@ -8,7 +8,7 @@ import type { Option } from './field.tsx';
  */
 export const useAreas = (): { choices: readonly Option[]; all: boolean; isLoading: boolean } => {
   const { may } = useDesk();
-  const { data, isLoading } = useApiQuery('GET /v1/areas', { when: may('orders:read') });
+  const { data, isLoading } = useApiQuery('GET /v1/areas', { when: may('orders:read') || may('lake:read') });
   const choices = (data?.items ?? []).map(({ areaId, name }) => ({ value: areaId, name: name ?? areaId }));
   return { choices, all: data?.all ?? false, isLoading };
 };

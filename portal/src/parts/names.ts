@@ -17,7 +17,7 @@ export const useNames = (): ((key: string) => string) => {
 /** Returns a lookup of area names by id. */
 export const useAreaNames = (): ((areaId: string) => string) => {
   const { may } = useDesk();
-  const { data } = useApiQuery('GET /v1/areas', { when: may('orders:read') });
+  const { data } = useApiQuery('GET /v1/areas', { when: may('orders:read') || may('lake:read') });
   return (areaId) => data?.items.find((one) => one.areaId === areaId)?.name ?? areaId;
 };
 

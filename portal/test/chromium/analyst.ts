@@ -11,6 +11,8 @@ import { register as dashboard } from '../../../src/queries/cli.ts';
 import { submitScheduledReports } from '../../../src/reports/schedules.ts';
 import { fillGold, fillSilver } from '../../../test/models/credit-lake.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { orderOf } from '../../../test/services/builders/desk.ts';
+import { exportNow } from '../../../test/services/builders/export-now.ts';
 import { as, button, desk, heading, inaccessible, link, page } from './fixture.ts';
 
 const cpf = '52998224725';
@@ -128,6 +130,7 @@ const buildDashboard = async (): Promise<string> => {
   await saveQuery('Total');
   await link('Nova consulta').click();
   await run("SELECT date_trunc('month', em) AS mes, uf, sum(valor) AS valor FROM erp.tb_ctr GROUP BY ALL");
+  await page.getByText('Gráfico', { exact: true }).click();
   await page.getByText('“outros” é a soma das 3 menores séries.').waitFor();
   await saveQuery('Por estado');
   expect(await inaccessible()).toEqual([]);
@@ -192,9 +195,11 @@ export const analystTests = (): void => {
 
     await as('Iara Campos', `${dashboardPath}#uf=AC`);
     await panel('Total').getByRole('link').click();
-    await page.getByText('A área CRD01 vê pelo painel Carteira').waitFor();
+    await page.getByText(/A área .+ vê pelo painel Carteira/).waitFor();
     await button('Salvar').click();
-    await dialog().getByText('O painel Carteira muda junto. A área CRD01 vê o SQL').waitFor();
+    await dialog()
+      .getByText(/O painel Carteira muda junto. A área .+ vê o SQL/)
+      .waitFor();
     await dialog().getByText('Valores padrão: uf = sem valor').waitFor();
     await dialog().getByText('Usar os valores atuais como padrão').waitFor();
 
@@ -213,6 +218,57 @@ export const analystTests = (): void => {
       const [, ...contracts] = (await readWorkbook(file))[2]?.data ?? [];
       expect(new Set(contracts.map(([document]) => document))).toEqual(new Set([maskedCpf]));
     }
+  });
+
+  it("shows an analyst the desk's orders: a sample, completion, an error's place, a mask's notice and charts", async () => {
+    for (const key of ['alone', 'joint', 'all_reserved']) await desk.decide(orderOf(key));
+    await exportNow(desk);
+    await lastro(dashboard, 'dashboard', 'apply', 'examples/dashboards/ordens.yaml');
+    const editor = page.getByLabel('Consulta em SQL');
+
+    await as('Tiago Lemos', '/lake');
+    await page.getByRole('link', { name: 'ordens', exact: true }).click();
+    await page
+      .getByRole('region', { name: 'Amostra' })
+      .getByRole('columnheader', { name: 'valor' })
+      .waitFor();
+    await shot('sample');
+    await editor.pressSequentially('FROM orden');
+    await page.getByRole('option', { name: 'gold.ordens', exact: true }).click();
+    await page.keyboard.type(' o SELECT vlor / 2, o.doc');
+    await page.getByRole('option', { name: 'documento_pseudonimo' }).waitFor();
+    await shot('complete');
+    await page.getByRole('option', { name: 'documento_pseudonimo' }).click();
+    await page.keyboard.press('Control+Enter');
+    await page.getByText('A coluna “vlor” não existe').waitFor();
+    expect(await editor.locator('.cm-error').textContent()).toBe('vlor');
+    await shot('error');
+
+    await run(
+      "SELECT 'Agência número ' || i AS nome, count(DISTINCT documento) * i * 1000 AS total FROM gold.ordens, range(1, 21) t(i) GROUP BY i ORDER BY i DESC",
+    );
+    await page.getByText('a consulta comparou a máscara de documento').waitFor();
+    expect(await page.getByRole('figure').count()).toBe(0);
+    await shot('rows');
+    await page.getByText('Gráfico', { exact: true }).click();
+    await page.getByLabel('Unidade').selectOption('reais');
+    for (const type of ['columns', 'bars']) {
+      await page.getByLabel('Tipo', { exact: true }).selectOption(type);
+      await expect
+        .poll(() => page.getByRole('figure').locator('text', { hasText: 'Agência' }).count(), {
+          timeout: 60_000,
+        })
+        .toBe(20);
+      await shot(type);
+    }
+    expect(await page.getByRole('figure').textContent()).toContain('R$');
+    expect(await inaccessible()).toEqual([]);
+
+    await as('Tiago Lemos', '/paineis/ordens');
+    await panel('Valor').getByText(/^R\$/).first().waitFor();
+    await page.getByRole('figure').nth(3).waitFor();
+    await shot('dash');
+    expect(await page.getByRole('alert').count()).toBe(0);
   });
 
   it('draws the shipped credit dashboard for an analyst of its area', async () => {
@@ -241,8 +297,13 @@ export const analystTests = (): void => {
     await page.getByRole('figure').nth(3).waitFor();
     expect(await page.getByRole('alert').count()).toBe(0);
     expect(await inaccessible()).toEqual([]);
-    expect(String(await fileAfter(() => button('Exportar YAML').click()))).toContain(
+    expect(String(await fileAfter(() => button('Exportar painel').click()))).toContain(
       'id: credito-retorno-por-faixa',
     );
   });
+};
+const shot = async (n: string) => {
+  await page.setViewportSize({ width: 1366, height: 768 });
+  await page.waitForTimeout(400);
+  await page.screenshot({ path: `/tmp/analyst-cm/${n}.png` });
 };

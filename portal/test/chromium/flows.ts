@@ -53,7 +53,11 @@ export const flowTests = (): void => {
     await verdict(/^Última execução concluída/).waitFor();
     expect(await page.getByText('lastro load rollback').count()).toBe(0);
     await link('Ver a tabela').click();
-    await page.getByRole('complementary', { name: 'Tabela' }).getByText('3', { exact: true }).waitFor();
+    await page
+      .getByRole('region', { name: 'Tabela' })
+      .getByRole('definition')
+      .getByText('3', { exact: true })
+      .waitFor();
   });
 
   it('tells the data team how to ask for a table that they may not read', async () => {
@@ -67,7 +71,7 @@ export const flowTests = (): void => {
 
     for (const table of ['pessoal.folha', 'pessoal.inexistente']) {
       await go(`/lake?tabela=${table}`);
-      await page.getByRole('complementary', { name: 'Tabela' }).locator(advice).getByText(table).waitFor();
+      await page.getByRole('main').locator(advice).getByText(table).waitFor();
     }
   });
 

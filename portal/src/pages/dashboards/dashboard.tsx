@@ -5,6 +5,7 @@ import type { Dashboard } from '../../../../src/client/openapi.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Form } from '../../parts/form.tsx';
 import { FormErrors } from '../../parts/form-errors.tsx';
+import { useAreaNames } from '../../parts/names.ts';
 import { Page } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { useDesk } from '../../session/session.tsx';
@@ -54,13 +55,14 @@ const OpenDashboard = ({ dashboard }: { dashboard: Dashboard }) => {
   const [isEditing, setEditing] = useState(isOwn && panels.length === 0);
   const editor = useDashboardEditor(dashboard);
   const { areas = [] } = useDesk().person;
+  const areaName = useAreaNames();
 
   const filters = withTyped(dashboard.filters, applied);
   const zones = [...new Set(queries.map(({ timeZone }) => zoneWords(timeZone)))].join(' e ');
   const reach =
     areas.length > 0 &&
     !areas.includes('*') &&
-    `Nas tabelas divididas por área, só os dados de ${areas.join(', ')}`;
+    `Nas tabelas divididas por área, só os dados de ${areas.map(areaName).join(', ')}`;
   const actions = (
     <DashboardActions
       dashboard={dashboard}
@@ -75,7 +77,7 @@ const OpenDashboard = ({ dashboard }: { dashboard: Dashboard }) => {
     <Page
       title={name}
       above={above}
-      about={[about, sharingWords(dashboard), zones && `Datas no ${zones}`, reach]
+      about={[about, sharingWords(dashboard, areaName), zones && `Datas no ${zones}`, reach]
         .filter(Boolean)
         .join(' · ')}
       actions={actions}

@@ -6,6 +6,7 @@ import type { Dashboard } from '../../../../src/client/openapi.ts';
 import { shortInstant } from '../../format.ts';
 import { useAction } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { useAreaNames } from '../../parts/names.ts';
 import { Page } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
@@ -16,6 +17,7 @@ import '../reports/reports.css';
 
 /** Lists the dashboards that the user may open, and creates or imports one. */
 export const DashboardsPage = () => {
+  const areaName = useAreaNames();
   const { call } = useDesk();
   const navigate = useNavigate();
   const queries = useQueryClient();
@@ -40,11 +42,11 @@ export const DashboardsPage = () => {
         resetRef={resetFile}
         onChange={apply.run}
         accept=".yaml,.yml"
-        inputProps={{ 'aria-label': 'Arquivo YAML' }}
+        inputProps={{ 'aria-label': 'Arquivo do painel' }}
       >
         {(props) => (
           <Button {...props} variant="default" loading={apply.busy}>
-            Importar YAML
+            Importar painel
           </Button>
         )}
       </FileButton>
@@ -80,7 +82,7 @@ export const DashboardsPage = () => {
                   </>
                 ),
               },
-              { name: 'Acesso', of: sharingWords },
+              { name: 'Acesso', of: (each) => sharingWords(each, areaName) },
               {
                 name: 'Alterado',
                 className: 'number wide-only',

@@ -2,13 +2,10 @@ import { Link } from '@tanstack/react-router';
 import { type ReactNode, Suspense } from 'react';
 import type { Dashboard, LakeAnswer, SavedQuery } from '../../../../src/client/openapi.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
-import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
-import { violationWords } from '../../words/violations.ts';
-import { cellText } from '../lake/cells.ts';
-import { ClosedTable, deniedTable } from '../lake/closed-table.tsx';
 import { linkValues, type Parameter, valuesOf } from '../lake/parameters.ts';
-import { ResultChart, useChart } from '../lake/result.tsx';
+import { MaskNotice, QueryProblem } from '../lake/query-notices.tsx';
+import { Figures, ResultChart, useChart } from '../lake/result.tsx';
 import { ResultTable } from '../lake/result-table.tsx';
 
 type Show = Dashboard['panels'][number]['show'];
@@ -66,17 +63,11 @@ const PanelResult = ({ show, query }: { show: Show; query: SavedQuery }) => {
     freshMs: 120_000,
   });
 
-  const denied = error && deniedTable(error);
-  if (denied) return <ClosedTable table={denied} />;
-  if (error)
-    return (
-      <ProblemNotice problem={error} retry={refetch}>
-        <pre>{error.violations.map(({ message }) => violationWords(message)).join('\n') || error.detail}</pre>
-      </ProblemNotice>
-    );
+  if (error) return <QueryProblem problem={error} retry={refetch} />;
   return (
     <div className={isPlaceholderData ? 'old' : undefined}>
       <Waiting for={`Carregando ${query.name}`} while={isLoading} />
+      <MaskNotice notices={data?.notices} />
       {data && <Shown show={show} query={query} answer={data} />}
     </div>
   );
@@ -84,28 +75,18 @@ const PanelResult = ({ show, query }: { show: Show; query: SavedQuery }) => {
 
 /** Shows a result as asked. One that is not a single row, or cannot be drawn, is a table, so that nothing is left out. */
 const Shown = ({ show, query, answer }: { show: Show; query: SavedQuery; answer: LakeAnswer }) => {
-  const { columns, rows, timeZone, truncated } = answer;
-  const { chart } = useChart(answer, query.chart);
+  const { rows, truncated } = answer;
+  const { chart, choice } = useChart(answer, query.chart);
   if (rows.length === 0) return <p className="soft">Nenhuma linha.</p>;
 
-  if (show === 'figure' && rows.length === 1)
-    return (
-      <dl>
-        {columns.map((column, at) => (
-          <div key={column.name}>
-            <dt>{column.name.replaceAll('_', ' ')}</dt>
-            <dd className="figure">{cellText(rows[0]?.[at], column, timeZone)}</dd>
-          </div>
-        ))}
-      </dl>
-    );
+  if (show === 'figure' && rows.length === 1) return <Figures answer={answer} choice={choice} />;
 
   const table = <ResultTable answer={answer} label={`Tabela de ${query.name}`} />;
-  if (show === 'chart' && chart)
+  if (show === 'chart' && chart && choice)
     return (
       <>
         <Suspense>
-          <ResultChart chart={chart} />
+          <ResultChart chart={chart} choice={choice} />
         </Suspense>
         <details className="fold plain">
           <summary>Ver os números</summary>

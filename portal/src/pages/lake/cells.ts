@@ -63,3 +63,21 @@ export const cellText = (
 /** Names the zone in which a query cut its days. */
 export const zoneWords = (timeZone: string): string =>
   timeZone === 'America/Sao_Paulo' ? 'horário de Brasília' : `fuso ${timeZone}`;
+
+const typeNames: [pattern: RegExp, name: string][] = [
+  [/^(list|array)/, 'lista'],
+  [/^(struct|row|map|json)/, 'estrutura'],
+  [/^(string|varchar|uuid)/, 'texto'],
+  [/^timestamp/, 'data e hora'],
+  [/^date/, 'data'],
+  [/^time/, 'hora'],
+  [/^interval/, 'duração'],
+  [/^boolean/, 'sim ou não'],
+  [/^(long|\w*int)/, 'inteiro'],
+  [/^(decimal|double|float|real)/, 'número'],
+  [/binary|^fixed/, 'binário'],
+];
+
+/** Names a column's type, given in Iceberg's or SQL's spelling. */
+export const typeWords = (type: string): string =>
+  typeNames.find(([pattern]) => pattern.test(type))?.[1] ?? type;

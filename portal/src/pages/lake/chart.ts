@@ -1,11 +1,11 @@
-import type { LakeAnswer } from '../../../../src/client/openapi.ts';
-import { cellText, isNumeric, isTemporal, isWhole } from './cells.ts';
+import type { LakeAnswer, SavedQuery } from '../../../../src/client/openapi.ts';
+import { cellText, floatText, isNumeric, isTemporal, isWhole } from './cells.ts';
 
 /** Maximum number of series that stay distinguishable in a chart. */
 const maxSeries = 6;
 
-/** The columns that a chart draws, by name. Without `value`, each other numeric column is a series. */
-export type ChartChoice = { axis: string; value?: string | undefined; split?: string | undefined };
+/** The columns that a chart draws, by name, and how. Without `value`, each other numeric column is a series. */
+export type ChartChoice = NonNullable<SavedQuery['chart']>;
 
 /** One position on the x-axis, with a value for each series. */
 type Point = { readonly label: string; readonly values: readonly (number | null)[] };
@@ -132,3 +132,32 @@ export const chartOf = (result: Result, choice: ChartChoice): Chart | null => {
     ],
   };
 };
+
+/** Whether the labels fit side by side under the columns of a dashboard's panel. */
+export const labelsFit = ({ points }: Chart): boolean =>
+  points.every(({ label }) => (label.length + 1) * points.length <= 60);
+
+/** The chosen type. The default is a line for dates, columns for a few short labels, and otherwise horizontal bars. */
+export const typeOf = (chart: Chart, { type }: ChartChoice): NonNullable<ChartChoice['type']> => {
+  if (type) return type;
+  if (chart.isTime) return 'line';
+  return labelsFit(chart) ? 'columns' : 'bars';
+};
+
+const unitFormats = {
+  reais: { style: 'currency', currency: 'BRL' },
+  percent: { style: 'unit', unit: 'percent', maximumFractionDigits: 2 },
+  fraction: { style: 'percent', maximumFractionDigits: 2 },
+} as const;
+
+/** Writes a number with its unit: `R$ 1.250.000,00`. */
+export const unitText = (value: number, unit: ChartChoice['unit']): string =>
+  unit ? value.toLocaleString('pt-BR', unitFormats[unit]) : floatText(value);
+
+/** Writes a number for an axis or a bar: `R$ 1,25 mi`. */
+export const shortUnitText = (value: number, unit: ChartChoice['unit']): string =>
+  value.toLocaleString('pt-BR', {
+    ...(unit && unitFormats[unit]),
+    notation: 'compact',
+    maximumSignificantDigits: 4,
+  });

@@ -1,10 +1,18 @@
-import type { ListedTable } from '../../../../src/client/openapi.ts';
+export const sqlName = (name: string): string =>
+  /^[\p{L}_][\p{L}\d_]*$/u.test(name) ? name : `"${name.replaceAll('"', '""')}"`;
+
+/** Writes `namespace.table` for a query. A namespace may have dots itself. */
+export const sqlTable = (table: string): string =>
+  table
+    .split(/\.(?=[^.]*$)/)
+    .map(sqlName)
+    .join('.');
+
+export const sampleQuery = (from: string): string => `SELECT * FROM ${from} LIMIT 100`;
 
 /** Returns a query that works for somebody who may read these tables. */
-export const exampleQuery = (readable: readonly Pick<ListedTable, 'table'>[] = []): string => {
-  if (readable.some(({ table }) => table === 'gold.envelopes'))
-    return 'SELECT area_id, count(*) AS ordens FROM gold.envelopes GROUP BY ALL';
+export const exampleQuery = (names: readonly string[]): string => {
+  const table = ['gold.ordens', 'gold.envelopes'].find((name) => names.includes(name)) ?? names[0];
 
-  const plain = readable.find(({ table }) => /^\w+\.\w+$/.test(table));
-  return plain ? `SELECT * FROM ${plain.table} LIMIT 100` : 'SELECT current_date AS hoje';
+  return table ? sampleQuery(sqlTable(table)) : 'SELECT current_date AS hoje';
 };

@@ -1,6 +1,5 @@
 import type { SavedQuery } from '../../../../src/client/openapi.ts';
 import { dayText } from '../../typed-dates.ts';
-import { tokensOf } from './sql-tokens.ts';
 
 export type Parameter = SavedQuery['parameters'][number];
 
@@ -34,12 +33,11 @@ export const numberWarning = (type: Parameter['type'], typed: string): string | 
     ? `Lido como texto. Se for um número, escreva ${plainNumber(typed.trim())}`
     : undefined;
 
+const commentOrQuoted = /--.*|\/\*[\s\S]*?(?:\*\/|$)|'[^']*'?|"[^"]*"/g;
+
 /** Returns the parameters that a query names, outside its strings and comments. Known ones keep their type and default. */
 export const parametersIn = (sql: string, known: readonly Parameter[], typed: Typed): Parameter[] => {
-  const code = tokensOf(sql)
-    .map(({ kind, text }) => (kind === 'comment' || kind === 'text' ? ' ' : text))
-    .join('')
-    .replaceAll(/"[^"]*"/g, ' ');
+  const code = sql.replaceAll(commentOrQuoted, ' ');
   const names = new Set(
     [...code.matchAll(/(?<![\w$])\$([a-z]\w*)\b(?!\$)/gi)].map(([, name = '']) => name.toLowerCase()),
   );

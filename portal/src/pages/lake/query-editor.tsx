@@ -1,28 +1,29 @@
 import { Button, Kbd } from '@mantine/core';
 import IconPlay from '@tabler/icons-react/icons/IconPlayerPlay';
+import { useQueryClient } from '@tanstack/react-query';
+import { useNavigate } from '@tanstack/react-router';
 import { useEffect, useRef, useState } from 'react';
 import type { LakeAnswer, SavedQuery } from '../../../../src/client/openapi.ts';
-import { counted } from '../../format.ts';
 import { useAction } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Violations } from '../../parts/field.tsx';
 import { Form } from '../../parts/form.tsx';
+import { useAreaNames } from '../../parts/names.ts';
 import { Notice } from '../../parts/notice.tsx';
 import { Page } from '../../parts/page.tsx';
-import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { useScratch } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
-import { duration } from '../insights/period.ts';
-import { zoneWords } from './cells.ts';
-import { ClosedTable, deniedTable } from './closed-table.tsx';
-import { exampleQuery } from './example-query.ts';
+import { exampleQuery, sampleQuery } from './example-query.ts';
 import { ParameterFields } from './parameter-fields.tsx';
 import { type Parameter, parametersIn, typedInLink, withTyped } from './parameters.ts';
 import { type EditedQuery, QueryActions } from './query-actions.tsx';
+import { QueryProblem } from './query-notices.tsx';
 import { Result } from './result.tsx';
 import { sharingWords } from './sharing.tsx';
-import { SqlEditor } from './sql-editor.tsx';
-import { TablePanel } from './table-panel.tsx';
+import { SqlEditor, type SqlEditorHandle } from './sql-editor.tsx';
+import { errorRange } from './sql-errors.ts';
+import type { Catalog } from './sql-language.ts';
+import { TableView } from './table-view.tsx';
 
 const emptyQuery: EditedQuery = { sql: '', parameters: [], chart: null, timeZone: 'America/Sao_Paulo' };
 
@@ -45,46 +46,67 @@ const useEditedQuery = (saved: SavedQuery | undefined) => {
   };
 };
 
-/** The SQL editor with its parameters and result. A saved query runs as soon as it is opened. */
-export const QueryEditor = ({
-  saved,
-  table,
-}: {
-  saved: SavedQuery | undefined;
-  table: string | undefined;
-}) => {
+/** What the editor completes. A table's columns are fetched when a query first names it. */
+const useCatalog = (): Catalog => {
   const { call } = useDesk();
-  const { query, fields, change, discardChanges } = useEditedQuery(saved);
-  const { sql, parameters, timeZone } = query;
-  const tables = useApiQuery('GET /v1/tables');
+  const queries = useQueryClient();
+  const { data } = useApiQuery('GET /v1/tables');
 
+  const columnsOf: Catalog['columnsOf'] = (table) =>
+    queries
+      .fetchQuery({
+        queryKey: ['columns', table],
+        queryFn: async () => (await call('GET /v1/tables/{table}', { path: { table } })).columns,
+        staleTime: 300_000,
+      })
+      .catch(() => []);
+  return { tables: data?.items.map(({ table }) => table) ?? [], columnsOf };
+};
+
+/** Runs the edited query. An error's place is known only until the SQL changes. */
+const useRun = ({ sql, parameters, timeZone }: EditedQuery) => {
+  const { call } = useDesk();
   const [answer, setAnswer] = useState<LakeAnswer>();
-  const runQuery = useAction(async () =>
-    setAnswer(await call('POST /v1/sql', { body: { sql, parameters, timeZone } })),
-  );
-  const { problem, busy } = runQuery;
-  const denied = problem && deniedTable(problem);
+  const [sent, setSent] = useState('');
+  const { run, busy, problem } = useAction(async () => {
+    setSent(sql);
+    setAnswer(await call('POST /v1/sql', { body: { sql, parameters, timeZone } }));
+  });
+
+  return {
+    run,
+    busy,
+    problem,
+    answer,
+    error: problem && sent === sql ? errorRange(sql, problem.detail) : undefined,
+  };
+};
+
+type Props = { saved: SavedQuery | undefined; table: string | undefined };
+
+/** The SQL editor above its result, or above the chosen table. A saved query runs as soon as it is opened. */
+export const QueryEditor = ({ saved, table }: Props) => {
+  const { query, fields, change, discardChanges } = useEditedQuery(saved);
+  const { run, busy, problem, answer, error } = useRun(query);
+  const catalog = useCatalog();
+  const areaName = useAreaNames();
+  const navigate = useNavigate();
   // biome-ignore lint/correctness/useExhaustiveDependencies: only on arrival; the editor is remounted for another query
   useEffect(() => {
-    if (saved) void runQuery.run();
+    if (saved) void run();
   }, []);
 
-  const editor = useRef<HTMLTextAreaElement>(null);
-  /** Inserts text at the cursor. In an empty editor, wraps it in a SELECT statement. */
-  const insert = (text: string): void => {
-    const { selectionStart: at = sql.length, selectionEnd: end = at } = editor.current ?? {};
-    change({
-      sql: sql.trim() === '' ? `SELECT * FROM ${text} LIMIT 100` : sql.slice(0, at) + text + sql.slice(end),
-    });
-    editor.current?.focus();
-  };
+  const editor = useRef<SqlEditorHandle>(null);
+  const isEmpty = query.sql.trim() === '';
+  const insert = (text: string) => editor.current?.insert(isEmpty ? sampleQuery(text) : text);
+  const closeTable = () =>
+    navigate({ to: '/lake', search: { consulta: saved?.id }, hash: true, replace: true });
 
   return (
     <Page
       title={saved?.name ?? 'Lake e SQL'}
-      about={saved && [sharingWords(saved), saved.about].filter(Boolean).join(' · ')}
+      about={saved && [sharingWords(saved, areaName), saved.about].filter(Boolean).join(' · ')}
       isListed={!saved}
-      panel={table && <TablePanel key={table} table={table} insert={insert} />}
     >
       {saved?.redactedAt && (
         <Notice tone="warn" title="Os dados de uma pessoa foram apagados desta consulta (LGPD)">
@@ -92,55 +114,48 @@ export const QueryEditor = ({
           {saved.isOwn && ' Confira a consulta e salve-a de novo.'}
         </Notice>
       )}
-      <Violations value={problem?.violations ?? []}>
-        <Form id="consulta" send={runQuery.run} className="stack">
-          <SqlEditor
-            ref={editor}
-            sql={sql}
-            example={exampleQuery(tables.data?.items)}
-            onChange={(text) => change({ sql: text })}
+      <div className="workbench">
+        <Violations value={problem?.violations ?? []}>
+          <Form id="consulta" send={() => Promise.all([run(), table && closeTable()])} className="stack">
+            <SqlEditor
+              ref={editor}
+              sql={query.sql}
+              example={exampleQuery(catalog.tables)}
+              catalog={catalog}
+              error={error}
+              onChange={(sql) => change({ sql })}
+            />
+            {query.parameters.length > 0 && (
+              <div className="selectors">
+                <ParameterFields {...fields} />
+              </div>
+            )}
+          </Form>
+        </Violations>
+        <div className="actions">
+          <Button
+            leftSection={<IconPlay size={14} aria-hidden />}
+            rightSection={<Kbd>Ctrl ↵</Kbd>}
+            loading={busy}
+            disabled={isEmpty}
+            type="submit"
+            form="consulta"
+          >
+            Executar
+          </Button>
+          <QueryActions query={query} saved={saved} discardChanges={discardChanges} />
+        </div>
+        {problem && <QueryProblem problem={problem} />}
+        {table && <TableView key={table} table={table} insert={insert} close={closeTable} />}
+        {!table && answer && (
+          <Result
+            answer={answer}
+            chosen={query.chart}
+            choose={(chart) => change({ chart })}
+            isOld={busy || problem !== undefined}
           />
-          {parameters.length > 0 && (
-            <div className="selectors">
-              <ParameterFields {...fields} />
-            </div>
-          )}
-        </Form>
-      </Violations>
-      <div className="actions">
-        <Button
-          leftSection={<IconPlay size={14} aria-hidden />}
-          rightSection={<Kbd>Ctrl ↵</Kbd>}
-          loading={busy}
-          disabled={sql.trim() === ''}
-          type="submit"
-          form="consulta"
-        >
-          Executar
-        </Button>
-        <QueryActions query={query} saved={saved} discardChanges={discardChanges} />
+        )}
       </div>
-      <p role="status" className="soft">
-        {answer && !busy && !problem && answerWords(answer)}
-      </p>
-      {denied && <ClosedTable table={denied} />}
-      {problem && !denied && (
-        <ProblemNotice problem={problem}>
-          {problem.violations.length === 0 && <pre>{problem.detail}</pre>}
-        </ProblemNotice>
-      )}
-      {answer && (
-        <Result
-          answer={answer}
-          chosen={query.chart}
-          choose={(chart) => change({ chart })}
-          isOld={busy || problem !== undefined}
-        />
-      )}
     </Page>
   );
 };
-
-const answerWords = ({ rows, truncated, elapsedMs, timeZone }: LakeAnswer): string =>
-  `${counted(rows.length, 'linha', 'linhas')}${truncated ? ', e há mais,' : ''} em ${duration(elapsedMs)}, no ${zoneWords(timeZone)}.` +
-  (truncated ? ' Baixar traz todas.' : '');

@@ -2,6 +2,7 @@ import {
   Bar,
   CartesianGrid,
   ComposedChart,
+  LabelList,
   Line,
   ResponsiveContainer,
   Tooltip,
@@ -10,8 +11,7 @@ import {
   YAxis,
 } from 'recharts';
 import { axis, tooltip } from '../../styles/charts.ts';
-import { floatText } from './cells.ts';
-import type { Chart } from './chart.ts';
+import { type Chart, type ChartChoice, labelsFit, shortUnitText, typeOf, unitText } from './chart.ts';
 
 const colours = [
   'var(--accent)',
@@ -22,91 +22,145 @@ const colours = [
   'var(--faint)',
 ];
 
-const number = new Intl.NumberFormat('pt-BR', { notation: 'compact', maximumSignificantDigits: 4 });
+/** Shortens a label in the middle, because names often differ only at the end. The tooltip has all of it. */
+const shortLabel = (label: string): string =>
+  label.length > 44 ? `${label.slice(0, 30)}…${label.slice(-12)}` : label;
 
-/** Spaces dates by the time between them, and turns the labels of many bars so that each has room. */
-const xAxisOf = ({ isTime, points, times }: Pick<Chart, 'isTime' | 'points' | 'times'>): XAxisProps => {
-  if (times)
+/** The pixels that the longest label needs. Beyond the limit it wraps. */
+const labelSpace = ({ points }: Chart): number =>
+  Math.min(200, 16 + 7.5 * Math.max(0, ...points.map(({ label }) => label.length)));
+
+/** A line's axis spaces dates by the time between them, and may skip labels. */
+const lineAxis = ({ points, times }: Chart): XAxisProps => ({
+  dataKey: 'label',
+  minTickGap: 24,
+  ...(times && {
+    dataKey: 'time',
+    type: 'number',
+    domain: ['dataMin', 'dataMax'],
+    ticks: [...times],
+    tickFormatter: (time: number) => points[times.indexOf(time)]?.label ?? '',
+    padding: { left: 16, right: 16 },
+  }),
+});
+
+const everyLabel = { dataKey: 'label', type: 'category', interval: 0, tickFormatter: shortLabel } as const;
+
+type Props = { chart: Chart; choice: ChartChoice; height?: number };
+
+/** The size and axes of each type. A chart of many bars grows and scrolls, so that each keeps its label. */
+const layoutOf = ({ chart, choice, height = 220 }: Props) => {
+  const { points, series } = chart;
+  const type = typeOf(chart, choice);
+  const values = {
+    type: 'number',
+    width: 84,
+    tickFormatter: (value: number) => shortUnitText(value, choice.unit),
+  } as const;
+
+  if (type === 'line') return { type, size: { height }, x: lineAxis(chart), y: values };
+  if (type === 'bars') {
+    const size = { height: 16 + points.length * (12 + 18 * series.length) };
     return {
-      dataKey: 'time',
-      type: 'number',
-      domain: ['dataMin', 'dataMax'],
-      ticks: [...times],
-      tickFormatter: (time: number) => points[times.indexOf(time)]?.label ?? '',
-      padding: { left: 16, right: 16 },
-      minTickGap: 24,
+      type,
+      size,
+      x: { ...values, hide: true, padding: { right: 88 } },
+      y: { ...everyLabel, width: labelSpace(chart) },
     };
-  if (isTime || points.length <= 12) return { dataKey: 'label', minTickGap: isTime ? 24 : 4 };
+  }
 
-  return {
-    dataKey: 'label',
-    angle: -90,
-    textAnchor: 'end',
-    height: 84,
-    interval: Math.floor(points.length / 40),
-    tickFormatter: (label: string) => (label.length > 11 ? `${label.slice(0, 5)}…${label.slice(-5)}` : label),
+  const turned = labelsFit(chart)
+    ? undefined
+    : ({ angle: -90, textAnchor: 'end', height: labelSpace(chart) } as const);
+  const size = {
+    height: height + (turned?.height ?? 0),
+    minWidth: 100 + points.length * Math.max(16, 6 * series.length),
   };
+  return { type, size, x: { ...everyLabel, ...turned }, y: values };
 };
 
-/**
- * Draws lines for a time axis and bars otherwise. Screen readers use the result table, which has the same
- * data.
- */
-const ResultChart = ({ chart: { title, isTime, series, points, times, notes } }: { chart: Chart }) => (
-  <figure aria-label={title}>
-    <figcaption>
-      <span className="soft">{title}</span>
-      <span className="legend">
-        {series.map((name, at) => (
-          <span key={colours[at]}>
-            <i style={{ background: colours[at] }} /> {name}
-          </span>
-        ))}
-      </span>
-    </figcaption>
-    <div aria-hidden>
-      <ResponsiveContainer width="100%" height={220}>
-        <ComposedChart
-          data={points.map((point, at) => ({ ...point, time: times?.[at] }))}
-          margin={{ top: 8, right: 8, bottom: 0, left: 0 }}
-          accessibilityLayer={false}
-        >
-          <CartesianGrid vertical={false} stroke="var(--line)" />
-          <XAxis {...axis} {...xAxisOf({ isTime, points, times })} />
-          <YAxis tickFormatter={(value: number) => number.format(value)} {...axis} width={64} />
-          <Tooltip
-            {...tooltip}
-            labelFormatter={(_, [first]) => first?.payload.label}
-            formatter={(value) => floatText(Number(value))}
+const Plot = (props: Props) => {
+  const { series, points, times } = props.chart;
+  const { unit } = props.choice;
+  const { type, size, x, y } = layoutOf(props);
+
+  const draw = (name: string, at: number) => {
+    const colour = colours[at] ?? '';
+    const shared = {
+      name,
+      dataKey: (point: Chart['points'][number]) => point.values[at],
+      isAnimationActive: false,
+    };
+    if (type === 'line')
+      return (
+        <Line
+          key={colour}
+          {...shared}
+          stroke={colour}
+          strokeWidth={1.8}
+          connectNulls
+          dot={points.length < 40 && { r: 1.5, fill: colour }}
+        />
+      );
+
+    return (
+      <Bar key={colour} {...shared} fill={colour} maxBarSize={28}>
+        {type === 'bars' && (
+          <LabelList
+            position="right"
+            {...axis.tick}
+            formatter={(value) => (typeof value === 'number' ? shortUnitText(value, unit) : '')}
           />
-          {series.map((name, at) =>
-            isTime ? (
-              <Line
-                key={colours[at]}
-                dataKey={(point) => point.values[at]}
-                name={name}
-                stroke={colours[at] ?? ''}
-                strokeWidth={1.8}
-                connectNulls
-                dot={points.length < 40 && { r: 1.5, fill: colours[at] }}
-                isAnimationActive={false}
-              />
-            ) : (
-              <Bar
-                key={colours[at]}
-                dataKey={(point) => point.values[at]}
-                name={name}
-                fill={colours[at] ?? ''}
-                maxBarSize={28}
-                isAnimationActive={false}
-              />
-            ),
-          )}
-        </ComposedChart>
-      </ResponsiveContainer>
-    </div>
-    {notes.length > 0 && <p className="soft">{notes.join(' ')}</p>}
-  </figure>
-);
+        )}
+      </Bar>
+    );
+  };
+
+  return (
+    <ResponsiveContainer width="100%" {...size}>
+      <ComposedChart
+        layout={type === 'bars' ? 'vertical' : 'horizontal'}
+        data={points.map((point, at) => ({ ...point, time: times?.[at] }))}
+        margin={{ top: 8, right: 8, bottom: 0, left: 0 }}
+        accessibilityLayer={false}
+      >
+        {type !== 'bars' && <CartesianGrid vertical={false} stroke="var(--line)" />}
+        <XAxis {...axis} {...x} />
+        <YAxis {...axis} {...y} />
+        <Tooltip
+          {...tooltip}
+          labelFormatter={(_, [first]) => first?.payload.label}
+          formatter={(value) => unitText(Number(value), unit)}
+        />
+        {series.map(draw)}
+      </ComposedChart>
+    </ResponsiveContainer>
+  );
+};
+
+/** Draws a result. Screen readers use the result table, which has the same data. */
+const ResultChart = (props: Props) => {
+  const { title, series, notes } = props.chart;
+
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls has to be reachable
+    <figure className="plot" aria-label={title} tabIndex={0}>
+      <figcaption>
+        <span className="soft">{title.replaceAll('_', ' ')}</span>
+        <span className="legend">
+          {series.map((name, at) => (
+            <span key={colours[at]}>
+              <i style={{ background: colours[at] }} /> {name}
+            </span>
+          ))}
+        </span>
+      </figcaption>
+      {notes.length > 0 && <p className="soft">{notes.join(' ')}</p>}
+      <div aria-hidden>
+        <Plot {...props} />
+      </div>
+    </figure>
+  );
+};
 
 export default ResultChart;

@@ -1,5 +1,5 @@
 import type { LakeAnswer } from '../../../../src/client/openapi.ts';
-import { cellText, isNumeric } from './cells.ts';
+import { cellText, isNumeric, typeWords } from './cells.ts';
 
 /** Maximum number of rows rendered, because more are slow to lay out. A report gives the full result. */
 const maxShown = 500;
@@ -17,7 +17,12 @@ export const ResultTable = ({
       <thead>
         <tr>
           {columns.map(({ name, type }) => (
-            <th key={name} scope="col" title={type} className={isNumeric(type) ? 'number' : undefined}>
+            <th
+              key={name}
+              scope="col"
+              title={typeWords(type)}
+              className={isNumeric(type) ? 'number' : undefined}
+            >
               {name}
             </th>
           ))}

@@ -1,8 +1,11 @@
 import { NativeSelect, SegmentedControl } from '@mantine/core';
 import { lazy, Suspense, useMemo, useState } from 'react';
 import type { LakeAnswer } from '../../../../src/client/openapi.ts';
-import { isNumeric } from './cells.ts';
-import { type ChartChoice, chartOf, fitsResult, guessChart } from './chart.ts';
+import { counted } from '../../format.ts';
+import { duration } from '../insights/period.ts';
+import { cellText, isNumeric, zoneWords } from './cells.ts';
+import { type ChartChoice, chartOf, fitsResult, guessChart, typeOf, unitText } from './chart.ts';
+import { MaskNotice } from './query-notices.tsx';
 import { ResultTable } from './result-table.tsx';
 
 export const ResultChart = lazy(() => import('./result-chart.tsx'));
@@ -17,8 +20,20 @@ export const useChart = (answer: LakeAnswer, chosen: ChartChoice | null) =>
 const shapes = [
   { value: 'table', label: 'Tabela' },
   { value: 'chart', label: 'Gráfico' },
-  { value: 'both', label: 'Ambos' },
 ];
+
+const types = [
+  { value: 'line', label: 'linha' },
+  { value: 'columns', label: 'colunas' },
+  { value: 'bars', label: 'barras horizontais' },
+] as const;
+
+const units = [
+  { value: '', label: 'número' },
+  { value: 'reais', label: 'R$' },
+  { value: 'percent', label: '% (12 é 12%)' },
+  { value: 'fraction', label: '% (0,12 é 12%)' },
+] as const;
 
 type ResultProps = {
   answer: LakeAnswer;
@@ -27,32 +42,99 @@ type ResultProps = {
   choose: (choice: ChartChoice) => void;
 };
 
-/** Shows a query result as a table, and as a chart if its columns allow one. */
+const answerWords = ({ rows, truncated, elapsedMs, timeZone }: LakeAnswer): string =>
+  `${counted(rows.length, 'linha', 'linhas')}${truncated ? ', e há mais,' : ''} em ${duration(elapsedMs)}, no ${zoneWords(timeZone)}.` +
+  (truncated ? ' Baixar traz todas.' : '');
+
+/** Shows a query's rows or, on request, its chart. A single row of numbers is shown as figures. */
 export const Result = ({ answer, isOld, chosen, choose }: ResultProps) => {
-  const [shape, setShape] = useState('both');
-  const { choice, chart } = useChart(answer, chosen);
-  const showsChart = choice !== null && shape !== 'table';
+  const [shape, setShape] = useState('table');
+  const { choice: drawn, chart } = useChart(answer, chosen);
+  const figure =
+    answer.rows.length === 1 && answer.columns.every(({ type }) => isNumeric(type)) && answer.columns[0];
+  const choice = drawn ?? (figure ? { axis: figure.name } : null);
+  const showsChart = choice !== null && shape === 'chart';
 
   return (
     <div className={isOld ? 'answer old' : 'answer'}>
-      {choice && (
-        <div className="selectors">
-          {showsChart && <Selectors columns={answer.columns} choice={choice} choose={choose} />}
+      <MaskNotice notices={answer.notices} />
+      <div className="selectors">
+        <p role="status" className="soft">
+          {!isOld && answerWords(answer)}
+        </p>
+        {choice && (
           <SegmentedControl aria-label="Mostrar como" value={shape} onChange={setShape} data={shapes} />
+        )}
+      </div>
+      {showsChart && (
+        <div className="selectors">
+          {chart && !figure && (
+            <NativeSelect
+              label="Tipo"
+              size="xs"
+              data={types}
+              value={typeOf(chart, choice)}
+              onChange={({ currentTarget }) =>
+                choose({ ...choice, type: types[currentTarget.selectedIndex]?.value })
+              }
+            />
+          )}
+          {!figure && <Selectors columns={answer.columns} choice={choice} choose={choose} />}
+          <NativeSelect
+            label="Unidade"
+            size="xs"
+            data={units}
+            value={choice.unit ?? ''}
+            onChange={({ currentTarget }) =>
+              choose({ ...choice, unit: units[currentTarget.selectedIndex]?.value || undefined })
+            }
+          />
         </div>
       )}
-      {showsChart && !chart && (
-        <p className="soft">Escolha como valor uma coluna de números que não seja o eixo nem a divisão.</p>
-      )}
-      {showsChart && chart && (
+      {showsChart && figure && <Figures answer={answer} choice={choice} />}
+      {showsChart && !figure && (
         <Suspense>
-          <ResultChart chart={chart} />
+          {chart ? (
+            <ResultChart chart={chart} choice={choice} height={320} />
+          ) : (
+            <p className="soft">
+              Escolha como valor uma coluna de números que não seja o eixo nem a divisão.
+            </p>
+          )}
         </Suspense>
       )}
-      {(!choice || shape !== 'chart') && <ResultTable answer={answer} />}
+      {!showsChart && <ResultTable answer={answer} />}
     </div>
   );
 };
+
+/** Shows each column of a single row as a figure. The unit applies to the chosen value, or else to every number. */
+export const Figures = ({
+  answer: { columns, rows, timeZone },
+  choice,
+}: {
+  answer: LakeAnswer;
+  choice: ChartChoice | null;
+}) => (
+  <dl className="result-figures">
+    {columns.map((column, at) => {
+      const value = rows[0]?.[at];
+      const isMeasure =
+        value !== null && isNumeric(column.type) && (choice?.value ?? column.name) === column.name;
+
+      return (
+        <div key={column.name}>
+          <dt>{column.name.replaceAll('_', ' ')}</dt>
+          <dd className="figure">
+            {isMeasure && choice?.unit
+              ? unitText(Number(value), choice.unit)
+              : cellText(value, column, timeZone)}
+          </dd>
+        </div>
+      );
+    })}
+  </dl>
+);
 
 const Selectors = ({
   columns,

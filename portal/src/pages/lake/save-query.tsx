@@ -27,6 +27,9 @@ export const SaveQueryDialog = ({ saved, parameters, save, close }: Props) => {
       {defaults.length > 0 && (
         <p>Valores padrão: {defaults.map((each) => `${each.name} = ${valueWords(each)}`).join('; ')}</p>
       )}
+      {defaults.some(({ type, value }) => type !== 'date' && /\d{3}/.test(value ?? '')) && (
+        <p className="soft">Um CPF nesses valores aparece só para você. Os outros recebem o campo vazio.</p>
+      )}
       {kept.some(({ value }, at) => value !== parameters[at]?.value) && (
         <SwitchField label="Usar os valores atuais como padrão" checked={replaces} onChange={setReplaces} />
       )}

@@ -5,6 +5,7 @@ import { useApiQuery } from '../../parts/api-query.ts';
 import { useAreas } from '../../parts/areas.ts';
 import { AreaField, fieldsOf, SelectField, TextField } from '../../parts/field.tsx';
 import { FormDialog } from '../../parts/form-dialog.tsx';
+import { useAreaNames } from '../../parts/names.ts';
 import { Notice } from '../../parts/notice.tsx';
 import { useDesk } from '../../session/session.tsx';
 
@@ -13,21 +14,22 @@ export type Heading = Pick<SavedSummary, 'name' | 'about' | 'sharedWith'>;
 
 export const emptyHeading: Heading = { name: '', about: '', sharedWith: null };
 
-const readerWords = (area: string): string => (area === '*' ? 'Todas as áreas veem' : `A área ${area} vê`);
+type AreaName = (areaId: string) => string;
+
+const readerWords = (area: string, nameOf: AreaName): string =>
+  area === '*' ? 'Todas as áreas veem' : `A área ${nameOf(area)} vê`;
 
 /** Says whose a query or a dashboard is, and who may open it, directly or through a dashboard. */
-export const sharingWords = ({
-  isOwn,
-  owner,
-  sharedWith,
-  dashboards = [],
-}: SavedSummary & Partial<Pick<SavedQuery, 'dashboards'>>): string => {
+export const sharingWords = (
+  { isOwn, owner, sharedWith, dashboards = [] }: SavedSummary & Partial<Pick<SavedQuery, 'dashboards'>>,
+  areaName: AreaName,
+): string => {
   if (!isOwn) return `De ${owner}`;
 
   const readers = [
-    sharedWith && readerWords(sharedWith),
+    sharedWith && readerWords(sharedWith, areaName),
     ...dashboards.map(
-      (each) => each.sharedWith && `${readerWords(each.sharedWith)} pelo painel ${each.name}`,
+      (each) => each.sharedWith && `${readerWords(each.sharedWith, areaName)} pelo painel ${each.name}`,
     ),
   ];
   return readers.filter(Boolean).join(' · ') || 'Só você vê';
@@ -36,6 +38,7 @@ export const sharingWords = ({
 /** Warns, before a query is replaced, of the dashboards and schedules that change with it. */
 export const QueryUses = ({ query: { id, dashboards } }: { query: SavedQuery }) => {
   const { data } = useApiQuery('GET /v1/reports/schedules');
+  const areaName = useAreaNames();
   const isScheduled = data?.items.some(
     ({ queryId, dashboardId }) => queryId === id || dashboards.some((each) => each.id === dashboardId),
   );
@@ -46,7 +49,8 @@ export const QueryUses = ({ query: { id, dashboards } }: { query: SavedQuery }) 
       {dashboards.map((each) => (
         <p key={each.id}>
           O painel {each.name} muda junto.
-          {each.sharedWith && ` ${readerWords(each.sharedWith)} o SQL e os valores salvos por meio dele.`}
+          {each.sharedWith &&
+            ` ${readerWords(each.sharedWith, areaName)} o SQL e os valores salvos por meio dele.`}
         </p>
       ))}
       {isScheduled && <p>Os próximos arquivos agendados usam a nova versão.</p>}

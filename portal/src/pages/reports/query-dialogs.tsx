@@ -14,6 +14,8 @@ import { redirect } from '../../session/person.ts';
 import { useDesk } from '../../session/session.tsx';
 import { isRunning, reportState } from '../../words/reports.ts';
 import { ClosedTable, deniedTable } from '../lake/closed-table.tsx';
+import { MaskNotice } from '../lake/query-notices.tsx';
+import { sqlErrorWords } from '../lake/sql-errors.ts';
 import { RepeatFields, repeatFor, untilOf } from './repeat-fields.tsx';
 
 type Props = { name: string; query: QueryReference; close: () => void };
@@ -105,19 +107,22 @@ const Delivery = ({ placed }: { placed: Report }) => {
 
   const { tone, word } = reportState(report);
   return (
-    <Notice
-      tone={tone}
-      title={isReady ? `Baixado, com ${counted(report.rows ?? 0, 'linha', 'linhas')}` : word}
-    >
-      {report.failure ? (
-        <pre>{report.failure.message}</pre>
-      ) : (
-        <p>
-          {isReady ? 'O arquivo também fica em ' : 'Você pode fechar: o arquivo fica em '}
-          <Link to="/relatorios">Relatórios</Link>.
-        </p>
-      )}
-    </Notice>
+    <>
+      <MaskNotice notices={report.notices} />
+      <Notice
+        tone={tone}
+        title={isReady ? `Baixado, com ${counted(report.rows ?? 0, 'linha', 'linhas')}` : word}
+      >
+        {report.failure ? (
+          <pre>{sqlErrorWords(report.failure.message)?.title ?? report.failure.message}</pre>
+        ) : (
+          <p>
+            {isReady ? 'O arquivo também fica em ' : 'Você pode fechar: o arquivo fica em '}
+            <Link to="/relatorios">Relatórios</Link>.
+          </p>
+        )}
+      </Notice>
+    </>
   );
 };
 

@@ -18,6 +18,8 @@ import {
   reportTitle,
 } from '../../words/reports.ts';
 import { zoneWords } from '../lake/cells.ts';
+import { MaskNotice } from '../lake/query-notices.tsx';
+import { sqlErrorWords } from '../lake/sql-errors.ts';
 import { NextStep } from './next-step.tsx';
 import './reports.css';
 
@@ -77,6 +79,7 @@ const Standing = ({ report }: { report: Report }) => {
           }
         />
       </div>
+      <MaskNotice notices={report.notices} />
       <Section title="Arquivo">
         <Facts
           rows={[
@@ -88,7 +91,12 @@ const Standing = ({ report }: { report: Report }) => {
             ['Dados pessoais', report.unmasked ? 'sem máscara' : 'com máscara'],
             ['Filtros', [...values].join('; ') || null],
             ['Datas', [...zones].join('; ') || null],
-            ['Erro', report.request.query && report.failure?.message],
+            [
+              'Erro',
+              report.request.query &&
+                report.failure &&
+                (sqlErrorWords(report.failure.message)?.title ?? report.failure.message),
+            ],
             ['Finalidade', report.purpose],
             ['Pedido', instantInWords(report.createdAt)],
             ['SHA-256', report.sha256 && <code>{report.sha256}</code>],
