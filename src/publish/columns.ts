@@ -130,7 +130,7 @@ export const columnsOf = async (
 
   for (const name of table.pseudonyms)
     columns.push({
-      name: shortName(name),
+      name: shortName(name, columns),
       type: 'text',
       about: 'Pseudônimo: igual para a mesma pessoa em todas as tabelas',
       value: quoteName(name),

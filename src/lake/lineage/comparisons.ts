@@ -124,5 +124,5 @@ export const comparedNames = (tree: Node): ReadonlySet<string> | 'all' => {
   });
 
   const renamed = columnsNamed(aliased.filter(({ alias }) => compared.has(lower(alias))));
-  return isUnnamed ? 'all' : compared.union(renamed);
+  return isUnnamed ? 'all' : new Set([...compared, ...renamed]);
 };

@@ -69,7 +69,7 @@ export const guardTables =
       rows,
       pseudonyms: [...pseudonyms.keys()],
       added: new Map(used.map(([name, field]) => [name, pseudonymSql(field, area)])),
-      variables: used.length > 0 ? { [keyVariable]: pseudonymKey(policies, area) } : {},
+      variables: used.length > 0 ? { [keyVariable]: pseudonymKey(policies, area) } : undefined,
       masks: new Map(
         masked.flatMap((field) => {
           const shown = personal.get(field.name);
