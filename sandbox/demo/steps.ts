@@ -42,6 +42,7 @@ const pastOrders = async ({ context, db, days }: Demo): Promise<number> => {
 
 const orders: Step = async (demo) => {
   if (await exists(demo, 'SELECT FROM envelopes WHERE contrato_id = $1', lastContract)) return null;
+  await lastro(demo, ['dashboard', 'apply', join(demo.examples, 'dashboards/ordens.yaml')]);
   // Signing in stores each user's display name, which the order history pages show.
   const ana = await signIn(demo.api, 'ana.operadora');
   await signIn(demo.api, 'bruno.revisor');

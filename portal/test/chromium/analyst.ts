@@ -232,24 +232,19 @@ export const analystTests = (): void => {
       .getByRole('region', { name: 'Amostra' })
       .getByRole('columnheader', { name: 'valor' })
       .waitFor();
-    await shot('sample');
     await editor.pressSequentially('FROM orden');
     await page.getByRole('option', { name: 'gold.ordens', exact: true }).click();
     await page.keyboard.type(' o SELECT vlor / 2, o.doc');
-    await page.getByRole('option', { name: 'documento_pseudonimo' }).waitFor();
-    await shot('complete');
     await page.getByRole('option', { name: 'documento_pseudonimo' }).click();
     await page.keyboard.press('Control+Enter');
     await page.getByText('A coluna “vlor” não existe').waitFor();
     expect(await editor.locator('.cm-error').textContent()).toBe('vlor');
-    await shot('error');
 
     await run(
       "SELECT 'Agência número ' || i AS nome, count(DISTINCT documento) * i * 1000 AS total FROM gold.ordens, range(1, 21) t(i) GROUP BY i ORDER BY i DESC",
     );
     await page.getByText('a consulta comparou a máscara de documento').waitFor();
     expect(await page.getByRole('figure').count()).toBe(0);
-    await shot('rows');
     await page.getByText('Gráfico', { exact: true }).click();
     await page.getByLabel('Unidade').selectOption('reais');
     for (const type of ['columns', 'bars']) {
@@ -259,7 +254,6 @@ export const analystTests = (): void => {
           timeout: 60_000,
         })
         .toBe(20);
-      await shot(type);
     }
     expect(await page.getByRole('figure').textContent()).toContain('R$');
     expect(await inaccessible()).toEqual([]);
@@ -267,7 +261,6 @@ export const analystTests = (): void => {
     await as('Tiago Lemos', '/paineis/ordens');
     await panel('Valor').getByText(/^R\$/).first().waitFor();
     await page.getByRole('figure').nth(3).waitFor();
-    await shot('dash');
     expect(await page.getByRole('alert').count()).toBe(0);
   });
 
@@ -301,9 +294,4 @@ export const analystTests = (): void => {
       'id: credito-retorno-por-faixa',
     );
   });
-};
-const shot = async (n: string) => {
-  await page.setViewportSize({ width: 1366, height: 768 });
-  await page.waitForTimeout(400);
-  await page.screenshot({ path: `/tmp/analyst-cm/${n}.png` });
 };

@@ -210,10 +210,10 @@ const exactNumber = (digits: string): number | bigint => {
   return /^-?\d+$/.test(digits) && !Number.isSafeInteger(number) ? BigInt(digits) : number;
 };
 
-/** Formats DuckDB's byte offset as a line and column. */
+/** Formats the parser's offset, which counts characters, as a line and column. */
 const position = (offset: unknown, sql: string): string => {
   if (typeof offset !== 'string' || !/^\d+$/.test(offset)) return '';
-  const before = Buffer.from(sql).subarray(0, Number(offset)).toString().split('\n');
+  const before = [...sql].slice(0, Number(offset)).join('').split('\n');
   return ` (line ${before.length}, column ${(before.at(-1)?.length ?? 0) + 1})`;
 };
 

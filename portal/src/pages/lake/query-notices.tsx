@@ -17,7 +17,7 @@ export const MaskNotice = ({ notices = [] }: { notices: readonly QueryNotice[] |
   return (
     <Notice tone="warn" title={`O resultado pode estar errado: a consulta comparou a máscara de ${columns}`}>
       <p>
-        Pessoas diferentes têm a mesma máscara.{' '}
+        Pessoas diferentes têm a mesma máscara; um CNPJ aparece inteiro.{' '}
         {pseudonyms && (
           <>
             Para juntar, agrupar ou contar CPFs, use <code>{pseudonyms}</code>.{' '}
@@ -51,7 +51,7 @@ export const QueryProblem = ({ problem, retry }: { problem: ApiProblem; retry?: 
           O nome mais parecido é <code>{words.suggestion}</code>.
         </p>
       )}
-      <details className="fold plain">
+      <details>
         <summary>Mensagem original</summary>
         <pre lang="en">{problem.detail}</pre>
       </details>

@@ -26,9 +26,11 @@ const colours = [
 const shortLabel = (label: string): string =>
   label.length > 44 ? `${label.slice(0, 30)}…${label.slice(-12)}` : label;
 
+const maxLabelSpace = 200;
+
 /** The pixels that the longest label needs. Beyond the limit it wraps. */
 const labelSpace = ({ points }: Chart): number =>
-  Math.min(200, 16 + 7.5 * Math.max(0, ...points.map(({ label }) => label.length)));
+  Math.min(maxLabelSpace, 16 + 7.5 * Math.max(0, ...points.map(({ label }) => label.length)));
 
 /** A line's axis spaces dates by the time between them, and may skip labels. */
 const lineAxis = ({ points, times }: Chart): XAxisProps => ({
@@ -44,7 +46,13 @@ const lineAxis = ({ points, times }: Chart): XAxisProps => ({
   }),
 });
 
-const everyLabel = { dataKey: 'label', type: 'category', interval: 0, tickFormatter: shortLabel } as const;
+const everyLabel = {
+  tick: { ...axis.tick, width: maxLabelSpace - 16 },
+  dataKey: 'label',
+  type: 'category',
+  interval: 0,
+  tickFormatter: shortLabel,
+} as const;
 
 type Props = { chart: Chart; choice: ChartChoice; height?: number };
 
@@ -74,7 +82,7 @@ const layoutOf = ({ chart, choice, height = 220 }: Props) => {
     : ({ angle: -90, textAnchor: 'end', height: labelSpace(chart) } as const);
   const size = {
     height: height + (turned?.height ?? 0),
-    minWidth: 100 + points.length * Math.max(16, 6 * series.length),
+    minWidth: 100 + points.length * Math.max(24, 6 * series.length),
   };
   return { type, size, x: { ...everyLabel, ...turned }, y: values };
 };

@@ -95,7 +95,7 @@ export const Result = ({ answer, isOld, chosen, choose }: ResultProps) => {
       {showsChart && !figure && (
         <Suspense>
           {chart ? (
-            <ResultChart chart={chart} choice={choice} height={320} />
+            <ResultChart chart={chart} choice={choice} height={280} />
           ) : (
             <p className="soft">
               Escolha como valor uma coluna de números que não seja o eixo nem a divisão.

@@ -1,4 +1,4 @@
-import { acceptCompletion } from '@codemirror/autocomplete';
+import { acceptCompletion, closeCompletion, moveCompletionSelection } from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
 import { bracketMatching, HighlightStyle, syntaxHighlighting } from '@codemirror/language';
 import { Compartment, EditorState } from '@codemirror/state';
@@ -28,6 +28,25 @@ const colours = HighlightStyle.define([
   { tag: tags.comment, color: 'var(--faint)' },
 ]);
 
+const acceptChosenOrFirst = (view: EditorView): boolean =>
+  acceptCompletion(view) || (moveCompletionSelection(true)(view) && acceptCompletion(view));
+
+/** Types over a selection. Chromium would keep its colour in an inline style, which the security policy refuses. */
+const typeOverSelection = (event: InputEvent, view: EditorView): boolean => {
+  const [range] = event.getTargetRanges();
+  if (event.inputType !== 'insertText' || event.data === null || !range || range.collapsed) return false;
+
+  const from = view.posAtDOM(range.startContainer, range.startOffset);
+  const to = view.posAtDOM(range.endContainer, range.endOffset);
+  const insert = view.state.toText(event.data);
+  view.dispatch({
+    changes: { from, to, insert },
+    selection: { anchor: from + insert.length },
+    userEvent: 'input.type',
+  });
+  return true;
+};
+
 const basics = [
   theme,
   syntaxHighlighting(colours),
@@ -35,11 +54,12 @@ const basics = [
   history(),
   // The page submits the form on Mod-Enter, which must not add a line too.
   keymap.of([
-    { key: 'Mod-Enter', run: () => true },
-    { key: 'Tab', run: acceptCompletion },
+    { key: 'Mod-Enter', run: (view) => closeCompletion(view) || true },
+    { key: 'Tab', run: acceptChosenOrFirst },
     ...defaultKeymap,
     ...historyKeymap,
   ]),
+  EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
   EditorView.lineWrapping,
   EditorView.contentAttributes.of({ 'aria-label': 'Consulta em SQL', tabindex: '0' }),
   EditorState.phrases.of({ Completions: 'Sugestões' }),

@@ -68,6 +68,8 @@ export const sqlLanguage = (catalog: () => Catalog): Extension => [
   dialect.language,
   autocompletion({
     icons: false,
+    // Otherwise Enter after an alias would replace it, instead of starting a line.
+    selectOnOpen: false,
     override: [
       ifNotIn(['String', 'Number', 'LineComment', 'BlockComment'], completeNames(catalog)),
       keywordCompletionSource(dialect, true),
