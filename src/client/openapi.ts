@@ -2426,7 +2426,13 @@ export type SavedQuery = {
     value: string | null;
   }[];
   timeZone: string;
-  chart: { axis: string; value?: string; split?: string } | null;
+  chart: {
+    axis: string;
+    value?: string;
+    split?: string;
+    type?: 'line' | 'columns' | 'bars';
+    unit?: 'reais' | 'percent' | 'fraction';
+  } | null;
   id: string;
   sharedWith: string | null;
   owner: string;
@@ -2446,7 +2452,13 @@ export type NewSavedQuery = {
     value?: string | null;
   }[];
   timeZone?: string;
-  chart?: { axis: string; value?: string; split?: string } | null;
+  chart?: {
+    axis: string;
+    value?: string;
+    split?: string;
+    type?: 'line' | 'columns' | 'bars';
+    unit?: 'reais' | 'percent' | 'fraction';
+  } | null;
   sharedWith?: string | null;
 };
 
@@ -2505,7 +2517,13 @@ export type LakeTable = {
   changed: string | null;
   purposes: string[];
   partitionBy: string[];
-  columns: { name: string; type: string; about: string; shown: 'clear' | 'masked' | 'hidden' }[];
+  columns: {
+    name: string;
+    type: string;
+    about: string;
+    shown: 'clear' | 'masked' | 'hidden';
+    pseudonym?: string;
+  }[];
   versions: {
     id: string;
     at: string;
@@ -2517,12 +2535,21 @@ export type LakeTable = {
   }[];
 };
 
+export type QueryNotice = {
+  code: 'masked_column';
+  table: string;
+  column: string;
+  pseudonym: string | null;
+  message: string;
+};
+
 export type LakeAnswer = {
   columns: { name: string; type: string }[];
   rows: unknown[][];
   truncated: boolean;
   elapsedMs: number;
   timeZone: string;
+  notices?: QueryNotice[];
 };
 
 export type LakeQuery = {
@@ -3641,6 +3668,7 @@ export type Report = {
     };
   };
   unmasked: boolean;
+  notices?: QueryNotice[];
   progress: { rows: number | null; expectedRows: number | null };
   failure: {
     reason: 'not_allowed' | 'too_large' | 'time_limit' | 'interrupted' | 'technical' | 'query_invalid';
