@@ -12,9 +12,9 @@ import {
   owningPipeline,
   type Policies,
   policyOfTable,
-  savedResultOwner,
   pseudonymColumns,
   pseudonymKey,
+  savedResultOwner,
   tablesOfView,
 } from '../lake/lake.ts';
 
