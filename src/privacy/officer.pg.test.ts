@@ -15,7 +15,8 @@ import { removeExpiredMandates } from '../mandates/jobs.ts';
 import { notifyParticipants } from '../orders/assembly/notification.ts';
 import { removeExpired } from '../orders/housekeeping.ts';
 import type { AuditPage } from '../orders/orders.ts';
-import { openJournal, subjectHasher } from '../platform/journal/journal.ts';
+import { openJournal, readSegment, subjectHasher } from '../platform/journal/journal.ts';
+import { upsertRows } from '../platform/journal/replay.ts';
 import { dayInBrazil } from '../shared/brazil-time.ts';
 import { checkIssuedPdf } from '../signed-pdf/signed-pdf.ts';
 import { allRecipients } from './recipients.ts';
@@ -248,6 +249,21 @@ describe('legal holds', () => {
     expect(await lastro('hold', 'JUR01', '--narrow')).toContain('lastro erase CPF --reference');
     const audited = await desk.db.query(`SELECT recurso FROM trilha_auditoria WHERE detalhe ~ 'narrowsHold'`);
     expect(audited.rows).toEqual([{ recurso: 'JUR01' }]);
+
+    // A restore undoes the narrowing, and its journal entry brings it back.
+    await desk.db.query('UPDATE archive_areas SET narrow_hold_since = NULL');
+    const { rows: segments } = await desk.db.query(
+      'SELECT segment_id AS id FROM journal_segments WHERE NOT checkpoint ORDER BY created_at',
+    );
+    const published = await Array.fromAsync(
+      segments,
+      async ({ id }) => (await readSegment(journal, id)) ?? [],
+    );
+    const narrowings = published
+      .flat()
+      .map(({ body }) => body)
+      .filter((body) => body['narrow_hold_since']);
+    await upsertRows(desk.db, { table: 'archive_areas', key: 'area_id' }, narrowings);
     expect(await desk.erase(her.cpf)).toMatchObject({ exitCode: 0, lake: { erased: [{ rows: 1 }] } });
     await lastro('hold', 'JUR01', '--release');
   });

@@ -110,8 +110,10 @@ export const QueryEditor = ({ saved, table }: Props) => {
     >
       {saved?.redactedAt && (
         <Notice tone="warn" title="Os dados de uma pessoa foram apagados desta consulta (LGPD)">
-          O CPF foi trocado por 000.000.000-01, e o nome por “Pessoa apagada”. O resultado pode ter mudado.
-          {saved.isOwn && ' Confira a consulta e salve-a de novo.'}
+          <p>
+            O CPF foi trocado por 000.000.000-01, e o nome por “Pessoa apagada”. O resultado pode ter mudado.
+            {saved.isOwn && ' Confira a consulta e salve-a de novo.'}
+          </p>
         </Notice>
       )}
       <div className="workbench">
