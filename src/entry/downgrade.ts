@@ -194,6 +194,18 @@ const addedAfterSixthRelease: Restriction[] = [
     sql: 'SELECT name FROM publications WHERE has_pseudonym(personal)',
   },
   {
+    what: 'Orders that the upgrade from 0.6.0 put on hold',
+    advice: 'Review or withdraw them',
+    sql: `${openOrders} AND recorded_hold->>'heldBy' <> '0.6.0'`,
+  },
+  {
+    what: 'Mandates and pending changes with confirmedReadings',
+    advice: 'Remove the field, and approve or reject the changes',
+    sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)
+      WHERE has_confirmed_readings(conteudo)
+      UNION ALL SELECT alteracao_id FROM alteracoes_mandato WHERE situacao = 'pending' AND has_confirmed_readings(registros)`,
+  },
+  {
     what: 'Mandates with allow or require',
     advice: 'State the same with signers and prevails',
     sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)

@@ -7,11 +7,11 @@ import type { Db, Tx } from '../platform/postgres/pool.ts';
 import type { Store } from '../platform/store/store.ts';
 import { newId } from '../shared/ids.ts';
 import { valueAt } from '../shared/json-pointer.ts';
+import { recordWarnings } from './conversion/open-readings.ts';
 import { type FileIssue, fieldOf, type RawEntry } from './file/read.ts';
 import { checkEntry, documentsUsed, type KeyUse, keysUsed, unknownKey } from './model/check.ts';
 import { withBuiltIn } from './model/reference-data.ts';
 import type { Issue, Kind } from './model/schema.ts';
-import { companyWarnings } from './model/warnings.ts';
 import { type DocumentFacts, inspectDocument, maxDocumentBytes, putContent } from './store/documents.ts';
 import { keepingFormerHolders, type Provenance, readStoredCatalog, rowOf } from './store/records.ts';
 import {
@@ -70,6 +70,7 @@ export const applyEntries = async <Preview>(
   using staging = await openStaging(db);
   const catalog = await readStoredCatalog(staging.db);
   const known = withBuiltIn(catalog);
+  const setting = { powers: known.powers, now: clock(), caller: 'apply' };
   const errors: FileIssue[] = [];
   const warnings: FileIssue[] = [];
   let errorCount = 0;
@@ -101,7 +102,7 @@ export const applyEntries = async <Preview>(
     if (entry.kind === 'powers' || entry.kind === 'platforms' || entry.kind === 'signatureMethods')
       known[entry.kind].push(entry.content);
     if (entry.kind === 'companies' && warnings.length < maxWarnings)
-      warnings.push(...companyWarnings(entry.content).map(located));
+      warnings.push(...(await recordWarnings(entry.content, setting)).map(located));
     const row = rowOf(options.isCorrection ? entry : await keepingFormerHolders(staging.db, entry));
     const named =
       support && !options.dryRun

@@ -12,6 +12,7 @@ Examples:
   lastro mandates import diretores.xlsx          update representatives from a spreadsheet
   lastro mandates show 11.222.333/0001-81        show the signers and upcoming expirations
   lastro mandates export --out all.yaml          export all records
+  lastro mandates convert 11222333000181         print a record rewritten with allow and require
   lastro mandates worklist --days 60             list what lapses or waits in the next 60 days
   lastro mandates statement 11222333000181 --at 2026-03-31 --out poderes.pdf
   lastro mandates unconfirmed                    list the records whose last change a restore undid
@@ -60,7 +61,7 @@ export const register: RegisterCommands = (program, context) => {
     .description('manage areas, companies and their signing rules')
     .addHelpText('after', examples)
     .hook('postAction', async (_, command) => {
-      if (['show', 'export', 'worklist'].includes(command.name()))
+      if (['show', 'export', 'convert', 'worklist'].includes(command.name()))
         await (await import('./restore/commands.ts')).warnOfRestore(context);
     });
   storing(mandates, 'apply', 'store the records of a YAML or JSON file in one transaction')
@@ -121,6 +122,16 @@ export const register: RegisterCommands = (program, context) => {
 };
 
 const addOversightCommands: RegisterCommands = (mandates, context) => {
+  mandates
+    .command('convert')
+    .description(
+      "print a company's record with allow and require, and whose powers would differ; stores nothing",
+    )
+    .argument('<cnpj>', "the company's CNPJ")
+    .option(...jsonOption)
+    .action(async (cnpj, options) =>
+      (await import('./conversion/command.ts')).convertCommand(context, cnpj, options),
+    );
   mandates
     .command('worklist')
     .description('list what lapses or waits across all companies, and which lose a quorum')

@@ -13,6 +13,7 @@ import { isStaff, noCompany, requireCompany, requireStaff } from './changes/acce
 import type { ChangeDeps } from './changes/changes.ts';
 import type { InForceDeps } from './changes/in-force.ts';
 import { addChangeRoutes } from './changes/routes.ts';
+import { addConversionRoute } from './conversion/routes.ts';
 import { cnpj, day } from './model/fields.ts';
 import { sections } from './model/schema.ts';
 import { addCompanyListRoute } from './records/company-list.ts';
@@ -74,6 +75,7 @@ export const mandateRoutes =
     addReading(app, deps);
     addDocuments(app, deps);
     addCompanyListRoute(app, deps);
+    addConversionRoute(app, deps);
     addPersonRoutes(app, deps);
     addPersonPowerRoutes(app, deps);
     addReferenceRoutes(app, deps);

@@ -46,10 +46,6 @@ const subsidiary = company([firm(limited, 'sócia')], [partner]);
 const limitedLater = company([...of('procurador', 'P'), ...delegate()], [attorney, delegateSigns]);
 const idle = company([...of('diretor', 'A'), ...of('procurador', 'P', monthly)], [one, attorney]);
 const twoRoles = company([...of('diretor', 'AP'), ...of('procurador', 'P', monthly)], [two, attorney]);
-const ambiguous = company(directors, [
-  { ...one, upTo: '100.00' },
-  { ...two, needs: ['conselho'] },
-]);
 const onlyExpired = company(of('diretor', 'A', ended), [one]);
 const onlyFormer = company(of('diretor', 'A', { until: '2015-01-31' }), [one]);
 const withFormer = company(
@@ -285,21 +281,18 @@ describe('"all" and "majority" requirements', () => {
 });
 
 describe('warnings', () => {
-  it('a dry run of a mandates file warns that another signing rule admits the same signers as a given rule', async () => {
-    const stored = companies.find(({ cnpj }) => cnpj === ambiguous);
-    const { stdout } = await desk.apply({ companies: [{ ...stored, name: 'Outra' }] }, '--dry-run');
-    expect(stdout).toContain('warning: rules[1]: another rule of Outra admits the same signers');
-  });
-
   it('lists the stored companies that have warnings, for the doctor command', async () => {
     const { companies: found } = await findWarnings(desk.db, new Date());
-    expect(found).toContainEqual({ cnpj: ambiguous, name: `Empresa ${ambiguous}`, codes: ['needs_binds'] });
+    expect(found).toContainEqual({
+      cnpj: withClause,
+      name: `Empresa ${withClause}`,
+      codes: ['clause_binds'],
+    });
     expect(found.map(({ cnpj }) => cnpj)).not.toContain(borrower);
     expect(found.map(({ cnpj }) => cnpj)).not.toContain(refused);
   });
 
   it.each([
-    `another rule of Empresa ${ambiguous} admits the same signers without "conselho"`,
     `this clause sends orders of Empresa ${withClause} to review`,
     'names the role "Diretora"; it counts as "diretor" only for "all" and "majority"',
     'has no current holder',

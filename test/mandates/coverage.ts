@@ -146,7 +146,7 @@ const featuresOf = (story: Story): Set<string> => {
 
 const features = [
   ...['template', 'guarantor', 'branch', 'missing amount', 'role spelling', 'capital without a holder'],
-  ...['prohibition', 'lifted prohibition', 'binding needs', 'binding refusal'],
+  ...['prohibition', 'lifted prohibition', 'missing fact', 'refused fact'],
   ...['clause in words', 'clause that adds signers', 'quorum through a holding', 'restricted holding'],
   ...['quorum by sub-delegation', 'sub-delegation bound by its grant', 'over a ceiling', 'limit used up'],
   ...['failed', 'needs_review', 'signed', 'withdrawn', 'put on hold', 'reopened', 'contradicted'],

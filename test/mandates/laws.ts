@@ -50,7 +50,7 @@ const banOf = (random: Random, instrument: string): MandateRule => ({
 
 const stricter: Asked[] = [{ diretor: 'all' }, { 'Diretor-Presidente': 1, diretor: 1 }, { sócio: 'all' }];
 
-const byLawsOf = (random: Random): MandateRule[] => {
+export const byLawsOf = (random: Random): MandateRule[] => {
   const general = random.pick<Asked[]>([
     [{ diretor: 1 }],
     [{ diretor: 2 }],
@@ -133,7 +133,7 @@ const adding = (record: Company, { instrument, people, rules }: Granted): Compan
  * Three directors, of whom A presides and A and B are partners, and a former one, F. P and Q hold one procuração, R
  * another, and S is P's sub-delegate.
  */
-const companyOf = (random: Random, byLaws = byLawsOf(random)): Company => {
+export const companyOf = (random: Random, byLaws = byLawsOf(random)): Company => {
   const officers = [
     director('A', { title: 'Diretora-Presidente' }),
     director('B', limitsOf(random)),

@@ -3,18 +3,7 @@
  * docs/reference/quorum-contract.md. It tries every assignment of people to the signer positions that a rule
  * requires.
  */
-import {
-  allowsAct,
-  awaitsTitle,
-  barsOf,
-  bindingFactsOf,
-  bindsOthers,
-  isGranted,
-  lacksRule,
-  namesAct,
-  papersOf,
-  specialClauseOf,
-} from './model-papers.ts';
+import { allowsAct, awaitsTitle, barsOf, isGranted, lacksRule, papersOf } from './model-papers.ts';
 import {
   type Act,
   anyLargeAct,
@@ -203,47 +192,20 @@ const read = (scope: Scope, stated: Rule[]) => {
     if (!facts || facts.some((id) => fact(id) === false)) return blocked;
     return facts.every(fact) ? eligible : uncertain;
   };
-  const { record, act } = scope;
-  const byLaws = rules.filter((rule) => !isGranted(record, rule));
-  const binding = byLaws.flatMap((rule) => bindingFactsOf(record, stated, rule, act));
-  const prohibiting = byLaws.flatMap((rule) => {
-    const facts = bindingFactsOf(record, stated, rule, act);
-    return facts.length > 0 && bindsOthers(record, stated, rule, act) ? facts : [];
-  });
-  // For each special clause, the rules that meet it. No grantors are on record, so an attorney's rule is uncertain.
-  const special = rules.flatMap((clause) => {
-    const kind = specialClauseOf(record, stated, clause, act);
-    const isOfCompany = byLaws.includes(clause);
-    const replacing = rules.filter(
-      (rule) => isOfCompany && !clause.for && scope.isHopeful && namesAct(record, rule, act),
-    );
-    const metBy = [...(kind === 'shared' ? byLaws : [clause]), ...replacing];
-    return kind ? [{ paper: isOfCompany ? undefined : clause.instrument, metBy }] : [];
-  });
-  if (unless(binding) !== eligible)
-    scope.note(unless(binding) === blocked ? 'binding refusal' : 'binding needs');
+  for (const { needs } of options)
+    if (unless(needs) !== eligible) scope.note(unless(needs) === blocked ? 'refused fact' : 'missing fact');
   const restrictions = rules.map((rule) => {
     if (rule.review) scope.note(rule.addsSigners ? 'clause that adds signers' : 'clause in words');
     if (rule.review) return rule.addsSigners ? eligible : uncertain;
     if (rule.forbid) scope.note(unless(rule.unless) === eligible ? 'lifted prohibition' : 'prohibition');
     return rule.forbid ? unless(rule.unless) : eligible;
   });
-  const ofCompany = special.filter(({ paper }) => paper === undefined);
-  const remaining = options.filter(
-    ({ rule }) =>
-      ofCompany.length === 0 ||
-      isGranted(record, rule) ||
-      ofCompany.some(({ metBy }) => metBy.includes(rule)),
-  );
-  const doubtful = remaining.filter((one) => awaitsTitle(record.people, one));
+  const doubtful = options.filter((one) => awaitsTitle(scope.record.people, one));
   const least = scope.isHopeful ? uncertain : eligible;
   return {
     scope,
-    status: Math.min(unless(binding), ...restrictions),
-    /** Whether a reviewer is asked even if nobody could sign: step 2 of the quorum contract's verdict. */
-    hasOpenProhibition: Math.min(unless(prohibiting), ...restrictions) === uncertain,
-    special,
-    options: remaining.filter((one) => !doubtful.includes(one) && unless(one.needs) >= least),
+    status: Math.min(eligible, ...restrictions),
+    options: options.filter((one) => !doubtful.includes(one) && unless(one.needs) >= least),
     isUnread: doubtful.length > 0 || rules.some(({ review, forbid }) => review && !forbid),
   };
 };
@@ -357,8 +319,8 @@ const waysOfOption = (scope: Scope, option: Option): Way[] => {
   return join([[{ ...nobody, apart }], ...named, ...required], mayShare);
 };
 
-/** Returns the signers whom a rule admits, and who also meet the special clauses and their own powers of attorney. */
-const waysUnderPapers = ({ scope, options, special }: Reading): Way[] => {
+/** Returns the signers whom a rule admits, and who also meet their own powers of attorney. */
+const waysUnderPapers = ({ scope, options }: Reading): Way[] => {
   const { record } = scope;
   const byRule = new Map(
     [...Map.groupBy(options, ({ rule }) => rule)].map(([rule, own]) => [
@@ -371,22 +333,17 @@ const waysUnderPapers = ({ scope, options, special }: Reading): Way[] => {
   const papers = distinct(
     record.rules.filter((rule) => isGranted(record, rule)).map(({ instrument }) => instrument),
   );
-  const conditions = [
-    ...special,
-    ...papers.map((paper) => ({
-      paper,
-      metBy: record.rules.filter(({ instrument }) => instrument === paper),
-    })),
-  ];
+  const conditions = papers.map((paper) => ({
+    paper,
+    metBy: record.rules.filter(({ instrument }) => instrument === paper),
+  }));
 
   // Each condition is checked on its own, so its people take no seats from the others.
   const keyOf = ({ seats, apart, grants }: Way): string =>
     JSON.stringify([seats, apart, distinct(grants.map(({ key }) => key))]);
   const meeting = (way: Way, open: typeof conditions): Way[] => {
-    const next = open.find(
-      ({ paper }) =>
-        paper === undefined ||
-        way.grants.some((one) => papersOf(record, one).some(({ key }) => key === paper)),
+    const next = open.find(({ paper }) =>
+      way.grants.some((one) => papersOf(record, one).some(({ key }) => key === paper)),
     );
     if (!next) return [way];
 
@@ -462,7 +419,7 @@ export const decideParty = (question: Question): Decision => {
     ({ present }) =>
       !ways.some((other) => other.present.length < present.length && contains(present, other.present)),
   );
-  const isOpen = strict.hasOpenProhibition || waysOf(hopeful).length > 0;
+  const isOpen = strict.status === uncertain || waysOf(hopeful).length > 0;
   if (minimal.some(({ seats }) => seats.some(isCompany))) question.note('quorum through a holding');
   if (minimal.some(({ charges }) => charges.some(({ who, signer }) => who !== signer)))
     question.note('quorum by sub-delegation');

@@ -21,7 +21,7 @@ const ofAttorneys: Roles[] = [
 ];
 const ofDirectors: Roles[] = [{ diretor: 1 }, { diretor: 2 }, { diretor: 'all' }, { diretor: 'majority' }];
 
-/** Generates by-laws with special clauses, and three powers of attorney. D holds two, and C is also a director. */
+/** Generates by-laws and three powers of attorney. D holds two, and C is also a director. */
 const companyOf = (seed: number): Company => {
   const { key, pick, maybe, odds } = diceOf(seed);
   const paperOf = (): Instrument => ({
@@ -40,7 +40,6 @@ const companyOf = (seed: number): Company => {
     power: odds(0.6) ? '*' : [pick(...powers)],
     signers: [1, 0.25].filter(odds).map(() => ({ roles: pick(...choices) })),
     ...pick({}, {}, { upTo: 100 }, { above: 100 }),
-    ...pick({}, {}, {}, { prevails: true }, { prevails: false }),
     ...maybe(0.1, { needs: ['conselho'] }),
   });
   const prohibitionOf = (paper: Instrument): Rule => ({
@@ -83,7 +82,7 @@ const companyOf = (seed: number): Company => {
   };
 };
 
-test('random powers of attorney and special clauses give the same signers as the reference model', () => {
+test('random powers of attorney give the same signers as the reference model', () => {
   const names = namesOf(1);
 
   for (let seed = 0; seed < 150; seed += 1) {

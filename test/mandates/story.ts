@@ -58,7 +58,6 @@ export type Rule = Entry &
     template?: string;
     with?: { limite?: number; quantos?: number; porAto?: number; porMes?: number; excecoes?: string[] };
     needs?: string[];
-    prevails?: boolean;
     holdersOnly?: true;
     forbid?: true;
     binds?: 'holders';

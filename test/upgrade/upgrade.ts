@@ -7,12 +7,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { upgradeCorrectedMandates } from './corrected-mandates.ts';
+import { upgradeCorrectedRules } from './corrected-rules.ts';
 import { rollBackReplacements, upgradeCorrectedSigners } from './corrected-signers.ts';
 import { newSite, openLastro, type Site } from './driver.ts';
 import { type Filled, fillHome } from './fill.ts';
 import { upgradeBroadHolds, upgradeNarrowHold } from './holds.ts';
 import { interruptUpgrade } from './interrupted.ts';
 import { differences, type Reads, readHome } from './read.ts';
+import { compareReleasedAnswers } from './released-answers.ts';
 import { checkout, hasRelease, installRelease, releasesSince, type Version } from './releases.ts';
 import { rollBackRestrictions } from './restrictions.ts';
 import { controlScripts, upgradeScripts } from './second-day.ts';
@@ -102,6 +104,8 @@ const scenarios: Record<string, Scenario> = {
   'restrictions-0.3.0': { version: '0.3.0', run: rollBackRestrictions },
   'corrected-0.4.0': { version: '0.4.0', run: upgradeCorrectedMandates },
   'corrected-0.5.0': { version: '0.5.0', run: upgradeCorrectedSigners },
+  'corrected-0.6.0': { version: '0.6.0', run: upgradeCorrectedRules },
+  'answers-0.6.0': { version: '0.6.0', run: compareReleasedAnswers },
   'restrictions-0.5.0': { version: '0.5.0', run: rollBackReplacements },
   'holds-0.5.0': { version: '0.5.0', run: upgradeBroadHolds },
   'holds-0.6.0': { version: '0.6.0', run: upgradeNarrowHold },

@@ -3,13 +3,13 @@ import { type Finding, ok, warn } from './finding.ts';
 import { checkStoredData } from './stored-data.ts';
 
 const descriptions = {
-  rule_without_effect: 'a rule has no effect',
-  rule_bypassed: 'a general rule bypasses a stricter one',
+  two_readings: 'a stricter reading would take signers away',
+  seems_replaced: 'a later instrument seems to replace somebody',
+  attorney_uncertain: 'an attorney signs only after a review',
   term_limited: 'the by-laws cut a procuração short',
   holder_missing: 'nobody holds a procuração that has rules',
   attorney_unlinked: 'an attorney cites no procuração',
   title_unconfirmed: 'a title has no confirmed role',
-  needs_binds: 'an approval binds other rules',
   clause_binds: 'a clause in words sends orders to review',
   capital_incomplete: 'part of the capital has no holder',
   delegation_undated: 'a sub-delegation has no date',

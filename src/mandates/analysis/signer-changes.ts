@@ -2,7 +2,7 @@ import { hasAmount } from '../../partners/partners.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { checkSigners, decideUnhashed, factsInPlay, replayCase } from '../../quorum/quorum.ts';
 import { caseFor } from '../model/quorum-case.ts';
-import { isQuestion, ownDebt } from '../model/reading/implied-acts.ts';
+import { isAboutGrantors } from '../model/reading/implied-acts.ts';
 import { type ActKind, actsOf, type Budget, mergeAmountRanges } from './acts.ts';
 import { assuming, conditionsOf } from './conditions.ts';
 import { smallestWith } from './impact.ts';
@@ -62,9 +62,6 @@ const kindsOfActs = (inputs: readonly QuorumInput[]) => {
   return [...actsOf(inputs.map(forAll))];
 };
 
-/** A question about grantors has another id in each interpretation, so it cannot be compared as a fact. */
-const isAboutGrantors = (fact: string): boolean => isQuestion(fact) && !fact.endsWith(ownDebt.id);
-
 const withFacts = (input: QuorumInput, holds: (id: string) => boolean): QuorumInput => ({
   ...input,
   facts: input.facts?.map((fact) => (holds(fact.id) ? { ...fact, holds: true } : fact)),
@@ -110,6 +107,7 @@ function* casesOf({ before, input, powers, later = [], withReviews, beforeFor }:
     for (const { label, old, next } of views)
       for (const { kind, act } of acts) {
         const pair = [beforeFor?.(act) ?? caseFor(old, act, at), caseFor(next, act, at)] as const;
+        // A question about grantors has another id in each input, so it counts as a review instead.
         const facts = [...new Set(pair.flatMap(factsInPlay))].filter((id) => !isAboutGrantors(id));
         const isWhole = facts.length <= maxFacts;
 

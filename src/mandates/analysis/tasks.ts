@@ -5,6 +5,7 @@ import { type Examined, findDeadEntries } from './dead-entries.ts';
 import { checkGrantors, type Grant } from './grantors.ts';
 import { impactOf } from './impact.ts';
 import { lintMandate } from './lint.ts';
+import { signerChanges } from './signer-changes.ts';
 import { quorumLosses, signingTable } from './signing.ts';
 
 /** How many days ahead the company page and the linter look for upcoming expiries. */
@@ -20,6 +21,7 @@ export const tasks = {
     losses: quorumLosses(input, ends, budget),
     isWhole: !budget.isSpent(),
   }),
+  signerChanges,
   losses: ({ input, ends }: { input: QuorumInput; ends: string[] }, budget: Budget) => ({
     losses: quorumLosses(input, ends, budget),
     isWhole: !budget.isSpent(),

@@ -26,7 +26,7 @@ import {
 } from '../model/schema.ts';
 import { changeWarnings, findingKey } from '../model/warnings.ts';
 import { listDocuments } from '../store/documents.ts';
-import { readRepresentedNames } from '../store/history.ts';
+import { readInForce, readRepresentedNames } from '../store/history.ts';
 import { readHoldings, readOwnOrHeadOffice, readStoredCatalog, readVersionAt } from '../store/records.ts';
 import { namesOf, withNames } from '../view/company.ts';
 import { ruleName } from '../view/ends.ts';
@@ -44,6 +44,7 @@ import {
   readServedPowers,
   type ServedPowers,
 } from './in-force.ts';
+import { readingFindings } from './reading-findings.ts';
 import { ruleAdvice } from './rule-advice.ts';
 import type { Preview } from './schema.ts';
 
@@ -238,7 +239,9 @@ const companyImpact = async (
     const given = company && { content: company, version: 0 };
     const found =
       given &&
-      (await readOwnOrHeadOffice(company.cnpj, async (cnpj) => (cnpj === company.cnpj ? given : read(cnpj))));
+      (await readOwnOrHeadOffice(company.cnpj, async (cnpj) =>
+        readInForce(db, cnpj === company.cnpj ? given : await read(cnpj), at),
+      ));
     const own =
       found && found.content.active !== false
         ? found
@@ -331,6 +334,11 @@ const companyImpact = async (
         })),
       ...advice,
       ...(await amendmentFindings({ before, after }, at)),
+      ...(await readingFindings(
+        db,
+        { before, after, proposed },
+        { powers: catalog.powers, now: at, caller },
+      )),
       ...(findings ?? [unchecked]).map(({ severity, code, pointer, message }) => ({
         severity,
         code,

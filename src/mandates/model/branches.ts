@@ -1,6 +1,6 @@
 import { daysOf, earliest, termOf } from './instruments.ts';
 import { citesPowerOfAttorney } from './papers/attorneys.ts';
-import { type Company, documentOf, type Instrument, type Representative } from './schema.ts';
+import { type Company, documentOf, type Instrument, type Representative, ruleIdOf } from './schema.ts';
 
 /** Marks an entry that a branch takes from its head office, with the version of that record. */
 type Inherited = { ofHeadOffice?: number };
@@ -86,7 +86,7 @@ export const withHeadOffice = (branch: Company, head: Company, version: number):
       ...(branch.rules ?? []),
       ...(head.rules ?? []).map((rule, index) => ({
         ...inherited(rule),
-        id: renamed(rule.id ?? `regra-${index + 1}`),
+        id: renamed(ruleIdOf(rule, index)),
       })),
     ],
     facts: { ...head.facts, ...branch.facts },

@@ -35,27 +35,28 @@ export type Origins = {
 };
 
 /** One company's mandate in the quorum engine's input format, for every power. People are identified by CPF. */
-export type Compiled = Pick<Pools, 'holdersFor'> & {
-  groups: Group[];
-  groupNames: [id: string, name: string][];
-  /** The groups that a branch takes from its head office. */
-  headOfficeGroups: string[];
-  /** The permissions, and the restrictions that facts alone lift. */
-  rules: Rule[];
-  /** The other restrictions of the company, and the limits of its powers of attorney. */
-  restrictions: Restriction[];
-  /** The rules as the record states them, apart from `allow` and `require`. */
-  stated: Stated[];
-  /** The `allow` and `require` rules. */
-  explicit: Stated[];
-  /** The positions in `people` of the attorneys whose grantors were too few. */
-  withTooFewGrantors: number[];
-  /** Returns the ids of the single-role groups that a group combines. */
-  rolesOf: (group: string) => string[];
-  facts: Fact[];
-  approvals: Approval[];
-  origins: Origins;
-};
+export type Compiled = Pick<Pools, 'holdersFor'> &
+  Pick<Roles, 'isOfRole'> & {
+    groups: Group[];
+    groupNames: [id: string, name: string][];
+    /** The groups that a branch takes from its head office. */
+    headOfficeGroups: string[];
+    /** The permissions, and the restrictions that facts alone lift. */
+    rules: Rule[];
+    /** The other restrictions of the company, and the limits of its powers of attorney. */
+    restrictions: Restriction[];
+    /** The rules as the record states them, apart from `allow` and `require`. */
+    stated: Stated[];
+    /** The `allow` and `require` rules. */
+    explicit: Stated[];
+    /** The positions in `people` of the attorneys whose grantors were too few. */
+    withTooFewGrantors: number[];
+    /** Returns the ids of the single-role groups that a group combines. */
+    rolesOf: (group: string) => string[];
+    facts: Fact[];
+    approvals: Approval[];
+    origins: Origins;
+  };
 
 type CompileOptions = GroupOptions & { version: number; implied?: readonly ImpliedAct[] };
 
@@ -220,6 +221,7 @@ export const compile = (record: Company, options: CompileOptions = standalone): 
     explicit: sourceRules.filter(({ written }) => isExplicit(written)),
     withTooFewGrantors: groups.flatMap(({ members }) => members.filter(hadTooFewGrantors).map(positionOf)),
     holdersFor: pools.holdersFor,
+    isOfRole: roles.isOfRole,
     rolesOf: (id) => seats.get(id) ?? roles.rolesOf(id),
     origins: {
       rules: reading.paths,

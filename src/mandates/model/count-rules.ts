@@ -4,7 +4,13 @@ import { isCompoundOf } from '../../shared/wording/roles.ts';
 import type { ExpandedRule } from './expand-rules.ts';
 import type { Roles, Seated } from './groups.ts';
 import { amongHolders, namedHoldersOf, onlyLimits } from './papers/holders.ts';
-import { proposedRole, type TitleDoubt, withTitleDoubts } from './papers/titles.ts';
+import {
+  isManagingPartner,
+  isPartnerRole,
+  proposedRole,
+  type TitleDoubt,
+  withTitleDoubts,
+} from './papers/titles.ts';
 import { isEverInForce, type Stated } from './reading/wording.ts';
 import { type Company, isExplicit } from './schema.ts';
 import { type Office, officesOf, united } from './terms.ts';
@@ -37,6 +43,24 @@ const titleDoubtsOf = (roles: Roles, named: readonly string[], prefix: string): 
   );
 };
 
+/** In `signers`, a managing partner does not count as a partner, unless they are listed in that role too. */
+const partnerDoubtsOf = (roles: Roles, named: readonly string[], prefix: string): TitleDoubt[] => {
+  const isOfPartners = (id: string): boolean => isPartnerRole(id.slice(prefix.length));
+
+  return named.filter(isOfPartners).flatMap((proposed) => {
+    const partners = [proposed, ...roles.held.filter(isOfPartners)].flatMap(roles.officesOf);
+    return roles.held.flatMap((group) =>
+      roles.officesOf(group).flatMap(({ member, ...span }) => {
+        const { entry } = member as Seated;
+        const isListed = partners.some((one) => one.member.person === member.person && one.end >= span.end);
+        return isManagingPartner(entry) && !isListed
+          ? [{ ...span, title: entry.title ?? entry.role, group, proposed }]
+          : [];
+      }),
+    );
+  });
+};
+
 /** The ids of the roles and titles that these rules count, unless they are never in force. */
 export const rolesNamedBy = (roles: Roles, rules: readonly ExpandedRule[]): string[] =>
   namesIn(rules.map(({ rule }) => rule).filter(isEverInForce), ['group']).flatMap(roles.rolesOf);
@@ -49,6 +73,7 @@ export type Pools = {
 
 export const openPools = (roles: Roles, rules: readonly ExpandedRule[], prefix: string): Pools => {
   const inferred = rules.filter(({ written }) => !isExplicit(written));
+  const named = rolesNamedBy(roles, inferred);
   const shared = {
     holders: {
       officesOf: roles.officesOf,
@@ -57,7 +82,7 @@ export const openPools = (roles: Roles, rules: readonly ExpandedRule[], prefix: 
         inferred.map(({ rule }) => rule),
       ),
     },
-    doubts: titleDoubtsOf(roles, rolesNamedBy(roles, inferred), prefix),
+    doubts: [...titleDoubtsOf(roles, named, prefix), ...partnerDoubtsOf(roles, named, prefix)],
   };
   // The shares that these rules count are a holding's, and no part of this company's capital.
   const ofHoldings = rules.map(({ rule }) => rule).filter((rule) => rule.for !== undefined);

@@ -13,6 +13,7 @@ import {
   type Count,
   isExplicit,
   type MandateRule,
+  ruleIdOf,
   type Signers,
 } from './schema.ts';
 import { type TemplateTarget, templateRules } from './templates.ts';
@@ -49,7 +50,7 @@ export const expandRules = (
   };
 
   const rules = (company.rules ?? []).flatMap((written, index) => {
-    const id = `${prefix}${written.id ?? `regra-${index + 1}`}`;
+    const id = `${prefix}${ruleIdOf(written, index)}`;
     const namesSigners = isPermitting(written) || (written.require && !written.for);
     const isForHolders = namesSigners && citesPowerOfAttorney(company, written);
     const powers = [...new Set([written.power].flat())];

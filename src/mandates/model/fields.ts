@@ -86,6 +86,8 @@ export const fractionOf = (given: string): Fraction | undefined => {
   return numerator > 0 && numerator <= denominator ? { numerator, denominator } : undefined;
 };
 
+export const reaisOf = (cents: number): string => decimalText(BigInt(cents), 2);
+
 export const email = z.email().max(254);
 
 export const phone = z

@@ -153,7 +153,7 @@ const startOfTransfer = (company: Company, transfer: Representative): string => 
 const hasTransfers = new WeakMap<readonly Instrument[], boolean>();
 
 /** Returns when a grant moved to a sub-delegate, if it did. */
-const movedAt = (company: Company, grant: Representative): string | undefined => {
+export const movedAt = (company: Company, grant: Representative): string | undefined => {
   const { instruments = [], people = [] } = company;
   if (!hasTransfers.has(instruments))
     hasTransfers.set(

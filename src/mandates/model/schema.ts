@@ -260,6 +260,11 @@ export const companySchema = z
     rules: z.array(ruleSchema).max(200).optional(),
     facts: z.record(text(100), text(500)).optional().describe('The wording of facts, by id.'),
     approvals: z.array(approvalSchema).max(200).optional(),
+    confirmedReadings: keys
+      .optional()
+      .describe(
+        'The codes of the warnings about two readings or a later instrument that were checked against the papers.',
+      ),
     documents: z.array(documentReference).max(200).optional(),
   })
   .meta({ title: 'MandateCompany' });
@@ -402,6 +407,12 @@ export const alternativesOf = (rule: MandateRule): Signers[] =>
 
 /** Whether a rule is an `allow` or a `require`, whose meaning depends on no other rule. */
 export const isExplicit = (rule: MandateRule): boolean => (rule.allow ?? rule.require) !== undefined;
+
+/** Whether a rule has `signers` or a `template`, whose meaning is inferred from the rules beside it. */
+export const isInferred = (rule: MandateRule): boolean => (rule.signers ?? rule.template) !== undefined;
+
+/** A rule without an `id` is identified by its position. */
+export const ruleIdOf = ({ id }: MandateRule, index: number): string => id ?? `regra-${index + 1}`;
 
 export type Count = NonNullable<Signers['roles']>[string];
 

@@ -22,7 +22,7 @@ import {
   termWarnings,
 } from './papers/holder-warnings.ts';
 import { countsWholeRole } from './papers/holders.ts';
-import { proposedRole } from './papers/titles.ts';
+import { isManagingPartner, isPartnerRole, proposedRole } from './papers/titles.ts';
 import { clauseWarnings } from './reading/inference/warnings.ts';
 import {
   alternativeFieldOf,
@@ -31,6 +31,7 @@ import {
   documentOf,
   type Issue,
   isExplicit,
+  isInferred,
   type Representative,
 } from './schema.ts';
 import { bindTemplate } from './templates.ts';
@@ -75,6 +76,25 @@ const unconfirmedRole = (
   return !named.some((name) => holds(entry, name)) || company.rules?.some(countsWholeRole) ? role : undefined;
 };
 
+/** Returns the partners' role, if a `signers` rule counts all or most of it by heads, and leaves out this managing partner. */
+const uncountedPartnerRole = (company: Company, entry: Representative): string | undefined => {
+  if (!isManagingPartner(entry)) return undefined;
+
+  const counted = (company.rules ?? [])
+    .filter((rule) => isInferred(rule) && countsWholeRole(rule))
+    .flatMap((rule) =>
+      rule.template
+        ? [...bindTemplate(company, rule).roles.values()]
+        : alternativesOf(rule).flatMap(({ roles = {} }) =>
+            Object.keys(roles).some((role) => holds(entry, role))
+              ? []
+              : Object.keys(roles).filter((role) => typeof roles[role] === 'string'),
+          ),
+    );
+  const isListed = company.people?.some((other) => other.cpf === entry.cpf && isPartnerRole(other.role));
+  return isListed ? undefined : counted.find(isPartnerRole);
+};
+
 /** Owners and board members, who usually do not sign. */
 const nonSigningRoles = ['sócio', 'quotista', 'acionista', 'conselheiro'].map(roleStem);
 
@@ -94,6 +114,12 @@ const unnamedRoles = (company: Company): Warning[] => {
     !namedBySigners.includes(half) && (isCompoundOf(role, half) || isCompoundOf(title, half));
 
   return people.flatMap((entry, index): Warning[] => {
+    const partner = uncountedPartnerRole(company, entry);
+    if (partner) {
+      const message = `all or most of "${partner}" in ${name} goes to review, since it does not count ${entry.name}; list them in that role too, or run \`lastro mandates convert ${company.cnpj}\``;
+      return [{ code: 'title_unconfirmed', path: ['people', index, 'role'], message }];
+    }
+
     const proposed = unconfirmedRole(
       company,
       entry,
@@ -148,7 +174,8 @@ const forbiddenDelegations = (company: Company): Warning[] =>
 const ruleWarnings = (company: Company, now: number): Warning[] => {
   // Skip compilation if no rule can raise a warning. That is true of most companies, and a file may list
   // 100,000.
-  const mayBeSpecial = (company.rules?.length ?? 0) > 1;
+  const mayBeSpecial =
+    (company.rules?.length ?? 0) > 1 || company.instruments?.some(({ grantedBy }) => grantedBy);
   if (!mayBeSpecial && !/"(needs|review|template|weight)":/.test(JSON.stringify(company.rules ?? [])))
     return [];
 

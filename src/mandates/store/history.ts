@@ -106,6 +106,16 @@ export const isOrBranchOfSql = (column: string, document: string): string => {
   return `${column} BETWEEN ${end('000000')} AND ${end('ZZZZZZ')} AND length(${column}) = length(${document})`;
 };
 
+/** Returns the stored records of a head office's branches. */
+export const readBranches = async (db: Db, cnpj: string): Promise<Versioned[]> => {
+  const { rows } = await db.query<Versioned>(
+    `SELECT versao AS version, conteudo::json AS content FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)
+     WHERE tipo = 'companies' AND chave <> $1::text AND ${isOrBranchOfSql('chave', '$1::text')} ORDER BY chave`,
+    [cnpj],
+  );
+  return rows;
+};
+
 const representedSql = `
   WITH RECURSIVE afetados (documento) AS (
     SELECT d COLLATE "C" FROM unnest($1::text[]) d

@@ -13,9 +13,10 @@ import {
   type Term,
   termOf,
 } from '../model/instruments.ts';
-import { grantTermOf, isSameGrant, overlap } from '../model/members.ts';
+import { grantTermOf, isSameGrant, movedAt, overlap } from '../model/members.ts';
 import { citesPowerOfAttorney, mayOverlap } from '../model/papers/attorneys.ts';
 import type { Company, Instrument, MandateApproval, MandateRule, Representative } from '../model/schema.ts';
+import { withoutConversion } from './before-conversion.ts';
 import { withDistinctInstruments } from './instrument-ids.ts';
 import { succeeds, withReplacements } from './replaced.ts';
 import { type Matchers, pairUp, sameClause, sameRepresentative, withoutDates } from './same-entry.ts';
@@ -202,7 +203,15 @@ const instrumentsAsKnown = (base: Company, later: readonly Company[]): Instrumen
  * added later.
  */
 export const withRevocations = (company: Company): Representative[] =>
-  (company.people ?? []).map((entry) => revoked(entry, undefined, grantTermOf(company, entry)));
+  (company.people ?? []).map((entry) => {
+    // A grant that moved to a sub-delegate was not revoked: that would end the sub-delegate's too.
+    const term = grantTermOf(company, entry);
+    return revoked(
+      entry,
+      undefined,
+      term.revokedAt === movedAt(company, entry) ? termOf(company, entry) : term,
+    );
+  });
 
 /** Returns the portions of a term of office that lie before and after the term `other`. */
 const outside = (
@@ -274,7 +283,8 @@ const withDistinctIds = (papers: Papers, rules: readonly MandateRule[]): Mandate
  */
 export const companyAsKnown = (base: Company, since: readonly Company[]): Company => {
   if (since.length === 0) return base;
-  const { versions: later, storedIds } = withDistinctInstruments(base, since);
+  const { versions, storedIds } = withDistinctInstruments(base, since);
+  const later = withoutConversion(base, versions);
   const dated = { instruments: instrumentsAsKnown(base, later) };
   const instruments = withReplacements(dated.instruments, { versions: [base, ...later], storedIds });
   const papers = { instruments };

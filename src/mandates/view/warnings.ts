@@ -1,8 +1,10 @@
 import type { Db } from '../../platform/postgres/pool.ts';
+import { recordWarnings } from '../conversion/open-readings.ts';
 import { recordsOf } from '../file/write.ts';
+import { withBuiltIn } from '../model/reference-data.ts';
 import type { Company } from '../model/schema.ts';
 import type { Warning } from '../model/warning.ts';
-import { companyWarnings } from '../model/warnings.ts';
+import { readStoredCatalog } from '../store/records.ts';
 
 type Warned = { cnpj: string; name: string; codes: Warning['code'][] };
 
@@ -11,12 +13,15 @@ type Warned = { cnpj: string; name: string; codes: Warning['code'][] };
  */
 export const findWarnings = async (db: Db, now: Date): Promise<{ checked: number; companies: Warned[] }> => {
   const companies: Warned[] = [];
+  const setting = { powers: withBuiltIn(await readStoredCatalog(db)).powers, now, caller: 'doctor' };
   let checked = 0;
   for await (const text of recordsOf(db, 'companies', { company: undefined, before: now })) {
     const company: Company = JSON.parse(text);
     if (company.active === false) continue;
     checked += 1;
-    const codes: Warned['codes'] = [...new Set(companyWarnings(company, now).map(({ code }) => code))];
+    const codes: Warned['codes'] = [
+      ...new Set((await recordWarnings(company, setting)).map(({ code }) => code)),
+    ];
     if (codes.length > 0) companies.push({ cnpj: company.cnpj, name: company.name, codes });
   }
   return { checked, companies };

@@ -4,14 +4,16 @@ import { version } from '../../platform/version.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { analyse } from '../analysis/analyse.ts';
 import { lookAheadDays } from '../analysis/tasks.ts';
+import { openReadings } from '../conversion/open-readings.ts';
+import type { Setting } from '../conversion/propose.ts';
 import { addDays, earliest } from '../model/instruments.ts';
 import { mandateOf } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
-import type { Company } from '../model/schema.ts';
+import { catalogInForce } from '../source/stored-partners.ts';
 import { type End, endsOf, restrictionStartsOf } from '../view/ends.ts';
 import { momentOf, type Records, readRecordsAt } from '../view/reading.ts';
 import { renewalsOf } from '../view/renewals.ts';
-import { questionsOf } from './questions.ts';
+import { questionsOf, readingRef } from './questions.ts';
 import { vacantTerms, withoutRepeats } from './terms.ts';
 
 export type AnalysisDeps = {
@@ -112,13 +114,13 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
 };
 
 /** Adds what a person should settle or check. Release 0.4.0 does not know these kinds, so they have a list of their own. */
-const withQuestions = (
+const withQuestions = async (
   { onFailure }: AnalysisDeps,
   outlook: Outlook,
-  company: Company,
+  { stored: { content: company }, own, holdings }: Records,
   changedOn: string,
-  now: Date,
-): Outlook => {
+  setting: Setting,
+): Promise<Outlook> => {
   const item = (kind: string, day: string, ref = ''): Item => ({
     list: 'questions',
     day,
@@ -128,11 +130,9 @@ const withQuestions = (
   });
 
   try {
-    const items = [
-      ...outlook.items,
-      ...questionsOf(company, now).map((ref) => item('clause', changedOn, ref)),
-    ];
-    return { ...outlook, items };
+    const readings = await openReadings({ own: { ...own, content: company }, holdings }, setting);
+    const refs = [...questionsOf(company, setting.now), ...readings.map(readingRef)];
+    return { ...outlook, items: [...outlook.items, ...refs.map((ref) => item('clause', changedOn, ref))] };
   } catch (error) {
     onFailure(company.cnpj, error);
     return outlook;
@@ -223,14 +223,15 @@ export const analyseCompanies = async (
       db,
       rows.map(({ cnpj }) => cnpj),
     );
+    const setting = { powers: (await catalogInForce(db)).powers, now, caller: 'work-list' };
     const analysed: Analysed[] = [];
     for (const [index, row] of rows.entries()) {
       const outlook = await outlookOf(deps, records[index] ?? null, now);
-      const [company, changedOn] = [records[index]?.own.content, changeDays.get(row.cnpj)];
-      const isOpen = company && changedOn && company.active !== false;
+      const [found, changedOn] = [records[index], changeDays.get(row.cnpj)];
+      const isOpen = found && changedOn && found.own.content.active !== false;
       analysed.push({
         ...row,
-        ...(isOpen ? withQuestions(deps, outlook, company, changedOn, now) : outlook),
+        ...(isOpen ? await withQuestions(deps, outlook, found, changedOn, setting) : outlook),
       });
       if (!hasTime()) break;
     }

@@ -1,16 +1,13 @@
 import { instrumentName } from '../../shared/wording/mandates.ts';
 import { presumedInstrumentOf } from '../model/papers/holders.ts';
 import type { Company } from '../model/schema.ts';
+import type { Warning } from '../model/warning.ts';
 import { companyWarnings } from '../model/warnings.ts';
+import { subjectOf } from '../view/ends.ts';
 
-const prevails = 'ela prevalece sobre a regra geral, ou só acrescenta quem pode assinar?';
-
-/** The question for each warning that a rule's `prevails`, `addsSigners` or `binds` settles. */
+/** The question for each warning that a rule's `addsSigners` or `binds` settles. */
 const questions: Record<string, string> = {
-  needs_binds: 'a aprovação que ela pede vale também para quem assina por outra regra?',
   clause_binds: 'o texto restringe as outras regras, ou só acrescenta quem pode assinar?',
-  rule_without_effect: prevails,
-  rule_bypassed: prevails,
   prohibition_binds_all: 'a proibição vale só para os procuradores, ou para toda a empresa?',
 };
 
@@ -23,7 +20,7 @@ const linkOf = (company: Company, index: number): { name: string; instrument: st
 };
 
 /**
- * Returns one work list `ref` for each rule that can be read in two ways, and for each attorney who may hold the
+ * Returns one work list `ref` for each rule that does not say whom it binds, and for each attorney who may hold the
  * company's only procuração: the entry's position and its warning.
  */
 export const questionsOf = (company: Company, now: Date): string[] => {
@@ -40,9 +37,23 @@ export const questionsOf = (company: Company, now: Date): string[] => {
   ];
 };
 
+/** Returns the work list `ref` of an open reading: its entry's position, its warning and the entry's list. */
+export const readingRef = ({ code, path: [list, index] }: Warning): string =>
+  `${String(index)}-${code}-${String(list)}`;
+
+const readingWords = (company: Company, code: string, list: string, index: number): string => {
+  const kind = list === 'people' ? 'term' : 'instrument';
+  const subject = list === 'rules' ? `Regra ${index + 1}` : subjectOf(company, { kind, index }).name;
+  if (code === 'seems_replaced')
+    return `${subject}: um documento posterior parece encerrar seus poderes, que o cadastro mantém. Encerre-os ou confirme o cadastro.`;
+
+  return `${subject}: tem duas leituras, e pela mais restrita menos pessoas assinam. Converta o cadastro ou confirme-o como está.`;
+};
+
 export const questionWords = (ref: string, company: Company | undefined): string => {
-  const [index, code = ''] = ref.split('-');
-  if (code !== unlinked) return `Regra ${Number(index) + 1}: ${questions[code]}`;
+  const [index, code = '', list] = ref.split('-');
+  if (list && company) return readingWords(company, code, list, Number(index));
+  if (code !== unlinked) return `Regra ${Number(index) + 1}: ${questions[code] ?? 'tem duas leituras.'}`;
 
   const { name = 'Um procurador', instrument = 'a única da empresa' } =
     (company && linkOf(company, Number(index))) ?? {};

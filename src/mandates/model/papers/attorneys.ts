@@ -21,14 +21,21 @@ export const paperIdOf = (company: Company, id: string | undefined): string => {
 export const hasPermittingRules = ({ rules = [] }: Company, instrument: string | undefined): boolean =>
   instrument !== undefined && rules.some((rule) => rule.instrument === instrument && isPermitting(rule));
 
+/** A grantor's ceiling can limit the holders. */
+const hasLimitedGrantor = ({ people = [] }: Company, { grantedBy }: Instrument): boolean =>
+  grantedBy !== undefined &&
+  people.some(
+    ({ cpf, cnpj, upTo, limits }) =>
+      (upTo ?? limits?.some(({ per }) => per === 'act')) && grantedBy.includes(cpf ?? cnpj ?? ''),
+  );
+
 /** Whether an instrument is a power of attorney that limits its holders to some acts, amounts or co-signers. */
 export const isBounding = (company: Company, instrument: Instrument): boolean =>
   isPowerOfAttorney(instrument) &&
   ((instrument.powers ?? instrument.upTo) !== undefined ||
     hasPermittingRules(company, instrument.id) ||
     (company.rules ?? []).some((rule) => rule.instrument === instrument.id && limitsHolders(rule)) ||
-    // A grantor's ceiling can limit the holders.
-    (instrument.grantedBy !== undefined && hasAllow(company)));
+    hasLimitedGrantor(company, instrument));
 
 /** Whether a representative or rule comes from a power of attorney. */
 export const citesPowerOfAttorney = (

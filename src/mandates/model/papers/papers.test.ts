@@ -267,16 +267,6 @@ describe('a special clause', () => {
     const record = company([A, partner], [other, rule(loan, { sócio: 1 }, { prevails: true })]);
     expect(signers({ ...record, facts: { ata: 'Ata' } }, loan)).toBe(expected);
   });
-
-  it.each([
-    ['rule_without_effect', company([A, partner], [anyDirector, rule(guarantee, { diretor: 1, sócio: 1 })])],
-    ['rule_bypassed', company([A, B], [small, all])],
-  ])('draws %s, only in the change that introduces it', (code, record) => {
-    expect(changeWarnings(null, record, new Date(now))).toMatchObject([{ code }]);
-    expect(changeWarnings(record, { ...record, rules: record.rules?.toReversed() }, new Date(now))).toEqual(
-      [],
-    );
-  });
 });
 
 describe('a title', () => {

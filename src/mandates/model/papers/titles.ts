@@ -1,11 +1,22 @@
 import type { Alternative, Rule } from '../../../quorum/contract.ts';
-import { roleForTitle } from '../../../shared/wording/roles.ts';
+import { isCompoundOf, roleForTitle, roleStem } from '../../../shared/wording/roles.ts';
 import type { Representative } from '../schema.ts';
 import { contains, datesOf, type Span, spanOf, timeline } from '../terms.ts';
 
 /** Returns the role that an entry probably has, if its `role` reads like a title and nobody has confirmed it. */
 export const proposedRole = (entry: Representative, roles: readonly string[]): string | undefined =>
   entry.title === undefined ? roleForTitle(entry.role, roles) : undefined;
+
+export const isPartnerRole = (role: string): boolean => roleStem(role) === roleStem('sócio');
+
+/** Whether an entry is a sócio-administrador, sócio-gerente or sócio-diretor. */
+export const isManagingPartner = ({ role, title = '' }: Representative): boolean =>
+  isCompoundOf(role, 'sócio') || isCompoundOf(title, 'sócio');
+
+const doubtSuffix = ({ version }: Rule): string => `/titulo-v${version}`;
+
+/** Whether an engine rule is the question that `withTitleDoubts` adds. */
+export const isTitleDoubt = (rule: Rule): boolean => rule.id.endsWith(doubtSuffix(rule));
 
 /** A term of office in `group` whose holder may also belong to the group `proposed`. */
 export type TitleDoubt = Span & { title: string; group: string; proposed: string };
@@ -45,7 +56,7 @@ export const withTitleDoubts = (
       // Kept even without alternatives, so that it still prevails if the reviewer dismisses the question.
       { ...dated, alternatives: certain },
       ...(open.length > 0
-        ? [{ ...dated, id: `${dated.id}/titulo-v${rule.version}`, coverage: 'unknown' as const, text }]
+        ? [{ ...dated, id: `${dated.id}${doubtSuffix(rule)}`, coverage: 'unknown' as const, text }]
         : []),
     ];
   });

@@ -42,6 +42,9 @@ export const ownDebt = {
   text: 'confirmação de que o imóvel garante dívida da própria empresa, e não de terceiro',
 };
 
+/** Whether a fact is the question whether those who granted a procuração could do so. */
+export const isAboutGrantors = (fact: string): boolean => isQuestion(fact) && !fact.endsWith(ownDebt.id);
+
 const suspendedForOthers = 'Não pode prestar garantia por dívida de terceiro.';
 
 /** Returns the acts that are also one of these powers, and are not among them. */

@@ -2,9 +2,10 @@ import type { Restriction, Rule } from '../../../quorum/contract.ts';
 import { isOfHeadOffice } from '../branches.ts';
 import { readGrantorCeilings } from '../clauses/grantor-ceilings.ts';
 import { readClause } from '../clauses/read-clause.ts';
-import { hasAllow, paperIdOf } from '../papers/attorneys.ts';
+import { paperIdOf } from '../papers/attorneys.ts';
 import { type Company, type Instrument, isExplicit } from '../schema.ts';
 import { type Context, type Reading, type ReadingOptions, reachOf, restrict, targetsOf } from './context.ts';
+import { readExceptedActs } from './inference/excepted-acts.ts';
 import { inferPermissions, inferRestrictions } from './inference/inference.ts';
 import { overlaps, type Stated } from './wording.ts';
 
@@ -107,7 +108,8 @@ export const readRules = (company: Company, rules: readonly Stated[], options: R
   const granted = Map.groupBy(all, ({ written, rule }) => rule.under && written.instrument);
   for (const [index, instrument] of (company.instruments ?? []).entries()) {
     readInstrument(context, instrument, index, granted.get(instrument.id) ?? []);
-    if (hasAllow(company)) readGrantorCeilings(context, instrument, index);
+    readGrantorCeilings(context, instrument, index);
+    readExceptedActs(context, instrument, granted.get(instrument.id) ?? []);
   }
   return reading;
 };

@@ -121,6 +121,7 @@ const fieldNames: Names = {
   active: 'ativa',
   facts: 'condições',
   documents: 'documentos',
+  confirmedReadings: 'avisos conferidos com os documentos',
   born: 'nascimento',
   spouse: 'cônjuge',
 };

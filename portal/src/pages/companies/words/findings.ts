@@ -20,8 +20,6 @@ const findings: Names = {
   redundant_alternative: 'Uma alternativa desta regra não acrescenta nada.',
   unread_rule: 'Um revisor precisa ler esta regra.',
   clause_binds: 'Esta regra manda as ordens para revisão, mesmo as que outra regra permite.',
-  needs_binds:
-    'Outra regra admite os mesmos signatários sem esta aprovação. Ela passa a ser exigida de todos, nos atos que as duas regras cobrem.',
   allow_adds_nobody:
     'Esta permissão não acrescenta ninguém. Se só estas pessoas podem assinar, registre-a como exigência. Se é uma forma mais fácil, excetue estes atos das exigências que os cobrem.',
   require_unmet:
@@ -30,10 +28,14 @@ const findings: Names = {
     'A procuração outorga este ato, mas os outorgados não podem assiná-lo. Inclua procuradores nas regras, se o contrato social ou o estatuto os cita, ou marque-as como delegáveis, se ele é omisso. Se a procuração vai além dele, deixe como está.',
   mortgage_unrestricted:
     'Esta regra restringe a venda de imóveis, e nenhuma trata de onerá-los. Inclua “Onerar imóvel”, salvo se o documento o permite (Código Civil, art. 1.420).',
-  rule_without_effect:
-    'Outra regra já admite estes signatários, e esta não muda quem assina. Diga se ela prevalece.',
-  rule_bypassed:
-    'Uma regra mais geral deixa outras pessoas assinarem parte destes atos. Diga se esta prevalece.',
+  two_readings:
+    'Há duas leituras, e pela mais restrita menos pessoas assinam. Confira no documento: converta o cadastro ou confirme-o como está.',
+  seems_replaced:
+    'Um documento posterior parece encerrar estes poderes, que o cadastro mantém. Encerre-os ou confirme o cadastro.',
+  branch_not_amended:
+    'O cadastro de uma filial mantém uma regra ou pessoa que a matriz substituiu. Altere-o também.',
+  attorney_uncertain:
+    'Os outorgados só assinam parte dos atos com revisão. Informe a data e quem outorgou a procuração, ou confirme que podia outorgá-la.',
   delegation_forbidden:
     'A procuração veda o substabelecimento. Esta pessoa só assina se um revisor confirmar que a empresa o ratificou.',
   term_limited:

@@ -22,7 +22,7 @@ const countsShare = ({ alternatives = [] }: Rule): boolean =>
   alternatives.every(({ requires = [] }) => requires.some(({ min, by }) => typeof min !== 'number' || by));
 
 /** The fewest signers of a rule. A share of a role or of the capital counts as more than two. */
-const headsOf = ({ alternatives = [] }: Rule): number =>
+export const headsOf = ({ alternatives = [] }: Rule): number =>
   Math.min(
     ...alternatives.map(({ mandatory = [], requires = [] }) =>
       requires.reduce(

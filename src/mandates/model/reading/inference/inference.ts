@@ -14,7 +14,7 @@ import { grantQuestion, lacksAmount, metClause } from '../grantors.ts';
 import { actsImplying } from '../implied-acts.ts';
 import { coversAct, isSubset, needsOf, overlaps, type Stated } from '../wording.ts';
 import { reachOfNeeds } from './approvals.ts';
-import { specialClauseOf } from './special-clauses.ts';
+import { isCeilingOver, specialClauseOf } from './special-clauses.ts';
 
 /**
  * Infers from its neighbours whether a rule with `signers` or a `template` permits, replaces or requires.
@@ -82,7 +82,8 @@ const readSpecialClause = (context: Context, stated: Stated, siblings: readonly 
     ? []
     : context
         .familyOf(stated)
-        .filter((other) => other !== stated && other.rule.effect !== 'forbid' && overlaps(other.rule, reach));
+        .filter((other) => other !== stated && other.rule.effect !== 'forbid' && overlaps(other.rule, reach))
+        .filter((other) => !isCeilingOver(other, stated));
   const bindsAttorneys = rule.under === undefined && rule.for === undefined;
 
   for (const target of targetsOf(context, stated, reach)) {

@@ -74,3 +74,14 @@ export const specialClauseOf = (
   const laxer = rule.under === undefined ? laxerThan(stated, others, rolesOf) : [];
   return laxer.length > 0 ? besideThese(stated, laxer, false) : undefined;
 };
+
+/** Whether `other` is a prevailing ceiling on several acts, and `own` asks for everybody for one of them. Both then bind. */
+export const isCeilingOver = ({ written, rule }: Stated, { rule: own }: Stated): boolean => {
+  const isGeneral = rule.power === '*' || [written.power].flat().length > 1;
+  const needsEverybody = (own.alternatives ?? []).every(({ requires }) =>
+    requires?.some(({ min }) => min === 'all'),
+  );
+  return (
+    written.prevails === true && isGeneral && minOf(rule) > minOf(own) && own.power !== '*' && needsEverybody
+  );
+};
