@@ -64,7 +64,7 @@ const reports: Step = async (demo) => {
 };
 
 const companies: Step = async (demo) => {
-  await lastro(demo, ['mandates', 'apply', join(demo.examples, 'mandates/aurora.yaml')]);
+  await lastro(demo, ['mandates', 'apply', join(demo.examples, 'mandates/padaria.yaml')]);
   return 'the example mandates file applied';
 };
 
