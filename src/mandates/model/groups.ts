@@ -101,8 +101,11 @@ export const openGroups = (company: Company, { prefix, limitsPerson }: GroupOpti
     entries: readonly Representative[],
     limits: readonly Reservation[] = [],
   ): string => {
-    const own = entries.filter((entry) => holds(entry, role));
-    const others = entries.filter((entry) => !own.includes(entry));
+    const inRole = new Set(membersOf(groupOf(role)).map(({ entry }) => entry));
+    const own = entries.filter((entry) => inRole.has(entry));
+    const others = entries.filter((entry) => !inRole.has(entry) && !isNeverInForce(company, entry));
+    if (own.length === inRole.size && others.length === 0 && limits.length === 0) return groupOf(role);
+
     const roles = [...new Set([role, ...others.map((entry) => entry.role)].map(groupOf))];
     const members = [...own, ...others].flatMap(membership).map((member) => withLimits(member, limits));
 

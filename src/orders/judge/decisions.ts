@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { parseApprovalId } from '../../quorum/quorum.ts';
 import type { Charge } from '../decide/limit-charges.ts';
 import type { LimitUse } from '../decide/period-limits.ts';
 import type { Checked } from './check-signatures.ts';
@@ -10,7 +11,9 @@ import type { Contact } from './snapshot.ts';
  */
 const withoutIncidentals = (key: string, value: unknown): unknown => {
   if (key === 'at' || key === 'version' || key === 'usedCents') return undefined;
-  return key === 'id' && typeof value === 'string' ? value.replace(/v\d+-(aprovacao-\d+)$/, '$1') : value;
+
+  const approval = key === 'id' && typeof value === 'string' && parseApprovalId(value);
+  return approval ? [approval.prefix, approval.position] : value;
 };
 
 /** Whether the new decision's inputs differ from those of the order's stored decision. */

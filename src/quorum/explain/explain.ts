@@ -25,7 +25,7 @@ import { presentationPtBr } from './presentation-pt-br.ts';
 import type { Presentation } from './presentation-schema.ts';
 import { canBeFixed, nearestOf, type Remedy, remediesOf, stepsOf } from './remedies.ts';
 import { rowWordings } from './row-wording.ts';
-import { ruleText } from './rule-sentence.ts';
+import { requirementSentences, ruleText } from './rule-sentence.ts';
 import { type PartyContext, type Scene, sceneOf } from './scene.ts';
 import { presentPeople } from './standing.ts';
 import type { RuleName } from './wording.ts';
@@ -158,7 +158,7 @@ const textOf = (facts: Facts, scene: Scene, presentation: Presentation): string 
     ...peopleSections(facts, people.length > 0 ? people : presentPeople(scene)),
     ...coalitionSection(remaining),
     ...signedSection(facts),
-    { title: words.rules, lines: ruleLines(facts) },
+    { title: words.rules, lines: [...ruleLines(facts), ...requirementSentences(scene).map(bullet)] },
     ...nearestSection(facts),
     { lines: closingLines(remaining) },
   ];

@@ -12,7 +12,10 @@ import { amountOf, isForAct, ruleApplies } from '../engine/rule-scope.ts';
 import type { Scene } from './scene.ts';
 
 /** What is needed to put a rule into words, which does not depend on a decision. */
-type Naming = Pick<Scene, 'input' | 'say' | 'words' | 'names' | 'person' | 'group' | 'fact'>;
+type Naming = Pick<Scene, 'input' | 'say' | 'words' | 'names' | 'person' | 'group' | 'fact'> & {
+  /** Whether another rule asks for further signers, so that nobody should be said to sign alone. */
+  hasRequirement?: boolean;
+};
 
 /** Maximum number of alternatives to describe; further ones are only counted. */
 const maxAlternatives = 4;
@@ -76,7 +79,7 @@ const alternativeText = (
   const { needs = [], excludesRequester } = alternative;
   return [
     say.all(signers) + soleSignersText(scene, alternative),
-    ...(isSingle(alternative) && !rule.onlyLimits ? [say.rule.alone] : []),
+    ...(isSingle(alternative) && !rule.onlyLimits && !scene.hasRequirement ? [say.rule.alone] : []),
     ...(isJoint(alternative) ? [say.rule.jointly] : []),
     ...bandText(scene, rule),
     ...(needs.length > 0 ? [say.rule.needs(needs.map(fact))] : []),
@@ -85,7 +88,7 @@ const alternativeText = (
 };
 
 /** Words each alternative once, in whatever order it names its signers. If some will be left out, sole signers come first. */
-const alternativesOf = (scene: Scene, rules: readonly CountedRule[]): string[] => {
+const alternativesOf = (scene: Naming, rules: readonly CountedRule[]): string[] => {
   const found = new Map<string, { text: string; isAlone: boolean }>();
   for (const rule of rules)
     for (const one of rule.alternatives ?? []) {
@@ -148,16 +151,14 @@ const usableRules = ({ input, rules }: Scene, inPlay: InPlay): CountedRule[] => 
     );
 };
 
-/** Says in one sentence whom a restriction asks for among the signers, unless facts on record have lifted it. */
-const restrictionSentence = (scene: Scene, { restriction, ways, isImplied }: ActiveRestriction): string[] => {
-  const { say, input, fact, names } = scene;
-  const isRequirement = ways[0]?.rule?.onlyLimits;
-  const concernsOneSeat = (restriction.under ?? restriction.for) !== undefined;
-  if (isImplied || (concernsOneSeat && !isRequirement)) return [];
+/** Whether a restriction has rules of its own, which permit nothing. */
+const isRequirement = ({ ways }: ActiveRestriction): boolean => ways[0]?.rule?.onlyLimits === true;
 
+/** Says in one sentence whom a requirement asks for among the signers, unless facts on record have lifted it. */
+const requirementSentence = (scene: Scene, { restriction, ways }: ActiveRestriction): string[] => {
+  const { say, input, fact, names } = scene;
   const demands = demandsOf(scene, restriction.id);
   if (demands.length === 0) return [];
-  if (!isRequirement) return [say.rule.special(demands)];
 
   const waivers = ways.filter(({ rule }) => !rule).map(({ needs }) => needs);
   const holds = (id: string): boolean => input.facts?.find((one) => one.id === id)?.holds === true;
@@ -168,7 +169,19 @@ const restrictionSentence = (scene: Scene, { restriction, ways, isImplied }: Act
     .flatMap(({ members }) => members.map(({ person }) => person));
   const bound = restriction.under ? [...new Set(holders)] : [restriction.for ?? []].flat();
   const unless = waivers.map((needs) => say.rule.unless(needs.map(fact)));
-  return concernsOneSeat && bound.length === 0 ? [] : [say.rule.required(demands, names(bound), unless)];
+  return restriction.under && bound.length === 0 ? [] : [say.rule.required(demands, names(bound), unless)];
+};
+
+/** Words the requirements of the company, and of the first few powers of attorney that give the act. */
+export const requirementSentences = (scene: Scene, inPlay: InPlay = inPlayOf(scene.input)): string[] => {
+  const barred = papersWithoutAct(inPlay);
+  const requirements = inPlay.restrictions.filter(isRequirement);
+  const ofCompany = requirements.filter(({ restriction }) => !restriction.under);
+  const ofHolders = requirements.filter(({ restriction: { under } }) => under && !barred.has(under));
+
+  return [...ofCompany, ...ofHolders.slice(0, maxAlternatives)].flatMap((one) =>
+    requirementSentence(scene, one),
+  );
 };
 
 /** What the applicable rules of a company require, in a sentence; null if no readable rule applies. */
@@ -178,9 +191,10 @@ export const ruleSentence = (scene: Scene): string | null => {
   const permissions = usableRules(scene, inPlay).filter(({ id }) =>
     inPlay.rules.some((rule) => rule.id === id),
   );
+  const requirements = requirementSentences(scene, inPlay);
   const alternativesFor = (company: string | undefined): string[] =>
     alternativesOf(
-      scene,
+      { ...scene, hasRequirement: requirements.length > 0 },
       permissions.filter((rule) => rule.for === company),
     );
 
@@ -194,17 +208,15 @@ export const ruleSentence = (scene: Scene): string | null => {
       return theirs.length > 0 ? [say.rule.ofCompany(person(id), theirs)] : [];
     });
 
-  const barred = papersWithoutAct(inPlay);
-  const ofCompany = inPlay.restrictions.filter(({ restriction }) => !restriction.under);
-  const ofHolders = inPlay.restrictions.filter(
-    ({ restriction: { under }, ways }) => under && !barred.has(under) && ways[0]?.rule?.onlyLimits,
-  );
-  const special = [...ofCompany, ...ofHolders.slice(0, maxAlternatives)].flatMap((one) =>
-    restrictionSentence(scene, one),
-  );
+  const special = inPlay.restrictions
+    .filter((active) => !active.isImplied && !isRequirement(active))
+    .filter(({ restriction }) => (restriction.under ?? restriction.for) === undefined)
+    .map(({ restriction }) => demandsOf(scene, restriction.id))
+    .flatMap((demands) => (demands.length > 0 ? say.rule.special(demands) : []));
   return [
     say.rule.sentence(own.slice(0, maxAlternatives), own.length - maxAlternatives),
     ...special,
+    ...requirements,
     ...companies,
   ].join(' ');
 };

@@ -100,6 +100,7 @@ test("a partner's consent is explained, and completes the order", async () => {
   const order = await place(ofGuide, 'aval 1000');
   const demand = /exige, entre os signatários, tod[oa]s .*?sócio.*?salvo \S+ autorização dos sócios/;
   expect(order.parties[0]?.explanation).toMatch(demand);
+  expect(order.parties[0]?.presentation?.rule).not.toContain('isoladamente');
   if (hasPoppler)
     expect(
       pagesOf(await pdfOf(desk, order.orderKey, await desk.own()))

@@ -29,8 +29,15 @@ export const countedEntries = (
   const named = Object.keys(counts).map(roleId);
   const isOtherSpelling = (entry: Representative): boolean =>
     roleStem(entry.role) === roleStem(role) && !named.includes(roleId(entry.role));
-  const matches = (entry: Representative): boolean =>
-    countsAs(entry, role) || (isProportion && isOtherSpelling(entry));
+  // Hundreds of attorneys share a few offices, and comparing spellings is slow.
+  const byOffice = new Map<string, boolean>();
+  const matches = (entry: Representative): boolean => {
+    const office = `${entry.role}\n${entry.title}`;
+    const isMatch =
+      byOffice.get(office) ?? (countsAs(entry, role) || (isProportion && isOtherSpelling(entry)));
+    byOffice.set(office, isMatch);
+    return isMatch;
+  };
 
   // A sub-delegate takes the delegator's place. Only a power of attorney's own rule can also name the sub-delegate's role.
   const isInGrant = citesPowerOfAttorney(company, rule);

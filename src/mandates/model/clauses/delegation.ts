@@ -37,6 +37,9 @@ export type DelegationContext = {
 /** One way in which the grantors met an alternative: under their `limits`, or only if a reviewer confirms it. */
 type Backing = { limits: Reservation[]; needsConfirmation?: boolean };
 
+/** An alternative of the rule, with the undated engine rules by which grantors are judged for it. */
+type Option = { alternative: Alternative; rules: Rule[] };
+
 const limitedGrantor =
   'Quem outorgou a procuração tem suspensão, ressalva ou limite por período para este ato.';
 
@@ -55,22 +58,15 @@ const inheritedLimit = (limit: Reservation): Reservation => {
 };
 
 const backingsOf = (
-  { officers, withPools }: DelegationContext,
+  { officers }: DelegationContext,
   instrument: Instrument,
-  alternative: Alternative,
+  { alternative, rules }: Option,
 ): Backing[] => {
   const { issued, grantedBy, grantorsConfirmed } = instrument;
   const unknown: Backing = { limits: [], needsConfirmation: !grantorsConfirmed };
   if (!issued || !grantedBy) return [unknown];
 
   const at = lastMomentOf(issued);
-  const rules = withPools({
-    id: 'grantors',
-    version: 0,
-    coverage: 'complete',
-    power: '*',
-    alternatives: [alternative],
-  });
   const known = grantedBy.filter((grantor) => areKnown(officers, [grantor], at));
   const offices = grantorsInOffice(officers, known, at);
   const limited = offices.filter((entry) => reservationsOf(entry).length > 0);
@@ -99,7 +95,7 @@ const backingsOf = (
 
 const delegatedRule = (
   context: DelegationContext,
-  { written, rule }: Stated,
+  { written, rule, options }: Stated & { options: Option[] },
   instrument: Instrument,
   holders: readonly Representative[],
 ): Rule[] => {
@@ -115,8 +111,8 @@ const delegatedRule = (
       limits.length === 0 ? roles.groupOf(role) : roles.groupOfEntries(role, entries, limits),
     );
 
-  const ways = (rule.alternatives ?? []).flatMap((alternative) =>
-    backingsOf(context, instrument, alternative).flatMap(({ limits, needsConfirmation }) => {
+  const ways = options.flatMap(({ alternative, rules }) =>
+    backingsOf(context, instrument, { alternative, rules }).flatMap(({ limits, needsConfirmation }) => {
       const needs = [...(alternative.needs ?? []), ...(needsConfirmation ? [question()] : [])];
       return groupsWith(limits).map((group) => ({
         requires: [{ group, min: 1, holdersOnly: true }],
@@ -143,17 +139,28 @@ const delegatedRule = (
 
 /** Returns the rules through which attorneys meet a `delegable` rule: at most one for each procuração. */
 export const delegatedRules = (context: DelegationContext, clause: Stated): Rule[] => {
-  const { company, implied } = context;
+  const { company, implied, withPools } = context;
   const isCovered = (power: string): boolean =>
     coversAct(clause.rule, power) ||
     (clause.written.require !== undefined &&
       implied.some(({ act, also }) => act === power && coversAct(clause.rule, also)));
+
+  const options = (clause.rule.alternatives ?? []).map((alternative) => ({
+    alternative,
+    rules: withPools({
+      id: 'grantors',
+      version: 0,
+      coverage: 'complete',
+      power: '*',
+      alternatives: [alternative],
+    }),
+  }));
 
   const byFirstInstrument = Map.groupBy(company.people ?? [], (entry) => boundsOf(company, entry).at(-1));
   return [...byFirstInstrument].flatMap(([instrument, holders]) => {
     if (instrument?.kind !== 'procuracao' || !instrument.powers?.some(isCovered)) return [];
 
     const isSubDelegation = chainOf(company, instrument.delegatedFrom).some(isPowerOfAttorney);
-    return isSubDelegation ? [] : delegatedRule(context, clause, instrument, holders);
+    return isSubDelegation ? [] : delegatedRule(context, { ...clause, options }, instrument, holders);
   });
 };
