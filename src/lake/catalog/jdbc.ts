@@ -35,7 +35,7 @@ export const jdbcCatalog = ({ db }: { readonly db: Db }): Catalog => ({
   },
 
   load: async (table, tx): Promise<CatalogEntry | null> => {
-    const { rows } = await (tx ?? db).query<Omit<Row, 'table_namespace' | 'table_name'>>(
+    const { rows } = await (tx ?? db).query<Pick<Row, 'metadata_location'>>(
       `SELECT metadata_location FROM iceberg_tables
         WHERE catalog_name = $1 AND table_namespace = $2 AND table_name = $3
           AND (iceberg_type = 'TABLE' OR iceberg_type IS NULL)`,

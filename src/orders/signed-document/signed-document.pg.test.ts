@@ -339,8 +339,12 @@ describe('a signature check without an order', () => {
     const [signed, unsigned] = [join(day, 'a.PDF'), join(await mkdtemp(join(day, 'later-')), 'b.pdf')];
     const run = async (...args: string[]) => {
       const options = { pool: desk.db, env: { SIGNATURE_TRUST: trust } };
-      const output = await runCommand(register, ['signatures', 'check', ...args], options);
-      return { ...output, code: output.exitCode };
+      const { exitCode: code, ...output } = await runCommand(
+        register,
+        ['signatures', 'check', ...args],
+        options,
+      );
+      return { ...output, code };
     };
     await writeFile(join(day, 'notes.txt'), '');
     expect(await run(day)).toMatchObject({ code: 2, stderr: expect.stringContaining('found none') });

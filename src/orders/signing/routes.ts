@@ -11,6 +11,7 @@ import { readSigning } from '../store/signing.ts';
 import { getOrder, requireOrder } from '../view/find-orders.ts';
 import { orderKeyParams, orderSchema } from '../view/schema.ts';
 import type { OrderView } from '../view/view.ts';
+import { reportLanes } from './costly-reports.ts';
 import { declineOrder, declineSchema } from './decline.ts';
 import { remind } from './reminder.ts';
 import { reportSignatures, signatureReportSchema } from './signatures.ts';
@@ -131,8 +132,7 @@ const addEndings = (app: Parameters<Routes>[0], deps: CertifyingDeps): void => {
         description:
           '`signing.sufficient` in the response says whether the signatures were sufficient at that time, and `signing.missing` who would complete them. Signatures that were already reported are ignored. If the source of the powers is down, they are stored as `unconfirmed` and checked later.',
       },
-      // A signing platform is one client. Four lanes leave part of the default pool to the others.
-      { serialPerClient: true, lanes: 4 },
+      { serialPerClient: true, lanes: reportLanes.all },
     ),
     async (request) => reportSignatures(deps, readerOf(deps, request), request.params.orderKey, request.body),
   );

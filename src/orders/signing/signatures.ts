@@ -22,6 +22,7 @@ import { readSigning } from '../store/signing.ts';
 import { writeChange } from '../store/write-change.ts';
 import { getOrder, isOrderKey, missingOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
+import { inCostlyLane, isOrdinary } from './costly-reports.ts';
 import { dropMistypedDays, problemOfDay } from './paper-days.ts';
 
 const maxSignatures = 500;
@@ -237,18 +238,25 @@ export const reportSignatures = async (
   assertAcceptsSignatures(snapshot.signing);
 
   const actor = actorOf(reader);
-  const isStored = !mustStoreFirst(snapshot, report) && (await checkAndStore(deps, snapshot, report, actor));
-  if (!isStored) await storeAndCheck(deps, orderKey, report, actor);
+  const storesFirst = mustStoreFirst(snapshot, report);
+  const isSmall = isOrdinary(snapshot, report.signatures.length);
 
-  return getOrder(deps, reader, orderKey);
+  const record = async (): Promise<OrderView> => {
+    const isStored = !storesFirst && (await checkAndStore(deps, snapshot, report, actor));
+    if (!isStored) await storeAndCheck(deps, orderKey, report, actor);
+    return getOrder(deps, reader, orderKey, { isSmall });
+  };
+  return isSmall && !storesFirst ? record() : inCostlyLane(reader, orderKey, record);
 };
 
 /**
- * A partner may be slow, and the order must not expire or lose the signature meanwhile. A day on paper may correct
- * a stored signature, which needs the order's lock.
+ * A partner or the archive may be slow, and the order must not expire or lose the signature meanwhile. A day on
+ * paper may correct a stored signature, which needs the order's lock.
  */
-const mustStoreFirst = ({ evidence }: OrderSnapshot, { signatures }: Report): boolean =>
-  !evidence.every(isOnlyFromMandates) || signatures.some(({ signedOn }) => signedOn !== undefined);
+const mustStoreFirst = ({ evidence, signing }: OrderSnapshot, { signatures }: Report): boolean =>
+  signing.isArchived ||
+  !evidence.every(isOnlyFromMandates) ||
+  signatures.some(({ signedOn }) => signedOn !== undefined);
 
 /** Writes signatures with their result, in one commit. Returns false if the order has changed since it was loaded. */
 const checkAndStore = async (

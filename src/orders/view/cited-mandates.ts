@@ -1,6 +1,7 @@
 import { decodeJwt } from 'jose';
 import { type CitedMandate, type MandateProvenance, readProvenance } from '../../mandates/mandates.ts';
-import type { Db } from '../../platform/postgres/pool.ts';
+import { batched } from '../../platform/postgres/coalesce.ts';
+import { type Db, preparing } from '../../platform/postgres/pool.ts';
 import type { Certificate } from '../../quorum/quorum.ts';
 import type { StoredParty } from '../model.ts';
 
@@ -18,7 +19,7 @@ export const citingEvidenceSql = `to_json(ARRAY(
  * Returns the mandate records on which a party's decision was based. They are cited by the stored signing
  * powers response whose hash is in the party's certificate.
  */
-export const readCitedMandates = (
+export const readCitedMandates = async (
   db: Db,
   { document, certificate, verdict }: StoredParty,
   evidence: readonly CitingEvidence[],
@@ -28,5 +29,10 @@ export const readCitedMandates = (
   const certified =
     certificate && verdict === 'quorum' && own.length > 0 ? decodeJwt<Certificate>(certificate).evidence : [];
   const used = own.find(({ sha256 }) => certified.some(({ hash }) => hash === `sha256:${sha256}`));
-  return readProvenance(db, used?.citations ?? []);
+  return used?.citations?.length ? readProvenanceInBatch(db, used.citations) : [];
 };
+
+const readProvenanceInBatch = batched(async (db: Db, lists: readonly CitedMandate[][]) => {
+  const found = await readProvenance(preparing(db), lists.flat());
+  return lists.map(({ length }) => found.splice(0, length));
+});

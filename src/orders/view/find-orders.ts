@@ -40,8 +40,11 @@ export const getOrder = async (
   deps: Pick<OrdersDeps, 'db' | 'store' | 'clock' | 'archivedOrder'>,
   { principal, ...voice }: Pick<Reader, 'principal' | 'explain' | 'language'>,
   orderKey: string,
+  { isSmall = false } = {},
 ): Promise<OrderView> => {
-  const order = isOrderKey(orderKey) ? await readOrder(deps, orderKey, visibleAreas(principal), voice) : null;
+  const order = isOrderKey(orderKey)
+    ? await readOrder(deps, orderKey, visibleAreas(principal), voice, isSmall)
+    : null;
   if (order) return order;
   throw await missingOrder(deps, { principal }, orderKey);
 };

@@ -1,6 +1,7 @@
 import { type ArchivedOrderDeps, readWholeOrders } from '../../archive/archive.ts';
 import { isRevoked, type MandateProvenance } from '../../mandates/mandates.ts';
-import { type Db, preparing } from '../../platform/postgres/pool.ts';
+import { batched } from '../../platform/postgres/coalesce.ts';
+import { type Db, preparing, unnestBatch } from '../../platform/postgres/pool.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import type { Language } from '../../quorum/quorum.ts';
 import { maskEmail, maskPhone } from '../../shared/mask.ts';
@@ -55,29 +56,31 @@ type WholeRow = SummaryRow &
 /**
  * Reads an order if it belongs to one of `areas` (null means any). Otherwise returns null, as if it did not
  * exist.
+ * @param isSmall the caller knows the order to be small, so it can share a statement without delaying others
  */
 export const readOrder = async (
   deps: ArchivedOrderDeps & { clock: () => Date },
   orderKey: string,
   areas: readonly string[] | null,
   voice: Voice,
+  isSmall = false,
 ): Promise<OrderView | null> => {
-  const db = preparing(deps.db);
-  const stored = await readRow(db, orderKey, areas);
-  const row = stored?.archived_at
-    ? await readWholeOrders(deps, [orderKey], (whole) => readRow(whole, orderKey, areas))
-    : stored;
+  const readAlone = async (db: Db) => (await readRows(db, [{ orderKey, areas }]))[0];
+  const stored = await (isSmall ? readInBatch(deps.db, { orderKey, areas }) : readAlone(preparing(deps.db)));
+  const row = stored?.archived_at ? await readWholeOrders(deps, [orderKey], readAlone) : stored;
 
-  return row ? orderOf(db, row, voice, deps.clock()) : null;
+  return row ? orderOf(deps.db, row, voice, deps.clock()) : null;
 };
 
-const readRow = async (
-  db: Db,
-  orderKey: string,
-  areas: readonly string[] | null,
-): Promise<WholeRow | undefined> => {
-  const { rows } = await db.query<WholeRow>(
-    `SELECT ${summaryColumns}, e.pedido, e.parametros, e.tentativas, ${declinedSql} AS declined,
+type Wanted = { orderKey: string; areas: readonly string[] | null };
+
+const readInBatch = batched((db: Db, wanted: readonly Wanted[]) => readRows(preparing(db), wanted));
+
+const readRows = async (db: Db, wanted: readonly Wanted[]): Promise<(WholeRow | undefined)[]> => {
+  const { rows } = await db.query<WholeRow & { n: number }>(
+    `SELECT wanted.n::int, o.*
+     FROM ${unnestBatch('$1::text[]', '$2::jsonb[]')} WITH ORDINALITY AS wanted (order_key, areas, n), LATERAL (
+     SELECT ${summaryColumns}, e.pedido, e.parametros, e.tentativas, ${declinedSql} AS declined,
        coalesce(e.held_parties, ${storedPartiesSql}) AS partes, ${reviewRecordsSql} AS revisoes, ${signingColumns},
        ${citingEvidenceSql} AS citacoes,
        to_json(ARRAY(SELECT json_build_object('type', v.tipo_evento, 'at', v.data_evento, 'by', v.autor, 'name', u.nome,
@@ -91,10 +94,10 @@ const readRow = async (
            'status', CASE n.situacao WHEN 'enviada' THEN 'sent' WHEN 'entregue' THEN 'delivered' ELSE 'returned' END)
          FROM notificacoes n WHERE n.envelope_id = e.envelope_id ORDER BY n.enviada_em, n.destinatario)) AS notificacoes
      FROM order_states e
-     WHERE envelope_id = $1 AND ($2::text[] IS NULL OR area_id = ANY ($2))`,
-    [orderKey, areas],
+     WHERE envelope_id = wanted.order_key AND (wanted.areas IS NULL OR wanted.areas ? area_id) OFFSET 0) o`,
+    [wanted.map(({ orderKey }) => orderKey), wanted.map(({ areas }) => areas && JSON.stringify(areas))],
   );
-  return rows[0];
+  return wanted.map((_, index) => rows.find(({ n }) => n === index + 1));
 };
 
 const orderOf = async (db: Db, row: WholeRow, voice: Voice, now: Date): Promise<OrderView> => {
@@ -114,7 +117,7 @@ const orderOf = async (db: Db, row: WholeRow, voice: Voice, now: Date): Promise<
     combinations: parties[index]?.presentation.combinations ?? [],
   }));
   const signing = state && signingOf(row, { state, parties: checked, timeline: row.eventos });
-  const order = { ...summaryOf(row), waiting: await waitingOf(db, row), signing, parties };
+  const order = { ...summaryOf(row), waiting: await waitingOf(preparing(db), row), signing, parties };
   const timeline = row.eventos.map((event) => ({ ...event, at: inUtc(event.at) }));
   const signingUrl = signingUrlOf({ orderKey: order.orderKey, request: row.pedido, terms: row.parametros });
   return {
