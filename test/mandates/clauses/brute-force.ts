@@ -126,7 +126,14 @@ export const signs = (
     return kept.length === present.length ? kept : counted(kept);
   };
 
+  const forbidsSubDelegation = ({ id, until = '9' }: Instrument) =>
+    rules.some(
+      ({ forbid, instrument, power, from = '' }) =>
+        forbid && instrument === id && power.includes('grant_power_of_attorney') && from <= until,
+    );
+
   const able = people
+    .filter((entry) => !entry.delegatedBy || !papersOf(grantOf(entry)).some(forbidsSubDelegation))
     .filter(({ name, cnpj }) => (cnpj ? holding && signs(holding, order, names) : names.includes(name)))
     .filter((entry) =>
       [...chainOf(entry), ...papersOf(entry)].every(

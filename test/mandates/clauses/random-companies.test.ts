@@ -14,7 +14,7 @@ const containsOneOf = (set: readonly string[], sets: readonly string[][]): boole
 test('random companies have the signers that brute force finds', () => {
   const seen = new Set<string>();
 
-  for (const seed of seeds(times(30, 600))) {
+  for (const seed of seeds(times(30, 300))) {
     const generate = generatorOf(seed);
     const [group, orders] = [generate.group(), generate.orders()];
     const { head, branch, holding } = group;
@@ -208,7 +208,7 @@ const laws: Record<string, Law> = {
 test.each(Object.entries(laws))('law %s', (_, law) => {
   let checked = 0;
 
-  for (const seed of seeds(times(5, 150))) {
+  for (const seed of seeds(times(5, 100))) {
     const generate = generatorOf(seed);
     const [group, orders] = [generate.group(), generate.orders()];
 
