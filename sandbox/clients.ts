@@ -27,6 +27,7 @@ export const staffScopes = [
   'ops:write',
   'audit:read',
   'privacy:read',
+  'privacy:write',
   'admin',
 ];
 

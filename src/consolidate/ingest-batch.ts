@@ -3,6 +3,7 @@ import type { Pool } from 'pg';
 import { type FileCache, type Lake, loadTable } from '../lake/lake.ts';
 import type { DuckSession } from '../platform/duckdb/session.ts';
 import type { Tx } from '../platform/postgres/pool.ts';
+import { openScreening } from '../platform/privacy/screening.ts';
 import { nounFor, plainCount } from '../shared/wording/counted.ts';
 import type { Domain } from './domains/models.ts';
 import { type Limits, watchLimits } from './limits.ts';
@@ -111,8 +112,9 @@ const attempt = async (
       await loadTable(deps.lake, run.table),
       await loadTable(deps.lake, quarantineTable(run.table)),
     ];
+    const screening = await openScreening(deps.lake.erasures);
     const written = await writeBatch(
-      { ...deps, session },
+      { ...deps, session, screening },
       { name: run.table, events, quarantine },
       facts,
       batch,
@@ -126,11 +128,13 @@ const attempt = async (
       deps,
       { run, index, written, feedbackTopic: deps.feedbackTopic },
       async (tx, done) => {
+        await screening.record(tx, run.table);
         await also(tx, done);
         await deps.failpoint?.('before-commit');
       },
     );
     reportProblems(deps, reading, counts);
+    for (const notice of screening.notices()) deps.report?.notice?.(notice);
   } finally {
     watch.stop();
   }

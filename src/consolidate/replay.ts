@@ -5,6 +5,7 @@ import { ExpectedError } from '../platform/cli/errors.ts';
 import type { DuckSession } from '../platform/duckdb/session.ts';
 import { type LeasedRun, runLeaseTtlMs, trackRun } from '../platform/jobs/runs.ts';
 import { type Fence, holderName, withLease } from '../platform/ledger/leases.ts';
+import { openScreening } from '../platform/privacy/screening.ts';
 import type { ConsolidateDeps } from './consolidate.ts';
 import { changedDay } from './domains/events.ts';
 import { refreshDomains } from './domains/refresh.ts';
@@ -20,7 +21,7 @@ import { type StagedDocuments, writeEvents } from './writing/parquet.ts';
 import { partitionColumns } from './writing/partition.ts';
 import { type QuarantinedWithBytes, type QuarantineFilter, readQuarantine } from './writing/quarantine.ts';
 
-export type ReplayDeps = Omit<ConsolidateDeps, 'stagingFolder' | 'report' | 'failpoint'>;
+export type ReplayDeps = Omit<ConsolidateDeps, 'stagingFolder' | 'failpoint'>;
 
 export type ReplayRequest = {
   readonly table: string;
@@ -143,6 +144,7 @@ const commitPieces = async (
   });
   // Write one data file for each combination of source URL and table partition.
   const groups = Map.groupBy(pieces, (piece) => JSON.stringify([piece.row.source, groupOf(piece)]));
+  const screening = await openScreening(lake.erasures);
   const written: DataFile[] = [];
   for (const group of groups.values()) {
     const [first] = group;
@@ -155,7 +157,7 @@ const commitPieces = async (
       group: groupOf(first),
     };
     const none = { overlaps: [], rewritten: [] };
-    const { file } = await writeEvents({ ...deps, session }, table, staged, none, facts);
+    const { file } = await writeEvents({ ...deps, session, screening }, table, staged, none, facts);
     await rm(join(session.folder, 'replay'));
     if (file) written.push(file);
   }
@@ -185,6 +187,7 @@ const commitPieces = async (
         'INSERT INTO consolidate_replays (quarantine_id, table_name, run_id) SELECT unnest($1::text[]), $2, $3',
         [pieces.map(({ row }) => row.id), run.table, run.runId],
       );
+      for (const notice of await screening.record(tx, run.table)) deps.report?.notice?.(notice);
       const snapshotId = snapshots[run.table] ?? '';
       await recordBatch(tx, run, 0, { counts, snapshotId, quarantineSnapshotId: null, feedbackTopic });
       const read = { files: pieces.length, skipped: 0, gaps: 0, snapshotId };

@@ -206,6 +206,18 @@ const addedAfterSixthRelease: Restriction[] = [
       UNION ALL SELECT alteracao_id FROM alteracoes_mandato WHERE situacao = 'pending' AND has_confirmed_readings(registros)`,
   },
   {
+    what: 'Erasures whose records are kept from coming back',
+    advice:
+      'Remove those people from the sources; then run `lastro suppression REFERENCE --end --reason TEXT`',
+    sql: `SELECT DISTINCT reference AS name FROM suppressions JOIN erased_records USING (suppression_id) WHERE treatment <> 'keep'`,
+  },
+  {
+    what: 'Companies whose current mandate has the seat of an erased person',
+    advice: 'Remove the "apagada-…" entries and grantors',
+    sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)
+      WHERE conteudo ~ '"apagada-[0-9a-f]{8}"'`,
+  },
+  {
     what: 'Mandates with allow or require',
     advice: 'State the same with signers and prevails',
     sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)

@@ -3,7 +3,7 @@
  *
  * To write: `ensureTable`, then `writeDataFiles` (nothing is visible yet), then `commit`. To read: `scan`
  * gives DuckDB a table's rows, and `openEngine` runs a user's SQL. Functions that change rows without
- * `commit` are not exported.
+ * `commit` are not exported. Rows from outside first pass `screenRows`, which keeps erased records out.
  */
 
 export { jdbcCatalog } from './catalog/jdbc.ts';
@@ -31,6 +31,8 @@ export { resolveTable } from './engines/table-names.ts';
 export { isoTimestamp } from './engines/values.ts';
 export { eraseFromLake, type LakeErasure, type LakeRemainder } from './erasure/erase-lake.ts';
 export { declaredCpfs, findInLake, withLakeDeps } from './erasure/people.ts';
+export { screenEvents, screenRejectedEvents, screenResponse } from './erasure/returns/raw.ts';
+export { screenRows } from './erasure/returns/rows.ts';
 export { type FileCache, openFileCache } from './file-cache.ts';
 export { heldCopyText } from './holds/holds.ts';
 export { noticesSchema, parametersSchema, timeZoneSchema } from './http-schema.ts';
@@ -41,6 +43,8 @@ export {
   declaredPersonal,
   declaredReaders,
   erasedProperty,
+  keyProperty,
+  logFields,
   ownerProperty,
   type Personal,
   type PersonalColumn,
@@ -48,6 +52,7 @@ export {
   type Readers,
   rawRowsProperty,
   readersSchema,
+  recipeProperty,
   type SourceLayout,
   sourceProperty,
 } from './iceberg/governance.ts';

@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import type { Config } from '../platform/config.ts';
 import { openDatabaseClock } from '../platform/postgres/clock.ts';
 import { forbidRollback } from '../platform/postgres/upgrade/rollback-guard.ts';
+import { suppressionDeps } from '../platform/privacy/suppressions.ts';
 import { openConfiguredStore } from '../platform/store/configured-store.ts';
 import type { Store } from '../platform/store/store.ts';
 import { messageOf } from '../shared/errors.ts';
@@ -76,6 +77,7 @@ export const openConfiguredLake = async ({
     limits,
     cluster,
     recovery,
+    erasures: { ...suppressionDeps(config, pool), policies: () => configuredPolicies(config) },
     holds: {
       keep: (table, options) => keepHeldRows({ config, pool, lake }, table, options?.isDropped),
       release: () => releaseHeldRows({ config, pool, lake }),

@@ -2,8 +2,10 @@ import {
   type Change,
   commit,
   type DataFile,
+  keyProperty,
   loadTable,
   parseTableName,
+  recipeProperty,
   replacesProperties,
   requireTransactions,
   scan,
@@ -14,9 +16,9 @@ import {
 import { ExpectedError } from '../platform/cli/errors.ts';
 import { allRows } from '../platform/duckdb/session.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
+import { openScreening } from '../platform/privacy/screening.ts';
 import { messageOf } from '../shared/errors.ts';
 import { sum } from '../shared/sum.ts';
-import { noteErasedPeople } from './erased-people.ts';
 import { loadKind, recordFiles, recordInterval } from './journal.ts';
 import {
   addPersonal,
@@ -27,7 +29,7 @@ import {
 } from './personal.ts';
 import { openSteps } from './progress.ts';
 import { countRows, inspectFiles, type Reading, readParts, type Selection, selectFiles } from './reading.ts';
-import { recipeProperties, recipeProperty } from './recipe/recipe.ts';
+import { recipeProperties } from './recipe/recipe.ts';
 import type { LoadDeps, LoadRequest } from './request.ts';
 import { openLoadSession } from './session.ts';
 import { databaseName } from './sources/database.ts';
@@ -64,7 +66,19 @@ const withWork = async <Result>(
   const target = await findTarget(deps, request);
   await using session = await openLoadSession(deps, run.signal, onPercent);
   const { signal, runId } = run;
-  const work = { deps, request, target, session, signal, runId, notices: [], spellings: new Map(), step };
+  const screening = await openScreening(deps.lake.erasures);
+  const work = {
+    deps,
+    request,
+    target,
+    session,
+    screening,
+    signal,
+    runId,
+    notices: [],
+    spellings: new Map(),
+    step,
+  };
   const selection = await selectFiles(work);
   try {
     return await act(work, selection);
@@ -91,7 +105,8 @@ const summaryOf = (
   );
   checkTotals(request, files);
   const rows = sum(files.map((file) => file.rows));
-  if (request.replace && rows === 0 && target.columns.length > 0 && !request.force)
+  const isEmpty = rows === 0 && !files.some(({ leftOut }) => leftOut);
+  if (request.replace && isEmpty && target.columns.length > 0 && !request.force)
     throw new ExpectedError(
       `the input has no rows, so --replace would empty ${request.table}; pass --force if that is intended`,
       1,
@@ -157,6 +172,7 @@ export const previewLoad = (deps: LoadDeps, request: LoadRequest): Promise<LoadS
         const present = schema.columns.filter(({ name }) => part.names.includes(name));
         if (files.length === 1) await noteUndeclared(work, part.rows, present);
       }
+      work.notices.push(...work.screening.notices());
       return { ...summaryOf(work, selection, schema, files), preview };
     },
   );
@@ -195,7 +211,7 @@ const withRecipe = (
 };
 
 const writeAndCommit = async (work: Work, selection: Selection, run: LeasedRun): Promise<LoadSummary> => {
-  const { deps, request, target, session } = work;
+  const { deps, request, target } = work;
   const { runId, fence, at } = run;
   const reading = await inspectFiles(work, selection);
   const { schema } = reading;
@@ -222,11 +238,13 @@ const writeAndCommit = async (work: Work, selection: Selection, run: LeasedRun):
   const recipe = { before: JSON.stringify(target.stored), after: JSON.stringify(reading.recipe) };
   const isNewRecipe = basis.metadata.properties[recipeProperty] !== recipe.after;
   const changes = isNewRecipe ? withRecipe(work, basis, own, reading) : own;
+  const key = { [keyProperty]: JSON.stringify(schema.key) };
+  if (request.key && basis.metadata.properties[keyProperty] !== key[keyProperty])
+    changes.push({ id: `${runId}-key`, table: basis, append: [], properties: key });
   const rejected = results.filter(({ file }) => file.quarantined > 0).map(({ part }) => part);
   if (rejected.length > 0)
-    changes.push(await quarantineChange(deps, session, { table: request.table, runId, at }, rejected));
+    changes.push(await quarantineChange(work, { table: request.table, runId, at }, rejected));
   await noteUndeclaredIn(work, written, schema.columns);
-  await noteErasedPeople(work, basis, { files: written, rows, columns: schema.columns });
   await selection.checkUnchanged();
   run.signal.throwIfAborted();
 
@@ -241,6 +259,7 @@ const writeAndCommit = async (work: Work, selection: Selection, run: LeasedRun):
       sourceZone: 'sourceZone' in file ? file.sourceZone : null,
     }));
     await recordFiles(tx, basis, { runId, snapshotId, replace: request.replace === true, files });
+    work.notices.push(...(await work.screening.record(tx, request.table)));
     await recordInterval(tx, request.table, run, { ...counts, snapshotId: snapshotId ?? null });
     const details = { mode: summary.mode, snapshotId, tableUuid: basis.metadata['table-uuid'] };
     await run.finish(tx, { counts, details: isNewRecipe ? { ...details, recipe } : details });

@@ -18,6 +18,7 @@ import { copyFromDatabase } from './sources/copy-database.ts';
 import { filesOf, hashOf, recordedName, versionOf } from './sources/files.ts';
 import { describeInput, type Input, type SourceFile } from './sources/input.ts';
 import type { Work } from './work.ts';
+import { withoutErased } from './writing/erased-rows.ts';
 import { openOverlapFilter } from './writing/overlap.ts';
 import { type Part, partOf } from './writing/relations.ts';
 import { planSchema, type Schema, zoneIn } from './writing/schema.ts';
@@ -271,7 +272,7 @@ export async function* readParts(work: Work, reading: Reading): AsyncGenerator<P
       ...readingOptions(work, recipe, input.file, 'reading'),
       zoneOf: (name) => zoneOf(work, reading, name),
     });
-    yield await withoutOverlap(part);
+    yield await withoutOverlap(await withoutErased(work, reading.schema, part));
   }
 }
 

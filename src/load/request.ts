@@ -14,8 +14,6 @@ export type LoadDeps = {
   readonly workFolder: string;
   /** Access policies. If given, a load warns about CPF columns that are not declared personal. */
   readonly policies?: Policies;
-  /** Returns the known values of PERSON_ID_KEY. If given with `policies`, a load warns about erased people. */
-  readonly personIdKeys?: () => readonly string[];
   readonly s3?: S3Options;
   readonly stdin?: AsyncIterable<Uint8Array>;
   readonly onProgress?: (step: string, progress: Progress) => void;

@@ -3,6 +3,7 @@ import {
   commit,
   findTable,
   openSession,
+  recipeProperty,
   requireTransactions,
   type Table,
   TableConflictError,
@@ -12,7 +13,6 @@ import { findRun, type Run, runLease, runLeaseTtlMs } from '../platform/jobs/run
 import { type Fence, holderName, withLease } from '../platform/ledger/leases.ts';
 import { undoing } from './changes/undo.ts';
 import { loadedFiles, loadKind, recordRollback } from './journal.ts';
-import { recipeProperty } from './recipe/recipe.ts';
 import type { LoadDeps } from './request.ts';
 import { quarantineOf } from './writing/quarantine.ts';
 

@@ -30,6 +30,8 @@ export type FileSummary = {
   readonly name: string;
   readonly rows: number;
   readonly quarantined: number;
+  /** Rows that were left out because they were erased before. Absent if there are none. */
+  readonly leftOut?: number;
   /** The file's first five quarantined rows. */
   readonly rejects: readonly Reject[];
   /** How the file was read, unless it declares its types. */
@@ -66,7 +68,7 @@ export const modeOf = ({ replace, key }: LoadRequest): LoadSummary['mode'] =>
   replace ? 'replace' : key ? 'upsert' : 'append';
 
 export const fileSummary = (
-  { input, names, assumptions }: Part,
+  { input, names, assumptions, leftOut }: Part,
   rows: number,
   rejects: Rejects,
 ): FileSummary => {
@@ -76,6 +78,7 @@ export const fileSummary = (
     name: input.file.name,
     rows,
     quarantined: rejects.count,
+    ...(leftOut ? { leftOut } : {}),
     rejects: rejects.first,
     assumptions: assumptions ? reported(assumptions) : null,
     columns: names.map((name, at) => ({

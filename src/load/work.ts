@@ -1,4 +1,5 @@
 import type { DuckSession } from '../platform/duckdb/session.ts';
+import type { Screening } from '../platform/privacy/screening.ts';
 import type { Steps } from './progress.ts';
 import type { LoadDeps, LoadRequest } from './request.ts';
 import type { Target } from './writing/target.ts';
@@ -12,6 +13,7 @@ export type Work = {
   readonly signal: AbortSignal;
   /** The load's run id; null in a dry run. */
   readonly runId: string | null;
+  readonly screening: Screening;
   readonly notices: string[];
   /** The format in which this load writes CPFs or CNPJs, by key column. */
   readonly spellings: Map<string, 'plain' | 'punctuated' | 'mixed'>;

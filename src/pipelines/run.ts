@@ -320,7 +320,7 @@ const loadWindow = async (
           ...(await positionOf(deps, pipeline, cadence)),
           ...(due.readsAll && { knownColumns: [] }),
         };
-        const { calls, bytes, resumed } =
+        const totals =
           source.kind === 'stream'
             ? await captureEvents(
                 { ...deps, session: await session() },
@@ -339,7 +339,7 @@ const loadWindow = async (
               );
         await deps.failpoint?.('between-layers');
         const seconds = Math.round(performance.now() - begun) / 1000;
-        const captured = { calls, bytes, resumed, seconds };
+        const captured = { ...totals, seconds };
         return mergeSilver(deps, { pipeline, session, run, report: captured, mayDefer });
       },
     );

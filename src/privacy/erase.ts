@@ -5,6 +5,7 @@ import { openJournal, publishJournal } from '../platform/journal/journal.ts';
 import { requireCurrentDatabase } from '../platform/journal/state.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { readHolds, rowHolds } from '../platform/privacy/holds.ts';
+import { startSuppression, suppressionDeps } from '../platform/privacy/suppressions.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import { completeReceipts } from '../publish/publish.ts';
 import type { ErasureRequest } from './contract.ts';
@@ -50,6 +51,8 @@ export const erasePerson = async (
   const erasure = { ...request, ...subject, ...holds, db, at, config, lake, isHeld };
 
   const record = dryRun ? undefined : await openErasureJournal(journal, cpf);
+  if (!dryRun)
+    await startSuppression(suppressionDeps(config, db), { cpf, reference, at, key: await journal.secret() });
   const { desk, mandates, mail, reports, freeText } = await eraseStage('database', {
     ...erasure,
     reports: archive?.reports ?? [],

@@ -30,6 +30,8 @@ import { receiptDocument } from './receipt/document.ts';
 import { findReceipt } from './receipt/receipts.ts';
 import { recordDocument } from './record/document.ts';
 import { readProcessingRecord } from './record/record.ts';
+import { addSuppressionRoutes } from './suppressions/routes.ts';
+import { listSuppressions, suppressionSchema } from './suppressions/suppressions.ts';
 
 type Deps = SubjectDeps & { readonly documentSigner: () => Promise<DocumentSigner> };
 type App = Parameters<Routes>[0];
@@ -153,6 +155,15 @@ const addAuditSearch = (app: App, deps: Deps): void => {
   );
 };
 
+const requestsSchema = auditSchema
+  .extend({
+    suppressions: z
+      .array(suppressionSchema)
+      .optional()
+      .describe("What has arrived since this page's erasures."),
+  })
+  .meta({ ...auditSchema.meta(), title: 'SubjectRequestPage' });
+
 const addRequestList = (app: App, { db }: Deps): void => {
   const querystring = z.strictObject({
     month: z
@@ -170,7 +181,7 @@ const addRequestList = (app: App, { db }: Deps): void => {
       {
         querystring,
         operationId: 'listSubjectRequests',
-        response: { 200: auditSchema },
+        response: { 200: requestsSchema },
         problems: ['invalid-cursor'],
         summary: 'List access requests and erasures, newest first',
       },
@@ -184,7 +195,12 @@ const addRequestList = (app: App, { db }: Deps): void => {
       const from = new Date(month ? `${month}-01T00:00-03:00` : 0);
       const to = new Date(month ? new Date(from).setUTCMonth(from.getUTCMonth() + 1) : '9999-01-01');
       const actions = ['report.subject_access', 'person.erase'];
-      return searchAudit(db, { actions, areas: null, from, to, after, limit: 200 });
+      const page = await searchAudit(db, { actions, areas: null, from, to, after, limit: 200 });
+
+      const references = page.items.flatMap(({ action, resource }) =>
+        action === 'person.erase' ? [resource] : [],
+      );
+      return { ...page, suppressions: await listSuppressions(db, { references }) };
     },
   );
 };
@@ -247,5 +263,6 @@ export const privacyRoutes =
     addAccessAnswer(app, deps);
     addAuditSearch(app, deps);
     addRequestList(app, deps);
+    addSuppressionRoutes(app, deps);
     addReceiptAndRecord(app, deps);
   };

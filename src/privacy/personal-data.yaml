@@ -17,3 +17,6 @@
       busy: released_at IS NULL
       plain: hold_id kind person_ids
     erasure_receipts: { kept: reference erased_by, plain: receipt_id person_ids hold_ids outcome }
+    suppressions: { kept: reference ended_by, plain: suppression_id person_ids }
+    erased_records: { plain: batch_id suppression_id place treatment hashes }
+    erasure_returns: { plain: return_id suppression_id place outcome }

@@ -99,6 +99,28 @@ Examples:
     .action(async (id, options) => (await import('./holds/command.ts')).holdCommand(context, id, options));
 };
 
+/** Adds `lastro suppression`. */
+export const registerSuppression = (program: Command, context: CliContext): void => {
+  program
+    .command('suppression')
+    .description('show which records of erased people arrived again, or stop leaving them out')
+    .argument('[reference]', 'the reference that `lastro erase` was given')
+    .option('--cpf <cpf>', 'only this person')
+    .option('--end', "accept the person's records again, as for a customer who has come back")
+    .option('--reason <text>', 'why it ends; recorded in the audit trail')
+    .option(...jsonOption)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  lastro suppression
+  lastro suppression LGPD-118 --end --reason "Abriu nova conta"`,
+    )
+    .action(async (reference, options) =>
+      (await import('./suppressions/command.ts')).suppressionCommand(context, reference, options),
+    );
+};
+
 /** Adds `lastro archive hold`. */
 export const registerAreaHold = (archive: Command, context: CliContext): void => {
   archive

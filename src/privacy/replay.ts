@@ -17,6 +17,7 @@ import { expireReports } from '../reports/reports.ts';
 import type { Search } from './contract.ts';
 import { lookUpPerson } from './lookup.ts';
 import { eraseStage } from './stages.ts';
+import { replaySuppressions } from './suppressions/suppressions.ts';
 
 const entryKind = 'person.erasure';
 
@@ -105,6 +106,8 @@ const replayRules = async (db: Db, backlog: Backlog, until?: string): Promise<vo
  */
 export const replayErasures = async (journal: Journal, backlog: Backlog): Promise<ErasuresReplayed> => {
   const { db } = journal;
+  await replaySuppressions(db, backlog);
+
   const erasures = backlog.entries
     .filter(({ kind }) => kind === entryKind)
     .map(({ at, body }) => ({ ...parseEntry(body), journalledAt: at }));

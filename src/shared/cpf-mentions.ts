@@ -24,13 +24,15 @@ export const cpfFragments = (cpf: string): string[] =>
 const writtenCpfs = /(?<![0-9])(?=(?:000)?((?:[0-9]{3}[ ./-]?){3}[0-9]{2})(?![0-9]))/g;
 const cpfsWithoutZeros = /(?<![0-9])([0-9]{8,10})(?![0-9])/g;
 
-/** Returns every valid CPF whose `cpfPattern` matches a text. */
-export const cpfsIn = (text: string): string[] => {
-  const candidates = [...text.matchAll(writtenCpfs), ...text.matchAll(cpfsWithoutZeros)].map(
-    ([, found = '']) => found.replace(/[ ./-]/g, '').padStart(11, '0'),
-  );
-  return [...new Set(candidates)].filter((cpf) => isCpf(cpf) && new RegExp(cpfPattern(cpf)).test(text));
+/** Returns the numbers in a text that are spelt like a CPF, as eleven digits. */
+export const cpfCandidates = (text: string): string[] => {
+  const matches = [...text.matchAll(writtenCpfs), ...text.matchAll(cpfsWithoutZeros)];
+  return [...new Set(matches.map(([, found = '']) => found.replace(/[ ./-]/g, '').padStart(11, '0')))];
 };
+
+/** Returns every valid CPF whose `cpfPattern` matches a text. */
+export const cpfsIn = (text: string): string[] =>
+  cpfCandidates(text).filter((cpf) => isCpf(cpf) && new RegExp(cpfPattern(cpf)).test(text));
 
 /** Whether most of a column's filled values are valid CPFs. One random number in a hundred is one by chance. */
 export const areMostlyCpfs = (sample: readonly unknown[]): boolean => {

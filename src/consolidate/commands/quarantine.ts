@@ -58,7 +58,8 @@ export const replayCommand = (context: CliContext, options: QuarantineOptions): 
     await checkEvents(deps, options.table);
     const replacement = options.file === undefined ? undefined : await readFile(options.file);
     const request = { table: options.table, filter: options, signal: context.signal };
-    const replayed = await replayQuarantine(deps, { ...request, replacement });
+    const report = { notice: (message: string) => void context.stderr.write(`${message}\n`) };
+    const replayed = await replayQuarantine({ ...deps, report }, { ...request, replacement });
     await deps.deliver?.(context.signal);
     const { pieces, rows, stillBad, runId } = replayed;
     const text = `Replayed ${plainCount(pieces, 'entry', 'entries')} into ${plainCount(rows, 'row')}${runId === null ? '' : ` (${runId})`}; ${stillBad.length} remain in quarantine`;

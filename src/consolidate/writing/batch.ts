@@ -1,4 +1,4 @@
-import { type CommitDeps, commit, type RewriteDeps, type Table } from '../../lake/lake.ts';
+import { type CommitDeps, commit, type Table } from '../../lake/lake.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { sumOf } from '../../shared/sum.ts';
 import { changedDay } from '../domains/events.ts';
@@ -9,7 +9,7 @@ import type { BatchReading } from '../reading/pool.ts';
 import { fileStates } from '../reading/protocol.ts';
 import { batchCommitId, type Summary, type TableRun } from '../runs.ts';
 import { batchOffsets, ingestedOffsets, storeOffsets, type TopicOffsets } from './offsets.ts';
-import { type BatchFacts, writeEvents, writeQuarantine } from './parquet.ts';
+import { type BatchFacts, type WriteDeps, writeEvents, writeQuarantine } from './parquet.ts';
 import { storeIngested } from './processed-objects.ts';
 import { rewrittenKeys } from './repeated-lines.ts';
 import { quarantineTable } from './tables.ts';
@@ -19,7 +19,7 @@ import { quarantineTable } from './tables.ts';
  * committed.
  */
 export const writeBatch = async (
-  deps: RewriteDeps & { readonly pool: Db },
+  deps: WriteDeps & { readonly pool: Db },
   tables: { name: string; events: Table; quarantine: Table },
   facts: BatchFacts,
   batch: Batch,
@@ -97,7 +97,7 @@ const countBatch = ({ batch, reading, events, quarantine }: WrittenBatch): Batch
     bytesIn += size;
     if (knownHashes.length > 0) rewritten++;
   }
-  const added = [events.file, quarantine].filter((file) => file !== undefined);
+  const added = [events.file, quarantine.file].filter((file) => file !== undefined);
   return {
     files: batch.files.length,
     unchanged: inState(fileStates.unchanged),
@@ -105,8 +105,8 @@ const countBatch = ({ batch, reading, events, quarantine }: WrittenBatch): Batch
     unread: inState(fileStates.unread),
     documents: reading.documents,
     rows: events.rows,
-    quarantined: quarantine?.records ?? 0,
-    duplicates: events.duplicates,
+    quarantined: quarantine.file?.records ?? 0,
+    duplicates: events.duplicates + quarantine.leftOut,
     conflicts: events.conflicts,
     reasons: reading.reasons,
     bytesIn,
@@ -154,7 +154,7 @@ export const commitBatch = async (
   const { file } = written.events;
   const changes = [
     { table: run.table, append: file ? [file] : [], ...changedDay(run.at) },
-    { table: quarantineTable(run.table), append: written.quarantine ? [written.quarantine] : [] },
+    { table: quarantineTable(run.table), append: written.quarantine.file ? [written.quarantine.file] : [] },
   ];
   return commit(deps, request, changes, async (tx, { snapshots }) => {
     if (written.offsets.length > 0) {

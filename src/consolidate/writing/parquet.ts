@@ -12,9 +12,11 @@ import {
   type RewriteDeps,
   scanLocations,
   scanSql,
+  screenRows,
   type Table,
 } from '../../lake/lake.ts';
 import { allRows, quoteText } from '../../platform/duckdb/session.ts';
+import type { Screening } from '../../platform/privacy/screening.ts';
 import type { Batch } from '../plan.ts';
 import { type BatchReading, readingThreads } from '../reading/pool.ts';
 import { separator, stagedNewline, stagedReturn } from '../reading/staging.ts';
@@ -81,24 +83,33 @@ const quarantineQuery = (staged: string, facts: BatchFacts): string =>
            reason, fault_at, from_hex(coalesce(raw, '')) AS raw, raw_bytes, raw_cut = 1 AS raw_cut, content_hash
          FROM ${staged})`;
 
+export type WriteDeps = RewriteDeps & { readonly screening: Screening };
+
+/** `leftOut` counts the documents that were erased before. */
+type Copied = { readonly file: DataFile | undefined; readonly leftOut: number };
+
 const copyToTable = async (
-  { lake, session }: RewriteDeps,
+  deps: WriteDeps,
   table: Table,
   query: string,
   facts: BatchFacts,
-): Promise<DataFile | undefined> => {
+): Promise<Copied> => {
+  const { lake, session } = deps;
+  const typed = await projectToTable(session.connection, table, `(${query})`);
+  const { rows, leftOut } = await screenRows(deps, formatTableName(table.name), `(${typed})`);
+
   const local = join(session.folder, `${table.name.name}.parquet`);
   const options = copyOptions(table, { rowGroupSize });
   // Level 1 compresses JSON text nearly twice as fast as zstd's default level, and the file is no larger.
   const level = options.includes('COMPRESSION zstd') ? ', COMPRESSION_LEVEL 1' : '';
   await session.connection.run(
-    `COPY (${await projectToTable(session.connection, table, `(${query})`)}) TO ${quoteText(local)}
+    `COPY ${rows} TO ${quoteText(local)}
      (${options}${level}, ROW_GROUP_SIZE_BYTES '${rowGroupBytes}')`,
   );
   const partition = partitionOf(table, facts);
   const file = await importDataFile({ lake, session }, table, local, { partition });
   await rm(local);
-  return file.records > 0 ? file : undefined;
+  return { file: file.records > 0 ? file : undefined, leftOut };
 };
 
 /** The staging files and counts produced by the threads that read a batch's input files. */
@@ -107,6 +118,7 @@ export type StagedDocuments = Pick<BatchReading, 'events' | 'longestLine' | 'doc
 export type EventsWritten = {
   readonly file: DataFile | undefined;
   readonly rows: number;
+  /** Documents that were delivered before: the table has them, or they were erased from it. */
   readonly duplicates: number;
   /** Number of documents that share a Kafka offset with a different document. All are kept. */
   readonly conflicts: number;
@@ -118,7 +130,7 @@ export type EventsWritten = {
  * keys of previously ingested objects; their lines that are already in the table are skipped.
  */
 export const writeEvents = async (
-  deps: RewriteDeps,
+  deps: WriteDeps,
   table: Table,
   reading: StagedDocuments,
   { overlaps, rewritten }: { overlaps: readonly TopicOffsets[]; rewritten: readonly string[] },
@@ -137,11 +149,11 @@ export const writeEvents = async (
   const query = suspects
     ? `${events} AS s WHERE NOT ${inOverlaps('s')} UNION ALL BY NAME SELECT * FROM kept_suspects`
     : events;
-  const file = await copyToTable(deps, table, query, facts);
+  const { file, leftOut } = await copyToTable(deps, table, query, facts);
   if (suspects) await connection.run('DROP TABLE kept_suspects; DROP TABLE repeated_offsets');
   if (reading.longestLine > longLine) await connection.run(`SET threads = ${readingThreads()}`);
   const rows = file?.records ?? 0;
-  const duplicates = repeated + (suspects?.duplicates ?? 0);
+  const duplicates = repeated + leftOut + (suspects?.duplicates ?? 0);
   if (rows + duplicates !== expected) {
     throw new Error(
       `${expected} documents were staged, but ${rows} written and ${duplicates} found to be duplicates`,
@@ -209,18 +221,18 @@ const keepOneOfEach = async (
 
 /** Writes a batch's invalid documents as one Parquet file of the quarantine table. */
 export const writeQuarantine = async (
-  deps: RewriteDeps,
+  deps: WriteDeps,
   table: Table,
   reading: BatchReading,
   facts: BatchFacts,
-): Promise<DataFile | undefined> => {
+): Promise<Copied> => {
   const staged = stagedRelation(reading.quarantine, quarantineFields, reading.longestRaw);
-  if (!staged) return undefined;
-  const file = await copyToTable(deps, table, quarantineQuery(staged, facts), facts);
-  if ((file?.records ?? 0) !== reading.quarantined) {
+  if (!staged) return { file: undefined, leftOut: 0 };
+  const { file, leftOut } = await copyToTable(deps, table, quarantineQuery(staged, facts), facts);
+  if ((file?.records ?? 0) + leftOut !== reading.quarantined) {
     throw new Error(
       `${reading.quarantined} records should be quarantined, but ${file?.records ?? 0} were written`,
     );
   }
-  return file;
+  return { file, leftOut };
 };

@@ -177,6 +177,10 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
       about: 'place and lift legal holds',
       load: async () => ({ register: (await import('../../privacy/privacy.ts')).registerHold }),
     },
+    suppression: {
+      about: 'show what came back after an erasure, or let it back in',
+      load: async () => ({ register: (await import('../../privacy/privacy.ts')).registerSuppression }),
+    },
     retention: {
       about: "show or set how long an area's orders are kept",
       load: async () => ({ register: (await import('../../privacy/privacy.ts')).registerRetention }),

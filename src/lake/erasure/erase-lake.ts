@@ -1,4 +1,5 @@
 import { quoteText } from '../../platform/duckdb/session.ts';
+import { readErasedPeople } from '../../platform/privacy/suppressions.ts';
 import { cpfPattern } from '../../shared/cpf-mentions.ts';
 import { declaredSource, erasedProperty, type SourceLayout } from '../iceberg/governance.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
@@ -26,6 +27,7 @@ import { anyOf, mentionSql, rowMentionSql } from './mentions.ts';
 import { findPersonIds } from './person-ids.ts';
 import { isOthersSql, type RawSource, rawRule } from './raw-rows.ts';
 import { erasedSlice, personEdit } from './responses.ts';
+import { rememberTable } from './returns/remember.ts';
 import {
   declaredSubjects,
   deleteRule,
@@ -343,6 +345,7 @@ export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promi
     [],
     [],
   ];
+  const person = request.dryRun ? undefined : (await readErasedPeople(deps.lake.erasures)).find(request.cpf);
   const inSnapshots: string[] = [];
   const orderLists = tables.values().filter(({ table }) => isOrderList(table.metadata.properties));
   const exported = ['gold.envelopes', ...orderLists.map(({ name }) => name)];
@@ -356,6 +359,7 @@ export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promi
     const { rule, subjects = [], stale = [], computed = [] } = plan;
     const hasVersions = rule && tables.has(`${name}_historico`) && subjects.some(({ retain }) => retain);
     const erasedVersions = hasVersions ? await erasedVersionsSql(deps, governed.table, rule) : 'false';
+    if (person) await rememberTable(deps, person, governed, rule);
     await eraseVersionsOf(walk, governed, plan);
     const own = await eraseTable(deps, name, rule, request);
     if (rule?.edit && !request.dryRun) await eraseSlices(walk, name);

@@ -12,7 +12,7 @@ const isNumber = ({ type }: Field): boolean =>
  * Returns SQL for a column as text. In binary data each non-printable byte becomes a quote, so that its hex
  * escape cannot merge with adjacent digits.
  */
-export const textSql = ({ name, type }: Field): string =>
+export const textSql = ({ name, type }: Pick<Field, 'name' | 'type'>): string =>
   type === 'binary'
     ? `regexp_replace(${quoteName(name)}::VARCHAR, '\\\\x[0-9A-F]{2}', '"', 'g')`
     : `${quoteName(name)}::VARCHAR`;

@@ -5,7 +5,7 @@ import { cpfPattern } from '../../shared/cpf-mentions.ts';
 import type { SourceLayout } from '../iceberg/governance.ts';
 import type { Subject } from './rules.ts';
 
-const valueAt = (value: unknown, path: string): unknown => {
+export const valueAt = (value: unknown, path: string): unknown => {
   if (!isRecord(value)) return undefined;
   const members = new Map<string, unknown>(Object.entries(value));
   const dot = path.indexOf('.');
@@ -20,21 +20,14 @@ export const textAt = (record: unknown, path: string): string | null => valueTex
  * Returns a JSON response without the records that match `isRemoved`, or undefined if none match.
  * @param records the path of the response's list of records. If the top-level object itself matches, only
  * this list is kept.
+ * @param isRemoved may instead change the record, and return `edited`. `isListed` is false for the records' parts
+ * and their envelope.
  */
 export const editResponse = (
   body: string,
   records: string | undefined,
-  isRemoved: (record: unknown) => boolean,
+  isRemoved: (record: unknown, isListed: boolean) => boolean | 'edited',
 ): string | undefined => {
-  let isChanged = false;
-  const prune = (value: unknown): unknown => {
-    if (!isRecord(value)) return value;
-    if (!Array.isArray(value))
-      return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, prune(member)]));
-    const kept = value.filter((record) => !isRemoved(record));
-    isChanged ||= kept.length < value.length;
-    return kept.map(prune);
-  };
   let parsed: unknown;
   try {
     parsed = parseExact(body);
@@ -43,8 +36,23 @@ export const editResponse = (
     // erasure reports it.
     return undefined;
   }
+
+  const list = records === undefined ? parsed : valueAt(parsed, records);
+  let isChanged = false;
+  const stays = (record: unknown, isListed: boolean): boolean => {
+    const outcome = isRemoved(record, isListed);
+    isChanged ||= outcome !== false;
+    return outcome !== true;
+  };
+  const prune = (value: unknown): unknown => {
+    if (!isRecord(value)) return value;
+    if (Array.isArray(value)) return value.filter((record) => stays(record, value === list)).map(prune);
+    return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, prune(member)]));
+  };
+
+  const keepsEnvelope = stays(parsed, !Array.isArray(list));
   const pruned = prune(parsed);
-  if (isRemoved(parsed))
+  if (!keepsEnvelope)
     return records === undefined ? '[]' : jsonText({ [records]: valueAt(pruned, records) ?? [] });
   return isChanged ? jsonText(pruned) : undefined;
 };
@@ -83,6 +91,20 @@ export type ResponseEdit = (
 /** The placeholder that replaces an erased CPF in a stored request's parameters and URL. */
 export const erasedSlice = 'apagado';
 
+type Request = Pick<Response, 'slice' | 'address'>;
+
+export const withoutCpfInRequest = ({ slice, address }: Request, cpf: string): Request => {
+  const named = Object.entries(slice).filter(([, value]) => new RegExp(cpfPattern(cpf)).test(value));
+  return {
+    slice: { ...slice, ...Object.fromEntries(named.map(([name]) => [name, erasedSlice])) },
+    address: named.reduce(
+      (text, [, value]) =>
+        text.replaceAll(value, erasedSlice).replaceAll(encodeURIComponent(value), erasedSlice),
+      address,
+    ),
+  };
+};
+
 /** Removes the person's records from a response, and their CPF from its request. */
 export const personEdit = (
   subjects: readonly Subject[],
@@ -100,15 +122,7 @@ export const personEdit = (
       ? ''
       : withoutRecords(body, isParent ? Object.values(parent) : fields, cpf, isParent ? undefined : records);
     if (named.length === 0) return edited === undefined ? undefined : { body: edited };
-    const blanked = named.map((name) => [name, erasedSlice]);
-    return {
-      body: edited ?? body,
-      slice: { ...slice, ...Object.fromEntries(blanked) },
-      address: named.reduce((text, name) => {
-        const value = slice[name] ?? '';
-        return text.replaceAll(value, erasedSlice).replaceAll(encodeURIComponent(value), erasedSlice);
-      }, address),
-    };
+    return { body: edited ?? body, ...withoutCpfInRequest({ slice, address }, cpf) };
   };
 };
 

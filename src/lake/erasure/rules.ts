@@ -31,7 +31,10 @@ export type Subject = Pick<PersonalColumn, 'retain'> & {
  * Returns the columns that identify the person whom a row is about: those that the table declares with an
  * `erase` setting. A mask alone does not count.
  */
-export const declaredSubjects = ({ personal }: TablePolicy, { fields }: Schema): Subject[] => {
+export const declaredSubjects = (
+  { personal }: Pick<TablePolicy, 'personal'>,
+  { fields }: { readonly fields: readonly Pick<Field, 'name'>[] },
+): Subject[] => {
   const present = fields.flatMap(({ name }) => {
     const declared = personal.get(name.toLowerCase());
     return declared ? [{ ...declared, name }] : [];
@@ -140,6 +143,17 @@ export type RowRule = {
   readonly until: string;
 };
 
+/** Returns the item of `SELECT * REPLACE` that empties a column in some rows, unless the column cannot be emptied. */
+export const anonymisingSql = (
+  { name, type, required }: Pick<Field, 'name' | 'type'> & { readonly required?: boolean },
+  condition: string,
+): string[] => {
+  if (required && type !== 'string') return [];
+
+  const [column, empty] = [quoteName(name), required ? quoteText(anonymised) : 'NULL'];
+  return [`CASE WHEN ${condition} THEN ${empty} ELSE ${column} END AS ${column}`];
+};
+
 export const deleteRule = (condition: string): RowRule => ({
   erasable: condition,
   deleted: condition,
@@ -183,15 +197,11 @@ export const subjectRule = (
   return {
     erasable: erasable(parts),
     deleted: erasable(parts.filter(({ erase }) => erase === 'delete')),
-    replacements: fields.flatMap(({ name, required, type }) => {
+    replacements: fields.flatMap((field) => {
       const clearing = parts.filter(
-        ({ erase, own }) => erase === 'anonymise' && own.includes(name.toLowerCase()),
+        ({ erase, own }) => erase === 'anonymise' && own.includes(field.name.toLowerCase()),
       );
-      if (clearing.length === 0 || (required && type !== 'string')) return [];
-      const column = quoteName(name);
-      return [
-        `CASE WHEN ${erasable(clearing)} THEN ${required ? quoteText(anonymised) : 'NULL'} ELSE ${column} END AS ${column}`,
-      ];
+      return clearing.length === 0 ? [] : anonymisingSql(field, erasable(clearing));
     }),
     held: `(${anyOf(parts.map(({ matches }) => matches))} AND ${hold})`,
     heldBy,

@@ -130,6 +130,15 @@ export const sourceProperty = 'lastro.source';
 export const declaredSource = (properties: TableProperties): SourceLayout =>
   sourceLayoutSchema.parse(JSON.parse(properties[sourceProperty] ?? '{}'));
 
+/** The fields of a replication record that are not part of its row. */
+export const logFields = ['_op', '_lsn', '_seq', '_xid', '_commit', '_looked_up', '_unavailable'];
+
+/** Table property that holds a loaded table's recipe as JSON. It changes in the same commit as the rows. */
+export const recipeProperty = 'lastro.recipe';
+
+/** Table property that holds, as JSON, the key columns of the latest load that had any. */
+export const keyProperty = 'lastro.key';
+
 /** The namespace of the copies of rows that left their table under a legal hold. */
 export const heldNamespace = 'guarda_legal';
 

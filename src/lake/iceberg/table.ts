@@ -1,7 +1,9 @@
 import type { DuckOptions } from '../../platform/duckdb/session.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
+import type { SuppressionDeps } from '../../platform/privacy/suppressions.ts';
 import type { Store } from '../../platform/store/store.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { Policies } from '../policies/policies.ts';
 import type { Catalog, TableName } from './catalog.ts';
 import type { Readers } from './governance.ts';
 import type { DataFile, LiveFile } from './manifests/data-file.ts';
@@ -38,6 +40,8 @@ export type Lake = {
    * it acts only if one of them has masks or row filters to inherit.
    */
   readonly forbidRollback?: (sources?: readonly string[]) => Promise<void>;
+  /** What writers need to keep erased records out. Absent if the lake belongs to no installation. */
+  readonly erasures?: SuppressionDeps & { readonly policies: () => Promise<Policies> };
   /** If absent, no row is under a legal hold. */
   readonly holds?: LakeHolds;
 };

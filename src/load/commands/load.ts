@@ -6,7 +6,6 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { openProgressLine } from '../../platform/cli/progress-line.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
 import { isSourceZone, sourceZoneExpected } from '../../platform/databases/zone.ts';
-import { knownPersonIdKeys } from '../../platform/security/installation-secrets.ts';
 import { isInline } from '../../platform/yaml-file.ts';
 import { databaseKind } from '../../shared/database-url.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
@@ -58,7 +57,6 @@ export const withDeps = async <Result>(
       files: await openFileCache({ store: lake.store, folder: join(folder, 'load-cache') }),
       workFolder: folder,
       policies: await configuredPolicies(config),
-      personIdKeys: () => knownPersonIdKeys(config),
       s3: { region: config.AWS_REGION, endpoint: config.AWS_ENDPOINT_URL },
       stdin: context.stdin,
       onProgress: (step, state) => progress.show(() => progressText(step, state, progress.isTerminal)),

@@ -6,6 +6,7 @@ import {
   type Lake,
   type LiveFile,
   type PrimitiveType,
+  recipeProperty,
   type Table,
   tableFiles,
 } from '../../lake/lake.ts';
@@ -67,9 +68,6 @@ const recipeSchema = z.strictObject({
 /** The plan for reading a table's files. It never holds the override of a check, such as `--ignore-totals`. */
 export type Recipe = z.output<typeof recipeSchema>;
 export type RecipeColumn = z.output<typeof columnSchema>;
-
-/** The table property that has the recipe as JSON. It changes in the same commit as the rows. */
-export const recipeProperty = 'lastro.recipe';
 
 export const recipeProperties = (recipe: Recipe): Record<string, string> => ({
   [recipeProperty]: JSON.stringify(recipe),

@@ -1,9 +1,16 @@
-import { type Change, ensureTable, type TableDefinition, writeDataFiles } from '../../lake/lake.ts';
+import {
+  type Change,
+  ensureTable,
+  screenRows,
+  type TableDefinition,
+  writeDataFiles,
+} from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, type DuckSession, quoteText } from '../../platform/duckdb/session.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { loadKind } from '../journal.ts';
-import type { LoadDeps, LoadRequest } from '../request.ts';
+import type { LoadRequest } from '../request.ts';
+import type { Work } from '../work.ts';
 import type { Part } from './relations.ts';
 
 export type Reject = { readonly line: number; readonly reason: string; readonly message: string };
@@ -56,6 +63,7 @@ export const checkRejects = (
   files: readonly {
     readonly name: string;
     readonly rows: number;
+    readonly leftOut?: number;
     readonly quarantined: number;
     readonly rejects: readonly Reject[];
   }[],
@@ -63,8 +71,8 @@ export const checkRejects = (
   advice = '',
 ): void => {
   const total = files.reduce((sum, { quarantined }) => sum + quarantined, 0);
-  const bad = files.find(({ rows, quarantined }) =>
-    maxQuarantined === undefined ? quarantined > rows : total > maxQuarantined && quarantined > 0,
+  const bad = files.find(({ rows, leftOut = 0, quarantined }) =>
+    maxQuarantined === undefined ? quarantined > rows + leftOut : total > maxQuarantined && quarantined > 0,
   );
   const [first] = bad?.rejects ?? [];
   if (!bad || !first) return;
@@ -80,8 +88,7 @@ export const checkRejects = (
  * commit.
  */
 export const quarantineChange = async (
-  { lake }: LoadDeps,
-  session: DuckSession,
+  { deps: { lake }, session, screening }: Work,
   load: { readonly table: string; readonly runId: string; readonly at: Date },
   parts: readonly Part[],
 ): Promise<Change> => {
@@ -89,7 +96,8 @@ export const quarantineChange = async (
   const run = `${quoteText(load.runId)} AS run_id, ${quoteText(load.at.toISOString())}::TIMESTAMPTZ AS quarantined_at`;
   const append = [];
   for (const part of parts) {
-    const rows = `(SELECT ${run}, ${quoteText(part.input.file.name)} AS source, * FROM ${union(part)})`;
+    const all = `(SELECT ${run}, ${quoteText(part.input.file.name)} AS source, * FROM ${union(part)})`;
+    const { rows } = await screenRows({ lake, session, screening }, quarantineOf(load.table), all);
     append.push(...(await writeDataFiles({ lake, session }, table, rows)));
   }
   return { table, append };

@@ -25,6 +25,8 @@ export type Part = {
    * Its keys are distinct.
    */
   readonly keys?: string;
+  /** The number of valid rows that `rows` lacks because they were erased before. */
+  readonly leftOut?: number;
 };
 
 /** A column of a relation, with its type in the relation and its type in the table. */

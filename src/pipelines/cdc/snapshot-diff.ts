@@ -20,11 +20,11 @@ export type Snapshots = {
  * @throws PipelineError if it is empty or much smaller than the previous one
  */
 export const guardSnapshot = (
-  { before, after }: { before: number; after: number },
+  { before, after, erased = 0 }: { before: number; after: number; erased?: number },
   { minShare = 0.5, minRows = 1 }: FullSnapshot['guard'] = {},
   what = 'the snapshot',
 ): void => {
-  const requiredRows = Math.max(minRows, Math.ceil(before * minShare));
+  const requiredRows = Math.max(minRows - erased, Math.ceil(before * minShare));
   if (after < requiredRows)
     throw new PipelineError(
       `${what} has ${plainCount(after, 'row')}, expected at least ${requiredRows} (the previous one had ` +

@@ -1,6 +1,7 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { RowObject } from '../../platform/duckdb/session.ts';
+import { showReferences } from '../../platform/privacy/screening.ts';
 import { maskText } from '../../shared/mask.ts';
 import { counted } from '../../shared/wording/counted.ts';
 import {
@@ -66,6 +67,11 @@ const showComparison = (pipeline: Pipeline, comparison: Comparison): string => {
     const { count, keys } = comparison.differences[kind];
     return count === 0 ? [] : [`${counted(count, 'row')} ${labels[kind]}: ${showKeys(keys, count)}`];
   });
+  const { erased } = comparison;
+  if (erased)
+    differences.push(
+      `${counted(erased.count, 'row')} not compared, as erased before (${showReferences(erased.references)})`,
+    );
 
   const verdict = `silver.${pipeline.name} ${comparison.isEqual ? 'equals' : 'differs from'} its source`;
   const details = [...showFigures(comparison), ...differences, ...advice(pipeline, comparison)];

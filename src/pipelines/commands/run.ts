@@ -158,8 +158,8 @@ const showWindow = ({ cadence, from, to, state, report, error }: WindowOutcome):
   if (state === 'failed') return `  ${place}: failed: ${error}`;
   const { calls = 0, records = 0, added = 0, restated = 0, removed = 0, quarantined = 0 } = report;
   const asked = calls > 0 ? `${plainCount(calls, 'call')}, ` : '';
-  if (state === 'skipped') return `  ${place}: ${asked}nothing new`;
   const notices = (report.notices ?? []).map((notice) => `\n    ${notice}`).join('');
+  if (state === 'skipped') return `  ${place}: ${asked}nothing new${notices}`;
   // `added` counts versions, including the new version of each restated row.
   return `  ${place}: ${asked}${plainCount(records, 'record')} → ${added - restated} new, ${restated} restated, ${removed} removed, ${quarantined} quarantined${notices}`;
 };

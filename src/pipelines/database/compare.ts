@@ -2,7 +2,7 @@
  * Compares a silver table with its database table. The source keeps changing meanwhile, so a row that differs is
  * `pending` if the next run will read it, or if a run has changed it since the comparison began.
  */
-import { currentSchema, findTable, loadTable, scan } from '../../lake/lake.ts';
+import { currentSchema, findTable, loadTable, logFields, scan } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import {
   allRows,
@@ -19,6 +19,7 @@ import { type IndexedCapture, latestWatermarked } from '../extract/capture-sets.
 import { whenFree } from '../gold/gold.ts';
 import { isModelChanged, pipelineKind, readSilverState } from '../runs.ts';
 import { fieldDoc } from '../transform/1-type/new-columns.ts';
+import { withoutErased } from '../transform/2-select/lines.ts';
 import { historyTable, type ResultColumn, silverTable } from '../transform/silver-tables.ts';
 import { count, countEach, fill, list } from '../transform/workspace.ts';
 import type { PipelineDeps } from '../types.ts';
@@ -50,6 +51,8 @@ export type Comparison = {
   readonly changedColumns: readonly string[];
   /** The source's former columns that silver still reads. */
   readonly missingColumns: readonly string[];
+  /** The source's rows that were erased from silver, if any. They are in no other figure. */
+  readonly erased?: { readonly count: number; readonly references: readonly string[] };
 };
 
 /** The session table that a comparison leaves: the key columns, `_difference` and `_columns`. */
@@ -62,9 +65,6 @@ export const explainMissingColumns = ({ missingColumns }: Comparison): string | 
     : `the source no longer has the ${missingColumns.length === 1 ? 'column' : 'columns'} ${missingColumns.join(', ')}; to accept that, list the name in silver.ignore and not in silver.columns`;
 
 const shownKeys = 10;
-
-/** The fields of a replication record that are not part of its row. */
-const logFields = ['_op', '_lsn', '_seq', '_xid', '_commit', '_looked_up', '_unavailable'];
 
 /** The columns that hold values of the source's rows, rather than of the request or the log. */
 const valueColumns = ({ silver }: Pipeline, columns: readonly ResultColumn[]): ResultColumn[] =>
@@ -165,6 +165,24 @@ const summarise = async (
   };
 };
 
+/** Finds the source's erased rows. `comparable` takes them out of either side, since silver may have them anonymised. */
+const findErased = async (
+  deps: CompareDeps,
+  pipeline: Pipeline,
+  { rows, columns }: SourceRows,
+): Promise<Pick<Comparison, 'erased'> & { comparable: (relation: string) => string }> => {
+  const { suppressed, screening } = await withoutErased(deps, pipeline, { select: `FROM ${rows}`, columns });
+  if (!suppressed) return { comparable: (relation) => relation };
+
+  const { key } = pipeline.silver;
+  const hasKey = key.map((name) => `${quoteName(name)} IS NOT NULL`).join(' AND ');
+  return {
+    comparable: (relation) =>
+      `(FROM ${relation} a ANTI JOIN ${suppressed} b USING (${list(key)}) WHERE ${hasKey})`,
+    erased: { count: await count(deps.session, suppressed), references: screening.appliedReferences() },
+  };
+};
+
 /**
  * Reads the whole source table, converts it as a run would, and compares it with silver row by row. It changes nothing.
  * @throws ExpectedError if the source is no database table or cannot be read, or silver is not built from this definition
@@ -214,13 +232,15 @@ export const compareWithSource = async (
     UNION ALL SELECT ${keys} FROM ${current.relation} WHERE valido_desde > ${began}
     UNION ALL SELECT ${keys} FROM ${past.relation} WHERE valido_ate > ${began}`;
 
-  const sourceRows = await typePages(deps, pipeline, 'source', pages);
+  const typed = await typePages(deps, pipeline, 'source', pages);
+  const { comparable, erased } = await findErased(deps, pipeline, typed);
+  const sourceRows = { ...typed, rows: comparable(typed.rows) };
   const columns = valueColumns(pipeline, sourceRows.columns);
   const stored = new Set(currentSchema(table.metadata).fields.map((field) => field.name));
   const newColumns = columns
     .filter((column) => !stored.has(column.name))
     .map((column) => `, NULL AS ${quoteName(column.name)}`);
-  const silver = `(SELECT *${newColumns.join('')} FROM ${current.relation})`;
+  const silver = `(SELECT *${newColumns.join('')} FROM ${comparable(current.relation)})`;
   await fill(session, differencesTable, differencesSql(pipeline, sourceRows, { silver, pending, columns }));
 
   const summary = await summarise(session, pipeline);
@@ -231,6 +251,7 @@ export const compareWithSource = async (
     ...summary,
     isEqual: summary.isEqual && missingColumns.length === 0,
     missingColumns,
+    ...(erased && { erased }),
     rows: { source: sourceCount, silver: await count(session, silver) },
     sums: await sumsOf(session, columns, { source: sourceRows.rows, silver }),
   };

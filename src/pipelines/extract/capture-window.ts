@@ -3,6 +3,7 @@ import { commit, type Lake } from '../../lake/lake.ts';
 import type { Fence } from '../../platform/ledger/leases.ts';
 import type { Window } from '../../platform/ledger/ledger.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
+import { openScreening } from '../../platform/privacy/screening.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { newId } from '../../shared/ids.ts';
 import type { CustomSource, HttpSource, Pipeline } from '../definition/declaration.ts';
@@ -33,6 +34,7 @@ import {
   openSet,
   type Progress,
 } from './capture-sets.ts';
+import { withoutErased } from './erased-records.ts';
 import { nextStep, sinceOf } from './next-request.ts';
 import { baseOf, type Capture, openPageReader, type ReaderDeps, sha256 } from './page-reader.ts';
 import { afterPause, PaginationLostError } from './pagination.ts';
@@ -78,7 +80,12 @@ export type CaptureRequest = {
  * Totals of a window's extraction. `resumed` is true if it continued an extraction that an earlier run left
  * unfinished.
  */
-export type Captured = { readonly calls: number; readonly bytes: number; readonly resumed: boolean };
+export type Captured = {
+  readonly calls: number;
+  readonly bytes: number;
+  readonly resumed: boolean;
+  readonly notices?: readonly string[];
+};
 
 /**
  * Hashes the requests and the pagination settings, since a stored page position is valid only while they are
@@ -239,7 +246,8 @@ const readWindow = async (
   await batch.flush(progress, true);
   await batch.settled();
   await deps.failpoint?.('after-bronze');
-  return { resumed: reading.resumed, ...batch.totals };
+  const { totals, notices } = batch;
+  return { resumed: reading.resumed, ...totals, ...(notices.length > 0 && { notices }) };
 };
 
 /** Wraps a clock to be strictly increasing, so that captures within a run never tie. */
@@ -253,17 +261,20 @@ const risingClock = (clock: () => Date): (() => Date) => {
 
 const openBatch = (deps: CaptureDeps, { pipeline, fence, runId }: CaptureRequest, facts: SetFacts) => {
   const commitBatch = async (
-    batch: readonly PositionedCapture[],
+    fetched: readonly PositionedCapture[],
     progress: Progress,
     complete: boolean,
     seen: { watermark: string | null; completedAt: Date },
   ): Promise<void> => {
+    const screening = await openScreening(deps.lake.erasures);
+    const batch = await withoutErased({ lake: deps.lake, screening }, pipeline, fetched);
     const same = await findSame(deps.pool, pipeline.name, batch);
     const news = batch.filter(({ captureId }) => !same.has(captureId));
     const files = await writeBronze(deps.lake, facts, news);
     const change = { table: bronzeTable(pipeline.name), append: [...files.values()] };
     await commit(deps, { fence, id: `${runId}-${facts.setId}-${flushes}` }, [change], async (tx) => {
       await indexCaptures(tx, { facts, captures: batch, same, files });
+      notices.push(...(await screening.record(tx, change.table)));
       await advanceSet(tx, facts.setId, {
         progress,
         watermark: seen.watermark,
@@ -279,6 +290,7 @@ const openBatch = (deps: CaptureDeps, { pipeline, fence, runId }: CaptureRequest
   let flushes = 0;
   let watermark: string | null = null;
   let completedAt = deps.clock();
+  const notices: string[] = [];
   const totals = { calls: 0, bytes: 0 };
   return {
     add: (request: number, range: RangeRequest, capture: Capture): void => {
@@ -304,5 +316,6 @@ const openBatch = (deps: CaptureDeps, { pipeline, fence, runId }: CaptureRequest
     },
     settled: (): Promise<void> => committing,
     totals,
+    notices,
   };
 };

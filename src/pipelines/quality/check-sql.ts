@@ -9,6 +9,8 @@ export type CheckTarget = {
   readonly columns: readonly Column[];
   /** For a `source` check: the relation of the rows that differ from the source, or why it could not be read. */
   readonly source?: string | Error | undefined;
+  /** The rows that erasures keep out of the table. They count towards a minimum. */
+  readonly erasedRows?: number | undefined;
 };
 
 /**
@@ -166,7 +168,9 @@ export const compileCheck = (check: Check, target: CheckTarget): CompiledCheck =
       return {
         expected: `rows: ${bounds(min, max)}`,
         figure: `SELECT count(*) AS figure FROM ${target.relation}`,
-        judge: (count) => Number(count) >= (min ?? 0) && Number(count) <= (max ?? Number.POSITIVE_INFINITY),
+        judge: (count) =>
+          Number(count) + (target.erasedRows ?? 0) >= (min ?? 0) &&
+          Number(count) <= (max ?? Number.POSITIVE_INFINITY),
       };
     }
     case 'freshness': {

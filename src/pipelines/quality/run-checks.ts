@@ -38,7 +38,7 @@ export type QualityReport = {
   readonly failing: { readonly file: string; readonly lines: number; readonly longestLine: number };
 };
 
-export type ChecksRequest = Pick<CheckTarget, 'source'> & {
+export type ChecksRequest = Pick<CheckTarget, 'source' | 'erasedRows'> & {
   /** The checked table's name in quality reports and stored check results, such as `silver.bcb_sgs`. */
   readonly table: string;
   /**
@@ -62,10 +62,10 @@ export type ChecksRequest = Pick<CheckTarget, 'source'> & {
  */
 export const runChecks = async (
   { query, clock }: { query: Query; clock: () => Date },
-  { table, relation = table, pointer, checks, file, source }: ChecksRequest,
+  { table, relation = table, pointer, checks, file, source, erasedRows }: ChecksRequest,
 ): Promise<QualityReport> => {
   const checkedAt = clock();
-  const target = { relation, source, columns: await columnsOf(query, relation) };
+  const target = { relation, source, erasedRows, columns: await columnsOf(query, relation) };
   const checkedRows = Number(await figureOf(query, `SELECT count(*) AS figure FROM ${relation}`));
   const results: CheckResult[] = [];
   const handle = await open(file, 'w');

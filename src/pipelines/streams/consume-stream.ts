@@ -3,8 +3,9 @@ import { commit, type Lake, requireTransactions } from '../../lake/lake.ts';
 import { runLease, runLeaseTtlMs } from '../../platform/jobs/runs.ts';
 import { type Fence, holderName, withLease } from '../../platform/ledger/leases.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
+import { openScreening } from '../../platform/privacy/screening.ts';
 import type { EventSource, PartitionProgress, StreamEvent } from './event-source.ts';
-import { writeEvents } from './event-tables.ts';
+import { eventTable, writeEvents } from './event-tables.ts';
 
 export type InCommit = (tx: Tx, stream: string, keys: readonly (string | null)[], at: Date) => Promise<void>;
 
@@ -23,6 +24,8 @@ export type ConsumeDeps = {
   readonly inCommit?: InCommit | undefined;
   /** Called with the number of events after each non-empty commit. */
   readonly onCommit?: (events: number) => void;
+  /** Called with each notice about events of erased people. */
+  readonly notice?: (message: string) => void;
 };
 
 /** A batch is held in memory, so it is committed early at this size. */
@@ -120,13 +123,14 @@ const gather = async (
 
 /** Commits events, quarantine entries and positions in one transaction, fenced by the lease. */
 const commitBatch = async (
-  { pool, lake, inCommit }: ConsumeDeps,
+  { pool, lake, inCommit, notice }: ConsumeDeps,
   stream: string,
   fence: Fence,
   { events, reached }: Batch,
   committedAt: Date,
 ): Promise<void> => {
-  const { files, keys, quarantined } = await writeEvents(lake, stream, events, committedAt);
+  const screening = await openScreening(events.length > 0 ? lake.erasures : undefined);
+  const { files, keys, quarantined } = await writeEvents({ lake, screening }, stream, events, committedAt);
   const rows = [...reached].map(([partition, { next, readUntil, lost }]) => ({
     partition,
     next_position: next,
@@ -135,7 +139,7 @@ const commitBatch = async (
     quarantined: quarantined.get(partition) ?? 0,
   }));
   const changes = files.map(({ table, file }) => ({ table, append: [file] }));
-  await commit({ lake, pool }, { fence }, changes, async (tx) => {
+  const notices = await commit({ lake, pool }, { fence }, changes, async (tx) => {
     await inCommit?.(tx, stream, keys, committedAt);
     await tx.query(
       `INSERT INTO stream_positions AS p (stream, committed_at, partition, next_position, read_until, quarantined, lost, quarantined_at, lost_at)
@@ -149,5 +153,7 @@ const commitBatch = async (
              lost_at = coalesce(excluded.lost_at, p.lost_at)`,
       [stream, JSON.stringify(rows), committedAt],
     );
+    return screening.record(tx, eventTable(stream));
   });
+  for (const message of notices) notice?.(message);
 };

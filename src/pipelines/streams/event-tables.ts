@@ -6,10 +6,13 @@ import {
   findTable,
   type Lake,
   type RowValue,
+  screenEvents,
+  screenRejectedEvents,
   type Table,
   type TableDefinition,
   writeRows,
 } from '../../lake/lake.ts';
+import type { Screening } from '../../platform/privacy/screening.ts';
 import type { StreamEvent } from './event-source.ts';
 
 type Columns = TableDefinition['columns'];
@@ -112,13 +115,13 @@ export type WrittenEvents = {
  * before a commit.
  */
 export const writeEvents = async (
-  lake: Lake,
+  { lake, screening }: { lake: Lake; screening: Screening },
   stream: string,
   events: readonly StreamEvent[],
   readAt: Date,
 ): Promise<WrittenEvents> => {
-  const taken: RowValue[][] = [];
-  const refused: RowValue[][] = [];
+  const taken: { key: string | null; document: string | null; row: RowValue[] }[] = [];
+  const refused: { value: Uint8Array | null; row: RowValue[] }[] = [];
   const keys: (string | null)[] = [];
   const quarantined = new Map<string, number>();
   for (const event of events) {
@@ -131,18 +134,23 @@ export const writeEvents = async (
     ];
     const read = readEvent(event);
     if ('reason' in read) {
-      refused.push([...place, event.key, event.value, read.reason]);
+      refused.push({ value: event.value, row: [...place, event.key, event.value, read.reason] });
       quarantined.set(event.partition, (quarantined.get(event.partition) ?? 0) + 1);
     } else {
-      taken.push([...place, read.key, read.document]);
+      taken.push({ ...read, row: [...place, read.key, read.document] });
       keys.push(read.key);
     }
   }
   const files: { table: string; file: DataFile }[] = [];
-  for (const [table, columns, rows] of [
-    [eventTable(stream), eventColumns, taken],
-    [quarantineTable(stream), quarantineColumns, refused],
+  for (const [table, columns, kept] of [
+    [eventTable(stream), eventColumns, await screenEvents({ lake, screening }, eventTable(stream), taken)],
+    [
+      quarantineTable(stream),
+      quarantineColumns,
+      await screenRejectedEvents(screening, quarantineTable(stream), refused),
+    ],
   ] as const) {
+    const rows = kept.map(({ row }) => row);
     if (rows.length === 0) continue;
     files.push({ table, file: await writeRows(lake.store, await ensure(lake, table, columns), rows) });
   }

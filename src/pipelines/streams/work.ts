@@ -67,7 +67,14 @@ export const workOnStreams = (deps: StreamWorkDeps): { close: () => Promise<void
       try {
         const { lake } = await openLake();
         await consumeStream(
-          { pool: db, lake, clock, inCommit, onCommit },
+          {
+            pool: db,
+            lake,
+            clock,
+            inCommit,
+            onCommit,
+            notice: (message) => log.warn({ stream: name }, message),
+          },
           name,
           () => openSource(deps, source),
           signal,

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { findTable, loadTable, parseStatement, scan } from '../../lake/lake.ts';
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { countSuppressed } from '../../platform/privacy/suppressions.ts';
 import type { Check, Pipeline } from '../definition/declaration.ts';
 import { PipelineError } from '../errors.ts';
 import { goldInputs } from '../quality/outcomes.ts';
@@ -66,11 +67,12 @@ export const quarantineByChecks = async (
   });
 };
 
-const silverRequest = (
+const silverRequest = async (
   deps: CheckDeps,
   { name, silver }: Pipeline,
   checks: readonly Check[],
-): ChecksRequest => ({
+): Promise<ChecksRequest> => ({
+  erasedRows: await countSuppressed(deps.pool, silverTable(name)),
   table: silverTable(name),
   pointer: [...silver.key, 'captura_id', 'posicao'],
   checks,
@@ -84,7 +86,7 @@ export const checkCommitted = async (
   checks: readonly Check[],
   source?: ChecksRequest['source'],
 ): Promise<QualityReport> => {
-  const request = { ...silverRequest(deps, pipeline, checks), source };
+  const request = { ...(await silverRequest(deps, pipeline, checks)), source };
   using silver = await scan(deps, await loadTable(deps.lake, request.table));
 
   return await withTables(deps, { ...pipeline, checks }, { rows: async () => silver.relation }, () =>
@@ -106,7 +108,7 @@ export const checkSilver = async (
   );
   if (checks.length === 0 || !merged.changed) return undefined;
   const table = silverTable(pipeline.name);
-  const request = silverRequest(deps, pipeline, checks);
+  const request = await silverRequest(deps, pipeline, checks);
   const references = checks.flatMap((check) => (check.kind === 'reference' ? [check.table] : []));
   // SQL checks run in the local DuckDB session: they use its dialect, and only there can the silver table's
   // name refer to the uncommitted rows.

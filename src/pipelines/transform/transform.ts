@@ -4,6 +4,7 @@ import { ExpectedError, expectedError } from '../../platform/cli/errors.ts';
 import { allRows, type DuckSession, inTimeZone, quoteName } from '../../platform/duckdb/session.ts';
 import { assertFence } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
+import type { Screening } from '../../platform/privacy/screening.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
@@ -188,14 +189,19 @@ const merge = async (
   const session = await request.session();
   const tools = { ...deps, session, run: request.run, signal: request.run.signal };
   const graph = await goldGraph(session.connection, deps.pipelines);
-  return withProposal(tools, pipeline, { sets, rebuild, reshape }, async ({ merged, checks, notices }) => {
+  return withProposal(tools, pipeline, { sets, rebuild, reshape }, async (proposal) => {
+    const { merged, checks, notices, screening } = proposal;
     const quality = await stageReports(tools, request, checks);
     await requireGood(deps, request, checks, quality);
     const tables = await ensureSilver(deps.lake, pipeline, merged.columns, reshape);
     const [current, ...history] = merged.changed ? (await merged.write(tables)).map(tables.withSchema) : [];
     const quarantine = await writeQuarantine(tools, pipeline, tables.quarantine, merged, { sets, codeHash });
     const late = isLate ? ['silver was rebuilt because of late responses'] : [];
-    const report = { ...request.report, ...merged.counts, notices: [...late, ...notices] };
+    const report = {
+      ...request.report,
+      ...merged.counts,
+      notices: [...(request.report.notices ?? []), ...late, ...notices],
+    };
     const listChanges = await stageSnapshotChanges(tools, pipeline, merged, {
       runId: request.run.runId,
       at: sets.at(-1)?.completedAt ?? new Date(0),
@@ -217,6 +223,7 @@ const merge = async (
       changes,
       quarantine,
       checks,
+      screening,
       deletions: merged.deletions,
     });
     return { state: 'done', report };
@@ -228,6 +235,7 @@ export type Proposal = {
   readonly merged: MergedSilver;
   readonly checks: readonly QualityReport[];
   readonly notices: readonly string[];
+  readonly screening: Screening;
 };
 
 /**
@@ -254,6 +262,7 @@ export const withProposal = async <T>(
     const kept = partial ? [`the list may be incomplete, so it removes no rows: ${partial}`] : [];
     return await work({
       merged,
+      screening: lines.screening,
       notices: [
         ...lines.notices,
         ...(notice ? [notice] : []),

@@ -35,6 +35,7 @@ export const scopes = [
   'ops:write',
   'audit:read',
   'privacy:read',
+  'privacy:write',
   'admin',
 ] as const;
 

@@ -71,6 +71,7 @@ const words: Record<string, string> = {
   'publication.set': 'Publicou tabelas para BI',
   'publication.remove': 'Removeu publicação',
   'lake.read_personal': 'Leu dados pessoais no lake',
+  'suppression.end': 'Voltou a aceitar os dados de uma pessoa eliminada',
   'person.erase': 'Atendeu pedido de eliminação de dados',
   'access.remove': 'Removeu um item de outro usuário',
   'hold.place': 'Pôs registros sob guarda legal',

@@ -11,6 +11,7 @@ import { type TestDatabase, testDatabase } from '../../../../test/services/serve
 import { commit, createTable, openConfiguredLake } from '../../../lake/lake.ts';
 import { writeEvents } from '../../../pipelines/streams/event-tables.ts';
 import { parseConfig } from '../../../platform/config.ts';
+import { openScreening } from '../../../platform/privacy/screening.ts';
 import { commandGroups } from '../groups.ts';
 
 let database: TestDatabase;
@@ -65,7 +66,7 @@ beforeAll(async () => {
     key: null,
   };
   const { files } = await writeEvents(
-    lake,
+    { lake, screening: await openScreening(undefined) },
     'clicks',
     [{ ...event, value: Buffer.from([0xff, 0]) }],
     new Date(1_000),

@@ -3,10 +3,12 @@
 import { ExpectedError } from '../../../platform/cli/errors.ts';
 import { columnNames } from '../../../platform/columns/names.ts';
 import { quoteName } from '../../../platform/duckdb/session.ts';
+import { openScreening } from '../../../platform/privacy/screening.ts';
 import { plainCount } from '../../../shared/wording/counted.ts';
 import { type CommitDeps, commit } from '../../commit.ts';
 import type { QueryOptions } from '../../engines/engine.ts';
 import type { Guard } from '../../engines/guard.ts';
+import { screenRows } from '../../erasure/returns/rows.ts';
 import { ownerProperty, personalProperty, type Readers } from '../../iceberg/governance.ts';
 import { duckType, icebergType } from '../../iceberg/schema/duckdb-types.ts';
 import type { Lake, Table } from '../../iceberg/table.ts';
@@ -110,11 +112,10 @@ export const saveResult = async (
   const values = columns.map(
     ({ name, type }, at) => `${result.columns[at]?.value}::${duckType(type)} AS ${quoteName(name)}`,
   );
-  const files = await streamDataFiles(
-    { lake, session },
-    table,
-    `(SELECT ${values.join(', ')} FROM ${result.relation})`,
-  );
+  const screening = await openScreening(lake.erasures);
+  const typed = `(SELECT ${values.join(', ')} FROM ${result.relation})`;
+  const { rows, leftOut } = await screenRows({ lake, session, screening }, into, typed, { columns });
+  const files = await streamDataFiles({ lake, session }, table, rows);
 
   // The masks are also declared, because these rows stay as they are if a source is later replaced by other data.
   const { personal, closed, area } = await inheritedPolicy(deps, into, table, lineage);
@@ -126,11 +127,13 @@ export const saveResult = async (
     [savedAtProperty]: startedAt,
   };
   options.signal?.throwIfAborted();
-  await commit(deps, { fence: 'none' }, [{ table, schema, replace: 'all', with: files, properties }]);
+  const change = { table, schema, replace: 'all', with: files, properties } as const;
+  const notices = await commit(deps, { fence: 'none' }, [change], (tx) => screening.record(tx, into));
   if (readers) await claimTable(lake, await loadTable(lake, into), { owner, readers, adopts: () => false });
 
   return [
-    `Saved ${plainCount(result.rows, 'row')} into ${into} (${names.join(', ')}).`,
+    `Saved ${plainCount(result.rows - leftOut, 'row')} into ${into} (${names.join(', ')}).`,
+    ...notices,
     ...(closed ? [`It is closed over the API, because ${closed}.`] : []),
     ...(personal.size > 0 && !closed
       ? [`Personal, as in its sources: ${[...personal.keys()].join(', ')}.`]

@@ -1,6 +1,7 @@
-import { currentSchema, duckType, findTable, type PrimitiveType } from '../../../lake/lake.ts';
+import { currentSchema, duckType, findTable, type PrimitiveType, screenRows } from '../../../lake/lake.ts';
 import { ExpectedError } from '../../../platform/cli/errors.ts';
 import { type DuckSession, quoteName } from '../../../platform/duckdb/session.ts';
+import { openScreening, type Screening } from '../../../platform/privacy/screening.ts';
 import { plainCount } from '../../../shared/wording/counted.ts';
 import { type Pipeline, reservedColumns } from '../../definition/declaration.ts';
 import { type CaptureSet, capturesOf, type IndexedCapture } from '../../extract/capture-sets.ts';
@@ -24,6 +25,7 @@ export type Lines = Typed &
     readonly responses: readonly IndexedCapture[];
     /** The number of records read. */
     readonly count: number;
+    readonly screening: Screening;
   };
 
 /**
@@ -55,7 +57,9 @@ export const readLines = async (
   const { table, stored, known } = await storedColumns(deps, pipeline);
   const typed = await typeRecords(deps, pipeline, captures, { known, table });
   requireIgnored(pipeline, typed);
-  const { select, columns: given } = await selectRows(session, pipeline, typed);
+  const incoming = await selectRows(session, pipeline, typed);
+  const given = incoming.columns;
+  const { select, screening, suppressed } = await withoutErased(deps, pipeline, incoming);
   // Keep the columns that schema evolution added earlier, even if these responses lack them: stored rows have
   // values in them.
   const taken = new Set([...given, ...trackColumns].map((column) => column.name));
@@ -76,18 +80,18 @@ export const readLines = async (
       ([field]) =>
         `field ${JSON.stringify(field)} is no longer declared; list it in silver.ignore to leave it out`,
     );
-  // The typed Parquet files can be reused as silver's data files only if no `silver.sql` transforms their
-  // rows.
+  // The typed Parquet files can be reused as silver's data files only if their rows are unchanged.
   const found = {
     ...typed,
-    notices: [...typed.notices, ...undeclared],
+    notices: [...typed.notices, ...undeclared, ...screening.notices()],
+    screening,
     count,
     responses: [...captures, ...(removals?.captures ?? [])],
     selected,
     lines,
     dropped,
     columns: [...given, ...absent],
-    batches: sql === undefined ? typed.batches : [],
+    batches: sql === undefined && !suppressed ? typed.batches : [],
   };
   if (sql !== undefined) {
     const keyless = `SELECT _registro FROM ${lines} WHERE ${key.map((column) => `${quoteName(column)} IS NULL`).join(' OR ')}`;
@@ -97,6 +101,25 @@ export const readLines = async (
   if (!emptying) return found;
   const notice = `the source was truncated ${plainCount(emptying.times, 'time')}: its earlier rows were removed`;
   return { ...found, emptied: emptying.emptied, notices: [...found.notices, notice] };
+};
+
+/**
+ * Leaves out or anonymises the rows that were erased from silver. Bronze still has them if the erasure had to keep
+ * another row of the same person.
+ */
+export const withoutErased = async (
+  { lake, session }: SilverDeps,
+  { name, silver: { key } }: Pipeline,
+  { select, columns }: { select: string; columns: readonly ResultColumn[] },
+): Promise<{ select: string; screening: Screening; suppressed?: string }> => {
+  const screening = await openScreening(lake.erasures);
+  const deps = { lake, session, screening };
+  const { rows, suppressed } = await screenRows(deps, silverTable(name), `(${select})`, { columns, key });
+  if (!suppressed) return { select, screening };
+
+  const hash = rowHashSql(columns.map((column) => column.name));
+  const rehashed = `CASE WHEN _line IN (SELECT _line FROM ${suppressed}) THEN ${hash} ELSE hash_linha END`;
+  return { select: `SELECT * REPLACE (${rehashed} AS hash_linha) FROM ${rows}`, screening, suppressed };
 };
 
 /**

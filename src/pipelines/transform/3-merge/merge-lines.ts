@@ -1,5 +1,6 @@
 import { alteredColumns, currentSchema, findTable, isCopyOnWrite } from '../../../lake/lake.ts';
 import type { DuckSession } from '../../../platform/duckdb/session.ts';
+import { countSuppressed } from '../../../platform/privacy/suppressions.ts';
 import { guardSnapshot } from '../../cdc/snapshot-diff.ts';
 import type { Pipeline } from '../../definition/declaration.ts';
 import { type CaptureSet, isFullList } from '../../extract/capture-sets.ts';
@@ -91,8 +92,10 @@ export const mergeLines = async (
   );
   // Reject a full list that has shrunk too much: a successful response with half of the rows would delete the
   // other half from silver.
-  if ('full' in windows && listed && !rebuild && !lists.every(({ progress }) => progress.partial))
-    guardSnapshot({ before: await merge.rowsBefore(), after: listed.present }, windows.guard);
+  if ('full' in windows && listed && !rebuild && !lists.every(({ progress }) => progress.partial)) {
+    const erased = Math.min(read.count, await countSuppressed(deps.pool, silverTable(pipeline.name)));
+    guardSnapshot({ before: await merge.rowsBefore(), after: listed.present, erased }, windows.guard);
+  }
   const { added, restated, removed } = merge.counts;
   const replaced = restated > 0 ? await replacedInResponse(session, pipeline, merge, repeatedKeys) : 0;
   held.move();

@@ -3,6 +3,7 @@ import type { LeasedRun } from '../../../platform/jobs/runs.ts';
 import * as ledger from '../../../platform/ledger/ledger.ts';
 import { listIntervals } from '../../../platform/ledger/queries.ts';
 import type { Tx } from '../../../platform/postgres/pool.ts';
+import type { Screening } from '../../../platform/privacy/screening.ts';
 import type { Pipeline } from '../../definition/declaration.ts';
 import { type CaptureSet, mergeSets } from '../../extract/capture-sets.ts';
 import { clearBlockingOutcomes, recordOutcomes } from '../../quality/outcomes.ts';
@@ -41,6 +42,7 @@ export type StagedMerge = {
   readonly changes: readonly Change[];
   readonly quarantine: WrittenQuarantine;
   readonly checks: readonly QualityReport[];
+  readonly screening: Screening;
   readonly deletions: DeletionIndex | undefined;
 };
 
@@ -60,6 +62,7 @@ export const commitSilver = (
     if (merge?.deletions) await indexDeletions(tx, pipeline, merge.deletions);
     await clearBlockingOutcomes(tx, pipeline);
     if (merge) {
+      await merge.screening.record(tx, silverTable(name));
       await recordOutcomes(tx, pipeline, merge.checks);
       await recordReplays(tx, { pipeline: name, runId: run.runId, ...merge.quarantine });
     }

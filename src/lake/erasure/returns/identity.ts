@@ -1,0 +1,134 @@
+/** When a record that arrives is the same as one that was erased. The erasure and the writers both use these rules. */
+import type { Identities } from '../../../platform/privacy/suppressions.ts';
+import {
+  declaredSource,
+  keyProperty,
+  logFields,
+  ownerProperty,
+  type PersonalColumn,
+  recipeProperty,
+  type SourceLayout,
+  sourceProperty,
+} from '../../iceberg/governance.ts';
+import { currentSchema, defaultSortOrder } from '../../iceberg/metadata.ts';
+import type { Field } from '../../iceberg/schema/schema.ts';
+import type { Table } from '../../iceberg/table.ts';
+import { rowHash } from '../../policies/decide.ts';
+import type { Policies } from '../../policies/policies.ts';
+import { sideTableOf } from '../../policies/side-tables.ts';
+import { ownPolicy } from '../../policies/table-policy.ts';
+import { declaredSubjects, type Subject } from '../rules.ts';
+
+export type ShapeColumn = Pick<Field, 'name' | 'type'> & Partial<Pick<Field, 'doc' | 'required'>>;
+
+/** What the records of a table are. Names in `key`, `content` and `personal` are in lower case. */
+export type RecordShape = {
+  readonly table: string;
+  readonly columns: readonly ShapeColumn[];
+  readonly subjects: readonly Subject[];
+  readonly personal: readonly string[];
+  readonly key: readonly string[];
+  /** The columns that come from the source, as opposed to those that say how and when a row arrived. */
+  readonly content: readonly string[];
+  /** A quarantine table: a row is the person's if its text mentions them anywhere. */
+  readonly isQuarantine: boolean;
+  readonly layout: SourceLayout;
+};
+
+/** What a write is about to declare, or to change in its table. */
+export type Planned = {
+  readonly columns?: readonly ShapeColumn[] | undefined;
+  readonly key?: readonly string[] | undefined;
+  readonly personal?: Readonly<Record<string, Partial<PersonalColumn>>> | undefined;
+};
+
+const lower = (name: string): string => name.toLowerCase();
+
+/** The column with the rejected text, in the quarantine of a load, a consolidation and a stream. */
+const rejectedColumns = ['cells', 'raw', 'corpo'];
+const trackingColumns = ['valido_desde', 'valido_ate', 'captura_id', 'posicao', rowHash];
+const eventPosition = ['particao', 'posicao', 'publicado_em', 'cabecalhos'];
+
+const keyOf = ({ metadata }: Table): string[] => {
+  if (!(sourceProperty in metadata.properties)) return JSON.parse(metadata.properties[keyProperty] ?? '[]');
+
+  // A silver table is sorted by its key.
+  const ids = defaultSortOrder(metadata).fields.map((field) => field['source-id']);
+  return currentSchema(metadata).fields.flatMap(({ id, name }) => (ids.includes(id) ? [name] : []));
+};
+
+const contentOf = (
+  columns: readonly ShapeColumn[],
+  properties: Table['metadata']['properties'],
+): ShapeColumn[] => {
+  if (properties[ownerProperty] === 'consolidation') return columns.filter(({ name }) => name === 'document');
+
+  if (sourceProperty in properties) {
+    const { stream, fields = {} } = declaredSource(properties);
+    const delivery = stream === undefined ? logFields : eventPosition;
+    const isOfDelivery = ({ name, doc }: ShapeColumn): boolean =>
+      delivery.some((field) => (fields[lower(name)] ?? name) === field || doc === `field "${field}"`);
+    return columns.filter((column) => !trackingColumns.includes(column.name) && !isOfDelivery(column));
+  }
+
+  const recipe: { columns?: Record<string, { from?: string }> } = JSON.parse(
+    properties[recipeProperty] ?? '{}',
+  );
+  return columns.filter(({ name }) => recipe.columns?.[name]?.from === undefined);
+};
+
+/** @param table null if the write will create it */
+export const shapeOf = (
+  policies: Policies,
+  name: string,
+  table: Table | null,
+  planned: Planned = {},
+): RecordShape => {
+  const properties = table?.metadata.properties ?? {};
+  const columns = planned.columns ?? (table ? currentSchema(table.metadata).fields : []);
+  const common = { table: name, columns, layout: declaredSource(properties) };
+
+  if (table && sideTableOf(name, properties)?.kind === 'raw') {
+    const content = rejectedColumns.filter((each) => columns.some((column) => column.name === each));
+    const subjects = content.map((column): Subject => ({ column, erase: 'delete', own: [], field: column }));
+    return { ...common, subjects, personal: [], key: [], content, isQuarantine: true };
+  }
+
+  const personal = new Map(ownPolicy(policies, name, properties).personal);
+  for (const [column, declared] of Object.entries(planned.personal ?? {}))
+    personal.set(lower(column), { shown: 'masked', ...personal.get(lower(column)), ...declared });
+
+  return {
+    ...common,
+    subjects: declaredSubjects({ personal }, { fields: columns }),
+    personal: [...personal.keys()],
+    key: (planned.key ?? (table ? keyOf(table) : [])).map(lower),
+    content: contentOf(columns, properties).map((column) => lower(column.name)),
+    isQuarantine: false,
+  };
+};
+
+export type Values = readonly (readonly [name: string, value: string | null])[];
+
+const sorted = (values: Values): Values => values.toSorted(([one], [other]) => (one < other ? -1 : 1));
+
+/**
+ * A record is recognised by its content, and by its key unless that is only the person: a customer who comes back has
+ * the same CPF. Empty values do not count, so a new column changes nothing until it is filled.
+ * @param roles the columns that name the person. Their spelling of the CPF does not matter.
+ */
+export const identitiesOf = (
+  roles: readonly string[],
+  { content, key }: { readonly content: Values; readonly key: Values },
+): Identities => {
+  const filled = content.filter(([, value]) => value !== null && value !== '');
+  const byContent = JSON.stringify(['content', roles.toSorted(), sorted(filled)]);
+
+  const rest = key.filter(([name]) => !roles.includes(name));
+  const hasKey = rest.length > 0 && rest.every(([, value]) => value !== null);
+  return hasKey ? [byContent, JSON.stringify(['key', roles.toSorted(), sorted(rest)])] : [byContent];
+};
+
+/** The columns that the erasure of another person in the same row may have emptied already. */
+export const othersColumns = ({ subjects }: RecordShape, roles: readonly string[]): string[] =>
+  subjects.flatMap(({ column, erase, own }) => (erase === 'anonymise' && !roles.includes(column) ? own : []));

@@ -1,0 +1,130 @@
+/** Remembers a person's records before an erasure changes them, so that an interrupted erasure loses no hash. */
+import {
+  type ErasedPeople,
+  type ErasedPerson,
+  type ErasedRecord,
+  rememberRecords,
+  type Treatment,
+} from '../../../platform/privacy/suppressions.ts';
+import { cpfPattern } from '../../../shared/cpf-mentions.ts';
+import { currentSchema } from '../../iceberg/metadata.ts';
+import { planFiles } from '../../iceberg/scan/scan.ts';
+import { findTable, loadTable } from '../../iceberg/tables.ts';
+import type { GovernedTable } from '../../policies/decide.ts';
+import { builtInTables, type Policies } from '../../policies/policies.ts';
+import { sideTableOf } from '../../policies/side-tables.ts';
+import { scanPlan } from '../../scan.ts';
+import type { ErasureDeps, TableRule } from '../erase-table.ts';
+import { filesWith, rowMentionSql } from '../mentions.ts';
+import { responsesIn } from '../responses.ts';
+import { type RecordShape, shapeOf } from './identity.ts';
+import { eventShapes, peopleInEvent, visitResponse } from './raw.ts';
+import { peopleInRow, rowSql, watchedIn } from './rows.ts';
+
+type Search = Pick<ErasedPeople, 'namedIn'> & {
+  readonly deps: ErasureDeps & { readonly policies: Policies };
+  readonly cpf: string;
+  readonly governed: GovernedTable;
+  /** Undefined if the erasure leaves the table as it is. */
+  readonly rule: TableRule | undefined;
+};
+
+/** Yields the rows that mention the person, as one relation for each file. */
+async function* mentioningRows({ deps, cpf, governed }: Search): AsyncGenerator<string> {
+  const plan = await planFiles(deps.lake, await loadTable(deps.lake, governed.name));
+  const mentions = rowMentionSql(plan, cpf);
+  for (const file of await filesWith(deps, plan, mentions)) {
+    using rows = await scanPlan(deps, { ...plan, files: [file] });
+    yield `(FROM ${rows.relation} WHERE ${mentions})`;
+  }
+}
+
+/** Yields the text `select` of each row that mentions the person, and what the rule does with that row. */
+async function* treatedRows(search: Search, select: string): AsyncGenerator<[string, Treatment]> {
+  const { deleted = 'false', erasable = 'false' } = search.rule ?? {};
+  for await (const rows of mentioningRows(search)) {
+    const found = await search.deps.session.connection.stream(
+      `SELECT ${select}, CASE WHEN ${deleted} THEN 'delete' WHEN ${erasable} THEN 'anonymise' ELSE 'keep' END FROM ${rows}`,
+    );
+    for await (const batch of found.yieldRows()) yield* batch as [string, Treatment][];
+  }
+}
+
+async function* inRows(search: Search, shape: RecordShape): AsyncGenerator<ErasedRecord> {
+  const watched = watchedIn(shape, shape.personal);
+  if (watched.length === 0) return;
+
+  // What became of an earlier version says nothing about the current row with its key.
+  const isVersion = shape.table !== search.governed.name;
+  const known = isVersion ? { ...shape, key: [] } : shape;
+  for await (const [json, treatment] of treatedRows(search, rowSql(shape, watched)))
+    for (const { identities } of peopleInRow(search, known, watched, json))
+      yield { treatment, identities, isVersion };
+}
+
+async function* inEvents(search: Search): AsyncGenerator<ErasedRecord> {
+  const shapes = await eventShapes(search.deps.lake, search.deps.policies, search.governed.name);
+  for await (const [json, treatment] of treatedRows(
+    search,
+    'to_json({key: chave, document: documento})::VARCHAR',
+  ))
+    for (const { identities } of peopleInEvent(search, shapes, JSON.parse(json)))
+      yield { treatment: treatment === 'keep' ? 'keep' : 'delete', identities };
+}
+
+async function* inResponses(search: Search, silver: RecordShape): AsyncGenerator<ErasedRecord> {
+  const { deps, rule, governed } = search;
+  const treatment = rule ? 'delete' : 'keep';
+  const edited: string[] = [];
+
+  for await (const rows of mentioningRows(search))
+    for await (const response of responsesIn(deps.session, rows, 'true')) {
+      const records: ErasedRecord[] = [];
+      visitResponse(search, silver, response, (holders) => {
+        for (const { identities } of holders) records.push({ treatment, identities });
+        return false;
+      });
+      if (rule && records.length > 0) edited.push(response.id);
+      yield* records;
+    }
+
+  // A response with the same hash is not stored again. Once the suppression ends, it must differ from the edited one.
+  await deps.pool.query(
+    `UPDATE pipeline_captures SET body_hash = encode(sha256(convert_to(body_hash, 'UTF8')), 'hex')
+     WHERE pipeline = $1 AND coalesce(same_as, capture_id) = ANY ($2)`,
+    [governed.name.slice('bronze.'.length), edited],
+  );
+}
+
+/** Remembers what `rule` is about to do with the person's records in a table. */
+export const rememberTable = async (
+  deps: Search['deps'],
+  person: ErasedPerson,
+  governed: GovernedTable,
+  rule: TableRule | undefined,
+): Promise<void> => {
+  const { name, table } = governed;
+  if ((await builtInTables()).has(name)) return;
+
+  const pattern = new RegExp(cpfPattern(person.cpf));
+  const search = {
+    deps,
+    governed,
+    rule,
+    cpf: person.cpf,
+    namedIn: (text: string) => (pattern.test(text) ? [person] : []),
+  };
+
+  const side = sideTableOf(name, table.metadata.properties);
+  const shapeOfTable = async (of: string) => shapeOf(deps.policies, of, await findTable(deps.lake, of));
+  const isBronzeWith = (column: string): boolean =>
+    side?.kind === 'responses' && currentSchema(table.metadata).fields.some((field) => field.name === column);
+  const place = side?.kind === 'history' ? side.of : name;
+
+  let records: AsyncIterable<ErasedRecord>;
+  if (side && isBronzeWith('fatia')) records = inResponses(search, await shapeOfTable(side.of));
+  else if (isBronzeWith('lido_em')) records = inEvents(search);
+  else records = inRows(search, await shapeOfTable(place));
+
+  await rememberRecords(deps.pool, person, place, await Array.fromAsync(records));
+};

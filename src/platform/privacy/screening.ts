@@ -1,0 +1,167 @@
+/**
+ * The step that every writer of the lake and of mandates passes. It decides what becomes of an erased person's record
+ * that arrives again, and reports it to the operator and to the data protection officer.
+ */
+import { sumOf } from '../../shared/sum.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
+import type { Db } from '../postgres/pool.ts';
+import {
+  type ErasedPeople,
+  type ErasedPerson,
+  type Identities,
+  readErasedPeople,
+  type Suppression,
+  type SuppressionDeps,
+  type Treatment,
+} from './suppressions.ts';
+
+/**
+ * - `left_out`, `anonymised`: an erased record was treated as the erasure treated it.
+ * - `stored`: another record of the person was stored.
+ * - `unchecked`: the writer lacked the suppression's key, or had started before it.
+ */
+export const returnOutcomes = ['left_out', 'anonymised', 'stored', 'unchecked'] as const;
+export type ReturnOutcome = (typeof returnOutcomes)[number];
+
+type Request = Pick<Suppression, 'id' | 'reference'>;
+
+/** What the erasure did with a record; `new` if it never saw it. */
+export type Verdict = { readonly treatment: Treatment | 'new'; readonly suppression: Suppression };
+
+export type Judge = (person: ErasedPerson, identities: Identities) => Verdict;
+
+/** One write. Open it before reading the input, and call `record` in the transaction that commits. */
+export type Screening = ErasedPeople & {
+  /** Whether there is nobody to look for. */
+  readonly isIdle: boolean;
+  /** Reads what the erasures did in a place. */
+  readonly judgeIn: (place: string) => Promise<Judge>;
+  /** Counts a record on which the writer has acted. */
+  readonly count: (place: string, verdict: Verdict) => void;
+  readonly notices: () => string[];
+  /** The references under which records were left out or anonymised. */
+  readonly appliedReferences: () => string[];
+  /** Stores the counts for the officer, and returns the notices. `place` is the write's target. */
+  readonly record: (tx: Db, place: string) => Promise<string[]>;
+};
+
+type Tally = Request & { readonly place: string; readonly outcome: ReturnOutcome; records: number };
+
+const outcomes = { delete: 'left_out', anonymise: 'anonymised', new: 'stored' } as const;
+
+const readJudge = async (db: Db | undefined, place: string): Promise<Judge> => {
+  const batches = await db?.query<{ id: string; treatment: Treatment; hashes: string[] }>(
+    'SELECT suppression_id AS id, treatment, hashes FROM erased_records WHERE place = $1 ORDER BY remembered_at',
+    [place],
+  );
+  const treatments = new Map<string, Treatment>();
+  for (const { id, treatment, hashes } of batches?.rows ?? [])
+    for (const hash of hashes) treatments.set(`${id} ${hash}`, treatment);
+
+  return ({ suppressions }, identities) => {
+    for (const suppression of suppressions)
+      for (const identity of identities) {
+        const treatment = treatments.get(`${suppression.id} ${suppression.hashOf(`${place} ${identity}`)}`);
+        if (treatment) return { treatment, suppression };
+      }
+    return { treatment: 'new', suppression: suppressions[0] };
+  };
+};
+
+const maxReferences = 10;
+
+const referencesOf = (requests: readonly Request[]): string[] =>
+  [...new Set(requests.map(({ reference }) => reference))].sort();
+
+/** Lists the first few references. */
+export const showReferences = (all: readonly string[]): string => {
+  const more = all.length > maxReferences ? ` and ${all.length - maxReferences} more` : '';
+  return `${all.slice(0, maxReferences).join(', ')}${more}`;
+};
+
+const eraseAgain = 'repeat `lastro erase CPF --reference REFERENCE`';
+
+const wording: Record<ReturnOutcome, (records: string, references: string) => string> = {
+  left_out: (records, references) => `${records} left out, as erased before (${references})`,
+  anonymised: (records, references) => `${records} anonymised, as erased before (${references})`,
+  stored: (records, references) =>
+    `${records} of people who were erased (${references}) accepted as new: if they have not come back, ${eraseAgain}`,
+  unchecked: (_, references) => `an erasure (${references}) began during this write: ${eraseAgain}`,
+};
+
+const noticesOf = (tallies: Iterable<Tally>, unreadable: readonly Request[]): string[] => {
+  const notices: string[] = [];
+  for (const [place, inPlace] of Map.groupBy(tallies, (tally) => tally.place))
+    for (const [outcome, alike] of Map.groupBy(inPlace, (tally) => tally.outcome)) {
+      const records = sumOf(alike, (tally) => tally.records);
+      notices.push(
+        `${place}: ${wording[outcome](plainCount(records, 'record'), showReferences(referencesOf(alike)))}`,
+      );
+    }
+
+  if (unreadable.length > 0)
+    notices.push(
+      `cannot recognise people who were erased (${showReferences(referencesOf(unreadable))}): set PERSON_ID_KEY, and list its earlier values in PREVIOUS_PERSON_ID_KEYS`,
+    );
+  return notices;
+};
+
+const storeTallies = async (tx: Db, tallies: readonly Tally[]): Promise<void> => {
+  if (tallies.length === 0) return;
+
+  // The order keeps two writers from deadlocking.
+  await tx.query(
+    `INSERT INTO erasure_returns AS t (return_id, suppression_id, place, outcome, records)
+     SELECT concat_ws(' ', id, outcome, place), id, place, outcome, records
+     FROM json_to_recordset($1) AS r (id text, place text, outcome text, records bigint) ORDER BY 1
+     ON CONFLICT (return_id) DO UPDATE SET records = t.records + excluded.records, last_at = excluded.last_at
+     WHERE excluded.records > 0 OR t.last_at < excluded.last_at - interval '1 day'`,
+    [JSON.stringify(tallies)],
+  );
+};
+
+/** @param deps undefined for a lake that belongs to no installation */
+export const openScreening = async (deps: SuppressionDeps | undefined): Promise<Screening> => {
+  const people = await readErasedPeople(deps);
+  const judges = new Map<string, Judge>();
+  const tallies = new Map<string, Tally>();
+
+  return {
+    ...people,
+    isIdle: people.ids.length === 0,
+    judgeIn: async (place) => {
+      const judge = judges.get(place) ?? (await readJudge(deps?.db, place));
+      judges.set(place, judge);
+      return judge;
+    },
+    count: (place, { treatment, suppression: { id, reference } }) => {
+      if (treatment === 'keep') return;
+
+      const key = `${id} ${treatment} ${place}`;
+      const records = (tallies.get(key)?.records ?? 0) + 1;
+      tallies.set(key, { id, reference, place, outcome: outcomes[treatment], records });
+    },
+    notices: () => noticesOf(tallies.values(), people.unreadable),
+    appliedReferences: () =>
+      referencesOf([...tallies.values()].filter(({ outcome }) => outcome !== 'stored')),
+    record: async (tx, place) => {
+      if (!deps) return [];
+
+      const { rows: begunSince } = await tx.query<Request>(
+        'SELECT suppression_id AS id, reference FROM suppressions WHERE ended_at IS NULL AND suppression_id <> ALL ($1)',
+        [people.ids],
+      );
+      const unchecked = ({ id, reference }: Request): Tally => ({
+        id,
+        reference,
+        place,
+        outcome: 'unchecked',
+        records: 0,
+      });
+      const all = [...tallies.values(), ...begunSince.map(unchecked)];
+
+      await storeTallies(tx, [...all, ...people.unreadable.map(unchecked)]);
+      return noticesOf(all, people.unreadable);
+    },
+  };
+};

@@ -1,0 +1,194 @@
+/**
+ * What erasures remember. A *suppression* stands for one person's request, and has keyed hashes of the records that the
+ * erasure found. Writers consult it through `screening.ts`.
+ */
+import { createHmac, hash } from 'node:crypto';
+import { cpfCandidates, cpfPattern } from '../../shared/cpf-mentions.ts';
+import { newId } from '../../shared/ids.ts';
+import { isCpf } from '../../shared/wording/check-digits.ts';
+import type { Db } from '../postgres/pool.ts';
+import { knownPersonIdKeys } from '../security/installation-secrets.ts';
+import { personIds, personIdsFromKeys } from './person-ids.ts';
+
+export type SuppressionDeps = {
+  readonly db: Db;
+  /** Every known value of PERSON_ID_KEY, in hexadecimal. */
+  readonly personIdKeys: () => readonly string[];
+};
+
+export const suppressionDeps = (
+  config: Parameters<typeof knownPersonIdKeys>[0],
+  db: Db,
+): SuppressionDeps => ({
+  db,
+  personIdKeys: () => knownPersonIdKeys(config),
+});
+
+/** What an erasure did with a record. `keep`: it stayed, under a retention period or a legal hold. */
+export type Treatment = 'delete' | 'anonymise' | 'keep';
+
+/** The texts by which one of a person's records is recognised, the most specific first. */
+export type Identities = readonly string[];
+
+export type Suppression = {
+  readonly id: string;
+  readonly reference: string;
+  /** Hashes a text together with the person's CPF, so that it can never match somebody else's record. */
+  readonly hashOf: (text: string) => string;
+};
+
+/** An erased person, with their suppressions, the newest first. */
+export type ErasedPerson = {
+  readonly cpf: string;
+  readonly suppressions: readonly [Suppression, ...Suppression[]];
+};
+
+/**
+ * An HMAC for each row would double the time of a load. A CPF is therefore hashed only if its *bucket*, its remainder
+ * by this prime, is an erased person's. A thousand CPFs share a bucket, and it is stored under a keyed mask.
+ */
+export const bucketCount = 999_983;
+
+export const bucketOf = (cpf: string): number => Number(cpf) % bucketCount;
+
+const hmac = (key: string, text: string): Buffer =>
+  createHmac('sha256', Buffer.from(key, 'hex')).update(text).digest();
+
+const maskOf = (key: string, personId = ''): bigint =>
+  hmac(key, `bucket ${personId}`).readBigInt64BE() >> 11n;
+
+/**
+ * Starts the suppression of a request, unless it is running. Call it before erasing.
+ * @param key the current PERSON_ID_KEY
+ */
+export const startSuppression = async (
+  { db, personIdKeys }: SuppressionDeps,
+  { cpf, reference, at, key }: { cpf: string; reference: string; at: Date; key: string },
+): Promise<void> => {
+  const idOf = personIdsFromKeys(key, personIdKeys());
+  const ids = [idOf(cpf), ...(idOf.others?.(cpf) ?? [])];
+  const masked = BigInt(bucketOf(cpf)) ^ maskOf(key, ids[0]);
+
+  await db.query(
+    `WITH indexed AS (
+       UPDATE suppressions SET person_ids = $3, masked_bucket = $4 WHERE person_ids && $3 AND masked_bucket IS NULL)
+     INSERT INTO suppressions (suppression_id, reference, person_ids, masked_bucket, started_at)
+     SELECT $1, $2, $3, $4, $5
+     WHERE NOT EXISTS (SELECT FROM suppressions WHERE reference = $2 AND person_ids && $3 AND ended_at IS NULL)`,
+    [newId('sup', at), reference, ids, masked, at],
+  );
+};
+
+/** The people with a running suppression. */
+export type ErasedPeople = {
+  /** The ids of the suppressions that were read. */
+  readonly ids: readonly string[];
+  readonly buckets: ReadonlySet<number>;
+  /** The opaque ids of those whom an earlier release erased. They have no bucket, so every CPF must be hashed. */
+  readonly unindexed: readonly string[];
+  readonly keys: readonly string[];
+  /** The suppressions whose key this process lacks. */
+  readonly unreadable: readonly Pick<Suppression, 'id' | 'reference'>[];
+  readonly find: (cpf: string) => ErasedPerson | undefined;
+  /** Returns the erased people whose CPF a text contains, in any spelling. */
+  readonly namedIn: (text: string) => ErasedPerson[];
+};
+
+type Row = { id: string; reference: string; personId: string; masked: string | null };
+
+export const readErasedPeople = async (deps: SuppressionDeps | undefined): Promise<ErasedPeople> => {
+  const found = await deps?.db.query<Row>(
+    `SELECT suppression_id AS id, reference, person_ids[1] AS "personId", masked_bucket::text AS masked
+     FROM suppressions WHERE ended_at IS NULL ORDER BY started_at DESC`,
+  );
+  const rows = found?.rows ?? [];
+  const keys = deps && rows.length > 0 ? deps.personIdKeys() : [];
+
+  const buckets = new Set<number>();
+  const unreadable: Row[] = [];
+  for (const row of rows) {
+    const { masked, personId } = row;
+    if (masked === null) continue;
+
+    // Another key gives a number far outside the range of buckets.
+    const unmasked = keys.map((key) => Number(BigInt(masked) ^ maskOf(key, personId)));
+    const bucket = unmasked.find((each) => each >= 0 && each < bucketCount);
+    if (bucket === undefined) unreadable.push(row);
+    else buckets.add(bucket);
+  }
+
+  const unindexed = rows.flatMap(({ masked, personId }) => (masked === null ? [personId] : []));
+  const lookUp = openLookup(rows, keys);
+  const find = (cpf: string): ErasedPerson | undefined =>
+    (unindexed.length > 0 || buckets.has(bucketOf(cpf))) && isCpf(cpf) ? lookUp(cpf) : undefined;
+
+  const namedIn = (text: string): ErasedPerson[] =>
+    cpfCandidates(text)
+      .flatMap((cpf) => find(cpf) ?? [])
+      .filter(({ cpf }) => text === cpf || new RegExp(cpfPattern(cpf)).test(text));
+
+  return { ids: rows.map(({ id }) => id), buckets, unindexed, keys, unreadable, find, namedIn };
+};
+
+/** Returns a function that finds a CPF's suppressions under any key. It returns the same object for the same person. */
+const openLookup = (rows: readonly Row[], keys: readonly string[]): ErasedPeople['find'] => {
+  const byPersonId = Map.groupBy(rows.entries(), ([, { personId }]) => personId);
+  const hashers = keys.map((key) => ({ key, idOf: personIds(Buffer.from(key, 'hex')) }));
+  const people = new Map<string, ErasedPerson>();
+
+  return (cpf) => {
+    if (people.has(cpf)) return people.get(cpf);
+
+    const own = hashers.flatMap(({ key, idOf }) => {
+      const hashOf = (text: string): string => hmac(key, `record ${cpf} ${text}`).toString('hex', 0, 16);
+      return (byPersonId.get(idOf(cpf)) ?? []).map(([rank, { id, reference }]) => ({
+        rank,
+        id,
+        reference,
+        hashOf,
+      }));
+    });
+    const [newest, ...older] = own.sort((one, other) => one.rank - other.rank);
+    if (newest) people.set(cpf, { cpf, suppressions: [newest, ...older] });
+    return people.get(cpf);
+  };
+};
+
+export type ErasedRecord = {
+  readonly treatment: Treatment;
+  readonly identities: Identities;
+  /** An earlier version of a row, which does not count as a row of its table. */
+  readonly isVersion?: boolean;
+};
+
+/** Remembers what an erasure is about to do with a person's records in one place. Safe to repeat. */
+export const rememberRecords = async (
+  db: Db,
+  { suppressions: [{ id, hashOf }] }: ErasedPerson,
+  place: string,
+  records: readonly ErasedRecord[],
+): Promise<void> => {
+  // A later batch overrides an earlier one, so a key that a kept record shares is not suppressed.
+  for (const treatment of ['delete', 'anonymise', 'keep'] satisfies Treatment[]) {
+    const alike = records.filter((record) => record.treatment === treatment);
+    const identities = new Set(alike.flatMap((record) => record.identities));
+    const hashes = [...identities].map((identity) => hashOf(`${place} ${identity}`)).sort();
+    if (hashes.length === 0) continue;
+
+    const count = alike.filter(({ isVersion }) => !isVersion).length;
+    await db.query(
+      `INSERT INTO erased_records (batch_id, suppression_id, place, treatment, records, hashes)
+       VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT (batch_id) DO UPDATE SET remembered_at = excluded.remembered_at`,
+      [hash('sha256', `${id} ${treatment} ${hashes}`), id, place, treatment, count, hashes],
+    );
+  }
+};
+
+/** The number of rows that a table lacks because of running suppressions. */
+export const countSuppressed = async (db: Db, table: string): Promise<number> => {
+  const { rows } = await db.query<{ count: number }>(
+    `SELECT coalesce(sum(records), 0)::int AS count FROM erased_records WHERE place = $1 AND treatment = 'delete'`,
+    [table],
+  );
+  return rows[0]?.count ?? 0;
+};
