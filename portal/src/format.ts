@@ -1,3 +1,4 @@
+import { isErasedSeat } from '../../src/shared/wording/erased-seat.ts';
 import { dayWords } from '../../src/shared/wording/formats.ts';
 
 const zone = 'America/Sao_Paulo';
@@ -90,7 +91,8 @@ const maskedCpf = (cpf: string): string =>
   cpf.length === 11 ? `•••.${cpf.slice(3, 6)}.${cpf.slice(6, 9)}-••` : '•••';
 
 /** Normalises a CPF or CNPJ for the API: no punctuation, upper case. */
-export const plainDocument = (text: string): string => text.replaceAll(/[\s./-]/g, '').toUpperCase();
+export const plainDocument = (text: string): string =>
+  isErasedSeat(text) ? text : text.replaceAll(/[\s./-]/g, '').toUpperCase();
 
 /**
  * Parses a Brazilian amount (`125.000,00`, `R$ 1,5`, `2000`) into cents, or returns null if it is invalid. A

@@ -19,6 +19,7 @@ export type Scope =
   | 'ops:read'
   | 'admin'
   | 'audit:read'
+  | 'privacy:read'
   | 'orders:read'
   | 'orders:write'
   | 'orders:review'
@@ -105,6 +106,7 @@ const dashboard = lazyRouteComponent(() => import('./pages/dashboards/dashboard.
 const models = lazyRouteComponent(() => import('./pages/models/models.tsx'), 'ModelsPage');
 const model = lazyRouteComponent(() => import('./pages/models/model.tsx'), 'ModelPage');
 const migration = lazyRouteComponent(() => import('./pages/migrations/migration.tsx'), 'MigrationPage');
+const erasures = lazyRouteComponent(() => import('./pages/erasures/erasures.tsx'), 'ErasuresPage');
 const admin = lazyRouteComponent(() => import('./pages/admin/admin.tsx'), 'AdminPage');
 
 const tree = root.addChildren([
@@ -152,6 +154,7 @@ const tree = root.addChildren([
   page('/consorcios/$grupo/$cota', 'consorcios:read', quota),
   page('/indicadores', 'orders:read', insights, 'area', 'dias', 'motivo'),
   page('/operacao', 'ops:read', operations),
+  page('/eliminacoes', 'privacy:read', erasures, 'busca', 'item'),
   page('/dados', 'ops:read', flows, 'tipo', 'nome', 'execucao'),
   page('/lake', 'lake:read', lake, 'tabela', 'consulta'),
   page('/paineis', 'lake:read', dashboards),

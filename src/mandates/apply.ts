@@ -4,10 +4,13 @@ import type { Pool } from 'pg';
 import { ExpectedError } from '../platform/cli/errors.ts';
 import { unreadable } from '../platform/io/source.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
+import { missingKeyNotices, openScreening } from '../platform/privacy/screening.ts';
+import type { SuppressionDeps } from '../platform/privacy/suppressions.ts';
 import type { Store } from '../platform/store/store.ts';
 import { newId } from '../shared/ids.ts';
 import { valueAt } from '../shared/json-pointer.ts';
 import { recordWarnings } from './conversion/open-readings.ts';
+import { mandatesPlace, screenEntry } from './erased-returns.ts';
 import { type FileIssue, fieldOf, type RawEntry } from './file/read.ts';
 import { checkEntry, documentsUsed, type KeyUse, keysUsed, unknownKey } from './model/check.ts';
 import { withBuiltIn } from './model/reference-data.ts';
@@ -25,7 +28,7 @@ import {
   stagedUnknownDocuments,
 } from './store/staging.ts';
 
-export type ApplyDeps = { db: Pool; store: Store; clock: () => Date };
+export type ApplyDeps = { db: Pool; store: Store; clock: () => Date } & Pick<SuppressionDeps, 'personIdKeys'>;
 
 export type ApplyOptions<Preview> = {
   author: string;
@@ -61,7 +64,7 @@ const maxWarnings = 100;
  * other stored records stay.
  */
 export const applyEntries = async <Preview>(
-  { db, store, clock }: ApplyDeps,
+  { db, store, clock, personIdKeys }: ApplyDeps,
   entries: AsyncIterable<RawEntry | FileIssue> | Iterable<RawEntry | FileIssue>,
   options: ApplyOptions<Preview>,
 ): Promise<ApplyResult<Preview>> => {
@@ -69,6 +72,7 @@ export const applyEntries = async <Preview>(
   if (support && 'problem' in support) throw new ExpectedError(`${options.document}: ${support.problem}`);
   using staging = await openStaging(db);
   const catalog = await readStoredCatalog(staging.db);
+  const screening = await openScreening({ db: staging.db, personIdKeys });
   const known = withBuiltIn(catalog);
   const setting = { powers: known.powers, now: clock(), caller: 'apply' };
   const errors: FileIssue[] = [];
@@ -92,18 +96,24 @@ export const applyEntries = async <Preview>(
       field: fieldOf(path),
       message: raw.explain?.({ path, message }) ?? message,
     });
-    const documents = await resolveDocuments(raw, options.folder, (issue) => refuse(located(issue)));
-    const { entry, issues } = checkEntry(raw.kind, raw.value, clock());
+    const cited = await resolveDocuments(raw, options.folder, (issue) => refuse(located(issue)));
+    const { entry: given, issues } = checkEntry(raw.kind, raw.value, clock());
     for (const issue of issues) refuse(located(issue));
-    for (const use of options.checksKeys ? keysUsed(entry?.content ?? Object(raw.value)) : [])
+    for (const use of options.checksKeys ? keysUsed(given?.content ?? Object(raw.value)) : [])
       if (undefinedKeys.length < maxErrors && unknownKey(known, use))
         undefinedKeys.push({ ...use, ...located({ ...use, message: '' }) });
+    if (!given) continue;
+
+    const { entry, notices } = await screenEntry(screening, given, clock());
+    warnings.push(...notices.map(({ message }) => ({ line: raw.line, field: '', message })));
     if (!entry) continue;
+
     if (entry.kind === 'powers' || entry.kind === 'platforms' || entry.kind === 'signatureMethods')
       known[entry.kind].push(entry.content);
     if (entry.kind === 'companies' && warnings.length < maxWarnings)
       warnings.push(...(await recordWarnings(entry.content, setting)).map(located));
     const row = rowOf(options.isCorrection ? entry : await keepingFormerHolders(staging.db, entry));
+    const documents = cited.filter(({ sha256 }) => row.conteudo.includes(sha256));
     const named =
       support && !options.dryRun
         ? [...documents, { line: 0, sha256: support.sha256, file: support }]
@@ -130,6 +140,9 @@ export const applyEntries = async <Preview>(
     });
   if (errorCount > 0) return { ok: false, errors: errors.sort((a, b) => a.line - b.line), errorCount };
 
+  warnings.push(
+    ...missingKeyNotices(screening.unreadable).map((message) => ({ line: 1, field: '', message })),
+  );
   const preview = await options.preview?.(staging.db);
   if (options.dryRun) return { ok: true, counts: await stagedCounts(staging.db), warnings, preview };
   for await (const { sha256, path } of stagedFiles(staging.db)) {
@@ -149,12 +162,11 @@ export const applyEntries = async <Preview>(
     document: support?.sha256 ?? null,
     isCorrection: options.isCorrection,
   });
-  return {
-    ok: true,
-    counts: await commitStaged(staging.db, provenance, options.beforeCommit),
-    warnings,
-    preview,
+  const beforeCommit = async (tx: Tx): Promise<void> => {
+    await options.beforeCommit?.(tx);
+    await screening.record(tx, mandatesPlace);
   };
+  return { ok: true, counts: await commitStaged(staging.db, provenance, beforeCommit), warnings, preview };
 };
 
 const readDocument = async (

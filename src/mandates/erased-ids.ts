@@ -3,8 +3,13 @@ import { cpfPattern } from '../shared/cpf-mentions.ts';
 import { wordsOf } from './erased-texts.ts';
 import type { Company } from './model/schema.ts';
 
-/** Maps each instrument id that contains an erased person's name or CPF to its random replacement. */
+/** Maps each instrument id that contains an erased person's name or CPF to its replacement. */
 export type ErasedIds = ReadonlyMap<string, string>;
+
+/** Returns hexadecimal digits that stand for a text without revealing it. */
+export type Pseudonym = (text: string) => string;
+
+export const randomPseudonym: Pseudonym = () => randomBytes(16).toString('hex');
 
 const particles = new Set(['das', 'dos']);
 
@@ -23,11 +28,11 @@ const companiesIn = (json: string): Company[] => {
 };
 
 /**
- * Finds the instrument ids that name a person, and maps each to a random replacement. An id names the person
+ * Finds the instrument ids that name a person, and maps each to a replacement. An id names the person
  * if it contains their CPF; any word of their name, if only they hold the instrument; or their first name or
  * two words of their name, unless another representative's name has those words too.
  */
-export const idsNaming = (jsons: readonly string[], cpf: string): ErasedIds => {
+export const idsNaming = (jsons: readonly string[], cpf: string, pseudonym = randomPseudonym): ErasedIds => {
   const companies = jsons.flatMap(companiesIn);
   const entries = companies.flatMap(({ people = [] }) => people);
   const namesOf = (isOwn: boolean): string[][] =>
@@ -49,7 +54,7 @@ export const idsNaming = (jsons: readonly string[], cpf: string): ErasedIds => {
   return new Map(
     [...ids]
       .filter((id) => pattern.test(id) || own.some((name) => isNamedBy(id, name)))
-      .map((id) => [id, `apagado-${randomBytes(5).toString('hex')}`]),
+      .map((id) => [id, `apagado-${pseudonym(`id ${id}`).slice(0, 10)}`]),
   );
 };
 
@@ -59,6 +64,7 @@ export const withoutIds = (json: string, ids: ErasedIds): string =>
     JSON.parse(json, (key, value) => {
       if (key === 'instruments' && Array.isArray(value))
         return value.map((each) => ({ ...each, id: ids.get(each.id) ?? each.id }));
+      if (key === 'replaces' && Array.isArray(value)) return value.map((id) => ids.get(id) ?? id);
       return key === 'instrument' || key === 'delegatedFrom' ? (ids.get(value) ?? value) : value;
     }),
   );

@@ -1,9 +1,10 @@
 import type { Pool } from 'pg';
 import { type Tx, transaction } from '../platform/postgres/pool.ts';
 import { mentionSql } from '../platform/privacy/search.ts';
+import { type ErasedPerson, type ErasedRecord, rememberRecords } from '../platform/privacy/suppressions.ts';
 import { recordAudit } from '../platform/security/audit.ts';
-import { dayInBrazil } from '../shared/brazil-time.ts';
 import { newId } from '../shared/ids.ts';
+import { erasedName, erasedSeat } from '../shared/wording/erased-seat.ts';
 import {
   type CitedDocument,
   documentsOfEntries,
@@ -11,14 +12,20 @@ import {
   rememberDocuments,
   removeDocuments,
 } from './erased-documents.ts';
-import { type ErasedIds, hasIds, idsNaming, withoutIds } from './erased-ids.ts';
+import {
+  type ErasedIds,
+  hasIds,
+  idsNaming,
+  type Pseudonym,
+  randomPseudonym,
+  withoutIds,
+} from './erased-ids.ts';
+import { identitiesIn, mandatesPlace, pseudonymsOf } from './erased-returns.ts';
+import { redacted, withoutPerson } from './erased-seats.ts';
 import { hasTexts, type NamesPerson, personIn, withoutTexts } from './erased-texts.ts';
 import { holdsOnVersionSql } from './held-versions.ts';
-import { compile, tooFewGrantors } from './model/compile.ts';
-import { personalInstruments } from './model/instruments.ts';
-import { grantTermOf, isTransfer } from './model/members.ts';
-import { withFormerHolders } from './model/papers/holders.ts';
-import type { Company, Entry } from './model/schema.ts';
+import type { Entry } from './model/schema.ts';
+import { erasureReason } from './store/history.ts';
 import { activate, lockMandates, rowOf } from './store/records.ts';
 
 export type MandateErasure = {
@@ -47,139 +54,18 @@ type Request = {
   isHeld: boolean;
   /** The person's opaque id, by which a later erasure or access request finds their documents. */
   personId?: string;
+  /** The person's running suppression, which remembers the erased records. */
+  suppressed?: ErasedPerson | undefined;
 };
-
-const erasedName = 'Pessoa apagada';
 
 /** Whether a response built from a past mandate version contains the placeholder name of an erased person. */
 export const namesErasedPerson = ({ raw }: { raw: string }): boolean => raw.includes(`"${erasedName}"`);
 
 /**
- * Removes the title, registry reference and document from the powers of attorney that were granted only to
- * this person.
- */
-const withoutPersonalInstruments = (company: Company, cpf: string): Company => {
-  const personal = personalInstruments(company, cpf);
-  const instruments = company.instruments?.map((instrument) => {
-    const { title, registry, document, ...dates } = instrument;
-    return personal.includes(instrument) ? dates : instrument;
-  });
-  return personal.length > 0 ? { ...company, instruments } : company;
-};
-
-/**
- * Removes a person from those who granted a power of attorney. The others alone would seem too few, so the grantors
- * become unknown. If they really were too few, the holders keep that doubt as a reservation.
- */
-const withoutGrantor = (company: Company, cpf: string): Company => {
-  const granted = (company.instruments ?? []).filter(({ grantedBy }) => grantedBy?.includes(cpf));
-  if (granted.length === 0) return company;
-
-  const { withTooFewGrantors, restrictions, origins } = compile(company);
-  const aboveCeilings = restrictions.flatMap(({ id, kind }) => {
-    const [list, index] = origins.rules.get(id) ?? [];
-    return kind === 'approval' && list === 'instruments' ? [company.instruments?.[Number(index)]?.id] : [];
-  });
-  // Confirmed but unknown grantors would meet every delegable rule, also those that they did not meet.
-  const unconfirmed = company.rules?.some(({ delegable }) => delegable) && { grantorsConfirmed: undefined };
-
-  return {
-    ...company,
-    instruments: company.instruments?.map((one) =>
-      granted.includes(one) ? { ...one, grantedBy: undefined, ...unconfirmed } : one,
-    ),
-    people: company.people?.map((entry, index) =>
-      (withTooFewGrantors.includes(index) || aboveCeilings.includes(entry.instrument)) &&
-      granted.some(({ id }) => id === entry.instrument)
-        ? { ...entry, reservations: [...(entry.reservations ?? []), tooFewGrantors] }
-        : entry,
-    ),
-  };
-};
-
-/**
- * Redacts a person from a record's JSON. Their entries as a representative lose the identifying details but
- * keep the role, dates and signing limits, and a placeholder replaces their CPF everywhere.
- */
-const redacted = (text: string, cpf: string, placeholder: string): string =>
-  JSON.stringify(
-    JSON.parse(text, (_, value) => {
-      if (value === cpf) return placeholder;
-      if (Array.isArray(value?.instruments)) return withoutPersonalInstruments(value, placeholder);
-      if (value?.cpf !== placeholder || value.name === undefined) return value;
-      const {
-        cpf: own,
-        role,
-        title,
-        from,
-        until,
-        afterTerm,
-        afterTermUntil,
-        weight,
-        delegatedBy,
-        upTo,
-        limits,
-        suspended,
-        instrument,
-        revokedAt,
-      } = value;
-      const reservations = value.reservations?.map(() => 'Texto apagado');
-      return {
-        cpf: own,
-        name: erasedName,
-        role,
-        title,
-        from,
-        until,
-        afterTerm,
-        afterTermUntil,
-        weight,
-        delegatedBy,
-        upTo,
-        limits,
-        suspended,
-        reservations,
-        instrument,
-        revokedAt,
-      };
-    }),
-  );
-
-/** Returns the company's record with the person erased, or the reason why they cannot be erased from it. */
-const withoutPerson = (
-  company: Company,
-  cpf: string,
-  at: Date,
-  { namesPerson, ids }: Mentioning,
-): Company | MandateErasure['kept'][number]['ground'] => {
-  const own = (company.people ?? []).filter((entry) => entry.cpf === cpf);
-  const today = dayInBrazil(at);
-  const isInOffice = own.some((entry) => {
-    const { until, afterTerm, afterTermUntil, revokedAt } = grantTermOf(company, entry);
-    const isRevoked = revokedAt !== undefined && new Date(revokedAt) <= at;
-    return !isRevoked && ((afterTerm ? afterTermUntil : until) ?? today) >= today;
-  });
-  if (isInOffice && company.active !== false) return 'in_office';
-  // Without this entry, the delegator would get back the grant that moved to it.
-  if (company.active !== false && own.some((entry) => isTransfer(company, entry))) return 'named_by_others';
-
-  const unnamed = withoutGrantor(withoutPersonalInstruments(company, cpf), cpf);
-  const rest = withFormerHolders(company, {
-    ...unnamed,
-    people: unnamed.people?.filter((entry) => entry.cpf !== cpf),
-  });
-  const json = JSON.stringify(rest);
-  // An instrument id that names the person is not replaced while another representative's entry cites it.
-  const isCited = hasIds(JSON.stringify(rest.people ?? []), ids);
-  const isNamed = json.includes(`"${cpf}"`) || hasTexts(json, namesPerson) || isCited;
-  return isNamed ? 'named_by_others' : JSON.parse(withoutIds(json, ids));
-};
-
-/**
  * Returns the record versions that list the person or mention them in free text. This is a full scan, because
  * past versions are not indexed by person.
  */
-const versionsNaming = async (tx: Tx, cpf: string): Promise<Mentioning[]> => {
+const versionsNaming = async (tx: Tx, cpf: string, pseudonym: Pseudonym): Promise<Mentioning[]> => {
   const { rows } = await tx.query<Version>(
     `SELECT tipo, chave, v.versao, conteudo, v.versao = m.versao AS atual
      FROM versoes_mandato v JOIN mandatos m USING (tipo, chave)
@@ -193,6 +79,7 @@ const versionsNaming = async (tx: Tx, cpf: string): Promise<Mentioning[]> => {
     const ids = idsNaming(
       versions.map(({ conteudo }) => conteudo),
       cpf,
+      pseudonym,
     );
     return versions
       .filter(
@@ -201,6 +88,20 @@ const versionsNaming = async (tx: Tx, cpf: string): Promise<Mentioning[]> => {
       )
       .map((version) => ({ ...version, namesPerson, ids }));
   });
+};
+
+const rememberVersions = (
+  tx: Tx,
+  person: ErasedPerson,
+  versions: readonly Version[],
+  keptKeys: ReadonlySet<string>,
+): Promise<void> => {
+  const records = versions.map(({ tipo, chave, conteudo }): ErasedRecord => {
+    const identities = identitiesIn({ kind: tipo, content: JSON.parse(conteudo) }, person.cpf);
+    if (keptKeys.has(chave)) return { treatment: 'keep', identities };
+    return { treatment: chave === person.cpf ? 'delete' : 'anonymise', identities };
+  });
+  return rememberRecords(tx, person, mandatesPlace, records);
 };
 
 /** Returns the ids of the legal holds that keep any of these versions of one record. */
@@ -214,14 +115,17 @@ const holdsOnVersions = async (tx: Tx, versions: readonly Version[]): Promise<st
 };
 
 /**
- * Erases a person from stored mandates (LGPD, art. 18, VI): their own record and documents, their ended terms
- * of office, and their name in past versions. Idempotent, and writes only to the database; the retention job
+ * Erases a person from stored mandates (LGPD, art. 18, VI): their own record and documents, and their identity
+ * in ended terms of office and in past versions. Idempotent, and writes only to the database; the retention job
  * deletes the files from the object store.
  */
 export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Promise<MandateErasure> =>
   transaction(db, async (tx) => {
     await lockMandates(tx);
-    const versions = await versionsNaming(tx, cpf);
+    const { suppressed } = request;
+    const pseudonym = suppressed ? pseudonymsOf(suppressed) : randomPseudonym;
+    const placeholder = erasedSeat(pseudonym('seat'));
+    const versions = await versionsNaming(tx, cpf, pseudonym);
     const kept: MandateErasure['kept'] = [];
     const keptKeys = new Set<string>();
     const replaced: Entry[] = [];
@@ -240,7 +144,7 @@ export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Prom
       const current = own.find(({ atual }) => atual);
       if (!current || chave === cpf) continue;
       const next = isCompany
-        ? withoutPerson(JSON.parse(current.conteudo), cpf, request.at, current)
+        ? withoutPerson(JSON.parse(current.conteudo), { ...current, cpf, seat: placeholder, at: request.at })
         : 'named_by_others';
       if (typeof next === 'string') {
         kept.push({ record, ground: next });
@@ -253,6 +157,7 @@ export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Prom
     if (kept.length > 0) keptKeys.add(cpf);
     const erased = versions.filter(({ chave }) => !keptKeys.has(chave));
     const { unused, cited, documents } = await planDocuments(tx, cpf, erased, kept.length === 0);
+    if (suppressed && !request.dryRun) await rememberVersions(tx, suppressed, versions, keptKeys);
     if (request.dryRun || request.isHeld) return { versions: erased.length, kept, documents };
 
     const { at, by, reference } = request;
@@ -260,9 +165,8 @@ export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Prom
     await activate(
       tx,
       { rows: replaced.map(rowOf) },
-      { id, at, author: by, approver: null, reason: `Erasure ${reference}`, document: null },
+      { id, at, author: by, approver: null, reason: `${erasureReason} ${reference}`, document: null },
     );
-    const placeholder = `apagada-${id.slice(-8)}`;
     for (const { tipo, chave, versao, conteudo, namesPerson, ids } of erased)
       await tx.query(
         'UPDATE versoes_mandato SET conteudo = $4, apagado_em = $5 WHERE (tipo, chave, versao) = ($1, $2, $3)',

@@ -7,6 +7,7 @@ import { operationsOf } from '../platform/http/operation.ts';
 import { Problem } from '../platform/http/problem.ts';
 import { principalOf, type Routes } from '../platform/http/server.ts';
 import { storableText } from '../platform/http/text-schema.ts';
+import { knownPersonIdKeys } from '../platform/security/installation-secrets.ts';
 import type { Store } from '../platform/store/store.ts';
 import { audit } from './audit.ts';
 import { isStaff, noCompany, requireCompany, requireStaff } from './changes/access.ts';
@@ -83,6 +84,7 @@ export const mandateRoutes =
     addWorkListRoutes(app, { ...deps, sendsMail: deps.config.SMTP_URL !== undefined });
     addChangeRoutes(app, {
       ...deps,
+      personIdKeys: () => knownPersonIdKeys(deps.config),
       checksKeys: ownsReferenceData(deps.config),
       usesStored: (partner) => usesStoredRecords(deps.config, partner),
     });

@@ -3,6 +3,7 @@ import type { Lake, LakeErasure } from '../lake/lake.ts';
 import type { CliContext } from '../platform/cli/context.ts';
 import type { Config } from '../platform/config.ts';
 import type { RowHolds } from '../platform/privacy/holds.ts';
+import type { ErasedPerson } from '../platform/privacy/suppressions.ts';
 import type { Subject } from './lookup.ts';
 
 /** The rows of a report on the archive, and the snapshot that was read; null if nothing was archived yet. */
@@ -32,6 +33,8 @@ export type DatabaseErasure = ErasureRequest &
     /** Whether a hold on the person, or a broad one, keeps all that belongs to no order. For other holds, see `platform/privacy/holds.ts`. */
     readonly isHeld: boolean;
     readonly personHold?: string | undefined;
+    /** Undefined if the person's suppression has ended, or has not begun. */
+    readonly suppressed: ErasedPerson | undefined;
     /** Ids of the generated reports that are already known to contain the person's data. */
     readonly reports: readonly string[];
   };
@@ -48,7 +51,7 @@ export type StageInputs = {
   readonly archive: Omit<ErasureRequest, 'at'> & { readonly context: CliContext; readonly client: string };
   readonly database: DatabaseErasure;
   readonly lake: LakeErasureRequest;
-  readonly rest: Omit<DatabaseErasure, 'reports'> &
+  readonly rest: Omit<DatabaseErasure, 'reports' | 'suppressed'> &
     Omit<Search, 'archivedRows'> & { readonly inLake: LakeErasure };
 };
 

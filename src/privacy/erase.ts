@@ -5,7 +5,7 @@ import { openJournal, publishJournal } from '../platform/journal/journal.ts';
 import { requireCurrentDatabase } from '../platform/journal/state.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { readHolds, rowHolds } from '../platform/privacy/holds.ts';
-import { startSuppression, suppressionDeps } from '../platform/privacy/suppressions.ts';
+import { readErasedPeople, startSuppression, suppressionDeps } from '../platform/privacy/suppressions.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import { completeReceipts } from '../publish/publish.ts';
 import type { ErasureRequest } from './contract.ts';
@@ -55,6 +55,7 @@ export const erasePerson = async (
     await startSuppression(suppressionDeps(config, db), { cpf, reference, at, key: await journal.secret() });
   const { desk, mandates, mail, reports, freeText } = await eraseStage('database', {
     ...erasure,
+    suppressed: (await readErasedPeople(suppressionDeps(config, db))).find(cpf),
     reports: archive?.reports ?? [],
   });
   const files = await filesOfPerson(db, subject.personIds, desk.erased);

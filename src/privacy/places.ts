@@ -103,8 +103,8 @@ const desk = {
 
 const mandates = {
   find: async ({ db, cpf }) => ({ mandates: await mandatesOfPerson(db, cpf) }),
-  erase: ({ db, cpf, personIds: [personId = ''], by, at, reference, dryRun, isHeld }) =>
-    eraseFromMandates(db, cpf, { by, at, reference, dryRun, isHeld, personId }),
+  erase: ({ db, cpf, personIds: [personId = ''], by, at, reference, dryRun, isHeld, suppressed }) =>
+    eraseFromMandates(db, cpf, { suppressed, by, at, reference, dryRun, isHeld, personId }),
 } satisfies PlaceIn<'database'>;
 
 const lake = {

@@ -13,6 +13,7 @@ import { type Backlog, bodiesOf, upsertRows } from '../platform/journal/replay.t
 import { type Db, transaction } from '../platform/postgres/pool.ts';
 import { anyCpfPattern } from '../platform/privacy/holds.ts';
 import { idsOfPerson } from '../platform/privacy/person-ids.ts';
+import { readErasedPeople } from '../platform/privacy/suppressions.ts';
 import { expireReports } from '../reports/reports.ts';
 import type { Search } from './contract.ts';
 import { lookUpPerson } from './lookup.ts';
@@ -107,6 +108,7 @@ const replayRules = async (db: Db, backlog: Backlog, until?: string): Promise<vo
 export const replayErasures = async (journal: Journal, backlog: Backlog): Promise<ErasuresReplayed> => {
   const { db } = journal;
   await replaySuppressions(db, backlog);
+  const suppressed = await readErasedPeople({ db, personIdKeys: () => journal.knownSecrets?.() ?? [] });
 
   const erasures = backlog.entries
     .filter(({ kind }) => kind === entryKind)
@@ -141,6 +143,7 @@ export const replayErasures = async (journal: Journal, backlog: Backlog): Promis
       ...erasure,
       ...subject,
       orders: found,
+      suppressed: suppressed.find(cpf),
       db,
       isHeld,
       dryRun: false,

@@ -4,6 +4,7 @@ import IconBuilding from '@tabler/icons-react/icons/IconBuilding';
 import IconChartLine from '@tabler/icons-react/icons/IconChartLine';
 import IconChecklist from '@tabler/icons-react/icons/IconChecklist';
 import IconDatabase from '@tabler/icons-react/icons/IconDatabase';
+import IconEraser from '@tabler/icons-react/icons/IconEraser';
 import IconFileText from '@tabler/icons-react/icons/IconFileText';
 import IconFlask from '@tabler/icons-react/icons/IconFlask';
 import IconGauge from '@tabler/icons-react/icons/IconGauge';
@@ -32,6 +33,7 @@ export const sections = [
   { to: '/consorcios', name: 'Consórcio', scope: 'consorcios:read', group: null, Icon: IconHomeDollar },
   { to: '/indicadores', name: 'Indicadores', scope: 'orders:read', group: 'Acompanhar', Icon: IconChartLine },
   { to: '/operacao', name: 'Operação', scope: 'ops:read', group: 'Acompanhar', Icon: IconActivity },
+  { to: '/eliminacoes', name: 'Eliminações', scope: 'privacy:read', group: 'Acompanhar', Icon: IconEraser },
   { to: '/dados', name: 'Cargas e pipelines', scope: 'ops:read', group: 'Dados', Icon: IconRoute },
   { to: '/lake', name: 'Lake e SQL', scope: 'lake:read', group: 'Dados', Icon: IconDatabase },
   { to: '/paineis', name: 'Painéis', scope: 'lake:read', group: 'Dados', Icon: IconLayoutDashboard },

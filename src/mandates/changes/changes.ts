@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import type { Principal } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import type { SuppressionDeps } from '../../platform/privacy/suppressions.ts';
 import { actorSql } from '../view/company.ts';
 import { mayApproveFromOutside, mayChange } from './access.ts';
 import type { FindCorrectedOrders } from './corrected-orders.ts';
@@ -15,6 +16,7 @@ import type { ChangeSummary, OpenOrders } from './schema.ts';
 export type ChangeDeps = InForceDeps & {
   clock: () => Date;
   checksKeys: boolean;
+  personIdKeys: SuppressionDeps['personIdKeys'];
   /** The open orders in which these companies and people take part. */
   openOrders: (db: Db, principal: Principal, documents: readonly string[]) => Promise<OpenOrders>;
   findCorrectedOrders: FindCorrectedOrders;

@@ -105,7 +105,7 @@ export const grantFindings = async (
 
     // The engine counts the signatures of people, so it cannot check a company that is named as a grantor.
     const isKnown = old !== undefined && String(old.grantedBy) === String(paper.grantedBy);
-    if (isKnown || grantedBy.some((document) => document.length > 11)) continue;
+    if (isKnown || grantedBy.some((document) => document.length === 14)) continue;
 
     const at = issued ? new Date(Date.parse(endOfDay(issued)) - 1_000).toISOString() : input.at;
     const code = await analyse(caller, 'grantors', { input, grant: { grantors: grantedBy.map(idOf), at } });

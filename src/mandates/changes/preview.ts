@@ -8,6 +8,7 @@ import { boundNames, instrumentName } from '../../shared/wording/mandates.ts';
 import { namedPowers } from '../analysis/acts.ts';
 import { analyse } from '../analysis/analyse.ts';
 import { mergeRows, withActsListed } from '../analysis/merge.ts';
+import type { ScreenedEntry } from '../erased-returns.ts';
 import { fieldOf } from '../file/read.ts';
 import { entriesInForce } from '../model/holdings.ts';
 import { termOf } from '../model/instruments.ts';
@@ -49,7 +50,7 @@ import { ruleAdvice } from './rule-advice.ts';
 import type { Preview } from './schema.ts';
 
 /** A record's new content, and the version that it replaces: 0 if there is none. */
-export type Proposed = Entry & { basedOn: number; isCorrection?: true };
+export type Proposed = Entry & { basedOn: number; isCorrection?: true; notices?: ScreenedEntry['notices'] };
 
 type Item = Record<string, unknown>;
 
@@ -121,7 +122,11 @@ export const previewRecords = async (
       ...compared,
       ...impact,
       isWhole: impact.isWhole && compared.comparedWith !== 'unavailable',
-      findings: [...(isDecided ? [] : sourceFindings(deps, record, compared)), ...impact.findings],
+      findings: [
+        ...(record.notices ?? []).map((notice) => ({ ...notice, severity: 'warning' as const, field: '' })),
+        ...(isDecided ? [] : sourceFindings(deps, record, compared)),
+        ...impact.findings,
+      ],
     });
   }
   return previews;

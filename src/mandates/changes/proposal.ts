@@ -2,7 +2,9 @@ import { yieldAfter } from '../../platform/event-loop.ts';
 import type { Principal } from '../../platform/http/auth.ts';
 import { type FieldViolation, Problem } from '../../platform/http/problem.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import type { Screening } from '../../platform/privacy/screening.ts';
 import { jsonPointer } from '../../shared/json-pointer.ts';
+import { screenEntry } from '../erased-returns.ts';
 import { checkEntry, documentsUsed, keysUsed, unknownKey } from '../model/check.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
 import { type Entry, type Kind, keyOf, kinds, type Path } from '../model/schema.ts';
@@ -30,7 +32,12 @@ export const invalid = (violations: FieldViolation[]): Problem =>
  * @throws Problem `validation-failed`, `forbidden`, or `conflict` if a record has changed since `basedOn`
  */
 export const checkProposal = async (
-  { db, clock, checksKeys }: { db: Db; clock: () => Date; checksKeys: boolean },
+  {
+    db,
+    clock,
+    checksKeys,
+    screening,
+  }: { db: Db; screening: Screening; clock: () => Date; checksKeys: boolean },
   principal: Principal,
   { records, basedOn = {}, merges = false, isCorrection }: Proposal,
 ): Promise<Proposed[]> => {
@@ -46,17 +53,21 @@ export const checkProposal = async (
     ]);
   const catalog = withBuiltIn(await readStoredCatalog(db));
   const violations: FieldViolation[] = [];
-  const entries = new Map<string, Entry>();
+  const entries = new Map<string, Entry & Pick<Proposed, 'notices'>>();
   for (const { kind, value, index } of given) {
     const refuse = (path: Path, message: string): void =>
       void violations.push({ pointer: jsonPointer(['records', kind, index, ...path]), message });
-    const { entry, issues } = await yieldAfter(() => checkEntry(kind, value, clock()));
+    const { entry: checked, issues } = await yieldAfter(() => checkEntry(kind, value, clock()));
     for (const { path, message } of issues) refuse(path, message);
-    if (!entry) continue;
-    if (!mayChange(principal, recordName(entry)))
+    if (!checked) continue;
+    if (!mayChange(principal, recordName(checked)))
       throw new Problem('forbidden', `The token does not allow changes to these ${kind}.`);
+
+    const { entry, notices } = await screenEntry(screening, checked, clock());
+    if (!entry) continue;
     if (entries.has(recordName(entry))) refuse([], 'expected each record once');
-    entries.set(recordName(entry), isCorrection ? entry : await keepingFormerHolders(db, entry));
+    const complete = isCorrection ? entry : await keepingFormerHolders(db, entry);
+    entries.set(recordName(entry), { ...complete, ...(notices.length > 0 && { notices }) });
     // Powers, platforms and signature methods come first in `kinds`, so later records can use keys defined in
     // the same change.
     if (entry.kind === 'powers' || entry.kind === 'platforms' || entry.kind === 'signatureMethods')

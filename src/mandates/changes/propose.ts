@@ -1,8 +1,10 @@
 import type { Principal } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
+import { openScreening } from '../../platform/privacy/screening.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { newId } from '../../shared/ids.ts';
+import { mandatesPlace } from '../erased-returns.ts';
 import { type Caller, type ChangeDeps, loadChange } from './changes.ts';
 import { loosenedAreas } from './preview.ts';
 import { checkProposal, invalid, type Proposal, recordName } from './proposal.ts';
@@ -34,11 +36,16 @@ export const proposeChange = async (
   { principal, requestId }: Caller,
   proposal: Proposal & { reason: string; document?: string | undefined; resubmits?: string | undefined },
 ): Promise<ChangeView> => {
-  const records = await checkProposal(deps, principal, proposal);
+  const screening = await openScreening(deps);
+  const records = await checkProposal({ ...deps, screening }, principal, proposal);
   if (records.length === 0)
-    throw new Problem('conflict', 'The records are identical to the stored ones.', {
-      members: { reason: 'unchanged' },
-    });
+    throw new Problem(
+      'conflict',
+      ['The records are identical to the stored ones.', ...screening.notices()].join(' '),
+      {
+        members: { reason: 'unchanged' },
+      },
+    );
   const document = proposal.document?.slice('sha256:'.length) ?? null;
   if (document && !(await findDocument(deps.db, records, document)))
     throw invalid([
@@ -68,6 +75,7 @@ export const proposeChange = async (
         'UPDATE alteracoes_mandato SET resubmits = $2, contributors = $3 WHERE alteracao_id = $1',
         [created, proposal.resubmits, contributors],
       );
+    await screening.record(tx, mandatesPlace);
     await recordAudit(tx, { at, by, action: 'mandate.propose', resource: created, requestId });
     return created;
   });

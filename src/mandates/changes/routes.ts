@@ -8,6 +8,7 @@ import { principalOf } from '../../platform/http/server.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
 import { readBySchema } from '../../platform/http/violations.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { openScreening } from '../../platform/privacy/screening.ts';
 import { auditReads, resourcesOf } from '../audit.ts';
 import { text } from '../model/fields.ts';
 import { kinds } from '../model/schema.ts';
@@ -113,6 +114,10 @@ const addProposing = (app: App, deps: ChangeDeps): void => {
                 records: z.array(previewSchema),
                 openOrders: changeSchema.shape.openOrders,
                 correctedOrders: changeSchema.shape.correctedOrders,
+                notices: z
+                  .array(z.string())
+                  .optional()
+                  .describe('What became of the entries of erased people.'),
               })
               .meta({
                 examples: [
@@ -132,8 +137,9 @@ const addProposing = (app: App, deps: ChangeDeps): void => {
       ),
     },
     async (request) => {
+      const screening = await openScreening(deps);
       const proposed = await checkProposal(
-        deps,
+        { ...deps, screening },
         staffOf(request).principal,
         read(z.strictObject({ records: unread, ...baseFields }), request.body),
       );
@@ -146,7 +152,14 @@ const addProposing = (app: App, deps: ChangeDeps): void => {
       const openOrders = await affectedOrders(deps, principalOf(request), proposed);
       const corrected = await readCorrectedOrders(deps.findCorrectedOrders, proposed);
       const correctedOrders = correctedOrdersView(principalOf(request), corrected);
-      return { names: await readKeyNames(deps.db), records: previews, openOrders, correctedOrders };
+      const notices = screening.notices();
+      return {
+        names: await readKeyNames(deps.db),
+        records: previews,
+        openOrders,
+        correctedOrders,
+        ...(notices.length > 0 && { notices }),
+      };
     },
   );
 };

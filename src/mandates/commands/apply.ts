@@ -6,6 +6,7 @@ import { localUser } from '../../platform/cli/local-user.ts';
 import { chunksOf } from '../../platform/io/source.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { readRetention } from '../../platform/privacy/retention.ts';
+import { knownPersonIdKeys } from '../../platform/security/installation-secrets.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type ApplyOptions, applyEntries } from '../apply.ts';
@@ -137,8 +138,9 @@ const store = async (
     corrected: correction && (await reviewCorrection(staged, correction, dryRun)),
   });
 
+  const personIdKeys = () => knownPersonIdKeys(config);
   const result = await withOpened(openConfiguredStore(config), (opened) =>
-    applyEntries({ db, store: opened.store, clock: () => new Date() }, entries, {
+    applyEntries({ db, store: opened.store, clock: () => new Date(), personIdKeys }, entries, {
       ...input,
       author: localUser(),
       reason,

@@ -49,8 +49,6 @@ export type Compiled = Pick<Pools, 'holdersFor'> &
     stated: Stated[];
     /** The `allow` and `require` rules. */
     explicit: Stated[];
-    /** The positions in `people` of the attorneys whose grantors were too few. */
-    withTooFewGrantors: number[];
     /** Returns the ids of the single-role groups that a group combines. */
     rolesOf: (group: string) => string[];
     facts: Fact[];
@@ -62,8 +60,7 @@ type CompileOptions = GroupOptions & { version: number; implied?: readonly Impli
 
 const standalone: CompileOptions = { version: 0, prefix: '', limitsPerson: () => false };
 
-export const tooFewGrantors =
-  'Pelas regras cadastradas, quem outorgou a procuração não bastava para outorgá-la.';
+const tooFewGrantors = 'Pelas regras cadastradas, quem outorgou a procuração não bastava para outorgá-la.';
 
 /** Returns whether an entry's power of attorney was granted by too few people. A sub-delegate depends on that entry. */
 const openGrantorCheck = (
@@ -219,7 +216,6 @@ export const compile = (record: Company, options: CompileOptions = standalone): 
     approvals: approvalsOf(company, compilation),
     stated: sourceRules.filter(({ written }) => !isExplicit(written)),
     explicit: sourceRules.filter(({ written }) => isExplicit(written)),
-    withTooFewGrantors: groups.flatMap(({ members }) => members.filter(hadTooFewGrantors).map(positionOf)),
     holdersFor: pools.holdersFor,
     isOfRole: roles.isOfRole,
     rolesOf: (id) => seats.get(id) ?? roles.rolesOf(id),

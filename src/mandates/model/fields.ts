@@ -4,24 +4,33 @@ import { decimalOf, decimalText } from '../../shared/decimal.ts';
 import { isLocalDate } from '../../shared/local-days.ts';
 import { isStorableText } from '../../shared/storable-text.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
+import { isErasedSeat } from '../../shared/wording/erased-seat.ts';
 import { plainDocument } from '../../shared/written/document.ts';
 
 // Each field is normalised as it is parsed, so two spellings of one mandate have the same hash.
 
-export const cpf = z
-  .string()
-  .overwrite(plainDocument)
-  .refine(isCpf, 'expected a CPF: 11 digits with valid check digits');
+const expectedCpf = 'expected a CPF: 11 digits with valid check digits';
+const expectedCpfOrCnpj = 'expected a CPF or a CNPJ with valid check digits';
+const isCpfOrCnpj = (document: string): boolean => isCpf(document) || isCnpj(document);
+
+export const cpf = z.string().overwrite(plainDocument).refine(isCpf, expectedCpf);
 
 export const cnpj = z
   .string()
   .overwrite(plainDocument)
   .refine(isCnpj, 'expected a CNPJ: 14 characters with valid check digits');
 
-export const cpfOrCnpj = z
-  .string()
-  .overwrite(plainDocument)
-  .refine((text) => isCpf(text) || isCnpj(text), 'expected a CPF or a CNPJ with valid check digits');
+export const cpfOrCnpj = z.string().overwrite(plainDocument).refine(isCpfOrCnpj, expectedCpfOrCnpj);
+
+/** Also accepts the placeholder of an erased person. */
+const orErasedSeat = (isValid: (document: string) => boolean, message: string) =>
+  z
+    .string()
+    .overwrite((given) => (isErasedSeat(given) ? given : plainDocument(given)))
+    .refine((document) => isValid(document) || isErasedSeat(document), message);
+
+export const holderCpf = orErasedSeat(isCpf, expectedCpf);
+export const grantorDocument = orErasedSeat(isCpfOrCnpj, expectedCpfOrCnpj);
 
 export const text = (max: number) =>
   z.string().trim().min(1).max(max).refine(isStorableText, 'expected text without U+0000');

@@ -1,5 +1,6 @@
 import type { CompanyPowers } from '../../partners/partners.ts';
 import { namesIn } from '../../quorum/quorum.ts';
+import { isErasedSeat } from '../../shared/wording/erased-seat.ts';
 import { officesOf } from './terms.ts';
 
 /**
@@ -14,7 +15,8 @@ export const withoutFormerPeople = (powers: CompanyPowers, now: Date): CompanyPo
   const offices = groups.flatMap(({ id, members }) => officesOf(members).map((one) => ({ ...one, id })));
   // Those who left last always stay, so that a refusal can say whose term has ended.
   const lastEnd = offices.reduce((latest, { end }) => Math.max(latest, end), -Infinity);
-  const isOld = ({ end }: { end: number }): boolean => end <= now.getTime() - keptMs && end < lastEnd;
+  const isOld = ({ end, member }: (typeof offices)[number]): boolean =>
+    isErasedSeat(member.person) ? end <= now.getTime() : end <= now.getTime() - keptMs && end < lastEnd;
   if (!offices.some(isOld)) return powers;
   const hasLeft = (office: (typeof offices)[number]): boolean => {
     const { source } = office.member;

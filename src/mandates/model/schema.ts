@@ -9,6 +9,8 @@ import {
   documentReference,
   email,
   fractionOf,
+  grantorDocument,
+  holderCpf,
   instant,
   key,
   keys,
@@ -48,7 +50,7 @@ const instrumentSchema = z
       .describe('In a partial amendment: the `id`s of the rules that end the day before it starts.'),
     delegatedFrom: key.optional().describe('The `id` of the instrument that it is delegated from.'),
     grantedBy: z
-      .array(cpfOrCnpj)
+      .array(grantorDocument)
       .min(1)
       .max(20)
       .optional()
@@ -100,7 +102,7 @@ const citation = {
 
 const representativeSchema = z
   .strictObject({
-    cpf: cpf.optional(),
+    cpf: holderCpf.optional(),
     cnpj: cnpj.optional().describe('In place of `cpf`: a company that acts as representative.'),
     name,
     email: email.optional(),
@@ -115,7 +117,7 @@ const representativeSchema = z
     afterTermUntil: day.optional(),
     weight: z.int().min(0).max(1_000_000_000_000).optional().describe('Shares or quotas.'),
     delegatedBy: z
-      .strictObject({ cpf, role: role.optional() })
+      .strictObject({ cpf: holderCpf, role: role.optional() })
       .optional()
       .describe('A sub-delegation ends with this grant and never exceeds it.'),
     upTo: amount.optional(),

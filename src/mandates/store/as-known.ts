@@ -3,7 +3,7 @@ import type { Versioned } from '../model/holdings.ts';
 import { type Dated, statedStartOf, termOf } from '../model/instruments.ts';
 import type { Company } from '../model/schema.ts';
 import { withCorrections } from './corrections.ts';
-import { type Hindsight, readAsKnown, readVersionsSince } from './history.ts';
+import { erasedTerms, type Hindsight, readAsKnown, readVersionsSince } from './history.ts';
 import { companyAsKnown } from './known-at.ts';
 
 const startUnknown = 'O cadastro é posterior a esta data e não diz desde quando a pessoa exerce o cargo.';
@@ -55,6 +55,10 @@ export const readCompanyAsKnown = async (
   if (!isBeforeRecord) return { version, content: await readAsKnown(db, rows, at), isBeforeRecord };
 
   const versions = withCorrections(rows);
-  const content = companyAsKnown(undatedPart(versions[0] as Company, undated === 'assumed'), versions);
+  const content = companyAsKnown(
+    undatedPart(versions[0] as Company, undated === 'assumed'),
+    versions,
+    erasedTerms(rows),
+  );
   return { version, content, isBeforeRecord };
 };

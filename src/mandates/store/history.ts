@@ -1,6 +1,7 @@
 import type { Db } from '../../platform/postgres/pool.ts';
+import { isErasedSeat } from '../../shared/wording/erased-seat.ts';
 import type { Versioned } from '../model/holdings.ts';
-import type { Company, Content, Kind } from '../model/schema.ts';
+import type { Company, Content, Kind, Representative } from '../model/schema.ts';
 import { type CompanyVersion, withCorrections } from './corrections.ts';
 import { companyAsKnown } from './known-at.ts';
 import { awaitsContract, withOutgoingContracts } from './outgoing-contracts.ts';
@@ -22,7 +23,27 @@ type Version<K extends Kind> = {
   content: Content<K>;
   isCorrection: boolean;
   isLater: boolean;
+  isErasure?: boolean | null;
 };
+
+/** How the reason of the version that an erasure stores begins. */
+export const erasureReason = 'Erasure';
+
+/**
+ * Returns the terms that were on record when their holder was erased. If a later version lacks one, that does not show
+ * that it was entered by mistake, unless somebody was entered in its place.
+ */
+export const erasedTerms = (versions: readonly Version<'companies'>[]): Representative[] =>
+  versions.flatMap(({ content: { people = [] } }, at) => {
+    if (!versions[at + 1]?.isErasure) return [];
+
+    const entered = (versions.at(-1)?.content.people ?? []).filter(
+      ({ cpf }) => !people.some((old) => old.cpf === cpf),
+    );
+    const isTaken = ({ role, from, until }: Representative): boolean =>
+      entered.some((other) => other.role === role && other.from === from && other.until === until);
+    return people.filter((entry) => isErasedSeat(entry.cpf) && !isTaken(entry));
+  });
 
 /** Returns the version of a record that was in force at an instant, if any, and all later ones. */
 export const readVersionsSince = async <K extends Kind>(
@@ -31,7 +52,8 @@ export const readVersionsSince = async <K extends Kind>(
   { seenVersions, proposed }: Hindsight = {},
 ): Promise<Version<K>[]> => {
   const { rows } = await db.query<Version<K>>(
-    `SELECT versao AS version, conteudo::json AS content, correcao AS "isCorrection", vigente_desde > $3 AS "isLater"
+    `SELECT versao AS version, conteudo::json AS content, correcao AS "isCorrection", vigente_desde > $3 AS "isLater",
+       starts_with(motivo, '${erasureReason} ') AS "isErasure"
      FROM versoes_mandato WHERE tipo = $1 AND chave = $2 AND versao >= (
        SELECT least(coalesce(max(versao), 0), $4::int) FROM versoes_mandato
        WHERE tipo = $1 AND chave = $2 AND vigente_desde <= $3)
@@ -70,11 +92,11 @@ export const readAsKnown = async (
 ): Promise<Company> => {
   const [first, ...later] = withCorrections(since) as [Company, ...Company[]];
   const previous = (since[0]?.version ?? 1) - 1;
-  if (previous === 0 || !awaitsContract(first, at)) return companyAsKnown(first, later);
+  if (previous === 0 || !awaitsContract(first, at)) return companyAsKnown(first, later, erasedTerms(since));
 
   const stored = await readVersionsUpTo(db, first.cnpj, previous);
   const earlier = withCorrections([...stored, ...since]).slice(0, stored.length);
-  return companyAsKnown(withOutgoingContracts(first, earlier, at), later);
+  return companyAsKnown(withOutgoingContracts(first, earlier, at), later, erasedTerms(since));
 };
 
 /**

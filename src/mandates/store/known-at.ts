@@ -31,6 +31,8 @@ type Version<T> = {
   items: readonly T[];
   isDated: (item: Dated) => boolean;
   impliedStart: (item: Dated) => string | undefined;
+  /** Whether an entry stays true although this version lacks it. */
+  outlasts?: (item: T) => boolean;
 };
 
 /**
@@ -110,8 +112,9 @@ const advance = <T extends Dated>(
       if (later) return follow(entry, later, version);
       // Removing a representative, rule or approval has no effective date, so one that was stored at the
       // requested past instant still applies then. One that was both added and removed after that instant
-      // does not, unless it was replaced.
-      return entry.original || replacedAfter(papers, entry.known) ? [{ removedIn: version, ...entry }] : [];
+      // does not, unless it was replaced or erased.
+      const stays = entry.original || replacedAfter(papers, entry.known) || version.outlasts?.(entry.latest);
+      return stays ? [{ removedIn: version, ...entry }] : [];
     }),
     ...[...unmatched].flatMap((item) => (version.isDated(item) ? [{ known: item, latest: item }] : [])),
   ];
@@ -130,7 +133,10 @@ const beginsAfter = (papers: Papers, earlier: Dated, later: Dated): boolean => {
 const firstDay = '1900-01-01';
 
 /** Whether an entry that cited no instrument was later filed under by-laws. Their `issued` does not start it. */
-const isFiledLater = (papers: Papers, { known, original }: Tracked<Dated>): boolean =>
+const isFiledLater = (
+  papers: Papers,
+  { known, original }: Pick<Tracked<Dated>, 'known' | 'original'>,
+): boolean =>
   original !== undefined &&
   original.instrument === undefined &&
   !citesPowerOfAttorney(papers, known) &&
@@ -280,8 +286,13 @@ const withDistinctIds = (papers: Papers, rules: readonly MandateRule[]): Mandate
  * and revocation dates and the replacements in later versions. Every other change takes effect when it is stored
  * ("When a signature counts" in `docs/reference/signing-rules.md`).
  * @param since the versions stored since, oldest first
+ * @param erased see `erasedTerms`
  */
-export const companyAsKnown = (base: Company, since: readonly Company[]): Company => {
+export const companyAsKnown = (
+  base: Company,
+  since: readonly Company[],
+  erased: readonly Representative[] = [],
+): Company => {
   if (since.length === 0) return base;
   const { versions, storedIds } = withDistinctInstruments(base, since);
   const later = withoutConversion(base, versions);
@@ -303,8 +314,10 @@ export const companyAsKnown = (base: Company, since: readonly Company[]): Compan
       isDated: isDatedIn(version),
       impliedStart: (item) => impliedStartOf(base, version, item),
     }));
+  const outlasts = (entry: Representative): boolean =>
+    erased.some((term) => isSameGrant(term, entry) && term.from === entry.from);
   const [laterPeople, laterRules, laterApprovals] = [
-    each(withRevocations),
+    each(withRevocations).map((version): Version<Representative> => ({ ...version, outlasts })),
     each(({ rules }) => rules),
     each(({ approvals }) => approvals),
   ];

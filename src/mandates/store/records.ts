@@ -5,6 +5,7 @@ import { type Db, prepared, type Tx, unnestBatch } from '../../platform/postgres
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { headOfficeOf, isCnpj } from '../../shared/cpf-cnpj.ts';
 import { searchWords } from '../../shared/search-words.ts';
+import { isErasedSeat } from '../../shared/wording/erased-seat.ts';
 import {
   entriesInForce,
   holdingsOf,
@@ -58,7 +59,8 @@ const peopleOf = (entry: Entry): object[] => {
     ];
   }
   if (entry.kind !== 'companies') return [];
-  return [...Map.groupBy(entry.content.people ?? [], documentOf)].map(([documento, entries]) => ({
+  const named = (entry.content.people ?? []).filter(({ cpf }) => !isErasedSeat(cpf));
+  return [...Map.groupBy(named, documentOf)].map(([documento, entries]) => ({
     documento,
     nome: entries[0]?.name,
     email: entries.findLast(({ email }) => email)?.email,

@@ -32,12 +32,16 @@ beforeAll(async () => {
 afterAll(() => Promise.all([database.drop(), rm(folder, { recursive: true })]));
 
 const apply = (kind: Kind, value: object, options: Partial<ApplyOptions<unknown>> = {}) =>
-  applyEntries({ db, store, clock: () => new Date() }, [{ kind, value, line: 1, lineOf: () => 1 }], {
-    author: 'ana',
-    folder,
-    checksKeys: true,
-    ...options,
-  });
+  applyEntries(
+    { db, store, personIdKeys: () => [], clock: () => new Date() },
+    [{ kind, value, line: 1, lineOf: () => 1 }],
+    {
+      author: 'ana',
+      folder,
+      checksKeys: true,
+      ...options,
+    },
+  );
 const director = (n: number, more: object = {}) => ({
   cpf: cpfNumber(n),
   name: `Pessoa ${n} Prado`,

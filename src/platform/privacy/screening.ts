@@ -89,6 +89,13 @@ const wording: Record<ReturnOutcome, (records: string, references: string) => st
   unchecked: (_, references) => `an erasure (${references}) began during this write: ${eraseAgain}`,
 };
 
+export const missingKeyNotices = (unreadable: readonly Request[]): string[] =>
+  unreadable.length === 0
+    ? []
+    : [
+        `cannot recognise people who were erased (${showReferences(referencesOf(unreadable))}): set PERSON_ID_KEY, and list its earlier values in PREVIOUS_PERSON_ID_KEYS`,
+      ];
+
 const noticesOf = (tallies: Iterable<Tally>, unreadable: readonly Request[]): string[] => {
   const notices: string[] = [];
   for (const [place, inPlace] of Map.groupBy(tallies, (tally) => tally.place))
@@ -99,11 +106,7 @@ const noticesOf = (tallies: Iterable<Tally>, unreadable: readonly Request[]): st
       );
     }
 
-  if (unreadable.length > 0)
-    notices.push(
-      `cannot recognise people who were erased (${showReferences(referencesOf(unreadable))}): set PERSON_ID_KEY, and list its earlier values in PREVIOUS_PERSON_ID_KEYS`,
-    );
-  return notices;
+  return [...notices, ...missingKeyNotices(unreadable)];
 };
 
 const storeTallies = async (tx: Db, tallies: readonly Tally[]): Promise<void> => {

@@ -1,5 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import type { CompanyMandate, MandateRepresentative } from '../../../../src/client/openapi.ts';
+import { isErasedSeat } from '../../../../src/shared/wording/erased-seat.ts';
 import { grantLimitWords, instrumentName, type Names } from '../../../../src/shared/wording/mandates.ts';
 import { count, document } from '../../format.ts';
 import { Section } from '../../parts/section.tsx';
@@ -15,11 +16,14 @@ type Props = { view: CompanyMandate; names: Names };
 type Post = { entry: MandateRepresentative; index: number };
 
 /** Links to a person's page. The CPF goes in the browser's history state, so that it stays out of the URL. */
-export const PersonLink = ({ cpf, name }: { cpf: string; name: string }) => (
-  <Link to="/empresas/pessoa" state={{ person: { cpf, name } }}>
-    {name}
-  </Link>
-);
+export const PersonLink = ({ cpf, name }: { cpf: string; name: string }) =>
+  isErasedSeat(cpf) ? (
+    name
+  ) : (
+    <Link to="/empresas/pessoa" state={{ person: { cpf, name } }}>
+      {name}
+    </Link>
+  );
 
 const isOver = ({ states }: CompanyMandate, { index }: Post): boolean =>
   ['revoked', 'expired'].includes(states.people[index]?.state ?? '');

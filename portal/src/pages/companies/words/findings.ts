@@ -60,6 +60,10 @@ const findings: Names = {
   grantors_missing: 'Não consta quem outorgou a procuração. Confira no documento se podia outorgá-la.',
   grantors_insufficient:
     'Pelas regras do cadastro, quem outorgou a procuração não basta para outorgá-la. Os outorgados só assinam com revisão.',
+  erased_left_out:
+    'Uma pessoa deste cadastro teve os dados eliminados a pedido. Ela continua como “Pessoa apagada”.',
+  erased_returns:
+    'Uma pessoa deste cadastro teve os dados eliminados a pedido. Confira se há um novo vínculo.',
   grant_remains: 'Esta pessoa continua com poderes por outra procuração.',
   role_not_named: 'Nenhuma regra cita este cargo. Confira a grafia.',
   delegation_undated: 'Quem substabelece tem mais de um mandato. Sem “Desde”, vale o mais antigo.',

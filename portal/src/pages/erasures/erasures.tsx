@@ -1,0 +1,159 @@
+import { Button, Textarea, TextInput, UnstyledButton } from '@mantine/core';
+import { getRouteApi } from '@tanstack/react-router';
+import { useState } from 'react';
+import type { Suppression } from '../../../../src/client/openapi.ts';
+import { counted, shortInstant } from '../../format.ts';
+import { useChange } from '../../parts/action.ts';
+import { useApiQuery } from '../../parts/api-query.ts';
+import { Form } from '../../parts/form.tsx';
+import { Page, Panel } from '../../parts/page.tsx';
+import { ProblemNotice } from '../../parts/problem-notice.tsx';
+import { QueryResult } from '../../parts/query-result.tsx';
+import { Section } from '../../parts/section.tsx';
+import { StateWord } from '../../parts/state.tsx';
+import { Table } from '../../parts/table.tsx';
+import { useDesk } from '../../session/session.tsx';
+
+const route = getRouteApi('/eliminacoes');
+
+type Outcome = Suppression['returns'][number]['outcome'];
+
+const outcomeWords: Record<Outcome, (records: number) => string> = {
+  left_out: (records) => counted(records, 'barrado', 'barrados'),
+  anonymised: (records) => counted(records, 'anonimizado', 'anonimizados'),
+  stored: (records) => counted(records, 'novo, gravado', 'novos, gravados'),
+  unchecked: () => 'Sem conferência',
+};
+
+const stateOf = ({ endedAt, returns }: Suppression) => {
+  const has = (wanted: Outcome): boolean => returns.some(({ outcome }) => outcome === wanted);
+
+  if (endedAt) return <span className="soft">Bloqueio encerrado</span>;
+  if (has('stored')) return <StateWord tone="warn">Chegaram dados novos</StateWord>;
+  if (has('unchecked')) return <StateWord tone="warn">Houve carga sem conferência</StateWord>;
+  return <StateWord tone="good">{returns.length > 0 ? 'Reenvios barrados' : 'Nada voltou'}</StateWord>;
+};
+
+/** Shows the data protection officer what has arrived since each erasure. */
+export const ErasuresPage = () => {
+  const { busca, item } = route.useSearch();
+  const navigate = route.useNavigate();
+  const [text, setText] = useState(busca ?? '');
+  const list = useApiQuery('GET /v1/privacy/suppressions', { query: { reference: busca } });
+
+  const chosen = list.data?.items.find(({ id }) => id === item);
+  const choose = (id?: string): void =>
+    void navigate({ search: { busca, item: id }, replace: true, resetScroll: false });
+
+  return (
+    <Page
+      title="Eliminações"
+      panel={chosen && <RequestPanel key={chosen.id} request={chosen} close={() => choose()} />}
+    >
+      <Form send={() => void navigate({ search: { busca: text.trim() }, replace: true })} className="actions">
+        <TextInput
+          aria-label="Número do pedido"
+          placeholder="Número do pedido"
+          value={text}
+          onChange={({ currentTarget }) => setText(currentTarget.value)}
+        />
+        <Button type="submit" variant="default">
+          Procurar
+        </Button>
+      </Form>
+      <QueryResult to={list} waiting="Carregando os pedidos">
+        {({ items }) => (
+          <Table
+            items={items}
+            keyOf={({ id }) => id}
+            isChosen={({ id }) => id === item}
+            empty={busca ? `Nenhum pedido tem o número “${busca}”.` : 'Ninguém teve os dados eliminados.'}
+            columns={[
+              {
+                name: 'Pedido',
+                of: ({ id, reference }) => (
+                  <UnstyledButton className="pick" onClick={() => choose(id)}>
+                    {reference}
+                  </UnstyledButton>
+                ),
+              },
+              { name: 'Desde a eliminação', of: stateOf },
+              {
+                name: 'Eliminação',
+                className: 'number soft',
+                of: ({ startedAt }) => shortInstant(startedAt),
+              },
+            ]}
+          />
+        )}
+      </QueryResult>
+      {list.data?.hasMore && <p className="faint">Há mais pedidos. Procure pelo número.</p>}
+    </Page>
+  );
+};
+
+const RequestPanel = ({ request, close }: { request: Suppression; close: () => void }) => {
+  const { may } = useDesk();
+  const { id, reference, returns, endedAt, endedBy } = request;
+
+  return (
+    <Panel label="Pedido de eliminação" title={reference} close={close}>
+      <Section title="O que chegou depois">
+        <Table
+          items={returns}
+          keyOf={({ place, outcome }) => `${place} ${outcome}`}
+          empty="Nenhum registro desta pessoa."
+          columns={[
+            { name: 'Onde', of: ({ place }) => (place === 'mandates' ? 'Mandatos' : place) },
+            { name: 'Registros', of: ({ outcome, records }) => outcomeWords[outcome](records) },
+            { name: 'Último', className: 'number soft', of: ({ lastAt }) => shortInstant(lastAt) },
+          ]}
+        />
+        {!endedAt && returns.some(({ outcome }) => outcome === 'stored' || outcome === 'unchecked') && (
+          <p className="soft">
+            Se a pessoa não tem um novo vínculo, peça à operação que repita a eliminação.
+          </p>
+        )}
+      </Section>
+      {endedAt && (
+        <p role="status">
+          Bloqueio encerrado por {endedBy} ({shortInstant(endedAt)}).
+        </p>
+      )}
+      {!endedAt && may('privacy:write') && <Ending id={id} />}
+    </Panel>
+  );
+};
+
+const Ending = ({ id }: { id: string }) => {
+  const { call } = useDesk();
+  const [reason, setReason] = useState('');
+  const end = useChange(async () => {
+    await call('POST /v1/privacy/suppressions/{id}/end', { path: { id }, body: { reason } });
+  });
+
+  return (
+    <Section title="A pessoa voltou a ser cliente?">
+      <p className="soft">
+        Sem o bloqueio, as próximas cargas gravam também os registros eliminados. Isso não pode ser desfeito.
+      </p>
+      <Textarea
+        label="Motivo"
+        maxLength={1_000}
+        value={reason}
+        onChange={({ currentTarget }) => setReason(currentTarget.value)}
+      />
+      {end.problem && <ProblemNotice problem={end.problem} />}
+      <div className="actions">
+        <Button
+          variant="default"
+          disabled={reason.trim() === ''}
+          loading={end.busy}
+          onClick={() => void end.run()}
+        >
+          Encerrar o bloqueio
+        </Button>
+      </div>
+    </Section>
+  );
+};

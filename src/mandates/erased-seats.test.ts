@@ -1,0 +1,112 @@
+import { expect, it } from 'vitest';
+import {
+  type Asked,
+  attorney,
+  company,
+  cpfOf,
+  director,
+  inputFor,
+  paper,
+} from '../../test/mandates/records.ts';
+import { newRandom, type Random } from '../../test/quorum/random.ts';
+import { times } from '../../test/services/runner/times.ts';
+import { decideUnhashed } from '../quorum/quorum.ts';
+import { redacted, withoutPerson } from './erased-seats.ts';
+import type { Company, MandateRule, Representative } from './model/schema.ts';
+import { undatedPart } from './store/as-known.ts';
+import { companyAsKnown } from './store/known-at.ts';
+
+const loan = 'sign_credit_contract';
+/** Terms begin and end with a year, so these days stand for all. */
+const days = ['2021', '2022', '2023'].map((year) => `${year}-06-15T15:00:00.000Z`);
+
+const termOf = (random: Random): Partial<Representative> => ({
+  ...random.pick([
+    { from: '2021-01-01', until: '2021-12-31' },
+    { from: '2022-01-01', until: '2022-12-31' },
+    { until: '2022-12-31' },
+    { from: '2021-01-01' },
+  ]),
+  ...random.pick([
+    {},
+    {},
+    {},
+    { suspended: true },
+    { upTo: '5.00' },
+    { reservations: ['Só capital de giro.'] },
+  ]),
+});
+
+const companyOf = (random: Random, spelling: 'signers' | 'allow'): Company => {
+  const officers = (): Asked[] => [
+    { diretor: random.pick([1, 2, 'all', 'majority', { weight: 'majority' }] as const) },
+  ];
+  const special: MandateRule =
+    spelling === 'allow'
+      ? { power: loan, require: officers(), delegable: random.chance(0.7) }
+      : { power: loan, signers: officers(), prevails: true };
+  const rules: MandateRule[] = [
+    { power: '*', [spelling]: officers() },
+    { power: loan, instrument: 'p', [spelling]: [{ procurador: random.pick([1, 'all', 'majority']) }] },
+    ...random.some([special], 0.5),
+  ];
+
+  const people = [
+    ...[...'ABC'].map((name) => director(name, { ...termOf(random), weight: random.pick([10, 30, 60]) })),
+    ...[...'PQ'].map((name) => attorney(name, 'p', termOf(random))),
+  ];
+  const grantedBy = [...random.pick(['A', 'AB', 'ABC'])].map(cpfOf);
+  return company(
+    people,
+    rules,
+    paper('p', { issued: '2021-01-01', grantedBy, grantorsConfirmed: random.chance(0.2) }),
+  );
+};
+
+/** Who signs on each day: by the current version, and as known for a day before the first. */
+const signersOf = (versions: [Company, ...Company[]], erased = ''): string[][] =>
+  [versions.at(-1) as Company, companyAsKnown(undatedPart(versions[0], true), versions)].flatMap((record) =>
+    days.map((at) => {
+      const { verdict, coalitions } = decideUnhashed(inputFor(record, { power: loan, at }));
+      const sets = verdict === 'quorum' ? coalitions.minimal : [];
+      return sets
+        .map((set) =>
+          set
+            .map((id) => (id.length > 1 ? erased : id))
+            .sort()
+            .join('+'),
+        )
+        .sort();
+    }),
+  );
+
+it.each(['signers', 'allow'] as const)(
+  'erasing anybody from a mandate with %s changes no set of signers on any day',
+  { timeout: 600_000 },
+  (spelling) => {
+    let signedJointly = 0;
+
+    for (let seed = 0; seed < times(6, 500); seed++) {
+      const record = companyOf(newRandom(seed), spelling);
+      const before = signersOf([record]);
+
+      for (const name of 'ABCPQ') {
+        const [cpf, seat] = [cpfOf(name), 'apagada-0a1b2c3d'];
+        const current = withoutPerson(record, {
+          cpf,
+          seat,
+          at: new Date('2024-01-01'),
+          namesPerson: () => false,
+          ids: new Map(),
+        });
+        if (typeof current === 'string') continue;
+
+        const past: Company = JSON.parse(redacted(JSON.stringify(record), cpf, seat));
+        expect(JSON.stringify([past, current])).not.toContain(cpf);
+        expect(signersOf([past, current], name), `seed ${seed}, ${name}`).toEqual(before);
+        if (before.flat().some((set) => set.includes(name) && set !== name)) signedJointly++;
+      }
+    }
+    expect(signedJointly).toBeGreaterThan(0);
+  },
+);

@@ -1,0 +1,167 @@
+// @module-tag slow
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { dotted } from '../../../test/erasure/erasure-desk.ts';
+import { openReturnsSite, type ReturnsSite } from '../../../test/erasure/returns-site.ts';
+import { prepareRollback } from '../../entry/downgrade.ts';
+import { parseConfig } from '../../platform/config.ts';
+import { openScreening } from '../../platform/privacy/screening.ts';
+import { suppressionDeps } from '../../platform/privacy/suppressions.ts';
+import { newSecrets } from '../../platform/security/installation-secrets.ts';
+
+let site: ReturnsSite;
+beforeEach(async () => {
+  site = await openReturnsSite();
+});
+afterEach(() => site.close());
+
+const [zilda, regina] = ['82640193740', '61520487371'];
+const [header, hers, others] = ['id,cpf,nome,saldo', `1,${zilda},Zilda,10`, `2,${regina},Regina,20`];
+const customers = [header, hers, others];
+const deletes = ['--personal', 'cpf:delete,nome:hidden'];
+
+const leftOut = '1 record left out, as erased before (R1)';
+const stored = '1 record of people who were erased (R1) accepted as new';
+const names = (table: string) => site.lines(`SELECT DISTINCT nome FROM ${table}`);
+
+it('a table without a key leaves out the same row however it arrives, and announces any other', async () => {
+  const rejected = `3,${zilda},Zilda,1,surplus`;
+  await site.load('t.a', [...customers, others, rejected], ...deletes, '--origin');
+  await site.erase(zilda, 'R1');
+
+  expect(await site.load('t.a', customers, '--dry-run')).toContain(leftOut);
+  expect(await site.returns('R1')).toEqual([]);
+  expect(await site.load('t.a', [header, hers], '--replace')).toContain(leftOut);
+  const respelt = `1,${dotted(zilda)},Zilda,10.00`;
+  expect(await site.load('t.a', [header, others, others, respelt, rejected])).toContain(`t.a: ${leftOut}`);
+  const sql = `SELECT 1 AS id, '${zilda}' AS cpf, 'Zilda' AS nome, 10 AS saldo`;
+  const fromDatabase = await site.attempt('load', site.snapshots.url(), '--query', sql, '--table', 't.a');
+  expect(fromDatabase).toMatchObject({ exitCode: 0, stdout: expect.stringContaining(leftOut) });
+  expect(await names('t.a')).toEqual(['Regina']);
+  expect(await site.lines('FROM t.a_quarantine')).toEqual([]);
+
+  const large = await site.load('t.a', [header, ...Array(100_000).fill(others), hers, `9,${zilda},Nova,1`]);
+  expect(large).toContain(leftOut);
+  expect(large).toContain(stored);
+  expect(await names('t.a')).toEqual(['Nova', 'Regina']);
+
+  expect(await site.load('t.masked', customers, '--personal', 'cpf')).toContain(stored);
+  expect(await site.load('t.undeclared', customers)).toContain(stored);
+  expect((await site.attempt('sql', sql, '--into', 't.saved')).stdout).toContain(stored);
+  expect(await site.returns('R1')).toEqual([
+    't.a left_out',
+    't.a stored',
+    't.a_quarantine left_out',
+    't.masked stored',
+    't.saved stored',
+    't.undeclared stored',
+  ]);
+});
+
+it("a key identifies the erased row, but never somebody else's, nor a customer who comes back", async () => {
+  const contracts = ['id,cpf,fim', `1,${zilda},2001-01-01`, `2,${zilda},2999-01-01`];
+  const shared = ['id,cpf,avalista', `1,${regina},${zilda}`];
+  await site.load('t.deleted', customers, ...deletes, '--key', 'id');
+  await site.load('t.anonymised', customers, '--personal', 'cpf:anonymise,nome', '--key', 'id');
+  await site.load('t.person', customers, ...deletes, '--key', 'cpf');
+  await site.load('t.retained', contracts, '--personal', 'cpf:delete', '--retain', 'fim:30', '--key', 'id');
+  await site.load('t.shared', shared, '--personal', 'cpf:delete,avalista:anonymise');
+  await site.erase(zilda, 'R1');
+  const changed = [header, `1,${zilda},Zilda,11`];
+
+  expect(await site.load('t.deleted', [header, `1,${regina},Reused,10`], '--key', 'id')).toBe('');
+  expect(await site.load('t.deleted', changed, '--key', 'id')).toContain(leftOut);
+  expect(await names('t.deleted')).toEqual(['Regina', 'Reused']);
+
+  expect(await site.load('t.anonymised', changed, '--key', 'id')).toContain('1 record anonymised');
+  expect(await site.lines('FROM t.anonymised')).toEqual(['1,,,11.00', `${others}.00`]);
+
+  expect(await site.load('t.person', customers, '--key', 'cpf')).toContain(leftOut);
+  expect(await site.load('t.person', changed, '--key', 'cpf')).toContain(stored);
+  expect(await names('t.person')).toEqual(['Regina', 'Zilda']);
+
+  expect(await site.load('t.retained', contracts, '--replace')).toBe(`t.retained: ${leftOut}`);
+  expect(await site.lines('SELECT id FROM t.retained')).toEqual(['2']);
+
+  await site.load('t.shared', shared, '--replace');
+  expect(await site.lines('FROM t.shared')).toEqual([`1,${regina},`]);
+});
+
+it('a consolidation leaves out an event that is delivered again, also after a rollback', async () => {
+  const personal = { document: { shown: 'hidden', erase: 'delete', field: 'cpf' } };
+  const policies = { purposes: {}, tables: { 'app.eventos': { about: '', personal }, '*': { about: '' } } };
+  site.env['LAKE_POLICIES'] = await site.file('policies.json', JSON.stringify(policies));
+  const events = `{"cpf":"${zilda}"}\n{"cpf":"${regina}"}\n{"cpf":"${zilda}",\n`;
+  const consolidate = () => site.attempt('consolidate', join(site.folder, 'in'), '--table', 'app.eventos');
+  await mkdir(join(site.folder, 'in'));
+  await site.file('in/1.jsonl', events);
+  await consolidate();
+  await site.erase(zilda, 'R1');
+
+  await site.file('in/2.jsonl', events);
+  const again = await consolidate();
+  expect(again).toMatchObject({ exitCode: 0, stderr: expect.stringContaining(`app.eventos: ${leftOut}`) });
+  await site.lastro('consolidate', 'rollback', again.stdout.split(':')[0] ?? '');
+  expect((await consolidate()).stderr).toContain(`app.eventos: ${leftOut}`);
+
+  expect(await site.lines('SELECT DISTINCT document FROM app.eventos')).toEqual([`{"cpf":"${regina}"}`]);
+  expect(await site.lines('SELECT id FROM app.eventos_quarantine')).toEqual([]);
+});
+
+it('a suppression, its returns and its end survive a restore and a rotation of the key', async () => {
+  await site.load('t.a', customers, ...deletes);
+  const restores = [await site.snapshots.take(), await site.snapshots.take()];
+  const restore = async (): Promise<void> => {
+    await restores.pop()?.();
+    await site.lastro('database', 'restored', '--reason', 'test');
+  };
+  // The restored table lacks this row, so only the journal knows it.
+  const later = [header, `7,${zilda},Zilda,70`];
+  await site.load('t.a', later);
+  await site.erase(zilda, 'R1');
+
+  const previous = site.env['PERSON_ID_KEY'] ?? '';
+  site.env['PERSON_ID_KEY'] = (await newSecrets()).PERSON_ID_KEY;
+  expect(await site.load('t.a', later, '--dry-run')).toContain(
+    'cannot recognise people who were erased (R1)',
+  );
+  site.env['PREVIOUS_PERSON_ID_KEYS'] = previous;
+  await site.attempt('secrets', 'accept', 'PERSON_ID_KEY');
+  await restore();
+  expect(await site.load('t.a', later)).toContain(leftOut);
+  expect(await names('t.a')).toEqual(['Regina']);
+  await expect(prepareRollback(parseConfig(site.env), site.pool(), '0.6.0')).rejects.toThrow(
+    'kept from coming back: R1',
+  );
+
+  await site.lastro('suppression', 'R1', '--end', '--reason', 'Nova conta');
+  await restore();
+  expect(await site.returns('R1')).toEqual(['t.a left_out']);
+  expect(await site.load('t.a', later)).toBe('');
+  expect(await names('t.a')).toEqual(['Regina', 'Zilda']);
+  expect((await site.pool().query('SELECT FROM erased_records')).rowCount).toBe(0);
+});
+
+it('announces a person of whose erasure there is only a receipt, and keeps her out once it is repeated', async () => {
+  await site.erase(zilda, 'R0');
+  await site.pool().query(
+    `DELETE FROM suppressions;
+     INSERT INTO erasure_receipts (receipt_id, reference, person_ids, erased_by, erased_at, hold_ids, outcome)
+     SELECT 'rcp_1', 'R1', person_ids, erased_by, erased_at, hold_ids, outcome FROM erasure_receipts`,
+  );
+
+  expect(await site.load('t.a', customers, ...deletes)).toContain(stored);
+  await site.erase(zilda, 'R1');
+  expect(await site.load('t.a', customers)).toContain(leftOut);
+});
+
+it('reports a write that began before an erasure', async () => {
+  const screening = await openScreening(suppressionDeps(parseConfig(site.env), site.pool()));
+  await site.erase(zilda, 'R1');
+
+  expect(await screening.record(site.pool(), 't.a')).toEqual([
+    expect.stringContaining('(R1) began during this write'),
+  ]);
+  expect(await site.returns('R1')).toEqual(['t.a unchecked']);
+});
