@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest';
 import { avoidMidnight } from '../../test/services/runner/midnight.ts';
 import { chromiumMissing } from '../../test/services/servers/chromium.ts';
+import { erasureTests } from './chromium/erasures.ts';
 import { firstRunTests } from './chromium/first-run.ts';
 import { closeFixture, closePage, openEmptyFixture, openEnglishPage } from './chromium/fixture.ts';
 import { recordTests } from './chromium/records.ts';
@@ -17,5 +18,6 @@ describe.skipIf(missing !== undefined)(
     afterEach(closePage);
     firstRunTests();
     recordTests();
+    erasureTests();
   },
 );

@@ -3911,6 +3911,46 @@ export type SubjectRequest = { document: string; purpose: string };
 
 export type PersonAuditSearch = { document: string; cursor?: string; limit?: number };
 
+export type Suppression = {
+  id: string;
+  reference: string;
+  startedAt: string;
+  endedAt: string | null;
+  endedBy: string | null;
+  returns: {
+    place: string;
+    outcome: 'left_out' | 'anonymised' | 'stored' | 'unchecked';
+    records: number;
+    firstAt: string;
+    lastAt: string;
+  }[];
+};
+
+export type SubjectRequestPage = {
+  items: {
+    at: string;
+    by: string;
+    name: string | null;
+    action: string;
+    resource: string;
+    areaId: string | null;
+    order: { contractId: string | null; company: string | null } | null;
+    company: { cnpj: string; name: string } | null;
+    requestId: string | null;
+    detail: Record<string, unknown>;
+    sealed: boolean;
+  }[];
+  next: string | null;
+  partial: boolean;
+  sealedAt: string | null;
+  notRecorded?: string[];
+  suppressions?: Suppression[];
+};
+
+export type SuppressionList = { items: Suppression[]; hasMore: boolean };
+
+export type SuppressionEnd = { reason: string };
+
 export type ErasureReceiptRequest = { reference: string; document?: string };
 
 export type PdfSignature = {
@@ -4660,6 +4700,7 @@ export type Api = {
         }[];
         isWhole: boolean;
       };
+      notices?: string[];
     };
   };
   'GET /v1/mandates/templates': { answer: { items: MandateTemplate[] } };
@@ -4846,7 +4887,9 @@ export type Api = {
   'POST /v1/reports/subject': { body: SubjectRequest; answer: SubjectReport };
   'POST /v1/privacy/access-answer': { body: SubjectRequest; answer: Response };
   'POST /v1/privacy/audit': { body: PersonAuditSearch; answer: AuditPage };
-  'GET /v1/privacy/requests': { query: { month?: string; cursor?: string }; answer: AuditPage };
+  'GET /v1/privacy/requests': { query: { month?: string; cursor?: string }; answer: SubjectRequestPage };
+  'GET /v1/privacy/suppressions': { query: { reference?: string }; answer: SuppressionList };
+  'POST /v1/privacy/suppressions/{id}/end': { body: SuppressionEnd; answer: Suppression };
   'POST /v1/privacy/erasure-receipt': { body: ErasureReceiptRequest; answer: Response };
   'GET /v1/privacy/record': { answer: Response };
   'GET /v1/orders/{orderKey}/signed-documents': {

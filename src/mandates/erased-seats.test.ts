@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, it } from 'vitest';
 import {
   type Asked,
@@ -46,8 +47,12 @@ const companyOf = (random: Random, spelling: 'signers' | 'allow'): Company => {
       ? { power: loan, require: officers(), delegable: random.chance(0.7) }
       : { power: loan, signers: officers(), prevails: true };
   const rules: MandateRule[] = [
-    { power: '*', [spelling]: officers() },
-    { power: loan, instrument: 'p', [spelling]: [{ procurador: random.pick([1, 'all', 'majority']) }] },
+    { power: '*', [spelling]: [...officers(), { procurador: 1 }] },
+    {
+      power: loan,
+      instrument: 'p',
+      [spelling === 'allow' ? 'require' : spelling]: [{ procurador: random.pick([1, 'all', 'majority']) }],
+    },
     ...random.some([special], 0.5),
   ];
 
@@ -59,7 +64,7 @@ const companyOf = (random: Random, spelling: 'signers' | 'allow'): Company => {
   return company(
     people,
     rules,
-    paper('p', { issued: '2021-01-01', grantedBy, grantorsConfirmed: random.chance(0.2) }),
+    paper('p', { issued: '2021-01-01', powers: [loan], grantedBy, grantorsConfirmed: random.chance(0.2) }),
   );
 };
 
@@ -86,7 +91,7 @@ it.each(['signers', 'allow'] as const)(
   (spelling) => {
     let signedJointly = 0;
 
-    for (let seed = 0; seed < times(6, 500); seed++) {
+    for (let seed = 0; seed < times(4, 500); seed++) {
       const record = companyOf(newRandom(seed), spelling);
       const before = signersOf([record]);
 

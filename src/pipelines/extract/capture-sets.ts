@@ -260,3 +260,14 @@ export const mergedCaptures = async (
 
 export const findCapture = async (db: Db, captureId: string): Promise<IndexedCapture | undefined> =>
   (await db.query<IndexedCapture>(`${selectCaptures} WHERE c.capture_id = $1 LIMIT 1`, [captureId])).rows[0];
+
+/**
+ * Totals of a window's extraction. `resumed` is true if it continued an extraction that an earlier run left
+ * unfinished.
+ */
+export type Captured = {
+  readonly calls: number;
+  readonly bytes: number;
+  readonly resumed: boolean;
+  readonly notices?: readonly string[];
+};

@@ -28,6 +28,7 @@ import {
 import {
   abandonSets,
   advanceSet,
+  type Captured,
   findOpenSet,
   initialProgress,
   knownPageSizes,
@@ -74,17 +75,6 @@ export type CaptureRequest = {
   /** The window is not the next one in order: it is repeated, retried, or fills a gap. */
   readonly isBackfill?: boolean;
   readonly signal: AbortSignal;
-};
-
-/**
- * Totals of a window's extraction. `resumed` is true if it continued an extraction that an earlier run left
- * unfinished.
- */
-export type Captured = {
-  readonly calls: number;
-  readonly bytes: number;
-  readonly resumed: boolean;
-  readonly notices?: readonly string[];
 };
 
 /**

@@ -7,8 +7,13 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { newId } from '../../shared/ids.ts';
 import type { CadenceName } from '../definition/windows.ts';
 import { PipelineError } from '../errors.ts';
-import { advanceSet, type IndexedCapture, initialProgress, openSet } from '../extract/capture-sets.ts';
-import type { Captured } from '../extract/capture-window.ts';
+import {
+  advanceSet,
+  type Captured,
+  type IndexedCapture,
+  initialProgress,
+  openSet,
+} from '../extract/capture-sets.ts';
 import { sha256 } from '../extract/page-reader.ts';
 import type { ReadDeps } from '../table-files.ts';
 import type { PipelineDeps } from '../types.ts';

@@ -20,7 +20,7 @@ export const secretsTopic = {
     },
     PREVIOUS_PERSON_ID_KEYS: {
       about:
-        'Comma-separated earlier values of PERSON_ID_KEY. They are only read: a restore to a time before a rotation needs them for the journal.',
+        'Comma-separated earlier values of PERSON_ID_KEY. They are only read: a restore to a time before a rotation needs them for the journal, and writers to recognise erased people.',
       schema: z
         .string()
         .transform((text) => text.split(',').map((part) => part.trim()))

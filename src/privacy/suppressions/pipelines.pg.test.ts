@@ -54,7 +54,12 @@ const columns = {
   nome: { type: 'string' },
   saldo: { type: 'long' },
 } as const;
-const api = { kind: 'http', base: 'https://crm.example', path: '/clientes', records: 'itens' } as const;
+const api = {
+  kind: 'http',
+  base: { env: 'CRM_URL', default: 'https://crm.example' },
+  path: '/clientes',
+  records: 'itens',
+} as const;
 
 const pipelineOf = (more: Partial<Pipeline> = {}): Pipeline =>
   definePipeline({

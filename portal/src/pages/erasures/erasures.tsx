@@ -13,15 +13,16 @@ import { Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
+import './erasures.css';
 
 const route = getRouteApi('/eliminacoes');
 
 type Outcome = Suppression['returns'][number]['outcome'];
 
 const outcomeWords: Record<Outcome, (records: number) => string> = {
-  left_out: (records) => counted(records, 'barrado', 'barrados'),
-  anonymised: (records) => counted(records, 'anonimizado', 'anonimizados'),
-  stored: (records) => counted(records, 'novo, gravado', 'novos, gravados'),
+  left_out: (records) => counted(records, 'registro barrado', 'registros barrados'),
+  anonymised: (records) => counted(records, 'registro anonimizado', 'registros anonimizados'),
+  stored: (records) => counted(records, 'registro novo, gravado', 'registros novos, gravados'),
   unchecked: () => 'Sem conferência',
 };
 
@@ -99,21 +100,21 @@ const RequestPanel = ({ request, close }: { request: Suppression; close: () => v
   return (
     <Panel label="Pedido de eliminação" title={reference} close={close}>
       <Section title="O que chegou depois">
-        <Table
-          items={returns}
-          keyOf={({ place, outcome }) => `${place} ${outcome}`}
-          empty="Nenhum registro desta pessoa."
-          columns={[
-            { name: 'Onde', of: ({ place }) => (place === 'mandates' ? 'Mandatos' : place) },
-            { name: 'Registros', of: ({ outcome, records }) => outcomeWords[outcome](records) },
-            { name: 'Último', className: 'number soft', of: ({ lastAt }) => shortInstant(lastAt) },
-          ]}
-        />
-        {!endedAt && returns.some(({ outcome }) => outcome === 'stored' || outcome === 'unchecked') && (
-          <p className="soft">
-            Se a pessoa não tem um novo vínculo, peça à operação que repita a eliminação.
-          </p>
-        )}
+        <div className="erasure-part">
+          {returns.length === 0 && <p className="soft">Nenhum registro desta pessoa.</p>}
+          {returns.map(({ place, outcome, records, lastAt }) => (
+            <p key={`${place} ${outcome}`}>
+              <strong>{place === 'mandates' ? 'Mandatos' : place}</strong>
+              <br />
+              {outcomeWords[outcome](records)} <span className="soft">· último: {shortInstant(lastAt)}</span>
+            </p>
+          ))}
+          {!endedAt && returns.some(({ outcome }) => outcome === 'stored' || outcome === 'unchecked') && (
+            <p className="soft">
+              Se a pessoa não tem um novo vínculo, peça à operação que repita a eliminação.
+            </p>
+          )}
+        </div>
       </Section>
       {endedAt && (
         <p role="status">
@@ -134,25 +135,28 @@ const Ending = ({ id }: { id: string }) => {
 
   return (
     <Section title="A pessoa voltou a ser cliente?">
-      <p className="soft">
-        Sem o bloqueio, as próximas cargas gravam também os registros eliminados. Isso não pode ser desfeito.
-      </p>
-      <Textarea
-        label="Motivo"
-        maxLength={1_000}
-        value={reason}
-        onChange={({ currentTarget }) => setReason(currentTarget.value)}
-      />
-      {end.problem && <ProblemNotice problem={end.problem} />}
-      <div className="actions">
-        <Button
-          variant="default"
-          disabled={reason.trim() === ''}
-          loading={end.busy}
-          onClick={() => void end.run()}
-        >
-          Encerrar o bloqueio
-        </Button>
+      <div className="erasure-part">
+        <p className="soft">
+          Sem o bloqueio, as próximas cargas gravam também os registros eliminados. Isso não pode ser
+          desfeito.
+        </p>
+        <Textarea
+          label="Motivo"
+          maxLength={1_000}
+          value={reason}
+          onChange={({ currentTarget }) => setReason(currentTarget.value)}
+        />
+        {end.problem && <ProblemNotice problem={end.problem} />}
+        <div className="actions">
+          <Button
+            variant="default"
+            disabled={reason.trim() === ''}
+            loading={end.busy}
+            onClick={() => void end.run()}
+          >
+            Encerrar o bloqueio
+          </Button>
+        </div>
       </div>
     </Section>
   );
