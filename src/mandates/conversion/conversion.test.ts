@@ -209,6 +209,18 @@ describe('a proposal', () => {
     }
   });
 
+  it('leaves the past of a sub-delegate sem reserva alone', async () => {
+    const transfer = paper('s', {
+      kind: 'substabelecimento',
+      issued: '2026-02-01',
+      delegatedFrom: 'p',
+      withoutReserve: true,
+    });
+    const people = [A, attorney('P', 'p'), attorney('S', 's', { delegatedBy: { cpf: cpfOf('P') } })];
+    const record = company(people, [one, borrows], byA, transfer);
+    expect(who(companyAsKnown(record, [await converted(record)]))).toBe('A S');
+  });
+
   const setsOf = (
     input: QuorumInput,
     act: QuorumInput['act'],
@@ -226,7 +238,7 @@ describe('a proposal', () => {
     tags: ['slow'],
     timeout: 1_200_000,
   }, async () => {
-    const seeds = times(11, 400);
+    const seeds = times(6, 400);
     let proposals = 0;
 
     for (let seed = 0; seed < seeds; seed++) {

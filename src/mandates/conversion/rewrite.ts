@@ -109,7 +109,7 @@ const rulesOf = (company: Company, derived: readonly Derived[]): MandateRule[] =
     );
   });
   const added = joined(bySource.get(undefined) ?? []).map((rule) => ({
-    id: freeId(rule.instrument ?? '', 1),
+    id: freeId('limite', 1),
     ...rule,
   }));
   return [...replaced, ...added];

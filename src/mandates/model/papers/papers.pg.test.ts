@@ -91,7 +91,7 @@ it('everyday papers draw no warning, and orders get the signers that they name',
 });
 
 it.each([
-  [{ signers: [{ administrador: 2 }], needs: ['conselho'] }, { prevails: false }],
+  [{ power: 'sign_guarantee', signers: [{ administrador: 2 }] }, { prevails: false }],
   [{ review: true, text: 'Ou por procurador.' }, { addsSigners: false }],
 ])('the work list asks about %j until the record has the answer', async (clause, answer) => {
   const store = (more: object) =>
@@ -99,7 +99,6 @@ it.each([
       companies: [
         {
           ...bakery,
-          facts: { conselho: 'Conselho' },
           rules: [
             { ...anyAdministrator, upTo: '100.00' },
             { power: '*', ...clause, ...more },
