@@ -203,7 +203,13 @@ export const splitGroups = (
       const { entry } = member;
       const suffix = suffixOf(entry);
       const seat = `${idOf(entry.role)}${suffix}`;
-      const isByTitle = suffix !== '' && whole !== idOf(entry.role) && roles.rolesOf(whole)[0] === whole;
+      // A titled shareholder's seat group also has people without the title, so it is no part of the title's group.
+      const isTitledShareholder = entry.weight !== undefined && namedTitle(entry) !== undefined;
+      const isByTitle =
+        suffix !== '' &&
+        !isTitledShareholder &&
+        whole !== idOf(entry.role) &&
+        roles.rolesOf(whole)[0] === whole;
       const id = isByTitle ? seat : `${whole}${suffix}`;
 
       const group = split.get(id) ?? { id, members: [], seat, name: nameOf(whole) };

@@ -177,6 +177,11 @@
     rules: [{ power: "*", allow: [{ gerente: 1 }] }, { power: sign_credit_contract, require: [{ sócio: { weight: 75% } }] }]
   people: [*owner]
   expected: { loan: A+B|A+C }
+- papers: Only the head office's president signs for the branch, although the other director also has shares.
+  headOffice:
+    people: [{ cpf: A, role: diretor, title: Presidente, weight: 50 }, { cpf: B, role: diretor, weight: 50 }]
+    rules: [{ power: "*", allow: [{ Presidente: 1 }] }]
+  expected: { loan: A }
 - papers: A require is added to a record with signers.
   people: [*A, *B]
   rules: [&released { power: "*", signers: [{ administrador: 1 }] }, { power: sign_guarantee, require: [{ mandatory: [B] }] }]
