@@ -153,16 +153,6 @@ const checkOrders = async (lastro: Lastro, check: Check, work: Work, version: Ve
       return code === 0 && JSON.parse(stdout).length === 1;
     }),
   );
-  await check('gold.ordens has the old orders, but only once it is opened', async () => {
-    const sql = `FROM gold.ordens WHERE ordem_id = '${work.decided}' AND com_quorum AND valor > 0`;
-    assert.notEqual((await lastro.run('sql', sql)).code, 0);
-
-    await lastro.run('orders-table', 'open');
-    await until('the export', async () =>
-      (await lastro.run('sql', sql, '--json')).stdout.includes(work.decided),
-    );
-    assert.equal((await lastro.run('orders-table', 'remove')).code, 0);
-  });
 };
 
 const checkReports = async (

@@ -13,6 +13,7 @@ import { newSite, openLastro, type Site } from './driver.ts';
 import { type Filled, fillHome } from './fill.ts';
 import { upgradeBroadHolds, upgradeNarrowHold } from './holds.ts';
 import { interruptUpgrade } from './interrupted.ts';
+import { openOrdersTable } from './orders-table.ts';
 import { differences, type Reads, readHome } from './read.ts';
 import { compareReleasedAnswers } from './released-answers.ts';
 import { checkout, hasRelease, installRelease, releasesSince, type Version } from './releases.ts';
@@ -109,6 +110,7 @@ const scenarios: Record<string, Scenario> = {
   'restrictions-0.5.0': { version: '0.5.0', run: rollBackReplacements },
   'holds-0.5.0': { version: '0.5.0', run: upgradeBroadHolds },
   'holds-0.6.0': { version: '0.6.0', run: upgradeNarrowHold },
+  'orders-table-0.6.0': { version: '0.6.0', run: openOrdersTable },
   ...forEachRelease('unfinished-', upgradeUnfinishedWork),
   // Earlier releases lack the scripts' commands.
   ...forEachRelease('scripts-', upgradeScripts, '0.3.0'),

@@ -80,7 +80,8 @@ const download = async (format?: 'CSV'): Promise<Buffer> => {
 };
 
 const run = async (sql: string): Promise<void> => {
-  await page.getByLabel('Consulta em SQL').fill(sql);
+  await page.getByLabel('Consulta em SQL').press('Control+a');
+  await page.keyboard.insertText(sql);
   await page.keyboard.press('Control+Enter');
   await page.getByText(/no horário de Brasília/).waitFor();
 };

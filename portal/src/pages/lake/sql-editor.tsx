@@ -33,17 +33,10 @@ const acceptChosenOrFirst = (view: EditorView): boolean =>
 
 /** Types over a selection. Chromium would keep its colour in an inline style, which the security policy refuses. */
 const typeOverSelection = (event: InputEvent, view: EditorView): boolean => {
-  const [range] = event.getTargetRanges();
-  if (event.inputType !== 'insertText' || event.data === null || !range || range.collapsed) return false;
+  if (event.inputType !== 'insertText' || event.data === null || view.state.selection.main.empty)
+    return false;
 
-  const from = view.posAtDOM(range.startContainer, range.startOffset);
-  const to = view.posAtDOM(range.endContainer, range.endOffset);
-  const insert = view.state.toText(event.data);
-  view.dispatch({
-    changes: { from, to, insert },
-    selection: { anchor: from + insert.length },
-    userEvent: 'input.type',
-  });
+  view.dispatch(view.state.replaceSelection(event.data), { userEvent: 'input.type' });
   return true;
 };
 
