@@ -84,14 +84,14 @@ const stageListed = async (
 };
 
 // An order that left the desk keeps only what the daily totals count.
-const listSql = (envelopes: string): string => `
+const listSql = (lakeRows: string): string => `
   CREATE OR REPLACE TABLE lista_nova AS
   SELECT CASE e.tipo_requisitante WHEN 'pessoa_fisica' THEN 'Pessoa física' ELSE l.empresa END AS empresa,
     l.cliente_requisitante_id AS documento, l.contrato_id, l.ato,
     (l.valor_centavos::DECIMAL(20, 0) * 0.01)::DECIMAL(18, 2) AS valor, coalesce(l.situacao, 'Excluída') AS situacao,
     l.assinaturas, l.falta_assinar, l.motivo, e.area_id, e.data_criacao,
     strptime(l.dia_assinatura, '%d/%m/%Y')::DATE AS dia_assinatura, e.envelope_id AS ordem_id, e.coro_completo AS com_quorum
-  FROM ${envelopes} e LEFT JOIN listadas l ON l.ordem_id = e.envelope_id`;
+  FROM ${lakeRows} e LEFT JOIN listadas l ON l.ordem_id = e.envelope_id`;
 
 type Batch = {
   readonly ids: readonly string[];
