@@ -86,12 +86,12 @@ const stageListed = async (
 // An order that left the desk keeps only what the daily totals count.
 const listSql = (lakeRows: string): string => `
   CREATE OR REPLACE TABLE lista_nova AS
-  SELECT CASE e.tipo_requisitante WHEN 'pessoa_fisica' THEN 'Pessoa física' ELSE l.empresa END AS empresa,
+  SELECT CASE g.tipo_requisitante WHEN 'pessoa_fisica' THEN 'Pessoa física' ELSE l.empresa END AS empresa,
     l.cliente_requisitante_id AS documento, l.contrato_id, l.ato,
     (l.valor_centavos::DECIMAL(20, 0) * 0.01)::DECIMAL(18, 2) AS valor, coalesce(l.situacao, 'Excluída') AS situacao,
-    l.assinaturas, l.falta_assinar, l.motivo, e.area_id, e.data_criacao,
-    strptime(l.dia_assinatura, '%d/%m/%Y')::DATE AS dia_assinatura, e.envelope_id AS ordem_id, e.coro_completo AS com_quorum
-  FROM ${lakeRows} e LEFT JOIN listadas l ON l.ordem_id = e.envelope_id`;
+    l.assinaturas, l.falta_assinar, l.motivo, g.area_id, g.data_criacao,
+    strptime(l.dia_assinatura, '%d/%m/%Y')::DATE AS dia_assinatura, g.envelope_id AS ordem_id, g.coro_completo AS com_quorum
+  FROM ${lakeRows} g LEFT JOIN listadas l ON l.ordem_id = g.envelope_id`;
 
 type Batch = {
   readonly ids: readonly string[];
@@ -114,7 +114,7 @@ export const writeOrderList = async (
   const withEarlier =
     earlier &&
     `(FROM ${rows} UNION ALL BY NAME
-      FROM ${earlier.relation} e ANTI JOIN ${rows} USING (envelope_id) WHERE e.requisitante_id IS NULL)`;
+      FROM ${earlier.relation} g ANTI JOIN ${rows} USING (envelope_id) WHERE g.requisitante_id IS NULL)`;
   await deps.session.connection.run(listSql(withEarlier ?? rows));
 
   await using upsert = await openUpsert(deps, table, { key: ['ordem_id'], keys: 'lista_nova', columns: [] });
