@@ -130,6 +130,8 @@ CREATE CONSTRAINT TRIGGER forbid_rollback AFTER INSERT ON alteracoes_mandato DEF
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_restriction_after_0_4(new.registros)) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_history AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_replacement_or_correction(new.registros)) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_restrictions AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_restriction_after_0_5(new.registros)) EXECUTE FUNCTION forbid_rollback_before('74');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_readings AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_confirmed_readings(new.registros)) EXECUTE FUNCTION forbid_rollback_before('85');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_rules AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_allow_or_require(new.registros)) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE CONSTRAINT TRIGGER forbid_rollback_contributors AFTER INSERT OR UPDATE OF contributors ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND new.contributors <> '{}'::text[]) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE TRIGGER journal AFTER UPDATE OF situacao ON alteracoes_mandato FOR EACH ROW WHEN (old.situacao = 'pending'::text AND new.situacao = 'rejected'::text) EXECUTE FUNCTION journal_rejected_change();
 
@@ -147,6 +149,7 @@ CREATE TABLE archive_areas (
   hold_by text,
   updated_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
   confirmed_days integer,
+  narrow_hold_since timestamp with time zone,
   PRIMARY KEY (area_id),
   CHECK ((hold_reason IS NULL) = (hold_since IS NULL)),
   CHECK (retention_months > 0)
@@ -630,9 +633,11 @@ CREATE TRIGGER envelopes_novos AFTER INSERT ON envelopes REFERENCING NEW TABLE A
 CREATE TRIGGER envelopes_released_files BEFORE DELETE ON envelopes FOR EACH ROW EXECUTE FUNCTION remember_released_files();
 CREATE TRIGGER envelopes_sem_suspensao BEFORE UPDATE OF desfecho_assinatura ON envelopes FOR EACH ROW WHEN (new.desfecho_assinatura IS NOT NULL) EXECUTE FUNCTION encerrar_suspensao();
 CREATE TRIGGER erase_receipts AFTER DELETE ON envelopes REFERENCING OLD TABLE AS deleted FOR EACH STATEMENT EXECUTE FUNCTION erase_desk_receipts();
+CREATE TRIGGER export_revision AFTER UPDATE OF conferencias ON envelopes FOR EACH ROW WHEN (old.status_envelope = 'concluido'::text AND new.desfecho_assinatura IS NULL AND old.conferencias <> new.conferencias) EXECUTE FUNCTION anotar_desfecho();
 CREATE CONSTRAINT TRIGGER forbid_rollback AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao IS NOT NULL) EXECUTE FUNCTION forbid_rollback_on_write();
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao ? 'isFromUpgrade'::text) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_upgrade AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao ? 'heldBy'::text) EXECUTE FUNCTION forbid_rollback_before('74');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_upgrade AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.suspensao ->> 'heldBy'::text) <> '0.6.0'::text) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE CONSTRAINT TRIGGER forbid_rollback_guarantor_details AFTER INSERT ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.pedido ? 'guarantorDetails'::text) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE TRIGGER journal AFTER INSERT ON envelopes REFERENCING NEW TABLE AS placed FOR EACH STATEMENT EXECUTE FUNCTION journal_placed_orders();
 
@@ -650,6 +655,21 @@ CREATE TABLE epocas (
   PRIMARY KEY (epoca)
 );
 
+CREATE TABLE erased_records (
+  batch_id text NOT NULL,
+  suppression_id text NOT NULL,
+  place text NOT NULL,
+  treatment text NOT NULL,
+  records integer NOT NULL,
+  hashes text[] NOT NULL,
+  remembered_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
+  PRIMARY KEY (batch_id),
+  CHECK (treatment = ANY (ARRAY['delete'::text, 'anonymise'::text, 'keep'::text]))
+);
+CREATE INDEX erased_records_by_place ON erased_records USING btree (place, suppression_id);
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_6 AFTER INSERT ON erased_records DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.treatment <> 'keep'::text) EXECUTE FUNCTION forbid_rollback_before('85');
+CREATE TRIGGER journal AFTER INSERT OR UPDATE ON erased_records FOR EACH ROW EXECUTE FUNCTION journal_row('privacy.erased-records');
+
 CREATE TABLE erasure_receipts (
   receipt_id text NOT NULL,
   reference text NOT NULL,
@@ -662,7 +682,23 @@ CREATE TABLE erasure_receipts (
 );
 CREATE INDEX erasure_receipts_by_reference ON erasure_receipts USING btree (reference);
 CREATE INDEX erasure_receipts_by_person ON erasure_receipts USING gin (person_ids);
+CREATE CONSTRAINT TRIGGER forbid_rollback_broad_hold AFTER INSERT ON erasure_receipts DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_broad_hold(new.hold_ids)) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE TRIGGER journal AFTER INSERT ON erasure_receipts FOR EACH ROW EXECUTE FUNCTION journal_row('privacy.receipt');
+CREATE TRIGGER suppress AFTER INSERT ON erasure_receipts FOR EACH ROW EXECUTE FUNCTION suppress_after_receipt();
+
+CREATE TABLE erasure_returns (
+  return_id text NOT NULL,
+  suppression_id text NOT NULL,
+  place text NOT NULL,
+  outcome text NOT NULL,
+  records bigint NOT NULL,
+  first_at timestamp with time zone NOT NULL DEFAULT now(),
+  last_at timestamp with time zone NOT NULL DEFAULT now(),
+  PRIMARY KEY (return_id),
+  CHECK (outcome = ANY (ARRAY['left_out'::text, 'anonymised'::text, 'stored'::text, 'unchecked'::text]))
+);
+CREATE INDEX erasure_returns_by_suppression ON erasure_returns USING btree (suppression_id);
+CREATE TRIGGER journal AFTER INSERT OR UPDATE ON erasure_returns FOR EACH ROW EXECUTE FUNCTION journal_row('privacy.return');
 
 CREATE TABLE etapas_por_dia (
   dia date NOT NULL,
@@ -699,6 +735,13 @@ CREATE TABLE evidencias (
   repetida_em timestamp with time zone[],
   PRIMARY KEY (envelope_id, parceiro, consulta, recebida_em),
   FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
+);
+
+CREATE TABLE held_row_searches (
+  table_uuid text NOT NULL,
+  rules_hash text NOT NULL,
+  changes text[] NOT NULL,
+  PRIMARY KEY (table_uuid)
 );
 
 CREATE TABLE iceberg_namespace_properties (
@@ -861,10 +904,12 @@ CREATE TABLE loaded_files (
   run_id text NOT NULL,
   snapshot_id text,
   replaced_by text,
+  source_zone text,
   PRIMARY KEY (seq)
 );
 CREATE INDEX loaded_files_table ON loaded_files USING btree (table_uuid, fingerprint);
 CREATE INDEX loaded_files_run ON loaded_files USING btree (run_id);
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_6 AFTER INSERT OR UPDATE OF replaced_by ON loaded_files DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.source_zone <> ALL (ARRAY['none'::text, 'UTC'::text])) AND new.replaced_by IS NULL) EXECUTE FUNCTION forbid_rollback_before('85');
 
 CREATE TABLE lost_limit_uses (
   envelope_id text NOT NULL,
@@ -902,6 +947,7 @@ CREATE TABLE mandate_drafts (
   page text NOT NULL,
   content text NOT NULL,
   saved_at timestamp with time zone NOT NULL,
+  redacted_at timestamp with time zone,
   PRIMARY KEY (owner, name)
 );
 
@@ -1184,6 +1230,14 @@ CREATE TABLE order_authorisations (
   FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
 );
 
+CREATE TABLE orders_table (
+  only_row boolean NOT NULL DEFAULT true,
+  opened_at timestamp with time zone,
+  PRIMARY KEY (only_row),
+  CHECK (only_row)
+);
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_6 AFTER INSERT ON orders_table DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION forbid_rollback_before('85');
+
 CREATE TABLE outras_decisoes (
   envelope_id text NOT NULL,
   decisao integer NOT NULL,
@@ -1236,6 +1290,7 @@ CREATE TABLE partes (
   CHECK (veredito = ANY (ARRAY['quorum'::text, 'no_quorum'::text, 'undetermined'::text]))
 );
 CREATE INDEX partes_por_documento ON partes USING btree (documento) WHERE papel = 'garantidor'::text;
+CREATE TRIGGER export_progress AFTER UPDATE OF conferencia ON partes FOR EACH ROW WHEN (old.conferencia IS DISTINCT FROM new.conferencia) EXECUTE FUNCTION anotar_desfecho();
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_restrictions AFTER INSERT OR UPDATE OF entrada ON partes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.veredito <> 'no_quorum'::text AND is_quorum_version_3(new.entrada)) EXECUTE FUNCTION forbid_rollback_before('74');
 
 CREATE TABLE participantes (
@@ -1269,6 +1324,7 @@ CREATE TABLE pessoas_mandato (
 );
 CREATE INDEX pessoas_mandato_por_documento ON pessoas_mandato USING btree (documento);
 CREATE INDEX pessoas_mandato_por_palavra ON pessoas_mandato USING gin (palavras);
+CREATE INDEX pessoas_mandato_por_email ON pessoas_mandato USING btree (lower(email)) WHERE email IS NOT NULL;
 CREATE TRIGGER identify AFTER INSERT ON pessoas_mandato REFERENCING NEW TABLE AS stored FOR EACH STATEMENT EXECUTE FUNCTION identify_stored_people();
 
 CREATE TABLE pipeline_captures (
@@ -1420,6 +1476,7 @@ CREATE TABLE publications (
   PRIMARY KEY (name)
 );
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER INSERT OR UPDATE ON publications DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.removed_at IS NULL) EXECUTE FUNCTION forbid_rollback_before('74');
+CREATE CONSTRAINT TRIGGER forbid_rollback_of_pseudonyms AFTER INSERT OR UPDATE ON publications DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_pseudonym(new.personal)) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE TRIGGER journal AFTER INSERT OR UPDATE ON publications FOR EACH ROW EXECUTE FUNCTION journal_publication();
 
 CREATE TABLE reconferencias (
@@ -1639,6 +1696,7 @@ CREATE TABLE saved_analyses (
   shared_with text,
   definition jsonb NOT NULL,
   changed_at timestamp with time zone NOT NULL,
+  redacted_at timestamp with time zone,
   PRIMARY KEY (kind, id),
   CHECK (kind = ANY (ARRAY['query'::text, 'dashboard'::text]))
 );
@@ -1712,6 +1770,19 @@ CREATE TABLE stream_positions (
   lost_at timestamp with time zone,
   PRIMARY KEY (stream, partition)
 );
+
+CREATE TABLE suppressions (
+  suppression_id text NOT NULL,
+  reference text NOT NULL,
+  person_ids text[] NOT NULL,
+  masked_bucket bigint,
+  started_at timestamp with time zone NOT NULL,
+  ended_at timestamp with time zone,
+  ended_by text,
+  PRIMARY KEY (suppression_id)
+);
+CREATE INDEX suppressions_by_person ON suppressions USING gin (person_ids);
+CREATE TRIGGER journal AFTER INSERT OR UPDATE ON suppressions FOR EACH ROW EXECUTE FUNCTION journal_row('privacy.suppression');
 
 CREATE TABLE textos_auditoria (
   hash_sha256 text NOT NULL,
@@ -1804,6 +1875,9 @@ CREATE CONSTRAINT TRIGGER forbid_rollback AFTER INSERT ON versoes_mandato DEFERR
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_restriction_after_0_4(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_history AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.correcao OR has_replacement_or_correction(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_restrictions AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_restriction_after_0_5(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('74');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_readings AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_confirmed_readings(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('85');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_rules AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_allow_or_require(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('85');
+CREATE CONSTRAINT TRIGGER forbid_rollback_erased_seats AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (strpos(new.conteudo, '"apagada-'::text) > 0) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE TRIGGER identify AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS stored FOR EACH STATEMENT EXECUTE FUNCTION identify_stored_people();
 CREATE TRIGGER journal AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS stored FOR EACH STATEMENT EXECUTE FUNCTION journal_mandates();
 CREATE TRIGGER propagar AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS novas FOR EACH STATEMENT EXECUTE FUNCTION propagar_mandatos();
@@ -1893,6 +1967,11 @@ CREATE VIEW area_retention AS
                    FROM mandatos
                      JOIN versoes_mandato USING (tipo, chave, versao)
                   WHERE mandatos.tipo = 'areas'::text) record ON record.chave = known.area_id) settings;
+
+CREATE VIEW broad_holds AS
+ SELECT area_id AS hold_id
+   FROM archive_areas
+  WHERE hold_reason IS NOT NULL AND narrow_hold_since IS DISTINCT FROM hold_since;
 
 CREATE VIEW consolidated_objects AS
  SELECT consolidate_objects.table_name,
@@ -2336,6 +2415,30 @@ BEGIN
   RETURN NULL;
 END $function$;
 
+CREATE OR REPLACE FUNCTION public.has_allow_or_require(records text)
+ RETURNS boolean
+ LANGUAGE sql
+ IMMUTABLE
+AS $function$
+  SELECT CASE WHEN records ~ '"(allow|require)"'
+    THEN jsonb_path_exists(records::jsonb, '$.** ? (exists(@.rules.allow) || exists(@.rules.require))')
+  ELSE false END
+$function$;
+
+CREATE OR REPLACE FUNCTION public.has_broad_hold(hold_ids text[])
+ RETURNS boolean
+ LANGUAGE sql
+ STABLE
+RETURN (EXISTS (SELECT FROM broad_holds WHERE (broad_holds.hold_id = ANY (has_broad_hold.hold_ids))));
+
+CREATE OR REPLACE FUNCTION public.has_confirmed_readings(records text)
+ RETURNS boolean
+ LANGUAGE sql
+ IMMUTABLE
+AS $function$
+  SELECT records ~ '"confirmedReadings": ?\['
+$function$;
+
 CREATE OR REPLACE FUNCTION public.has_model_field_after_0_5(declaration text)
  RETURNS boolean
  LANGUAGE sql
@@ -2355,6 +2458,12 @@ AS $function$
     '$.** ? (exists(@.revokedAt) || exists(@.instruments.from) || exists(@.instruments.until) || @.hasAmount == true)')
   ELSE false END
 $function$;
+
+CREATE OR REPLACE FUNCTION public.has_pseudonym(columns text[])
+ RETURNS boolean
+ LANGUAGE sql
+ IMMUTABLE
+RETURN (EXISTS (SELECT FROM unnest(has_pseudonym.columns) name(name) WHERE (name.name ~* '_pseudonimo$'::text)));
 
 CREATE OR REPLACE FUNCTION public.has_replacement_or_correction(records text)
  RETURNS boolean
@@ -2755,6 +2864,17 @@ CREATE OR REPLACE FUNCTION public.subscription_hash(s mandate_subscriptions)
 AS $function$
   SELECT encode(sha256(convert_to(jsonb_build_array(s.client_id, s.subject, s.email)::text, 'UTF8')), 'hex')
 $function$;
+
+CREATE OR REPLACE FUNCTION public.suppress_after_receipt()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+BEGIN
+  INSERT INTO suppressions (suppression_id, reference, person_ids, started_at)
+  SELECT NEW.receipt_id, NEW.reference, NEW.person_ids, NEW.erased_at
+  WHERE NOT EXISTS (SELECT FROM suppressions WHERE reference = NEW.reference AND person_ids && NEW.person_ids);
+  RETURN NULL;
+END $function$;
 
 CREATE OR REPLACE FUNCTION public.text_multirange()
  RETURNS text_multirange

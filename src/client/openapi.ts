@@ -2781,6 +2781,7 @@ export type MandateCompany = {
   rules?: MandateRule[];
   facts?: Record<string, string>;
   approvals?: MandateApproval[];
+  confirmedReadings?: string[];
   documents?: string[];
 };
 
@@ -2921,6 +2922,34 @@ export type MandateArea = {
 export type CompanyPage = {
   items: { cnpj: string; name: string; version: number; changedAt: string }[];
   next: string | null;
+};
+
+export type MandateConversion = {
+  basedOn: number;
+  isNeeded: boolean;
+  record: MandateCompany | null;
+  differences: {
+    cnpj: string;
+    name: string;
+    gains: string[];
+    loses: string[];
+    needsReview: string[];
+    acts: {
+      powers: string[];
+      channel: string | null;
+      product: string | null;
+      amount: { from: number; upTo: number | null } | null;
+      from?: string;
+      ifApproved: boolean;
+      ifReviewed?: true;
+      gained: string[][];
+      lost: string[][];
+      needsReview: string[][];
+    }[];
+    isWhole: boolean;
+  }[];
+  unconverted: { code: string; field: string; message: string }[];
+  openReadings: { code: string; field: string; message: string; confirmation: string }[];
 };
 
 export type PersonPowers = {
@@ -4528,6 +4557,7 @@ export type Api = {
   'GET /v1/mandates/areas': { answer: { items: { version: number; record: MandateArea }[] } };
   'GET /v1/mandates/companies/{cnpj}/documents/{sha256}': { answer: Response };
   'GET /v1/mandates/companies': { query: { cursor?: string; limit?: number }; answer: CompanyPage };
+  'GET /v1/mandates/companies/{cnpj}/conversion': { answer: MandateConversion };
   'POST /v1/mandates/people/lookup': {
     body: { cpf: string };
     answer: { version: number; record: MandatePerson | null; documents: MandateDocument[] };
