@@ -218,6 +218,18 @@ const addedAfterSixthRelease: Restriction[] = [
       WHERE conteudo ~ '"apagada-[0-9a-f]{8}"'`,
   },
   {
+    what: 'Open orders with furtherActs or securesOwnDebt',
+    advice: 'Complete, cancel or withdraw them',
+    sql: `SELECT envelope_id AS name FROM order_states
+      WHERE (is_open OR is_undecided) AND parametros ?| '{furtherActs,securesOwnDebt}'`,
+  },
+  {
+    what: 'Areas and pending changes with securesOwnDebt',
+    advice: 'Approve or reject the changes; then remove the field',
+    sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao) WHERE has_own_debt_default(conteudo)
+      UNION SELECT alteracao_id FROM alteracoes_mandato WHERE situacao = 'pending' AND has_own_debt_default(registros)`,
+  },
+  {
     what: 'Mandates with allow or require',
     advice: 'State the same with signers and prevails',
     sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)

@@ -10,7 +10,7 @@ export { eraseFromMandates, type MandateErasure, namesErasedPerson } from './era
 export { approvalOfFact, covers } from './model/approval-terms.ts';
 export { amount as amountSchema, centsOf, cnpj as cnpjSchema, day as daySchema } from './model/fields.ts';
 export { isSameOffice, wholeGroupOf } from './model/groups.ts';
-export { asGuarantor } from './model/reading/implied-acts.ts';
+export { asGuarantor, withDebtor } from './model/reading/implied-acts.ts';
 export { isRevoked } from './model/terms.ts';
 export { readAreaNames } from './records/reference-routes.ts';
 export { guardUnconfirmed } from './restore/guard.ts';

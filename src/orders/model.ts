@@ -34,8 +34,18 @@ export type FailureReason = (typeof failureReasons)[number];
 
 export type PartyRole = 'requester' | 'guarantor';
 
-/** The requester is party 0, the guarantors follow in the request's order. */
-export type OrderParty = Party & { index: number; role: PartyRole };
+/** How the API names a decision: by its party and, unless it is about that party's own act, its index in `furtherActs`. */
+export type ActRef = { party: number; furtherAct?: number };
+
+/**
+ * A party in one act, which is decided, certified, stored and signed on its own. The requester has `index` 0. The
+ * guarantors follow in the request's order, and then the further acts. Responses group them by party.
+ */
+export type OrderParty = Party & {
+  index: number;
+  role: PartyRole;
+  further?: Required<ActRef> & { power: string };
+};
 
 export const partiesOf = (request: Pick<OrderRequest, 'requester' | 'guarantors'>): OrderParty[] =>
   [request.requester, ...request.guarantors].map((party, index) => ({
@@ -43,6 +53,56 @@ export const partiesOf = (request: Pick<OrderRequest, 'requester' | 'guarantors'
     index,
     role: index === 0 ? 'requester' : 'guarantor',
   }));
+
+/** Returns the parties in their own acts, and then in the further acts. */
+export const actsOf = (
+  request: Pick<OrderRequest, 'requester' | 'guarantors' | 'furtherActs'>,
+): OrderParty[] => {
+  const parties = partiesOf(request);
+  const further = (request.furtherActs ?? []).map(
+    ({ power, party = request.requester.document }, furtherAct) => {
+      const own = parties.find(({ document }) => document === party) as OrderParty;
+      return { ...own, index: parties.length + furtherAct, further: { party: own.index, furtherAct, power } };
+    },
+  );
+  return [...parties, ...further];
+};
+
+export const refOf = (acts: readonly Pick<OrderParty, 'further'>[], index: number): ActRef => {
+  const further = acts[index]?.further;
+  return further ? { party: further.party, furtherAct: further.furtherAct } : { party: index };
+};
+
+/** One item for each act of a party, its own act first. */
+export type PerAct<Item> = [Item, ...Item[]];
+
+/** Groups one item for each of `acts` by party. */
+export const byParty = <Item>(acts: readonly OrderParty[], items: readonly Item[]): PerAct<Item>[] =>
+  [...Map.groupBy(items, (_, index) => refOf(acts, index).party).values()] as PerAct<Item>[];
+
+export const decisionsByParty = (decisions: readonly PartyDecision[]): PerAct<PartyDecision>[] =>
+  byParty(
+    decisions.map(({ party }) => party),
+    decisions,
+  );
+
+/** Returns the act that determines a party's verdict. */
+export const decidingAct = <Act extends { verdict: Verdict }>(acts: PerAct<Act>): Act =>
+  acts[decidingParty(acts.map(({ verdict }) => verdict))] as Act;
+
+/** Lists each person of a party's acts once: as in an act that they sign, or else as in the act that decides. */
+export const peopleOfActs = <
+  Act extends { verdict: Verdict },
+  Person extends { id: string; signer: boolean },
+>(
+  acts: PerAct<Act>,
+  peopleOf: (act: Act) => Person[],
+): Person[] => {
+  const people = new Map<string, Person>();
+  for (const person of [decidingAct(acts), ...acts].flatMap(peopleOf))
+    if (!people.has(person.id) || person.signer) people.set(person.id, person);
+  return [...people.values()];
+};
 
 /** A snapshot of the parameters of the order's bank department (area), taken when the order was placed. */
 export type OrderTerms = Pick<
@@ -74,6 +134,12 @@ export type OrderTerms = Pick<
    * Absent in orders placed by releases up to 0.4.
    */
   howToSign?: { platform: string; method: string; areaUrl?: string | undefined };
+  /** The name of the power that a guarantor company needs. Only in an order with further acts. */
+  guarantorPowerName?: string;
+  /** What differs for each further act. Absent if there are none. */
+  furtherActs?: Pick<OrderTerms, 'consultsPowers' | 'hasAmount' | 'powerName'>[];
+  /** Whether the requester's mortgage secures its own debt, if the order or its area says. */
+  securesOwnDebt?: boolean;
   /** How long the order may await signatures; absent: it never expires. */
   signingLimitSeconds?: number;
 };
@@ -117,6 +183,8 @@ export type PartyDecision = {
   declined?: string[];
   /** The combinations that are left, if one of the party's people has declined. */
   remaining?: QuorumOutput['coalitions'];
+  /** The combinations that may sign all of the party's acts, if it has several. */
+  joint?: QuorumOutput['coalitions'];
   /** Canonical JSON of the engine's input and output. */
   input: string;
   output: QuorumOutput;
@@ -200,7 +268,15 @@ export const decidingParty = (verdicts: readonly Verdict[]): number => {
 /** Converts the parties of a newly made decision to `StoredParty` objects. */
 export const partiesAsStored = ({ parties }: OrderDecision): StoredParty[] =>
   parties.map(
-    ({ party: { index: _, ...party }, participants, name, verdict, failureReason, input, output }) => ({
+    ({
+      party: { index: _, further: __, ...party },
+      participants,
+      name,
+      verdict,
+      failureReason,
+      input,
+      output,
+    }) => ({
       ...party,
       name,
       verdict,

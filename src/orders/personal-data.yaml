@@ -42,9 +42,9 @@
     review_owners: { kept: owner, plain: envelope_id }
     order_authorisations: { plain: envelope_id sha256 }
     eventos_envelope: { order: envelope_id, erased: autor detalhe, plain: envelope_id tipo_evento }
-    usos_de_limite: { order: envelope_id, erased: empresa, plain: envelope_id pessoa_id poder outro_poder canal produto }
+    usos_de_limite: { order: envelope_id, erased: empresa, plain: envelope_id pessoa_id poder outro_poder poderes canal produto }
     mensagens: { order: envelope_id, erased: corpo, plain: mensagem_id area_id envelope_id tipo }
-    lost_limit_uses: { kept: empresa, plain: envelope_id pessoa_id poder outro_poder canal produto }
+    lost_limit_uses: { kept: empresa, plain: envelope_id pessoa_id poder outro_poder poderes canal produto }
     reconferencias: { plain: envelope_id }
     mudancas_a_propagar: { expires: documento, expiresAfter: the open orders are checked again }
     notificacoes: { plain: envelope_id destinatario modelo notificacao_id canal situacao }

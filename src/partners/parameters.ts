@@ -33,6 +33,7 @@ export const areaSchema = z
       }),
     ),
     poder_garantidor: z.string().min(1).nullish(),
+    garante_divida_propria: z.boolean().nullish(),
     valor: z.object({
       obrigatorio: z.boolean(),
       minimo: amount.nullable().default(null),
@@ -81,6 +82,8 @@ export const areaSchema = z
     })),
     /** The signing power needed to sign for a company that acts as guarantor. Default: `sign_guarantee`. */
     ...(area.poder_garantidor ? { guarantorPower: area.poder_garantidor } : {}),
+    /** An order for a mortgage secures the requester's own debt, unless it says otherwise. */
+    ...(area.garante_divida_propria ? { securesOwnDebt: true } : {}),
     /**
      * Amount limits, both inclusive; null means no limit. If `required`, an order without an amount is
      * rejected.

@@ -24,6 +24,7 @@ export { describeRules, type Explained, type Language, present } from './explain
 export { namesIn } from './explain/named-ids.ts';
 export { isOutOfOffice } from './explain/out-of-office.ts';
 export { type Presentation, presentationSchema } from './explain/presentation-schema.ts';
+export { presentActs } from './explain/several-acts.ts';
 export { forecast } from './forecast/forecast.ts';
 export { decisionExample, inputExample } from './http-schema.ts';
 export {
@@ -38,6 +39,7 @@ export {
 } from './ids.ts';
 export { isDocumentNumber } from './input/document-number.ts';
 export { parseInput } from './input/parse.ts';
+export { joinCombinations } from './join-combinations.ts';
 export { actClassesOf } from './lint/acts.ts';
 export { lintRules } from './lint/lint.ts';
 export { replayCase } from './replay/replay.ts';

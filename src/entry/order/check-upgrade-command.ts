@@ -22,6 +22,8 @@ export type CheckUpgradeOptions = { installed?: string; signedSince?: string; js
 const addedColumns = [
   { table: 'versoes_mandato', column: 'correcao', value: 'false' },
   { table: 'assinaturas', column: 'partes', value: 'NULL::integer[]' },
+  { table: 'usos_de_limite', column: 'poderes', value: 'NULL::text[]' },
+  { table: 'lost_limit_uses', column: 'poderes', value: 'NULL::text[]' },
 ];
 
 /** Returns the tables and columns of the database, as `table` and `table.column`. */

@@ -70,6 +70,13 @@ const addPlace = (parent: Command, context: CliContext): Command =>
     .option('--platform <key>', 'where it is signed')
     .option('--signature-method <key>', 'how it is signed')
     .option('--guarantor <document>', 'CNPJ or CPF of a guarantor (repeatable)', repeated)
+    .option(
+      '--further-act <key[:party]>',
+      'another act of the contract, by the requester or by this CNPJ or CPF (repeatable)',
+      repeated,
+    )
+    .option('--secures-own-debt', "the requester's mortgage secures its own debt")
+    .option('--no-secures-own-debt', "it secures somebody else's debt")
     .option('--signer <cpf>', 'ask only this person to sign (repeatable)', repeated)
     .option('--signing-url <url>', "the link in the signers' messages")
     .option('--file <path>', 'the JSON body of POST /v1/orders, or - for standard input; options override it')

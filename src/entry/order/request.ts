@@ -23,6 +23,8 @@ export type RequestOptions = {
   platform?: string;
   signatureMethod?: string;
   guarantor?: string[];
+  furtherAct?: string[];
+  securesOwnDebt?: boolean;
   signer?: string[];
   signingUrl?: string;
 };
@@ -38,6 +40,12 @@ const partyOf = (text: string, role: string): NewOrder['requester'] => {
   const document = readDocument(text);
   if (!document) throw new ExpectedError(`${role}: expected a CNPJ or CPF with valid check digits`);
   return { type: isCpf(document) ? 'person' : 'company', document };
+};
+
+const furtherActOf = (text: string): { power: string; party?: string } => {
+  const colon = text.indexOf(':');
+  if (colon < 0) return { power: text };
+  return { power: text.slice(0, colon), party: partyOf(text.slice(colon + 1), '--further-act').document };
 };
 
 const readRequestFile = async ({ stdin }: CliContext, file: string): Promise<object> => {
@@ -56,6 +64,8 @@ const fieldsOf = (options: RequestOptions): Partial<NewOrder> => {
     areaId: options.area,
     requester: requester && partyOf(requester, 'the requester'),
     guarantors: options.guarantor?.map((text) => partyOf(text, '--guarantor')),
+    furtherActs: options.furtherAct?.map(furtherActOf),
+    securesOwnDebt: options.securesOwnDebt,
     amountCents: options.amount,
     signers: options.signer,
     contractId,

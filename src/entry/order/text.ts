@@ -24,6 +24,7 @@ const partyLines = (
   return [
     '',
     `${party.name ?? party.document} (${party.role})`,
+    ...(party.acts ?? []).map(({ power, verdict }) => `  act       ${power}: ${verdict}`),
     ...signers.map(({ id, document }) => `  may sign  ${document}  ${nameOf(id)}`),
     ...missing.map((set, at) => `  ${at === 0 ? 'missing ' : '     or '}  ${set.map(nameOf).join(' + ')}`),
     ...blocked.map(({ id, impediments }) => `  blocked   ${nameOf(id)}: ${impediments.join('; ')}`),

@@ -84,6 +84,7 @@ const loosening: Readonly<Record<string, Loosens>> = {
   powers: extended,
   declaredPowers: extended,
   avalPowers: extended,
+  securesOwnDebt: (_, after) => after === true,
   amountRequired: lowered,
   minAmount: lowered,
   maxAmount: raised,

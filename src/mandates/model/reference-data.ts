@@ -119,6 +119,7 @@ export const parametersOf = (area: Area, catalog: Catalog): AreaParameters => ({
     }),
   ),
   ...(area.guarantorPower && { guarantorPower: area.guarantorPower }),
+  ...(area.securesOwnDebt && { securesOwnDebt: area.securesOwnDebt }),
   amount: {
     required: area.amountRequired ?? false,
     minCents: area.minAmount === undefined ? null : centsOf(area.minAmount),

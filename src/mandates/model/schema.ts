@@ -306,6 +306,10 @@ const areaSchema = z
     guarantorPower: key
       .optional()
       .describe('The power that a guarantor company needs. Default: `sign_guarantee`.'),
+    securesOwnDebt: z
+      .boolean()
+      .optional()
+      .describe("An order for a mortgage secures the requester's own debt, unless it says otherwise."),
     requesters: z
       .array(z.enum(['company', 'person']))
       .min(1)

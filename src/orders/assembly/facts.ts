@@ -10,9 +10,9 @@ import {
   type RegistryOperator,
 } from '../../partners/partners.ts';
 import type { OrderFacts, PartyFacts, PartyPowers } from '../decide/facts.ts';
-import { partyPower } from '../decide/party-act.ts';
+import { actTerms, partyPower } from '../decide/party-act.ts';
 import { approvalsFor } from '../decide/review/approvals.ts';
-import { type OrderParty, type OrderTerms, partiesOf } from '../model.ts';
+import { actsOf, type OrderParty, type OrderTerms, partiesOf } from '../model.ts';
 import { declaredPowers } from '../request/declared-signing.ts';
 import type { Act } from '../request/request.ts';
 import { type Asking, asking, type EvidenceStore } from './partner-queries.ts';
@@ -47,7 +47,7 @@ const contactGraceMs = 50;
  */
 export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): Promise<OrderFacts> => {
   const ask = asking(call, deps.evidenceStore);
-  const parties = partiesOf(order.request);
+  const parties = actsOf(order.request);
 
   const [records, powers] = await Promise.all([
     recordsOf(deps, ask, order.request),
@@ -57,7 +57,7 @@ export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): P
   await ask.keepNew();
   await deps.reached?.('powers-kept');
 
-  const documents = documentsToReach(powers, order.terms);
+  const documents = documentsToReach(order, parties, powers);
   const contacts = contactsOf(deps, ask, documents, parties);
   // Prevent an unhandled rejection if the code below throws before awaiting the contacts.
   contacts.catch(() => {});
@@ -129,7 +129,7 @@ const powersOf = async (
   party: OrderParty,
 ): Promise<PartyFacts['powers']> => {
   if (party.type === 'person') return null;
-  if (!terms.consultsPowers) return declaredPowers(request, party.document);
+  if (!actTerms({ request, terms }, party).consultsPowers) return declaredPowers(request, party.document);
   const question = { company: party.document, power: partyPower({ request, terms }, party) };
   const answer = await ask('powers', `${question.company} ${question.power}`, (call) =>
     partners.powers(question, call),
@@ -181,10 +181,15 @@ const approvalsOf = async (
  * Returns the CPFs of all representatives who may need to be notified. Contacts of people who sign for
  * themselves come with their civil records.
  */
-const documentsToReach = (powers: readonly PartyFacts['powers'][], terms: OrderTerms): string[] => {
-  const documents = powers.flatMap((found) => {
+const documentsToReach = (
+  order: Order,
+  parties: readonly OrderParty[],
+  powers: readonly PartyFacts['powers'][],
+): string[] => {
+  const documents = parties.flatMap((party) => {
+    const found = powers[party.index];
     // Representatives declared in the request already include their contact details.
-    if (!terms.consultsPowers || found === null || found === 'unavailable') return [];
+    if (!actTerms(order, party).consultsPowers || !found || found === 'unavailable') return [];
     return naturalPeople(found);
   });
   return [...new Set(documents)].sort();
@@ -201,7 +206,9 @@ const contactsOf = async (
   parties: readonly OrderParty[],
 ): Promise<Map<string, PersonContact> | null> => {
   if (documents.length === 0) return new Map();
-  const companies = parties.filter(({ type }) => type === 'company').map(({ document }) => document);
+  const companies = parties
+    .filter(({ type, further }) => type === 'company' && !further)
+    .map(({ document }) => document);
   const answer = await ask('people', digest(documents), (call) =>
     partners.people(documents, { ...call, companies }),
   );

@@ -41,6 +41,8 @@ export const asking = (call: Call, evidenceStore: EvidenceStore = noEvidence) =>
   const errors = new Map<PartnerName, string>();
   const unconfigured = new Set<PartnerName>();
   const unconfirmed = new Set<PartnerName>();
+  const results = new Map<string, Promise<PartnerResult<unknown>>>();
+
   return {
     used,
     missing,
@@ -58,8 +60,15 @@ export const asking = (call: Call, evidenceStore: EvidenceStore = noEvidence) =>
       isEvidence: (value: T) => boolean = () => true,
     ): Promise<T | null> => {
       const recorded = evidenceStore.find(partner, query);
+      const key = `${partner} ${query}`;
       try {
-        const answer = await question(recorded ? { ...call, recorded } : call);
+        // Several acts of one party may need the same response.
+        const shared = results.get(key) as Promise<PartnerResult<T>> | undefined;
+        if (shared) return (await shared).value;
+
+        const result = question(recorded ? { ...call, recorded } : call);
+        results.set(key, result);
+        const answer = await result;
         if (answer.isPartial) missing.add(partner);
         if (!isEvidence(answer.value)) return answer.value;
         const item: EvidenceItem = {

@@ -13,6 +13,8 @@ import {
 } from '../model.ts';
 import type { OrderRequest } from '../request/request.ts';
 import type { OrderFacts, PartyFacts, PartyPowers } from './facts.ts';
+import { withJointSigners } from './joint-signers.ts';
+import { actTerms } from './party-act.ts';
 import type { LimitUse } from './period-limits.ts';
 import { personFailure, personInput } from './person-input.ts';
 import { companyInput } from './quorum-input.ts';
@@ -43,7 +45,7 @@ type Decide = (input: QuorumInput) => Promise<Decided | null>;
 
 /**
  * Decides an order from its facts alone, without reading the clock or calling anything but the engine. Every
- * party must have a quorum. One party without a quorum fails the order even if another is undetermined, since
+ * party must have a quorum for each of its acts. One party without a quorum fails the order even if another is undetermined, since
  * waiting could not change the result.
  * @throws Problem as `Decisions.decide` does
  */
@@ -53,7 +55,9 @@ export const decideOrder = async (
 ): Promise<OrderDecision> => {
   const order = { ...facts, idOf: memoized(facts.idOf) };
   const decide: Decide = (input) => decisions.decide(client, input, signal);
-  const parties = await Promise.all(order.facts.parties.map((party) => decideParty(decide, order, party)));
+  const acts = await Promise.all(order.facts.parties.map((party) => decideParty(decide, order, party)));
+  const parties = withJointSigners(acts);
+
   const decisive = decidingParty(parties.map(({ verdict }) => verdict));
   const { verdict, failureReason } = parties[decisive] as PartyDecision;
   const wait = verdict === 'undetermined' ? waitOf(order.facts, parties) : null;
@@ -88,7 +92,8 @@ const decideParty = async (
   order: DecisionFacts,
   { party, powers, operators, approvals }: PartyFacts,
 ): Promise<PartyDecision> => {
-  const facts = { ...order, party, approvals };
+  const request = { ...order.request, power: party.further?.power ?? order.request.power };
+  const facts = { ...order, request, terms: actTerms(order, party), party, approvals };
   if (powers === null) {
     const { records } = order.facts;
     const { input, documents, relatives } = personInput(facts, records);

@@ -1,14 +1,46 @@
+import { asGuarantor, withDebtor } from '../../mandates/mandates.ts';
 import { defaultGuarantorPower, hasAmount } from '../../partners/partners.ts';
 import type { QuorumInput, Rule } from '../../quorum/contract.ts';
 import { namesIn, toVersion2 } from '../../quorum/quorum.ts';
 import type { OrderParty, OrderTerms } from '../model.ts';
 import type { Act } from '../request/request.ts';
+import type { PartyPowers } from './facts.ts';
 
 type Order = { request: Pick<Act, 'power'>; terms: OrderTerms };
 
+export const mortgage = 'encumber_real_estate';
+const realEstateActs = ['sell_real_estate', mortgage];
+const creditActs = ['sign_credit_contract', 'issue_credit_note'];
+
+/** Returns the terms under which a party's act is decided. */
+export const actTerms = ({ request, terms }: Order, { further }: OrderParty): OrderTerms => {
+  if (!further) return terms;
+
+  return {
+    ...(creditActs.includes(request.power) && { securesOwnDebt: true }),
+    ...(hasAmount({ key: request.power }) && { hasAmount: true }),
+    ...terms,
+    ...terms.furtherActs?.[further.furtherAct],
+  };
+};
+
+export const disposesOfRealEstate = ({ further }: OrderParty): boolean =>
+  further !== undefined && realEstateActs.includes(further.power);
+
+/** Settles whose debt a mortgage secures, if the order shows it. Otherwise a stored mandate asks a reviewer. */
+export const withKnownDebtor = (
+  powers: PartyPowers,
+  { securesOwnDebt }: OrderTerms,
+  { role, further }: OrderParty,
+): PartyPowers => {
+  if (!powers.grantors) return powers;
+  if (role === 'guarantor') return further ? withDebtor(powers, 'other') : asGuarantor(powers);
+  return securesOwnDebt === undefined ? powers : withDebtor(powers, securesOwnDebt ? 'self' : 'other');
+};
+
 /** Whether a party is a guarantor company whose power to give a guarantee must be looked up. */
-const givesGuarantee = ({ terms }: Order, { role, type }: OrderParty): boolean =>
-  role === 'guarantor' && type === 'company' && terms.consultsPowers;
+export const givesGuarantee = ({ terms }: Order, { role, type, further }: OrderParty): boolean =>
+  role === 'guarantor' && type === 'company' && !further && terms.consultsPowers;
 
 const guarantorPowerOf = ({ guarantorPower }: OrderTerms): string => guarantorPower ?? defaultGuarantorPower;
 
@@ -19,7 +51,7 @@ const guarantorPowerOf = ({ guarantorPower }: OrderTerms): string => guarantorPo
 export const partyPower = (order: Order, party: OrderParty): string =>
   givesGuarantee(order, party) && !order.terms.lacksGuarantorPower
     ? guarantorPowerOf(order.terms)
-    : order.request.power;
+    : (party.further?.power ?? order.request.power);
 
 /**
  * Sends a guarantor to review if the configured `guarantorPower` is not in the reference data. The

@@ -13,12 +13,8 @@ export type LimitUse = {
    */
   company: string;
   person: string;
-  power: string;
-  /**
-   * The second signing power, for orders in which one grant was used to sign for both the borrower and a
-   * guarantor.
-   */
-  otherPower: string | null;
+  /** The acts that each of these orders has the person sign. Its amount counts once. */
+  powers: string[];
   channel: string;
   product: string | null;
   /** The usage came after the instant for which it was read. */
@@ -107,7 +103,7 @@ export const withUse = (
       (use) =>
         use.company === company &&
         use.person === person &&
-        (matches(powers, use.power) || matches(powers, use.otherPower)) &&
+        use.powers.some((power) => matches(powers, power)) &&
         matches(channels, use.channel) &&
         matches(products, use.product),
     )

@@ -3,6 +3,7 @@ import type { CivilRecord } from '../../partners/partners.ts';
 import type { Fact, Person, QuorumInput, QuorumOutput, Reservation, Rule } from '../../quorum/contract.ts';
 import type { FailureReason } from '../model.ts';
 import { declarationFact, dependingOn, detailsOf, withDetails } from './declared-person.ts';
+import { disposesOfRealEstate } from './party-act.ts';
 import { type InputFacts, inputBase } from './quorum-input.ts';
 import { reuseAnswers, storedAnswers, withApprovalUsed } from './review/approvals.ts';
 import { type Relative, relativeDoubts, withRelative } from './review/relatives.ts';
@@ -24,7 +25,8 @@ const doubt = (text: string): Reservation => ({ kind: 'other', text });
  *
  * A married guarantor who gives a fiança needs the spouse, unless their property is separate by prenuptial
  * agreement (Civil Code, art. 1.647, III; STJ, Súmula 332). An aval on a bank credit note does not (STJ,
- * AREsp 1.894.187). The order can ask for the spouse in either case.
+ * AREsp 1.894.187). The order can ask for the spouse in either case. Selling or mortgaging real estate as a
+ * further act needs the spouse as a fiança does (art. 1.647, I).
  *
  * `documents` are the CPFs of the input's people, in order. `relatives` are the names and contacts that
  * the order or a reviewer gave.
@@ -94,8 +96,9 @@ const inputByRecords = (
   const person = records.get(party.document);
   if (!person || cannotSign(person)) return { input: nobody, documents: [] };
 
-  const givesFianca = party.role === 'guarantor' && terms.guarantee === 'fianca';
-  const isRequired = givesFianca && !(person.marriage?.married && person.marriage.separate);
+  const givesFianca = party.role === 'guarantor' && !party.further && terms.guarantee === 'fianca';
+  const realEstate = disposesOfRealEstate(party);
+  const isRequired = (givesFianca || realEstate) && !(person.marriage?.married && person.marriage.separate);
   const isAsked = detailsOf(facts.request, party.document)?.spouseSigns === true;
   const spouse = isRequired || isAsked ? spouseOf(person, records) : { needed: [], doubts: [] };
   const [spouseId] = spouse.needed.map(idOf);
@@ -104,7 +107,12 @@ const inputByRecords = (
   const input: QuorumInput = {
     ...base,
     ...(spouseId && {
-      context: { ...base.context, spouse: spouseId, ...(!isRequired && { spouseAsked: true }) },
+      context: {
+        ...base.context,
+        spouse: spouseId,
+        ...(realEstate && { realEstate }),
+        ...(!isRequired && { spouseAsked: true }),
+      },
     }),
     rules: rulesFor(facts.request.power, person, (documents) => [
       ...new Set([person.document, ...documents, ...spouse.needed].map(idOf)),

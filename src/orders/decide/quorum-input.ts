@@ -1,4 +1,3 @@
-import { asGuarantor } from '../../mandates/mandates.ts';
 import type { Approval } from '../../partners/contract.ts';
 import type { CivilRecord, PersonContact, RegistryOperator } from '../../partners/partners.ts';
 import { withPersonIds } from '../../partners/partners.ts';
@@ -17,7 +16,7 @@ import { namesIn } from '../../quorum/quorum.ts';
 import type { OrderParty, OrderTerms } from '../model.ts';
 import type { Act } from '../request/request.ts';
 import type { OrderFacts, PartyPowers } from './facts.ts';
-import { partyPower, withGuarantorDoubt, withMissingAmountOpen } from './party-act.ts';
+import { partyPower, withGuarantorDoubt, withKnownDebtor, withMissingAmountOpen } from './party-act.ts';
 import { grantorsOf, type LimitUse, withUse } from './period-limits.ts';
 import { reuseAnswers, withApprovedFacts } from './review/approvals.ts';
 import { applyResolutions, type BoundResolution, isReviewed, namesOnlyKnown } from './review/resolution.ts';
@@ -46,7 +45,7 @@ const incapable: Reservation = { kind: 'other', text: 'Consta como pessoa sem ca
 
 /** Returns the party's label in decisions and certificates. */
 export const partyName = (party: OrderParty): string =>
-  party.role === 'requester' ? 'requester' : `guarantor-${party.index}`;
+  party.role === 'requester' ? 'requester' : `guarantor-${party.further?.party ?? party.index}`;
 
 /** Returns the engine input fields shared by all parties of an order. */
 export const inputBase = ({ orderKey, request, terms, party, at, idOf }: InputFacts) => ({
@@ -61,7 +60,11 @@ export const inputBase = ({ orderKey, request, terms, party, at, idOf }: InputFa
     channel: request.platform,
     ...(terms.product === null ? {} : { product: terms.product }),
   },
-  context: { party: partyName(party), order: orderKey },
+  context: {
+    party: partyName(party),
+    order: orderKey,
+    ...(party.further && { furtherAct: party.further.furtherAct }),
+  },
   ...(request.requestedBy === undefined ? {} : { requester: idOf(request.requestedBy) }),
 });
 
@@ -79,7 +82,7 @@ export const companyInput = (
 ): QuorumInput => {
   const facts = { ...order, request: { ...order.request, power: partyPower(order, order.party) } };
   const { terms, request, party, settlements, idOf } = facts;
-  const powers = party.role === 'guarantor' && given.grantors ? asGuarantor(given) : given;
+  const powers = withKnownDebtor(given, terms, party);
   const { groups, rules, restrictions } = withPersonIds(powers, idOf);
   const byDocument = new Map(operators?.map((operator) => [operator.document, operator]));
   const own = settlements.filter((settlement) => settlement.party === party.index);

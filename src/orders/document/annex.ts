@@ -2,8 +2,9 @@ import { decodeJwt } from 'jose';
 import { colours, type Sheet } from '../../platform/io/writers/pdf-sheet.ts';
 import type { Certificate } from '../../quorum/quorum.ts';
 import { systemNames } from '../../shared/wording/history.ts';
+import { actViews } from '../view/acts.ts';
 import type { OrderView, PartyView } from '../view/view.ts';
-import type { Attachment } from './attachments.ts';
+import { type Attachment, partyLabel } from './attachments.ts';
 
 const small = { font: 'small', size: 7.5 } as const;
 
@@ -16,9 +17,9 @@ const pairs = (sheet: Sheet, rows: readonly (readonly [string, string])[]): void
     { ruled: false },
   );
 
-const writeRecord = (sheet: Sheet, party: PartyView, index: number): void => {
+const writeRecord = (sheet: Sheet, party: PartyView, label: string): void => {
   const { evidence, inputHash, decidedAt } = decodeJwt<Certificate>(party.certificate ?? '');
-  sheet.heading(`Parte ${index + 1}: ${party.name ?? party.presentation.role}`);
+  sheet.heading(`Parte ${label}: ${party.name ?? party.presentation.role}`);
   pairs(sheet, [
     ['Instante da decisão', decidedAt],
     ['Dados decididos', inputHash],
@@ -62,5 +63,5 @@ export const writeAnnex = (sheet: Sheet, order: OrderView, attachments: readonly
     ['Chaves públicas', '/.well-known/jwks.json, no endereço oficial do banco'],
     ...attachments.map(({ name, description }): [string, string] => [name, description]),
   ]);
-  for (const [index, party] of order.parties.entries()) writeRecord(sheet, party, index);
+  for (const act of actViews(order)) writeRecord(sheet, act, partyLabel(order, act));
 };

@@ -4,6 +4,7 @@ import { type Manifest, manifestFile, signManifest } from '../../quorum/quorum.t
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import type { ReviewRecord } from '../decide/review/records.ts';
 import { reviewRecordsSql } from '../store/reviews.ts';
+import { type ActView, actViews } from '../view/acts.ts';
 import type { OrderView } from '../view/view.ts';
 
 export type Attachment = { name: string; type: string; description: string; text: string };
@@ -22,15 +23,22 @@ const json = (name: string, description: string, value: unknown): Attachment => 
   text: canonicalJson(value),
 });
 
+/** A party's number in the PDF, with the act's name if the party has several. */
+export const partyLabel = ({ parties }: OrderView, { document, powerName }: ActView): string => {
+  const number = parties.findIndex((party) => party.document === document) + 1;
+  return powerName ? `${number} (${powerName})` : String(number);
+};
+
 /**
  * Builds the attachments that a third party needs to verify the order: certificates, inputs, reviews, and a
  * manifest that lists them.
  */
 export const attachmentsOf = async (
   { db, keys }: { db: Pool; keys: SigningKeys },
-  { orderKey, verdict, signingState, certificate, parties }: OrderView,
+  order: OrderView,
   { at, signer }: { at: Date; signer: string },
 ): Promise<Attachment[]> => {
+  const { orderKey, verdict, signingState, certificate } = order;
   const { rows } = await db.query<{ reviews: ReviewRecord[] }>(
     `SELECT ${reviewRecordsSql} AS reviews FROM envelopes e WHERE envelope_id = $1`,
     [orderKey],
@@ -38,17 +46,18 @@ export const attachmentsOf = async (
   const reviews = (rows[0]?.reviews ?? []).map((review, index) =>
     json(`revisao-${index + 1}.json`, `Revisão ${index + 1}`, review),
   );
-  const proofs = parties.map((party, index) => {
+  const proofs = actViews(order).map((party, index) => {
+    const label = partyLabel(order, party);
     // The file name of the order's main certificate has no numeric suffix, for compatibility with earlier
     // PDFs.
     const suffix = party.certificate === certificate ? '' : `-${index + 1}`;
     return {
       certificate: jws(
         `comprovante${suffix}.jws`,
-        `Comprovante de quórum da parte ${index + 1}`,
+        `Comprovante de quórum da parte ${label}`,
         party.certificate ?? '',
       ),
-      input: json(`entrada${suffix}.json`, `Dados decididos da parte ${index + 1}`, party.input),
+      input: json(`entrada${suffix}.json`, `Dados decididos da parte ${label}`, party.input),
     };
   });
   const manifest: Manifest = {

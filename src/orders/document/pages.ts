@@ -14,6 +14,7 @@ import { withFullStop } from '../../shared/written/sentence.ts';
 import { signaturePlaceholder } from '../../signed-pdf/signed-pdf.ts';
 import { orderWordings } from '../presentation/wording.ts';
 import type { VerifiedSignature } from '../signed-document/verified.ts';
+import { actViews } from '../view/acts.ts';
 import type { OrderView, PartyView } from '../view/view.ts';
 import { writeAnnex } from './annex.ts';
 import type { Attachment } from './attachments.ts';
@@ -73,9 +74,18 @@ const writeFacts = (sheet: Sheet, { order, domains, area }: DecisionDocument): v
   const redecidedAt = order.timeline.findLast(({ type }) => type === 'redecided')?.at;
   const heldAt = order.verdict === 'quorum' ? undefined : order.signing?.otherDecisions.at(-1)?.decidedAt;
   const amount = amountCents === null ? '' : `, no valor de ${money(amountCents)}`;
+  const furtherActs = actViews(order)
+    .slice(order.parties.length)
+    .map((act) => `${act.powerName}, por ${act.name ?? numberOf(act)}`);
+  const debtor = order.securesOwnDebt ? 'do requisitante' : 'de terceiro';
   const rows: [string, string | null][] = [
     ['Requisitante', [requester.name, numberOf(requester)].filter(Boolean).join(', ')],
     ['Ato', nameIn(domains.powers, order.power) + amount],
+    ['Outros atos', furtherActs.join('; ') || null],
+    [
+      'Garantia',
+      order.securesOwnDebt === undefined ? null : `Segundo a ordem, o imóvel garante dívida ${debtor}`,
+    ],
     ['Contrato', order.contractId],
     ['Arquivo', order.contract ? `SHA-256 ${order.contract.sha256}, ${order.contract.length} bytes` : null],
     ['Área', area],

@@ -5,6 +5,7 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay } from '../../shared/local-days.ts';
 import { certify } from '../decide/certify.ts';
 import type { EvidenceItem } from '../decide/facts.ts';
+import { missingSigners } from '../decide/joint-signers.ts';
 import {
   actingIn,
   chargesOfDecision,
@@ -21,7 +22,7 @@ import {
 } from '../lifecycle/recheck-rules.ts';
 import { isOutdated, type StoredHold } from '../lifecycle/signing-state.ts';
 import { stableUntilOf } from '../lifecycle/transitions.ts';
-import { type Actor, partiesAsStored, type StoredParty } from '../model.ts';
+import { type Actor, actsOf, partiesAsStored, type StoredParty } from '../model.ts';
 import { type OrderChange, withEvent } from './change.ts';
 import {
   type CheckDeps,
@@ -120,9 +121,7 @@ const withCheck = (before: OrderChange, order: Case, check: SignatureCheck): Ord
   }
 
   const isNews = haveCountedChanged(order, rejections) || (change.decision && signatures.length > 0);
-  const missing = checks.flatMap(({ sufficient, completions }, party) =>
-    sufficient ? [] : [{ party, anyOf: completions }],
-  );
+  const missing = missingSigners(actsOf(order.order.request), checks);
   return isNews ? withEvent(change, { type: 'partially_signed', signatures, missing }, order) : change;
 };
 
@@ -278,7 +277,9 @@ const judgeSigned = async (deps: JudgeDeps, before: OrderChange, order: Case): P
 
 /** False once retention has removed the evidence of the powers at the time of the signatures. */
 const canReconstruct = ({ evidence, signatures, order }: Case): boolean =>
-  evidence.length > 0 || signatures.length === 0 || !order.terms.consultsPowers;
+  evidence.length > 0 ||
+  signatures.length === 0 ||
+  ![order.terms, ...(order.terms.furtherActs ?? [])].some(({ consultsPowers }) => consultsPowers);
 
 const partnerResponses = ({ facts }: Case): EvidenceItem[] =>
   facts.evidence.filter((item) => !isOnlyFromMandates(item));

@@ -1,5 +1,14 @@
+import type { QuorumInput } from '../../quorum/contract.ts';
 import { newId } from '../../shared/ids.ts';
-import { decidingParty, type OrderDecision } from '../model.ts';
+import {
+  decidingAct,
+  decidingParty,
+  decisionsByParty,
+  type OrderDecision,
+  type PartyDecision,
+  type PerAct,
+  peopleOfActs,
+} from '../model.ts';
 import type { OrderRequest } from '../request/request.ts';
 import type { OrderState } from './states.ts';
 
@@ -38,6 +47,43 @@ export const messageOf = (
   return { ...head, body, at };
 };
 
+const peopleOf = ({ participants, output }: PartyDecision) =>
+  participants.map(({ id, document, name, reserved, enabled, signer }) => {
+    const reasons = output.people.find((person) => person.id === id)?.reasons ?? [];
+    return { id, document, name, reserved, enabled, signer, reasons };
+  });
+
+const partyFields = (acts: PerAct<PartyDecision>, certificates: readonly string[]): object => {
+  const { party, verdict, reasons, failureReason, output, remaining, joint } = decidingAct(acts);
+  const { minimal, total } =
+    verdict === 'quorum' ? (joint ?? remaining ?? output.coalitions) : { minimal: [], total: 0 };
+  const declined = [...new Set(acts.flatMap((act) => act.declined ?? []))];
+
+  return {
+    role: party.role,
+    type: party.type,
+    document: party.document,
+    verdict,
+    reasons,
+    failureReason,
+    people: peopleOfActs(acts, peopleOf),
+    ...(declined.length > 0 && { declined }),
+    combinations: minimal,
+    combinationsTotal: total,
+    // A single certificate is given only as the order's, since certificates make up most of a message's size.
+    ...(certificates.length > 1 && { certificate: certificates[party.index] ?? null }),
+    ...(acts.length > 1 && {
+      acts: acts.map((act) => ({
+        power: (JSON.parse(act.input) as QuorumInput).act.power,
+        furtherAct: act.party.further?.furtherAct,
+        verdict: act.verdict,
+        failureReason: act.failureReason,
+        certificate: certificates[act.party.index] ?? null,
+      })),
+    }),
+  };
+};
+
 /** The fields of the message about a decision whose verdict is `quorum` or `no_quorum`. */
 export const decisionFields = (
   decision: OrderDecision,
@@ -48,45 +94,7 @@ export const decisionFields = (
   ...(decision.verdict === 'quorum' ? { signingState: 'awaiting_signatures' } : {}),
   failureReason: decision.failureReason,
   reasons: [...new Set(decision.parties.flatMap(({ reasons }) => reasons))],
-  parties: decision.parties.map(
-    (
-      {
-        party,
-        verdict,
-        reasons,
-        failureReason: why,
-        participants,
-        output,
-        declined,
-        remaining = output.coalitions,
-      },
-      index,
-    ) => ({
-      role: party.role,
-      type: party.type,
-      document: party.document,
-      verdict,
-      reasons,
-      failureReason: why,
-      people: participants.map(({ id: person, document, name, reserved, enabled, signer }) => ({
-        id: person,
-        document,
-        name,
-        reserved,
-        enabled,
-        signer,
-        reasons: output.people.find(({ id: found }) => found === person)?.reasons ?? [],
-      })),
-      ...(declined && { declined }),
-      // Valid signer combinations, as person ids. Empty without a quorum, for example if a rule forbids
-      // the act.
-      combinations: verdict === 'quorum' ? remaining.minimal : [],
-      combinationsTotal: verdict === 'quorum' ? remaining.total : 0,
-      // With only one party, its certificate is omitted here: it equals the order's certificate below,
-      // and certificates make up most of a message's size.
-      ...(certificates.length > 1 ? { certificate: certificates[index] ?? null } : {}),
-    }),
-  ),
+  parties: decisionsByParty(decision.parties).map((acts) => partyFields(acts, certificates)),
   certificate: certificates[decidingParty(decision.parties.map(({ verdict }) => verdict))] ?? null,
   decidedAt: at.toISOString(),
 });

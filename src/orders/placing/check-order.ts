@@ -13,6 +13,7 @@ import { callerKey, mayUseArea } from '../../platform/http/auth.ts';
 import { BodyFromThread } from '../../platform/http/hooks/json-body.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import type { Caller } from '../callers.ts';
+import { mortgage } from '../decide/party-act.ts';
 import type { OrdersDeps } from '../dependencies.ts';
 import type { OrderTerms } from '../model.ts';
 import { partnerUnavailableProblem, refused, unconfirmedProblem } from '../problems.ts';
@@ -92,6 +93,8 @@ export const checkOrder = async (
     terms: {
       ...termsOf(accepted, parameters.value, domains.value.platforms),
       ...powerTerms(accepted, parameters.value, domains.value),
+      ...furtherTerms(accepted, parameters.value, domains.value),
+      ...ownDebtTerms(accepted, parameters.value),
       powerName: nameOf(domains.value.powers, accepted.power),
       howToSign: {
         platform: nameOf(domains.value.platforms, accepted.platform),
@@ -117,6 +120,32 @@ const powerTerms = (
     ...(!powers.some(({ key }) => key === guarantorPower) && { lacksGuarantorPower: true }),
   }),
 });
+
+const furtherTerms = (
+  { platform, furtherActs = [] }: OrderRequest,
+  area: AreaParameters,
+  { powers, platforms }: ReferenceData,
+): Pick<OrderTerms, 'furtherActs' | 'guarantorPowerName'> => {
+  if (furtherActs.length === 0) return {};
+
+  return {
+    guarantorPowerName: nameOf(powers, area.guarantorPower ?? defaultGuarantorPower),
+    furtherActs: furtherActs.map(({ power }) => ({
+      powerName: nameOf(powers, power),
+      consultsPowers: termsOf({ power, platform }, area, platforms).consultsPowers,
+      ...(powers.some(({ key, hasAmount }) => key === power && hasAmount) && { hasAmount: true }),
+    })),
+  };
+};
+
+/** The area's default is only for a mortgage alone: beside another act, such as a guarantee, the debt may be anybody's. */
+const ownDebtTerms = (
+  { power, securesOwnDebt }: OrderRequest,
+  area: AreaParameters,
+): Pick<OrderTerms, 'securesOwnDebt'> => {
+  if (securesOwnDebt !== undefined) return { securesOwnDebt };
+  return area.securesOwnDebt && power === mortgage ? { securesOwnDebt: true } : {};
+};
 
 /** Returns the area's parameters that apply to an order with the given power and platform. */
 export const termsOf = (

@@ -1,10 +1,10 @@
 import type { Notification } from '../../partners/partners.ts';
-import type { Presentation } from '../../quorum/quorum.ts';
+import { type Presentation, presentActs } from '../../quorum/quorum.ts';
 import { fillSigningUrl } from '../../shared/signing-url.ts';
 import { money } from '../../shared/wording/formats.ts';
 import { withFullStop } from '../../shared/written/sentence.ts';
-import type { StoredParty } from '../model.ts';
-import { decidingParty, type OpenOrder } from '../model.ts';
+import { decidingAct, decidingParty, type OpenOrder, type StoredParty } from '../model.ts';
+import { joinByParty } from './acts.ts';
 import { orderWordings } from './wording.ts';
 
 const words = orderWordings['pt-BR'];
@@ -132,7 +132,12 @@ export const noticeMessage = (
   template: Notification['template'],
   to: string,
 ): NonNullable<Notification['message']> => {
-  const { request, terms, parties } = subject;
+  const { request, terms } = subject;
+  const parties = joinByParty(subject, subject.parties, (acts) => ({
+    ...decidingAct(acts),
+    presentation: presentActs(acts, 'pt-BR'),
+  }));
+
   const order = [parties[0]?.name, request.contractId && `contrato ${request.contractId}`]
     .filter(Boolean)
     .join(', ');
@@ -143,7 +148,12 @@ export const noticeMessage = (
 
   return {
     subject: oneLine([subjects[template], order].filter(Boolean).join(': ')),
-    text: [...[order, act].filter(Boolean), '', ...bodyOf(subject, template, to), ...instructions]
+    text: [
+      ...[order, act].filter(Boolean),
+      '',
+      ...bodyOf({ ...subject, parties }, template, to),
+      ...instructions,
+    ]
       .map(oneLine)
       .join('\n')
       .trim(),

@@ -20,6 +20,7 @@ type Party = {
   verdict: Verdict;
   decision: { stableUntil: string | null };
   presentation: PartyPresentation;
+  acts?: readonly (Party & { furtherAct?: number | undefined })[] | undefined;
 };
 
 /** An order or a simulation whose parties' decisions are already in human-readable form. */
@@ -39,6 +40,7 @@ type State = Omit<OrderPresentation, 'signable' | 'signersDeclared' | 'lastValid
 /** Returns the party whose decision expires first. */
 const firstToLapse = (parties: readonly Party[]): Party | undefined =>
   parties
+    .flatMap((party): readonly Party[] => party.acts ?? [party])
     .filter(({ presentation }) => presentation.lastValidDay !== null)
     .toSorted(
       (one, other) =>
@@ -283,12 +285,17 @@ const stateOf = (order: PresentedOrder, words: OrderWording): State => {
  */
 export const presentOrder = (
   order: PresentedOrder,
-  { consultsPowers }: Pick<OrderTerms, 'consultsPowers'>,
+  terms: Pick<OrderTerms, 'consultsPowers' | 'furtherActs'>,
   words: OrderWording,
 ): OrderPresentation => {
   const state = stateOf(order, words);
   const hasQuorum = order.parties.every(({ verdict }) => verdict === 'quorum');
-  const signersDeclared = !consultsPowers && order.parties.some(({ type }) => type === 'company');
+  const isDeclared = ({ furtherAct }: { furtherAct?: number | undefined }): boolean =>
+    !(furtherAct === undefined ? terms : terms.furtherActs?.[furtherAct])?.consultsPowers;
+  const signersDeclared = order.parties.some(
+    ({ type, acts = [{}] }) => type === 'company' && acts.some(isDeclared),
+  );
+
   return {
     ...state,
     details: (signersDeclared ? [words.declared, ...state.details] : state.details).map(withSingleStops),

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { furtherActSchema } from '../decide/review/schema.ts';
 import { rejectionReasons } from '../decide/sufficiency.ts';
 import { holdReasons, signingStates, withdrawalCauses } from '../lifecycle/signing-state.ts';
 import { orderStates } from '../lifecycle/states.ts';
@@ -59,10 +60,12 @@ export const signingSchema = z
         cause: waitCauseSchema,
         since: instant,
         questions: z
-          .array(z.object({ party: z.int(), fact: z.string(), text: z.string() }))
+          .array(
+            z.object({ party: z.int(), furtherAct: furtherActSchema, fact: z.string(), text: z.string() }),
+          )
           .describe('What a reviewer must say about signatures. `GET …/review` lists all questions.'),
         conditionalSigners: z
-          .array(z.object({ party: z.int(), people: z.array(z.string()) }))
+          .array(z.object({ party: z.int(), furtherAct: furtherActSchema, people: z.array(z.string()) }))
           .optional()
           .describe(
             'The ids of those who signed subject to a condition that a reviewer must confirm, and of their co-signers.',
@@ -112,6 +115,7 @@ export const signingSchema = z
       .array(
         z.object({
           party: z.int(),
+          furtherAct: furtherActSchema,
           decidedAt: instant,
           verdict: z.enum(['quorum', 'no_quorum', 'undetermined']),
           superseded: z.boolean().describe('false: this decision withdrew the order or put it on hold.'),

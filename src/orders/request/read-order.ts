@@ -1,6 +1,7 @@
 import { comparableJson, readJsonBody } from '../../platform/http/hooks/json-body.ts';
 import { type FieldViolation, maxViolations, Problem } from '../../platform/http/problem.ts';
 import { checkDeclaredSigning } from './declared-signing.ts';
+import { checkFurtherActs } from './further-acts.ts';
 import { checkGuarantorDetails } from './guarantor-details.ts';
 import { type PartialRequest, parseOrderRequest } from './request.ts';
 
@@ -24,7 +25,7 @@ export type ReadOrder = {
 /** Runs the validations that need only the body, and whose cost grows with its size. */
 export const readOrder = async (body: unknown): Promise<ReadOrder> => {
   const { request, violations } = parseOrderRequest(body);
-  violations.push(...checkGuarantorDetails(request));
+  violations.push(...checkGuarantorDetails(request), ...checkFurtherActs(request));
   const declared = await checkDeclaredSigning(request);
   const beyond = ({ length }: FieldViolation[]): number => Math.max(0, length - maxViolations);
   return {

@@ -95,6 +95,13 @@ const guarantorDetails = z.strictObject({
 
 export type GuarantorDetails = z.output<typeof guarantorDetails>;
 
+const furtherAct = z.strictObject({
+  power: key,
+  party: optional(document).describe(
+    "The CNPJ or CPF of one of the order's parties. Default: the requester.",
+  ),
+});
+
 /** Identifies the unsigned file of an order's contract. */
 export const contractSchema = z.strictObject({
   sha256: z
@@ -126,6 +133,12 @@ export const orderRequestSchema = z.strictObject({
   guarantors: withDefault(z.array(party).max(100), []),
   guarantorDetails: optional(z.array(guarantorDetails).max(100)).describe(
     'Civil data of guarantors who are people. It fills gaps in their records once a reviewer has confirmed it.',
+  ),
+  furtherActs: optional(z.array(furtherAct).max(20)).describe(
+    "Other acts in the same contract, such as a mortgage. The signers must be valid for each, with the order's amount.",
+  ),
+  securesOwnDebt: optional(z.boolean()).describe(
+    "Whether the requester's mortgage secures its own debt, and so is no guarantee. Default: true for a further act of a loan or CCB, and the area's default for a mortgage alone.",
   ),
   representatives: optional(z.array(representative).max(500)),
   signing: optional(z.array(signing).max(101).overwrite(withPlainDocuments)),
@@ -161,6 +174,7 @@ export type Act = Pick<
   | 'requester'
   | 'guarantors'
   | 'guarantorDetails'
+  | 'furtherActs'
   | 'requestedBy'
   | 'representatives'
   | 'signing'

@@ -49,7 +49,7 @@ const checkSigningUrl = (
 };
 
 const checkKeys = (
-  { platform, signatureMethod, power }: PartialRequest,
+  { platform, signatureMethod, power, furtherActs = [] }: PartialRequest,
   area: AreaParameters,
   domains: ReferenceData,
   refuse: Refuse,
@@ -69,10 +69,12 @@ const checkKeys = (
   check('/platform', platform, domains.platforms, area.platforms);
   check('/signatureMethod', signatureMethod, domains.signatureMethods, area.signatureMethods);
   check('/power', power, domains.powers, powers);
+  for (const [index, act] of furtherActs.entries())
+    check(`/furtherActs/${index}/power`, act.power, domains.powers, powers);
 };
 
 const checkAmount = (
-  { amountCents, openAmount, power }: PartialRequest,
+  { amountCents, openAmount, power, furtherActs = [] }: PartialRequest,
   { amount: { required, minCents, maxCents } }: AreaParameters,
   { powers }: ReferenceData,
   refuse: Refuse,
@@ -82,8 +84,13 @@ const checkAmount = (
   if (openAmount && (amountCents !== null || maxCents !== null))
     refuse('/openAmount', 'allowed only without amountCents, and only in an area with no maximum amount');
   if (amountCents === null) {
+    const acts = [power, ...furtherActs.map((act) => act.power)];
     if (required) refuse(pointer, 'required: this area does not accept orders without an amount');
-    else if (maxCents !== null && !openAmount && powers.some((one) => one.key === power && hasAmount(one)))
+    else if (
+      maxCents !== null &&
+      !openAmount &&
+      powers.some((one) => acts.includes(one.key) && hasAmount(one))
+    )
       refuse(pointer, `required: this act has an amount, and the area's limit is ${money(maxCents)}`);
     return;
   }
@@ -118,16 +125,23 @@ const checkParties = (
  * does not look up signing powers for the act.
  */
 const checkDeclared = (request: PartialRequest, parameters: AreaParameters, refuse: Refuse): void => {
-  const { power, requester, guarantors = [], representatives, signing } = request;
+  const { power, requester, guarantors = [], furtherActs = [], representatives, signing } = request;
   const rule = parameters.powers.find((allowed) => allowed.power === power);
   if (!rule || !requester) return;
-  if (rule.consultsPowers) {
+
+  const declaredActs = furtherActs.filter((act) =>
+    parameters.powers.some((allowed) => allowed.power === act.power && !allowed.consultsPowers),
+  );
+  if (rule.consultsPowers && declaredActs.length === 0) {
     const message = 'not allowed: the area looks up signing powers for this act';
     if (representatives) refuse('/representatives', message);
     if (signing) refuse('/signing', message);
     return;
   }
-  const companies = [requester, ...guarantors].filter(({ type }) => type === 'company');
+
+  const declares = ({ document }: Party): boolean =>
+    !rule.consultsPowers || declaredActs.some(({ party = requester.document }) => party === document);
+  const companies = [requester, ...guarantors].filter((party) => party.type === 'company' && declares(party));
   if (companies.length === 0) return;
   const why = 'the area does not look up signing powers for this act';
   if (!representatives) refuse('/representatives', `representatives are required: ${why}`);

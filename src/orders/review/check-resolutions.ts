@@ -11,13 +11,15 @@ import {
   reservationAt,
 } from '../decide/review/resolution.ts';
 import type { Resolution } from '../decide/review/schema.ts';
+import { actIndex, actViews } from '../view/acts.ts';
 import type { OrderView } from '../view/schema.ts';
 import { twinKey } from './twins.ts';
 
 /**
  * Validates a review against the order's last decision. Each answer must address a distinct question that the
  * decision left open, and a rule that the reviewer transcribed must be valid for the quorum engine. `inputs`
- * are the parties' engine inputs. The returned `bound` is valid only if there are no violations.
+ * are the acts' engine inputs. The returned `bound` is valid only if there are no violations; its `party` is an
+ * index into `inputs`.
  */
 export const checkResolutions = (
   order: OrderView,
@@ -55,7 +57,7 @@ const twinsOf = (
   if (!input || answer.kind !== 'reservation' || answer.group === undefined) return [];
 
   const key = twinKey(input, { ...answer, group: answer.group });
-  return (order.parties[answer.party]?.decision.memberships ?? []).flatMap(({ person, group, reasons }) =>
+  return (actViews(order)[answer.party]?.decision.memberships ?? []).flatMap(({ person, group, reasons }) =>
     reasons.flatMap((reason) => {
       if (reason.code !== 'other' || person !== answer.person) return [];
       const found = reservationAt(input, { person, group }, reason.reservation);
@@ -69,19 +71,25 @@ const twinsOf = (
 const subjectOf = (
   order: OrderView,
   inputs: readonly QuorumInput[],
-  settlement: Resolution,
+  given: Resolution,
   pointer: string,
 ): BoundResolution | FieldViolation => {
-  const party = order.parties[settlement.party];
+  if (!order.parties[given.party])
+    return { pointer: `${pointer}/party`, message: `expected 0 to ${order.parties.length - 1}` };
+
+  const { furtherAct: _, ...answer } = given;
+  const settlement = { ...answer, party: actIndex(order, given) };
+  const party = actViews(order)[settlement.party];
   const input = inputs[settlement.party];
   if (!party || !input)
-    return { pointer: `${pointer}/party`, message: `expected 0 to ${order.parties.length - 1}` };
+    return { pointer: `${pointer}/furtherAct`, message: 'expected a further act of this party' };
+
   switch (settlement.kind) {
     case 'rule':
       return bindRule(input, settlement, pointer);
     case 'fact': {
       const asked = order.signing?.hold?.questions.find(
-        (question) => question.party === settlement.party && question.fact === settlement.fact,
+        (question) => actIndex(order, question) === settlement.party && question.fact === settlement.fact,
       );
       if (asked) return { ...settlement, about: hashOf({ fact: asked.fact }), text: asked.text };
       const fact = input.facts?.find(({ id, holds }) => id === settlement.fact && holds === null);
@@ -178,7 +186,7 @@ export const doubtKey = (settlement: Resolution): string => {
 const repeated = (settlements: readonly Resolution[]): FieldViolation[] => {
   const seen = new Set<string>();
   return settlements.flatMap((settlement, index) => {
-    const subject = `${settlement.party} ${doubtKey(settlement)}`;
+    const subject = `${settlement.party} ${settlement.furtherAct} ${doubtKey(settlement)}`;
     const again = seen.has(subject);
     seen.add(subject);
     return again

@@ -12,10 +12,12 @@ import { aboutFact, aboutRule, aboutTerm, hashesOfRule, hashOf } from '../decide
 import { relativeDoubtOf } from '../decide/review/relatives.ts';
 import { among, relevanceOf } from '../decide/review/relevance.ts';
 import { type BoundResolution, evaluatedMembership, reservationAt } from '../decide/review/resolution.ts';
-import { resolutionSchema } from '../decide/review/schema.ts';
+import { furtherActSchema, resolutionSchema } from '../decide/review/schema.ts';
 import type { OrdersDeps } from '../dependencies.ts';
+import { type ActRef, actsOf, refOf } from '../model.ts';
 import { type GuarantorDetails, maritalStatuses } from '../request/request.ts';
 import { loadInputs } from '../store/decisions.ts';
+import { actIndex, actViews } from '../view/acts.ts';
 import type { OrderView } from '../view/view.ts';
 import { twinKey } from './twins.ts';
 
@@ -23,6 +25,7 @@ const named = z.object({ id: z.string(), name: z.string() });
 
 const common = {
   party: z.int(),
+  furtherAct: furtherActSchema,
   earlier: z
     .object({
       settlement: resolutionSchema,
@@ -209,7 +212,7 @@ const withoutTwins = (input: QuorumInput, questions: readonly Open[]): Open[] =>
   return [...Map.groupBy(questions, keyOf).values()].flatMap((same) => same.slice(0, 1));
 };
 
-const earlierOf = (question: Open, party: number, answers: readonly EarlierAnswer[]): Question['earlier'] => {
+const earlierOf = (question: Open, act: ActRef, answers: readonly EarlierAnswer[]): Question['earlier'] => {
   const personId = 'person' in question ? question.person.id : undefined;
   const groupId = 'group' in question ? question.group?.id : undefined;
   const found = answers.find(({ settlement }) => {
@@ -226,7 +229,7 @@ const earlierOf = (question: Open, party: number, answers: readonly EarlierAnswe
     ...found,
     settlement: {
       ...settlement,
-      party,
+      ...act,
       ...('reservation' in question && { reservation: question.reservation }),
     },
   };
@@ -244,20 +247,22 @@ const readChosen = async (db: OrdersDeps['db'], orderKey: string): Promise<strin
   return rows[0]?.signers ?? [];
 };
 
-/** The open questions of each party. */
+/** The open questions of each act. */
 const questionsOf = async (
   db: OrdersDeps['db'],
-  { orderKey, parties, signing }: OrderView,
+  order: OrderView,
   inputs: readonly QuorumInput[],
 ): Promise<Open[][]> => {
+  const { orderKey, signing } = order;
+  const parties = actViews(order);
   const chosen = parties.some(awaitsChosen) ? await readChosen(db, orderKey) : [];
 
   return parties.map((party, index) => {
     const input = inputs[index];
     const ofSignatures = (signing?.hold?.questions ?? [])
-      .filter((question) => question.party === index)
+      .filter((question) => actIndex(order, question) === index)
       .map(({ fact, text }): Open => ({ kind: 'fact', fact, text, about: hashOf({ fact }) }));
-    const conditional = signing?.hold?.conditionalSigners?.find((one) => one.party === index);
+    const conditional = signing?.hold?.conditionalSigners?.find((one) => actIndex(order, one) === index);
     const own = party.people.filter(({ document }) => chosen.includes(document)).map(({ id }) => id);
     const people = awaitsChosen(party) ? [...own, ...(conditional?.people ?? [])] : conditional?.people;
     return [...ofSignatures, ...(input ? withoutTwins(input, openQuestions(party, input, people)) : [])];
@@ -302,9 +307,11 @@ export const reviewQuestions = async (
     digest: digestOf(byParty),
     documents: [],
   };
-  for (const [index, party] of order.parties.entries()) {
+  for (const [index, party] of actViews(order).entries()) {
     const open = byParty[index] ?? [];
     if (open.length === 0) continue;
+
+    const act = refOf(actsOf(order), index);
     const answers = await readEarlierAnswers(db, {
       party: party.document,
       areaId: order.areaId,
@@ -316,12 +323,14 @@ export const reviewQuestions = async (
       result.questions.push({
         ...shown,
         ...(isDeclaration && { declared: await readDetails(db, order.orderKey, party.document) }),
-        party: index,
-        earlier: earlierOf(question, index, answers),
+        ...act,
+        earlier: earlierOf(question, act, answers),
       });
     }
+
+    if (result.documents.some((listed) => listed.party === act.party)) continue;
     for (const document of await listDocuments(db, party.document))
-      result.documents.push({ party: index, document });
+      result.documents.push({ party: act.party, document });
   }
   return result;
 };

@@ -16,6 +16,7 @@ import { refused } from '../problems.ts';
 import { requireOtherThanRecorder } from '../signing/paper-days.ts';
 import { loadInputs } from '../store/decisions.ts';
 import { insertReview } from '../store/reviews.ts';
+import { actViews } from '../view/acts.ts';
 import { getOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
 import { checkResolutions } from './check-resolutions.ts';
@@ -128,7 +129,7 @@ export const reviewOrder = async (
     // Store each answer under its party's own power, because the power that a guarantor needs may differ from
     // the order's.
     const answers = settlements.map((settlement) => ({
-      party: order.parties[settlement.party]?.document ?? '',
+      party: actViews(order)[settlement.party]?.document ?? '',
       power: inputs[settlement.party]?.act.power ?? order.power,
       settlement,
     }));

@@ -13,7 +13,7 @@ import type { CertifyingDeps } from '../dependencies.ts';
 import { type NewSignature, type PendingOrder, withReport } from '../judge/report.ts';
 import type { OrderSnapshot } from '../judge/snapshot.ts';
 import { assertAwaiting, type SigningRow } from '../lifecycle/signing-state.ts';
-import { type Actor, type OpenOrder, partiesOf } from '../model.ts';
+import { type Actor, actsOf, type OpenOrder } from '../model.ts';
 import { recheckOrder, recheckSnapshot } from '../recheck/recheck.ts';
 import { loadSnapshot } from '../store/load-snapshot.ts';
 import { takeoverTime } from '../store/recheck-queue.ts';
@@ -119,7 +119,7 @@ const checkPapers = async (db: Db, orderKey: string, { signatures }: Report): Pr
  * @throws Problem `validation-failed` if one is not a party of the order
  */
 const capacitiesOf = ({ request }: OpenOrder, { signatures }: Report): (number[] | undefined)[] => {
-  const known = partiesOf(request);
+  const known = actsOf(request);
   const message = "expected the CPF or CNPJ of the order's requester or of one of its guarantors";
   const violations = signatures.flatMap(({ parties = [] }, index) =>
     parties.flatMap((given, position) =>

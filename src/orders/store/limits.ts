@@ -4,12 +4,14 @@ import type { OrderFacts } from '../decide/facts.ts';
 import type { Charge } from '../decide/limit-charges.ts';
 import { type LimitUse, limitedCompanies, limitsOf, withDelegators } from '../decide/period-limits.ts';
 
+const powersSql = 'coalesce(poderes, array_remove(ARRAY[poder, outro_poder], NULL))';
+
 // An order decided before a limit was added has no usage row, so its usage is derived from its signers. Among
 // such orders that are still open, older ones have first claim on the limit.
 const usesSql = prepared(
   'limits.usage',
   `WITH anterior AS (
-     SELECT e.envelope_id, l.empresa, l.pessoa_id, min(a.poder) AS poder, nullif(max(a.poder), min(a.poder)) AS outro_poder,
+     SELECT e.envelope_id, l.empresa, l.pessoa_id, array_agg(DISTINCT a.poder) AS poderes,
        e.plataforma_id AS canal, e.parametros->>'product' AS produto, e.valor_centavos, e.decidido_em AS em
      FROM json_to_recordset($5::json) AS l (empresa text, pessoa_id text, documento text)
        JOIN participantes q ON q.documento = l.documento AND q.habilitado
@@ -33,13 +35,13 @@ const usesSql = prepared(
            jsonb_build_object('id', l.pessoa_id)))
      GROUP BY e.envelope_id, e.plataforma_id, e.parametros->>'product', e.valor_centavos, e.decidido_em, l.empresa, l.pessoa_id
    ), uso AS (
-     SELECT empresa, pessoa_id, poder, outro_poder, canal, produto, valor_centavos, em FROM usos_de_limite
+     SELECT empresa, pessoa_id, ${powersSql} AS poderes, canal, produto, valor_centavos, em FROM usos_de_limite
      WHERE empresa = ANY ($1) AND envelope_id IS DISTINCT FROM $3
-     UNION ALL SELECT empresa, pessoa_id, poder, outro_poder, canal, produto, valor_centavos, em FROM anterior
-     UNION ALL SELECT empresa, coalesce($6::jsonb->>pessoa_id, pessoa_id), poder, outro_poder, canal, produto, valor_centavos, em
+     UNION ALL SELECT empresa, pessoa_id, poderes, canal, produto, valor_centavos, em FROM anterior
+     UNION ALL SELECT empresa, coalesce($6::jsonb->>pessoa_id, pessoa_id), ${powersSql}, canal, produto, valor_centavos, em
        FROM lost_limit_uses WHERE empresa = ANY ($1)
    )
-   SELECT empresa AS company, pessoa_id AS person, poder AS power, outro_poder AS "otherPower", canal AS channel, produto AS product,
+   SELECT empresa AS company, pessoa_id AS person, poderes AS powers, canal AS channel, produto AS product,
      em > $2 AS "isLater",
      coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('day', $2::timestamptz, 'America/Sao_Paulo')), 0)::float8 AS day,
      coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('week', $2::timestamptz, 'America/Sao_Paulo')), 0)::float8 AS week,
@@ -53,7 +55,7 @@ const usesSql = prepared(
    WHERE ($4::timestamptz IS NULL OR em <= $2 OR (em <= $4 AND NOT EXISTS (SELECT FROM usos_de_limite r
        WHERE r.envelope_id = $3 AND r.empresa = uso.empresa AND r.pessoa_id = uso.pessoa_id)))
      AND em >= least(date_trunc('year', $2::timestamptz, 'America/Sao_Paulo'), date_trunc('week', $2::timestamptz, 'America/Sao_Paulo'))
-   GROUP BY empresa, pessoa_id, poder, outro_poder, canal, produto, em > $2`,
+   GROUP BY empresa, pessoa_id, poderes, canal, produto, em > $2`,
 );
 
 type UseQuery = { at: Date; idOf: PersonIds; orderKey?: string; signedAt?: Date };
@@ -95,7 +97,7 @@ export const lockLimits = async (tx: Tx, companies: readonly string[]): Promise<
 };
 
 /**
- * Records an order's amount against period limits. A person who signs for both the borrower and a guarantor under one
+ * Records an order's amount against period limits. A person who signs several acts, or for several parties, under one
  * company's grant of power is counted once.
  * @param existing what happens to a charge that the order already has for the same company and person
  */
@@ -108,13 +110,14 @@ export const insertCharges = async (
   if (charges.length === 0) return;
 
   await tx.query(
-    `INSERT INTO usos_de_limite (envelope_id, empresa, pessoa_id, poder, outro_poder, canal, produto, valor_centavos, em)
-     SELECT e.envelope_id, company, person, min(power), nullif(max(power), min(power)), e.plataforma_id,
+    `INSERT INTO usos_de_limite (envelope_id, empresa, pessoa_id, poder, outro_poder, poderes, canal, produto, valor_centavos, em)
+     SELECT e.envelope_id, company, person, min(power), nullif(max(power), min(power)),
+       CASE WHEN count(DISTINCT power) > 2 THEN array_agg(DISTINCT power) END, e.plataforma_id,
        e.parametros->>'product', e.valor_centavos, min(at)
      FROM envelopes e, json_to_recordset($2::json) AS u (company text, person text, power text, at timestamptz)
      WHERE e.envelope_id = $1 AND e.valor_centavos IS NOT NULL GROUP BY e.envelope_id, company, person
      ON CONFLICT (envelope_id, empresa, pessoa_id) DO UPDATE
-       SET poder = excluded.poder, outro_poder = excluded.outro_poder, em = excluded.em WHERE $3`,
+       SET poder = excluded.poder, outro_poder = excluded.outro_poder, poderes = excluded.poderes, em = excluded.em WHERE $3`,
     [orderKey, JSON.stringify(charges), existing === 'replace'],
   );
 };

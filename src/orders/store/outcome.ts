@@ -106,7 +106,7 @@ export const countEnabled = (parties: readonly PartyDecision[]): number => {
 };
 
 export const partyRows = ({ parties, certificates }: Pick<Outcome, 'parties' | 'certificates'>, n = 0) =>
-  parties.map(({ party, name, verdict, failureReason, input, output, remaining }, index) => ({
+  parties.map(({ party, name, verdict, failureReason, input, output, remaining, joint }, index) => ({
     n,
     parte: party.index,
     papel: partyRole[party.role],
@@ -114,7 +114,8 @@ export const partyRows = ({ parties, certificates }: Pick<Outcome, 'parties' | '
     documento: party.document,
     nome: name,
     palavras: party.type === 'company' && name ? searchWords(name).join(' ') : null,
-    combinacoes: verdict === 'quorum' ? (remaining ?? output.coalitions).total : null,
+    combinacoes:
+      verdict === 'quorum' && joint?.total !== 0 ? (joint ?? remaining ?? output.coalitions).total : null,
     veredito: verdict,
     motivo_falha: failureReason,
     entrada: input,

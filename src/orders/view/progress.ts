@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { joinCombinations } from '../../quorum/quorum.ts';
 
 const signerSchema = z.object({ id: z.string(), name: z.string().nullable() });
 type Signer = z.output<typeof signerSchema>;
@@ -57,20 +58,6 @@ const setsOf = ({ signers, sets }: OpenParty): string[][] => {
   return usable.length > 0 ? usable.slice(0, maxKept) : [[...asked]];
 };
 
-/** Returns the smallest sets that complete every party. One signature counts for all of a person's parties. */
-const completions = (parties: readonly OpenParty[]): Set<string>[] =>
-  parties.map(setsOf).reduce(
-    (before, sets) => {
-      const joined = before.flatMap((one) => sets.map((set) => new Set([...one, ...set])));
-      const kept: Set<string>[] = [];
-      for (const set of joined.toSorted((one, other) => one.size - other.size))
-        if (kept.length < maxKept && !kept.some((smaller) => [...smaller].every((id) => set.has(id))))
-          kept.push(set);
-      return kept;
-    },
-    [new Set<string>()],
-  );
-
 const all = new Intl.ListFormat('pt-BR');
 const either = new Intl.ListFormat('pt-BR', { type: 'disjunction' });
 
@@ -93,8 +80,9 @@ const inWords = (sets: readonly Signer[][]): string => {
 /** Says who has signed an order with a quorum, and who is missing. */
 export const progressOf = ({ signed, open, remindedAt }: ProgressRow, isSigned: boolean): Progress => {
   const people = new Map(open?.flatMap(({ signers }) => signers).map((person) => [person.id, person]));
-  const sets = completions(open ?? [])
-    .map((set) => [...set].flatMap((id) => people.get(id) ?? []).sort(byName))
+  // One signature counts for all of a person's parties and acts.
+  const sets = joinCombinations((open ?? []).map(setsOf), maxKept)
+    .minimal.map((set) => set.flatMap((id) => people.get(id) ?? []).sort(byName))
     .filter(({ length }) => length > 0)
     .sort(
       (one, other) =>

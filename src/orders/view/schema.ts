@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { modelMessages } from '../../models/models.ts';
 import { quorumOutputSchema } from '../../quorum/quorum.ts';
+import { furtherActSchema } from '../decide/review/schema.ts';
 import { failureReasons, orderStatuses, waitReasons } from '../model.ts';
 import { orderPresentationSchema, partyPresentationSchema } from '../presentation/schema.ts';
 import {
@@ -55,6 +56,11 @@ export const requestedFieldsSchema = z.object({
   amountCents: z.int().nullable(),
   requester: party,
   guarantors: z.array(party),
+  furtherActs: z
+    .array(z.object({ power: z.string(), party: z.string() }))
+    .optional()
+    .describe('Absent if the order has none.'),
+  securesOwnDebt: z.boolean().optional().describe('Absent unless the request gave it.'),
 });
 
 const createdOrder = z.object({
@@ -136,42 +142,57 @@ const doubt = z
   ])
   .meta({ title: 'Doubt' });
 
-const partySchema = z
-  .object({
-    role: z.enum(['requester', 'guarantor']),
-    type: z.enum(['company', 'person']),
-    document: z.string(),
-    name,
-    verdict,
-    failureReason: failureReason.nullable(),
-    people: z.array(person),
-    combinations: z
-      .array(z.array(z.string()))
-      .describe('Combinations that may sign, as ids from `people`. Empty unless the verdict is `quorum`.'),
-    combinationsTotal: z.int().describe('Can exceed the number listed.'),
-    remedies: z
-      .array(
-        z.object({
-          steps: z.array(
-            z.object({
-              person: z.string().nullable().describe('null: a document is missing, whoever signs.'),
-              text: z.string(),
-            }),
-          ),
-          signers: z.array(z.string()).describe('Who can sign together after these steps.'),
-        }),
-      )
-      .describe('The shortest ways to reach a quorum. Each needs all of its steps.'),
-    doubts: z
-      .array(doubt)
-      .describe('Open questions about reservations and rules. `GET …/review` lists all questions.'),
-    presentation: partyPresentationSchema,
-    input: z
-      .record(z.string(), z.unknown())
-      .describe('The decided input. With it, `lastro quorum verify` checks the certificate.'),
-    decision: quorumOutputSchema,
-    explanation: z.string(),
-    certificate: z.string().nullable(),
+const decidedParty = z.object({
+  role: z.enum(['requester', 'guarantor']),
+  type: z.enum(['company', 'person']),
+  document: z.string(),
+  name,
+  verdict,
+  failureReason: failureReason.nullable(),
+  people: z.array(person),
+  combinations: z
+    .array(z.array(z.string()))
+    .describe('Combinations that may sign, as ids from `people`. Empty unless the verdict is `quorum`.'),
+  combinationsTotal: z.int().describe('Can exceed the number listed.'),
+  remedies: z
+    .array(
+      z.object({
+        steps: z.array(
+          z.object({
+            person: z.string().nullable().describe('null: a document is missing, whoever signs.'),
+            text: z.string(),
+          }),
+        ),
+        signers: z.array(z.string()).describe('Who can sign together after these steps.'),
+      }),
+    )
+    .describe('The shortest ways to reach a quorum. Each needs all of its steps.'),
+  doubts: z
+    .array(doubt)
+    .describe('Open questions about reservations and rules. `GET …/review` lists all questions.'),
+  presentation: partyPresentationSchema,
+  input: z
+    .record(z.string(), z.unknown())
+    .describe('The decided input. With it, `lastro quorum verify` checks the certificate.'),
+  decision: quorumOutputSchema,
+  explanation: z.string(),
+  certificate: z.string().nullable(),
+});
+
+const decidedAct = decidedParty.extend({
+  power: z.string(),
+  powerName: z.string(),
+  furtherAct: furtherActSchema,
+});
+
+const partySchema = decidedParty
+  .extend({
+    acts: z
+      .array(decidedAct.meta({ title: 'OrderAct' }))
+      .optional()
+      .describe(
+        "Only if the party has further acts: the decision on each act, its own first. The party's `verdict`, `people`, `combinations` and `presentation` then cover all acts; its other fields are those of the act that decides the verdict.",
+      ),
   })
   .meta({ title: 'OrderParty' });
 
@@ -261,7 +282,19 @@ const decidedMessage = z.object({
         .array(z.array(z.string()))
         .describe('Combinations that may sign, as ids from `people`.'),
       combinationsTotal: z.int(),
-      certificate: z.string().nullable().optional().describe('Only if there are several parties.'),
+      certificate: z.string().nullable().optional().describe('Only if there are several parties or acts.'),
+      acts: z
+        .array(
+          decidedAct.pick({
+            power: true,
+            furtherAct: true,
+            verdict: true,
+            failureReason: true,
+            certificate: true,
+          }),
+        )
+        .optional()
+        .describe('Only if the party has further acts. Its own act is the first.'),
     }),
   ),
   certificate: z.string().nullable(),

@@ -1,7 +1,8 @@
 import type { QuorumInput } from '../../quorum/contract.ts';
+import { missingSigners } from '../decide/joint-signers.ts';
 import { withoutRepeats } from '../judge/repeats.ts';
 import type { SigningState, StoredHold } from '../lifecycle/signing-state.ts';
-import type { StoredParty } from '../model.ts';
+import { type OrderParty, refOf, type StoredParty } from '../model.ts';
 import type { Signing } from '../presentation/signing-schema.ts';
 
 /** Whether signature `a` cites a scan that has no digital signature or seal, or cites no file and has only a day. */
@@ -15,7 +16,7 @@ export const signingColumns = `e.prazo_assinatura, e.desfecho_em,
       'signedAt', a.assinada_em, 'reference', a.referencia, 'counts', a.motivo_recusa IS NULL, 'reason', a.motivo_recusa,
       'signedOn', a.assinada_no_dia, 'reportedAt', a.informada_em, 'onPaper', ${onPaperSql},
       'parties', CASE WHEN a.partes IS NOT NULL THEN ARRAY(SELECT p.documento FROM partes p
-        WHERE p.envelope_id = a.envelope_id AND p.parte = ANY (a.partes) ORDER BY p.parte) END)
+        WHERE p.envelope_id = a.envelope_id AND p.parte = ANY (a.partes) GROUP BY p.documento ORDER BY min(p.parte)) END)
     FROM assinaturas a WHERE a.envelope_id = e.envelope_id ORDER BY a.assinada_em, a.pessoa_id)) AS assinaturas,
   to_json(ARRAY(SELECT json_build_object('party', d.parte, 'verdict', d.veredito, 'superseded', d.substituida,
       'certificate', d.certificado, 'input', d.entrada::json)
@@ -39,6 +40,7 @@ export type SigningColumns = {
 
 type Facts = {
   state: SigningState;
+  acts: readonly OrderParty[];
   parties: readonly (Pick<StoredParty, 'output' | 'checked'> & {
     combinations: readonly { people: string[] }[];
   })[];
@@ -56,9 +58,18 @@ const withdrawalOf = ({ state, timeline }: Facts): Signing['withdrawal'] => {
 
 /** The signing state of an order with a quorum. */
 export const signingOf = (row: SigningColumns, facts: Facts): Signing => {
-  const { state, parties } = facts;
+  const { state, acts, parties } = facts;
   const isAwaiting = state === 'awaiting_signatures';
   const { is_outdated: outdated, hold } = row;
+  const withRef = <Item extends { party: number }>(item: Item): Item => ({
+    ...item,
+    ...refOf(acts, item.party),
+  });
+  const checks = parties.map(
+    ({ checked, combinations }) =>
+      checked ?? { sufficient: false, completions: combinations.map(({ people }) => people) },
+  );
+
   return {
     state,
     deadline: row.prazo_assinatura?.toISOString() ?? null,
@@ -69,8 +80,8 @@ export const signingOf = (row: SigningColumns, facts: Facts): Signing => {
       reason: hold.reason,
       ...(hold.cause && { cause: hold.cause }),
       since: new Date(hold.since).toISOString(),
-      questions: [...hold.questions],
-      ...(hold.conditionalSigners && { conditionalSigners: [...hold.conditionalSigners] }),
+      questions: hold.questions.map(withRef),
+      ...(hold.conditionalSigners && { conditionalSigners: hold.conditionalSigners.map(withRef) }),
     },
     contradictedAt: row.contradicted_at?.toISOString() ?? null,
     sufficient: state === 'signed',
@@ -79,11 +90,7 @@ export const signingOf = (row: SigningColumns, facts: Facts): Signing => {
       signedAt: new Date(one.signedAt).toISOString(),
       reportedAt: new Date(one.reportedAt).toISOString(),
     })),
-    missing: (isAwaiting && !outdated && !hold ? parties : []).flatMap(({ checked, combinations }, party) =>
-      checked?.sufficient
-        ? []
-        : [{ party, anyOf: checked?.completions ?? combinations.slice(0, 5).map(({ people }) => people) }],
-    ),
-    otherDecisions: row.outras_decisoes.map((one) => ({ ...one, decidedAt: one.input.at })),
+    missing: isAwaiting && !outdated && !hold ? missingSigners(acts, checks) : [],
+    otherDecisions: row.outras_decisoes.map((one) => ({ ...withRef(one), decidedAt: one.input.at })),
   };
 };

@@ -57,7 +57,20 @@ export const summaryColumns = `e.envelope_id, e.area_id, e.state, e.first_status
 
 export const requestedFields = (request: OrderRequest): z.output<typeof requestedFieldsSchema> => {
   const { platform, signatureMethod, power, amountCents, requester, guarantors } = request;
-  return { platform, signatureMethod, power, amountCents, requester, guarantors };
+  const { furtherActs = [], securesOwnDebt } = request;
+
+  return {
+    platform,
+    signatureMethod,
+    power,
+    amountCents,
+    requester,
+    guarantors,
+    ...(furtherActs.length > 0 && {
+      furtherActs: furtherActs.map((act) => ({ power: act.power, party: act.party ?? requester.document })),
+    }),
+    ...(securesOwnDebt !== undefined && { securesOwnDebt }),
+  };
 };
 
 export const summaryOf = (row: SummaryRow): OrderSummary => {

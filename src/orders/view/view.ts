@@ -9,6 +9,7 @@ import type { Explain } from '../callers.ts';
 import type { ReviewRecord } from '../decide/review/records.ts';
 import { isOverdue } from '../lifecycle/signing-state.ts';
 import {
+  actsOf,
   decidingParty,
   type OpenOrder,
   type OrderDecision,
@@ -26,6 +27,7 @@ import { orderWordings } from '../presentation/wording.ts';
 import { storedPartiesSql } from '../store/decisions.ts';
 import { declinedSql } from '../store/orders.ts';
 import { reviewRecordsSql } from '../store/reviews.ts';
+import { partiesView } from './acts.ts';
 import { type CitingEvidence, citingEvidenceSql, readCitedMandates } from './cited-mandates.ts';
 import { doubtsOf } from './doubts.ts';
 import type { OrderView } from './schema.ts';
@@ -110,13 +112,15 @@ const orderOf = async (db: Db, row: WholeRow, voice: Voice, now: Date): Promise<
     mandatesOf: (party: StoredParty, power: string) => readCitedMandates(db, party, row.citacoes, power),
     reviewers: Object.fromEntries(row.eventos.flatMap(({ by, name }) => (name === null ? [] : [[by, name]]))),
   };
-  const parties = await Promise.all(row.partes.map((party, index) => partyView(party, index, context)));
+  const acts = await Promise.all(row.partes.map((party, index) => partyView(party, index, context)));
+  const parties = partiesView(context, acts);
   const state = row.signing_state;
   const checked = row.partes.map((party, index) => ({
     ...party,
-    combinations: parties[index]?.presentation.combinations ?? [],
+    combinations: acts[index]?.presentation.combinations ?? [],
   }));
-  const signing = state && signingOf(row, { state, parties: checked, timeline: row.eventos });
+  const signing =
+    state && signingOf(row, { state, acts: actsOf(row.pedido), parties: checked, timeline: row.eventos });
   const order = { ...summaryOf(row), waiting: await waitingOf(preparing(db), row), signing, parties };
   const timeline = row.eventos.map((event) => ({ ...event, at: inUtc(event.at) }));
   const signingUrl = signingUrlOf({ orderKey: order.orderKey, request: row.pedido, terms: row.parametros });
@@ -241,7 +245,11 @@ const partyView = async (stored: StoredParty, index: number, context: PartyConte
   const { minimal, total } = party.verdict === 'quorum' ? remaining : { minimal: [], total: 0 };
   const givesAval =
     party.role === 'guarantor' && party.type === 'person' && context.terms.guarantee === 'aval';
-  const isAvalAlone = givesAval && party.verdict === 'quorum' && !decided.context?.spouse;
+  const isAvalAlone =
+    givesAval &&
+    decided.context?.furtherAct === undefined &&
+    party.verdict === 'quorum' &&
+    !decided.context?.spouse;
   return {
     ...party,
     people: people.map((person) => ({
@@ -280,14 +288,14 @@ export const decisionView = async (
   }
 > => {
   const context = { ...order, reviews: [], reviewers: {} };
-  const parties = await Promise.all(
+  const acts = await Promise.all(
     partiesAsStored(decision).map((party, index) => partyView(party, index, context)),
   );
   const view = {
     verdict: decision.verdict,
     failureReason: decision.failureReason,
     waiting: decision.wait,
-    parties,
+    parties: partiesView(order, acts),
   };
   return { ...view, presentation: presentOrder(view, order.terms, orderWordings[order.language]) };
 };

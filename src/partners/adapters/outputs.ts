@@ -80,6 +80,7 @@ const area = z.strictObject({
     z.strictObject({ power: key, consultsPowers: z.boolean(), guarantee: z.enum(['fianca', 'aval']) }),
   ),
   guarantorPower: key.optional(),
+  securesOwnDebt: z.boolean().optional(),
   amount: z.strictObject({ required: z.boolean(), minCents: whole.nullable(), maxCents: whole.nullable() }),
   guarantors: z.strictObject({ min: whole, max: whole }),
   maxRepresentatives: whole.min(1),

@@ -15,9 +15,15 @@ export const certificateType = 'vnd.lastro.quorum-certificate+jws';
 /** The hash of a partner service's response, which was stored before the quorum decision used it. */
 export type EvidenceHash = { source: string; hash: string };
 
+/** One of the decisions that an order with further acts rests on. */
+type CertifiedAct = { party: string; power: string } & Pick<QuorumOutput, 'verdict' | 'inputHash'>;
+
 /** What a certificate states. `docs/desk/quorum-certificate.md` explains each member. */
 export type Certificate = {
-  certificateVersion: 1;
+  /** 2 if it has `acts`, so that a verifier that would ignore them refuses it. */
+  certificateVersion: 1 | 2;
+  /** Only for an order with further acts: all of its decisions, including this one. */
+  acts?: CertifiedAct[];
   orderKey: string;
   /** Opaque id of the party to the order on whose behalf the signers act. */
   party: string;
@@ -38,6 +44,7 @@ export type CertificateFacts = {
   input: string;
   output: QuorumOutput;
   evidence: readonly EvidenceHash[];
+  acts?: CertifiedAct[] | undefined;
 };
 
 /** Thrown if a certificate would contain a CPF or CNPJ. Nothing was signed. */
@@ -62,6 +69,7 @@ export const certificateOf = ({
   input,
   output,
   evidence,
+  acts,
 }: CertificateFacts): Certificate => {
   const inputHash = `sha256:${hash('sha256', input)}`;
   if (inputHash !== output.inputHash)
@@ -73,7 +81,8 @@ export const certificateOf = ({
     throw new Error(`expected "sha256:" and 64 hexadecimal digits as evidence hash of ${wrongHash.source}`);
   const { at, rules } = JSON.parse(input) as QuorumInput;
   return {
-    certificateVersion: 1,
+    certificateVersion: acts ? 2 : 1,
+    ...(acts && { acts }),
     orderKey,
     party,
     decidedAt: at,
@@ -125,7 +134,8 @@ export const verifyCertificate = async (
     ? {
         valid: false,
         code: 'unknown_format',
-        message: 'the signature is valid, but the content is not a version 1 certificate in canonical JSON',
+        message:
+          'the signature is valid, but the content is not a version 1 or 2 certificate in canonical JSON; verify it with a newer release',
       }
     : { valid: true, kid: verified.kid, certificate };
 };
@@ -134,7 +144,8 @@ const readCertificate = (payload: string): Certificate | undefined => {
   try {
     const value: unknown = JSON.parse(payload);
     if (typeof value !== 'object' || value === null) return undefined;
-    if (!('certificateVersion' in value) || value.certificateVersion !== 1) return undefined;
+    const version = 'acts' in value ? 2 : 1;
+    if (!('certificateVersion' in value) || value.certificateVersion !== version) return undefined;
     // Lastro signs only canonical JSON, so duplicate keys or any other encoding of the same content are
     // rejected.
     return canonicalJson(value) === payload ? (value as Certificate) : undefined;

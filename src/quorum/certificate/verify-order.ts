@@ -5,7 +5,7 @@ import { parseInput } from '../input/parse.ts';
 import { type Certificate, verifyCertificate } from './certificate.ts';
 import { type Manifest, manifestFile, verifyManifest } from './manifest.ts';
 import { attachmentOf } from './pdf-attachments.ts';
-import { type Verification, verify } from './verify.ts';
+import { checkEngine, type Verification, verify } from './verify.ts';
 
 export type Refusal = { status: 'not_authentic'; code: string; message: string };
 
@@ -44,22 +44,45 @@ export const refusal = (code: string, message: string): Refusal => ({
   message,
 });
 
-/** Checks each party's quorum certificate by repeating the decision on that party's input. */
+type Proof = { certificate: string; input: unknown };
+
+const verifyProof = async (
+  jwks: PublicJwks,
+  { certificate: jws, input }: Proof,
+  index: number,
+): Promise<Verification | Refusal> => {
+  const newer = await checkEngine(jwks, jws);
+  if (newer) return newer;
+
+  const parsed = parseInput(input);
+  if (!parsed.ok) return refusal('bad_input', `the input of party ${index} is not a valid quorum input`);
+  return verify({ jwks }, { jws, input: parsed.input });
+};
+
+/** Checks each quorum certificate by repeating the decision on its input. Every act that one of them lists needs its own. */
 export const verifyParties = async (
   jwks: PublicJwks,
   orderKey: string,
-  proofs: readonly { certificate: string; input: unknown }[],
+  proofs: readonly Proof[],
 ): Promise<OrderVerification> => {
-  const parties: Verification[] = [];
-  for (const [index, { certificate: jws, input }] of proofs.entries()) {
-    const parsed = parseInput(input);
-    if (!parsed.ok) return refusal('bad_input', `the input of party ${index} is not a valid quorum input`);
-    const result = await verify({ jwks }, { jws, input: parsed.input });
+  const parties: Exclude<Verification, Refusal>[] = [];
+  for (const [index, proof] of proofs.entries()) {
+    const result = await verifyProof(jwks, proof, index);
     if (result.status === 'not_authentic') return result;
     if (result.certificate.orderKey !== orderKey)
       return refusal('wrong_order', `the certificate of party ${index} belongs to another order`);
     parties.push(result);
   }
+
+  const proven = new Set(parties.map(({ certificate }) => certificate.inputHash));
+  const acts = parties.flatMap(({ certificate }) => certificate.acts ?? []);
+  const missing = acts.find(({ inputHash }) => !proven.has(inputHash));
+  if (missing)
+    return refusal(
+      'missing_act',
+      `the order has the act ${missing.power} of ${missing.party}, whose certificate is missing`,
+    );
+
   return {
     status: parties.find(({ status }) => status !== 'verified')?.status ?? 'verified',
     orderKey,

@@ -32,6 +32,22 @@ const engines = new Map([
   ['3', decide],
 ]);
 
+const unknownEngine = (kid: string, certificate: Certificate): Verification => {
+  const supported = [...engines.keys()].map((version) => `"${version}"`).join(', ');
+  const message = `the signature is valid, but the decision was made by engine version "${certificate.engineVersion}" and this release supports ${supported}; verify it with a newer release`;
+  return { status: 'unknown_engine', kid, certificate, message };
+};
+
+/**
+ * Returns `unknown_engine` for an authentic certificate of a newer engine, and undefined for any other. Call it before
+ * parsing the input, which only that engine can read.
+ */
+export const checkEngine = async (jwks: PublicJwks, jws: string): Promise<Verification | undefined> => {
+  const verified = await verifyCertificate({ jwks }, jws);
+  const isNewer = verified.valid && !engines.has(verified.certificate.engineVersion);
+  return isNewer ? unknownEngine(verified.kid, verified.certificate) : undefined;
+};
+
 /**
  * Verifies a certificate against its input: checks the signature, then repeats the decision with the engine
  * that the certificate names. Works offline, and is pure apart from the cryptography.
@@ -46,16 +62,11 @@ export const verify = async (
   if (!verified.valid) return { status: 'not_authentic', code: verified.code, message: verified.message };
   const { kid, certificate } = verified;
   const decideAgain = engines.get(certificate.engineVersion);
-  if (!decideAgain)
-    return {
-      status: 'unknown_engine',
-      kid,
-      certificate,
-      message: `the signature is valid, but the decision was made by engine version "${certificate.engineVersion}" and this release supports ${[...engines.keys()].map((version) => `"${version}"`).join(', ')}; verify it with a newer release`,
-    };
-  const { orderKey, party, evidence } = certificate;
+  if (!decideAgain) return unknownEngine(kid, certificate);
+
+  const { orderKey, party, evidence, acts } = certificate;
   const output = decideAgain(input);
-  const decided = certificateOf({ orderKey, party, evidence, input: canonicalJson(input), output });
+  const decided = certificateOf({ orderKey, party, evidence, acts, input: canonicalJson(input), output });
   const differences = differencesOf(certificate, decided);
   return differences.length === 0
     ? { status: 'verified', kid, certificate }

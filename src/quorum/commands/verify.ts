@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
 import { z } from 'zod';
 import { type CliContext, write } from '../../platform/cli/context.ts';
@@ -15,7 +16,7 @@ import { canonicalJson } from '../../shared/canonical-json.ts';
 import { readJsonText } from '../../shared/json-text.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type Certificate, verifyCertificate } from '../certificate/certificate.ts';
-import { type Verification, verify } from '../certificate/verify.ts';
+import { checkEngine, type Verification, verify } from '../certificate/verify.ts';
 import type { OrderVerification } from '../certificate/verify-order.ts';
 import type { StatementVerification } from '../certificate/verify-statement.ts';
 import { english } from '../explain/wording-en.ts';
@@ -87,10 +88,14 @@ const readBytes = async (context: CliContext, file: string): Promise<Buffer> => 
   return Buffer.concat(chunks);
 };
 
-const orderSchema = z.object({
-  orderKey: z.string(),
-  parties: z.array(z.object({ certificate: z.string(), input: z.record(z.string(), z.unknown()) })).min(1),
-});
+const proofSchema = z.object({ certificate: z.string(), input: z.record(z.string(), z.unknown()) });
+
+/** A party's proofs. If it has several acts, its own fields should repeat those of one of them. */
+const partySchema = proofSchema
+  .extend({ acts: z.array(proofSchema).default([]) })
+  .transform(({ acts, ...own }) => (acts.some((act) => isDeepStrictEqual(act, own)) ? acts : [own, ...acts]));
+
+const orderSchema = z.object({ orderKey: z.string(), parties: z.array(partySchema).min(1) });
 
 const readOrder = (text: string, file: string): z.output<typeof orderSchema> => {
   const { value, violations } = readJsonText(text);
@@ -122,11 +127,15 @@ const verifyFile = async (context: CliContext, file: string, options: Options): 
     if (isStatement(bytes)) return verifyStatement(jwks, bytes);
     if (isPdf) return verifyDocument(jwks, bytes);
     const { orderKey, parties } = readOrder(text, file);
-    return verifyParties(jwks, orderKey, parties);
+    return verifyParties(jwks, orderKey, parties.flat());
   }
-  const input = options.input === undefined ? undefined : await readInput(context, options.input);
+
   const jwks = await trustedKeys(context, options.jwks);
-  if (input) return verify({ jwks }, { jws: text, input });
+  if (options.input !== undefined) {
+    const newer = await checkEngine(jwks, text);
+    return newer ?? verify({ jwks }, { jws: text, input: await readInput(context, options.input) });
+  }
+
   const signed = await verifyCertificate({ jwks }, text);
   return signed.valid
     ? { status: 'authentic', kid: signed.kid, certificate: signed.certificate }
@@ -180,8 +189,11 @@ const reportOf = (result: Result): string => {
   if (result.status === 'pages_not_checked')
     return `NOT VERIFIED: ${result.message}\n\nIts attached certificate:\n${reportOf(result.attached)}`;
   const { certificate, kid } = result;
+  const { acts = [] } = certificate;
+  const act = acts.find(({ inputHash }) => inputHash === certificate.inputHash);
   const about = [
     `order ${certificate.orderKey}, party ${certificate.party}, verdict ${certificate.output.verdict}`,
+    ...(act ? [`act ${act.power}, one of ${acts.length} that the order needs`] : []),
     `signed with key ${kid}; decided for ${certificate.decidedAt} by engine version ${certificate.engineVersion}`,
     certificate.stableUntil === null
       ? 'stable: nothing in the input starts or ends at a later date'

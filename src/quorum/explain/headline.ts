@@ -4,7 +4,7 @@ import { missingFactsByWay, printable } from './facts.ts';
 import { namesIn } from './named-ids.ts';
 import { isOutOfOffice } from './out-of-office.ts';
 import type { Presentation } from './presentation-schema.ts';
-import { alternativeOf, barredPairs, type Scene } from './scene.ts';
+import { alternativeOf, barredPairs, type Scene, type SignerScene } from './scene.ts';
 
 type Summary = Pick<Presentation, 'headline' | 'details'>;
 type Parts = Pick<Presentation, 'combinations' | 'people'>;
@@ -26,14 +26,14 @@ const shortNames = (scene: Scene, ids: readonly string[]): string[] => {
 };
 
 /** People who are in every combination. */
-const indispensable = ({ coalitions, remaining }: Scene): string[] => {
+const indispensable = ({ coalitions, remaining }: SignerScene): string[] => {
   const [first = []] = coalitions.minimal;
   return coalitions.totalExact && coalitions.total === coalitions.minimal.length
     ? first.filter((id) => coalitions.minimal.every((set) => set.includes(id)))
     : remaining.indispensable;
 };
 
-const whoSigns = (scene: Scene, { combinations }: Parts): string => {
+export const whoSigns = (scene: SignerScene, combinations: Parts['combinations']): string => {
   const { say, names, coalitions } = scene;
   const sets = combinations.map(({ people }) => people);
   const shared = indispensable(scene);
@@ -55,7 +55,7 @@ const whoSigns = (scene: Scene, { combinations }: Parts): string => {
 const withQuorum = (scene: Scene, parts: Parts): Summary => {
   const needed = scene.coalitions.total > 1 ? indispensable(scene) : [];
   return {
-    headline: whoSigns(scene, parts),
+    headline: whoSigns(scene, parts.combinations),
     details: needed.length > 0 ? [scene.say.indispensable(shortNames(scene, needed))] : [],
   };
 };

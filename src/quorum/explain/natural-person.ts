@@ -63,11 +63,10 @@ export const presentNaturalPerson = (scene: Scene, people: readonly PresentedPer
   const described = people
     .map(describe)
     .sort((one, other) => Number(other.id === own?.id) - Number(one.id === own?.id));
+  const spouseRule = input.context?.realEstate ? say.person.realEstateRule : say.person.spouseRule;
   const rule = [
     ...(ground ? [ground === 'minor' ? say.person.minorRule : say.person.curatorRule] : []),
-    ...(spouse.length > 0
-      ? [input.context?.spouseAsked ? say.person.spouseAsked : say.person.spouseRule]
-      : []),
+    ...(spouse.length > 0 ? [input.context?.spouseAsked ? say.person.spouseAsked : spouseRule] : []),
   ];
   const summary = {
     quorum: () => ({ headline: say.person.signs(name, names(assistants), names(spouse)), details: [] }),

@@ -163,6 +163,8 @@ export const presentationEnglish: PresentationWording = {
     minorRule: 'A person aged 16 or 17 signs with their parents or guardian (Civil Code, arts. 4 and 1,690).',
     curatorRule: 'A person under curatorship signs with the curator (Civil Code, arts. 4 and 1,767).',
     spouseRule: 'A fiança by a married person requires spousal consent (Civil Code, art. 1,647, III).',
+    realEstateRule:
+      'A married person needs spousal consent to sell or mortgage real estate (Civil Code, art. 1,647, I).',
     spouseAsked:
       'The law does not require the spouse for this guarantee, but the order asks for their signature.',
     toConfirm: 'The details given in the order await confirmation',

@@ -189,6 +189,8 @@ export const presentationPtBr = {
     minorRule: 'Entre os 16 e os 18 anos, assina-se com os pais ou o tutor (Código Civil, arts. 4º e 1.690).',
     curatorRule: 'Quem está sob curatela assina com o curador (Código Civil, arts. 4º e 1.767).',
     spouseRule: 'A fiança de pessoa casada exige outorga conjugal (Código Civil, art. 1.647, III).',
+    realEstateRule:
+      'Para alienar ou onerar imóvel, a pessoa casada precisa de outorga conjugal (Código Civil, art. 1.647, I).',
     spouseAsked: 'A lei não exige o cônjuge nesta garantia, mas a ordem pede a sua assinatura.',
     toConfirm: 'Falta confirmar os dados informados na ordem',
     unconfirmed: 'A revisão não confirmou os dados informados na ordem',

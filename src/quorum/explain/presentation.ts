@@ -7,10 +7,10 @@ import type { Presentation } from './presentation-schema.ts';
 import { canBeFixed, nearestOf, type Remedy, remediesOf } from './remedies.ts';
 import { presentRestrictions } from './restrictions.ts';
 import { ruleSentence } from './rule-sentence.ts';
-import type { Scene } from './scene.ts';
+import type { Scene, SignerScene } from './scene.ts';
 import { presentPeople } from './standing.ts';
 
-const combinationsOf = (scene: Scene): Presentation['combinations'] =>
+export const combinationsOf = (scene: SignerScene): Presentation['combinations'] =>
   scene.coalitions.minimal
     .map((set) => ({
       people: set.toSorted((one, other) => scene.compare(scene.person(one), scene.person(other))),

@@ -44,7 +44,12 @@ export type Scene = Facts & {
   compare: (one: string, other: string) => number;
 };
 
-const collators = { 'pt-BR': new Intl.Collator('pt-BR'), en: new Intl.Collator('en') };
+/** The part of a scene that says who signs with whom. */
+export type SignerScene = Pick<Scene, 'say' | 'person' | 'names' | 'compare' | 'coalitions'> & {
+  remaining: Pick<Figures, 'indispensable'>;
+};
+
+export const collators = { 'pt-BR': new Intl.Collator('pt-BR'), en: new Intl.Collator('en') };
 
 const none = { total: 0, totalExact: true, minimal: [] };
 

@@ -72,32 +72,34 @@ export const withImpliedActs = (
   return [...extended, ...doubts];
 };
 
-/** A guarantor always secures somebody else's debt, so its mortgage is a guarantee without any question. */
-export const asGuarantor = <
-  Powers extends Pick<CompanyPowers, 'groups' | 'representatives' | 'facts' | 'approvals'>,
->(
-  powers: Powers,
-): Powers => {
+type Powers = Pick<CompanyPowers, 'groups' | 'representatives' | 'facts' | 'approvals'>;
+
+/** Settles whose debt a mortgage secures. It is a guarantee only if the debt is somebody else's. */
+export const withDebtor = <Given extends Powers>(powers: Given, debtor: 'self' | 'other'): Given => {
+  const holds = debtor === 'self';
+  const settled = (one: Reservation): Reservation[] => {
+    if (one.kind !== 'other' || one.text !== suspendedForOthers) return [one];
+    return holds ? [] : [{ kind: 'suspended', powers: one.powers }];
+  };
   const certain = <Holder extends Pick<Membership, 'reservations'>>(holder: Holder): Holder => ({
     ...holder,
-    ...(holder.reservations && {
-      reservations: holder.reservations.map((one) =>
-        one.kind === 'other' && one.text === suspendedForOthers
-          ? { kind: 'suspended', powers: one.powers }
-          : one,
-      ),
-    }),
+    ...(holder.reservations && { reservations: holder.reservations.flatMap(settled) }),
   });
 
   return {
     ...powers,
     representatives: powers.representatives.map(certain),
     groups: powers.groups.map((group) => ({ ...group, members: group.members.map(certain) })),
-    facts: powers.facts?.map((fact) => (fact.id.endsWith(ownDebt.id) ? { ...fact, holds: false } : fact)),
-    approvals: powers.approvals?.map((approval) =>
-      approval.powers?.includes(guarantee)
-        ? { ...approval, powers: [...approval.powers, encumbrance] }
-        : approval,
-    ),
+    facts: powers.facts?.map((fact) => (fact.id.endsWith(ownDebt.id) ? { ...fact, holds } : fact)),
   };
 };
+
+/** If the guarantee that a guarantor gives is a mortgage, the approvals of guarantees cover it. */
+export const asGuarantor = <Given extends Powers>(powers: Given): Given => ({
+  ...withDebtor(powers, 'other'),
+  approvals: powers.approvals?.map((approval) =>
+    approval.powers?.includes(guarantee)
+      ? { ...approval, powers: [...approval.powers, encumbrance] }
+      : approval,
+  ),
+});

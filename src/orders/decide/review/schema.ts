@@ -23,11 +23,20 @@ export const alternativeSchema = z.strictObject({
   excludesRequester: z.boolean().exactOptional(),
 });
 
-const party = z.int().min(0).describe('0 is the requester; guarantors follow in their order.');
+export const furtherActSchema = z
+  .int()
+  .min(0)
+  .exactOptional()
+  .describe("Index into `furtherActs`. Absent for the party's own act.");
+
+const act = {
+  party: z.int().min(0).describe('0 is the requester; guarantors follow in their order.'),
+  furtherAct: furtherActSchema,
+};
 
 const reservationSettlement = z.strictObject({
   kind: z.literal('reservation'),
-  party,
+  ...act,
   person: id.describe('The opaque id of the person.'),
   group: id
     .exactOptional()
@@ -39,7 +48,7 @@ const reservationSettlement = z.strictObject({
 const ruleSettlement = z
   .strictObject({
     kind: z.literal('rule'),
-    party,
+    ...act,
     rule: id,
     outcome: z.enum(['applies', 'does_not_apply']),
     alternatives: z
@@ -51,13 +60,13 @@ const ruleSettlement = z
   .describe('Resolves a rule whose text could not be converted into conditions.');
 
 const factSettlement = z
-  .strictObject({ kind: z.literal('fact'), party, fact: id, outcome: z.enum(['holds', 'does_not_hold']) })
+  .strictObject({ kind: z.literal('fact'), ...act, fact: id, outcome: z.enum(['holds', 'does_not_hold']) })
   .describe("States whether a condition is met, such as a board's approval.");
 
 const termSettlement = z
   .strictObject({
     kind: z.literal('term'),
-    party,
+    ...act,
     person: id,
     group: id,
     outcome: z.enum(['renewed', 'ended']),
@@ -67,7 +76,7 @@ const termSettlement = z
 const relativeSettlement = z
   .strictObject({
     kind: z.literal('relative'),
-    party,
+    ...act,
     person: id,
     reservation: z.int().min(0),
     cpf: z
