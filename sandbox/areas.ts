@@ -11,6 +11,7 @@ const creditPowers = [
   // For this kind of act, the bank department trusts the signers declared in the order request, and does not
   // look up the company's signing powers at the partner.
   { poder: 'sign_receipt_term', consulta_poderes: false },
+  { poder: 'encumber_real_estate', consulta_poderes: true },
 ];
 
 const day = 86_400;
@@ -139,6 +140,7 @@ export const domains = {
     { poder_id: 'sign_receipt_term', nome_poder: 'Assinar termo de recebimento' },
     { poder_id: 'close_fx_contract', nome_poder: 'Fechar contrato de câmbio' },
     { poder_id: 'open_account', nome_poder: 'Abrir conta' },
+    { poder_id: 'encumber_real_estate', nome_poder: 'Onerar imóvel' },
   ],
 };
 

@@ -44,6 +44,12 @@ const quorumCases = ({ demo, company, ending }: Cases): SandboxCase[] => {
     signed('joint signature, alphanumeric CNPJ', 'joint'),
     signed('one representative signs alone', 'alone'),
     signed('company and person as guarantors', 'joint', { guarantors: [company('alone'), somebody] }),
+    signed('CCB', 'secured_credit', { power: 'issue_credit_note' }),
+    signedBy('secured_credit', 'socia', 'socio')(
+      'CCB secured by a mortgage, which needs both partners',
+      'secured_credit',
+      { power: 'issue_credit_note', furtherActs: [{ power: 'encumber_real_estate' }] },
+    ),
     signed('some are reserved, the others suffice', 'some_reserved'),
     signed('value equal to a limit is inside it', 'value_limit', { amountCents: 10_000_000 }),
     signed('value inside what is left of a monthly limit', 'monthly_limit', { amountCents: 100 }),

@@ -297,6 +297,15 @@ const later: Written = {
       },
     },
   },
+  secured_credit: {
+    name: 'Moinho Campo Largo Ltda.',
+    members: { socia: 'Denise Furtado', socio: 'Edgar Lemos' },
+    rules: [
+      oneOfA,
+      { poder: 'issue_credit_note', ...oneOfA },
+      { poder: 'encumber_real_estate', combinacoes: [requires(['A', 'todos'])] },
+    ],
+  },
 };
 
 /**

@@ -155,6 +155,8 @@ export type CompanyPowers = {
   approvals?: Approval[];
   /** Set if the system that was queried has no record of the company. */
   isUnknown?: true;
+  /** Set if no rule permits the act, but one permits this more general act. */
+  permittedAct?: string;
   /**
    * Maps each signing group's id to the CNPJ of the company whose mandate defines the group. Set only by
    * stored mandates.

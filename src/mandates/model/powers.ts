@@ -182,6 +182,15 @@ const sourcesOf = ({ parts }: Mandate, ids: ReadonlySet<string>) =>
       }),
   );
 
+/** An `allow` for loans does not cover a CCB. Returns the loan, for the refusal to name. */
+const permittedInstead = (company: Company, { rules }: Mandate, power: string): string | undefined => {
+  if (power !== 'issue_credit_note' || !company.rules?.some(({ allow }) => allow)) return undefined;
+
+  const permissions = rules.filter((rule) => rule.effect !== 'forbid' && !rule.onlyLimits && !rule.for);
+  const isPermitted = (act: string): boolean => permissions.some((rule) => coversAct(rule, act));
+  return isPermitted(power) ? undefined : ['sign_credit_contract'].find(isPermitted);
+};
+
 /**
  * Returns a stored mandate's rules for one power, in the response format of the partner system that serves
  * signing powers.
@@ -209,8 +218,11 @@ export const powersFor = (company: Company, mandate: Mandate, power: string): Co
   const approvals = mandate.approvals.filter(
     (approval) => 'fact' in approval && needed.includes(approval.fact),
   );
+  const permittedAct = permittedInstead(company, mandate, power);
+
   return {
     ...base,
+    ...(permittedAct && { permittedAct }),
     representatives: mandate.representatives,
     groups: mandate.groups,
     groupNames: Object.fromEntries(mandate.groupNames),

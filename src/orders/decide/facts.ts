@@ -24,7 +24,15 @@ export type PartyPowers = Pick<CompanyPowers, 'representatives' | 'groups' | 'ru
   Partial<
     Pick<
       CompanyPowers,
-      'name' | 'groupNames' | 'facts' | 'approvals' | 'isUnknown' | 'grantors' | 'restrictions' | 'sources'
+      | 'name'
+      | 'groupNames'
+      | 'facts'
+      | 'approvals'
+      | 'isUnknown'
+      | 'permittedAct'
+      | 'grantors'
+      | 'restrictions'
+      | 'sources'
     >
   > & {
     /**

@@ -111,6 +111,7 @@ export const companyInput = (
       ...(powers.sources && { sources: powers.sources }),
       ...revocationsOf(powers, idOf),
       ...(powers.isUnknown && { unknownCompany: true }),
+      ...(powers.permittedAct && { permittedAct: powers.permittedAct }),
     },
     ...(powers.version ? { version: powers.version } : {}),
     ...(conditions.length > 0 ? { facts: conditions } : {}),

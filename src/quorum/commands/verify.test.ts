@@ -157,7 +157,21 @@ describe("an order's JSON", () => {
       'unknown_engine',
       withSecond({ certificate: ofNewerEngine }),
     ],
+    [
+      'a second party whose input only a newer engine reads',
+      'unknown_engine',
+      withSecond({ certificate: ofNewerEngine, input: { ...input, version: 9 } }),
+    ],
   ]);
+
+  it('does not parse the --input of a certificate of a newer engine', async () => {
+    const file = join(home, 'newer.json');
+    await writeFile(file, JSON.stringify({ ...input, version: 9 }));
+    expect(await verify(ofNewerEngine, '--input', file)).toEqual({
+      exit: 1,
+      text: expect.stringContaining('verify it with a newer release'),
+    });
+  });
 
   it.each([
     ['no parties', JSON.stringify({ orderKey, parties: [] })],

@@ -110,6 +110,13 @@ const decisiveRefusals = (scene: Scene): string[] => {
   );
 };
 
+/** Other sources than an `allow` do not say whether the company may borrow, so their refusal of a CCB only suggests it. */
+const noRuleDetails = ({ say, input: { act, context, rules } }: Scene): string[] => {
+  if (context?.permittedAct === 'sign_credit_contract') return [say.onlyLoans];
+  const lacksCreditNotes = act.power === 'issue_credit_note' && rules.length === 0;
+  return [say.noRuleDetail, ...(lacksCreditNotes ? [say.loanIsNoCreditNote] : [])];
+};
+
 const withoutQuorum = (scene: Scene, parts: Parts): Summary => {
   const { say, input, output } = scene;
   if (output.verdict === 'quorum') return { headline: say.chosenNotEnough, details: [] };
@@ -122,7 +129,7 @@ const withoutQuorum = (scene: Scene, parts: Parts): Summary => {
     return { headline: say.forbidden, details: [say.forbiddenDetail] };
   if (output.people.length === 0)
     return { headline: say.noRepresentatives, details: [say.noRepresentativesDetail] };
-  if (output.reasons.includes('no_rule')) return { headline: say.noRule, details: [say.noRuleDetail] };
+  if (output.reasons.includes('no_rule')) return { headline: say.noRule, details: noRuleDetails(scene) };
   const [pair] = barredPairs(scene);
   if (pair) {
     const [one = '', other = ''] = shortNames(scene, pair);

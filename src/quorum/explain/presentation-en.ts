@@ -92,6 +92,9 @@ export const presentationEnglish: PresentationWording = {
   forbiddenDetail: 'A prohibition applies: nobody may sign it.',
   noRule: 'No rule of the company covers this act and amount',
   noRuleDetail: 'The by-laws or a power of attorney must state who signs for this amount.',
+  onlyLoans:
+    "The company's rules permit a credit contract (sign_credit_contract), but not a CCB. Place the order for that act or, if its papers allow, add the CCB to the rule.",
+  loanIsNoCreditNote: 'A rule for credit contracts (sign_credit_contract) does not cover a CCB.',
   noRepresentatives: 'The company has no representatives for this act',
   noRepresentativesDetail: 'Its representatives and their powers must be registered.',
   unknownCompany: 'The company is unknown',

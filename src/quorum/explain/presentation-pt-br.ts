@@ -116,6 +116,9 @@ export const presentationPtBr = {
   forbiddenDetail: 'Há uma vedação: ninguém pode assiná-lo.',
   noRule: 'Nenhuma regra da empresa vale para este ato e valor',
   noRuleDetail: 'O contrato social ou a procuração precisa dizer quem assina nesta alçada.',
+  onlyLoans:
+    'As regras da empresa permitem contratar operação de crédito, mas não emitir CCB. Faça a ordem para aquele ato ou, se os documentos permitirem, inclua a CCB na regra.',
+  loanIsNoCreditNote: 'Uma regra para contratar operação de crédito não abrange a emissão de CCB.',
   noRepresentatives: 'A empresa não tem representantes para este ato',
   noRepresentativesDetail: 'É preciso cadastrar os representantes e seus poderes.',
   unknownCompany: 'A empresa não está cadastrada',

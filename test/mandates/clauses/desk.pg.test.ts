@@ -24,8 +24,9 @@ const [ofClauses = '', ofAttorney = ''] =
 const ofGuide = '11444777000161';
 
 const place = (cnpj: string, label: string): Promise<OrderView> => {
-  const { power, reais } = orderOf(label);
-  return desk.orderFor(cnpj, { power, amountCents: reais === null ? undefined : reais * 100 });
+  const { power, reais, furtherAct } = orderOf(label);
+  const furtherActs = furtherAct && [{ power: furtherAct }];
+  return desk.orderFor(cnpj, { power, furtherActs, amountCents: reais === null ? undefined : reais * 100 });
 };
 
 const answerIn = (order: OrderView): string | undefined =>
@@ -65,10 +66,7 @@ test('forty companies have the signers of their papers', async () => {
   const cases = readCases<{ company: Company; expected: Record<string, string> }>('companies.yaml');
   await desk.apply({ companies: cases.map((one) => one.company) });
 
-  for (const { company: record, expected } of cases) {
-    const { secured: _, ...ofOneAct } = expected;
-    await expectAnswers(record.cnpj, ofOneAct);
-  }
+  for (const { company: record, expected } of cases) await expectAnswers(record.cnpj, expected);
 }, 180_000);
 
 test.each([

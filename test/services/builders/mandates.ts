@@ -78,7 +78,8 @@ export const openMandatesDesk = async (
 
 /** Returns a party's signer combinations as sorted names. */
 export const combinationsOf = ({ parties }: Pick<OrderView, 'parties'>, index = 0): string[] => {
-  const { people = [], decision } = parties[index] ?? {};
+  const { people = [], decision, acts, combinations } = parties[index] ?? {};
   const nameOf = (id: string) => people.find((person) => person.id === id)?.name;
-  return (decision?.coalitions.minimal ?? []).map((set) => set.map(nameOf).sort().join(' + ')).sort();
+  const sets = acts ? combinations : decision?.coalitions.minimal;
+  return (sets ?? []).map((set) => set.map(nameOf).sort().join(' + ')).sort();
 };
