@@ -96,7 +96,9 @@ const readRows = async (db: Db, wanted: readonly Wanted[]): Promise<(WholeRow | 
            'status', CASE n.situacao WHEN 'enviada' THEN 'sent' WHEN 'entregue' THEN 'delivered' ELSE 'returned' END)
          FROM notificacoes n WHERE n.envelope_id = e.envelope_id ORDER BY n.enviada_em, n.destinatario)) AS notificacoes
      FROM order_states e
-     WHERE envelope_id = wanted.order_key AND (wanted.areas IS NULL OR wanted.areas ? area_id) OFFSET 0) o`,
+     WHERE envelope_id = wanted.order_key AND (wanted.areas IS NULL OR wanted.areas ? area_id) OFFSET 0) o
+     -- This drops no row. It makes the planner expect one order instead of ten, whose cost could start the JIT compiler.
+     LIMIT (SELECT cardinality($1::text[]))`,
     [wanted.map(({ orderKey }) => orderKey), wanted.map(({ areas }) => areas && JSON.stringify(areas))],
   );
   return wanted.map((_, index) => rows.find(({ n }) => n === index + 1));
