@@ -14,6 +14,7 @@ export const benchmarks: Record<string, string | null> = {
   'load/load-erasures.ts': '--rows 2000 --erasures 5 --runs 1',
   'load/load-mysql.ts': '--rows 2000 --runs 1',
   'mandates/mandates.ts': '--companies 200 --orders 20 --rounds 1 --requests 3',
+  'mandates/preview.ts': '--attorneys 10 --rounds 1',
   'migrate/migrate.ts': '--rows 2000 --runs 1',
   'migrate/migrate-pgloader.ts': '--rows 2000',
   'models/features.ts': '--customers 5000',

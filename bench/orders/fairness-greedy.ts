@@ -12,14 +12,13 @@ import type { Greedy } from './fairness.ts';
 
 const { url, token, staffToken, attack, orderKey, simpleOrder } = workerData as Greedy;
 const dispatcher = new Agent({ headersTimeout: 0, bodyTimeout: 0 });
-const stop = new AbortController();
+let isStopped = false;
 
 const call = async (method: 'GET' | 'POST', path: string, body?: string): Promise<number> => {
   const answer = await request(`${url}${path}`, {
     method,
     dispatcher,
     body,
-    signal: stop.signal,
     headers: {
       authorization: `Bearer ${path.startsWith('/v1/mandates') ? staffToken : token}`,
       ...(body
@@ -101,7 +100,7 @@ const statuses: Record<string, number> = {};
 const { connections = 0, ask = async () => 0 } = attacks[attack] ?? {};
 let index = 0;
 parentPort?.once('message', () => {
-  stop.abort();
+  isStopped = true;
   parentPort?.postMessage(statuses);
 });
 // The API starts its threads on first use, which on a busy machine can take as long as the measurement.
@@ -109,9 +108,9 @@ await Promise.all(Array.from({ length: Math.min(connections, 2) }, () => ask(ind
 parentPort?.postMessage('ready');
 await Promise.all(
   Array.from({ length: connections }, async () => {
-    while (!stop.signal.aborted) {
+    while (!isStopped) {
       const status = await ask(index++).catch(() => 'no answer');
-      if (!stop.signal.aborted) statuses[status] = (statuses[status] ?? 0) + 1;
+      if (!isStopped) statuses[status] = (statuses[status] ?? 0) + 1;
       // The per-minute rate limit was reached: pause briefly, then retry.
       if (status === 429) await sleep(1_000);
     }

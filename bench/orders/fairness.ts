@@ -28,11 +28,11 @@ if (values.help) {
   process.exit(0);
 }
 
-/** The p99 latency targets, in milliseconds. */
-const promised = { get: 200, order: 2_000 };
+/** The p99 latency targets, and the time that the API has to stop, in milliseconds. */
+const promised = { get: 200, order: 2_000, stop: 25_000 };
 
 await using closing = new AsyncDisposableStack();
-const { url, issuer, db } = closing.use(await openDesk({ env: { WEBHOOK_ALLOW_PRIVATE: 'true' } }));
+const { url, issuer, db, api } = closing.use(await openDesk({ env: { WEBHOOK_ALLOW_PRIVATE: 'true' } }));
 const silent = createServer(() => {}).listen(0, '127.0.0.1');
 closing.defer(async () => {
   silent.closeAllConnections();
@@ -138,7 +138,7 @@ const attacks = [
   'company analyses',
 ];
 
-const measure = async (attack: string, orderKey: string) => {
+const measure = async (attack: string, orderKey: string, whileLoaded?: () => Promise<void>) => {
   const simpleOrder = JSON.stringify(order('CRD01', { callbackUrl }));
   const workerData: Greedy = { url, token: greedyToken, staffToken, attack, orderKey, simpleOrder };
   const thread = new Worker(new URL('./fairness-greedy.ts', import.meta.url), { workerData });
@@ -158,6 +158,7 @@ const measure = async (attack: string, orderKey: string) => {
   const decided = await decisionTimes(await Promise.all(orders));
   thread.postMessage('stop');
   const [statuses] = (await once(thread, 'message')) as [Record<string, number>];
+  await whileLoaded?.();
   await thread.terminate();
   return {
     get: Math.round(quantile(gets, 0.99)),
@@ -178,9 +179,16 @@ for (let count = 0; count < 50; count++)
   await untilDecided(modest, keyOf(await modest('POST', '/v1/orders', order('CRD02'))));
 
 const results: Record<string, Awaited<ReturnType<typeof measure>>> = {};
-for (const name of attacks) {
-  if (values.only && !values.only.includes(name)) continue;
-  const found = await measure(name, largeKey);
+let stopMs = 0;
+const stopApi = async (): Promise<void> => {
+  const started = performance.now();
+  await api.stop();
+  stopMs = Math.round(performance.now() - started);
+};
+
+const chosen = attacks.filter((name) => values.only?.includes(name) ?? true);
+for (const name of chosen) {
+  const found = await measure(name, largeKey, name === chosen.at(-1) ? stopApi : undefined);
   results[name] = found;
   const isFast = found.get < promised.get && found.order < promised.order;
   const verdict = !isFast ? 'MISSED' : found.isLoaded ? 'kept ' : 'NO RESPONSE (raise --seconds)';
@@ -189,6 +197,9 @@ for (const name of attacks) {
     `${verdict} ${name.padEnd(24)} GET p99 ${found.get} ms, order p99 ${found.order} ms (${found.samples} each), load ${found.load.toFixed(1)}, greedy ${JSON.stringify(found.greedy)}\n`,
   );
 }
+process.stderr.write(
+  `${stopMs < promised.stop ? 'kept ' : 'MISSED'} the API stopped in ${stopMs} ms under the last load\n`,
+);
 process.stdout.write(
-  values.json ? `${JSON.stringify({ machine: machine(), promised, results })}\n` : `${machine()}\n`,
+  values.json ? `${JSON.stringify({ machine: machine(), promised, results, stopMs })}\n` : `${machine()}\n`,
 );

@@ -11,8 +11,8 @@ import { migrationRoutes } from '../migrate/http.ts';
 import { modelRoutes } from '../models/http.ts';
 import { orderRoutes } from '../orders/http.ts';
 import {
+  affectedOrdersFinder,
   auditRoutes,
-  correctedOrdersFinder,
   liveOrders,
   openOrdersOf,
   paperRoutes,
@@ -136,7 +136,7 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
       config,
       partners: parts.orders.partners,
       openOrders: openOrdersOf,
-      findCorrectedOrders: correctedOrdersFinder({ ...parts.orders, decisions }),
+      findAffectedOrders: affectedOrdersFinder({ ...parts.orders, decisions }),
       idOf: parts.orders.idOf,
       keys: parts.keys,
       documentSigner,

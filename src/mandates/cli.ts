@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import { addReaderOptions } from '../files/reader-options.ts';
 import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
-import type { FindCorrectedOrders } from './changes/corrected-orders.ts';
+import type { FindAffectedOrders } from './changes/corrected-orders.ts';
 
 const examples = `
 Examples:
@@ -39,7 +39,7 @@ const storing = (mandates: Command, name: string, description: string): Command 
 export const registerCorrect = (
   mandates: Command,
   context: CliContext,
-  findOrders: FindCorrectedOrders,
+  findOrders: FindAffectedOrders,
 ): void => {
   storing(
     mandates,

@@ -9,6 +9,7 @@ import { principalOf, type Routes } from '../platform/http/server.ts';
 import { storableText } from '../platform/http/text-schema.ts';
 import { knownPersonIdKeys } from '../platform/security/installation-secrets.ts';
 import type { Store } from '../platform/store/store.ts';
+import { endAnalyses } from './analysis/analyse.ts';
 import { audit } from './audit.ts';
 import { isStaff, noCompany, requireCompany, requireStaff } from './changes/access.ts';
 import type { ChangeDeps } from './changes/changes.ts';
@@ -52,7 +53,7 @@ export type MandateRoutesDeps = Pick<StatementDeps, 'keys' | 'documentSigner'> &
   idOf: (cpf: string) => string;
   partners: InForceDeps['partners'];
   openOrders: ChangeDeps['openOrders'];
-  findCorrectedOrders: ChangeDeps['findCorrectedOrders'];
+  findAffectedOrders: ChangeDeps['findAffectedOrders'];
 };
 
 const operation = operationsOf('mandates');
@@ -62,6 +63,9 @@ const companyParams = z.object({ cnpj });
  * Maximum number of documents that a client may upload for a company, since these uploads are unsolicited.
  */
 const maxClientDocuments = 100;
+
+/** How long the analysis of a large company may continue once the server is closing. */
+const shutdownGraceMs = 5_000;
 
 const viewerOf = (principal: Principal): Viewer => {
   if (!isStaff(principal))
@@ -73,6 +77,12 @@ const viewerOf = (principal: Principal): Viewer => {
 export const mandateRoutes =
   (deps: MandateRoutesDeps): Routes =>
   (app) => {
+    let resumeAnalyses: (() => void) | undefined;
+    app.addHook('preClose', async () => {
+      resumeAnalyses = endAnalyses(shutdownGraceMs);
+    });
+    app.addHook('onClose', async () => resumeAnalyses?.());
+
     addReading(app, deps);
     addDocuments(app, deps);
     addCompanyListRoute(app, deps);

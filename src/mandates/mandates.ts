@@ -2,8 +2,8 @@
 
 export { assuming, conditionsOf } from './analysis/conditions.ts';
 export { requireCompany, requireStaff } from './changes/access.ts';
-export type { FindCorrectedOrders } from './changes/corrected-orders.ts';
-export type { CorrectedOrder, OpenOrders } from './changes/schema.ts';
+export type { FindAffectedOrders } from './changes/corrected-orders.ts';
+export type { AffectedOrder, OpenOrders } from './changes/schema.ts';
 export { parseOption } from './commands/options.ts';
 export { openSources } from './commands/sources.ts';
 export { eraseFromMandates, type MandateErasure, namesErasedPerson } from './erasure.ts';

@@ -2,7 +2,7 @@ export { resumeWaiting } from './assembly/assembly.ts';
 export { checkAuthority } from './authority/authority.ts';
 export { signatureCheckRoutes } from './authority/routes.ts';
 export type { Authority } from './authority/schema.ts';
-export { correctedOrdersFinder } from './changes/corrected-orders.ts';
+export { affectedOrdersFinder } from './changes/preview-orders.ts';
 export { findUpgradedOrders } from './changes/upgrade.ts';
 export { type ForecastOrder, forecastUpgrade, type UpgradeEffect } from './changes/upgrade-forecast.ts';
 export type { OrdersDeps } from './dependencies.ts';

@@ -9,6 +9,8 @@ export type ThreadOptions = {
    * with an `AbortError`.
    */
   readonly timeoutMs?: number;
+  /** Stops the task, or keeps it from starting. */
+  readonly signal?: AbortSignal;
   /** Buffers that are transferred to the thread instead of copied. */
   readonly transfer?: readonly TransferListItem[];
 };
@@ -27,7 +29,7 @@ export type RunInThread<Task, Result> = (
 export const openFairThreads = <Task, Result>(module: URL): RunInThread<Task, Result> => {
   let pool: Piscina<Task, Result> | undefined;
   const callers = new Map<string, { readonly queue: SerialQueue; tasks: number }>();
-  const run = (task: Task, { timeoutMs, transfer = [] }: ThreadOptions): Promise<Result> => {
+  const run = (task: Task, { timeoutMs, signal, transfer = [] }: ThreadOptions): Promise<Result> => {
     pool ??= new Piscina<Task, Result>({
       filename: module.href,
       minThreads: 0,
@@ -39,8 +41,9 @@ export const openFairThreads = <Task, Result>(module: URL): RunInThread<Task, Re
       // Some flags of the parent process (an inspector, --input-type) make a thread exit.
       execArgv: [],
     });
-    const signal = timeoutMs === undefined ? null : AbortSignal.timeout(timeoutMs);
-    return pool.run(task, { signal, transferList: [...transfer] });
+    const timeout = timeoutMs === undefined ? null : AbortSignal.timeout(timeoutMs);
+    const stop = signal ? AbortSignal.any(timeout ? [signal, timeout] : [signal]) : timeout;
+    return pool.run(task, { signal: stop, transferList: [...transfer] });
   };
   return async (caller, task, options = {}) => {
     const line = callers.get(caller) ?? { queue: openSerialQueue(), tasks: 0 };

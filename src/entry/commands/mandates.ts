@@ -8,10 +8,10 @@ export const register: RegisterCommands = (program, context) => {
   registerMandates(program, context);
   const mandates = program.commands.find((command) => command.name() === 'mandates') as Command;
 
-  registerCorrect(mandates, context, async (companies) => {
+  registerCorrect(mandates, context, async (records) => {
     const { withRehearsal } = await import('../order/rehearsal.ts');
-    const { correctedOrdersFinder } = await import('../../orders/orders.ts');
-    return withRehearsal(context, (deps) => correctedOrdersFinder(deps)(companies));
+    const { affectedOrdersFinder } = await import('../../orders/orders.ts');
+    return withRehearsal(context, (deps) => affectedOrdersFinder(deps)(records));
   });
 
   mandates

@@ -1,6 +1,8 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { companyWithAttorneys } from '../../../test/mandates/many-attorneys.ts';
 import { company, director, inputFor, rule } from '../../../test/mandates/records.ts';
-import { analyse } from './analyse.ts';
+import { analyse, endAnalyses } from './analyse.ts';
 
 it('lists a small company in full, however long its thread waits for a processor', async () => {
   // So many rules are analysed in a thread.
@@ -16,3 +18,11 @@ it('lists a small company in full, however long its thread waits for a processor
   expect(table?.isWhole).toBe(true);
   expect(table?.rows.flatMap(({ combinations }) => combinations)).toEqual([['A']]);
 }, 300_000);
+
+it('refuses a large analysis while the server shuts down', async () => {
+  const input = inputFor(companyWithAttorneys(20, new Date()), { power: 'operate_account' });
+  onTestFinished(endAnalyses(0));
+  await sleep(1);
+
+  await expect(analyse('clerk', 'lint', { input })).rejects.toThrow('shutting down');
+});

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import { yieldAfter } from '../../platform/event-loop.ts';
 import { openFairThreads } from '../../platform/fair-threads.ts';
+import { Problem } from '../../platform/http/problem.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { namesIn } from '../../quorum/quorum.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
@@ -31,6 +32,24 @@ const needsNoTimeout = (task: Task, cases: readonly QuorumInput[]): boolean =>
 
 const inThread = openFairThreads<Analysis, unknown>(new URL('./worker.ts', import.meta.url));
 
+let shutdown = new AbortController();
+
+/**
+ * Refuses running and further analyses in threads after a grace period, so that a server can close in time.
+ * @returns a function that admits them again
+ */
+export const endAnalyses = (graceMs: number): (() => void) => {
+  const refusal = new Problem('unavailable', 'The server is shutting down. Send the request again.', {
+    headers: { 'retry-after': '1' },
+  });
+  const timer = setTimeout(() => shutdown.abort(refusal), graceMs).unref();
+
+  return () => {
+    clearTimeout(timer);
+    if (shutdown.signal.aborted) shutdown = new AbortController();
+  };
+};
+
 const kept = { results: 100, ms: 600_000 };
 /** Cache of finished and running analyses, keyed by input hash, oldest first. */
 const results = new Map<string, { readonly until: number; readonly result: Promise<unknown> }>();
@@ -52,11 +71,13 @@ const keyOf = (task: Task, given: { input: QuorumInput }): string => {
 /**
  * Runs an analysis: inline for a small company, otherwise in a thread pool shared fairly between callers,
  * cached by input and day. Returns null if it has a timeout and does not finish in 20 seconds.
+ * @throws Problem `unavailable` if the server is shutting down
  */
 export const analyse = async <T extends Task>(
   caller: string,
   task: T,
   given: TaskInput<T>,
+  budgetMs = threadMs,
 ): Promise<TaskResult<T> | null> => {
   const cases = 'before' in given ? [given.input, given.before] : [given.input];
   if (cases.every(isSmall)) {
@@ -65,11 +86,12 @@ export const analyse = async <T extends Task>(
     if (!budget.isSpent()) return result;
   }
 
-  const key = keyOf(task, given);
+  const key = `${budgetMs} ${keyOf(task, given)}`;
+  const { signal } = shutdown;
   let entry = results.get(key);
   if (!entry || entry.until < performance.now()) {
     const options = needsNoTimeout(task, cases) ? {} : { timeoutMs };
-    const result = inThread(caller, { task, given, budgetMs: threadMs }, options);
+    const result = inThread(caller, { task, given, budgetMs }, { ...options, signal });
     entry = { until: performance.now() + kept.ms, result };
     results.set(key, entry);
     for (const old of [...results.keys()].slice(0, -kept.results)) results.delete(old);
@@ -79,6 +101,7 @@ export const analyse = async <T extends Task>(
     return (await entry.result) as TaskResult<T>;
   } catch (error) {
     results.delete(key);
+    signal.throwIfAborted();
     if (error instanceof Error && error.name === 'AbortError') return null;
     throw error;
   }

@@ -14,7 +14,7 @@ const act = { power: grantingAct, amountCents: null, channel: 'any' };
  * Checks a power of attorney's grantors against the rules for granting one. They pass if they suffice on its day or
  * today, since a record seldom has the terms of former officers.
  */
-export const checkGrantors = (input: QuorumInput, { grantors, at }: Grant): GrantorsFinding => {
+const checkGrant = (input: QuorumInput, { grantors, at }: Grant): GrantorsFinding => {
   const signed = [...new Set(grantors)].filter((id) => input.people.some((person) => person.id === id));
   const decisions = [at, input.at].map((instant) =>
     decideUnhashed({ ...caseFor(input, act, instant), signed, limit: 1 }),
@@ -26,4 +26,11 @@ export const checkGrantors = (input: QuorumInput, { grantors, at }: Grant): Gran
   );
   if (!isRuled) return null;
   return grantors.length === 0 ? 'grantors_missing' : 'grantors_insufficient';
+};
+
+/** Returns the finding for each grant. Those with the same grantors and day are checked once. */
+export const checkGrantors = (input: QuorumInput, grants: readonly Grant[]): GrantorsFinding[] => {
+  const distinct = new Map(grants.map((grant) => [JSON.stringify(grant), grant]));
+  const findings = new Map([...distinct].map(([key, grant]) => [key, checkGrant(input, grant)]));
+  return grants.map((grant) => findings.get(JSON.stringify(grant)) ?? null);
 };

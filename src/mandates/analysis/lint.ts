@@ -10,7 +10,7 @@ type Finding = ReturnType<typeof lintRules>[number];
  */
 const harmless = ['band_overlap', 'person_in_no_group'];
 
-const vacancies = ['empty_group', 'group_too_small', 'unsatisfiable_alternative'];
+export const vacancies = ['empty_group', 'group_too_small', 'unsatisfiable_alternative'];
 
 /** Lints the rules as they are worded, with the members of each subgroup back in their role. */
 const lintWholeGroups = ({ restrictions: _, ...input }: QuorumInput, days: number): Finding[] => {
@@ -63,6 +63,8 @@ export const lintMandate = (input: QuorumInput, days: number): Finding[] => {
     const alternative = rule?.alternatives?.[Number(position)];
     const isGrant = rule?.under !== undefined;
 
+    // The linter sees neither restrictions nor approvals that can be obtained. `lossesByPower` does.
+    if (code === 'quorum_ends') return false;
     if (rule && (rule.alternatives?.length === 0 || isDelegatedId(rule.id))) return false;
     // A group of several roles repeats the members of each.
     if (code === 'membership_ends')

@@ -6,6 +6,7 @@ import { caseFor } from '../model/quorum-case.ts';
 import { contains, spanOf } from '../model/terms.ts';
 import { type ActKind, actsOf, type Budget, mergeAmountRanges, withAllFacts } from './acts.ts';
 import { assuming, type Condition, conditionsOf } from './conditions.ts';
+import { openReduction } from './reduce.ts';
 
 /** Who may sign one kind of act. People are identified by their ids in the quorum input. */
 export type SigningRow = ActKind & {
@@ -136,21 +137,37 @@ export const signingTable = (
 
 const prospects = { no_quorum: 0, undetermined: 1, quorum: 2 };
 
+/** An instant at which the verdict for some acts of a power gets worse. A null power stands for all unnamed ones. */
+export type QuorumLoss = { at: string; power: string | null };
+
 /**
- * Returns the instants among `ends` at which the quorum verdict for some act gets worse: from quorum to
- * undetermined (needs review), or from either to no quorum.
+ * Returns where, among `ends`, the quorum verdict for an act gets worse: from quorum to undetermined (needs review), or
+ * from either to no quorum.
  */
-export const quorumLosses = (input: QuorumInput, ends: readonly string[], budget: Budget): string[] => {
-  const approved = withAllFacts(input);
-  return ends.filter((at) => {
-    const before = new Date(Date.parse(at) - 1_000).toISOString();
-    for (const { act } of actsOf([input])) {
-      if (!budget.hasTime()) break;
-      const prospectAt = (instant: string): number =>
-        prospects[decideUnhashed({ ...caseFor(approved, act, instant), limit: 1 }).verdict];
+export const lossesByPower = (input: QuorumInput, ends: readonly string[], budget: Budget): QuorumLoss[] => {
+  if (ends.length === 0) return [];
+
+  const reduce = openReduction([withAllFacts(input)]);
+  const losses: QuorumLoss[] = [];
+  for (const { kind, act } of actsOf([input])) {
+    const reduced = reduce(act);
+    const prospectAt = (instant: string): number =>
+      prospects[decideUnhashed({ ...(reduced.at(instant).cases[0] as QuorumInput), limit: 1 }).verdict];
+
+    for (const at of ends) {
+      if (!budget.hasTime()) return losses;
+      if (losses.some((known) => known.at === at && known.power === kind.power)) continue;
+
       const after = prospectAt(at);
-      if (after < prospects.quorum && after < prospectAt(before)) return true;
+      const justBefore = new Date(Date.parse(at) - 1_000).toISOString();
+      if (after < prospects.quorum && after < prospectAt(justBefore)) losses.push({ at, power: kind.power });
     }
-    return false;
-  });
+  }
+  return losses;
+};
+
+/** Returns the instants among `ends` at which some act loses its quorum. */
+export const quorumLosses = (input: QuorumInput, ends: readonly string[], budget: Budget): string[] => {
+  const losses = lossesByPower(input, ends, budget);
+  return ends.filter((end) => losses.some(({ at }) => at === end));
 };

@@ -6,7 +6,7 @@ import { checkGrantors, type Grant } from './grantors.ts';
 import { impactOf } from './impact.ts';
 import { lintMandate } from './lint.ts';
 import { signerChanges } from './signer-changes.ts';
-import { quorumLosses, signingTable } from './signing.ts';
+import { lossesByPower, quorumLosses, signingTable } from './signing.ts';
 
 /** How many days ahead the company page and the linter look for upcoming expiries. */
 export const lookAheadDays = 90;
@@ -34,8 +34,12 @@ export const tasks = {
     }: { input: QuorumInput; before: QuorumInput; powers?: readonly string[] | undefined },
     budget: Budget,
   ) => impactOf(before, input, budget, powers),
-  grantors: ({ input, grant }: { input: QuorumInput; grant: Grant }, _budget: Budget) =>
-    checkGrantors(input, grant),
+  lossesByPower: ({ input, ends }: { input: QuorumInput; ends: string[] }, budget: Budget) => ({
+    losses: lossesByPower(input, ends, budget),
+    isWhole: !budget.isSpent(),
+  }),
+  grantors: ({ input, grants }: { input: QuorumInput; grants: Grant[] }, _budget: Budget) =>
+    checkGrantors(input, grants),
   deadEntries: ({ input, entries }: { input: QuorumInput; entries: Examined[] }, budget: Budget) => ({
     dead: findDeadEntries(input, entries, budget),
     isWhole: !budget.isSpent(),

@@ -5,7 +5,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import type { SuppressionDeps } from '../../platform/privacy/suppressions.ts';
 import { actorSql } from '../view/company.ts';
 import { mayApproveFromOutside, mayChange } from './access.ts';
-import type { FindCorrectedOrders } from './corrected-orders.ts';
+import type { FindAffectedOrders } from './corrected-orders.ts';
 import type { InForceDeps } from './in-force.ts';
 import type { Proposed } from './preview.ts';
 import { rebase } from './rebase.ts';
@@ -19,7 +19,7 @@ export type ChangeDeps = InForceDeps & {
   personIdKeys: SuppressionDeps['personIdKeys'];
   /** The open orders in which these companies and people take part. */
   openOrders: (db: Db, principal: Principal, documents: readonly string[]) => Promise<OpenOrders>;
-  findCorrectedOrders: FindCorrectedOrders;
+  findAffectedOrders: FindAffectedOrders;
 };
 export type Caller = { principal: Principal; requestId: string };
 

@@ -1,39 +1,44 @@
 import { hash } from 'node:crypto';
 import { hasScope, mayUseArea, type Principal } from '../../platform/http/auth.ts';
-import type { Company } from '../model/schema.ts';
 import type { Proposed } from './preview.ts';
-import type { ChangeView, CorrectedOrder } from './schema.ts';
+import { type AffectedOrder, type CorrectedOrder, changesSignatures } from './schema.ts';
 
-export type CorrectedOrders = { orders: CorrectedOrder[]; isWhole: boolean };
+type Found<Order> = { orders: Order[]; isWhole: boolean };
 
-/** Finds the orders whose signatures would be judged differently if these records were stored as corrections. */
-export type FindCorrectedOrders = (companies: readonly Company[]) => Promise<CorrectedOrders>;
+export type CorrectedOrders = Found<CorrectedOrder>;
+
+/** Finds the orders that would be decided or judged differently if these records were stored. */
+export type FindAffectedOrders = (records: readonly Proposed[]) => Promise<Found<AffectedOrder>>;
 
 export const makesSignatureCount = ({ effect }: CorrectedOrder): boolean =>
   effect !== 'signature_lost' && effect !== 'contradicted';
 
-/** Returns the orders that the corrections among these records affect, first those in which a signature starts to count. */
-export const readCorrectedOrders = async (
-  find: FindCorrectedOrders,
-  records: readonly Proposed[],
-): Promise<CorrectedOrders> => {
-  const companies = records.flatMap((record) =>
-    record.kind === 'companies' && record.isCorrection ? [record.content] : [],
-  );
-  if (companies.length === 0) return { orders: [], isWhole: true };
+const isCorrection = (records: readonly Proposed[]): boolean => records.some((one) => one.isCorrection);
 
-  const { orders, isWhole } = await find(companies);
+/** Selects the orders whose signatures a correction judges differently, first those in which one starts to count. */
+export const correctedAmong = (
+  records: readonly Proposed[],
+  found: Found<AffectedOrder>,
+): CorrectedOrders => {
+  if (!isCorrection(records)) return { orders: [], isWhole: true };
+
+  const orders = found.orders.filter(changesSignatures);
   return {
     orders: [...orders.filter(makesSignatureCount), ...orders.filter((order) => !makesSignatureCount(order))],
-    isWhole,
+    isWhole: found.isWhole,
   };
 };
 
+export const readCorrectedOrders = async (
+  find: FindAffectedOrders,
+  records: readonly Proposed[],
+): Promise<CorrectedOrders> => correctedAmong(records, await find(isCorrection(records) ? records : []));
+
 /** Orders that the caller may not read are counted but not listed. */
-export const correctedOrdersView = (
+export const visibleOrders = <Order extends AffectedOrder>(
   principal: Principal,
-  { orders, isWhole }: CorrectedOrders,
-): ChangeView['correctedOrders'] => ({
+  { orders, isWhole }: Found<Order>,
+): { total: number; items: Order[]; isWhole: boolean } => ({
   total: orders.length,
   items: orders.filter(({ areaId }) => hasScope(principal, 'orders:read') && mayUseArea(principal, areaId)),
   isWhole,

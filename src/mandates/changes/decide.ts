@@ -67,7 +67,7 @@ export const approveChange = async (
   // proposed records are immutable.
   const { records: proposed } = await loadChange(db, principal, id);
   const loosened = await loosenedAreas(deps, proposed);
-  const corrected = await readCorrectedOrders(deps.findCorrectedOrders, proposed);
+  const corrected = await readCorrectedOrders(deps.findAffectedOrders, proposed);
   return transaction(db, async (tx) => {
     const { summary, records, document, ...change } = await loadPending(tx, principal, id);
     await requireSecondPerson(tx, principal, summary.author.id, 'The author of a change cannot approve it.');

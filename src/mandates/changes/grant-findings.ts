@@ -1,11 +1,13 @@
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { endOfDay } from '../../shared/local-days.ts';
 import { analyse } from '../analysis/analyse.ts';
+import type { Grant } from '../analysis/grantors.ts';
 import { fieldOf } from '../file/read.ts';
 import { chainOf, isPowerOfAttorney, termOf } from '../model/instruments.ts';
 import { hasPermittingRules, isPermitting } from '../model/papers/attorneys.ts';
 import { uncoveredIn } from '../model/papers/uncovered.ts';
 import type { Company } from '../model/schema.ts';
+import { notFullyChecked } from './findings.ts';
 import type { Preview } from './schema.ts';
 
 type Instrument = NonNullable<Company['instruments']>[number];
@@ -79,6 +81,7 @@ export const grantFindings = async (
   { caller, input, idOf, powers }: Engine,
 ): Promise<Preview['findings']> => {
   const findings = uncoveredFindings({ before, after });
+  const toCheck: { grant: Grant; warn: (code: keyof typeof advice) => void }[] = [];
 
   for (const [index, paper] of (after.instruments ?? []).entries()) {
     if (paper.kind !== 'procuracao' || paper.revokedAt || after.active === false) continue;
@@ -108,8 +111,13 @@ export const grantFindings = async (
     if (isKnown || grantedBy.some((document) => document.length === 14)) continue;
 
     const at = issued ? new Date(Date.parse(endOfDay(issued)) - 1_000).toISOString() : input.at;
-    const code = await analyse(caller, 'grantors', { input, grant: { grantors: grantedBy.map(idOf), at } });
-    if (code) warn(code);
+    toCheck.push({ grant: { grantors: grantedBy.map(idOf), at }, warn });
   }
+  if (toCheck.length === 0) return findings;
+
+  const codes = await analyse(caller, 'grantors', { input, grants: toCheck.map(({ grant }) => grant) });
+  if (!codes) return [...findings, notFullyChecked('who granted each procuração')];
+
+  for (const [index, code] of codes.entries()) if (code) toCheck[index]?.warn(code);
   return findings;
 };

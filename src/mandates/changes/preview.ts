@@ -1,41 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
 import type { PartnerName } from '../../partners/partners.ts';
-import { yieldAfter } from '../../platform/event-loop.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
-import { parseInput } from '../../quorum/quorum.ts';
-import { dayInBrazil } from '../../shared/brazil-time.ts';
-import { boundNames, instrumentName } from '../../shared/wording/mandates.ts';
-import { namedPowers } from '../analysis/acts.ts';
-import { analyse } from '../analysis/analyse.ts';
-import { mergeRows, withActsListed } from '../analysis/merge.ts';
 import type { ScreenedEntry } from '../erased-returns.ts';
-import { fieldOf } from '../file/read.ts';
-import { entriesInForce } from '../model/holdings.ts';
-import { termOf } from '../model/instruments.ts';
-import { type Mandate, mandateOf, originAt, type Versioned } from '../model/powers.ts';
-import { caseOf, openIds } from '../model/quorum-case.ts';
-import { impliedActsOf } from '../model/reading/implied-acts.ts';
-import { withBuiltIn } from '../model/reference-data.ts';
-import {
-  type Area,
-  type Company,
-  documentOf,
-  type Entry,
-  keyOf,
-  type Path,
-  type Person,
-} from '../model/schema.ts';
-import { changeWarnings, findingKey } from '../model/warnings.ts';
-import { listDocuments } from '../store/documents.ts';
-import { readInForce, readRepresentedNames } from '../store/history.ts';
-import { readHoldings, readOwnOrHeadOffice, readStoredCatalog, readVersionAt } from '../store/records.ts';
-import { namesOf, withNames } from '../view/company.ts';
-import { ruleName } from '../view/ends.ts';
+import { type Area, type Company, type Entry, keyOf, type Person } from '../model/schema.ts';
+import { readRepresentedNames } from '../store/history.ts';
 import { doubtOf } from '../view/reading.ts';
-import { amendmentFindings } from './amendment-findings.ts';
-import { departuresOf } from './departures.ts';
+import { type CompanyImpact, companyImpact, maxRepresented } from './company-impact.ts';
 import { differencesOf } from './differences.ts';
-import { grantFindings } from './grant-findings.ts';
 import {
   type Compared,
   compareArea,
@@ -43,10 +14,7 @@ import {
   compareNewPerson,
   type InForceDeps,
   readServedPowers,
-  type ServedPowers,
 } from './in-force.ts';
-import { readingFindings } from './reading-findings.ts';
-import { ruleAdvice } from './rule-advice.ts';
 import type { Preview } from './schema.ts';
 
 /** A record's new content, and the version that it replaces: 0 if there is none. */
@@ -61,8 +29,6 @@ const readVersion = async (db: Db, { kind, ...proposed }: Proposed, key: string)
   );
   return rows[0] ? JSON.parse(rows[0].conteudo) : null;
 };
-
-type CompanyImpact = Omit<Preview, 'kind' | 'key' | 'name' | 'basedOn' | 'differences' | keyof Compared>;
 
 const noImpact: CompanyImpact = {
   names: {},
@@ -131,8 +97,6 @@ export const previewRecords = async (
   }
   return previews;
 };
-
-const maxRepresented = 50;
 
 /** The companies whose signers change because a person's death or incapacity is entered or taken back. */
 const personImpact = async (
@@ -207,181 +171,4 @@ const sourceFindings = (
         "this record replaces the partner system's data or the head office's mandate, in all areas",
       )
     : [];
-};
-
-/**
- * Converts `access: false` into a suspension on the platforms that require access, because a preview does not
- * query the partner system that knows who has access.
- */
-const withAccess = (mandate: Mandate, { people = [] }: Company, channels: string[]): Mandate => ({
-  ...mandate,
-  representatives: mandate.representatives.map((one) =>
-    channels.length > 0 && people.some(({ cpf, access }) => cpf === one.document && access === false)
-      ? { ...one, reservations: [...one.reservations, { kind: 'suspended', channels }] }
-      : one,
-  ),
-});
-
-const companyImpact = async (
-  { db, caller = '' }: { db: Db; caller?: string },
-  {
-    before,
-    served,
-    after,
-    proposed,
-  }: {
-    before: Company | null;
-    served: ServedPowers | undefined;
-    after: Company;
-    proposed: ReadonlyMap<string, Versioned>;
-  },
-  at: Date,
-): Promise<CompanyImpact> => {
-  const stored = (cnpj: string) => readVersionAt(db, cnpj, null);
-  const catalog = withBuiltIn(await readStoredCatalog(db));
-  const channels = catalog.platforms.flatMap(({ key, requiresAccess }) => (requiresAccess ? [key] : []));
-  const compiled = async (company: Company | null, read: typeof stored): Promise<Mandate> => {
-    const given = company && { content: company, version: 0 };
-    const found =
-      given &&
-      (await readOwnOrHeadOffice(company.cnpj, async (cnpj) =>
-        readInForce(db, cnpj === company.cnpj ? given : await read(cnpj), at),
-      ));
-    const own =
-      found && found.content.active !== false
-        ? found
-        : { content: { cnpj: after.cnpj, name: after.name }, version: 0 };
-    const mandate = mandateOf(own, await readHoldings(own, read), impliedActsOf(catalog.powers));
-    return withAccess(mandate, entriesInForce(own), channels);
-  };
-  // A branch without a record uses its head office's mandate, so compare its first record with that mandate.
-  // Once the change is approved, the company's own stored record is no earlier state.
-  const others: typeof stored = async (cnpj) => (cnpj === after.cnpj ? null : stored(cnpj));
-  const inForce =
-    before ?? (served ? null : ((await readOwnOrHeadOffice(after.cnpj, others))?.content ?? null));
-  const old = { ...(await compiled(inForce, stored)), ...served };
-  const next = await compiled(after, async (cnpj) => proposed.get(cnpj) ?? stored(cnpj));
-  const idOf = openIds();
-  const input = caseOf(next, at.toISOString(), idOf);
-  const earlier = caseOf(old, at.toISOString(), idOf);
-  // The engine may reject a partner's response as invalid input.
-  const impact =
-    !served || parseInput(earlier).ok
-      ? await analyse(caller, 'impact', { input, before: earlier, powers: served?.asked })
-      : null;
-  const known = before
-    ? ((await analyse(caller, 'lint', { input: earlier })) ?? []).map((one) => lintKey(before, old, one))
-    : [];
-  const findings = (await analyse(caller, 'lint', { input }))?.filter(
-    (one) => one.code === unchecked.code || !known.includes(lintKey(after, next, one)),
-  );
-  const warnings = after.active === false ? [] : await yieldAfter(() => changeWarnings(before, after, at));
-  const powers = catalog.powers.map(({ key }) => key);
-  const versions = {
-    before: before && { company: before, mandate: old },
-    after: { company: after, mandate: next },
-  };
-  const advice = [
-    ...(await grantFindings({ before, after }, { caller, input, idOf, powers })),
-    ...(await ruleAdvice(versions, caller, at)),
-  ];
-
-  const { nameOf, named } = namesOf([old, next], idOf);
-  const table = await analyse(caller, 'overview', { input, approvals: next.approvals, ends: [] });
-  const signing = withActsListed(mergeRows(withNames(table?.rows ?? [], named)), catalog.powers);
-  const records = JSON.stringify([before, after]);
-  const documents = (await listDocuments(db, after.cnpj)).filter(({ sha256 }) => records.includes(sha256));
-  return {
-    names: Object.fromEntries([
-      ...catalog.powers
-        .filter(({ key }) => advice.some(({ power }) => power === key))
-        .map(({ key, name }) => [key, name]),
-      ...documents.map(({ sha256, name }) => [`sha256:${sha256}`, name]),
-      ...(after.people ?? []).map(({ name }, index) => [fieldOf(['people', index]), name]),
-      ...[before, after]
-        .flatMap((one) => one?.instruments ?? [])
-        .map((one) => [`instrument ${one.id}`, instrumentName(one)]),
-      ...(after.rules ?? []).map((_, index) => [
-        `name of ${fieldOf(['rules', index])}`,
-        ruleName(after, index),
-      ]),
-      ...Object.entries(boundNames(after.instruments)),
-      ...(after.instruments ?? []).flatMap(({ id }) => {
-        const { until } = termOf(after, { instrument: id });
-        return until ? [[`until ${id}`, until]] : [];
-      }),
-      ...[old, next].flatMap(({ representatives, facts }) => [
-        ...representatives.map(({ document, name }) => [document, name]),
-        ...facts.map(({ id, text = id }) => [id, text]),
-      ]),
-    ]),
-    namedPowers: namedPowers([earlier, input]),
-    signing,
-    gains: impact?.gains.map(nameOf) ?? [],
-    loses: impact?.loses.map(nameOf) ?? [],
-    losesCosigner: impact?.losesCosigner.map(nameOf) ?? [],
-    departures: departuresOf(before, after, at),
-    acts: (impact?.rows ?? []).map((row) => ({
-      ...row,
-      from: row.from && dayInBrazil(new Date(row.from)),
-      gained: named(row.gained),
-      lost: named(row.lost),
-    })),
-    isWhole: Boolean(impact?.isWhole && table?.isWhole),
-    findings: [
-      ...warnings
-        .filter(({ code }) => code !== 'role_not_held')
-        .map(({ code, path, message }) => ({
-          severity: 'warning' as const,
-          code,
-          field: fieldOf(path),
-          message,
-        })),
-      ...advice,
-      ...(await amendmentFindings({ before, after }, at)),
-      ...(await readingFindings(
-        db,
-        { before, after, proposed },
-        { powers: catalog.powers, now: at, caller },
-      )),
-      ...(findings ?? [unchecked]).map(({ severity, code, pointer, message }) => ({
-        severity,
-        code,
-        field: fieldOf(pathAt(after, next, pointer)),
-        message: message.replace(/\bp\d{3}\b/g, nameOf),
-      })),
-    ],
-    represents: await readRepresentedNames(db, after.cnpj, maxRepresented),
-  };
-};
-
-const unchecked = {
-  severity: 'warning',
-  code: 'not_fully_checked',
-  pointer: '',
-  message: 'the rules are too large to check',
-} as const;
-
-/**
- * Maps a JSON Pointer into the quorum engine's input back to the field of the company record that it was
- * compiled from.
- */
-const pathAt = ({ people = [] }: Company, mandate: Mandate, pointer: string): Path => {
-  const [, list, index] = pointer.split('/');
-  if (list === 'people') {
-    const found = people.findIndex(
-      (entry) => documentOf(entry) === mandate.representatives[Number(index)]?.document,
-    );
-    return found < 0 ? [] : ['people', found];
-  }
-  return originAt(mandate, pointer);
-};
-
-const lintKey = (
-  company: Company,
-  mandate: Mandate,
-  { code, pointer, message }: Record<'code' | 'pointer' | 'message', string>,
-): string => {
-  const path = pathAt(company, mandate, pointer);
-  return `${findingKey(company, code, path)} ${path.length === 0 || code === 'quorum_ends' ? message : ''}`;
 };

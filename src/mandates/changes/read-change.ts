@@ -4,7 +4,7 @@ import { keyOf } from '../model/schema.ts';
 import { readRecords } from '../store/records.ts';
 import { actorSql, readKeyNames } from '../view/company.ts';
 import { type ChangeDeps, type ChangeRow, loadChange } from './changes.ts';
-import { correctedOrdersView, readCorrectedOrders, withOrders } from './corrected-orders.ts';
+import { correctedAmong, visibleOrders, withOrders } from './corrected-orders.ts';
 import { reapply } from './correction.ts';
 import { differencesOf } from './differences.ts';
 import { type Proposed, previewRecords } from './preview.ts';
@@ -52,7 +52,7 @@ export const findDocument = async (
 };
 
 /** Returns the open orders whose quorum would be decided again if these records were stored. */
-export const affectedOrders = (
+export const readOpenOrders = (
   { db, openOrders }: ChangeDeps,
   principal: Principal,
   records: readonly Proposed[],
@@ -90,21 +90,21 @@ export const readChange = async (deps: ChangeDeps, principal: Principal, id: str
     summary.decidedAt ? new Date(summary.decidedAt) : clock(),
     summary.status !== 'pending',
   );
-  const corrected = await readCorrectedOrders(
-    deps.findCorrectedOrders,
-    summary.status === 'pending' ? records : [],
-  );
+  const pending = summary.status === 'pending' ? records : [];
+  const affected = await deps.findAffectedOrders(pending);
+  const corrected = correctedAmong(pending, affected);
 
   return {
     ...summary,
     digest: withOrders(digest, corrected),
-    correctedOrders: correctedOrdersView(principal, corrected),
+    correctedOrders: visibleOrders(principal, corrected),
+    affectedOrders: visibleOrders(principal, affected),
     document: await findDocument(db, records, document),
     isOutdated,
     resubmits: await comparedWithRejected(db, records, resubmits),
     names: await readKeyNames(db),
     records: previews,
     correction: summary.status === 'rejected' ? await correctionOf(db, records, previews) : null,
-    openOrders: await affectedOrders(deps, principal, summary.status === 'pending' ? records : []),
+    openOrders: await readOpenOrders(deps, principal, pending),
   };
 };

@@ -16,7 +16,7 @@ import { readKeyNames } from '../view/company.ts';
 import { changeExample, changeSummaryExample, companyExample, previewExample } from '../view/examples.ts';
 import { requireStaff } from './access.ts';
 import type { Caller, ChangeDeps } from './changes.ts';
-import { correctedOrdersView, readCorrectedOrders } from './corrected-orders.ts';
+import { readCorrectedOrders, visibleOrders } from './corrected-orders.ts';
 import { approveChange, rejectChange } from './decide.ts';
 import { addDraftRoutes } from './drafts.ts';
 import { listChanges, listReturned, returnedDays } from './list-changes.ts';
@@ -24,7 +24,7 @@ import { addOwnerRoutes } from './owners.ts';
 import { previewRecords } from './preview.ts';
 import { checkProposal, invalid } from './proposal.ts';
 import { proposeChange } from './propose.ts';
-import { affectedOrders, readChange } from './read-change.ts';
+import { readChange, readOpenOrders } from './read-change.ts';
 import { addSavedDraftRoutes } from './saved-drafts.ts';
 import { changeSchema, changeSummarySchema, previewSchema, proposalFields, recordsSchema } from './schema.ts';
 
@@ -149,9 +149,9 @@ const addProposing = (app: App, deps: ChangeDeps): void => {
         deps.clock(),
       );
       await auditReads(deps, request, resourcesOf(previews));
-      const openOrders = await affectedOrders(deps, principalOf(request), proposed);
-      const corrected = await readCorrectedOrders(deps.findCorrectedOrders, proposed);
-      const correctedOrders = correctedOrdersView(principalOf(request), corrected);
+      const openOrders = await readOpenOrders(deps, principalOf(request), proposed);
+      const corrected = await readCorrectedOrders(deps.findAffectedOrders, proposed);
+      const correctedOrders = visibleOrders(principalOf(request), corrected);
       const notices = screening.notices();
       return {
         names: await readKeyNames(deps.db),

@@ -105,15 +105,32 @@ export const previewSchema = z
           .describe('Only if a reviewer confirms a reservation or a renewal.'),
         gained: combinations,
         lost: combinations,
+        isSample: z
+          .boolean()
+          .optional()
+          .describe('The combinations are examples, with at least one for each person concerned.'),
       }),
     ),
     isWhole: z.boolean(),
+    notAnalysed: z
+      .object({
+        acts: z.array(z.object(actKind)).describe('Acts with too many combinations to compare them all.'),
+        from: isoDay.nullable().describe('The comparison is incomplete for any act from this day on.'),
+        mayGain: z.array(z.string()).describe('Everybody outside `gains` for whom a gain was not ruled out.'),
+        signing: z.boolean().describe('`signing` lacks some acts.'),
+      })
+      .optional()
+      .describe("Present if a company's analysis was cut short."),
     findings: z.array(
       z.object({
         severity: z.enum(['error', 'warning', 'info']),
         code: z.string(),
         field: z.string().describe('Path within the record, such as `rules[1]`.'),
         power: z.string().optional().describe('The act concerned, if the finding is about one.'),
+        powers: z.array(z.string()).optional().describe('All acts concerned. Absent: any act.'),
+        day: isoDay
+          .optional()
+          .describe('From when it matters. For `quorum_ends` and `term_ended`, the last day before that.'),
         message: z.string(),
       }),
     ),
@@ -176,6 +193,35 @@ const correctedOrdersSchema = z
   })
   .describe('The orders whose signatures a pending correction would judge differently.');
 
+const affectedOrderSchema = z.object({
+  ...previewedOrder,
+  effect: z
+    .enum([
+      ...correctedOrderSchema.shape.effect.options,
+      'quorum_lost',
+      'quorum_gained',
+      'fewer_signers',
+      'more_signers',
+      'other_signers',
+      'decided_again',
+    ])
+    .describe('As in `correctedOrders`, or how the decision changes. `decided_again`: not known beforehand.'),
+});
+
+export type AffectedOrder = z.output<typeof affectedOrderSchema>;
+
+export const changesSignatures = (order: AffectedOrder): order is CorrectedOrder =>
+  correctedOrderSchema.shape.effect.safeParse(order.effect).success;
+
+const affectedOrdersSchema = correctedOrdersSchema
+  .extend({
+    items: z.array(affectedOrderSchema).describe('Those that the caller may read.'),
+    isWhole: z
+      .boolean()
+      .describe('false: older orders, or those that need a partner that is down, were not examined.'),
+  })
+  .describe('The open and signed orders that approval would affect. Empty once the change is decided.');
+
 const openOrdersSchema = z
   .object({
     total: z.int().describe('In all areas.'),
@@ -206,6 +252,7 @@ export const changeSchema = z
     records: z.array(previewSchema),
     openOrders: openOrdersSchema,
     correctedOrders: correctedOrdersSchema,
+    affectedOrders: affectedOrdersSchema.optional(),
     resubmits: z
       .object({ id: z.string(), decidedBy: actor.nullable(), note: z.string().nullable(), differences })
       .nullable()

@@ -2,7 +2,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import {
   type CorrectedOrders,
-  type FindCorrectedOrders,
+  type FindAffectedOrders,
   makesSignatureCount,
   readCorrectedOrders,
 } from '../changes/corrected-orders.ts';
@@ -10,7 +10,7 @@ import type { Proposed } from '../changes/preview.ts';
 import { type CorrectedOrder, maxChangeRecords } from '../changes/schema.ts';
 
 export type Correction = {
-  findOrders: FindCorrectedOrders;
+  findOrders: FindAffectedOrders;
   /** The operator has seen the orders in which an earlier signature starts to count. */
   acceptsOrders: boolean;
 };

@@ -84,6 +84,15 @@ export const companyText = ({
 const allBut = (powers: readonly string[]): string =>
   powers.length === 0 ? 'all powers' : `all powers but ${powers.join(' and ')}`;
 
+const notAnalysedLines = (
+  { acts, from, mayGain }: NonNullable<Preview['notAnalysed']>,
+  rest: string,
+): string[] => [
+  ...acts.map((act) => `  not compared in full: ${actText(act, rest)}`),
+  ...(from ? [`  not compared in full: any act from ${from}`] : []),
+  ...(mayGain.length > 0 ? [`  may also gain signing power: ${mayGain.join(', ')}`] : []),
+];
+
 export const previewText = ({
   name,
   basedOn,
@@ -96,6 +105,7 @@ export const previewText = ({
   acts,
   findings,
   isWhole,
+  notAnalysed,
   represents,
   signing = [],
 }: Preview): string =>
@@ -123,6 +133,7 @@ export const previewText = ({
       ? ['  who can sign after this change:', ...signingLines(signing).map((line) => `    ${line}`)]
       : []),
     ...(isWhole ? [] : ['  (too large to list in full)']),
+    ...(notAnalysed ? notAnalysedLines(notAnalysed, allBut(namedPowers)) : []),
     ...new Set(
       findings
         .filter(({ severity }) => severity !== 'info')

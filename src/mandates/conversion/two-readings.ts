@@ -1,3 +1,4 @@
+import { openFairThreads } from '../../platform/fair-threads.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { checkSigners, type Reach } from '../../quorum/quorum.ts';
 import { actsOf, withAllFacts } from '../analysis/acts.ts';
@@ -109,19 +110,20 @@ const firstLoss = (
   return undefined;
 };
 
-export const twoReadings = async (party: Party, setting: Setting): Promise<Confirmable[]> => {
-  const company = party.own.content;
-  if ((company.rules ?? []).filter(isInferred).length < 2) return [];
+type Asked = { party: Party; setting: Setting };
 
+/** Returns a record's ambiguous entries and the inputs that compare its two readings, or null if it has none. */
+export const prepareReadings = ({ party, setting }: Asked) => {
+  const company = party.own.content;
   const powers = withPowersUsed(company, setting.powers);
   const source = sourceOf(company, powers, setting.now);
   const candidates = candidatesOf(source, party, setting);
-  if (candidates.length === 0) return [];
+  if (candidates.length === 0) return null;
 
   // A question about grantors takes nobody away, and what a procuração itself grants is not in doubt.
   const stricter = afterReview(inputOf(party, setting, rewrite(source, true).record));
   const starts = candidates.flatMap(({ reaches }) => reaches.flatMap(({ from }) => from ?? []));
-  const changes = await analyse(setting.caller, 'signerChanges', {
+  const comparison = {
     before: inputOf(party, setting),
     input: {
       ...stricter,
@@ -131,7 +133,29 @@ export const twoReadings = async (party: Party, setting: Setting): Promise<Confi
       candidates.some(({ reaches }) => reaches.some((reach) => coversAct(reach, key))),
     ),
     later: [...new Set(starts)].filter((at) => Date.parse(at) > source.now),
-  });
+  };
+  return { candidates, comparison };
+};
+
+/** Rules are compared in pairs, so more than this many would block the event loop. */
+const maxInlineRules = 50;
+
+const inThread = openFairThreads<Asked, ReturnType<typeof prepareReadings>>(
+  new URL('./worker.ts', import.meta.url),
+);
+
+export const twoReadings = async (party: Party, setting: Setting): Promise<Confirmable[]> => {
+  const company = party.own.content;
+  const rules = (company.rules ?? []).filter(isInferred).length;
+  if (rules < 2) return [];
+
+  const { powers, now, caller } = setting;
+  const asked = { party, setting: { powers, now, caller } };
+  const prepared = rules > maxInlineRules ? await inThread(caller, asked) : prepareReadings(asked);
+  if (!prepared) return [];
+
+  const { candidates, comparison } = prepared;
+  const changes = await analyse(caller, 'signerChanges', comparison);
 
   return candidates.flatMap((candidate): Confirmable[] => {
     const { path, confirmation, holders } = candidate;

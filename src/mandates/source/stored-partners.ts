@@ -88,7 +88,7 @@ const readCompany = async (
   if (powersAsOf) return readCompanyAsKnown(db, cnpj, powersAsOf, { ...hindsight, undated: 'assumed' });
 
   const proposed = asOf ? undefined : hindsight?.proposed?.get(cnpj);
-  if (proposed) return { content: proposed, version: 0 };
+  if (proposed) return readInForce(db, { content: proposed.content, version: 0 }, clock());
   if (!asOf) return readInForce(db, await readRecord(db, 'companies', cnpj), clock());
 
   const seen = hindsight?.seenVersions?.[cnpj];

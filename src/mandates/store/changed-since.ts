@@ -109,8 +109,16 @@ export const companyChangedSince = (stored: readonly StoredVersion[]): number =>
   return Math.min(last.storedAt, ...instants);
 };
 
-/** Returns the earliest instant at which a version of a stored company or person can change a power. */
-export const readChangedSince = async (db: Db, document: string, version: number): Promise<Date> => {
+/**
+ * Returns the earliest instant at which a version of a stored company or person can change a power.
+ * @param next a company's version that would follow it, to ask about that one instead
+ */
+export const readChangedSince = async (
+  db: Db,
+  document: string,
+  version: number,
+  next?: StoredVersion,
+): Promise<Date> => {
   const isCompany = document.length === 14;
   const { rows } = await db.query<StoredVersion>(
     `SELECT conteudo::json AS content, correcao AS "isCorrection",
@@ -120,5 +128,5 @@ export const readChangedSince = async (db: Db, document: string, version: number
   );
 
   if (!isCompany) return new Date(rows[0]?.storedAt ?? 0);
-  return new Date(Math.max(0, companyChangedSince(rows.reverse())));
+  return new Date(Math.max(0, companyChangedSince(rows.reverse().concat(next ?? []))));
 };

@@ -13,8 +13,8 @@ export type Hindsight = {
    * it was not in force.
    */
   seenVersions?: Readonly<Record<string, number>> | undefined;
-  /** Corrections that are not stored yet, to see what they would do. */
-  proposed?: ReadonlyMap<string, Company> | undefined;
+  /** Versions that are not stored yet, to see what they would do. */
+  proposed?: ReadonlyMap<string, CompanyVersion> | undefined;
 };
 
 type Asked<K extends Kind> = { kind: K; key: string; at: Date };
@@ -61,10 +61,14 @@ export const readVersionsSince = async <K extends Kind>(
     [kind, key, at, seenVersions?.[key] ?? null],
   );
 
-  const [last, content] = [rows.at(-1), proposed?.get(key) as Content<K> | undefined];
-  return last && content
-    ? [...rows, { version: last.version + 1, content, isCorrection: true, isLater: true }]
-    : rows;
+  const [last, next] = [rows.at(-1), proposed?.get(key)];
+  if (!last || !next) return rows;
+
+  const { content, isCorrection = false } = next;
+  return [
+    ...rows,
+    { version: last.version + 1, content: content as Content<K>, isCorrection, isLater: true },
+  ];
 };
 
 /** Returns a company's versions up to a number, or all of them for 0, oldest first. */

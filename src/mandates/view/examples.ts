@@ -114,6 +114,7 @@ export const changeExample: ChangeView = {
   names: {},
   records: [previewExample],
   openOrders: { total: 0, items: [] },
+  affectedOrders: { total: 0, items: [], isWhole: true },
   correctedOrders: { total: 0, items: [], isWhole: true },
   correction: null,
   resubmits: null,

@@ -323,11 +323,36 @@ describe('a correction', () => {
     expect([(await desk.read(first)).state, (await desk.read(second)).state]).toEqual(['signed', 'signed']);
   });
 
+  it('is not the only change whose approver sees the orders concerned', async () => {
+    const company = await newAttorney({ issued: daysAgo(50) });
+    const signed = await desk.sign(await desk.orderFor(company.cnpj), 'P');
+    const open = await desk.orderFor(company.cnpj);
+    const revoking = (hours: number) => {
+      const revokedAt = new Date(Date.now() + hours * 3_600_000).toISOString();
+      return propose(withAttorney(company, { issued: daysAgo(50), revokedAt }), false);
+    };
+    expect((await revoking(24)).affectedOrders).toEqual({ total: 0, items: [], isWhole: true });
+
+    const change = await revoking(-24);
+    expect(change.affectedOrders?.items).toMatchObject([
+      { orderKey: open.orderKey, effect: 'other_signers' },
+      { orderKey: signed.orderKey, effect: 'contradicted' },
+    ]);
+    expect((await read<ChangeView>(`changes/${change.id}`, 'mandates:read')).affectedOrders).toMatchObject({
+      total: 2,
+      items: [],
+    });
+    expect([change.correctedOrders.total, await approve(change)]).toEqual([0, 200]);
+    expect((await desk.read(signed)).contradicted).toBe(true);
+  });
+
   it('the same edit as a new fact changes nothing for earlier signatures', async () => {
     const company = await newAttorney({ issued: daysAgo(50), upTo: '1.00' });
     const order = await desk.sign(await desk.orderFor(company.cnpj), 'P');
 
-    await approve(await propose(withAttorney(company, { issued: daysAgo(50), upTo: '9000000.00' }), false));
+    const change = await propose(withAttorney(company, { issued: daysAgo(50), upTo: '9000000.00' }), false);
+    expect(change.affectedOrders?.items).toMatchObject([{ effect: 'other_signers' }]);
+    await approve(change);
     expect(reasonsOf(await desk.read(order))).toEqual(['no_power']);
   });
 

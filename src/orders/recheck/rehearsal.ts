@@ -21,7 +21,7 @@ export type Rehearsal = Checked & { check: SignatureCheck };
 
 /**
  * Judges an order's signatures as a recheck would now, from the partners' last recorded responses. It stores nothing.
- * @param proposed corrections to read as if they were stored
+ * @param proposed company versions to read as if they were stored
  * @returns null if the order is gone, or a partner without a recorded response is down
  */
 export const rehearseRecheck = async (

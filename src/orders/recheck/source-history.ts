@@ -28,7 +28,7 @@ export type SourceHistory = {
   /** Every stored response, oldest first. */
   evidence: readonly EvidenceItem[];
   call: Call;
-  /** Corrections to read as if they were stored. */
+  /** Company versions to read as if they were stored. */
   proposed?: Hindsight['proposed'];
 };
 

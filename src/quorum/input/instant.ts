@@ -18,13 +18,21 @@ const YEAR_10000 = 253_402_300_800;
  * clocks cannot distinguish from the next second), and outside the years 0000 to 9999 in UTC.
  */
 export const parseInstant = (text: string): Instant | undefined => {
-  // Caches the last result: an input mostly repeats a few dates, and both validation and the decision parse
-  // each.
-  if (text !== last.text) last = { text, instant: readInstant(text) };
-  return last.instant;
+  const known = parsed.get(text);
+  if (known) return known;
+
+  const instant = readInstant(text);
+  if (parsed.size >= cached.texts) parsed.clear();
+  if (instant && text.length <= cached.length) parsed.set(structuredClone(text), instant);
+  return instant;
 };
 
-let last: { readonly text: string; readonly instant: Instant | undefined } = { text: '', instant: undefined };
+/**
+ * Inputs repeat their dates, and parsing them was a quarter of a large decision. Keys are copied, because a substring
+ * would keep its whole request body in memory.
+ */
+const parsed = new Map<string, Instant>();
+const cached = { texts: 4_096, length: 40 };
 
 const readInstant = (text: string): Instant | undefined => {
   const [, day, time, fraction = '', offset = ''] = SHAPE.exec(text) ?? [];

@@ -1,0 +1,117 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { mintToken } from '../../sandbox/token.ts';
+import type { Preview } from '../../src/mandates/changes/schema.ts';
+import { companyWithAttorneys } from '../../test/mandates/many-attorneys.ts';
+import { cnpjNumber } from '../../test/services/builders/document-numbers.ts';
+import { checkout, installRelease } from '../../test/upgrade/releases.ts';
+import { machine } from '../machine.ts';
+import { openDesk } from '../orders/desk.ts';
+import { cpuSecondsOf, measure } from '../processes.ts';
+
+// Times the preview of a company with many attorneys beside a released version, and checks that it finds at least the
+// gains and the signing table that the release finds.
+
+const { values } = parseArgs({
+  options: {
+    attorneys: { type: 'string', default: '400' },
+    rounds: { type: 'string', default: '3' },
+    help: { type: 'boolean', default: false },
+  },
+});
+
+if (values.help) {
+  process.stdout.write('npm run bench -- preview [--attorneys 400] [--rounds 3]\n');
+  process.exit(0);
+}
+
+const baseline = '0.6.0';
+const attorneys = Number(values.attorneys);
+const rounds = Array.from({ length: Number(values.rounds) }, (_, round) => round);
+
+/** Each `variant` has other dates, so that no analysis comes from the cache. */
+const companyOf = (size: number, variant: number) => ({
+  ...companyWithAttorneys(size, new Date(Date.now() - variant * 86_400_000)),
+  cnpj: cnpjNumber(variant + 1),
+});
+
+await using closing = new AsyncDisposableStack();
+
+const open = async (source: string) => {
+  const env = { MANDATES_SERVE: 'parameters,domains,powers,people,registry' };
+  const desk = closing.use(await openDesk({ source, env }));
+  await desk.worker.stop();
+
+  const file = join(desk.home, 'mandates.json');
+  await writeFile(
+    file,
+    JSON.stringify({ companies: rounds.map((round) => companyOf(attorneys - 1, round)) }),
+  );
+  await measure(process.execPath, [join(source, 'src/entry/lastro.ts'), 'mandates', 'apply', file], {
+    env: desk.settings,
+  });
+  const { token } = await mintToken({
+    issuer: desk.issuer,
+    area: 'CRD01',
+    scope: 'mandates:read mandates:write',
+  });
+
+  const preview = async (company: object) => {
+    const [started, cpuBefore] = [performance.now(), cpuSecondsOf(desk.api.pid)];
+    const response = await fetch(`${desk.url}/v1/mandates/changes/preview`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+      body: JSON.stringify({ records: { companies: [company] } }),
+    });
+    if (!response.ok) throw new Error(`${source} returned ${response.status}: ${await response.text()}`);
+
+    const { records } = (await response.json()) as { records: [Preview] };
+    const seconds = (performance.now() - started) / 1_000;
+    return { ...records[0], seconds, cpuSeconds: cpuSecondsOf(desk.api.pid) - cpuBefore };
+  };
+
+  // A smaller company starts the analysis thread, which ends when it is idle.
+  let warmUps = 2 * rounds.length;
+  return async (company: object) => {
+    await preview(companyOf(15, warmUps++));
+    return preview(company);
+  };
+};
+
+const [current, released] = [await open(checkout), await open(installRelease(baseline))];
+type Timed = Awaited<ReturnType<typeof current>>;
+
+const requireSameAnalysis = (ours: Timed, theirs: Timed): void => {
+  if (ours.notAnalysed) throw new Error('the analysis was cut short');
+  if (!theirs.gains.every((name) => ours.gains.includes(name))) throw new Error('a gain is missing');
+  if ((ours.signing?.length ?? 0) < (theirs.signing?.length ?? 0))
+    throw new Error('a row of the signing table is missing');
+};
+
+const middle = (all: Timed[]): Timed => all.sort((a, b) => a.seconds - b.seconds)[all.length >> 1] as Timed;
+
+const figuresOf = ({ seconds, cpuSeconds, gains, acts }: Timed): string =>
+  `${seconds.toFixed(2)} s, ${cpuSeconds.toFixed(2)} s CPU, ${gains.length} gains in ${acts.length} rows`;
+
+console.log(machine());
+for (const [name, firstVariant] of [
+  ['A new company', rounds.length],
+  ['One more attorney', 0],
+] as const) {
+  const pairs: [Timed, Timed][] = [];
+  for (const round of rounds) {
+    const company = companyOf(attorneys, firstVariant + round);
+    pairs.push([await current(company), await released(company)]);
+  }
+
+  const [ours, theirs] = [middle(pairs.map(([one]) => one)), middle(pairs.map(([, other]) => other))];
+  const ratio = (field: 'seconds' | 'cpuSeconds'): string => (ours[field] / theirs[field]).toFixed(2);
+  console.log(
+    `${name}, ${attorneys} attorneys; median of ${rounds.length}\n  release ${baseline}: ${figuresOf(theirs)}`,
+  );
+  console.log(
+    `  this checkout: ${figuresOf(ours)}; ${ratio('seconds')} x its time, ${ratio('cpuSeconds')} x its CPU`,
+  );
+  for (const pair of pairs) requireSameAnalysis(...pair);
+}

@@ -1,0 +1,4 @@
+import { prepareReadings } from './two-readings.ts';
+
+/** Rewrites a large record's rules in a thread. */
+export default prepareReadings;
