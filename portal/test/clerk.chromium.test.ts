@@ -2,6 +2,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest';
 import { avoidMidnight } from '../../test/services/runner/midnight.ts';
 import { chromiumMissing } from '../../test/services/servers/chromium.ts';
+import { approvalTests } from './chromium/approval.ts';
 import { closeFixture, closePage, openFixture, openPage } from './chromium/fixture.ts';
 import { paperTests } from './chromium/papers.ts';
 import { weekTests } from './chromium/week.ts';
@@ -19,5 +20,6 @@ describe.skipIf(missing !== undefined)(
     // First, because it counts the companies of its people and the team's work.
     describe('a week', { tags: ['long'] }, weekTests);
     paperTests();
+    approvalTests();
   },
 );

@@ -15,12 +15,14 @@ export const Owner = ({
   owner,
   colleagues = [],
   mayTake = true,
+  takeLabel = 'Assumir',
   caveat,
   assign,
 }: {
   owner: Colleague | null;
   colleagues: readonly Colleague[] | undefined;
   mayTake?: boolean;
+  takeLabel?: string;
   caveat?: string | undefined;
   assign: (id: string) => Promise<unknown>;
 }) => {
@@ -35,7 +37,7 @@ export const Owner = ({
       </p>
       {mayTake && owner?.id !== person.id && (
         <Button variant="default" size="xs" loading={change.busy} onClick={() => void change.run(person.id)}>
-          Assumir
+          {takeLabel}
         </Button>
       )}
       {others.length > 0 && (

@@ -74,13 +74,15 @@ export const paperTests = (): void => {
     expect(await typed.evaluate(({ size }) => size)).toBe(0);
 
     await as('Bruno Tavares', change);
-    await section('Cada regra e a sua frase')
+    await page.getByText('Cada regra e a sua frase').click();
+    await page.getByText('Outras frases do documento').click();
+    await page.locator('details', { hasText: 'Cada regra e a sua frase' })
       .getByRole('listitem')
       .filter({ hasText: /isoladamente.*“CLÁUSULA 6ª/ })
       .waitFor();
     await expect
       .poll(() =>
-        section(/nenhuma regra desta proposta cita/)
+        page.locator('details', { hasText: 'Outras frases do documento' })
           .getByRole('button')
           .allTextContents(),
       )

@@ -140,7 +140,7 @@ const companyTasks = (): void => {
     await go(correction);
     await page.getByRole('img', { name: 'contrato social.pdf, página 1' }).waitFor();
     await page.getByText(`Nome: Helena D'Ávila Sousa → ${helena.name}`).waitFor();
-    expect(await page.locator('.difference').count()).toBe(1);
+    expect(await page.getByRole('list', { name: 'Diferenças' }).getByRole('listitem').count()).toBe(1);
     expect.soft(await inaccessible()).toEqual([]);
     await approve(correction);
 

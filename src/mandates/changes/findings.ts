@@ -170,6 +170,6 @@ export const withActsAndDay = (company: Company, findings: readonly Finding[], n
     const named = finding.power ?? entry.power ?? '*';
     const powers = named === '*' ? granted.get(entry.instrument ?? '') : [named].flat();
     const { from = today } = termOf(company, entry);
-    return { ...(powers?.length && { powers }), day: from > today ? from : today, ...finding };
+    return { ...(powers?.length && { powers }), day: [from, today].sort()[1], ...finding };
   });
 };

@@ -8,7 +8,7 @@ import { MarkedSentences, Passage } from '../../parts/paper/passages.tsx';
 import { unquoted } from '../../parts/paper/sentences.ts';
 import { findAll } from '../../parts/paper/text.ts';
 import { type Paper, usePaper } from '../../parts/paper/use-paper.ts';
-import { Section } from '../../parts/section.tsx';
+import { Collapsed } from './change-parts.tsx';
 import { StateWord } from '../../parts/state.tsx';
 import { absentValues, citedBy, entriesFor } from './change-papers.ts';
 import { useClauseNames } from './clause-names.ts';
@@ -42,8 +42,8 @@ export const useChangePapers = (change: MandateChange) => {
 
 type Papers = ReturnType<typeof useChangePapers>;
 
-export const ChangeDocuments = ({ documents, choose, paper, isLoading }: Papers) =>
-  paper.source ? (
+export const ChangeDocuments = ({ documents, choose, paper }: Papers) =>
+  paper.source && (
     <>
       {documents.length > 1 && (
         <SelectField
@@ -56,8 +56,6 @@ export const ChangeDocuments = ({ documents, choose, paper, isLoading }: Papers)
       )}
       <PaperView paper={paper} />
     </>
-  ) : (
-    !isLoading && <p className="soft">Nenhum documento foi anexado.</p>
   );
 
 /** Returns the entries of a change that may quote this file. */
@@ -91,15 +89,31 @@ const Quotation = ({ paper, text }: { paper: Paper; text: string | undefined }) 
   );
 };
 
+/** Warns if the document is about another company, or lacks a value that the change enters. */
+export const PaperWarnings = ({ change, paper, company, stored }: Papers & { change: MandateChange }) => {
+  if (!paper.reading) return null;
+
+  const absent = absentValues(change, paper, stored);
+  return (<>
+      {company && <AnotherCompany paper={paper} company={{ cnpj: company.key, name: company.name }} />}
+      {absent.length > 0 && (
+        <Notice tone="warn" title="Não consta do texto do documento">
+          <p>{absent.join('; ')}</p>
+<p>Se é erro de digitação, recuse a proposta para que seja corrigida.</p>
+        </Notice>
+      )}
+</>);
+};
+
 /** Sets a change against its paper: each rule beside its sentence, and what the paper says that no rule quotes. */
-export const PaperComparison = ({ change, paper, company, stored }: Papers & { change: MandateChange }) => {
+export const PaperComparison = ({ change, paper, stored }: Papers & { change: MandateChange }) => {
   const clauses = useClauseNames();
   const { source, reading } = paper;
   if (!source || !reading) return null;
 
   const names = Object.assign({}, clauses, ...change.records.map((record) => record.names), change.names);
   const { rules, people } = quotingEntries(change, source.key, stored);
-  const absent = absentValues(change, paper, stored);
+  const isMisquoted = rules.some(({ text }) => text && findAll(reading.text, text).length === 0);
   const left = unquoted(
     reading.sentences,
     [...rules, ...people].flatMap(({ text }) => text ?? []),
@@ -107,14 +121,8 @@ export const PaperComparison = ({ change, paper, company, stored }: Papers & { c
 
   return (
     <>
-      {company && <AnotherCompany paper={paper} company={{ cnpj: company.key, name: company.name }} />}
-      {absent.length > 0 && (
-        <Notice tone="warn" title="Não consta do texto do documento">
-          <p>{absent.join('; ')}</p>
-        </Notice>
-      )}
       {rules.length > 0 && (
-        <Section title="Cada regra e a sua frase">
+        <Collapsed title="Cada regra e a sua frase" isOpen={isMisquoted}>
           <ul className="lines sentences mandate-lines">
             {rules.map(({ text, ...rule }) => (
               <li key={JSON.stringify([rule, text])}>
@@ -125,12 +133,12 @@ export const PaperComparison = ({ change, paper, company, stored }: Papers & { c
               </li>
             ))}
           </ul>
-        </Section>
+        </Collapsed>
       )}
       {left.length > 0 && (
-        <Section title="Frases sobre poderes que nenhuma regra desta proposta cita">
+        <Collapsed title={`Outras frases do documento sobre poderes (${left.length})`}>
           <MarkedSentences paper={paper} sentences={left} />
-        </Section>
+        </Collapsed>
       )}
     </>
   );

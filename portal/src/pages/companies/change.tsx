@@ -2,7 +2,7 @@ import { Button } from '@mantine/core';
 import { getRouteApi } from '@tanstack/react-router';
 import { useState } from 'react';
 import type { MandateChange } from '../../../../src/client/openapi.ts';
-import { instantInWords } from '../../format.ts';
+import { counted, instantInWords } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Confirm } from '../../parts/confirm.tsx';
@@ -15,18 +15,20 @@ import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { BackToFirstSteps } from '../records/first-steps.tsx';
-import { ChangeDocuments, PaperComparison, useChangePapers } from './change-documents.tsx';
+import { ChangeDocuments, PaperComparison, PaperWarnings, useChangePapers } from './change-documents.tsx';
 import { useClauseNames } from './clause-names.ts';
 import { Differences } from './differences.tsx';
 import { CompanyLink, companiesLink } from './links.tsx';
-import { CorrectedOrders, OpenOrders } from './open-orders.tsx';
-import { RecordPreview } from './preview.tsx';
+import { AffectedOrders } from './change-orders.tsx';
+import { Collapsed } from './change-parts.tsx';
+import styles from './change.module.css';
+import { sortFindings } from './words/findings.ts';
+import { StateWord } from '../../parts/state.tsx';
+import { RecordDetails, RecordPreview } from './preview.tsx';
 import { CorrectButton } from './rejected.tsx';
 import './companies.css';
 
 const route = getRouteApi('/empresas/alteracoes/$changeId');
-
-const title = 'Alteração de cadastro';
 
 /** The page of a proposed mandate change: its effects beside its paper, and the approver's decision. */
 export const ChangePage = () => {
@@ -35,7 +37,7 @@ export const ChangePage = () => {
   if (answer.data) return <Change key={changeId} change={answer.data} reload={answer.refetch} />;
 
   return (
-    <Page title={title} above={companiesLink}>
+    <Page title="Alteração de cadastro" above={companiesLink}>
       <QueryResult to={answer} waiting="Carregando a alteração">
         {() => null}
       </QueryResult>
@@ -45,27 +47,28 @@ export const ChangePage = () => {
 
 type Props = { change: MandateChange; reload: () => unknown };
 
+const pageTitle = ({ records: [record, another], subjects, isCorrection }: MandateChange): string => {
+  const kind = isCorrection ? 'Correção' : 'Alteração';
+  if (!record || another) return `${kind} de ${subjects.length} cadastros`;
+  return record.basedOn === 0 ? `Cadastro de ${record.name}` : `${kind} em ${record.name}`;
+};
+
 const Change = ({ change, reload }: Props) => {
-  const { records, names, subjects, openOrders, status } = change;
+  const { records, names, status, author, proposedAt, reason } = change;
   const { may } = useDesk();
   const papers = useChangePapers(change);
   const isContributor = useIsContributor(change);
+  const word = change.isCorrection ? 'Vale desde a data do documento' : 'Com esta alteração';
+  const lacksDocument = !papers.paper.source && !papers.isLoading && records.some(({ kind }) => kind === 'companies');
 
   return (
     <Page
-      title={change.isCorrection ? 'Correção de cadastro' : title}
+      title={pageTitle(change)}
       above={companiesLink}
-      about={subjects.length > 1 ? `${subjects.length} cadastros` : subjects[0]}
-      panel={
-        <Panel
-          label="Documento e decisão"
-          foot={status === 'pending' && <Decision change={change} reload={reload} />}
-        >
-          <ChangeDocuments {...papers} />
-        </Panel>
-      }
+      about={`Proposta por ${colleagueName(author)}, ${instantInWords(proposedAt)}${lacksDocument ? ', sem documento' : ''}: “${reason}”`}
+      panel={papers.paper.source && <Panel label="Documento"><ChangeDocuments {...papers} /></Panel>}
     >
-      <div className="stack">
+      <div className={styles.review}>
         <Standing change={change} isOwn={isContributor} />
         {status === 'rejected' && may('mandates:write') && (
           <div className="actions">
@@ -73,22 +76,22 @@ const Change = ({ change, reload }: Props) => {
           </div>
         )}
         <BackToFirstSteps />
-        <p>
-          {change.reason}{' '}
-          <small>
-            Proposta por {colleagueName(change.author)}, {instantInWords(change.proposedAt)}
-          </small>
-        </p>
-        {status !== 'approved' && may('mandates:write') && <ChangeOwner change={change} />}
+        <Resubmission change={change} />
+        {records.map((preview) => (
+          <RecordPreview key={`${preview.kind} ${preview.key}`} preview={preview} names={names} word={records.length === 1 ? word : undefined}>
+            {preview === papers.company && <PaperWarnings change={change} {...papers} />}
+          </RecordPreview>
+        ))}
+        <AffectedOrders change={change} />
+        {status === 'pending' && <Decision change={change} reload={reload} />}
+        <div>
+          <PaperComparison change={change} {...papers} />
+          {records.map((preview) => (
+            <RecordDetails key={`${preview.kind} ${preview.key}`} preview={preview} names={names} />
+          ))}
+          {status !== 'approved' && may('mandates:write') && <ChangeOwner change={change} />}
+        </div>
       </div>
-      <Resubmission change={change} />
-      <CorrectedOrders change={change} />
-      {records.map((preview, index) => (
-        <RecordPreview key={`${preview.kind} ${preview.key}`} preview={preview} names={names}>
-          {index === 0 && <PaperComparison change={change} {...papers} />}
-        </RecordPreview>
-      ))}
-      <OpenOrders openOrders={openOrders} names={names} />
     </Page>
   );
 };
@@ -100,8 +103,9 @@ const useIsContributor = ({ author, contributors }: MandateChange): boolean =>
 const ChangeOwner = ({ change }: { change: MandateChange }) => {
   const { call, may } = useDesk();
   const couldApprove = !useIsContributor(change) && may('mandates:approve');
-  return (
+  const owner = (
     <Owner
+ takeLabel="Assumir a edição"
       owner={change.owner}
       colleagues={useApiQuery('GET /v1/mandates/colleagues').data?.items}
       caveat={couldApprove ? 'Quem assume ou recebe uma proposta não pode mais aprová-la.' : undefined}
@@ -110,6 +114,7 @@ const ChangeOwner = ({ change }: { change: MandateChange }) => {
       }
     />
   );
+  return couldApprove ? <Collapsed title="Trocar quem edita a proposta">{owner}</Collapsed> : owner;
 };
 
 const Resubmission = ({ change: { resubmits, records, names } }: { change: MandateChange }) => {
@@ -136,15 +141,8 @@ const Standing = ({ change, isOwn }: { change: MandateChange; isOwn: boolean }) 
       </Notice>
     );
   if (status === 'pending')
-    return (
-      <Notice tone="warn" title="Aguarda aprovação">
-        <p>
-          {isOwn
-            ? 'Outra pessoa precisa aprovar. Até lá, vale o cadastro atual.'
-            : 'Até a aprovação, vale o cadastro atual.'}
-        </p>
-      </Notice>
-    );
+    return isOwn && <StateWord tone="warn">Outra pessoa precisa aprovar. Até lá, vale o cadastro atual.</StateWord>;
+
   const [first] = records;
   const ending = [change.author.id, change.owner.id].includes(decidedBy?.id ?? '') ? 'Retirada' : 'Recusada';
   return (
@@ -184,11 +182,12 @@ const Decision = ({ change, reload }: Props) => {
   });
 
   const isOwn = author.id === person.id || owner.id === person.id;
+  const warnings = change.records.flatMap((record) => sortFindings(record).warnings);
   const closing = isOwn ? 'Retirar proposta' : 'Recusar';
   if (!isOwn && !may('mandates:approve')) return <p className="faint">Aguarda quem pode aprovar.</p>;
 
   return (
-    <div className="stack decision">
+    <div className={styles.decision}>
       {approve.problem?.type === 'conflict' ? (
         <Notice
           tone="warn"
@@ -206,6 +205,7 @@ const Decision = ({ change, reload }: Props) => {
         <Button variant="default" onClick={() => setNote('')}>
           {closing}
         </Button>
+        {warnings.length > 0 && <StateWord tone="warn">{counted(warnings.length, 'aviso', 'avisos')} nesta página</StateWord>}
       </div>
       {note !== undefined && (
         <Confirm

@@ -2,6 +2,8 @@ import type { MandatePreview } from '../../../../src/client/openapi.ts';
 import { instrumentName, type Names } from '../../../../src/shared/wording/mandates.ts';
 import { StateWord } from '../../parts/state.tsx';
 import { unbroken } from '../../parts/unbroken.tsx';
+import styles from './change.module.css';
+import { Row } from './change-parts.tsx';
 import { fieldChanges } from './words/changes.ts';
 import { itemWords } from './words/entries.ts';
 import { instrumentOf } from './words/phrases.ts';
@@ -11,47 +13,44 @@ type Difference = MandatePreview['differences'][number];
 const subjectOf = (section: string | null, item: Record<string, unknown>, names: Names): string => {
   if (section === null) return 'Empresa';
   if (section === 'instruments') return instrumentName(item);
+  if (section === 'rules') return itemWords(section, { ...item, text: undefined, document: undefined, instrument: undefined }, names);
   if (section !== 'people') return itemWords(section, item, names);
   return `${item.name} (${[item.role, item.instrument && instrumentOf(String(item.instrument), names)].filter(Boolean).join(', ')})`;
 };
 
-const Lines = ({ section, before, after, names }: Difference & { names: Names }) => {
-  const changes = before && after && fieldChanges(before, after, names);
-  if (changes) {
-    const isRevocation = after.revokedAt !== undefined && before.revokedAt === undefined;
-    return (
-      <>
-        <StateWord tone={isRevocation ? 'bad' : 'warn'}>{isRevocation ? 'Sai' : 'Muda'}</StateWord>
-        <div>
-          <p>{subjectOf(section, after, names)}</p>
-          {changes.map((change) => (
-            <p key={change.label}>
-              {change.label}: <span className="soft">{unbroken(change.before)}</span> →{' '}
-              <strong>{unbroken(change.after)}</strong>
-            </p>
-          ))}
-        </div>
-      </>
-    );
-  }
+const OldAndNew = ({ before, after }: { before: string; after: string }) => (
+  <>
+    <del>{unbroken(before)}</del> → <ins>{unbroken(after)}</ins>
+  </>
+);
 
+const Line = ({ section, before, after, names }: Difference & { names: Names }) => {
+  const changes = before && after && fieldChanges(before, after, names);
+  if (changes)
+    return (
+      <Row subject={subjectOf(section, after, names)}>
+        {changes.map((change) => (
+          <p key={change.label}>
+            {change.label}: <OldAndNew {...change} />
+          </p>
+        ))}
+      </Row>
+    );
+
+  const [old, next] = [before, after].map((item) => item && (itemWords(section, item, names) || 'em branco'));
   return (
-    <>
-      {before && <StateWord tone="bad">{after ? 'Antes' : 'Sai'}</StateWord>}
-      {before && <span>{unbroken(itemWords(section, before, names) || '–')}</span>}
-      {after && <StateWord tone="good">{before ? 'Depois' : 'Entra'}</StateWord>}
-      {after && <span>{unbroken(itemWords(section, after, names) || '–')}</span>}
-    </>
+    <li className={`${styles.row} ${styles.entry}`}>
+      {old && next ? <StateWord tone="warn">Muda</StateWord> : <StateWord tone={next ? 'good' : 'bad'}>{next ? 'Entra' : 'Sai'}</StateWord>}
+      <p>{old && next ? <OldAndNew before={old} after={next} /> : unbroken(next ?? old)}</p>
+    </li>
   );
 };
 
 /** Lists what enters and leaves a company's record. An edited entry shows only the fields that change. */
 export const Differences = ({ differences, names }: { differences: readonly Difference[]; names: Names }) => (
-  <ul className="lines mandate-lines">
+  <ul aria-label="Diferenças">
     {differences.map((difference) => (
-      <li key={JSON.stringify(difference)} className="difference">
-        <Lines {...difference} names={names} />
-      </li>
+      <Line key={JSON.stringify(difference)} {...difference} names={names} />
     ))}
   </ul>
 );

@@ -1,175 +1,152 @@
 import type { ReactNode } from 'react';
 import type { MandatePreview } from '../../../../src/client/openapi.ts';
-import { amountWords, type Names } from '../../../../src/shared/wording/mandates.ts';
+import { and, combinationWords, given, type Names } from '../../../../src/shared/wording/mandates.ts';
 import { date } from '../../format.ts';
 import { Notice } from '../../parts/notice.tsx';
 import { Section } from '../../parts/section.tsx';
 import { Verdict } from '../../parts/state.tsx';
-import { Table } from '../../parts/table.tsx';
+import { upperFirst } from '../../words/words.ts';
 import { RecordDifferences } from '../records/differences.tsx';
+import { Collapsed, Row } from './change-parts.tsx';
 import { useClauseNames } from './clause-names.ts';
 import { Differences } from './differences.tsx';
 import { Parameters } from './parameters.tsx';
 import { Combinations, SigningTable } from './signing-table.tsx';
-import { actWords, allButWords, withoutRepeats } from './words/acts.ts';
-import { findingWords } from './words/findings.ts';
-import { headlineOf, peopleWords } from './words/headline.ts';
+import { actLines, signerLines } from './words/acts.ts';
+import { sortFindings } from './words/findings.ts';
+import { effectNotes, titleOf } from './words/headline.ts';
 
-const and = new Intl.ListFormat('pt-BR');
+type Props = { preview: MandatePreview; names: Names };
 
-/**
- * Shows who gains and who loses signing power through a proposed change, and the warnings about the resulting
- * mandate.
- */
-export const Impact = ({
-  preview,
-  word = preview.name,
-  isNumbered = false,
-}: {
-  preview: MandatePreview;
-  word?: string;
-  /** Whether the page numbers the rules, so that a warning can name one by its number. */
-  isNumbered?: boolean;
-}) => {
-  const { differences, losesCosigner, acts, findings, isWhole, represents, names } = preview;
-  const unchanged = isWhole
-    ? 'As combinações de assinatura não mudam'
-    : 'Não foi possível comparar todas as combinações';
-  const changesApprovals = differences.some(({ section }) => section === 'approvals');
-  const undoesRevocation = differences.some(
-    ({ before, after }) =>
-      before?.revokedAt && after && String(after.revokedAt ?? '9') > String(before.revokedAt),
-  );
+/** Shows who gains and who loses signing power through a proposed change, and the warnings about it. */
+export const Impact = ({ preview, word = preview.name }: { preview: MandatePreview; word?: string }) => {
+  const { acts, isWhole } = preview;
+  const notes = effectNotes(preview);
   return (
     <>
       <Verdict
-        tone={acts.length > 0 || !isWhole || changesApprovals || undoesRevocation ? 'warn' : 'off'}
+        tone={acts.length > 0 || !isWhole || notes.length > 0 ? 'warn' : 'off'}
         word={word}
-        title={headlineOf(preview) || (acts.length > 0 ? 'Mudam as combinações de assinatura' : unchanged)}
-        detail={[
-          !isWhole && 'A lista é parcial: confira o que muda no cadastro.',
-          ...peopleWords(losesCosigner, 'perde um cossignatário.', 'perdem um cossignatário.'),
-          acts.some(({ ifReviewed, gained }) => ifReviewed && gained.length > 0) &&
-            'Há quem só assine se um revisor confirmar uma condição.',
-          undoesRevocation && 'Uma revogação é desfeita ou adiada.',
-          changesApprovals && 'Mudam aprovações, que liberam ordens sem revisão.',
-          isWhole && acts.length === 0 && differences.length > 0 && 'Confira o que muda no cadastro.',
-          represents.length > 0 && `Também muda quem assina por ${and.format(represents)}.`,
-        ]
-          .filter(Boolean)
-          .join(' ')}
+        title={titleOf(preview)}
+        detail={notes.join(' ')}
       />
-      <Warnings findings={findings} names={names} isNumbered={isNumbered} />
+      <NotAnalysed preview={preview} />
+      <Warnings preview={preview} />
     </>
   );
 };
 
-const Warnings = ({
-  findings,
-  names,
-  isNumbered = false,
-}: Pick<MandatePreview, 'findings' | 'names'> & { isNumbered?: boolean }) => {
-  const warnings = [
-    ...new Set(
-      findings
-        .filter(({ severity }) => severity !== 'info')
-        .map((one) => findingWords(one, names, isNumbered)),
-    ),
-  ];
+const Bullets = ({ lines }: { lines: readonly string[] }) => (
+  <ul className="dotted">
+    {lines.map((text) => (
+      <li key={text}>{text}</li>
+    ))}
+  </ul>
+);
+
+const Warnings = ({ preview }: Pick<Props, 'preview'>) => {
+  const { warnings } = sortFindings(preview);
   return (
     warnings.length > 0 && (
       <Notice tone="warn" title="Confira antes de aprovar">
-        <ul className="dotted">
-          {warnings.map((text) => (
-            <li key={text}>{text}</li>
-          ))}
-        </ul>
+        <Bullets lines={warnings} />
       </Notice>
     )
   );
 };
 
-/** Shows every effect of a proposed change on one record. `children` follow a company's headline. */
-export const RecordPreview = ({
-  preview,
-  names,
-  children,
-}: {
-  preview: MandatePreview;
-  names: Names;
-  children?: ReactNode;
-}) => {
-  const { acts, differences } = preview;
-  const known = { ...useClauseNames(), ...preview.names, ...names };
-  if (preview.kind !== 'companies')
-    return (
-      <>
-        <Warnings findings={preview.findings} names={preview.names} />
-        <RecordDifferences kind={preview.kind} preview={preview} names={names} />
-        <Parameters preview={preview} names={names} />
-      </>
-    );
+const NotAnalysed = ({ preview: { notAnalysed, namedPowers, names } }: Pick<Props, 'preview'>) => {
+  const { acts = [], from, mayGain = [] } = notAnalysed ?? {};
+  const lines = given([from && `Todos os atos, a partir de ${date(from)}`, ...actLines(acts, namedPowers, names)]);
   return (
-    <>
-      <Impact preview={preview} />
-      {children}
-      {acts.length > 0 && (
-        <Section title="O que muda nas assinaturas">
-          <Table
-            items={withoutRepeats(acts)}
-            keyOf={(act) => JSON.stringify(act)}
-            className="mandate stacked"
-            columns={[
-              {
-                name: 'Ato',
-                of: (act) => (
-                  <>
-                    {actWords(act, allButWords(preview.namedPowers, names), names)}
-                    <small>
-                      {[
-                        amountWords(act),
-                        act.from && `a partir de ${date(act.from)}`,
-                        act.ifApproved && 'com a aprovação exigida',
-                        act.ifReviewed && 'se um revisor confirmar a ressalva ou o mandato',
-                      ]
-                        .filter(Boolean)
-                        .join(', ')}
-                    </small>
-                  </>
-                ),
-              },
-              {
-                name: 'Passam a poder assinar',
-                of: ({ gained }) => <Side label="Passam a poder assinar" sets={gained} />,
-              },
-              {
-                name: 'Deixam de poder assinar',
-                of: ({ lost }) => <Side label="Deixam de poder assinar" sets={lost} />,
-              },
-            ]}
-          />
-        </Section>
-      )}
-      {preview.signing && preview.signing.length > 0 && (
-        <Section title="Quem assina com esta alteração">
-          <SigningTable signing={preview.signing} names={known} />
-        </Section>
-      )}
-      <Section title={`O que muda no cadastro de ${preview.name}`}>
-        <Differences differences={differences} names={known} />
+    lines.length > 0 && (
+      <Notice tone="warn" title="Não foi possível comparar todas as combinações destes atos">
+        <Bullets lines={lines} />
+        <p>
+          Confira cada mudança no documento.
+          {mayGain.length > 0 && ` Também podem ganhar poderes: ${and.format(mayGain)}.`}
+        </p>
+      </Notice>
+    )
+  );
+};
+
+const sides = { gained: 'Passam a poder assinar', lost: 'Deixam de poder assinar' };
+
+const SignerChanges = ({ preview, names, side }: Props & { side: keyof typeof sides }) => {
+  const lines = signerLines(preview, side, names);
+  return (
+    lines.length > 0 && (
+      <Section title={sides[side]}>
+        <ul>
+          {lines.map(({ key, sets, isSample, acts, condition }) => (
+            <Row
+              key={key}
+              subject={
+                isSample ? (
+                  `${combinationWords(sets[0] ?? [])}, e outras combinações entre ${and.format(new Set(sets.flat()))}`
+                ) : (
+                  <Combinations sets={sets} maxLines={sets.length} />
+                )
+              }
+            >
+              {acts.map((text) => (
+                <p key={text}>{text}</p>
+              ))}
+              {condition && <p className="soft">{upperFirst(condition)}</p>}
+            </Row>
+          ))}
+        </ul>
       </Section>
-    </>
+    )
   );
 };
 
 /**
- * A cell of gained or lost signer combinations. It repeats its label on phones, where column titles are
- * hidden.
+ * Shows a proposed change of one record: old and new values, then who gains and loses. `children` follow a company's
+ * differences. With `word`, the page has already named the record.
  */
-const Side = ({ label, sets }: { label: string; sets: readonly string[][] }) =>
-  sets.length > 0 && (
+export const RecordPreview = ({ preview, names, word, children }: Props & { word?: string | undefined; children?: ReactNode }) => {
+  const known = { ...useClauseNames(), ...preview.names, ...names };
+  if (preview.kind !== 'companies')
+    return (
+      <>
+        <RecordDifferences kind={preview.kind} preview={preview} names={names} />
+        <Parameters preview={preview} names={names} />
+        <Warnings preview={preview} />
+      </>
+    );
+
+  return (
     <>
-      <p className="phone-only faint">{label}</p>
-      <Combinations sets={sets} />
+      <Section title={word ? 'O que muda' : `O que muda em ${preview.name}`}>
+        <Differences differences={preview.differences} names={known} />
+      </Section>
+      {children}
+      <Impact preview={preview} word={word ?? preview.name} />
+      <SignerChanges preview={preview} names={known} side="gained" />
+      <SignerChanges preview={preview} names={known} side="lost" />
     </>
   );
+};
+
+/** The collapsed rest of a company's preview: everybody who signs afterwards, and remarks that need no action. */
+export const RecordDetails = ({ preview, names }: Props) => {
+  const { signing = [], notAnalysed, name } = preview;
+  const { remarks } = sortFindings(preview);
+  return (
+    <>
+      {signing.length > 0 && (
+        <Collapsed title={`Quem assina por ${name} com esta alteração`}>
+          <SigningTable signing={signing} names={{ ...preview.names, ...names }} />
+          {notAnalysed?.signing && <p className="soft">O cadastro é extenso, e faltam atos nesta tabela.</p>}
+        </Collapsed>
+      )}
+      {remarks.length > 0 && (
+        <Collapsed title={`Observações (${remarks.length})`}>
+          <Bullets lines={remarks} />
+        </Collapsed>
+      )}
+    </>
+  );
+};

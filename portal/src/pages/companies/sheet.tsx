@@ -1,7 +1,7 @@
 import { Button, FileButton } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
-import { useState } from 'react';
+import { useState, Fragment } from 'react';
 import type { ApiProblem } from '../../api/problem.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
@@ -13,7 +13,7 @@ import { Page, Panel } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { companiesLink } from './links.tsx';
-import { RecordPreview } from './preview.tsx';
+import { RecordDetails, RecordPreview } from './preview.tsx';
 import { type Choices, choicesQuery, Questions, Remarks, type Sheet } from './sheet-remarks.tsx';
 import './companies.css';
 
@@ -118,7 +118,7 @@ export const SheetPage = () => {
             previews.length === 0 ? (
               <Notice tone="off" title="A planilha não muda nada no cadastro" />
             ) : (
-              previews.map((one) => <RecordPreview key={one.key} preview={one} names={names} />)
+              previews.map((one) => <Fragment key={one.key}><RecordPreview preview={one} names={names} /><RecordDetails preview={one} names={names} /></Fragment>)
             )
           }
         </QueryResult>

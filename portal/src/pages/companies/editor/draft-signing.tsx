@@ -102,7 +102,7 @@ export const DraftImpact = ({
   return (
     <>
       <div role="status" className="stack">
-        {isValid && preview && <Impact preview={preview} word="Com esta alteração" isNumbered={!labels} />}
+        {isValid && preview && <Impact preview={preview} word="Com esta alteração" />}
         {isValid && !preview && <p className="soft">Nada foi alterado ainda.</p>}
         {!isValid && (
           <p className="soft">Preencha os campos para ver quem ganha e quem perde poder de assinar.</p>

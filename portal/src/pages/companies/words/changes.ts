@@ -30,6 +30,8 @@ const fields: Readonly<Record<string, readonly [label: string, format: Format]>>
   upTo: ['Valor máximo', reais],
   above: ['Acima de', reais],
   power: ['Ato', acts],
+  exceptPowers: ['Exceto', acts],
+  powers: ['Atos outorgados', (value, names) => (value === '' ? 'nenhum' : acts(value, names))],
   grantedBy: ['Quem outorgou', (value, names) => who(value.split(','), names)],
   instrument: ['Instrumento', instrumentOf],
   document: ['Documento', documentName],

@@ -1,12 +1,13 @@
 // The sentence that says who gains and who loses the power to sign, and from which day.
 
 import type { MandatePreview } from '../../../../../src/client/openapi.ts';
-import { and } from '../../../../../src/shared/wording/mandates.ts';
+import { amountWords, and, given } from '../../../../../src/shared/wording/mandates.ts';
 import { date } from '../../../format.ts';
+import { lowerFirst } from '../../../words/words.ts';
 
 type Effects = Pick<MandatePreview, 'gains' | 'loses' | 'losesCosigner' | 'acts' | 'departures' | 'signing'>;
 
-export const peopleWords = (people: readonly string[], one: string, many: string): string[] => {
+const peopleWords = (people: readonly string[], one: string, many: string): string[] => {
   if (people.length === 0) return [];
   const named = people.length > 6 ? [...people.slice(0, 5), `mais ${people.length - 5}`] : people;
   return [`${and.format(named)} ${people.length === 1 ? one : many}`];
@@ -46,6 +47,16 @@ const becomesJoint = (effects: Effects, name: string): boolean => {
   return own.length > 0 && !own.some(isAlone) && acts.some(({ lost }) => lost.some(isAlone));
 };
 
+/** Returns the amounts that a person newly signs alone, if a raised limit is all that they gain. */
+const raisedLimit = ({ acts }: Effects, name: string): string | undefined => {
+  const own = acts.filter(({ gained }) => gained.some((set) => set.includes(name)));
+  const isRaise = own.every(
+    ({ amount, from, gained }) => amount?.from && !from && gained.some((set) => set.join() === name),
+  );
+  const [amounts, others] = new Set(isRaise ? own.map(amountWords) : []);
+  return others ? undefined : amounts;
+};
+
 export const headlineOf = (effects: Effects): string => {
   const { gains, loses, losesCosigner, departures } = effects;
   const losers = loses.filter((name) => !losesCosigner.includes(name));
@@ -60,7 +71,11 @@ export const headlineOf = (effects: Effects): string => {
   const isPlain = (name: string): boolean => !mixed.includes(name) && !joint.includes(name);
 
   return [
-    ...grouped(gains.filter(isPlain), 'ganha', gainWords),
+    ...[...Map.groupBy(gains.filter(isPlain), (name) => raisedLimit(effects, name))].flatMap(([amounts, same]) => {
+      if (!amounts) return grouped(same, 'ganha', gainWords);
+      const words = `a assinar isoladamente ${lowerFirst(amounts)}`;
+      return peopleWords(same, `passa ${words}`, `passam ${words}`);
+    }),
     ...peopleWords(
       mixed,
       'ganha poder de assinar em alguns casos e perde em outros',
@@ -72,4 +87,31 @@ export const headlineOf = (effects: Effects): string => {
       .filter(({ name, keeps }) => keeps.length > 0 && !losers.includes(name))
       .map(({ name, keeps }) => `${name} segue ${keptWords(keeps)}`),
   ].join('; ');
+};
+
+export const titleOf = (preview: MandatePreview): string => {
+  const { acts, isWhole, comparedWith } = preview;
+  if (headlineOf(preview)) return headlineOf(preview);
+  if (acts.length > 0) return 'Mudam as combinações de assinatura';
+  if (!isWhole) return 'A comparação ficou incompleta';
+  return comparedWith === 'nothing' ? 'Ninguém ganha poder de assinar com este cadastro' : 'Ninguém ganha nem perde poderes';
+};
+
+/** The effects of a change that its headline does not name. */
+export const effectNotes = ({ differences, losesCosigner, acts, represents }: Pick<MandatePreview, 'differences' | 'losesCosigner' | 'acts' | 'represents'>): string[] => {
+  const undoesRevocation = differences.some(
+    ({ before, after }) => before?.revokedAt && after && String(after.revokedAt ?? '9') > String(before.revokedAt),
+  );
+  const isConversion =
+    differences.some(({ before, after }) => (before?.signers || before?.template) && !after?.signers && !after?.template) &&
+    differences.some(({ after }) => after?.allow || after?.require);
+
+  return given([
+    ...peopleWords(losesCosigner, 'perde um cossignatário.', 'perdem um cossignatário.'),
+    acts.some(({ ifReviewed, gained }) => ifReviewed && gained.length > 0) && 'Há quem só assine se um revisor confirmar uma condição.',
+    undoesRevocation && 'Uma revogação é desfeita ou adiada.',
+    differences.some(({ section }) => section === 'approvals') && 'Mudam aprovações, que liberam ordens sem revisão.',
+    acts.length > 0 && represents.length > 0 && `Também muda quem assina por ${and.format(represents)}.`,
+    isConversion && 'As regras são convertidas: arquivos e programas que editam o campo “signers” desta empresa precisam passar a usar “allow” e “require”.',
+  ]);
 };

@@ -1,0 +1,39 @@
+import { expect, it } from 'vitest';
+import type { MandatePreview } from '../../src/client/openapi.ts';
+import { signerLines } from '../src/pages/companies/words/acts.ts';
+import { sortFindings } from '../src/pages/companies/words/findings.ts';
+import { effectNotes } from '../src/pages/companies/words/headline.ts';
+
+const names = { loan: 'Contratar crédito', aval: 'Prestar aval' };
+
+it('warns once of an ended term, with its act, day and remedy, and keeps remarks apart', () => {
+  const about = { severity: 'warning' as const, message: '', powers: ['loan'], day: '2025-12-31' };
+  const findings = [
+    { ...about, code: 'empty_group', field: 'rules[0].signers[0]' },
+    { ...about, code: 'term_ended', field: 'rules[0]' },
+    { ...about, code: 'unread_rule', field: 'rules[1]' },
+  ];
+
+  expect(sortFindings({ findings, names })).toEqual({
+    warnings: [expect.stringMatching(/^Contratar crédito · depois de 31\/12\/2025: O mandato terminou.*Lance a ata/)],
+    remarks: [expect.stringContaining('Um revisor')],
+  });
+});
+
+it('joins the acts that gain the same signers, with the general rule first', () => {
+  const row = { channel: null, product: null, amount: { from: 0, upTo: null }, from: null, ifApproved: false, gained: [['Ana']], lost: [] };
+  const acts = [{ ...row, power: 'aval', ifApproved: true }, { ...row, power: 'loan' }, { ...row, power: null }];
+
+  expect(signerLines({ acts, namedPowers: ['aval', 'loan'] }, 'gained', names)).toMatchObject([
+    { acts: ['Todos os atos, exceto Prestar aval: qualquer valor'], condition: '' },
+    { acts: ['Prestar aval: qualquer valor'], condition: 'com a aprovação exigida' },
+  ]);
+});
+
+it('says that programs must change when a record is converted', () => {
+  const notesOn = (before: MandatePreview['differences'][number]['before']) =>
+    effectNotes({ differences: [{ section: 'rules', before, after: { allow: [] } }], losesCosigner: [], acts: [], represents: [] });
+
+  expect(notesOn({ signers: [] })).toEqual([expect.stringContaining('arquivos e programas')]);
+  expect(notesOn(null)).toEqual([]);
+});
