@@ -15,14 +15,28 @@ it('warns once of an ended term, with its act, day and remedy, and keeps remarks
   ];
 
   expect(sortFindings({ findings, names })).toEqual({
-    warnings: [expect.stringMatching(/^Contratar crédito · depois de 31\/12\/2025: O mandato terminou.*Lance a ata/)],
+    warnings: [
+      expect.stringMatching(/^Contratar crédito · depois de 31\/12\/2025: O mandato terminou.*Lance a ata/),
+    ],
     remarks: [expect.stringContaining('Um revisor')],
   });
 });
 
 it('joins the acts that gain the same signers, with the general rule first', () => {
-  const row = { channel: null, product: null, amount: { from: 0, upTo: null }, from: null, ifApproved: false, gained: [['Ana']], lost: [] };
-  const acts = [{ ...row, power: 'aval', ifApproved: true }, { ...row, power: 'loan' }, { ...row, power: null }];
+  const row = {
+    channel: null,
+    product: null,
+    amount: { from: 0, upTo: null },
+    from: null,
+    ifApproved: false,
+    gained: [['Ana']],
+    lost: [],
+  };
+  const acts = [
+    { ...row, power: 'aval', ifApproved: true },
+    { ...row, power: 'loan' },
+    { ...row, power: null },
+  ];
 
   expect(signerLines({ acts, namedPowers: ['aval', 'loan'] }, 'gained', names)).toMatchObject([
     { acts: ['Todos os atos, exceto Prestar aval: qualquer valor'], condition: '' },
@@ -32,7 +46,12 @@ it('joins the acts that gain the same signers, with the general rule first', () 
 
 it('says that programs must change when a record is converted', () => {
   const notesOn = (before: MandatePreview['differences'][number]['before']) =>
-    effectNotes({ differences: [{ section: 'rules', before, after: { allow: [] } }], losesCosigner: [], acts: [], represents: [] });
+    effectNotes({
+      differences: [{ section: 'rules', before, after: { allow: [] } }],
+      losesCosigner: [],
+      acts: [],
+      represents: [],
+    });
 
   expect(notesOn({ signers: [] })).toEqual([expect.stringContaining('arquivos e programas')]);
   expect(notesOn(null)).toEqual([]);

@@ -79,14 +79,20 @@ export const approvalTests = (): void => {
 
     await as('Ana Moreira');
     const { buffer } = await paperFile('contrato.pdf', clauses);
-    const { sha256 } = await post<{ sha256: string }>(`companies/${cnpj}/documents?name=contrato.pdf`, [...buffer]);
+    const { sha256 } = await post<{ sha256: string }>(`companies/${cnpj}/documents?name=contrato.pdf`, [
+      ...buffer,
+    ]);
     const correction = { isCorrection: true, document: `sha256:${sha256}` };
-    await as('Bruno Tavares', await propose(companyWith('100000.00', 'raul@cedro.example'), 'Limite digitado errado', correction));
+    await as(
+      'Bruno Tavares',
+      await propose(companyWith('100000.00', 'raul@cedro.example'), 'Limite digitado errado', correction),
+    );
     await page.emulateMedia({ colorScheme: 'light' });
     await page.setViewportSize({ width: 1_366, height: 768 });
     await page.getByText('Cada regra e a sua frase').waitFor();
     await page.getByRole('img', { name: 'contrato.pdf, página 1' }).waitFor();
-    if (process.env.SCREENSHOTS) await page.screenshot({ path: join(process.env.SCREENSHOTS, 'portal-approval.png') });
+    if (process.env.SCREENSHOTS)
+      await page.screenshot({ path: join(process.env.SCREENSHOTS, 'portal-approval.png') });
 
     let bottom = 0;
     for (const part of [

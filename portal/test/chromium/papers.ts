@@ -76,13 +76,15 @@ export const paperTests = (): void => {
     await as('Bruno Tavares', change);
     await page.getByText('Cada regra e a sua frase').click();
     await page.getByText('Outras frases do documento').click();
-    await page.locator('details', { hasText: 'Cada regra e a sua frase' })
+    await page
+      .locator('details', { hasText: 'Cada regra e a sua frase' })
       .getByRole('listitem')
       .filter({ hasText: /isoladamente.*“CLÁUSULA 6ª/ })
       .waitFor();
     await expect
       .poll(() =>
-        page.locator('details', { hasText: 'Outras frases do documento' })
+        page
+          .locator('details', { hasText: 'Outras frases do documento' })
           .getByRole('button')
           .allTextContents(),
       )

@@ -1,15 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { companyWithAttorneys } from '../../../test/mandates/many-attorneys.ts';
 import { company, director, inputFor, rule } from '../../../test/mandates/records.ts';
 import { analyse, endAnalyses } from './analyse.ts';
 
+// So many rules are analysed in a thread.
+const rules = Array.from({ length: 13 }, (_, index) =>
+  rule('*', { diretor: 1 }, { upTo: `${index + 100}.00` }),
+);
+const input = inputFor(company([director('A')], rules), { power: 'operate_account' });
+
 it('lists a small company in full, however long its thread waits for a processor', async () => {
-  // So many rules are analysed in a thread.
-  const rules = Array.from({ length: 13 }, (_, index) =>
-    rule('*', { diretor: 1 }, { upTo: `${index + 100}.00` }),
-  );
-  const input = inputFor(company([director('A')], rules), { power: 'operate_account' });
   const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(AbortSignal.abort());
   onTestFinished(() => timeout.mockRestore());
 
@@ -20,7 +20,6 @@ it('lists a small company in full, however long its thread waits for a processor
 }, 300_000);
 
 it('refuses a large analysis while the server shuts down', async () => {
-  const input = inputFor(companyWithAttorneys(20, new Date()), { power: 'operate_account' });
   onTestFinished(endAnalyses(0));
   await sleep(1);
 

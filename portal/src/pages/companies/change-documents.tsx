@@ -8,9 +8,9 @@ import { MarkedSentences, Passage } from '../../parts/paper/passages.tsx';
 import { unquoted } from '../../parts/paper/sentences.ts';
 import { findAll } from '../../parts/paper/text.ts';
 import { type Paper, usePaper } from '../../parts/paper/use-paper.ts';
-import { Collapsed } from './change-parts.tsx';
 import { StateWord } from '../../parts/state.tsx';
 import { absentValues, citedBy, entriesFor } from './change-papers.ts';
+import { Collapsed } from './change-parts.tsx';
 import { useClauseNames } from './clause-names.ts';
 import { documentAddress } from './links.tsx';
 import { AnotherCompany } from './proposal/offers.tsx';
@@ -94,15 +94,17 @@ export const PaperWarnings = ({ change, paper, company, stored }: Papers & { cha
   if (!paper.reading) return null;
 
   const absent = absentValues(change, paper, stored);
-  return (<>
+  return (
+    <>
       {company && <AnotherCompany paper={paper} company={{ cnpj: company.key, name: company.name }} />}
       {absent.length > 0 && (
         <Notice tone="warn" title="Não consta do texto do documento">
           <p>{absent.join('; ')}</p>
-<p>Se é erro de digitação, recuse a proposta para que seja corrigida.</p>
+          <p>Se é erro de digitação, recuse a proposta para que seja corrigida.</p>
         </Notice>
       )}
-</>);
+    </>
+  );
 };
 
 /** Sets a change against its paper: each rule beside its sentence, and what the paper says that no rule quotes. */

@@ -32,7 +32,9 @@ export const AffectedOrders = ({ change }: { change: MandateChange }) => {
   const { affectedOrders, openOrders, subjects, names } = change;
   const { total = 0, items = [], isWhole = true } = affectedOrders ?? {};
   if (total === 0 && isWhole)
-    return openOrders.total > 0 && <p className="soft">Nas ordens abertas, não muda quem pode assinar hoje.</p>;
+    return (
+      openOrders.total > 0 && <p className="soft">Nas ordens abertas, não muda quem pode assinar hoje.</p>
+    );
 
   const nameOf = ({ requester, contractId, power, amountCents }: Order): string =>
     given([
@@ -44,18 +46,33 @@ export const AffectedOrders = ({ change }: { change: MandateChange }) => {
   return (
     <Section title="Ordens afetadas">
       <ul>
-        {items.toSorted((one, other) => rankOf(one) - rankOf(other)).map((order) => {
-          const [tone, words] = effects[order.effect];
-          const link = <Link to="/ordens/$orderKey" params={{ orderKey: order.orderKey }}>{nameOf(order)}</Link>;
-          return (
-            <Row key={order.orderKey} subject={link}>
-              <StateWord tone={tone}>{words}</StateWord>
-            </Row>
-          );
-        })}
+        {items
+          .toSorted((one, other) => rankOf(one) - rankOf(other))
+          .map((order) => {
+            const [tone, words] = effects[order.effect];
+            const link = (
+              <Link to="/ordens/$orderKey" params={{ orderKey: order.orderKey }}>
+                {nameOf(order)}
+              </Link>
+            );
+            return (
+              <Row key={order.orderKey} subject={link}>
+                <StateWord tone={tone}>{words}</StateWord>
+              </Row>
+            );
+          })}
       </ul>
-      {total > items.length && <p>{counted(total - items.length, 'ordem afetada', 'ordens afetadas')} em áreas que você não pode ver.</p>}
-      {!isWhole && <p>Ordens mais antigas, ou que dependem de um parceiro fora do ar, só serão conferidas depois da aprovação.</p>}
+      {total > items.length && (
+        <p>
+          {counted(total - items.length, 'ordem afetada', 'ordens afetadas')} em áreas que você não pode ver.
+        </p>
+      )}
+      {!isWhole && (
+        <p>
+          Ordens mais antigas, ou que dependem de um parceiro fora do ar, só serão conferidas depois da
+          aprovação.
+        </p>
+      )}
     </Section>
   );
 };

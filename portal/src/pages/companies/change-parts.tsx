@@ -10,7 +10,15 @@ export const Row = ({ subject, children }: { subject: ReactNode; children: React
   </li>
 );
 
-export const Collapsed = ({ title, isOpen = false, children }: { title: string; isOpen?: boolean; children: ReactNode }) => (
+export const Collapsed = ({
+  title,
+  isOpen = false,
+  children,
+}: {
+  title: string;
+  isOpen?: boolean;
+  children: ReactNode;
+}) => (
   <details className={styles.collapsed} open={isOpen}>
     <summary>{title}</summary>
     {children}

@@ -13,19 +13,19 @@ import { Page, Panel } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
+import { StateWord } from '../../parts/state.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { BackToFirstSteps } from '../records/first-steps.tsx';
+import styles from './change.module.css';
 import { ChangeDocuments, PaperComparison, PaperWarnings, useChangePapers } from './change-documents.tsx';
+import { AffectedOrders } from './change-orders.tsx';
+import { Collapsed } from './change-parts.tsx';
 import { useClauseNames } from './clause-names.ts';
 import { Differences } from './differences.tsx';
 import { CompanyLink, companiesLink } from './links.tsx';
-import { AffectedOrders } from './change-orders.tsx';
-import { Collapsed } from './change-parts.tsx';
-import styles from './change.module.css';
-import { sortFindings } from './words/findings.ts';
-import { StateWord } from '../../parts/state.tsx';
 import { RecordDetails, RecordPreview } from './preview.tsx';
 import { CorrectButton } from './rejected.tsx';
+import { sortFindings } from './words/findings.ts';
 import './companies.css';
 
 const route = getRouteApi('/empresas/alteracoes/$changeId');
@@ -59,14 +59,21 @@ const Change = ({ change, reload }: Props) => {
   const papers = useChangePapers(change);
   const isContributor = useIsContributor(change);
   const word = change.isCorrection ? 'Vale desde a data do documento' : 'Com esta alteração';
-  const lacksDocument = !papers.paper.source && !papers.isLoading && records.some(({ kind }) => kind === 'companies');
+  const lacksDocument =
+    !papers.paper.source && !papers.isLoading && records.some(({ kind }) => kind === 'companies');
 
   return (
     <Page
       title={pageTitle(change)}
       above={companiesLink}
       about={`Proposta por ${colleagueName(author)}, ${instantInWords(proposedAt)}${lacksDocument ? ', sem documento' : ''}: “${reason}”`}
-      panel={papers.paper.source && <Panel label="Documento"><ChangeDocuments {...papers} /></Panel>}
+      panel={
+        papers.paper.source && (
+          <Panel label="Documento">
+            <ChangeDocuments {...papers} />
+          </Panel>
+        )
+      }
     >
       <div className={styles.review}>
         <Standing change={change} isOwn={isContributor} />
@@ -78,7 +85,12 @@ const Change = ({ change, reload }: Props) => {
         <BackToFirstSteps />
         <Resubmission change={change} />
         {records.map((preview) => (
-          <RecordPreview key={`${preview.kind} ${preview.key}`} preview={preview} names={names} word={records.length === 1 ? word : undefined}>
+          <RecordPreview
+            key={`${preview.kind} ${preview.key}`}
+            preview={preview}
+            names={names}
+            word={records.length === 1 ? word : undefined}
+          >
             {preview === papers.company && <PaperWarnings change={change} {...papers} />}
           </RecordPreview>
         ))}
@@ -105,7 +117,7 @@ const ChangeOwner = ({ change }: { change: MandateChange }) => {
   const couldApprove = !useIsContributor(change) && may('mandates:approve');
   const owner = (
     <Owner
- takeLabel="Assumir a edição"
+      takeLabel="Assumir a edição"
       owner={change.owner}
       colleagues={useApiQuery('GET /v1/mandates/colleagues').data?.items}
       caveat={couldApprove ? 'Quem assume ou recebe uma proposta não pode mais aprová-la.' : undefined}
@@ -141,7 +153,9 @@ const Standing = ({ change, isOwn }: { change: MandateChange; isOwn: boolean }) 
       </Notice>
     );
   if (status === 'pending')
-    return isOwn && <StateWord tone="warn">Outra pessoa precisa aprovar. Até lá, vale o cadastro atual.</StateWord>;
+    return (
+      isOwn && <StateWord tone="warn">Outra pessoa precisa aprovar. Até lá, vale o cadastro atual.</StateWord>
+    );
 
   const [first] = records;
   const ending = [change.author.id, change.owner.id].includes(decidedBy?.id ?? '') ? 'Retirada' : 'Recusada';
@@ -205,7 +219,9 @@ const Decision = ({ change, reload }: Props) => {
         <Button variant="default" onClick={() => setNote('')}>
           {closing}
         </Button>
-        {warnings.length > 0 && <StateWord tone="warn">{counted(warnings.length, 'aviso', 'avisos')} nesta página</StateWord>}
+        {warnings.length > 0 && (
+          <StateWord tone="warn">{counted(warnings.length, 'aviso', 'avisos')} nesta página</StateWord>
+        )}
       </div>
       {note !== undefined && (
         <Confirm

@@ -13,7 +13,12 @@ type Difference = MandatePreview['differences'][number];
 const subjectOf = (section: string | null, item: Record<string, unknown>, names: Names): string => {
   if (section === null) return 'Empresa';
   if (section === 'instruments') return instrumentName(item);
-  if (section === 'rules') return itemWords(section, { ...item, text: undefined, document: undefined, instrument: undefined }, names);
+  if (section === 'rules')
+    return itemWords(
+      section,
+      { ...item, text: undefined, document: undefined, instrument: undefined },
+      names,
+    );
   if (section !== 'people') return itemWords(section, item, names);
   return `${item.name} (${[item.role, item.instrument && instrumentOf(String(item.instrument), names)].filter(Boolean).join(', ')})`;
 };
@@ -40,7 +45,11 @@ const Line = ({ section, before, after, names }: Difference & { names: Names }) 
   const [old, next] = [before, after].map((item) => item && (itemWords(section, item, names) || 'em branco'));
   return (
     <li className={`${styles.row} ${styles.entry}`}>
-      {old && next ? <StateWord tone="warn">Muda</StateWord> : <StateWord tone={next ? 'good' : 'bad'}>{next ? 'Entra' : 'Sai'}</StateWord>}
+      {old && next ? (
+        <StateWord tone="warn">Muda</StateWord>
+      ) : (
+        <StateWord tone={next ? 'good' : 'bad'}>{next ? 'Entra' : 'Sai'}</StateWord>
+      )}
       <p>{old && next ? <OldAndNew before={old} after={next} /> : unbroken(next ?? old)}</p>
     </li>
   );

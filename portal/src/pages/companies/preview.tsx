@@ -57,7 +57,10 @@ const Warnings = ({ preview }: Pick<Props, 'preview'>) => {
 
 const NotAnalysed = ({ preview: { notAnalysed, namedPowers, names } }: Pick<Props, 'preview'>) => {
   const { acts = [], from, mayGain = [] } = notAnalysed ?? {};
-  const lines = given([from && `Todos os atos, a partir de ${date(from)}`, ...actLines(acts, namedPowers, names)]);
+  const lines = given([
+    from && `Todos os atos, a partir de ${date(from)}`,
+    ...actLines(acts, namedPowers, names),
+  ]);
   return (
     lines.length > 0 && (
       <Notice tone="warn" title="Não foi possível comparar todas as combinações destes atos">
@@ -106,7 +109,12 @@ const SignerChanges = ({ preview, names, side }: Props & { side: keyof typeof si
  * Shows a proposed change of one record: old and new values, then who gains and loses. `children` follow a company's
  * differences. With `word`, the page has already named the record.
  */
-export const RecordPreview = ({ preview, names, word, children }: Props & { word?: string | undefined; children?: ReactNode }) => {
+export const RecordPreview = ({
+  preview,
+  names,
+  word,
+  children,
+}: Props & { word?: string | undefined; children?: ReactNode }) => {
   const known = { ...useClauseNames(), ...preview.names, ...names };
   if (preview.kind !== 'companies')
     return (

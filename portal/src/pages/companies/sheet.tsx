@@ -1,7 +1,7 @@
 import { Button, FileButton } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
-import { useState, Fragment } from 'react';
+import { Fragment, useState } from 'react';
 import type { ApiProblem } from '../../api/problem.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
@@ -118,7 +118,12 @@ export const SheetPage = () => {
             previews.length === 0 ? (
               <Notice tone="off" title="A planilha não muda nada no cadastro" />
             ) : (
-              previews.map((one) => <Fragment key={one.key}><RecordPreview preview={one} names={names} /><RecordDetails preview={one} names={names} /></Fragment>)
+              previews.map((one) => (
+                <Fragment key={one.key}>
+                  <RecordPreview preview={one} names={names} />
+                  <RecordDetails preview={one} names={names} />
+                </Fragment>
+              ))
             )
           }
         </QueryResult>

@@ -17,10 +17,16 @@ const amountsWords = (acts: readonly Act[]): string => {
  * @param namedPowers the powers that a null power does not stand for
  */
 export const actLines = (acts: readonly Act[], namedPowers: readonly string[], names: Names): string[] => {
-  const byPower = Map.groupBy(acts, ({ power, channel, product }) => JSON.stringify([power, channel, product]));
+  const byPower = Map.groupBy(acts, ({ power, channel, product }) =>
+    JSON.stringify([power, channel, product]),
+  );
   const scopes = [...byPower.values()].map((same) => {
     const { power, channel, product } = same[0] as Act;
-    const limits = [channel && `em ${names[channel] ?? channel}`, product && `no produto ${product}`, amountsWords(same)];
+    const limits = [
+      channel && `em ${names[channel] ?? channel}`,
+      product && `no produto ${product}`,
+      amountsWords(same),
+    ];
     return { power, scope: given(limits).join(', ') };
   });
 
@@ -51,7 +57,9 @@ export const signerLines = (
       return { ...act, sets: act[side], condition };
     });
 
-  return [...Map.groupBy(rows, ({ sets, condition, isSample }) => JSON.stringify([sets, condition, isSample]))].map(([key, same]) => {
+  return [
+    ...Map.groupBy(rows, ({ sets, condition, isSample }) => JSON.stringify([sets, condition, isSample])),
+  ].map(([key, same]) => {
     const { sets, condition, isSample } = same[0] as (typeof rows)[number];
     return { key, sets, condition, isSample, acts: actLines(same, namedPowers, names) };
   });

@@ -14,46 +14,78 @@ type Finding = MandatePreview['findings'][number];
 /** Each warning says what is wrong, and then what to do. */
 const warnings: Names = {
   band_gap: 'Há uma faixa de valor que nenhuma regra cobre. Corrija os limites ou inclua a regra que falta.',
-  band_open_top: 'Nenhuma regra cobre os valores mais altos. Inclua a regra que vale acima do limite, se o documento a tem.',
+  band_open_top:
+    'Nenhuma regra cobre os valores mais altos. Inclua a regra que vale acima do limite, se o documento a tem.',
   empty_group: 'Uma regra pede um cargo que ninguém ocupa. Cadastre quem falta ou corrija a regra.',
   group_too_small: 'Uma regra pede mais pessoas do que há no cargo. Cadastre quem falta ou corrija a regra.',
   unsatisfiable_rule: 'Ninguém consegue cumprir esta regra. Cadastre quem falta ou corrija a regra.',
-  unsatisfiable_alternative: 'Ninguém consegue cumprir uma das alternativas desta regra. Cadastre quem falta ou corrija a regra.',
-  nobody_eligible: 'Todas as pessoas que poderiam assinar têm impedimento. Reveja os limites e as suspensões delas.',
-  allow_adds_nobody: 'Esta permissão não acrescenta ninguém. Se só estas pessoas podem assinar, registre-a como exigência. Se é uma forma mais fácil, excetue estes atos das exigências que os cobrem.',
-  require_unmet: 'Ninguém consegue assinar com esta exigência. Cadastre as pessoas que ela pede, com o mesmo cargo ou título, e uma permissão para o ato.',
-  grant_act_unusable: 'A procuração outorga este ato, mas os outorgados não podem assiná-lo. Inclua procuradores nas regras, se o contrato social ou o estatuto os cita, ou marque-as como delegáveis, se ele é omisso. Se a procuração vai além dele, deixe como está.',
-  mortgage_unrestricted: 'Esta regra restringe a venda de imóveis, e nenhuma trata de onerá-los. Inclua “Onerar imóvel”, salvo se o documento o permite (Código Civil, art. 1.420).',
-  two_readings: 'Há duas leituras, e pela mais restrita menos pessoas assinam. Confira no documento: converta o cadastro ou confirme-o como está.',
-  seems_replaced: 'Um documento posterior parece encerrar estes poderes, que o cadastro mantém. Encerre-os ou confirme o cadastro.',
-  branch_not_amended: 'O cadastro de uma filial mantém uma regra ou pessoa que a matriz substituiu. Altere-o também.',
-  attorney_uncertain: 'Os outorgados só assinam parte dos atos com revisão. Informe a data e quem outorgou a procuração, ou confirme que podia outorgá-la.',
-  delegation_forbidden: 'A procuração veda o substabelecimento. Esta pessoa só assina se um revisor confirmar que a empresa o ratificou. Se houve ratificação, lance-a como nova procuração.',
-  term_limited: 'O contrato social ou o estatuto limita o prazo das procurações, e esta só vale até esse limite. Sem data, ela depende de revisão. Informe a data e um prazo dentro do limite.',
-  holder_missing: 'Nenhum representante cita a procuração desta regra, e ela não se aplica a ninguém. Inclua os outorgados.',
-  attorney_unlinked: 'Esta pessoa não cita uma procuração. Indique qual é: até lá, não assina por ela sem revisão.',
-  prohibition_binds_all: 'Esta proibição vale para toda a empresa, inclusive os administradores. Diga, na regra, se ela vale só para os outorgados.',
+  unsatisfiable_alternative:
+    'Ninguém consegue cumprir uma das alternativas desta regra. Cadastre quem falta ou corrija a regra.',
+  nobody_eligible:
+    'Todas as pessoas que poderiam assinar têm impedimento. Reveja os limites e as suspensões delas.',
+  allow_adds_nobody:
+    'Esta permissão não acrescenta ninguém. Se só estas pessoas podem assinar, registre-a como exigência. Se é uma forma mais fácil, excetue estes atos das exigências que os cobrem.',
+  require_unmet:
+    'Ninguém consegue assinar com esta exigência. Cadastre as pessoas que ela pede, com o mesmo cargo ou título, e uma permissão para o ato.',
+  grant_act_unusable:
+    'A procuração outorga este ato, mas os outorgados não podem assiná-lo. Inclua procuradores nas regras, se o contrato social ou o estatuto os cita, ou marque-as como delegáveis, se ele é omisso. Se a procuração vai além dele, deixe como está.',
+  mortgage_unrestricted:
+    'Esta regra restringe a venda de imóveis, e nenhuma trata de onerá-los. Inclua “Onerar imóvel”, salvo se o documento o permite (Código Civil, art. 1.420).',
+  two_readings:
+    'Há duas leituras, e pela mais restrita menos pessoas assinam. Confira no documento: converta o cadastro ou confirme-o como está.',
+  seems_replaced:
+    'Um documento posterior parece encerrar estes poderes, que o cadastro mantém. Encerre-os ou confirme o cadastro.',
+  branch_not_amended:
+    'O cadastro de uma filial mantém uma regra ou pessoa que a matriz substituiu. Altere-o também.',
+  attorney_uncertain:
+    'Os outorgados só assinam parte dos atos com revisão. Informe a data e quem outorgou a procuração, ou confirme que podia outorgá-la.',
+  delegation_forbidden:
+    'A procuração veda o substabelecimento. Esta pessoa só assina se um revisor confirmar que a empresa o ratificou. Se houve ratificação, lance-a como nova procuração.',
+  term_limited:
+    'O contrato social ou o estatuto limita o prazo das procurações, e esta só vale até esse limite. Sem data, ela depende de revisão. Informe a data e um prazo dentro do limite.',
+  holder_missing:
+    'Nenhum representante cita a procuração desta regra, e ela não se aplica a ninguém. Inclua os outorgados.',
+  attorney_unlinked:
+    'Esta pessoa não cita uma procuração. Indique qual é: até lá, não assina por ela sem revisão.',
+  prohibition_binds_all:
+    'Esta proibição vale para toda a empresa, inclusive os administradores. Diga, na regra, se ela vale só para os outorgados.',
   title_unconfirmed: 'Este cargo parece um título. Informe o cargo e o título em separado.',
-  grant_unbounded: 'A procuração não limita os atos: os outorgados assinam tudo o que o contrato social ou o estatuto admite a procuradores. Confira se o documento dá poderes tão amplos.',
-  grant_general: 'Com “todos os atos”, os outorgados podem tomar empréstimos, prestar garantias ou dispor de imóveis. Poderes gerais só dão a administração: vede os atos que a procuração não concede expressamente.',
-  grant_act_uncovered: 'A procuração outorga mais atos do que as regras dela cobrem, e nesses os outorgados não assinam. Inclua-os numa regra da procuração, ou retire-os dos poderes outorgados.',
-  grant_amount_uncovered: 'A procuração admite valores que as regras dela não cobrem, e nesses os outorgados não assinam. Corrija o valor na regra ou na procuração.',
-  older_rule_remains: 'Uma regra anterior ainda permite assinar com menos pessoas do que esta alteração. Se a alteração a substitui, indique isso ou encerre a regra.',
+  grant_unbounded:
+    'A procuração não limita os atos: os outorgados assinam tudo o que o contrato social ou o estatuto admite a procuradores. Confira se o documento dá poderes tão amplos.',
+  grant_general:
+    'Com “todos os atos”, os outorgados podem tomar empréstimos, prestar garantias ou dispor de imóveis. Poderes gerais só dão a administração: vede os atos que a procuração não concede expressamente.',
+  grant_act_uncovered:
+    'A procuração outorga mais atos do que as regras dela cobrem, e nesses os outorgados não assinam. Inclua-os numa regra da procuração, ou retire-os dos poderes outorgados.',
+  grant_amount_uncovered:
+    'A procuração admite valores que as regras dela não cobrem, e nesses os outorgados não assinam. Corrija o valor na regra ou na procuração.',
+  older_rule_remains:
+    'Uma regra anterior ainda permite assinar com menos pessoas do que esta alteração. Se a alteração a substitui, indique isso ou encerre a regra.',
   grantors_missing: 'Não consta quem outorgou a procuração. Confira no documento se podia outorgá-la.',
-  grantors_insufficient: 'Pelas regras do cadastro, quem outorgou a procuração não basta para outorgá-la. Os outorgados só assinam com revisão. Inclua os outorgantes que faltam ou peça outra procuração.',
-  erased_left_out: 'Uma pessoa deste cadastro teve os dados eliminados a pedido. Ela continua como “Pessoa apagada”.',
-  erased_returns: 'Uma pessoa deste cadastro teve os dados eliminados a pedido. Confira se há um novo vínculo.',
-  grant_remains: 'Esta pessoa continua com poderes por outra procuração. Revogue-a também, se a pessoa deve sair.',
+  grantors_insufficient:
+    'Pelas regras do cadastro, quem outorgou a procuração não basta para outorgá-la. Os outorgados só assinam com revisão. Inclua os outorgantes que faltam ou peça outra procuração.',
+  erased_left_out:
+    'Uma pessoa deste cadastro teve os dados eliminados a pedido. Ela continua como “Pessoa apagada”.',
+  erased_returns:
+    'Uma pessoa deste cadastro teve os dados eliminados a pedido. Confira se há um novo vínculo.',
+  grant_remains:
+    'Esta pessoa continua com poderes por outra procuração. Revogue-a também, se a pessoa deve sair.',
   role_not_named: 'Nenhuma regra cita este cargo. Confira a grafia.',
-  delegation_undated: 'Quem substabelece tem mais de um mandato. Sem “Desde”, vale o mais antigo. Informe a data.',
-  delegation_unlinked: 'Falta “Substabelecido por”. Sem isso, os limites e a revogação de quem substabelece não valem para esta pessoa. Informe quem substabelece.',
-  capital_incomplete: 'Parte do capital está sem titular vigente, e continua contando para a maioria. Cadastre quem detém essas quotas.',
+  delegation_undated:
+    'Quem substabelece tem mais de um mandato. Sem “Desde”, vale o mais antigo. Informe a data.',
+  delegation_unlinked:
+    'Falta “Substabelecido por”. Sem isso, os limites e a revogação de quem substabelece não valem para esta pessoa. Informe quem substabelece.',
+  capital_incomplete:
+    'Parte do capital está sem titular vigente, e continua contando para a maioria. Cadastre quem detém essas quotas.',
   rule_ended: 'Esta regra já venceu. Confira o prazo dela.',
   quorum_ends: 'Falta quórum. Lance a renovação ou os sucessores até essa data.',
-  replaces_source: 'Este cadastro substitui, em todas as áreas, os dados do sistema parceiro ou da matriz. Confira se ele está completo.',
-  source_unavailable: 'Este cadastro substitui os dados do sistema parceiro, que não respondeu para a comparação. Abra a proposta de novo quando ele voltar.',
-  not_in_force: 'As ordens consultam o sistema parceiro e não vão ler este cadastro. Faça a alteração no sistema parceiro.',
-  term_ended: 'O mandato terminou nessa data. Lance a ata que o renova, ou indique que os eleitos seguem no cargo.',
+  replaces_source:
+    'Este cadastro substitui, em todas as áreas, os dados do sistema parceiro ou da matriz. Confira se ele está completo.',
+  source_unavailable:
+    'Este cadastro substitui os dados do sistema parceiro, que não respondeu para a comparação. Abra a proposta de novo quando ele voltar.',
+  not_in_force:
+    'As ordens consultam o sistema parceiro e não vão ler este cadastro. Faça a alteração no sistema parceiro.',
+  term_ended:
+    'O mandato terminou nessa data. Lance a ata que o renova, ou indique que os eleitos seguem no cargo.',
 };
 
 /** Findings that correct work also gets, and that have no remedy. */
@@ -68,7 +100,14 @@ const remarks: Names = {
 };
 
 /** Several of these report one rule that cannot be met. The first names the cause best. */
-const unmet = ['term_ended', 'empty_group', 'group_too_small', 'require_unmet', 'unsatisfiable_rule', 'unsatisfiable_alternative'];
+const unmet = [
+  'term_ended',
+  'empty_group',
+  'group_too_small',
+  'require_unmet',
+  'unsatisfiable_rule',
+  'unsatisfiable_alternative',
+];
 
 const entryOf = ({ field }: Finding): string => field.split('.')[0] ?? '';
 

@@ -71,11 +71,13 @@ export const headlineOf = (effects: Effects): string => {
   const isPlain = (name: string): boolean => !mixed.includes(name) && !joint.includes(name);
 
   return [
-    ...[...Map.groupBy(gains.filter(isPlain), (name) => raisedLimit(effects, name))].flatMap(([amounts, same]) => {
-      if (!amounts) return grouped(same, 'ganha', gainWords);
-      const words = `a assinar isoladamente ${lowerFirst(amounts)}`;
-      return peopleWords(same, `passa ${words}`, `passam ${words}`);
-    }),
+    ...[...Map.groupBy(gains.filter(isPlain), (name) => raisedLimit(effects, name))].flatMap(
+      ([amounts, same]) => {
+        if (!amounts) return grouped(same, 'ganha', gainWords);
+        const words = `a assinar isoladamente ${lowerFirst(amounts)}`;
+        return peopleWords(same, `passa ${words}`, `passam ${words}`);
+      },
+    ),
     ...peopleWords(
       mixed,
       'ganha poder de assinar em alguns casos e perde em outros',
@@ -94,24 +96,36 @@ export const titleOf = (preview: MandatePreview): string => {
   if (headlineOf(preview)) return headlineOf(preview);
   if (acts.length > 0) return 'Mudam as combinações de assinatura';
   if (!isWhole) return 'A comparação ficou incompleta';
-  return comparedWith === 'nothing' ? 'Ninguém ganha poder de assinar com este cadastro' : 'Ninguém ganha nem perde poderes';
+  return comparedWith === 'nothing'
+    ? 'Ninguém ganha poder de assinar com este cadastro'
+    : 'Ninguém ganha nem perde poderes';
 };
 
 /** The effects of a change that its headline does not name. */
-export const effectNotes = ({ differences, losesCosigner, acts, represents }: Pick<MandatePreview, 'differences' | 'losesCosigner' | 'acts' | 'represents'>): string[] => {
+export const effectNotes = ({
+  differences,
+  losesCosigner,
+  acts,
+  represents,
+}: Pick<MandatePreview, 'differences' | 'losesCosigner' | 'acts' | 'represents'>): string[] => {
   const undoesRevocation = differences.some(
-    ({ before, after }) => before?.revokedAt && after && String(after.revokedAt ?? '9') > String(before.revokedAt),
+    ({ before, after }) =>
+      before?.revokedAt && after && String(after.revokedAt ?? '9') > String(before.revokedAt),
   );
   const isConversion =
-    differences.some(({ before, after }) => (before?.signers || before?.template) && !after?.signers && !after?.template) &&
-    differences.some(({ after }) => after?.allow || after?.require);
+    differences.some(
+      ({ before, after }) => (before?.signers || before?.template) && !after?.signers && !after?.template,
+    ) && differences.some(({ after }) => after?.allow || after?.require);
 
   return given([
     ...peopleWords(losesCosigner, 'perde um cossignatário.', 'perdem um cossignatário.'),
-    acts.some(({ ifReviewed, gained }) => ifReviewed && gained.length > 0) && 'Há quem só assine se um revisor confirmar uma condição.',
+    acts.some(({ ifReviewed, gained }) => ifReviewed && gained.length > 0) &&
+      'Há quem só assine se um revisor confirmar uma condição.',
     undoesRevocation && 'Uma revogação é desfeita ou adiada.',
-    differences.some(({ section }) => section === 'approvals') && 'Mudam aprovações, que liberam ordens sem revisão.',
+    differences.some(({ section }) => section === 'approvals') &&
+      'Mudam aprovações, que liberam ordens sem revisão.',
     acts.length > 0 && represents.length > 0 && `Também muda quem assina por ${and.format(represents)}.`,
-    isConversion && 'As regras são convertidas: arquivos e programas que editam o campo “signers” desta empresa precisam passar a usar “allow” e “require”.',
+    isConversion &&
+      'As regras são convertidas: arquivos e programas que editam o campo “signers” desta empresa precisam passar a usar “allow” e “require”.',
   ]);
 };
