@@ -41,7 +41,8 @@ await using closing = new AsyncDisposableStack();
 const open = async (source: string) => {
   const env = { MANDATES_SERVE: 'parameters,domains,powers,people,registry' };
   const desk = closing.use(await openDesk({ source, env }));
-  await desk.worker.stop();
+  // One version's periodic jobs would run while the other is measured.
+  await desk.db.query('DELETE FROM pgboss.schedule');
 
   const file = join(desk.home, 'mandates.json');
   await writeFile(

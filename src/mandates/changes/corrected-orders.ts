@@ -3,7 +3,8 @@ import { hasScope, mayUseArea, type Principal } from '../../platform/http/auth.t
 import type { Proposed } from './preview.ts';
 import { type AffectedOrder, type CorrectedOrder, changesSignatures } from './schema.ts';
 
-type Found<Order> = { orders: Order[]; isWhole: boolean };
+/** `isWhole` is about orders with signatures. `omitsUnsigned`: there were too many others to list. */
+type Found<Order> = { orders: Order[]; isWhole: boolean; omitsUnsigned?: boolean };
 
 export type CorrectedOrders = Found<CorrectedOrder>;
 
@@ -37,11 +38,11 @@ export const readCorrectedOrders = async (
 /** Orders that the caller may not read are counted but not listed. */
 export const visibleOrders = <Order extends AffectedOrder>(
   principal: Principal,
-  { orders, isWhole }: Found<Order>,
+  { orders, isWhole, omitsUnsigned }: Found<Order>,
 ): { total: number; items: Order[]; isWhole: boolean } => ({
   total: orders.length,
   items: orders.filter(({ areaId }) => hasScope(principal, 'orders:read') && mayUseArea(principal, areaId)),
-  isWhole,
+  isWhole: isWhole && !omitsUnsigned,
 });
 
 /** Extends a change's digest, so that no signature starts to count in an order that the approver was not shown. */

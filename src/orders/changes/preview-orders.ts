@@ -20,6 +20,8 @@ type Candidate = {
   position: number;
 };
 
+const hasSignatures = (stage: Candidate['stage']): boolean => stage === 'started' || stage === 'signed';
+
 /** Bounds the work for each stage. A correction examines every order in which a signature can start to count. */
 const maxExamined = { undecided: 0, unsigned: 50, started: 200, signed: 200 };
 
@@ -116,8 +118,12 @@ export const affectedOrdersFinder =
       if (effect) orders.push({ ...order, effect });
       else if (isOpen && isUnknown) orders.push({ ...order, effect: 'decided_again' });
 
-      const missesSignatures = stored.length > 0 && (stage === 'started' || stage === 'signed');
-      if (effect === undefined && (missesSignatures || position > maxExamined.signed)) isWhole = false;
+      const missesSignatures = stored.length > 0 && hasSignatures(stage);
+      if (effect === undefined && missesSignatures) isWhole = false;
     }
-    return { orders, isWhole };
+
+    const omitsUnsigned = rows.some(
+      ({ stage, position }) => !hasSignatures(stage) && position > maxExamined.signed,
+    );
+    return { orders, isWhole, omitsUnsigned };
   };

@@ -14,11 +14,7 @@ const subjectOf = (section: string | null, item: Record<string, unknown>, names:
   if (section === null) return 'Empresa';
   if (section === 'instruments') return instrumentName(item);
   if (section === 'rules')
-    return itemWords(
-      section,
-      { ...item, text: undefined, document: undefined, instrument: undefined },
-      names,
-    );
+    return itemWords(section, { ...item, text: undefined, document: undefined }, names);
   if (section !== 'people') return itemWords(section, item, names);
   return `${item.name} (${[item.role, item.instrument && instrumentOf(String(item.instrument), names)].filter(Boolean).join(', ')})`;
 };

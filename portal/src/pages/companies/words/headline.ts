@@ -98,7 +98,7 @@ export const titleOf = (preview: MandatePreview): string => {
   if (!isWhole) return 'A comparação ficou incompleta';
   return comparedWith === 'nothing'
     ? 'Ninguém ganha poder de assinar com este cadastro'
-    : 'Ninguém ganha nem perde poderes';
+    : 'Quem pode assinar não muda';
 };
 
 /** The effects of a change that its headline does not name. */
