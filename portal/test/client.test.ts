@@ -42,7 +42,7 @@ describe('API client', () => {
           type: '/problems/validation-failed',
           title: 't',
           detail: 'd',
-          violations: [{ pointer: '/a', message: 'm' }, { pointer: 1 }],
+          violations: [{ pointer: '/a', message: 'm', code: 'too_big', params: { max: 3 } }, { pointer: 1 }],
           requestId: 'req_1',
         },
         { 'retry-after': '7' },
@@ -52,7 +52,7 @@ describe('API client', () => {
       type: 'validation-failed',
       status: 422,
       detail: 'd',
-      violations: [{ pointer: '/a', message: 'm' }],
+      violations: [{ pointer: '/a', text: 'O máximo é 3.' }],
       requestId: 'req_1',
       retryAfter: 7,
     });

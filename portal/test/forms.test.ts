@@ -5,6 +5,7 @@ import { checkDeclaredSigning } from '../../src/orders/request/declared-signing.
 import { parseOrderRequest } from '../../src/orders/request/request.ts';
 import { fromTemplate, listTemplates } from '../../src/quorum/quorum.ts';
 import { parseReportRequest, reportKinds } from '../../src/reports/reports.ts';
+import { violationText } from '../../src/shared/wording/violations/violations.ts';
 import {
   type ClauseState,
   companiesOf,
@@ -104,7 +105,7 @@ describe('new-order form', () => {
       violations: [],
     });
     expect(orderBody({ ...filled, amount: '1.5' }, standards).violations).toEqual([
-      { pointer: '/amountCents', message: 'not an amount' },
+      { pointer: '/amountCents', text: violationText('amount') },
     ]);
   });
 

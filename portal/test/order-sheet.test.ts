@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { AreaStandards, OrderSheet } from '../../src/client/openapi.ts';
+import { violationText } from '../../src/shared/wording/violations/violations.ts';
 import { emptyOrder } from '../src/pages/new-order/form.ts';
 import {
   edited,
@@ -52,7 +53,7 @@ describe('order spreadsheet', () => {
       { power: 'sign', amountCents: 1_000, requester: { document: '123456797' } },
       { power: 'other', requester: { type: 'person' } },
     ]);
-    expect(violationsOf(made)).toEqual([{ pointer: '/orders/1/amountCents', message: 'not an amount' }]);
+    expect(violationsOf(made)).toEqual([{ pointer: '/orders/1/amountCents', text: violationText('amount') }]);
   });
 
   it('reports an invalid imported cell as a validation error until that field is edited', () => {

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { noAct } from '../src/pages/companies/editor/rows.ts';
-import { violationWords } from '../src/words/violations.ts';
 import {
   type ByLaws,
   editGrant,
@@ -274,7 +273,7 @@ it('names the act that a rule of its own leaves out', () => {
   const sale = { kind: 'forbid', power: [sell] };
   const { violations } = enterByLaws(limitada('AB', 'isoladamente', says('silent', 'own'), sale));
 
-  expect(violations.map(({ message }) => violationWords(message))).toEqual([
+  expect(violations.map(({ text }) => text)).toEqual([
     expect.stringContaining('Nenhuma regra cita “Onerar imóvel”'),
   ]);
 });

@@ -4,12 +4,12 @@ import { checkEntry } from '../../src/mandates/model/check.ts';
 import type { Company } from '../../src/mandates/model/schema.ts';
 import { statesOf } from '../../src/mandates/view/ends.ts';
 import { ana, bia, caio, company, person } from '../../test/services/builders/sample-company.ts';
+import { violationOf } from '../src/api/problem.ts';
 import { shownViolations } from '../src/pages/companies/editor/company-form.ts';
 import { entriesToRevoke, personRevoked } from '../src/pages/companies/editor/revocation.ts';
 import { type Board, boardOf, withBoard } from '../src/pages/companies/proposal/board.ts';
 import { fieldChanges } from '../src/pages/companies/words/changes.ts';
 import { headlineOf } from '../src/pages/companies/words/headline.ts';
-import { violationWords } from '../src/words/violations.ts';
 
 const now = new Date('2026-06-10T15:00:00.000Z');
 const viewOf = (record: object) => ({ record, states: statesOf(record as Company, now) }) as CompanyMandate;
@@ -142,9 +142,9 @@ it('the headline tells a loss from joint signing, and names once who both gains 
 
 it('a rule with a blank role asks for the role', () => {
   const { issues } = checkEntry('companies', company(1, { rules: [{ power: '*', signers: [{ '': 1 }] }] }));
-  const violations = issues.map(({ path, message }) => ({ pointer: `/${path.join('/')}`, message }));
+  const violations = issues.map(({ path, ...detail }) =>
+    violationOf({ pointer: `/${path.join('/')}`, ...detail }),
+  );
 
-  expect(shownViolations(violations).map(({ message }) => violationWords(message))).toEqual([
-    'Diga qual cargo ou pessoa assina.',
-  ]);
+  expect(shownViolations(violations).map(({ text }) => text)).toEqual(['Diga qual cargo ou pessoa assina.']);
 });

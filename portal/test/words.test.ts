@@ -1,15 +1,19 @@
 import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
 import { areas } from '../../sandbox/areas.ts';
 import { demoPeople } from '../../sandbox/demo-people.ts';
+import { checkEntry } from '../../src/mandates/model/check.ts';
 import { parseOrderRequest } from '../../src/orders/request/request.ts';
 import { checkStandards } from '../../src/orders/request/standards.ts';
 import { areaSchema } from '../../src/partners/parameters.ts';
 import { problemTypes } from '../../src/platform/http/problem.ts';
+import { readBySchema } from '../../src/platform/http/violations.ts';
 import { parseReportRequest, reportKinds } from '../../src/reports/reports.ts';
+import { failsWith } from '../../src/shared/schema-violations.ts';
+import { translateViolation } from '../../src/shared/wording/violations/violations.ts';
 import { archiveAge } from '../src/words/archive-age.ts';
 import { problemWords } from '../src/words/problems.ts';
 import { kindTitle, reportGroups } from '../src/words/reports.ts';
-import { violationWords } from '../src/words/violations.ts';
 
 it('formats the age at which orders are archived in Portuguese', () => {
   expect(['6mo', '1y', '90d', '1mo', '2y'].map(archiveAge)).toEqual([
@@ -38,8 +42,6 @@ describe('API error messages', () => {
     expect(problemWords({ type: 'unknown', status: 400 }).title).toBe('O pedido não foi aceito');
   });
 });
-
-const fallback = /^Valor não aceito/;
 
 describe('validation messages', () => {
   const parameters = areaSchema.parse(areas[0]);
@@ -81,9 +83,7 @@ describe('validation messages', () => {
       const { request, violations } = parseOrderRequest(body);
       const all = [...violations, ...checkStandards(request, parameters, domains)];
       expect(all.length).toBeGreaterThan(0);
-      expect(all.map(({ message }) => message).filter((text) => fallback.test(violationWords(text)))).toEqual(
-        [],
-      );
+      expect(all.filter(({ code }) => !code)).toEqual([]);
     },
   );
 
@@ -96,21 +96,51 @@ describe('validation messages', () => {
     ];
     const all = requests.flatMap((request) => parseReportRequest(request).violations);
     expect(all.length).toBeGreaterThan(10);
-    expect(all.map(({ message }) => message).filter((text) => fallback.test(violationWords(text)))).toEqual(
-      [],
-    );
+    expect(all.filter(({ code }) => !code)).toEqual([]);
   });
 
-  it('a validation message says which numbers a field accepts', () => {
-    expect(['expected at most 100', 'expected at least 1', 'expected a number'].map(violationWords)).toEqual([
-      'O máximo é 100.',
-      'O mínimo é 1.',
-      'Escreva só o número.',
+  it.each([
+    [z.int().max(100), 101, 'expected at most 100', 'O máximo é 100.'],
+    [z.string().min(2), 'a', 'expected at least 2 characters', 'Escreva pelo menos 2 caracteres.'],
+    [z.array(z.int()).min(1), [], 'expected at least 1 entry', 'Inclua pelo menos 1.'],
+    [z.int(), 'a', 'expected an integer', 'Escreva um número inteiro.'],
+    [z.string(), undefined, 'expected a string, found nothing', 'Preencha este campo.'],
+    [
+      z.string().regex(/@/, failsWith({ code: 'email', message: 'reworded' })),
+      '',
+      'reworded',
+      'Informe um e-mail válido.',
+    ],
+  ])(
+    'translates a schema violation by its code, and keeps its message (case %#)',
+    (schema, value, en, pt) => {
+      const { violations } = readBySchema(schema, value);
+
+      expect(violations.map((one) => [one.message, translateViolation(one)])).toEqual([[en, pt]]);
+    },
+  );
+
+  it('gives a code to each misuse of allow and require', () => {
+    const one = [{ diretor: 1 }];
+    const rules = [
+      { power: '*', signers: one, delegable: true },
+      { power: '*', allow: one, unless: ['conselho'], prevails: true },
+      { power: '*', require: one, needs: ['conselho'] },
+    ];
+
+    expect(checkEntry('companies', { cnpj: '12ABC34501DE35', name: 'Alfa', rules }).issues).toMatchObject([
+      { code: 'only_with', message: 'allowed only with "allow" or "require"' },
+      { code: 'prevails_not_allowed' },
+      { code: 'allow_with_unless' },
+      { code: 'mixed_spellings', params: { rule: 0 } },
+      { code: 'require_with_needs' },
     ]);
   });
 
   it('quotes an unknown validation error inside a generic message', () => {
-    expect(violationWords('expected the moon')).toBe('Valor não aceito (expected the moon).');
+    expect(translateViolation({ code: 'constructor', message: 'expected the moon' })).toBe(
+      'Valor não aceito (expected the moon).',
+    );
   });
 });
 

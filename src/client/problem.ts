@@ -1,7 +1,13 @@
 import { z } from 'zod';
 
 /** One invalid field of a request. `pointer` is a JSON Pointer into its body. */
-export type Violation = { readonly pointer: string; readonly message: string };
+export type Violation = {
+  readonly pointer: string;
+  readonly message: string;
+  /** The stable kind of the mistake, if it has one, and the values in its message. */
+  readonly code?: string;
+  readonly params?: Readonly<Record<string, unknown>>;
+};
 
 const problemSchema = z.object({
   type: z.string(),
@@ -9,7 +15,16 @@ const problemSchema = z.object({
   detail: z.string().optional(),
   reason: z.string().optional(),
   requestId: z.string().optional(),
-  violations: z.array(z.object({ pointer: z.string(), message: z.string() })).optional(),
+  violations: z
+    .array(
+      z.object({
+        pointer: z.string(),
+        message: z.string(),
+        code: z.string().optional(),
+        params: z.record(z.string(), z.unknown()).optional(),
+      }),
+    )
+    .optional(),
 });
 
 const parseProblem = (body: string): z.output<typeof problemSchema> | undefined => {

@@ -1,5 +1,7 @@
 import { z } from 'zod';
 import { decimalOf } from '../shared/decimal.ts';
+import { failsWith } from '../shared/schema-violations.ts';
+import { violation } from '../shared/wording/violations/violations.ts';
 import { type Plan, plansFor } from './plans.ts';
 import { type Quota, quotaView } from './quota.ts';
 import { planView, simulate } from './simulate.ts';
@@ -19,11 +21,10 @@ const decimal = (pattern: RegExp, places: number, expected: string) =>
     .transform((text) => decimalOf(text, places) ?? 0n);
 
 const amount = decimal(/^\d{1,11}(\.\d{1,2})?$/, 2, 'expected reais as text, such as "30000.00"');
-const percentage = decimal(
-  /^(100|\d{1,2})(\.\d{1,4})?$/,
-  4,
-  'expected a percentage as text, from "0" to "100", such as "12.5"',
-).refine((value) => value <= 1_000_000n, 'expected at most "100"');
+const percentage = decimal(/^(100|\d{1,2})(\.\d{1,4})?$/, 4, failsWith(violation('percentage'))).refine(
+  (value) => value <= 1_000_000n,
+  'expected at most "100"',
+);
 
 const reducedShare = percentage
   .refine((value) => value > 0n, 'expected more than "0"')

@@ -119,8 +119,8 @@ export const parametersSchema = z
           .describe('As text, such as `2026-01-31` or `1250.50`.'),
       })
       .superRefine(({ type, value }, context) => {
-        const message = value === null ? undefined : valueError(type, value);
-        if (message) context.addIssue({ code: 'custom', path: ['value'], message });
+        const detail = value === null ? undefined : valueError(type, value);
+        if (detail) context.addIssue({ code: 'custom', path: ['value'], message: detail.message, detail });
       }),
   )
   .max(30)

@@ -94,7 +94,7 @@ export const applyEntries = async <Preview>(
     const located = ({ path, message }: Issue): FileIssue => ({
       line: raw.lineOf(path),
       field: fieldOf(path),
-      message: raw.explain?.({ path, message }) ?? message,
+      message: raw.explain?.({ path, message }).message ?? message,
     });
     const cited = await resolveDocuments(raw, options.folder, (issue) => refuse(located(issue)));
     const { entry: given, issues } = checkEntry(raw.kind, raw.value, clock());

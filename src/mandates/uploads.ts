@@ -61,7 +61,7 @@ export const checkDocument = (
   const facts = inspectDocument(bytesOf(body), name, mediaType);
   if ('problem' in facts)
     throw new Problem('validation-failed', 'The file is not a supported document.', {
-      violations: [{ pointer: '', message: facts.problem }],
+      violations: [{ pointer: '', code: 'document_file', message: facts.problem }],
     });
   return { ...facts, bytes: bytesOf(body) };
 };

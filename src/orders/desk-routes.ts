@@ -6,6 +6,7 @@ import { Problem } from '../platform/http/problem.ts';
 import { principalOf, type Routes } from '../platform/http/server.ts';
 import { storableText } from '../platform/http/text-schema.ts';
 import { readBySchema } from '../platform/http/violations.ts';
+import { failsWith } from '../shared/schema-violations.ts';
 import { plainDocument } from '../shared/written/document.ts';
 import { callerOf, readerOf } from './callers.ts';
 import { companyRules } from './company-rules.ts';
@@ -41,7 +42,10 @@ const companyParams = z.object({
     .overwrite(plainDocument)
     // Use `refine`, because a `pattern` in the OpenAPI document would make generated clients reject a
     // punctuated CNPJ.
-    .refine((text) => /^[0-9A-Z]{12}\d{2}$/.test(text), 'expected a CNPJ of 14 characters')
+    .refine(
+      (text) => /^[0-9A-Z]{12}\d{2}$/.test(text),
+      failsWith({ code: 'cnpj', message: 'expected a CNPJ of 14 characters' }),
+    )
     .describe('With or without punctuation. Write its slash as `%2F`.'),
 });
 

@@ -1,6 +1,7 @@
 import type { NamedValue } from '../lake/lake.ts';
 import { Problem } from '../platform/http/problem.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
+import { violation } from '../shared/wording/violations/violations.ts';
 import { type Change, findSaved, listSaved, putSaved, type Saved, type User } from './store.ts';
 
 type NewDashboard = Pick<Saved<'dashboard'>, 'id' | 'sharedWith' | 'definition'>;
@@ -42,13 +43,13 @@ export const putDashboard = async (tx: Tx, change: Change, dashboard: NewDashboa
   const violations = dashboard.definition.panels.flatMap(({ query: id }, at) => {
     const pointer = `/panels/${at}/query`;
     const parameters = queries.get(id)?.definition.parameters;
-    if (!parameters) return [{ pointer, message: `expected a saved query that you can open, found ${id}` }];
+    if (!parameters) return [{ pointer, ...violation('query_unavailable', { id }) }];
 
     return parameters
       .filter(({ name, type }) => types.get(name) !== type)
       .map(({ name }) => ({
         pointer,
-        message: `expected $${name} to be of type ${types.get(name)}, as in an earlier panel`,
+        ...violation('parameter_type_differs', { name, type: String(types.get(name)) }),
       }));
   });
   if (violations.length > 0)

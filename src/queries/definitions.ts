@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { areaIdPattern, parametersSchema, timeZoneSchema } from '../lake/lake.ts';
 import { brazilZone } from '../shared/brazil-time.ts';
+import { failsWith } from '../shared/schema-violations.ts';
+import { violation } from '../shared/wording/violations/violations.ts';
 
 /** PostgreSQL's JSON cannot store a NUL or half of a surrogate pair. */
 const text = (max: number) =>
@@ -12,14 +14,16 @@ const text = (max: number) =>
       'expected well-formed text without NUL',
     );
 
-export const idSchema = z.string().regex(/^[\w-]{1,64}$/, 'expected 1 to 64 letters, digits, - and _');
+export const idSchema = z
+  .string()
+  .regex(/^[\w-]{1,64}$/, failsWith({ code: 'key', message: 'expected 1 to 64 letters, digits, - and _' }));
 export const nameSchema = text(120).trim().min(1);
 export const sqlSchema = text(50_000).min(1);
 
 export const sharedWithSchema = z
   .string()
   .max(64)
-  .refine((area) => area === '*' || areaIdPattern.test(area), 'expected an area id such as CRD01, or *')
+  .refine((area) => area === '*' || areaIdPattern.test(area), failsWith(violation('area_id')))
   .nullable()
   .describe(
     "The area that may open it, `*` for every area, or null for the owner alone. It runs with each reader's own rights.",

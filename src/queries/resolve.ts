@@ -3,6 +3,7 @@ import { type NamedValue, parametersSchema, timeZoneSchema, valueError } from '.
 import { Problem } from '../platform/http/problem.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { brazilZone } from '../shared/brazil-time.ts';
+import { type CodedViolation, violation } from '../shared/wording/violations/violations.ts';
 import { openDashboard } from './dashboards.ts';
 import { idSchema, nameSchema, type QueryDefinition, sqlSchema } from './definitions.ts';
 import { findSaved, type User } from './store.ts';
@@ -60,12 +61,12 @@ const statementsOf = (
     parameters: parameters.map((parameter) => ({ ...parameter, value: values.get(parameter.name) ?? null })),
   }));
 
-  const errors = new Map<string, string>();
+  const errors = new Map<string, CodedViolation>();
   for (const name of Object.keys(given))
-    if (!defaults.some((each) => each.name === name)) errors.set(name, 'unknown parameter');
+    if (!defaults.some((each) => each.name === name)) errors.set(name, violation('parameter_unknown'));
   for (const { name, type, value } of statements.flatMap(({ parameters }) => parameters)) {
-    const message = value === null ? undefined : valueError(type, value);
-    if (message) errors.set(name, message);
+    const detail = value === null ? undefined : valueError(type, value);
+    if (detail) errors.set(name, detail);
   }
 
   if (errors.size === 0) return statements;
@@ -73,7 +74,7 @@ const statementsOf = (
     'validation-failed',
     `These values do not fit the query: ${[...errors.keys()].join(', ')}.`,
     {
-      violations: [...errors].map(([name, message]) => ({ pointer: `/query/values/${name}`, message })),
+      violations: [...errors].map(([name, detail]) => ({ pointer: `/query/values/${name}`, ...detail })),
     },
   );
 };

@@ -13,8 +13,12 @@ export class ReportDeniedError extends ExpectedError {
 
 /** A report's query cannot run as it is written. Retrying would not help. */
 export class ReportQueryError extends ExpectedError {
-  constructor(message: string) {
+  /** The table that the requester may not read, if that is the cause. */
+  readonly table: string | undefined;
+
+  constructor(message: string, table?: string) {
     super(message, 1);
     this.name = 'ReportQueryError';
+    this.table = table;
   }
 }

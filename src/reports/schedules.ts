@@ -6,6 +6,8 @@ import type { Log } from '../platform/log.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { newId } from '../shared/ids.ts';
 import { maskText } from '../shared/mask.ts';
+import { failsWith } from '../shared/schema-violations.ts';
+import { violation } from '../shared/wording/violations/violations.ts';
 import { anyKindFields } from './queries/request.ts';
 import { queryKind } from './report.ts';
 import { onlyKindOf, orLakeReader, principalFor } from './requests/access.ts';
@@ -56,7 +58,7 @@ const bodySchema = z
       !Object.values(report.query?.values ?? {}).some((value) => value && maskText(value) !== value),
     {
       path: ['report', 'query', 'values'],
-      error: 'a schedule cannot name a person',
+      ...failsWith(violation('schedule_names_person')),
     },
   )
   .meta({

@@ -114,6 +114,10 @@ export const reportSchema = z
           'query_invalid',
         ]),
         message: z.string(),
+        table: z
+          .string()
+          .optional()
+          .describe('For `query_invalid`: the table that the requester may not read.'),
       })
       .nullable(),
     rows: z.int().nullable(),

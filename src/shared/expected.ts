@@ -24,18 +24,21 @@ const boundText = (bound: number | bigint, origin: string): string => {
   return origin === 'array' ? plainCount(bound, 'entry', 'entries') : `${bound}`;
 };
 
+/** For a non-numeric value, Zod's integer schema reports "number" as the expected type. Its format tells it apart. */
+export const expectsInteger = ({
+  expected,
+  inst,
+}: z.core.$ZodRawIssue<z.core.$ZodIssueInvalidType>): boolean =>
+  expected === 'int' || (expected === 'number' && inst !== undefined && 'format' in inst._zod.def);
+
 /**
  * Describes what a Zod schema expected, to follow "expected" in a message. Used if the schema has no message
  * of its own.
  */
 export const expectedBy = (issue: z.core.$ZodRawIssue): string => {
   switch (issue.code) {
-    case 'invalid_type': {
-      // For a non-numeric value, Zod's integer schema reports "number" as the expected type, so detect that
-      // schema by its format.
-      const isWhole = issue.expected === 'number' && issue.inst && 'format' in issue.inst._zod.def;
-      return nouns[isWhole ? 'int' : issue.expected] ?? issue.expected;
-    }
+    case 'invalid_type':
+      return nouns[expectsInteger(issue) ? 'int' : issue.expected] ?? issue.expected;
     case 'invalid_value':
       return issue.values.map((value) => JSON.stringify(value)).join(' or ');
     case 'invalid_format':

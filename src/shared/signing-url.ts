@@ -1,4 +1,6 @@
 import { z } from 'zod';
+import { failsWith } from './schema-violations.ts';
+import { violation } from './wording/violations/violations.ts';
 
 const host = '[A-Za-z0-9-]+(?:\\.[A-Za-z0-9-]+)*(?::\\d{1,5})?';
 
@@ -12,12 +14,9 @@ export const signingUrl = z
   .refine(
     (text) =>
       new RegExp(`^https://${host}(?:[/?#][^\\s\\p{C}\\\\<>"]*)?$`, 'u').test(text) && URL.canParse(text),
-    'expected an https URL without spaces or credentials',
+    failsWith(violation('url')),
   )
-  .refine(
-    (text) => !/\{(?!(?:orderKey|contractId)\})/.test(text),
-    'expected only the placeholders {orderKey} and {contractId}',
-  );
+  .refine((text) => !/\{(?!(?:orderKey|contractId)\})/.test(text), failsWith(violation('url_placeholder')));
 
 export const signingHosts = z
   .array(

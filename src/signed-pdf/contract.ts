@@ -63,7 +63,12 @@ export const revocationCaveat = 'Revocation was not checked';
 export const doubtCodes = ['weak_algorithm', 'expired', 'untrusted', 'covered'] as const;
 
 /** Something that keeps an intact signature from being `valid`, and that a reviewer can accept. */
-export type Doubt = { code: (typeof doubtCodes)[number]; reason: string };
+export type Doubt = {
+  code: (typeof doubtCodes)[number];
+  reason: string;
+  /** For `covered`: the page, from 1. */
+  page?: number | undefined;
+};
 
 export type CheckedSignature = Outcome &
   Holder & {

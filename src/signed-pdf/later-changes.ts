@@ -35,7 +35,7 @@ const checkStamps = (updates: readonly Update[], signers: Signers): Findings => 
         findings.caveats.push(
           `A stamp covers its own signer's caption on page ${cover.page}: "${textOf(cover)}".`,
         );
-      else findings.doubts.push({ code: 'covered', reason: cover.reason });
+      else findings.doubts.push({ code: 'covered', reason: cover.reason, page: cover.page });
   }
   return findings;
 };

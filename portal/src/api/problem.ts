@@ -1,4 +1,15 @@
-export type Violation = { readonly pointer: string; readonly message: string };
+import { translateViolation } from '../../../src/shared/wording/violations/violations.ts';
+
+/** A mistake in a form: the field's JSON pointer in the request, and what to tell the user, in Portuguese. */
+export type Violation = { readonly pointer: string; readonly text: string };
+
+type FieldViolation = { pointer: string; message: string; code?: string; params?: unknown };
+
+/** Translates a violation that the API reported. */
+export const violationOf = (received: FieldViolation): Violation => ({
+  pointer: received.pointer,
+  text: translateViolation(received),
+});
 
 type ProblemFields = {
   type: string;
@@ -9,6 +20,8 @@ type ProblemFields = {
   reason?: string;
   /** The order that a refused file belongs to. Null for one of another area. */
   otherOrder?: string | null;
+  /** The table for which a query was denied. */
+  table?: string;
   violations?: Violation[];
   requestId?: string;
   /** The `Retry-After` header, in seconds. */
@@ -25,6 +38,7 @@ export class ApiProblem extends Error {
   readonly detail: string;
   readonly reason: string | undefined;
   readonly otherOrder: string | null | undefined;
+  readonly table: string | undefined;
   readonly violations: readonly Violation[];
   readonly requestId: string | undefined;
   readonly retryAfter: number | undefined;
@@ -36,6 +50,7 @@ export class ApiProblem extends Error {
     detail,
     reason,
     otherOrder,
+    table,
     violations,
     requestId,
     retryAfter,
@@ -47,6 +62,7 @@ export class ApiProblem extends Error {
     this.detail = detail ?? '';
     this.reason = reason;
     this.otherOrder = otherOrder;
+    this.table = table;
     this.violations = violations ?? [];
     this.requestId = requestId;
     this.retryAfter = retryAfter;
@@ -55,7 +71,7 @@ export class ApiProblem extends Error {
 
 const textIn = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
 
-const isViolation = (value: unknown): value is Violation =>
+const isViolation = (value: unknown): value is FieldViolation =>
   typeof value === 'object' &&
   value !== null &&
   'pointer' in value &&
@@ -78,7 +94,10 @@ export const problemOf = async (response: Response): Promise<ApiProblem> => {
     detail: textIn(body.detail),
     reason: textIn(body.reason),
     otherOrder: body.otherOrder === null ? null : textIn(body.otherOrder),
-    violations: Array.isArray(body.violations) ? body.violations.filter(isViolation) : undefined,
+    table: textIn(body.table),
+    violations: Array.isArray(body.violations)
+      ? body.violations.filter(isViolation).map(violationOf)
+      : undefined,
     requestId: textIn(body.requestId),
     retryAfter: Number.isFinite(seconds) ? seconds : undefined,
   });

@@ -10,7 +10,6 @@ import IconCheck from '@tabler/icons-react/icons/IconCheck';
 import { createContext, type ReactNode, useContext, useId, useState } from 'react';
 import type { Violation } from '../api/problem.ts';
 import { dateProblem, dayOf, dayText, instantOf, instantText, withSeparators } from '../typed-dates.ts';
-import { violationWords } from '../words/violations.ts';
 
 /** Provides the API's validation errors to the fields of a form. */
 export const Violations = createContext<readonly Violation[]>([]);
@@ -49,7 +48,7 @@ const useField = ({ label, pointer, hint, required }: FieldProps) => {
   const violations = useContext(Violations);
   const own = useId();
   const wrong = pointer === undefined ? [] : violations.filter((one) => one.pointer === pointer);
-  const words = [...new Set(wrong.map(({ message }) => violationWords(message)))];
+  const words = [...new Set(wrong.map(({ text }) => text))];
   return {
     id: pointer === undefined ? own : fieldId(pointer),
     label: required === false ? `${label} (opcional)` : label,

@@ -1,6 +1,5 @@
 import { type MouseEvent, useEffect, useRef } from 'react';
 import type { ApiProblem, Violation } from '../api/problem.ts';
-import { violationWords } from '../words/violations.ts';
 import { fieldId } from './field.tsx';
 import { Notice } from './notice.tsx';
 import { ProblemNotice } from './problem-notice.tsx';
@@ -38,10 +37,10 @@ export const FormErrors = ({
           title={violations.length === 1 ? 'Corrija um campo' : `Corrija ${violations.length} pontos`}
         >
           <ul className="dotted">
-            {violations.map(({ pointer, message }) => (
-              <li key={`${pointer} ${message}`}>
+            {violations.map(({ pointer, text }) => (
+              <li key={`${pointer} ${text}`}>
                 <FieldLink pointer={pointer} />
-                {violationWords(message)}
+                {text}
               </li>
             ))}
           </ul>

@@ -61,12 +61,13 @@ export const signatureDoubtWords = ({
   claimedAt,
 }: PdfSignature): string[] => {
   const claimed = claimedAt ?? signedAt;
-  const pages = new Set(doubts.flatMap(({ reason }) => / page (\d+)\.$/.exec(reason)?.[1] ?? []));
+  const pages = new Set(doubts.flatMap(({ page }) => page?.toString() ?? []));
+  const where = pages.size > 0 ? ` (página ${together([...pages])})` : '';
   const sentences = {
     weak_algorithm: 'Usa SHA-1, um algoritmo que não é mais seguro.',
     expired: `O certificado venceu. Valia na data declarada${claimed ? `, ${day(claimed)}` : ''}, mas nenhum carimbo do tempo a prova.`,
     untrusted: `A identidade não foi verificada: “${certificate?.issuer ?? 'sem nome'}” não é uma autoridade reconhecida.`,
-    covered: `O carimbo de uma assinatura posterior pode encobrir algo (página ${together([...pages])}).`,
+    covered: `O carimbo de uma assinatura posterior pode encobrir algo${where}.`,
   };
   return [...new Set(doubts.map(({ code }) => sentences[code]))];
 };

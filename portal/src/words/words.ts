@@ -54,18 +54,6 @@ export const archivedStatus: Record<string, string> = {
   recusada: 'Recusada',
 };
 
-/** Patterns that match English API messages, each with a function that builds the Portuguese text. */
-export type Patterns = readonly (readonly [RegExp, (...parts: string[]) => string])[];
-
-/** Translates an API message, or returns undefined if no pattern matches. */
-export const translated = (patterns: Patterns, text: string): string | undefined => {
-  for (const [pattern, words] of patterns) {
-    const found = pattern.exec(text);
-    if (found) return words(...found.slice(1).map((part) => part ?? ''));
-  }
-  return undefined;
-};
-
 /** Returns a party's name or, if that is unknown, its formatted CNPJ or masked CPF. */
 export const partyName = ({ name, document }: { name: string | null; document: string }): string =>
   name ?? written(document);

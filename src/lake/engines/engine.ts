@@ -123,14 +123,17 @@ export type LakeEngine = {
  */
 export class QueryError extends ExpectedError {
   readonly fault: 'query' | 'engine';
+  /** The table that the reader may not read, if that is the cause. */
+  readonly table: string | undefined;
 
   constructor(
     message: string,
-    { cause, fault = 'query' }: { cause?: unknown; fault?: 'query' | 'engine' } = {},
+    { cause, fault = 'query', table }: { cause?: unknown; fault?: 'query' | 'engine'; table?: string } = {},
   ) {
     super(message, fault === 'query' ? 2 : 1, cause === undefined ? {} : { cause });
     this.name = 'QueryError';
     this.fault = fault;
+    this.table = table;
   }
 }
 

@@ -42,6 +42,7 @@ export const guardTables =
       const readers = policy.readers === 'admin' ? 'administrators of all areas' : 'other areas';
       throw new QueryError(
         `${table} is restricted to ${readers}${policy.closed ? ` (${policy.closed})` : ''}; \`GET /v1/tables\` lists the tables that you can read`,
+        { table },
       );
     }
     const rows = rowsOf(read, policy, reader);

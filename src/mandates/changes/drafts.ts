@@ -67,7 +67,7 @@ export const addDraftRoutes = (app: App, deps: ChangeDeps): void => {
       const { entry, issues } = checkEntry('companies', (data as { company: unknown }).company);
       if (entry?.kind !== 'companies')
         throw invalid(
-          issues.map(({ path, message }) => ({ pointer: jsonPointer(['company', ...path]), message })),
+          issues.map(({ path, ...detail }) => ({ pointer: jsonPointer(['company', ...path]), ...detail })),
         );
       const draft = { content: entry.content, version: 0 };
       const read = async (cnpj: string) =>

@@ -4,6 +4,7 @@ import { type FieldViolation, Problem } from '../../platform/http/problem.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { Screening } from '../../platform/privacy/screening.ts';
 import { jsonPointer } from '../../shared/json-pointer.ts';
+import { type ViolationDetail, violation } from '../../shared/wording/violations/violations.ts';
 import { screenEntry } from '../erased-returns.ts';
 import { checkEntry, documentsUsed, keysUsed, unknownKey } from '../model/check.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
@@ -55,17 +56,17 @@ export const checkProposal = async (
   const violations: FieldViolation[] = [];
   const entries = new Map<string, Entry & Pick<Proposed, 'notices'>>();
   for (const { kind, value, index } of given) {
-    const refuse = (path: Path, message: string): void =>
-      void violations.push({ pointer: jsonPointer(['records', kind, index, ...path]), message });
+    const refuse = (path: Path, detail: ViolationDetail): void =>
+      void violations.push({ pointer: jsonPointer(['records', kind, index, ...path]), ...detail });
     const { entry: checked, issues } = await yieldAfter(() => checkEntry(kind, value, clock()));
-    for (const { path, message } of issues) refuse(path, message);
+    for (const { path, ...detail } of issues) refuse(path, detail);
     if (!checked) continue;
     if (!mayChange(principal, recordName(checked)))
       throw new Problem('forbidden', `The token does not allow changes to these ${kind}.`);
 
     const { entry, notices } = await screenEntry(screening, checked, clock());
     if (!entry) continue;
-    if (entries.has(recordName(entry))) refuse([], 'expected each record once');
+    if (entries.has(recordName(entry))) refuse([], violation('record_repeated'));
     const complete = isCorrection ? entry : await keepingFormerHolders(db, entry);
     entries.set(recordName(entry), { ...complete, ...(notices.length > 0 && { notices }) });
     // Powers, platforms and signature methods come first in `kinds`, so later records can use keys defined in
@@ -74,11 +75,11 @@ export const checkProposal = async (
       catalog[entry.kind].push(entry.content);
     for (const use of checksKeys ? keysUsed(entry.content) : []) {
       const message = unknownKey(catalog, use);
-      if (message) refuse(use.path, message);
+      if (message) refuse(use.path, { code: 'unknown_value', params: { found: use.key }, message });
     }
     for (const { text, path } of documentsUsed(entry.content))
       if ((await listDocuments(db, keyOf(entry), text.slice('sha256:'.length))).length === 0)
-        refuse(path, 'expected a document that was uploaded for this company or person');
+        refuse(path, violation('document_not_uploaded'));
   }
   if (violations.length > 0) throw invalid(violations);
   const all = [...entries.values()];

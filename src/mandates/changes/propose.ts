@@ -49,7 +49,11 @@ export const proposeChange = async (
   const document = proposal.document?.slice('sha256:'.length) ?? null;
   if (document && !(await findDocument(deps.db, records, document)))
     throw invalid([
-      { pointer: '/document', message: 'expected a document that was uploaded for one of these companies' },
+      {
+        pointer: '/document',
+        code: 'document_not_uploaded',
+        message: 'expected a document that was uploaded for one of these companies',
+      },
     ]);
   const loosens = (await loosenedAreas(deps, records)).length > 0;
   const contributors = await authorsOfRejected(deps.db, principal, proposal.resubmits);

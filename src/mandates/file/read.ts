@@ -3,6 +3,7 @@ import { openDecoder } from '../../platform/io/encoding.ts';
 import { isOverflow, withinYamlDepth, YamlTooDeepError } from '../../platform/yaml-nesting.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { readJsonText } from '../../shared/json-text.ts';
+import type { ViolationDetail } from '../../shared/wording/violations/violations.ts';
 import { type Issue, type Kind, kinds, type Path } from '../model/schema.ts';
 import { type Part, partsOf, wholeFileChars } from './parts.ts';
 
@@ -16,7 +17,7 @@ export type RawEntry = {
   line: number;
   lineOf: (path: Path) => number;
   /** Rewords a validation error for an entry that came from another format, such as a spreadsheet. */
-  explain?: (issue: Issue) => string;
+  explain?: (issue: Issue) => ViolationDetail & { found?: string };
 };
 
 export const fieldOf = (path: Path): string =>

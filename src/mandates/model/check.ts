@@ -2,6 +2,8 @@ import type { z } from 'zod';
 import { defaultMessages } from '../../platform/http/violations.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { valueAt } from '../../shared/json-pointer.ts';
+import { detailOf } from '../../shared/schema-violations.ts';
+import { type CodedViolation, violation } from '../../shared/wording/violations/violations.ts';
 import { companyIssues } from './check-company.ts';
 import { centsOf } from './fields.ts';
 import type { Catalog } from './reference-data.ts';
@@ -36,14 +38,20 @@ const listsAlternatives = (field: unknown): boolean => alternativeFields.some((o
 const issuesOf = (issue: z.core.$ZodIssue, base: Path, record: unknown): Issue[] => {
   const path = [...base, ...issue.path];
   if (issue.code === 'unrecognized_keys')
-    return issue.keys.map((name) => ({ path: [...path, name], message: 'unknown field' }));
+    return issue.keys.map((name) => ({ path: [...path, name], ...violation('unknown_field') }));
   if (issue.code === 'invalid_union' && listsAlternatives(path.at(-2))) {
     const given = valueAt(record, path);
     if (typeof given !== 'object' || given === null || Array.isArray(given))
-      return [{ path, message: 'expected a number of people per role, such as { diretor: 2 }' }];
+      return [
+        {
+          path,
+          code: 'signer_count',
+          message: 'expected a number of people per role, such as { diretor: 2 }',
+        },
+      ];
     return (issue.errors[isLongForm(given) ? 0 : 1] ?? []).flatMap((inner) => issuesOf(inner, path, record));
   }
-  return [{ path, message: issue.message }];
+  return [{ path, ...detailOf(issue) }];
 };
 
 const ownIssues = (entry: Entry, now: Date): Issue[] => {
@@ -52,20 +60,23 @@ const ownIssues = (entry: Entry, now: Date): Issue[] => {
   return entry.kind === 'areas' ? areaIssues(entry.content) : [];
 };
 
-const issueIf = (isWrong: unknown, field: string, message: string): Issue[] =>
-  isWrong ? [{ path: [field], message }] : [];
+const issueIf = (isWrong: unknown, field: string, detail: CodedViolation): Issue[] =>
+  isWrong ? [{ path: [field], ...detail }] : [];
 
 const personIssues = (
   { cpf, born, spouse, assistants, maritalStatus, separateProperty }: Person,
   now: Date,
 ): Issue[] => [
-  ...issueIf(born && born > dayInBrazil(now), 'born', 'expected today or an earlier day'),
-  ...issueIf(spouse === cpf, 'spouse', 'expected another person'),
-  ...issueIf(assistants?.includes(cpf), 'assistants', 'expected other people'),
+  ...issueIf(born && born > dayInBrazil(now), 'born', violation('date_in_future')),
+  ...issueIf(spouse === cpf, 'spouse', violation('same_person')),
+  ...issueIf(assistants?.includes(cpf), 'assistants', {
+    code: 'same_person',
+    message: 'expected other people',
+  }),
   ...issueIf(
     (spouse || separateProperty) && maritalStatus !== 'married',
     'maritalStatus',
-    'expected "married" with spouse or separateProperty',
+    violation('not_married'),
   ),
 ];
 
@@ -73,9 +84,12 @@ const areaIssues = ({ minAmount, maxAmount, minGuarantors = 0, maxGuarantors = 1
   ...issueIf(
     minAmount && maxAmount && centsOf(minAmount) > centsOf(maxAmount),
     'maxAmount',
-    'expected at least minAmount',
+    violation('maximum_below_minimum'),
   ),
-  ...issueIf(minGuarantors > maxGuarantors, 'maxGuarantors', 'expected at least minGuarantors'),
+  ...issueIf(minGuarantors > maxGuarantors, 'maxGuarantors', {
+    code: 'maximum_below_minimum',
+    message: 'expected at least minGuarantors',
+  }),
 ];
 
 export type KeyUse = { kind: keyof Catalog; key: string; path: Path };

@@ -2,15 +2,17 @@ import { z } from 'zod';
 import { isCnpj } from '../../shared/cpf-cnpj.ts';
 import { decimalOf, decimalText } from '../../shared/decimal.ts';
 import { isLocalDate } from '../../shared/local-days.ts';
+import { failsWith } from '../../shared/schema-violations.ts';
 import { isStorableText } from '../../shared/storable-text.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
 import { isErasedSeat } from '../../shared/wording/erased-seat.ts';
+import { violation } from '../../shared/wording/violations/violations.ts';
 import { plainDocument } from '../../shared/written/document.ts';
 
 // Each field is normalised as it is parsed, so two spellings of one mandate have the same hash.
 
-const expectedCpf = 'expected a CPF: 11 digits with valid check digits';
-const expectedCpfOrCnpj = 'expected a CPF or a CNPJ with valid check digits';
+const expectedCpf = failsWith({ code: 'cpf', message: 'expected a CPF: 11 digits with valid check digits' });
+const expectedCpfOrCnpj = failsWith(violation('cpf_or_cnpj'));
 const isCpfOrCnpj = (document: string): boolean => isCpf(document) || isCnpj(document);
 
 export const cpf = z.string().overwrite(plainDocument).refine(isCpf, expectedCpf);
@@ -18,22 +20,30 @@ export const cpf = z.string().overwrite(plainDocument).refine(isCpf, expectedCpf
 export const cnpj = z
   .string()
   .overwrite(plainDocument)
-  .refine(isCnpj, 'expected a CNPJ: 14 characters with valid check digits');
+  .refine(
+    isCnpj,
+    failsWith({ code: 'cnpj', message: 'expected a CNPJ: 14 characters with valid check digits' }),
+  );
 
 export const cpfOrCnpj = z.string().overwrite(plainDocument).refine(isCpfOrCnpj, expectedCpfOrCnpj);
 
 /** Also accepts the placeholder of an erased person. */
-const orErasedSeat = (isValid: (document: string) => boolean, message: string) =>
+const orErasedSeat = (isValid: (document: string) => boolean, error: typeof expectedCpf) =>
   z
     .string()
     .overwrite((given) => (isErasedSeat(given) ? given : plainDocument(given)))
-    .refine((document) => isValid(document) || isErasedSeat(document), message);
+    .refine((document) => isValid(document) || isErasedSeat(document), error);
 
 export const holderCpf = orErasedSeat(isCpf, expectedCpf);
 export const grantorDocument = orErasedSeat(isCpfOrCnpj, expectedCpfOrCnpj);
 
 export const text = (max: number) =>
-  z.string().trim().min(1).max(max).refine(isStorableText, 'expected text without U+0000');
+  z
+    .string()
+    .trim()
+    .min(1)
+    .max(max)
+    .refine(isStorableText, failsWith(violation('characters')));
 
 /**
  * A name must be a single line without control characters, because names appear in e-mail headers and
@@ -41,12 +51,15 @@ export const text = (max: number) =>
  */
 export const name = text(200).refine(
   (given) => !/\p{Cc}/u.test(given),
-  'expected one line without control characters',
+  failsWith({ code: 'characters', message: 'expected one line without control characters' }),
 );
 
 export const key = z
   .string()
-  .regex(/^[A-Za-z0-9_.-]{1,64}$/, 'expected a key: 1 to 64 letters, digits, "_", "." or "-"');
+  .regex(
+    /^[A-Za-z0-9_.-]{1,64}$/,
+    failsWith({ code: 'key', message: 'expected a key: 1 to 64 letters, digits, "_", "." or "-"' }),
+  );
 
 export const keys = z.array(key).min(1).max(100);
 
@@ -54,7 +67,10 @@ export const day = z
   .string()
   .refine(
     (given) => isLocalDate(given) && given >= '1900' && given < '9999-12-31',
-    'expected a date such as 2026-12-31; omit the field for an open term',
+    failsWith({
+      code: 'date',
+      message: 'expected a date such as 2026-12-31; omit the field for an open term',
+    }),
   )
   .describe('A calendar day in São Paulo, inclusive.');
 
@@ -78,7 +94,7 @@ const canonicalAmount = (given: string): string => {
 export const amount = z
   .string()
   .overwrite(canonicalAmount)
-  .regex(/^\d{1,13}\.\d{2}$/, 'expected an amount in reais such as "50000.00"')
+  .regex(/^\d{1,13}\.\d{2}$/, failsWith(violation('amount')))
   .describe('Reais, such as "50000.00".');
 
 /** Converts a parsed amount to cents. */
@@ -102,7 +118,7 @@ export const email = z.email().max(254);
 export const phone = z
   .string()
   .overwrite((given) => given.replace(/[\s().-]/g, ''))
-  .regex(/^\+?\d{10,15}$/, 'expected 10 to 15 digits, with an optional +');
+  .regex(/^\+?\d{10,15}$/, failsWith(violation('phone')));
 
 export const documentReference = z
   .string()

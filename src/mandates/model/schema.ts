@@ -1,5 +1,7 @@
 import { z } from 'zod';
+import { failsWith } from '../../shared/schema-violations.ts';
 import { signingHosts, signingUrl } from '../../shared/signing-url.ts';
+import { type ViolationDetail, violation } from '../../shared/wording/violations/violations.ts';
 import {
   amount,
   cnpj,
@@ -152,13 +154,7 @@ const fraction = z
   );
 
 const rolesWeighedBy = <Weight extends z.ZodType>(weight: Weight) =>
-  z.record(
-    role,
-    z.union(
-      [count, z.strictObject({ weight })],
-      'expected a number from 1, "all", "majority" or { weight: … }',
-    ),
-  );
+  z.record(role, z.union([count, z.strictObject({ weight })], failsWith(violation('signer_count'))));
 
 const roles = rolesWeighedBy(count);
 const rolesWithFractions = rolesWeighedBy(z.union([count, fraction]));
@@ -183,7 +179,7 @@ const alternatives = z
 const ruleSchema = z
   .strictObject({
     id: text(100).optional(),
-    power: z.union([z.literal('*'), key, keys], 'expected a power, a list of powers or "*"'),
+    power: z.union([z.literal('*'), key, keys], failsWith(violation('power_required'))),
     exceptPowers: keys.optional(),
     above: amount.optional(),
     upTo: amount.optional(),
@@ -376,7 +372,7 @@ export type Signers = z.output<typeof detailedAlternative>;
 export type Path = readonly PropertyKey[];
 
 /** A validation error in a record. `path` is relative to the record. */
-export type Issue = { path: Path; message: string };
+export type Issue = { path: Path } & ViolationDetail;
 
 /** Returns the key that identifies a record within its kind. */
 export const keyOf = ({ kind, content }: Entry): string => {

@@ -1,6 +1,11 @@
 import type { Fact, Membership, Rule } from '../../quorum/contract.ts';
 import { expandTemplate, templateParameters } from '../../quorum/quorum.ts';
 import { roleId } from '../../shared/wording/roles.ts';
+import {
+  type CodedViolation,
+  type ViolationDetail,
+  violation,
+} from '../../shared/wording/violations/violations.ts';
 import { amount, centsOf, keys } from './fields.ts';
 import { type AddGroup, holds } from './groups.ts';
 import { type Company, documentOf, type Issue, type MandateRule, type Representative } from './schema.ts';
@@ -43,21 +48,25 @@ const defaultRole = ({ people = [] }: Company, parameter: string): string | unde
 export const bindTemplate = (company: Company, { template = '', with: given = {} }: MandateRule): Bound => {
   const bound: Bound = { values: {}, roles: new Map(), issues: [] };
   const parameters = templateParameters(template);
-  const refuse = (path: string[], message: string): void => void bound.issues.push({ path, message });
+  const refuse = (path: string[], detail: ViolationDetail): void =>
+    void bound.issues.push({ path, ...detail });
   if (!parameters) {
-    refuse(['template'], 'expected the name of a template; `lastro quorum new` lists them');
+    refuse(['template'], violation('template_unknown'));
     return bound;
   }
   for (const name of Object.keys(given))
     if (!Object.hasOwn(parameters, name))
-      refuse(['with', name], `expected one of ${Object.keys(parameters).join(', ')}`);
+      refuse(['with', name], {
+        code: 'unknown_field',
+        message: `expected one of ${Object.keys(parameters).join(', ')}`,
+      });
   for (const [name, { kind }] of Object.entries(parameters)) {
     const value = given[name];
     if (kind === 'people') {
       const role =
         typeof value === 'string' ? roleId(value) : value === undefined && defaultRole(company, name);
       if (!role) {
-        refuse(['with', name], 'expected a role for this parameter');
+        refuse(['with', name], violation('role_required'));
         continue;
       }
       bound.roles.set(name, role);
@@ -67,17 +76,17 @@ export const bindTemplate = (company: Company, { template = '', with: given = {}
       continue;
     }
     const parsed = parameterValue(kind, value);
-    if (parsed === undefined) refuse(['with', name], `expected ${expectations[kind]}`);
+    if (parsed === undefined) refuse(['with', name], expectations[kind]);
     else bound.values[name] = parsed;
   }
   return bound;
 };
 
 const expectations = {
-  cents: 'an amount in reais such as "50000.00"',
-  count: 'a number from 1',
-  powers: 'a list of powers',
-};
+  cents: violation('amount'),
+  count: { code: 'signer_count', message: 'expected a number from 1' },
+  powers: { code: 'power_required', message: 'expected a list of powers' },
+} satisfies Record<string, CodedViolation>;
 
 const parameterValue = (kind: keyof typeof expectations, value: unknown): number | string[] | undefined => {
   if (kind === 'powers') return keys.safeParse(value).data;

@@ -4,6 +4,7 @@ import { queryInteger } from '../../platform/http/query-number.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
 import { FileError } from '../../platform/io/file-error.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { violationCodeShape } from '../../shared/schema-violations.ts';
 import { maxChangeRecords, recordsSchema } from '../changes/schema.ts';
 import { checkEntry } from '../model/check.ts';
 import type { Company } from '../model/schema.ts';
@@ -58,14 +59,31 @@ export const sheetSchema = z.object({
   basedOn: z.record(z.string(), z.int()),
   ignoredColumns: z.array(z.string()),
   errors: z
-    .array(z.object({ line: z.int().nullable(), field: z.string(), message: z.string() }))
+    .array(
+      z.object({
+        line: z.int().nullable(),
+        field: z.string(),
+        message: z.string(),
+        ...violationCodeShape,
+        found: z.string().optional().describe('The start of a cell that could not be read.'),
+      }),
+    )
     .describe('If this list is not empty, `records` is empty.'),
   questions: z
     .array(questionSchema)
     .describe('What an option must settle. Each is also in `errors`, with the field `unsettled`.'),
   assumed: readingSchema.nullable().describe('How the file was read; null if it was not.'),
   notices: z
-    .array(z.object({ line: z.int(), code: z.enum(noticeCodes), field: z.string(), message: z.string() }))
+    .array(
+      z.object({
+        line: z.int(),
+        code: z.enum(noticeCodes),
+        field: z.string(),
+        message: z.string(),
+        title: z.string().optional().describe('For `title`: what the row says.'),
+        role: z.string().optional().describe('For `title`: the role that it may mean.'),
+      }),
+    )
     .describe('Rows that are read but may be mistaken, such as one whose empty cell removes a ceiling.'),
 });
 
@@ -124,10 +142,10 @@ const responseOf = (sheet: Sheet): SheetResponse => {
   const errors = checked
     .flatMap(({ raw, issues }) => issues.map((issue) => ({ raw, issue })))
     .slice(0, maxErrors)
-    .map(({ raw, issue }) => ({
-      line: raw.lineOf(issue.path),
-      field: fieldAt(issue.path),
-      message: raw.explain?.(issue) ?? issue.message,
+    .map(({ raw, issue: { path, ...detail } }) => ({
+      line: raw.lineOf(path),
+      field: fieldAt(path),
+      ...(raw.explain?.({ path, ...detail }) ?? detail),
     }));
   const read = { ...nothing, assumed: readingOf(sheet), errors };
   if (errors.length > 0) return read;

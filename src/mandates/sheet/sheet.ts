@@ -21,7 +21,14 @@ import { isUnreadable } from './values.ts';
 export const noticeCodes = ['renamed', 'cleared', 'revoked', 'title', 'bounded'] as const;
 
 /** A warning about a spreadsheet row that is imported but may be a mistake. */
-export type SheetNotice = { line: number; code: (typeof noticeCodes)[number]; field: Field; message: string };
+export type SheetNotice = {
+  line: number;
+  code: (typeof noticeCodes)[number];
+  field: Field;
+  message: string;
+  title?: string;
+  role?: string;
+};
 
 export type Sheet = SheetRows & {
   /** One entry per company in the sheet, with its people from the sheet and its other fields as stored. */
@@ -126,10 +133,11 @@ const companyEntry = (
   const value = { ...stored, cnpj, name, people };
   const lineOf = ([list, index]: Path): number =>
     (list === 'people' ? rows[listed.indexOf(people[Number(index)] ?? {})]?.line : undefined) ?? line;
-  const explain = ({ path, message }: Issue): string => {
+  const explain = ({ path, ...own }: Issue) => {
     const found = valueAt(value, path);
     const title = context.columns.find(({ field }) => field === fieldAt(path))?.title;
-    return `${isUnreadable(found) ? found.unreadable : message}${title ? ` (column ${quoted(title)})` : ''}`;
+    const detail = isUnreadable(found) ? found.unreadable : own;
+    return title ? { ...detail, message: `${detail.message} (column ${quoted(title)})` } : detail;
   };
   const names = Map.groupBy(before, ({ cpf }): unknown => cpf);
   return {
@@ -153,7 +161,7 @@ const titleNotices = (
 
   const title = quoted(String(entry.role));
   const message = `${title} does not count as "${role}" yet; if it should, write "${role}" under "cargo" and ${title} in a column "título"`;
-  return [{ line, code: 'title', field: 'role', message }];
+  return [{ line, code: 'title', field: 'role', message, title: String(entry.role), role }];
 };
 
 const boundNotices = ({ line }: SheetRow, { instrument }: Partial<Representative> = {}): SheetNotice[] => {

@@ -1,6 +1,7 @@
 import { type Cell, type ColumnOptions, cellText, optionFor } from '../../files/files.ts';
-import { quoted } from '../../platform/io/file-error.ts';
+import { excerpt, quoted } from '../../platform/io/file-error.ts';
 import { decimalText } from '../../shared/decimal.ts';
+import type { CodedViolation } from '../../shared/wording/violations/violations.ts';
 import { readDate } from '../../shared/written/date.ts';
 import { readDocument } from '../../shared/written/document.ts';
 import { readCents } from '../../shared/written/number.ts';
@@ -12,7 +13,7 @@ export type ValueOptions = Pick<ColumnOptions, 'decimal' | 'dateOrder' | 'centur
  * Stands in for a cell that could not be parsed, and holds the error message. No field's schema accepts it,
  * so validation fails.
  */
-export type Unreadable = { readonly unreadable: string };
+export type Unreadable = { readonly unreadable: CodedViolation & { found: string } };
 
 export const isUnreadable = (value: unknown): value is Unreadable =>
   typeof value === 'object' && value !== null && 'unreadable' in value;
@@ -21,17 +22,25 @@ export const isUnreadable = (value: unknown): value is Unreadable =>
  * Builds an error that quotes the cell. Use it only for dates and amounts, because other cells hold personal
  * data that errors must not repeat.
  */
-const unreadable = (expected: string, text: string): Unreadable => ({
-  unreadable: `expected ${expected}; found ${quoted(text)}`,
+const unreadable = (
+  code: 'date' | 'integer' | 'amount' | 'cell_error',
+  expected: string,
+  text: string,
+): Unreadable => ({
+  unreadable: { code, message: `expected ${expected}; found ${quoted(text)}`, found: excerpt(text) },
 });
 
 const dayOf = (text: string, title: string, { dateOrder, centuryStart }: ValueOptions): unknown => {
   const date = readDate(text, centuryStart);
   const day = date?.[optionFor(dateOrder, title) ?? 'dmy'];
-  if (date && !day) return unreadable('a date such as 31/12/2026 (see --date-order)', text);
+  if (date && !day) return unreadable('date', 'a date such as 31/12/2026 (see --date-order)', text);
   if (date?.shortYear && centuryStart === undefined)
-    return unreadable('a date such as 31/12/2026, with four digits in the year (see --century-start)', text);
-  return day ?? unreadable('a date such as 31/12/2026, or an empty cell for an open term', text);
+    return unreadable(
+      'date',
+      'a date such as 31/12/2026, with four digits in the year (see --century-start)',
+      text,
+    );
+  return day ?? unreadable('date', 'a date such as 31/12/2026, or an empty cell for an open term', text);
 };
 
 /** Converts a cell to the value format of the mandates file. Returns undefined for an empty cell. */
@@ -43,7 +52,8 @@ export const fieldValue = (
   const text = cellText(cell).trim();
   if (text === '') return undefined;
   const isTyped = typeof cell !== 'string';
-  if (isTyped && cell?.kind === 'error') return unreadable('a value, not a failed formula', text);
+  if (isTyped && cell?.kind === 'error')
+    return unreadable('cell_error', 'a value, not a failed formula', text);
   switch (field) {
     case 'cpf':
     case 'cnpj':
@@ -57,11 +67,11 @@ export const fieldValue = (
         : /^(\d+|\d{1,3}(\.\d{3})+)$/
       ).test(text)
         ? Number(text.replaceAll('.', ''))
-        : unreadable('a whole number of quotas', text);
+        : unreadable('integer', 'a whole number of quotas', text);
     case 'upTo': {
       const cents = readCents(text, isTyped ? '.' : optionFor(options.decimal, title));
       return cents === undefined
-        ? unreadable('an amount in reais such as 50.000,00, or an empty cell for no ceiling', text)
+        ? unreadable('amount', 'an amount in reais such as 50.000,00, or an empty cell for no ceiling', text)
         : decimalText(cents, 2);
     }
     case 'reservations':

@@ -6,6 +6,7 @@ import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { type StatementManifest, signStatement, signWorkbook, statementFile } from '../../quorum/quorum.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { headOfficeOf } from '../../shared/cpf-cnpj.ts';
+import { violation } from '../../shared/wording/violations/violations.ts';
 import { type DocumentSigner, tablePages } from '../../signed-pdf/signed-pdf.ts';
 import { noCompany } from '../changes/access.ts';
 import { documentOf } from '../model/schema.ts';
@@ -119,7 +120,7 @@ export const issueStatement = async (
   const day = given ?? dayInBrazil(now);
   if (day > dayInBrazil(now))
     throw new Problem('validation-failed', 'A statement cannot be issued for a future day.', {
-      violations: [{ pointer: '/day', message: 'expected today or an earlier day' }],
+      violations: [{ pointer: '/day', ...violation('date_in_future') }],
     });
   const moment = momentOf(now, day, reading);
   const records = await readGoverningRecords(db, cnpj, moment);

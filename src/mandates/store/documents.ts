@@ -3,6 +3,7 @@ import type { Pool } from 'pg';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import type { Store } from '../../platform/store/store.ts';
+import { violation } from '../../shared/wording/violations/violations.ts';
 
 export const maxDocumentBytes = 20 * 1024 * 1024;
 
@@ -37,7 +38,7 @@ export const inspectDocument = (
   mediaType: string | undefined = mediaTypeOf(bytes),
 ): DocumentFacts | { problem: string } => {
   if (bytes.length > maxDocumentBytes) return { problem: 'expected a document of at most 20 MB' };
-  if (!mediaType) return { problem: 'expected a PDF, PNG, JPEG, TIFF or WebP file' };
+  if (!mediaType) return { problem: violation('document_file').message };
   const plain = name
     .toWellFormed()
     .replace(/[\p{Cc}\p{Cf}/\\]/gu, '_')

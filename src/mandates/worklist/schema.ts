@@ -1,5 +1,7 @@
 import { z } from 'zod';
 import { isLocalDate } from '../../shared/local-days.ts';
+import { failsWith } from '../../shared/schema-violations.ts';
+import { violation } from '../../shared/wording/violations/violations.ts';
 
 export const lists = ['lapses', 'quorum', 'waiting'] as const;
 export type List = (typeof lists)[number];
@@ -99,7 +101,7 @@ export const workListSchema = z
 
 export const newSubscriptionSchema = z
   .strictObject({
-    email: z.email('expected an e-mail address').max(254),
+    email: z.email(failsWith(violation('email'))).max(254),
     days: z.literal([30, 60, 90]).default(30),
   })
   .meta({ examples: [{ email: 'ana@banco.example', days: 30 }] });

@@ -40,7 +40,13 @@ export const pdfCheckSchema = z.object({
           .optional()
           .describe('The SHA-256 of the signed bytes, if the signature can be read.'),
         doubts: z
-          .array(z.object({ code: z.enum(doubtCodes), reason: z.string() }))
+          .array(
+            z.object({
+              code: z.enum(doubtCodes),
+              reason: z.string(),
+              page: z.int().optional().describe('For `covered`: the page, from 1.'),
+            }),
+          )
           .optional()
           .describe('Set if the signature is intact, and a reviewer can accept it despite these doubts.'),
         visible: z

@@ -13,6 +13,7 @@ import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { principalOf, type Routes } from '../../platform/http/server.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
+import { type ViolationDetail, violation } from '../../shared/wording/violations/violations.ts';
 import type { PdfChecker } from '../../signed-pdf/signed-pdf.ts';
 import { areaKey } from '../request/request.ts';
 import { type AuthorityDeps, checkAuthority } from './authority.ts';
@@ -33,15 +34,15 @@ const responseSchema = pdfCheckSchema
   .extend(authoritySchema.partial().shape)
   .meta({ title: 'SignatureCheck', examples: [pdfCheckExample] });
 
-const invalid = (pointer: string, message: string): Problem =>
+const invalid = (pointer: string, detail: ViolationDetail): Problem =>
   new Problem('validation-failed', 'The query is not valid; see violations.', {
-    violations: [{ pointer, message }],
+    violations: [{ pointer, ...detail }],
   });
 
 const actOf = ({ company, power, amount }: z.output<typeof query>): AskedAct | undefined => {
   if (company && power && amount) return { company, power, amountCents: centsOf(amount) };
   if (company || power || amount)
-    throw invalid('', 'expected company, power and amount together, or none of them');
+    throw invalid('', { message: 'expected company, power and amount together, or none of them' });
   return undefined;
 };
 
@@ -71,7 +72,7 @@ export const signatureCheckRoutes =
           const act = actOf(request.query);
           if (act) requireCompany(principal, act.company);
           if (act && !(await listPowerKeys(deps.db)).includes(act.power))
-            throw invalid('/power', `unknown value: ${act.power}`);
+            throw invalid('/power', violation('unknown_value', { found: act.power }));
           const { bytes, sha256 } = checkSignedUpload('file', request.body);
           const [now, caller] = [deps.clock(), callerKey(principal)];
           const check = await deps.checkPdf(bytes, { caller });

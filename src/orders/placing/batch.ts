@@ -92,6 +92,6 @@ const violationsOf = async (
     return [];
   } catch (error) {
     if (!(error instanceof Problem) || !error.violations) throw error;
-    return error.violations.map(({ pointer, message }) => ({ pointer: `/orders/${row}${pointer}`, message }));
+    return error.violations.map((one) => ({ ...one, pointer: `/orders/${row}${one.pointer}` }));
   }
 };

@@ -85,7 +85,7 @@ export const checkOrder = async (
   violations.push(...broken.filter(({ pointer }) => !isWrong(pointer)));
   violations.push(...declared);
   const unreachable = request.callbackUrl && callbackProblem?.(request.callbackUrl, [request.areaId]);
-  if (unreachable) violations.push({ pointer: '/callbackUrl', message: unreachable });
+  if (unreachable) violations.push({ pointer: '/callbackUrl', code: 'callback_url', message: unreachable });
   if (violations.length > 0 || parameters.value === null) throw refused(violations, omitted);
   const accepted = request as OrderRequest;
   return {

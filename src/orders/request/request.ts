@@ -4,22 +4,22 @@ import { isCnpj, withoutPunctuation } from '../../shared/cpf-cnpj.ts';
 import { expectedBy } from '../../shared/expected.ts';
 import { formatPointer, valueAt } from '../../shared/json-pointer.ts';
 import { optional, withDefault } from '../../shared/optional-field.ts';
+import { detailOf, failsWith, withCode } from '../../shared/schema-violations.ts';
 import { signingUrl } from '../../shared/signing-url.ts';
 import { isStorableText } from '../../shared/storable-text.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
+import { violation } from '../../shared/wording/violations/violations.ts';
 
 const text = (max: number) => z.string().min(1).max(max);
 /** Areas, platforms, signature methods and powers are named by keys. */
-const key = z.string().regex(/^[A-Za-z0-9_.-]{1,64}$/, 'expected 1 to 64 letters, digits, "_", "." or "-"');
+const key = z.string().regex(/^[A-Za-z0-9_.-]{1,64}$/, failsWith(violation('key')));
 
 export const areaKey = key;
 
 const document = z.string().overwrite(withoutPunctuation);
-const cpf = document.refine(isCpf, { message: 'expected a CPF: 11 digits, valid check digits' });
-const cnpj = document.refine(isCnpj, {
-  message: 'expected a CNPJ: 14 characters, valid check digits, upper case',
-});
+const cpf = document.refine(isCpf, failsWith(violation('cpf')));
+const cnpj = document.refine(isCnpj, failsWith(violation('cnpj')));
 
 /**
  * Strips punctuation from every CPF and CNPJ in a value. Rules, groups and facts contain them in fields that
@@ -42,7 +42,7 @@ const representative = z.strictObject({
   email: z.email().max(254).nullish(),
   phone: z
     .string()
-    .regex(/^\+?\d{10,15}$/, 'expected 10 to 15 digits, with an optional +')
+    .regex(/^\+?\d{10,15}$/, failsWith(violation('phone')))
     .nullish(),
   party: optional(cnpj).describe('The company represented. Default: the requester.'),
 });
@@ -52,7 +52,10 @@ const representative = z.strictObject({
 const signing = z.strictObject({
   party: optional(cnpj).describe('The company that these rules belong to. Default: the requester.'),
   groups: z.array(z.record(z.string(), z.unknown())).max(200),
-  rules: z.array(z.record(z.string(), z.unknown())).min(1, 'expected at least one rule').max(200),
+  rules: z
+    .array(z.record(z.string(), z.unknown()))
+    .min(1, failsWith(violation('rule_required')))
+    .max(200),
   version: optional(z.literal(2)).describe(
     'Quorum contract version. Using any version 2 field implies version 2.',
   ),
@@ -80,9 +83,7 @@ const email = z.email().max(254);
 const guarantorDetails = z.strictObject({
   document: cpf,
   name: optional(text(200)).describe('Needed if the source of people does not know the guarantor.'),
-  birthDate: optional(
-    z.iso.date().refine((day) => /^(19|20)/.test(day), 'expected a date such as 1980-12-31'),
-  ),
+  birthDate: optional(z.iso.date().refine((day) => /^(19|20)/.test(day), failsWith(violation('date')))),
   email: optional(email),
   maritalStatus: optional(z.enum(maritalStatuses)).describe(
     '`married_separate_property`: separation of property by prenuptial agreement.',
@@ -208,18 +209,21 @@ export const parseOrderRequest = (
   const fields = Object.entries(orderRequestSchema.shape);
   for (const [name, schema] of fields) {
     const value = Object.hasOwn(body, name) ? (body as Record<string, unknown>)[name] : undefined;
-    const parsed = schema.safeParse(value, { error: (issue) => `expected ${expectedBy(issue)}` });
+    const parsed = schema.safeParse(value, {
+      error: (issue) => withCode(issue, `expected ${expectedBy(issue)}`),
+    });
     if (parsed.success) request[name] = parsed.data;
     else
       for (const issue of parsed.error.issues)
         violations.push({
           pointer: formatPointer([name, ...issue.path]),
+          ...detailOf(issue),
           message: `${issue.message}, found ${found(valueAt(value, issue.path))}`,
         });
   }
   for (const name of Object.keys(body))
     if (!Object.hasOwn(orderRequestSchema.shape, name))
-      violations.push({ pointer: formatPointer([name]), message: 'unknown field' });
+      violations.push({ pointer: formatPointer([name]), ...violation('unknown_field') });
   collectUnstorable(body, [], violations);
   return { request, violations };
 };
@@ -228,7 +232,7 @@ export const parseOrderRequest = (
 const collectUnstorable = (value: unknown, path: PropertyKey[], violations: FieldViolation[]): void => {
   const add = (what: string): void => {
     const message = `expected ${what} without U+0000 or lone surrogates`;
-    violations.push({ pointer: formatPointer(path), message });
+    violations.push({ pointer: formatPointer(path), code: 'characters', message });
   };
   // Stop at the maximum number of violations that an error response lists: a body can contain a hundred
   // thousand.

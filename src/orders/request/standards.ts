@@ -2,10 +2,10 @@ import type { AreaParameters, ReferenceData } from '../../partners/partners.ts';
 import { hasAmount } from '../../partners/partners.ts';
 import type { FieldViolation } from '../../platform/http/problem.ts';
 import { signingHostsOf } from '../../shared/signing-url.ts';
-import { money } from '../../shared/wording/formats.ts';
+import { type CodedViolation, violation } from '../../shared/wording/violations/violations.ts';
 import type { PartialRequest, Party } from './request.ts';
 
-type Refuse = (pointer: string, message: string) => void;
+type Refuse = (pointer: string, detail: CodedViolation) => void;
 
 /** Returns all violations of the area's standards and legal limits by the valid fields of a request. */
 export const checkStandards = (
@@ -13,11 +13,11 @@ export const checkStandards = (
   parameters: AreaParameters | null,
   domains: ReferenceData,
 ): FieldViolation[] => {
-  if (parameters === null) return [{ pointer: '/areaId', message: 'unknown area' }];
-  if (!parameters.active) return [{ pointer: '/areaId', message: 'the area is inactive' }];
+  if (parameters === null) return [{ pointer: '/areaId', ...violation('area_unknown') }];
+  if (!parameters.active) return [{ pointer: '/areaId', ...violation('area_inactive') }];
   const violations: FieldViolation[] = [];
-  const refuse: Refuse = (pointer, message) => {
-    violations.push({ pointer, message });
+  const refuse: Refuse = (pointer, detail) => {
+    violations.push({ pointer, ...detail });
   };
   checkKeys(request, parameters, domains, refuse);
   checkAmount(request, parameters, domains, refuse);
@@ -25,7 +25,7 @@ export const checkStandards = (
   checkDeclared(request, parameters, refuse);
   checkSigningUrl(request, parameters, refuse);
   if (request.callbackUrl !== undefined && !parameters.callbackAllowed)
-    refuse('/callbackUrl', 'not allowed: callbacks are disabled for this area');
+    refuse('/callbackUrl', violation('callbacks_disabled'));
   return violations;
 };
 
@@ -36,16 +36,13 @@ const checkSigningUrl = (
   refuse: Refuse,
 ): void => {
   if ((signingUrl ?? area.signingUrl)?.includes('{contractId}') && contractId === undefined)
-    refuse('/contractId', 'required: the signing URL contains {contractId}');
+    refuse('/contractId', violation('contract_required'));
   if (signingUrl === undefined) return;
 
   const hosts = signingHostsOf(area);
   const { host } = new URL(signingUrl);
   if (!hosts.includes(host))
-    refuse(
-      '/signingUrl',
-      `expected one of the area's signingHosts (${hosts.join(', ') || 'it lists none'}), found ${host}`,
-    );
+    refuse('/signingUrl', violation('signing_host', { allowed: hosts, found: host }));
 };
 
 const checkKeys = (
@@ -61,9 +58,10 @@ const checkKeys = (
     ofArea: readonly string[],
   ): void => {
     if (value === undefined) return;
-    if (!domain.some(({ key }) => key === value)) refuse(pointer, `unknown value: ${value}`);
+    if (!domain.some(({ key }) => key === value))
+      refuse(pointer, violation('unknown_value', { found: value }));
     else if (!ofArea.includes(value))
-      refuse(pointer, `expected a value that the area allows (${ofArea.join(', ')}), found ${value}`);
+      refuse(pointer, violation('not_allowed_in_area', { allowed: ofArea, found: value }));
   };
   const powers = area.powers.map((allowed) => allowed.power);
   check('/platform', platform, domains.platforms, area.platforms);
@@ -82,22 +80,23 @@ const checkAmount = (
   const pointer = '/amountCents';
   if (amountCents === undefined) return;
   if (openAmount && (amountCents !== null || maxCents !== null))
-    refuse('/openAmount', 'allowed only without amountCents, and only in an area with no maximum amount');
+    refuse('/openAmount', violation('open_amount_not_allowed'));
   if (amountCents === null) {
     const acts = [power, ...furtherActs.map((act) => act.power)];
-    if (required) refuse(pointer, 'required: this area does not accept orders without an amount');
+    if (required) refuse(pointer, violation('amount_required'));
     else if (
       maxCents !== null &&
       !openAmount &&
       powers.some((one) => acts.includes(one.key) && hasAmount(one))
     )
-      refuse(pointer, `required: this act has an amount, and the area's limit is ${money(maxCents)}`);
+      refuse(pointer, violation('amount_required_by_limit', { maxCents }));
     return;
   }
-  const refuseBeyond = (limit: string): void =>
-    refuse(pointer, `expected ${limit}, the area's limit, found ${money(amountCents)}`);
-  if (minCents !== null && amountCents < minCents) refuseBeyond(`at least ${money(minCents)}`);
-  if (maxCents !== null && amountCents > maxCents) refuseBeyond(`at most ${money(maxCents)}`);
+
+  if (minCents !== null && amountCents < minCents)
+    refuse(pointer, violation('amount_below_limit', { minCents, amountCents }));
+  if (maxCents !== null && amountCents > maxCents)
+    refuse(pointer, violation('amount_above_limit', { maxCents, amountCents }));
 };
 
 const checkParties = (
@@ -108,14 +107,17 @@ const checkParties = (
   if (requester && !requesterTypes.includes(requester.type))
     refuse(
       '/requester/type',
-      `expected a value that the area allows (${requesterTypes.join(', ')}), found ${requester.type}`,
+      violation('not_allowed_in_area', { allowed: requesterTypes, found: requester.type }),
     );
   if (!guarantors) return;
   if (guarantors.length < limits.min || guarantors.length > limits.max)
-    refuse('/guarantors', `expected ${limits.min} to ${limits.max} guarantors, found ${guarantors.length}`);
+    refuse(
+      '/guarantors',
+      violation('guarantor_count', { min: limits.min, max: limits.max, found: guarantors.length }),
+    );
   const seen = new Set(requester ? [requester.document] : []);
   guarantors.forEach(({ document }, index) => {
-    if (seen.has(document)) refuse(`/guarantors/${index}/document`, 'this party is already in the order');
+    if (seen.has(document)) refuse(`/guarantors/${index}/document`, violation('party_repeated'));
     seen.add(document);
   });
 };
@@ -133,9 +135,9 @@ const checkDeclared = (request: PartialRequest, parameters: AreaParameters, refu
     parameters.powers.some((allowed) => allowed.power === act.power && !allowed.consultsPowers),
   );
   if (rule.consultsPowers && declaredActs.length === 0) {
-    const message = 'not allowed: the area looks up signing powers for this act';
-    if (representatives) refuse('/representatives', message);
-    if (signing) refuse('/signing', message);
+    const detail = violation('signers_not_declarable');
+    if (representatives) refuse('/representatives', detail);
+    if (signing) refuse('/signing', detail);
     return;
   }
 
@@ -143,13 +145,15 @@ const checkDeclared = (request: PartialRequest, parameters: AreaParameters, refu
     !rule.consultsPowers || declaredActs.some(({ party = requester.document }) => party === document);
   const companies = [requester, ...guarantors].filter((party) => party.type === 'company' && declares(party));
   if (companies.length === 0) return;
-  const why = 'the area does not look up signing powers for this act';
-  if (!representatives) refuse('/representatives', `representatives are required: ${why}`);
-  if (!signing) refuse('/signing', `groups and rules are required: ${why}`);
+  if (!representatives) refuse('/representatives', violation('representatives_required'));
+  if (!signing) refuse('/signing', violation('signing_required'));
   if (representatives && representatives.length > parameters.maxRepresentatives)
     refuse(
       '/representatives',
-      `expected at most ${parameters.maxRepresentatives}, found ${representatives.length}`,
+      violation('representative_count', {
+        max: parameters.maxRepresentatives,
+        found: representatives.length,
+      }),
     );
   checkCompanies(requester, companies, request, refuse);
 };
@@ -167,9 +171,9 @@ const checkCompanies = (
   const known = new Set(companies.map(({ document }) => document));
   const seen = new Set<string>();
   representatives.forEach(({ party = requester.document, document }, index) => {
-    if (!known.has(party)) refuse(`/representatives/${index}/party`, 'expected a company of this order');
+    if (!known.has(party)) refuse(`/representatives/${index}/party`, violation('company_not_in_order'));
     if (seen.has(`${party} ${document}`))
-      refuse(`/representatives/${index}/document`, 'expected each representative of a company once');
+      refuse(`/representatives/${index}/document`, violation('representative_repeated'));
     seen.add(`${party} ${document}`);
   });
   const signed = new Set<string>();
@@ -177,9 +181,6 @@ const checkCompanies = (
     const repeated = signed.has(party);
     signed.add(party);
     if (!known.has(party) || repeated)
-      refuse(
-        `/signing/${index}${repeated ? '' : '/party'}`,
-        'expected one entry for a company of this order',
-      );
+      refuse(`/signing/${index}${repeated ? '' : '/party'}`, violation('signing_entry'));
   });
 };

@@ -2,6 +2,7 @@ import type { FieldViolation } from '../../platform/http/problem.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { parseInput } from '../../quorum/quorum.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
+import { violation } from '../../shared/wording/violations/violations.ts';
 import { aboutFact, aboutRule, aboutTerm, hashOf } from '../decide/review/about.ts';
 import { relativeDoubtOf } from '../decide/review/relatives.ts';
 import {
@@ -95,13 +96,13 @@ const subjectOf = (
       const fact = input.facts?.find(({ id, holds }) => id === settlement.fact && holds === null);
       return fact
         ? { ...settlement, about: aboutFact(fact), text: fact.text ?? fact.id }
-        : { pointer: `${pointer}/fact`, message: 'expected a fact that is not on record' };
+        : { pointer: `${pointer}/fact`, ...violation('fact_not_in_doubt') };
     }
     case 'term': {
       const member = evaluatedMembership(input, settlement);
       return member?.extension?.status === 'unconfirmed'
         ? { ...settlement, about: aboutTerm(settlement.group, member) }
-        : { pointer, message: 'expected a person and a group whose term is unconfirmed' };
+        : { pointer, ...violation('term_not_in_doubt') };
     }
     default:
       return bindReservation(party, input, settlement, pointer);
@@ -125,8 +126,7 @@ const bindReservation = (
       : party.decision.memberships?.find((one) => one.person === person && one.group === group);
   const isOpen = judged?.reasons.some((reason) => reason.code === 'other' && reason.reservation === index);
   const found = reservationAt(input, { person, group }, index);
-  if (!isOpen || !found || !holder)
-    return { pointer, message: 'expected a person and a reservation that are uncertain' };
+  if (!isOpen || !found || !holder) return { pointer, ...violation('reservation_not_in_doubt') };
   const doubt = party.type === 'person' ? relativeDoubtOf(found) : undefined;
   const bound = { about: hashOf(found), text: found.kind === 'other' ? found.text : undefined };
   if (settlement.kind === 'reservation')
@@ -143,7 +143,7 @@ const bindReservation = (
     };
   const cpf = doubt === 'unlisted' ? holder.document : settlement.cpf;
   if (cpf === undefined || cpf === party.document || cpf !== (settlement.cpf ?? cpf))
-    return { pointer: `${pointer}/cpf`, message: 'expected the CPF of the spouse or assistant' };
+    return { pointer: `${pointer}/cpf`, ...violation('spouse_required') };
   return { ...settlement, cpf, ...bound };
 };
 
@@ -154,16 +154,13 @@ const bindRule = (
 ): BoundResolution | FieldViolation => {
   const { rule: id, outcome, alternatives } = settlement;
   const rule = input.rules.find((candidate) => candidate.id === id);
-  if (rule?.coverage !== 'unknown')
-    return { pointer: `${pointer}/rule`, message: 'expected a rule that could not be read' };
+  if (rule?.coverage !== 'unknown') return { pointer: `${pointer}/rule`, ...violation('rule_not_in_doubt') };
   const wanted = outcome === 'applies' && rule.effect !== 'forbid';
   if (wanted === (alternatives !== undefined))
     return { ...settlement, about: aboutRule(rule), text: rule.text };
   return {
     pointer: `${pointer}/alternatives`,
-    message: wanted
-      ? 'required: the rule applies, so give the alternatives that its text states'
-      : 'not allowed: only an applicable permitting rule has alternatives',
+    ...(wanted ? violation('alternatives_required') : violation('alternatives_not_allowed')),
   };
 };
 

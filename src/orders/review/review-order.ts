@@ -7,6 +7,7 @@ import { recordAudit } from '../../platform/security/audit.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { newId } from '../../shared/ids.ts';
 import { endOfDay } from '../../shared/local-days.ts';
+import { violation } from '../../shared/wording/violations/violations.ts';
 import { assemblyQueue } from '../assembly/assembly.ts';
 import type { Reader } from '../callers.ts';
 import type { BoundResolution } from '../decide/review/resolution.ts';
@@ -78,7 +79,7 @@ const keptTerms = (
   now: Date,
 ) => {
   if (until < dayInBrazil(now) || until > dayInBrazil(new Date(now.getTime() + maxKeptDays * 86_400_000)))
-    throw refused([{ pointer: '/keep/until', message: 'expected a day from today to five years ahead' }]);
+    throw refused([{ pointer: '/keep/until', ...violation('answer_expiry') }]);
   if (sameContract && contractId === null)
     throw refused([
       { pointer: '/keep/sameContract', message: 'allowed only for an order with a contractId' },

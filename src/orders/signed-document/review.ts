@@ -4,6 +4,7 @@ import { Problem } from '../../platform/http/problem.ts';
 import { requireSecondPerson } from '../../platform/identity/same-person.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
+import { type ViolationDetail, violation } from '../../shared/wording/violations/violations.ts';
 import type { TextComparison } from '../../signed-pdf/contract.ts';
 import { compareText } from '../../signed-pdf/signed-pdf.ts';
 import { actorOf, type Reader } from '../callers.ts';
@@ -45,9 +46,9 @@ const contractMissing = (): Problem =>
     "The order has no contract file to compare with. Upload it to the order's `contract`.",
   );
 
-const invalid = (pointer: string, message: string): Problem =>
+const invalid = (pointer: string, detail: ViolationDetail): Problem =>
   new Problem('validation-failed', 'Nothing was accepted; see violations.', {
-    violations: [{ pointer, message }],
+    violations: [{ pointer, ...detail }],
   });
 
 const assertNotRejected = ({ rejection }: StoredVerdict): void => {
@@ -119,7 +120,8 @@ const chosenOf = (
 
   for (const [position, index] of (asked ?? []).entries()) {
     const signature = signatures[index];
-    if (!signature) throw invalid(`/signatures/${position}`, `expected an index below ${signatures.length}`);
+    if (!signature)
+      throw invalid(`/signatures/${position}`, { message: `expected an index below ${signatures.length}` });
     if (!isSound(signature))
       throw conflict('not_acceptable', `No review can accept signature ${index + 1}. ${signature.reason}`);
   }
@@ -129,10 +131,7 @@ const chosenOf = (
     .map(({ digest, certificate, doubts }, index) => ({ index, digest, certificate, doubts }))
     .filter(({ index }) => indexes.includes(index));
   if (!evidence && chosen.some(({ doubts }) => doubts?.some(({ code }) => code === 'untrusted')))
-    throw invalid(
-      '/evidence',
-      'expected outside evidence of who signed: the authority is unknown, so the identity was not verified',
-    );
+    throw invalid('/evidence', violation('evidence_required'));
   return chosen;
 };
 

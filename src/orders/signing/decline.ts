@@ -4,7 +4,9 @@ import { storableText } from '../../platform/http/text-schema.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { withoutPunctuation } from '../../shared/cpf-cnpj.ts';
 import { optional } from '../../shared/optional-field.ts';
+import { failsWith } from '../../shared/schema-violations.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
+import { violation } from '../../shared/wording/violations/violations.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
 import { assertAwaiting } from '../lifecycle/signing-state.ts';
@@ -23,7 +25,7 @@ export const declineSchema = z
     document: z
       .string()
       .overwrite(withoutPunctuation)
-      .refine(isCpf, 'expected a CPF: 11 digits, valid check digits')
+      .refine(isCpf, failsWith(violation('cpf')))
       .describe('The CPF of the person who will not sign.'),
     reason: optional(storableText(500).trim()).describe('Kept in the timeline. Not sent to the signers.'),
   })

@@ -2,6 +2,7 @@ import type { Principal } from '../../platform/http/auth.ts';
 import { requireSecondPerson } from '../../platform/identity/same-person.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
+import { type CodedViolation, violation } from '../../shared/wording/violations/violations.ts';
 import type { SigningRow } from '../lifecycle/signing-state.ts';
 import type { Actor } from '../model.ts';
 import { conflict } from '../problems.ts';
@@ -14,12 +15,10 @@ import { recordEvent } from '../store/timeline.ts';
 const maxYears = 5;
 
 /** Says what is wrong with the day of a signature on paper, if anything. */
-export const problemOfDay = (day: string, now: Date): string | undefined => {
+export const problemOfDay = (day: string, now: Date): CodedViolation | undefined => {
   const today = dayInBrazil(now);
   const earliest = `${Number(today.slice(0, 4)) - maxYears}${today.slice(4)}`;
-  return day >= earliest && day <= today
-    ? undefined
-    : `expected a day within the last ${maxYears} years, found ${day}`;
+  return day >= earliest && day <= today ? undefined : violation('signing_day', { maxYears, found: day });
 };
 
 /**

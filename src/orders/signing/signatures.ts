@@ -7,7 +7,9 @@ import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { withoutPunctuation } from '../../shared/cpf-cnpj.ts';
 import { startOfDay } from '../../shared/local-days.ts';
 import { optional } from '../../shared/optional-field.ts';
+import { failsWith } from '../../shared/schema-violations.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
+import { violation } from '../../shared/wording/violations/violations.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
 import { type NewSignature, type PendingOrder, withReport } from '../judge/report.ts';
@@ -39,7 +41,7 @@ export const signatureReportSchema = z.strictObject({
           document: z
             .string()
             .overwrite(withoutPunctuation)
-            .refine(isCpf, 'expected a CPF: 11 digits, valid check digits')
+            .refine(isCpf, failsWith(violation('cpf')))
             .describe('The CPF of the signer.'),
           signedAt: optional(z.iso.datetime({ offset: true, error: 'expected an RFC 3339 timestamp' })),
           signedOn: optional(z.iso.date({ error: 'expected a date like 2026-12-31' })).describe(
@@ -83,8 +85,8 @@ const invalid = (violations: FieldViolation[]): Problem =>
 const checkInstants = ({ signatures }: Report, createdAt: Date, now: Date): void => {
   const violations = signatures.flatMap(({ signedAt = '', signedOn, receivedAt }, index) => {
     if (signedOn !== undefined) {
-      const message = problemOfDay(signedOn, receivedAt ?? now);
-      return message ? [{ pointer: `/signatures/${index}/signedOn`, message }] : [];
+      const detail = problemOfDay(signedOn, receivedAt ?? now);
+      return detail ? [{ pointer: `/signatures/${index}/signedOn`, ...detail }] : [];
     }
 
     const at = Date.parse(signedAt);

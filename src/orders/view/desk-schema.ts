@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { inputExample, quorumInputSchema } from '../../quorum/quorum.ts';
+import { violationCodeShape } from '../../shared/schema-violations.ts';
 import { summaryExample } from './examples.ts';
 import { orderSummarySchema, simulationSchema } from './schema.ts';
 
@@ -120,7 +121,7 @@ export const checkedOrdersSchema = z
     items: z
       .array(
         z.object({
-          violations: z.array(z.object({ pointer: z.string(), message: z.string() })),
+          violations: z.array(z.object({ pointer: z.string(), message: z.string(), ...violationCodeShape })),
           problem: z
             .string()
             .nullable()

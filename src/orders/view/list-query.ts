@@ -28,7 +28,11 @@ export const periodOf = (start?: string, end?: string): Record<'from' | 'to', Da
         : 'The period is empty, because it ends where the day `to` begins.',
       {
         violations: [
-          { pointer: '/to', message: 'expected a day after `from`; for one day, give the next day' },
+          {
+            pointer: '/to',
+            code: 'end_before_start',
+            message: 'expected a day after `from`; for one day, give the next day',
+          },
         ],
       },
     );

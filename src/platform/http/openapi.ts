@@ -1,6 +1,7 @@
 import swagger from '@fastify/swagger';
 import Fastify from 'fastify';
 import { jsonSchemaTransform } from 'fastify-type-provider-zod';
+import { violationCodeShape } from '../../shared/schema-violations.ts';
 import { openOnce } from '../concurrency.ts';
 import type { App } from './app.ts';
 import { type JsonSchema, openSchemas } from './open-schemas.ts';
@@ -73,6 +74,7 @@ const problemSchema = {
       description:
         'The stable cause of some problems, such as `already_decided` for a `conflict` of an order.',
     },
+    table: { type: 'string', description: 'For `query-invalid`: the table that the token may not read.' },
     requestId: { type: 'string' },
     violations: {
       type: 'array',
@@ -84,6 +86,12 @@ const problemSchema = {
         properties: {
           pointer: { type: 'string', description: 'JSON pointer into the request body (RFC 6901).' },
           message: { type: 'string' },
+          code: { type: 'string', description: violationCodeShape.code.description },
+          params: {
+            type: 'object',
+            additionalProperties: {},
+            description: violationCodeShape.params.description,
+          },
         },
       },
     },

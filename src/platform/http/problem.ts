@@ -1,5 +1,7 @@
+import type { ViolationDetail } from '../../shared/wording/violations/violations.ts';
+
 /** One validation error: a JSON pointer into the body, and a message with what was expected and found. */
-export type FieldViolation = { pointer: string; message: string };
+export type FieldViolation = { pointer: string } & ViolationDetail;
 
 /**
  * The problem types of the API (RFC 9457). A type is stable: clients branch on it. It is given as a path

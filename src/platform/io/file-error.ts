@@ -30,6 +30,7 @@ export class FileError extends ExpectedError {
   }
 }
 
+export const excerpt = (text: string): string => (text.length > 40 ? `${text.slice(0, 39)}…` : text);
+
 /** A value for a message: in quotes and at most 40 characters long. */
-export const quoted = (text: string): string =>
-  JSON.stringify(text.length > 40 ? `${text.slice(0, 39)}…` : text);
+export const quoted = (text: string): string => JSON.stringify(excerpt(text));

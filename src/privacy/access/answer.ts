@@ -13,6 +13,7 @@ import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import { publicationsOf } from '../../publish/publish.ts';
 import { type Caller, purposeSchema, type ReportMaker, type ReportRequest } from '../../reports/reports.ts';
 import { maskText } from '../../shared/mask.ts';
+import { detailOf } from '../../shared/schema-violations.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
 import { plainDocument } from '../../shared/written/document.ts';
 import type { ArchivedRows, Search } from '../contract.ts';
@@ -50,14 +51,15 @@ const notes = [
 export const parseSubjectRequest = (body: unknown): { cpf: string; purpose: string } => {
   const given = typeof body === 'object' && body !== null ? (body as Record<string, unknown>) : {};
   const purpose = purposeSchema.safeParse(given.purpose);
-  const violations: FieldViolation[] = (purpose.error?.issues ?? []).map(({ message }) => ({
+  const violations: FieldViolation[] = (purpose.error?.issues ?? []).map((issue) => ({
     pointer: '/purpose',
-    message,
+    ...detailOf(issue),
   }));
   const cpf = typeof given.document === 'string' ? [plainDocument(given.document)].find(isCpf) : undefined;
   if (cpf === undefined)
     violations.push({
       pointer: '/document',
+      code: 'cpf',
       message: 'expected a valid CPF: eleven digits with valid check digits',
     });
   if (cpf === undefined || !purpose.success)

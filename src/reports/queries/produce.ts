@@ -87,7 +87,7 @@ const write = ({ format, options }: ReportRequest, sheets: readonly Sheet[]): Pr
 const failureOf = (name: string, error: unknown): unknown => {
   if (!(error instanceof QueryError)) return error;
   if (error.fault === 'query')
-    return new ReportQueryError(maskText(`${name}: ${error.message}`).slice(0, 2_000));
+    return new ReportQueryError(maskText(`${name}: ${error.message}`).slice(0, 2_000), error.table);
 
   return /^out of memory/i.test(error.message)
     ? new ReportTooLargeError(`${name} exceeded the memory limit. Add filters or use fewer groups.`)

@@ -2,6 +2,8 @@ import { z } from 'zod';
 import { type FieldViolation, Problem } from '../../platform/http/problem.ts';
 import { readBySchema } from '../../platform/http/violations.ts';
 import type { QueryReference } from '../../queries/queries.ts';
+import { failsWith } from '../../shared/schema-violations.ts';
+import { violation } from '../../shared/wording/violations/violations.ts';
 import type { ReportRequest } from '../contract.ts';
 import { parseQueryRequest } from '../queries/request.ts';
 import { queryKind } from '../report.ts';
@@ -14,11 +16,17 @@ import { parseReportRequest } from './parse.ts';
 export const purposeSchema = z
   .string()
   .trim()
-  .min(5, 'expected the reason for the request, in 5 to 500 characters')
-  .max(500, 'expected the reason for the request, in 5 to 500 characters')
+  .min(5, failsWith(violation('purpose_required')))
+  .max(500, failsWith(violation('purpose_required')))
   // biome-ignore lint/suspicious/noControlCharactersInRegex: what can't be stored or breaks a line of the trail
-  .regex(/^[^\u0000-\u001f\u007f]*$/, 'expected text without control characters')
-  .refine((text) => text.isWellFormed(), 'expected well-formed Unicode')
+  .regex(
+    /^[^\u0000-\u001f\u007f]*$/,
+    failsWith({ code: 'characters', message: 'expected text without control characters' }),
+  )
+  .refine(
+    (text) => text.isWellFormed(),
+    failsWith({ code: 'characters', message: 'expected well-formed Unicode' }),
+  )
   .describe('Why the data is needed. Kept in the audit trail.');
 
 /** The request fields other than the report's definition: purpose, masking and notifications. */
@@ -31,7 +39,7 @@ export const deliveryFields = {
   notify: z
     .strictObject({
       email: z
-        .email('expected an e-mail address')
+        .email(failsWith(violation('email')))
         .max(254)
         .optional()
         .describe('Receives an e-mail with a link to the report, never the data.'),
@@ -84,11 +92,12 @@ export const parseReportBody = ({ callbackProblem, sendsMail }: BodyDeps, body: 
     });
   const { email, callbackUrl } = delivered.data?.notify ?? {};
   const unreachable = callbackUrl === undefined ? undefined : callbackProblem?.(callbackUrl);
-  if (unreachable) violations.push({ pointer: '/notify/callbackUrl', message: unreachable });
+  if (unreachable)
+    violations.push({ pointer: '/notify/callbackUrl', code: 'callback_url', message: unreachable });
   if (email !== undefined && !sendsMail)
     violations.push({
       pointer: '/notify/email',
-      message: 'e-mail is not configured (SMTP_URL is not set)',
+      ...violation('email_not_configured'),
     });
   if (!delivered.data || request === null || violations.length > 0) throw refused(violations);
   return { request, reference, ...delivered.data };

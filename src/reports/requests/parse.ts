@@ -2,6 +2,8 @@ import { z } from 'zod';
 import { stateFilterShape } from '../../orders/orders.ts';
 import type { FieldViolation } from '../../platform/http/problem.ts';
 import { readBySchema } from '../../platform/http/violations.ts';
+import { failsWith } from '../../shared/schema-violations.ts';
+import { violation } from '../../shared/wording/violations/violations.ts';
 import { readDocument } from '../../shared/written/document.ts';
 import type { ParameterName, ReportRequest } from '../contract.ts';
 import { findKind, parametersOf, reportKinds } from '../kinds/kinds.ts';
@@ -19,9 +21,15 @@ const id = z
   // misleading empty report.
   .refine(
     (text) => !/\p{Cc}/u.test(text),
-    'expected text without control characters, such as line breaks or tabs',
+    failsWith({
+      code: 'characters',
+      message: 'expected text without control characters, such as line breaks or tabs',
+    }),
   )
-  .refine((text) => text.isWellFormed(), 'expected text without lone surrogates');
+  .refine(
+    (text) => text.isWellFormed(),
+    failsWith({ code: 'characters', message: 'expected text without lone surrogates' }),
+  );
 
 /** A customer id. A CPF or CNPJ loses its punctuation, because orders store it that way. */
 const clientId = id.overwrite((text) => readDocument(text) ?? text);
@@ -51,7 +59,7 @@ export const reportRequestSchema = z.strictObject({
   to: instant.optional().describe('Orders created before.'),
   status: z
     .string()
-    .regex(/^[a-z][a-z_]{0,39}$/, 'expected an order status, such as concluida')
+    .regex(/^[a-z][a-z_]{0,39}$/, failsWith(violation('order_status')))
     .optional(),
   format: z.enum(reportFormats),
   options: z
@@ -93,7 +101,7 @@ const kindViolations = (input: unknown): FieldViolation[] => {
   const violations: FieldViolation[] = [];
   const { from, to, format, options } = input;
   if (typeof from === 'string' && typeof to === 'string' && Date.parse(from) >= Date.parse(to)) {
-    violations.push({ pointer: '/to', message: 'expected a time after `from`' });
+    violations.push({ pointer: '/to', ...violation('end_before_start') });
   }
   for (const name of ['separator', 'bom'] as const) {
     if (isRecord(options) && options[name] !== undefined && format !== 'csv') {
@@ -114,12 +122,13 @@ const kindViolations = (input: unknown): FieldViolation[] => {
     if (!isGiven(name))
       violations.push({
         pointer: `/parameters/${name}`,
+        code: 'required',
         message: `required for ${kind.name}`,
       });
   }
   const oneOf = parametersOf(kind, 'one-of');
   if (oneOf.length > 0 && !oneOf.some(isGiven)) {
-    violations.push({ pointer: '/parameters', message: `expected one of ${oneOf.join(', ')}, found none` });
+    violations.push({ pointer: '/parameters', ...violation('one_of_required', { names: oneOf }) });
   }
   for (const name of parameterNames) {
     if (isGiven(name) && !taken.includes(name)) {

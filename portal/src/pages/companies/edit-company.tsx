@@ -1,6 +1,7 @@
 import { useParams, useSearch } from '@tanstack/react-router';
 import { useMemo } from 'react';
 import type { CompanyMandate, MandateCompany, MandateTemplate } from '../../../../src/client/openapi.ts';
+import { violationText } from '../../../../src/shared/wording/violations/violations.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Notice } from '../../parts/notice.tsx';
 import { Page } from '../../parts/page.tsx';
@@ -132,7 +133,7 @@ const Editor = (props: Props) => {
     onChange,
   };
   const unclassified =
-    view && kind === '' ? [{ pointer: changeKindPointer, message: 'required for this paper' }] : [];
+    view && kind === '' ? [{ pointer: changeKindPointer, text: violationText('required') }] : [];
 
   return (
     <ProposalPage

@@ -1,8 +1,8 @@
 import type { Names } from '../../../../src/shared/wording/mandates.ts';
+import { translateViolation } from '../../../../src/shared/wording/violations/violations.ts';
 import type { Query, ResponseOf } from '../../api/client.ts';
 import { type Option, SelectField } from '../../parts/field.tsx';
 import { Notice } from '../../parts/notice.tsx';
-import { violationWords } from '../../words/violations.ts';
 
 export type Sheet = ResponseOf<'POST /v1/mandates/sheets'>;
 type Question = Sheet['questions'][number];
@@ -128,13 +128,12 @@ const fileErrors: Names = {
   value: 'Uma célula mesclada ocupa mais de uma coluna. Desfaça a mesclagem.',
 };
 
-const errorWords = ({ line, field, message }: Sheet['errors'][number]): string => {
+const errorWords = ({ line, field, found, ...detail }: Sheet['errors'][number]): string => {
   const place = [line !== null && `Linha ${line}`, columns[field]].filter(Boolean).join(', ');
   const isOfFile = /^[a-z-]+$/.test(field) && !columns[field];
-  const found = /; found "(.*)" \(column /.exec(message)?.[1];
   const problem =
     fileErrors[field] ??
-    (isOfFile ? 'O arquivo não pôde ser lido. Salve como .xlsx ou .csv.' : violationWords(message));
+    (isOfFile ? 'O arquivo não pôde ser lido. Salve como .xlsx ou .csv.' : translateViolation(detail));
   return `${place && `${place}: `}${problem}${found ? ` A célula tem “${found}”.` : ''}`;
 };
 
@@ -159,8 +158,7 @@ const readingWords = (assumed: NonNullable<Sheet['assumed']>): string[] => [
   ...assumed.dayFirstColumns.map((title) => `Em “${title}”, as datas têm o dia antes do mês.`),
 ];
 
-const noticeWords = ({ line, code, field, message }: Sheet['notices'][number]): string => {
-  const [, title, role] = /^"(.*)" does not count as "(.*?)"/.exec(message) ?? [];
+const noticeWords = ({ line, code, field, message, title, role }: Sheet['notices'][number]): string => {
   const words: Names = {
     renamed: 'este CPF está cadastrado com outro nome.',
     cleared: `a célula vazia apaga o dado cadastrado em ${columns[field]}.`,

@@ -4,6 +4,7 @@ import type {
   NewConsorcioSimulation,
 } from '../../../../src/client/openapi.ts';
 import { money } from '../../../../src/shared/wording/formats.ts';
+import { violationText } from '../../../../src/shared/wording/violations/violations.ts';
 import type { Violation } from '../../api/problem.ts';
 import { centsOf } from '../../format.ts';
 
@@ -86,12 +87,12 @@ export const requestOf = (
   ): Value | undefined => {
     if (text.trim() === '') return undefined;
     const value = parse(text);
-    if (value === null) violations.push({ pointer, message: expected });
+    if (value === null) violations.push({ pointer, text: expected });
     return value ?? undefined;
   };
-  const percent = 'expected a percentage from 0 to 100';
-  const term = 'expected 1 to 240 months';
-  const cents = read('/valor', wish.value, centsOf, 'not an amount');
+  const percent = violationText('percentage');
+  const term = 'Escreva de 1 a 240 meses.';
+  const cents = read('/valor', wish.value, centsOf, violationText('amount'));
   const prazo = read('/prazo', wish.months, monthsOf, term);
   const reajusteAnual = read('/reajusteAnual', wish.change, percentageOf, percent);
   const lance = wish.hasBid
@@ -102,7 +103,8 @@ export const requestOf = (
       }
     : undefined;
   const bid = lance ? Number(lance.recursosProprios) + Number(lance.embutido) : 0;
-  if (bid > 100) violations.push({ pointer: '/lance/embutido', message: 'expected a bid of at most 100 %' });
+  if (bid > 100)
+    violations.push({ pointer: '/lance/embutido', text: 'O lance todo é de no máximo 100% do crédito.' });
 
   const percentual = read('/parcelaReduzida/percentual', wish.reduction?.share ?? '', percentageOf, percent);
   const mes = lance?.mes ?? read('/parcelaReduzida/mes', wish.reduction?.month ?? '', monthsOf, term);

@@ -58,7 +58,7 @@ export const DashboardsPage = () => {
       {apply.problem && (
         <ProblemNotice problem={apply.problem}>
           <pre>
-            {apply.problem.violations.map(({ pointer, message }) => `${pointer}: ${message}`).join('\n') ||
+            {apply.problem.violations.map(({ pointer, text }) => `${pointer}: ${text}`).join('\n') ||
               apply.problem.detail}
           </pre>
         </ProblemNotice>

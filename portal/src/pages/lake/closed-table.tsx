@@ -1,9 +1,4 @@
-import type { ApiProblem } from '../../api/problem.ts';
 import { Notice } from '../../parts/notice.tsx';
-
-/** Returns the table for which a query was denied, if that is why it failed. */
-export const deniedTable = ({ detail }: Pick<ApiProblem, 'detail'>): string | undefined =>
-  /(?:^|: )(\S+) is restricted to /.exec(detail)?.[1];
 
 /** Says how to get access to a table. Like the API, it does not tell a closed table from one that does not exist. */
 export const ClosedTable = ({ table }: { table: string }) => (

@@ -2,8 +2,7 @@ import type { QueryNotice } from '../../../../src/client/openapi.ts';
 import type { ApiProblem } from '../../api/problem.ts';
 import { Notice } from '../../parts/notice.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
-import { violationWords } from '../../words/violations.ts';
-import { ClosedTable, deniedTable } from './closed-table.tsx';
+import { ClosedTable } from './closed-table.tsx';
 import { sqlErrorWords } from './sql-errors.ts';
 
 const listed = (names: readonly string[]): string => new Intl.ListFormat('pt-BR').format(new Set(names));
@@ -31,16 +30,13 @@ export const MaskNotice = ({ notices = [] }: { notices: readonly QueryNotice[] |
 
 /** Says why a query failed. The engine's own message is shown at once only if it has no translation. */
 export const QueryProblem = ({ problem, retry }: { problem: ApiProblem; retry?: () => unknown }) => {
-  const denied = deniedTable(problem);
-  if (denied) return <ClosedTable table={denied} />;
+  if (problem.table) return <ClosedTable table={problem.table} />;
 
   const words = sqlErrorWords(problem.detail);
   if (!words)
     return (
       <ProblemNotice problem={problem} retry={retry}>
-        <pre>
-          {problem.violations.map(({ message }) => violationWords(message)).join('\n') || problem.detail}
-        </pre>
+        <pre>{problem.violations.map(({ text }) => text).join('\n') || problem.detail}</pre>
       </ProblemNotice>
     );
 

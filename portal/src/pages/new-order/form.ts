@@ -4,6 +4,7 @@ import type {
   QuorumRules,
   QuorumTemplate,
 } from '../../../../src/client/openapi.ts';
+import { violationText } from '../../../../src/shared/wording/violations/violations.ts';
 import type { Body } from '../../api/client.ts';
 import type { Violation } from '../../api/problem.ts';
 import { centsOf, plainDocument } from '../../format.ts';
@@ -280,7 +281,7 @@ export const orderBody = (
     callbackUrl: text(state.callbackUrl),
     ...(declaresSigning(state, standards) ? declared(state, made) : {}),
   };
-  return { body, violations: unread ? [{ pointer: '/amountCents', message: 'not an amount' }] : [] };
+  return { body, violations: unread ? [{ pointer: '/amountCents', text: violationText('amount') }] : [] };
 };
 
 const partyOf = ({ type, document }: PartyState): OrderBody['requester'] => ({

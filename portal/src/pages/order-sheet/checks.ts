@@ -3,7 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { CheckedOrders, OrderSummary } from '../../../../src/client/openapi.ts';
 import type { Call } from '../../api/client.ts';
-import type { ApiProblem } from '../../api/problem.ts';
+import { type ApiProblem, type Violation, violationOf } from '../../api/problem.ts';
 import { isoDay, startOfDay } from '../../format.ts';
 import { useDesk } from '../../session/session.tsx';
 import { emptyOrder, repeatedBy } from '../new-order/form.ts';
@@ -13,7 +13,10 @@ import type { Order } from './sheet.ts';
  * The API's validation and quorum simulation of one row. `same` is a recent order that the row would
  * duplicate.
  */
-export type CheckedRow = CheckedOrders['items'][number] & { readonly same?: OrderSummary | undefined };
+export type CheckedRow = Omit<CheckedOrders['items'][number], 'violations'> & {
+  readonly violations: readonly Violation[];
+  readonly same?: OrderSummary | undefined;
+};
 
 /** How many days back to look for a duplicate, as in the single-order form. */
 const recentDays = 7;
@@ -78,7 +81,13 @@ export const useChecks = (orders: readonly Order[]) => {
             : undefined,
         ),
       );
-      const found = items.map((item, at) => [missing[at] ?? '', { ...item, same: same[at] }] as const);
+      const found = items.map(
+        (item, at) =>
+          [
+            missing[at] ?? '',
+            { ...item, violations: item.violations.map(violationOf), same: same[at] },
+          ] as const,
+      );
       setAnswers((before) => new Map([...before, ...found]));
       return null;
     },

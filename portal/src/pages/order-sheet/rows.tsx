@@ -10,7 +10,6 @@ import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
 import { orderState, type State } from '../../words/order-state.ts';
-import { violationWords } from '../../words/violations.ts';
 import { partyName } from '../../words/words.ts';
 import type { CheckedRow } from './checks.ts';
 import { Reading } from './reading.tsx';
@@ -185,11 +184,9 @@ const Outcome = ({ row }: { row: CheckedRow | undefined }) => {
           </Link>
         </StateWord>
       )}
-      {[...others.map(({ message }) => violationWords(message)), ...(simulation?.remedy ?? [])].map(
-        (text) => (
-          <small key={text}>{text}</small>
-        ),
-      )}
+      {[...others.map(({ text }) => text), ...(simulation?.remedy ?? [])].map((text) => (
+        <small key={text}>{text}</small>
+      ))}
     </>
   );
 };

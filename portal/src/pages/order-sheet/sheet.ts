@@ -1,4 +1,5 @@
 import type { AreaStandards, OrderSheet } from '../../../../src/client/openapi.ts';
+import { violationText } from '../../../../src/shared/wording/violations/violations.ts';
 import type { Violation } from '../../api/problem.ts';
 import { plainDocument } from '../../format.ts';
 import { nextId } from '../../parts/next-id.ts';
@@ -86,10 +87,19 @@ const pointers = {
  */
 const isShortened = (text: string): boolean => /^\d([.,]\d{1,9})?E\+[1-9]\d$/.test(text.trim());
 
+const cellProblems = {
+  'not-an-amount': violationText('amount'),
+  'cell-error': violationText('cell_error'),
+  shortened: 'A planilha encurtou este número. Digite-o inteiro, ou formate a coluna como texto.',
+  ambiguous: 'Pode ser um CPF ou um CNPJ sem os zeros iniciais. Digite-o inteiro.',
+  'no-column': 'Escolha acima a coluna deste campo.',
+  misaligned: 'A linha tem mais células que títulos, ou aspas abertas. Digite o valor e o contrato.',
+};
+
 const cellViolations = (row: Row): Violation[] =>
   (['document', 'amount', 'contractId'] as const).flatMap((field) => {
     const problem = row.problems?.[field] ?? (isShortened(row[field]) && 'shortened');
-    return problem ? [{ pointer: pointers[field], message: `cell: ${problem}` }] : [];
+    return problem ? [{ pointer: pointers[field], text: cellProblems[problem] }] : [];
   });
 
 /** Converts each row to an order request, with the violations that prevent sending it. */

@@ -1,6 +1,7 @@
 import { Button, Checkbox } from '@mantine/core';
 import { useId, useState } from 'react';
 import type { Order, SignedDocument } from '../../../../src/client/openapi.ts';
+import { violationText } from '../../../../src/shared/wording/violations/violations.ts';
 import type { Violation } from '../../api/problem.ts';
 import { document as masked } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
@@ -70,9 +71,9 @@ export const ReviewWarnings = ({ item }: Pick<Props, 'item'>) =>
 
 const violationsOf = ({ reason, evidence }: Review, needsEvidence: boolean): Violation[] => [
   ...(needsEvidence && evidence.trim().length < 3
-    ? [{ pointer: '/evidence', message: 'expected outside evidence' }]
+    ? [{ pointer: '/evidence', text: violationText('evidence_required') }]
     : []),
-  ...(reason.trim().length < 3 ? [{ pointer: '/reason', message: 'expected the reason for accepting' }] : []),
+  ...(reason.trim().length < 3 ? [{ pointer: '/reason', text: 'Diga por que aceita o documento.' }] : []),
 ];
 
 const ReviewDialog = ({ close, ...props }: Props & { close: () => void }) => {

@@ -97,7 +97,7 @@ const RecordSignatures = ({ order, close }: { order: Order; close: () => void })
     });
     const unstated = signersOfSeveral(order, form)
       .filter(({ document }) => !form.capacities?.[document]?.length)
-      .map((_, index) => ({ pointer: `/capacities/${index}`, message: 'expected the parties signed for' }));
+      .map((_, index) => ({ pointer: `/capacities/${index}`, text: 'Marque por quem cada pessoa assinou.' }));
     setRefused([...violations, ...unstated]);
     if (violations.length + unstated.length === 0) void send.run(form.file);
   };

@@ -1,4 +1,5 @@
 import type { Order } from '../../../../src/client/openapi.ts';
+import { violationText } from '../../../../src/shared/wording/violations/violations.ts';
 import type { Violation } from '../../api/problem.ts';
 import { date, document as masked, plainDocument } from '../../format.ts';
 
@@ -70,11 +71,11 @@ export const checkSignatureForm = (
   const earliest = `${Number(today.slice(0, 4)) - maxYears}${today.slice(4)}`;
   const isInTime = form.signedOn >= earliest && form.signedOn <= today;
 
-  const checks: [isWrong: boolean, pointer: string, message: string][] = [
-    [signersOf(form).length === 0, '/chosen', 'expected a signer'],
-    [form.other.trim() !== '' && !isCpf(plainDocument(form.other)), '/other', 'expected a CPF'],
-    [!isInTime, '/signedOn', `expected a day within the last ${maxYears} years`],
-    [form.file ? form.file.size > maxBytes : !isFileOptional, '/file', 'expected the signed paper'],
+  const checks: [isWrong: boolean, pointer: string, text: string][] = [
+    [signersOf(form).length === 0, '/chosen', 'Marque quem assinou.'],
+    [form.other.trim() !== '' && !isCpf(plainDocument(form.other)), '/other', violationText('cpf')],
+    [!isInTime, '/signedOn', violationText('signing_day', { maxYears, found: form.signedOn })],
+    [form.file ? form.file.size > maxBytes : !isFileOptional, '/file', violationText('document_file')],
   ];
-  return checks.flatMap(([isWrong, pointer, message]) => (isWrong ? [{ pointer, message }] : []));
+  return checks.flatMap(([isWrong, pointer, text]) => (isWrong ? [{ pointer, text }] : []));
 };

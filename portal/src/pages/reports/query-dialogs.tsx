@@ -13,7 +13,7 @@ import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { redirect } from '../../session/person.ts';
 import { useDesk } from '../../session/session.tsx';
 import { isRunning, reportState } from '../../words/reports.ts';
-import { ClosedTable, deniedTable } from '../lake/closed-table.tsx';
+import { ClosedTable } from '../lake/closed-table.tsx';
 import { MaskNotice } from '../lake/query-notices.tsx';
 import { sqlErrorWords } from '../lake/sql-errors.ts';
 import { RepeatFields, repeatFor, untilOf } from './repeat-fields.tsx';
@@ -102,7 +102,7 @@ const Delivery = ({ placed }: { placed: Report }) => {
   const problem = error ?? download.problem;
   if (problem) return <ProblemNotice problem={problem} />;
 
-  const denied = deniedTable({ detail: report.failure?.message ?? '' });
+  const denied = report.failure?.table;
   if (denied) return <ClosedTable table={denied} />;
 
   const { tone, word } = reportState(report);

@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { storableText as text } from '../../../platform/http/text-schema.ts';
+import { failsWith } from '../../../shared/schema-violations.ts';
 import { isCpf } from '../../../shared/wording/check-digits.ts';
+import { violation } from '../../../shared/wording/violations/violations.ts';
 import { plainDocument } from '../../../shared/written/document.ts';
 
 const id = text(200).min(1);
@@ -82,14 +84,14 @@ const relativeSettlement = z
     cpf: z
       .string()
       .overwrite(plainDocument)
-      .refine(isCpf, 'expected a CPF: 11 digits with valid check digits')
+      .refine(isCpf, failsWith({ code: 'cpf', message: 'expected a CPF: 11 digits with valid check digits' }))
       .exactOptional()
       .describe("The spouse's CPF. Required if the source does not know who the spouse is."),
     name: text(200).min(2),
     email: z.email().max(254),
     phone: z
       .string()
-      .regex(/^\+?\d{10,15}$/, 'expected 10 to 15 digits, with an optional +')
+      .regex(/^\+?\d{10,15}$/, failsWith(violation('phone')))
       .exactOptional(),
   })
   .describe('Names a spouse or assistant who must sign and whom the source does not know.');

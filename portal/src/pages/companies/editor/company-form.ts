@@ -1,6 +1,7 @@
 import type { MandateCompany, MandateDocument, MandateTemplate } from '../../../../../src/client/openapi.ts';
 import { instrumentName } from '../../../../../src/shared/wording/mandates.ts';
 import { longForm } from '../../../../../src/shared/wording/rules.ts';
+import { violationText } from '../../../../../src/shared/wording/violations/violations.ts';
 import type { Violation } from '../../../api/problem.ts';
 import { plainDocument } from '../../../format.ts';
 import type { Option } from '../../../parts/field.tsx';
@@ -292,6 +293,6 @@ export const shownViolations = (violations: readonly Violation[] = []): Violatio
     pointer: shownPointer(one.pointer),
     // Roles are keys, so the API takes a blank one for an unknown field.
     ...(/\/signers\/\d+(\/roles)?\/$/.test(one.pointer) && {
-      message: 'expected at least one role or mandatory person',
+      text: violationText('signers_required'),
     }),
   }));

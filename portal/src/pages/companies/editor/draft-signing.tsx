@@ -5,7 +5,6 @@ import type { Body } from '../../../api/client.ts';
 import { useApiQuery } from '../../../parts/api-query.ts';
 import { Notice } from '../../../parts/notice.tsx';
 import { ProblemNotice } from '../../../parts/problem-notice.tsx';
-import { violationWords } from '../../../words/violations.ts';
 import { CompanyLink } from '../links.tsx';
 import { Impact } from '../preview.tsx';
 import { SigningTable } from '../signing-table.tsx';
@@ -52,10 +51,10 @@ export type DraftOptions = Omit<Body<'POST /v1/mandates/changes/preview'>, 'reco
 
 type Labels = Readonly<Record<string, string>>;
 
-const missingWords = ({ pointer, message }: { pointer: string; message: string }, labels: Labels): string => {
+const missingWords = ({ pointer, text }: { pointer: string; text: string }, labels: Labels): string => {
   const [, list = '', index] = /^\/records\/companies\/0\/(\w+)\/(\d+)/.exec(pointer) ?? [];
   const numbered = entryNames[list] ? `${entryNames[list]} ${Number(index) + 1}` : 'Empresa';
-  return `${labels[`${list}/${index}`] ?? numbered}: ${violationWords(message)}`;
+  return `${labels[`${list}/${index}`] ?? numbered}: ${text}`;
 };
 
 /**

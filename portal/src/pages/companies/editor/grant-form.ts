@@ -4,6 +4,7 @@ import type {
   MandateRepresentative,
   MandateRule,
 } from '../../../../../src/client/openapi.ts';
+import { violationText } from '../../../../../src/shared/wording/violations/violations.ts';
 import type { Violation } from '../../../api/problem.ts';
 import { amount } from '../../../format.ts';
 import { freeInstrumentId, recordPointer } from './company-form.ts';
@@ -348,5 +349,5 @@ export const unanswered = (record: MandateCompany, { paper, ...form }: GrantForm
     )
     .map(({ name }) => ({
       pointer: `${paperPointer(record)}/${name}`,
-      message: 'required for a power of attorney',
+      text: violationText('required'),
     }));

@@ -1,4 +1,5 @@
 import type { MandateCompany, MandateRule } from '../../../../../src/client/openapi.ts';
+import { violationText } from '../../../../../src/shared/wording/violations/violations.ts';
 import type { Violation } from '../../../api/problem.ts';
 import { recordPointer } from './company-form.ts';
 import { isGrant } from './entry-fields.ts';
@@ -261,7 +262,7 @@ const lacksActs = (form: Row, instrument: Row): boolean => {
 export const openQuestions = (record: MandateCompany, form: Row, offered: Offered): Violation[] => {
   const required = (path: string) => ({
     pointer: `${recordPointer}/${path}`,
-    message: 'required for this paper',
+    text: violationText('required'),
   });
 
   const ofInstruments = rowsIn(form.values, 'instruments').flatMap((instrument, index) =>
@@ -271,7 +272,7 @@ export const openQuestions = (record: MandateCompany, form: Row, offered: Offere
       if (answer === 'authorised') {
         const { length } = wordsOf(instrument, name);
         const whose = required(`instruments/${index}/${name}By`);
-        if (length > maxWords) return [{ ...whose, message: `expected at most ${maxWords} characters` }];
+        if (length > maxWords) return [{ ...whose, text: violationText('too_long', { max: maxWords }) }];
         return length === 0 ? [whose] : [];
       }
       if (answer !== 'own') return answer === '' ? [question] : [];
@@ -282,7 +283,10 @@ export const openQuestions = (record: MandateCompany, form: Row, offered: Offere
       return offered.powers
         .filter(({ value }) => acts.includes(value) && !named.includes(value))
         .slice(0, 1)
-        .map((act) => ({ ...question, message: `expected a rule for the act ${act.name}` }));
+        .map((act) => ({
+          ...question,
+          text: `Nenhuma regra cita “${act.name}”. Lance a regra do documento para este ato; se ele não tem, lance uma que o proíba salvo autorização.`,
+        }));
     }),
   );
   const ofGrants = rowsIn(form.values, 'instruments').flatMap((instrument, index) =>

@@ -3,7 +3,6 @@ import { type ReactNode, useContext } from 'react';
 import { AddButton, RemoveButton } from '../../../parts/buttons.tsx';
 import { fieldId, Violations } from '../../../parts/field.tsx';
 import { nextId } from '../../../parts/next-id.ts';
-import { violationWords } from '../../../words/violations.ts';
 import { Control, useEditing } from './controls.tsx';
 import { isMissingFrom } from './in-paper.ts';
 import { KnownPerson } from './known-person.tsx';
@@ -107,7 +106,7 @@ export const RowBox = ({
         <MoreFields {...props} of={title} />
         {onRemove && <RemoveButton what={title} onClick={onRemove} />}
       </div>
-      {[...new Set(wrong.map(({ message }) => violationWords(message)))].map((words) => (
+      {[...new Set(wrong.map(({ text }) => text))].map((words) => (
         <p key={words} className="mantine-InputWrapper-error error">
           {words}
         </p>

@@ -1,6 +1,7 @@
 import { Button, Checkbox } from '@mantine/core';
 import { useMemo } from 'react';
 import type { CompanyMandate, MandateCompany, MandateTemplate } from '../../../../../src/client/openapi.ts';
+import { violationText } from '../../../../../src/shared/wording/violations/violations.ts';
 import type { Violation } from '../../../api/problem.ts';
 import { fieldsOf, SelectField, TextField } from '../../../parts/field.tsx';
 import { Section } from '../../../parts/section.tsx';
@@ -53,7 +54,7 @@ const unansweredIn = (board: Board, { instruments = [] }: MandateCompany): Viola
     ...(isDated ? [] : [`${recordPointer}/instruments/${instruments.length - 1}/issued`]),
     ...board.officers.filter(({ outcome }) => outcome === '').map(({ index }) => `/board/${index}`),
   ];
-  return pointers.map((pointer) => ({ pointer, message: 'required for this paper' }));
+  return pointers.map((pointer) => ({ pointer, text: violationText('required') }));
 };
 
 type Part = { board: Board; record: MandateCompany; onChange: (part: Partial<Board>) => void };

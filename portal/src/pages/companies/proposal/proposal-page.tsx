@@ -2,6 +2,7 @@ import { Button } from '@mantine/core';
 import { useNavigate } from '@tanstack/react-router';
 import { type ReactNode, useMemo, useState } from 'react';
 import type { MandateCompany } from '../../../../../src/client/openapi.ts';
+import { violationText } from '../../../../../src/shared/wording/violations/violations.ts';
 import type { Violation } from '../../../api/problem.ts';
 import { document } from '../../../format.ts';
 import { useChange } from '../../../parts/action.ts';
@@ -85,7 +86,7 @@ const useSending = <State,>(
 
   const [missing, setMissing] = useState<readonly Violation[]>([]);
   const submit = (): void => {
-    const shortReason = { pointer: '/reason', message: `expected at least ${minReason} characters` };
+    const shortReason = { pointer: '/reason', text: violationText('too_short', { min: minReason }) };
     const open = reason.trim().length < minReason ? [...unanswered, shortReason] : unanswered;
     setMissing(open);
     if (open.length === 0) void send.run();

@@ -1,0 +1,128 @@
+import { money } from '../formats.ts';
+import { withParams } from './entry.ts';
+
+/** Mistakes in an order, its review or its signatures. */
+export const orderViolations = {
+  area_unknown: { en: 'unknown area', pt: 'Esta área não existe.' },
+  area_inactive: { en: 'the area is inactive', pt: 'Esta área está encerrada.' },
+  callbacks_disabled: {
+    en: 'not allowed: callbacks are disabled for this area',
+    pt: 'A área não aceita endereço de retorno.',
+  },
+  contract_required: {
+    en: 'required: the signing URL contains {contractId}',
+    pt: 'Informe o contrato: ele faz parte do endereço para assinar.',
+  },
+  amount_required: {
+    en: 'required: this area does not accept orders without an amount',
+    pt: 'A área exige o valor da ordem.',
+  },
+  open_amount_not_allowed: {
+    en: 'allowed only without amountCents, and only in an area with no maximum amount',
+    pt: 'Valor em aberto só vale sem um valor, e em área sem valor máximo.',
+  },
+  party_repeated: { en: 'this party is already in the order', pt: 'Esta parte já está na ordem.' },
+  guarantor_repeated: {
+    en: 'expected one entry for a guarantor of this order',
+    pt: 'Este garantidor já está na ordem.',
+  },
+  spouse_is_guarantor: {
+    en: 'expected another person than the guarantor',
+    pt: 'Informe o CPF do cônjuge, não o do garantidor.',
+  },
+  guarantor_unmarried: {
+    en: 'expected a married guarantor, since the entry has spouse or spouseSigns',
+    pt: 'Só quem é casado tem cônjuge. Corrija o estado civil, ou apague o cônjuge.',
+  },
+  signers_not_declarable: {
+    en: 'not allowed: the area looks up signing powers for this act',
+    pt: 'A área consulta os poderes: não declare quem assina.',
+  },
+  representatives_required: {
+    en: 'representatives are required: the area does not look up signing powers for this act',
+    pt: 'Declare os representantes: a área não consulta os poderes deste ato.',
+  },
+  signing_required: {
+    en: 'groups and rules are required: the area does not look up signing powers for this act',
+    pt: 'Declare quem assina: a área não consulta os poderes deste ato.',
+  },
+  rule_required: { en: 'expected at least one rule', pt: 'Escolha a cláusula e preencha o que ela pede.' },
+  company_not_in_order: { en: 'expected a company of this order', pt: 'Escolha uma empresa desta ordem.' },
+  signing_entry: {
+    en: 'expected one entry for a company of this order',
+    pt: 'Declare quem assina uma só vez, para cada empresa desta ordem.',
+  },
+  representative_repeated: {
+    en: 'expected each representative of a company once',
+    pt: 'Este representante já está na lista.',
+  },
+  fact_not_in_doubt: {
+    en: 'expected a fact that is not on record',
+    pt: 'Este fato não está mais em dúvida.',
+  },
+  term_not_in_doubt: {
+    en: 'expected a person and a group whose term is unconfirmed',
+    pt: 'Este mandato não está mais em dúvida.',
+  },
+  reservation_not_in_doubt: {
+    en: 'expected a person and a reservation that are uncertain',
+    pt: 'Esta ressalva não está mais em dúvida.',
+  },
+  rule_not_in_doubt: {
+    en: 'expected a rule that could not be read',
+    pt: 'Esta regra não está mais em dúvida.',
+  },
+  alternatives_required: {
+    en: 'required: the rule applies, so give the alternatives that its text states',
+    pt: 'Diga quem assina segundo a regra.',
+  },
+  alternatives_not_allowed: {
+    en: 'not allowed: only an applicable permitting rule has alternatives',
+    pt: 'Só diga quem assina se a regra se aplica e autoriza o ato.',
+  },
+  spouse_required: { en: 'expected the CPF of the spouse or assistant', pt: 'Informe o CPF do cônjuge.' },
+  answer_expiry: {
+    en: 'expected a day from today to five years ahead',
+    pt: 'Informe uma data de hoje a cinco anos.',
+  },
+  evidence_required: {
+    en: 'expected outside evidence of who signed: the authority is unknown, so the identity was not verified',
+    pt: 'Diga como a identidade foi comprovada.',
+  },
+  not_allowed_in_area: withParams<{ allowed: readonly string[]; found: string }>({
+    en: ({ allowed, found }) =>
+      `expected a value that the area allows (${allowed.join(', ')}), found ${found}`,
+    pt: () => 'A área não permite esta opção.',
+  }),
+  signing_host: withParams<{ allowed: readonly string[]; found: string }>({
+    en: ({ allowed, found }) =>
+      `expected one of the area's signingHosts (${allowed.join(', ') || 'it lists none'}), found ${found}`,
+    pt: ({ found }) => `A área não aceita assinaturas em ${found}.`,
+  }),
+  amount_required_by_limit: withParams<{ maxCents: number }>({
+    en: ({ maxCents }) => `required: this act has an amount, and the area's limit is ${money(maxCents)}`,
+    pt: ({ maxCents }) => `Informe o valor: o máximo da área é ${money(maxCents)}.`,
+  }),
+  amount_below_limit: withParams<{ minCents: number; amountCents: number }>({
+    en: ({ minCents, amountCents }) =>
+      `expected at least ${money(minCents)}, the area's limit, found ${money(amountCents)}`,
+    pt: ({ minCents }) => `O mínimo da área é ${money(minCents)}.`,
+  }),
+  amount_above_limit: withParams<{ maxCents: number; amountCents: number }>({
+    en: ({ maxCents, amountCents }) =>
+      `expected at most ${money(maxCents)}, the area's limit, found ${money(amountCents)}`,
+    pt: ({ maxCents }) => `O máximo da área é ${money(maxCents)}.`,
+  }),
+  guarantor_count: withParams<{ min: number; max: number; found: number }>({
+    en: ({ min, max, found }) => `expected ${min} to ${max} guarantors, found ${found}`,
+    pt: ({ min, max, found }) => `A área pede de ${min} a ${max} garantidores; há ${found}.`,
+  }),
+  representative_count: withParams<{ max: number; found: number }>({
+    en: ({ max, found }) => `expected at most ${max}, found ${found}`,
+    pt: ({ max, found }) => `São no máximo ${max}; há ${found}.`,
+  }),
+  signing_day: withParams<{ maxYears: number; found: string }>({
+    en: ({ maxYears, found }) => `expected a day within the last ${maxYears} years, found ${found}`,
+    pt: ({ maxYears }) => `Informe um dia dos últimos ${maxYears} anos, até hoje.`,
+  }),
+};
