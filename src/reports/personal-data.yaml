@@ -16,7 +16,7 @@
       busy: status_relatorio = 'em_andamento'
       kept: cliente_id solicitante
       plain: relatorio_id origem impressao_digital status_relatorio motivo_falha repetido_por hash_sha256 tipo_conteudo objeto
-        snapshot_id cobertura leituras codigo_verificacao aproveitado_de
+        snapshot_id cobertura leituras codigo_verificacao aproveitado_de tabela_negada
     relatorios_programados: { kept: cliente_id solicitante direitos pedido falha, plain: programa_id cada }
     vez_relatorios: { kept: cliente_id solicitante }
   store:

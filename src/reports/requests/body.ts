@@ -18,8 +18,8 @@ export const purposeSchema = z
   .trim()
   .min(5, failsWith(violation('purpose_required')))
   .max(500, failsWith(violation('purpose_required')))
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: what can't be stored or breaks a line of the trail
   .regex(
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: what can't be stored or breaks a line of the trail
     /^[^\u0000-\u001f\u007f]*$/,
     failsWith({ code: 'characters', message: 'expected text without control characters' }),
   )
