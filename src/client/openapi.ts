@@ -1263,7 +1263,7 @@ export type ReviewPreview = {
 
 export type CheckedOrders = {
   items: {
-    violations: { pointer: string; message: string }[];
+    violations: { pointer: string; message: string; code?: string; params?: Record<string, unknown> }[];
     problem: string | null;
     simulation: {
       verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
@@ -3702,6 +3702,7 @@ export type Report = {
   failure: {
     reason: 'not_allowed' | 'too_large' | 'time_limit' | 'interrupted' | 'technical' | 'query_invalid';
     message: string;
+    table?: string;
   } | null;
   rows: number | null;
   bytes: number | null;
@@ -4021,7 +4022,7 @@ export type PdfSignature = {
   undated?: true;
   revokedAt?: string;
   digest?: string;
-  doubts?: { code: 'weak_algorithm' | 'expired' | 'untrusted' | 'covered'; reason: string }[];
+  doubts?: { code: 'weak_algorithm' | 'expired' | 'untrusted' | 'covered'; reason: string; page?: number }[];
   visible?: true;
   covers?: { page: number; text: string }[];
   ignored?: true;
@@ -4858,7 +4859,14 @@ export type Api = {
       records: MandateRecords;
       basedOn: Record<string, number>;
       ignoredColumns: string[];
-      errors: { line: number | null; field: string; message: string }[];
+      errors: {
+        line: number | null;
+        field: string;
+        message: string;
+        code?: string;
+        params?: Record<string, unknown>;
+        found?: string;
+      }[];
       questions: (
         | { about: 'sheet'; sheets: string[] }
         | { about: 'hidden-rows'; count: number; lines: number[] }
@@ -4882,6 +4890,8 @@ export type Api = {
         code: 'renamed' | 'cleared' | 'revoked' | 'title' | 'bounded';
         field: string;
         message: string;
+        title?: string;
+        role?: string;
       }[];
     };
   };
