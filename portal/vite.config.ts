@@ -18,6 +18,8 @@ export default defineConfig(({ command }) => ({
   // The CSP forbids inline and `data:` scripts, so every asset must be a separate file.
   build: {
     assetsInlineLimit: 0,
+    // One stylesheet, so that a page looks the same whichever pages were opened before it.
+    cssCodeSplit: false,
     modulePreload: { polyfill: false },
     reportCompressedSize: false,
     // The PDF viewer's worker is one large chunk, which only the pages that show a document load.

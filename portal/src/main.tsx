@@ -3,6 +3,7 @@ import './styles/tokens.css';
 import './styles/mantine.css';
 import './styles/base.css';
 import './styles/frame.css';
+import './styles/shared.css';
 import './styles/print.css';
 import { App } from './app.tsx';
 

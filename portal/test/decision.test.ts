@@ -21,7 +21,10 @@ it('labels an order with an outdated decision as outdated, not as having a quoru
     tone: 'warn',
     word: 'Decisão vencida',
   });
-  expect(orderState({ ...awaiting, outdated: false })).toMatchObject({ tone: 'good', word: 'Com quórum' });
+  expect(orderState({ ...awaiting, outdated: false })).toMatchObject({
+    tone: 'good',
+    word: 'Aguarda assinaturas',
+  });
 });
 
 it('labels an order that waits for a partner or timed out undecided as waiting or timed out, never as refused', () => {

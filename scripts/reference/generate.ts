@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { configurationDocs } from '../../src/entry/commands/config-docs.ts';
 import { commandsPage } from './commands.ts';
 import { errorsPage, httpApiPage } from './http-api.ts';
+import { reportKindsPage } from './report-kinds.ts';
 import { schemaPage } from './schema.ts';
 import { tablesPage } from './tables.ts';
 
@@ -12,6 +13,7 @@ const pages = {
   'docs/reference/commands.md': await commandsPage(),
   'docs/reference/errors.md': errorsPage(),
   'docs/reference/http-api.md': await httpApiPage(),
+  'docs/reference/report-kinds.md': reportKindsPage(),
   'docs/reference/schema.sql': await schemaPage(),
   'docs/reference/tables.md': await tablesPage(),
 };

@@ -7,5 +7,8 @@ import { sections } from './sections.ts';
 export const Start = () => {
   const { may } = useDesk();
   const first = sections.find(({ scope }) => may(scope));
+
+  // An analyst's reports are only the files of their dashboards and queries.
+  if (first?.to === '/relatorios' && may('lake:read')) return <Navigate to="/paineis" replace />;
   return first ? <Navigate to={first.to} replace /> : <Denied />;
 };

@@ -29,6 +29,8 @@ const briefly: Partial<Record<Failure, string>> = {
 /** Returns a reason for no quorum as a capitalised label. */
 export const failureWords = (reason: string): string => upperFirst(briefly[reason as Failure] ?? reason);
 
+export const failureOptions = Object.keys(briefly).map((value) => ({ value, name: failureWords(value) }));
+
 /** An order's `state` in words, for where nothing else is known of the order. */
 export const stateWords: Record<OrderSummary['state'], State> = {
   deciding: { tone: 'run', word: 'Em análise' },
@@ -38,7 +40,7 @@ export const stateWords: Record<OrderSummary['state'], State> = {
   refused: { tone: 'bad', word: 'Sem quórum' },
   cancelled: { tone: 'off', word: 'Cancelada' },
   timed_out: { tone: 'off', word: 'Prazo encerrado', detail: 'sem decisão' },
-  awaiting_signatures: { tone: 'good', word: 'Com quórum', detail: 'aguarda assinaturas' },
+  awaiting_signatures: { tone: 'good', word: 'Aguarda assinaturas' },
   signed: { tone: 'good', word: 'Assinada' },
   withdrawn: { tone: 'off', word: 'Retirada' },
   expired: { tone: 'off', word: 'Expirada' },

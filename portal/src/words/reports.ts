@@ -1,66 +1,59 @@
 import type { Report } from '../../../src/client/openapi.ts';
+import type { ReportKindName } from '../../../src/shared/wording/report-kinds.ts';
 import { count, counted, document, instantAfterVerb, instantInWords } from '../format.ts';
 import type { State } from './order-state.ts';
-import { lowerFirst } from './words.ts';
 
-/** The report kinds as the gallery shows them: three groups, with a short name and description per kind. */
-export const reportGroups: readonly {
-  readonly name: string;
-  /**
-   * The words appended to a report's short name to form its title, for this group of report kinds. Defaults
-   * to "das ordens".
-   */
-  readonly of?: string;
-  readonly kinds: readonly { readonly kind: string; readonly name: string; readonly about: string }[];
-}[] = [
-  {
-    name: 'Ordens',
-    kinds: [
-      { kind: 'orders-overview', name: 'Lista', about: 'empresa, ato, valor, situação e quem falta' },
-      {
-        kind: 'client-orders',
-        name: 'De um cliente',
-        about: 'contrato, valor, resultado, motivo e signatários',
-      },
-      { kind: 'area-orders', name: 'De uma área', about: 'todas, por período' },
-      { kind: 'contract-orders', name: 'De um contrato', about: 'do início ao fim' },
-      { kind: 'requester-orders', name: 'Pedidas por um cliente', about: 'só como requisitante' },
-      { kind: 'participant-orders', name: 'Com um participante', about: 'em qualquer papel' },
-      { kind: 'order-trends', name: 'Tendências', about: 'por mês, área e situação' },
-    ],
+/**
+ * The report kinds, in menu order. `noun` is followed by the subject in a report's title: `Histórico de ord_1`.
+ */
+export const kindWords: Record<ReportKindName, { title: string; noun: string; about: string }> = {
+  'orders-overview': {
+    title: 'Lista das ordens',
+    noun: 'Lista das ordens',
+    about: 'empresa, ato, valor, situação e quem falta',
   },
-  {
-    name: 'Detalhes de uma ordem',
-    of: 'de uma ordem',
-    kinds: [
-      { kind: 'order-participants', name: 'Participantes', about: 'quem são, e como entram' },
-      { kind: 'order-rules', name: 'Regras', about: 'o que a empresa exigia' },
-      { kind: 'order-events', name: 'Histórico', about: 'cada passo, com hora' },
-      { kind: 'order-notifications', name: 'Avisos', about: 'quem recebeu o quê' },
-      { kind: 'order-metadata', name: 'Dados da área', about: 'o que veio com o pedido' },
-    ],
+  'client-orders': {
+    title: 'Ordens de um cliente',
+    noun: 'Ordens',
+    about: 'contrato, valor, resultado e signatários',
   },
-  {
-    name: 'Detalhes de um participante',
-    of: 'de um participante',
-    kinds: [
-      { kind: 'participant-events', name: 'Histórico', about: 'os passos em suas ordens' },
-      { kind: 'participant-metadata', name: 'Dados da área', about: 'o que as áreas anotaram' },
-    ],
+  'area-orders': { title: 'Ordens de uma área', noun: 'Ordens', about: 'todas, por período' },
+  'contract-orders': { title: 'Ordens de um contrato', noun: 'Ordens', about: 'do início ao fim' },
+  'requester-orders': {
+    title: 'Ordens pedidas por um cliente',
+    noun: 'Ordens',
+    about: 'só como requisitante',
   },
-];
-
-/** Returns a report kind's full title: `Ordens de um cliente`, `Participantes de uma ordem`. */
-export const kindTitle = (kind: string): string => {
-  for (const { of, kinds } of reportGroups) {
-    const found = kinds.find((one) => one.kind === kind);
-    if (found)
-      return /^(De|Com|Pedidas) /.test(found.name)
-        ? `Ordens ${lowerFirst(found.name)}`
-        : `${found.name} ${of ?? 'das ordens'}`;
-  }
-  return kind;
+  'participant-orders': { title: 'Ordens com um participante', noun: 'Ordens', about: 'em qualquer papel' },
+  'order-trends': { title: 'Tendências das ordens', noun: 'Tendências', about: 'por mês, área e situação' },
+  'order-participants': {
+    title: 'Participantes de uma ordem',
+    noun: 'Participantes',
+    about: 'quem são, e como entram',
+  },
+  'order-rules': { title: 'Regras de uma ordem', noun: 'Regras', about: 'o que a empresa exigia' },
+  'order-events': { title: 'Histórico de uma ordem', noun: 'Histórico', about: 'cada passo, com hora' },
+  'order-notifications': { title: 'Avisos de uma ordem', noun: 'Avisos', about: 'quem recebeu o quê' },
+  'order-metadata': {
+    title: 'Dados enviados com uma ordem',
+    noun: 'Dados enviados',
+    about: 'o que veio com o pedido',
+  },
+  'participant-events': {
+    title: 'Atividade de um participante',
+    noun: 'Atividade',
+    about: 'os passos em suas ordens',
+  },
+  'participant-metadata': {
+    title: 'Anotações sobre um participante',
+    noun: 'Anotações',
+    about: 'o que as áreas registraram',
+  },
 };
+
+const wordsByKind = new Map(Object.entries(kindWords));
+
+export const kindTitle = (kind: string): string => wordsByKind.get(kind)?.title ?? kind;
 
 /** Returns a report's title, including its subject: `Ordens de 12.ABC.345/01DE-35`. */
 export const reportTitle = (
@@ -74,9 +67,7 @@ export const reportTitle = (
   const { areaId, contractId, clientId, requesterId, participantId, orderId } = parameters;
   const client = clientId ?? requesterId ?? participantId;
   const what = orderId ?? contractId ?? (client && clientText(client)) ?? (areaId && areaName(areaId));
-  const title = kindTitle(kind);
-  const name =
-    kind === 'orders-overview' ? title : title.replace(/ (de um|de uma|pedidas por um|com um|das) .+$/, '');
+  const name = wordsByKind.get(kind)?.noun ?? kind;
   return what ? `${name} de ${what}` : name;
 };
 

@@ -64,7 +64,7 @@ export const journeyTests = (): void => {
     await as('Clara Nogueira', '/indicadores');
     await page.getByRole('term').getByText('Tempo até assinar').waitFor();
     await page
-      .getByRole('row', { name: /^A assinar.*R\$\s[\d.]+,\d\d/ })
+      .getByRole('row', { name: /^Aguardam assinaturas.*R\$\s[\d.]+,\d\d/ })
       .getByRole('link')
       .click();
 

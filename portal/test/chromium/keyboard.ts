@@ -134,7 +134,9 @@ export const dutyByKeyboardTests = (): void => {
     expect((await reviewed).status()).toBe(202);
 
     await open('Relatórios');
-    await press(link(/^De uma área/));
+    await press(button('Novo relatório'));
+    await expect.poll(focused).toContain('Lista das ordens');
+    for (const key of ['ArrowDown', 'ArrowDown', 'Enter']) await page.keyboard.press(key);
     await page.getByLabel('Para que os dados são necessários').waitFor();
     await expect.poll(focused).toMatch(/^SELECT/);
     await page.keyboard.type('Crédito a');

@@ -3,7 +3,7 @@ import { as, go, inaccessible, page } from './fixture.ts';
 
 /** The pages that no other test checks, each with a text that appears once it has loaded. */
 const pages: readonly (readonly [path: string, text: string])[] = [
-  ['/relatorios', 'De um cliente'],
+  ['/relatorios', 'Seus relatórios'],
   ['/consorcios', 'A base do consórcio não responde'],
   ['/lake?tabela=gold.envelopes', 'Colunas'],
   ['/cadastros?item=CRD01', 'Atos'],

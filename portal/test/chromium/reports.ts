@@ -33,7 +33,7 @@ export const reportTests = (): void => {
     await desk.decide(orderOf('joint', { contractId: 'OUTRA-2' }));
     await as('Ana Moreira', '/ordens?visao=assinatura&busca=EXPORTADA');
     await link('Exportar').click();
-    await page.getByText('Filtros da lista: A assinar · busca “EXPORTADA”').waitFor();
+    await page.getByText('Filtros da lista: Aguardam assinaturas · busca “EXPORTADA”').waitFor();
     await page.getByLabel('Para que os dados são necessários').fill('Cobrança de assinaturas');
     await page.getByLabel('Formato').selectOption('csv');
     await button('Pedir relatório').click();
@@ -58,7 +58,8 @@ export const reportTests = (): void => {
     await go('/ordens');
     await heading('Sem permissão').waitFor();
     await go('/relatorios');
-    await link(/^De um cliente/).click();
+    await button('Novo relatório').click();
+    await page.getByRole('menuitem').click();
     await page.getByLabel('Para que os dados são necessários').fill('Conferir minhas ordens');
     await page.getByLabel('CNPJ ou CPF').fill(demo('alone').company.cnpj);
     await button('Pedir relatório').click();

@@ -347,14 +347,17 @@ const orderTasks = (): void => {
     await page.getByText('Responsável: Clara Nogueira').waitFor();
 
     await as('Bruno Tavares', '/hoje');
+    await tasks('Para você aprovar').getByText('Clara Nogueira').waitFor();
+    expect(await tasks('Trabalho da equipe').count()).toBe(0);
+    await tasks('Para você revisar').getByRole('link').click();
+    await button('Assumir').click();
+    await page.getByText('Responsável: Bruno Tavares').waitFor();
+
+    await as('Clara Nogueira', '/hoje');
     const work = tasks('Trabalho da equipe').getByRole('listitem');
-    await work.getByRole('button', { name: 'Assumir' }).click();
     await expect
       .poll(() => work.allTextContents(), { timeout: 20_000 })
-      .toEqual([
-        expect.stringMatching(/Revisão.*Bruno Tavares/),
-        expect.stringMatching(/Proposta.*Clara Nogueira/),
-      ]);
+      .toEqual([expect.stringMatching(/Revisão.*Bruno Tavares/)]);
     expect.soft(await inaccessible()).toEqual([]);
     await work.first().getByRole('link').click();
     await page.getByRole('img', { name: 'autorização.pdf, página 1' }).waitFor();

@@ -1,3 +1,4 @@
+import type { ReportKindName } from '../../shared/wording/report-kinds.ts';
 import type { OrderRow } from '../table/row-codec.ts';
 
 /** The elements of a JSON column as reports count them: anything but a list or null is one. */
@@ -8,8 +9,14 @@ const listIn = (json: string | null): unknown[] => elementsOf(JSON.parse(json ??
 
 const participantsIn = (row: OrderRow): number => row.cliente_participante_id?.length ?? 0;
 
-/** How many rows an order has in each report kind that depends on an optional attribute. */
-const counters: Readonly<Record<string, (row: OrderRow) => number>> = {
+/** How many rows an order has in each report kind. */
+const counters: Readonly<Record<ReportKindName, (row: OrderRow) => number>> = {
+  'orders-overview': () => 1,
+  'client-orders': () => 1,
+  'area-orders': () => 1,
+  'requester-orders': () => 1,
+  'order-metadata': () => 1,
+  'order-trends': () => 1,
   'contract-orders': (row) => (row.contrato_id === null ? 0 : 1),
   'participant-orders': (row) => Math.min(1, participantsIn(row)),
   'order-participants': participantsIn,
@@ -20,22 +27,9 @@ const counters: Readonly<Record<string, (row: OrderRow) => number>> = {
   'participant-events': (row) => listIn(row.logs_eventos_participante).flatMap(elementsOf).length,
 };
 
-/** The kinds in which every order has one row. */
-const alwaysOne = [
-  'orders-overview',
-  'client-orders',
-  'area-orders',
-  'requester-orders',
-  'order-metadata',
-  'order-trends',
-];
-
 /** Returns an order's row count in each report kind, summed over its participants. */
 export const reportRowsOf = (row: OrderRow): Record<string, number> =>
-  Object.fromEntries([
-    ...alwaysOne.map((kind) => [kind, 1]),
-    ...Object.entries(counters).map(([kind, count]) => [kind, count(row)]),
-  ]);
+  Object.fromEntries(Object.entries(counters).map(([kind, count]) => [kind, count(row)]));
 
 /** Finds the report kinds in which none of the orders that it is given has a row. */
 export const openEmptyKinds = () => {

@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import type { ReportKindName } from '../../shared/wording/report-kinds.ts';
 import type { ParameterName } from '../contract.ts';
 import type { reportKindsSchema } from '../view-schema.ts';
 import {
@@ -52,9 +53,8 @@ const trendColumns = (statusSql: string): ReportKind['columns'] => [
 ];
 
 /** All report kinds, in display order. */
-const kinds: readonly ReportKind[] = [
-  {
-    name: 'client-orders',
+const definitions: Record<ReportKindName, Omit<ReportKind, 'name'>> = {
+  'client-orders': {
     title: 'Ordens do cliente',
     about:
       'Contract, amount, outcome, reason and signers of the orders that a client requested or takes part in.',
@@ -75,32 +75,28 @@ const kinds: readonly ReportKind[] = [
       signedBy,
     ],
   },
-  {
-    name: 'area-orders',
+  'area-orders': {
     title: 'Ordens da área',
     about: 'Orders of an area.',
     audience: 'area',
     parameters: { areaId: 'required' },
     columns: orderColumns,
   },
-  {
-    name: 'contract-orders',
+  'contract-orders': {
     title: 'Ordens do contrato',
     about: "Orders of one of the consumer's contracts.",
     audience: 'area',
     parameters: { contractId: 'required', areaId: 'optional' },
     columns: orderColumns,
   },
-  {
-    name: 'requester-orders',
+  'requester-orders': {
     title: 'Ordens do cliente requisitante',
     about: 'Orders that a client requested.',
     audience: 'area',
     parameters: { requesterId: 'required', areaId: 'optional' },
     columns: orderColumns,
   },
-  {
-    name: 'participant-orders',
+  'participant-orders': {
     title: 'Ordens do cliente participante',
     about: 'Orders that a client takes part in.',
     audience: 'area',
@@ -110,8 +106,7 @@ const kinds: readonly ReportKind[] = [
       signedBy,
     ],
   },
-  {
-    name: 'order-participants',
+  'order-participants': {
     title: 'Participantes da ordem',
     about: 'Participants of an order and their roles.',
     audience: 'area',
@@ -131,8 +126,7 @@ const kinds: readonly ReportKind[] = [
       },
     ],
   },
-  {
-    name: 'order-rules',
+  'order-rules': {
     title: 'Regras das ordens',
     about: 'Signing rules of an order, or of the orders of an area; one row for each rule.',
     audience: 'area',
@@ -140,8 +134,7 @@ const kinds: readonly ReportKind[] = [
     each: eachElement('regras_ordem'),
     columns: [...orderHead, position, jsonDocument('regra', 'Regra')],
   },
-  {
-    name: 'order-metadata',
+  'order-metadata': {
     title: 'Metadados das ordens',
     about: 'Metadata of an order, or of the orders of an area; one row for each order.',
     audience: 'area',
@@ -151,8 +144,7 @@ const kinds: readonly ReportKind[] = [
       jsonDocument('metadados', 'Metadados', withoutMappingRecord('o.metadados_ordem')),
     ],
   },
-  {
-    name: 'order-notifications',
+  'order-notifications': {
     title: 'Notificações das ordens',
     about: 'Notifications of an order, or of the orders of an area; one row for each notification.',
     audience: 'area',
@@ -160,8 +152,7 @@ const kinds: readonly ReportKind[] = [
     each: eachElement('notificacoes_ordem'),
     columns: [...orderHead, position, jsonDocument('notificacao', 'Notificação')],
   },
-  {
-    name: 'order-events',
+  'order-events': {
     title: 'Eventos da ordem',
     about: 'Event log of an order; one row for each event.',
     audience: 'area',
@@ -169,8 +160,7 @@ const kinds: readonly ReportKind[] = [
     each: eachElement('logs_eventos_ordem'),
     columns: [...orderHead, position, jsonDocument('evento', 'Evento')],
   },
-  {
-    name: 'participant-metadata',
+  'participant-metadata': {
     title: 'Metadados do participante',
     about: 'Metadata of a participant in their orders, or in one; one row per participation.',
     audience: 'area',
@@ -187,8 +177,7 @@ const kinds: readonly ReportKind[] = [
       ),
     ],
   },
-  {
-    name: 'participant-events',
+  'participant-events': {
     title: 'Eventos do participante',
     about: 'Event logs of a participant in their orders, or in one; one row for each event.',
     audience: 'area',
@@ -202,8 +191,7 @@ const kinds: readonly ReportKind[] = [
       jsonDocument('evento', 'Evento'),
     ],
   },
-  {
-    name: 'order-trends',
+  'order-trends': {
     title: 'Tendência das ordens',
     about: 'Order counts by month, area and status, with the change from the previous month.',
     audience: 'area',
@@ -212,8 +200,13 @@ const kinds: readonly ReportKind[] = [
     columns: trendColumns('o.status_comum'),
     columnsFor: ({ statuses }) => trendColumns(statuses === 'decision' ? 'o.status_ordem' : 'o.status_comum'),
   },
-  ordersOverview,
-];
+  'orders-overview': ordersOverview,
+};
+
+export const kinds: readonly ReportKind[] = Object.entries(definitions).map(([name, kind]) => ({
+  name,
+  ...kind,
+}));
 
 export const findKind = (name: string): ReportKind | undefined => kinds.find((kind) => kind.name === name);
 

@@ -18,8 +18,7 @@ const punctuated = `regexp_replace(regexp_replace(o.cliente_requisitante_id,
 export const signedOn = text('dia_assinatura', 'Assinada em');
 
 /** The portal's list of orders as a report. */
-export const ordersOverview: ReportKind = {
-  name: 'orders-overview',
+export const ordersOverview: Omit<ReportKind, 'name'> = {
   title: 'Lista de ordens',
   about: "The portal's list: company, act, amount, state and who is missing, with Portuguese titles.",
   audience: 'area',

@@ -16,7 +16,6 @@ import { sharingWords } from '../lake/sharing.tsx';
 import { DashboardActions } from './dashboard-actions.tsx';
 import { AddPanel, PanelTools, useDashboardEditor } from './editing.tsx';
 import { DashboardPanel } from './panel.tsx';
-import '../lake/lake.css';
 import './dashboards.css';
 
 const route = getRouteApi('/paineis/$id');

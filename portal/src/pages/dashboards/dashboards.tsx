@@ -13,7 +13,6 @@ import { QueryResult } from '../../parts/query-result.tsx';
 import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { emptyHeading, type Heading, SaveDialog, sharingWords } from '../lake/sharing.tsx';
-import '../reports/reports.css';
 
 /** Lists the dashboards that the user may open, and creates or imports one. */
 export const DashboardsPage = () => {

@@ -35,6 +35,24 @@ export const flowState = ({ problems: [worst], lastRun }: DataFlow): State => {
   return lastRun && lastRun.state !== 'done' ? runStates[lastRun.state] : { tone: 'good', word: 'Em ordem' };
 };
 
+const hourMs = 3_600_000;
+
+/** Whether a pipeline is late only because it is still loading its past periods, as after installation. */
+export const isCatchingUp = (
+  {
+    problems,
+    freshness,
+    lastRun,
+  }: Pick<DataFlow, 'problems' | 'freshness'> & { lastRun: Pick<RunSummary, 'state' | 'startedAt'> | null },
+  now = Date.now(),
+): boolean => {
+  if (!freshness?.isLate || !lastRun) return false;
+
+  const isAdvancing =
+    ['running', 'done'].includes(lastRun.state) && now - Date.parse(lastRun.startedAt) < hourMs;
+  return isAdvancing && problems.every((problem) => problem === 'stale' || problem === 'missing_windows');
+};
+
 /** `0.4` is `menos de 1 hora`, `30` is `30 horas`, `80` is `3 dias`. */
 export const hoursWords = (hours: number): string => {
   if (hours < 1) return 'menos de 1 hora';

@@ -22,7 +22,7 @@ export const DayChart = ({
     stackId: 'orders',
     maxBarSize: 14,
     isAnimationActive: false,
-    className: 'day',
+    className: 'day-bar',
     onClick: ({ payload }: { payload?: { day: string } }) => payload && pick(payload.day),
   } as const;
   return (

@@ -55,7 +55,7 @@ export const SigningFigures = ({ signing: { total, previous, backlog } }: { sign
 
 /** Each stage of the backlog, and the view of the order list that shows its orders. */
 const stages: Record<Stage['stage'], { name: string; view: string }> = {
-  awaiting_signatures: { name: 'A assinar', view: 'assinatura' },
+  awaiting_signatures: { name: 'Aguardam assinaturas', view: 'assinatura' },
   needs_review: { name: 'Em revisão', view: 'revisao' },
   waiting_partner: { name: 'Aguardam parceiro', view: 'parceiro' },
 };

@@ -126,7 +126,7 @@ export const SaveDialog = ({
           pointer="/sharedWith"
           value={areaId}
           onChange={setAreaId}
-          placeholder="CRD01"
+          hint="Aparece em Áreas e tabelas"
           maxLength={64}
         />
       )}

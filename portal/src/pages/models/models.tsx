@@ -2,6 +2,7 @@ import { Link } from '@tanstack/react-router';
 import type { ResponseOf } from '../../api/client.ts';
 import { count, instantInWords, shortInstant } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { useAreaNames } from '../../parts/names.ts';
 import { Page, Panel } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { StateWord } from '../../parts/state.tsx';
@@ -13,6 +14,7 @@ import './models.css';
 /** Lists the credit models, and the decisions that await human review. */
 export const ModelsPage = () => {
   const { may } = useDesk();
+  const areaName = useAreaNames();
   return (
     <Page title="Modelos de crédito" panel={may('models:write') && <WaitingReviews />}>
       <QueryResult to={useApiQuery('GET /v1/models')} waiting="Carregando os modelos">
@@ -21,7 +23,7 @@ export const ModelsPage = () => {
             items={items}
             keyOf={({ model }) => model}
             empty="Nenhum modelo foi treinado nas suas áreas. Quando a equipe de dados treinar o primeiro, você acompanha aqui o seu desempenho e as suas decisões."
-            columns={columns}
+            columns={columnsOf(areaName)}
           />
         )}
       </QueryResult>
@@ -29,7 +31,9 @@ export const ModelsPage = () => {
   );
 };
 
-const columns: readonly Column<ResponseOf<'GET /v1/models'>['items'][number]>[] = [
+const columnsOf = (
+  areaName: (areaId: string) => string,
+): readonly Column<ResponseOf<'GET /v1/models'>['items'][number]>[] => [
   {
     name: 'Modelo',
     of: ({ model }) => (
@@ -46,7 +50,7 @@ const columns: readonly Column<ResponseOf<'GET /v1/models'>['items'][number]>[] 
       </StateWord>
     ),
   },
-  { name: 'Área', className: 'wide-only', of: ({ areaId }) => areaId },
+  { name: 'Área', className: 'wide-only', of: ({ areaId }) => areaId && areaName(areaId) },
   { name: 'Versão', className: 'number', of: ({ champion }) => champion ?? '–' },
   { name: 'Desafiante', className: 'number wide-only', of: ({ challenger }) => challenger ?? '–' },
   {

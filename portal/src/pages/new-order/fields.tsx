@@ -34,18 +34,20 @@ export const AreaField = ({
   change,
   areas,
 }: Fields & { areas: ReturnType<typeof useAreas> }) => (
-  <SelectField
-    label="Área"
-    pointer="/areaId"
-    value={state.areaId}
-    onChange={(areaId) => change({ areaId, platform: '', signatureMethod: '', power: '' })}
-    // Use the name from the selected department's (area's) parameters, because the list of areas may have
-    // been fetched before the server knew that name.
-    options={areas.choices.map((one) =>
-      one.value === standards?.areaId ? { ...one, name: standards.name } : one,
-    )}
-    empty={state.areaId ? undefined : areas.isLoading ? 'Carregando áreas' : 'Escolha a área'}
-  />
+  <div className="area-field">
+    <SelectField
+      label="Área"
+      pointer="/areaId"
+      value={state.areaId}
+      onChange={(areaId) => change({ areaId, platform: '', signatureMethod: '', power: '' })}
+      // Use the name from the selected department's (area's) parameters, because the list of areas may have
+      // been fetched before the server knew that name.
+      options={areas.choices.map((one) =>
+        one.value === standards?.areaId ? { ...one, name: standards.name } : one,
+      )}
+      empty={state.areaId ? undefined : areas.isLoading ? 'Carregando áreas' : 'Escolha a área'}
+    />
+  </div>
 );
 
 export const CompanyFields = ({

@@ -140,7 +140,7 @@ export const operationWords = (
     return {
       ...flowState(flow),
       title: `${problemSentences(flow)[0]}: ${flow.name}`,
-      detail: `${others.length > 0 ? `Há mais ${others.length} com problemas, abaixo. ` : ''}Os parceiros respondem, e nenhuma fila parou.`,
+      detail: `${others.length > 0 ? `Há mais ${others.length} com problemas. ` : ''}Os parceiros respondem, e nenhuma fila parou.`,
       waiting: 0,
     };
   return {

@@ -1,6 +1,6 @@
 import { Button } from '@mantine/core';
 import { Link } from '@tanstack/react-router';
-import type { DataFlow, Operations as Operation } from '../../../../src/client/openapi.ts';
+import type { Operations as Operation } from '../../../../src/client/openapi.ts';
 import { count, counted, time } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
@@ -13,8 +13,7 @@ import { type Column, Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { problemWords } from '../../words/problems.ts';
 import { partnerName } from '../../words/words.ts';
-import { flowState, problemSentences } from '../flows/flow-words.ts';
-import { FlowLink, useFlows } from '../flows/links.tsx';
+import { useFlows } from '../flows/links.tsx';
 import { duration, percent } from '../insights/period.ts';
 import { AlertsPanel } from './alerts-panel.tsx';
 import { operationWords, partnerStates, queueName } from './operation-words.ts';
@@ -68,14 +67,11 @@ const Standing = ({ operation }: { operation: Operation }) => {
       </div>
       {error && <ProblemNotice problem={error} retry={refetch} />}
       {troubled.length > 0 && (
-        <Section title="Cargas e pipelines com problemas" aside={<Link to="/dados">Ver todos</Link>}>
-          <Table
-            className="stacked"
-            items={troubled}
-            keyOf={({ kind, name }) => `${kind} ${name}`}
-            columns={flowColumns}
-          />
-        </Section>
+        <p>
+          <Link to="/dados">
+            Ver {counted(troubled.length, 'carga ou pipeline', 'cargas e pipelines')} com problema
+          </Link>
+        </p>
       )}
       <Section title="Parceiros">
         <Table
@@ -102,15 +98,6 @@ const Standing = ({ operation }: { operation: Operation }) => {
     </>
   );
 };
-
-const flowColumns: readonly Column<DataFlow>[] = [
-  { name: 'Nome', className: 'flow-name', of: (flow) => <FlowLink flow={flow} className="link" /> },
-  {
-    name: 'Problema',
-    className: 'flow-problem',
-    of: (flow) => <StateWord tone={flowState(flow).tone}>{problemSentences(flow).join('. ')}</StateWord>,
-  },
-];
 
 const partnerColumns: readonly Column<Operation['partners'][number]>[] = [
   { name: 'Sistema', of: ({ partner }) => partnerName(partner) },

@@ -25,7 +25,8 @@ export const views: Readonly<Record<string, { name: string; query: ListQuery }>>
   minhas: { name: 'Minhas', query: { mine: 'true' } },
   revisao: { name: 'Em revisão', query: { waiting: 'needs_review' } },
   parceiro: { name: 'Aguardam parceiro', query: { waiting: 'waiting_partner' } },
-  assinatura: { name: 'A assinar', query: { signingState: 'awaiting_signatures' } },
+  assinatura: { name: 'Aguardam assinaturas', query: { signingState: 'awaiting_signatures' } },
+  assinadas: { name: 'Assinadas', query: { state: 'signed' } },
   suspensas: { name: 'Suspensas', query: { state: 'on_hold' } },
   'sem-quorum': { name: 'Sem quórum', query: { verdict: 'no_quorum' } },
 };

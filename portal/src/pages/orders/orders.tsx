@@ -13,6 +13,7 @@ import { Page } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
 import { useLive } from '../../session/live.tsx';
+import { failureOptions } from '../../words/order-state.ts';
 import { NoOrders } from './no-orders.tsx';
 import { OrderPreview } from './order-preview.tsx';
 import { exportSearch, type OrderSearch, orderQuery } from './order-query.ts';
@@ -102,7 +103,7 @@ const useFirstRow = (page: string | undefined, isLoading: boolean): void => {
   }, [page, isLoading]);
 };
 
-const filterNames = ['area', 'de', 'ate'] as const;
+const filterNames = ['busca', 'area', 'motivo', 'de', 'ate'] as const;
 
 const Filters = ({ search }: { search: OrderSearch }) => {
   const { choices } = useAreas();
@@ -115,7 +116,10 @@ const Filters = ({ search }: { search: OrderSearch }) => {
   });
   const apply = (): void => {
     setOpened(false);
-    void navigate({ search: { ...search, ...chosen, pagina: undefined, ordem: undefined } });
+    // The API searches from two characters on.
+    const text = chosen.busca?.trim() ?? '';
+    const busca = text.length > 1 ? text : undefined;
+    void navigate({ search: { ...search, ...chosen, busca, pagina: undefined, ordem: undefined } });
   };
   const toggle = (): void => {
     setChosen(Object.fromEntries(filterNames.map((name) => [name, search[name] ?? ''])));
@@ -130,9 +134,16 @@ const Filters = ({ search }: { search: OrderSearch }) => {
       </Popover.Target>
       <Popover.Dropdown>
         <Form send={apply} className="stack">
+          <TextField label="Empresa, CNPJ ou contrato" {...field('busca')} maxLength={100} />
           {choices.length > 1 && (
             <SelectField label="Área" {...field('area')} options={choices} empty="Todas" />
           )}
+          <SelectField
+            label="Sem quórum por"
+            {...field('motivo')}
+            options={failureOptions}
+            empty="Não filtrar"
+          />
           <TextField label="Criada de" type="date" {...field('de')} />
           <TextField label="Criada até" type="date" {...field('ate')} />
           <Button type="submit">Aplicar</Button>
@@ -159,7 +170,7 @@ const Foot = ({ search, next }: { search: OrderSearch; next: string | null }) =>
           </ButtonLink>
         )}
       </nav>
-      <span className="keys">
+      <span className="keys list-keys">
         <Kbd>J</Kbd>
         <Kbd>K</Kbd> andar <Kbd>Espaço</Kbd> visão rápida <Kbd>↵</Kbd> abrir
       </span>

@@ -23,7 +23,7 @@ export const PartnerAreas = ({
 
   return (
     areas.length > 0 && (
-      <Section title="Áreas do parametrizador">
+      <Section title="Áreas de outro sistema">
         <Table
           className="record-table stacked"
           items={areas}
@@ -80,7 +80,7 @@ export const AreaPanel = ({ areaId, close }: { areaId: string; close: () => void
             <p className="faint">
               {counted(data.maxRepresentatives, 'representante', 'representantes')} por ordem, no máximo.
             </p>
-            <p className="faint">Estes parâmetros vêm do parametrizador, e só mudam lá.</p>
+            <p className="faint">Estes parâmetros vêm de outro sistema do banco, e só mudam lá.</p>
           </>
         )}
       </QueryResult>

@@ -11,7 +11,6 @@ import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
 import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
-import { Waiting } from '../companies/companies.tsx';
 import { AreaPanel, PartnerAreas } from './areas.tsx';
 import { type CatalogKind, kindNames, kindOfSlug, type RecordKind, recordKinds } from './kinds.ts';
 
@@ -63,7 +62,6 @@ export const RecordsPage = () => {
       {kind === 'areas' && <Areas chosen={item} />}
       {kind === 'people' && <People />}
       {kind !== 'areas' && kind !== 'people' && <Keys kind={kind} />}
-      <Waiting />
     </Page>
   );
 };

@@ -21,7 +21,6 @@ import { zoneWords } from '../lake/cells.ts';
 import { MaskNotice } from '../lake/query-notices.tsx';
 import { sqlErrorWords } from '../lake/sql-errors.ts';
 import { NextStep } from './next-step.tsx';
-import './reports.css';
 
 const route = getRouteApi('/relatorios/$reportId');
 

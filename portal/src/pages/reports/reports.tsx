@@ -16,18 +16,18 @@ import {
   progressOf,
   progressWords,
   reportFormat,
-  reportGroups,
   reportState,
   reportTitle,
 } from '../../words/reports.ts';
 import { NextStep } from './next-step.tsx';
+import { ReportMenu } from './report-menu.tsx';
 import { ReportRequest } from './report-request.tsx';
 import { Schedules } from './schedules.tsx';
 import './reports.css';
 
 const route = getRouteApi('/relatorios');
 
-/** Lists the user's reports with their next action, and the gallery of report kinds. */
+/** Lists the user's reports with their next action, and their schedules. */
 export const ReportsPage = () => {
   const { may, person } = useDesk();
   const { clients = [] } = person;
@@ -43,6 +43,8 @@ export const ReportsPage = () => {
   return (
     <Page
       title="Relatórios"
+      about="Seus arquivos e agendamentos"
+      actions={may('reports:write') && <ReportMenu />}
       panel={
         pedir &&
         may('reports:write') && (
@@ -94,7 +96,6 @@ export const ReportsPage = () => {
         )}
       </Section>
       <Schedules />
-      {may('reports:write') && <Gallery chosen={pedir} />}
     </Page>
   );
 };
@@ -107,13 +108,12 @@ const about = ({ request: { format, from, to } }: Report): string => {
 
 const ReportTable = ({ reports }: { reports: readonly Report[] }) => {
   const areaName = useAreaNames();
-  const { may } = useDesk();
   return (
     <Table
       className="reports stacked"
       items={reports}
       keyOf={({ reportId }) => reportId}
-      empty={may('reports:write') ? 'Nenhum ainda. Escolha abaixo o que procura.' : 'Nenhum ainda.'}
+      empty="Nenhum ainda. O que você pedir, exportar ou agendar fica aqui."
       columns={[
         {
           name: 'Relatório',
@@ -139,47 +139,9 @@ const Standing = ({ report }: { report: Report }) => {
   const done = progressOf(report);
   if (!isRunning(report) || done === null) return <StateWord tone={tone}>{word}</StateWord>;
   return (
-    <span className="progress">
+    <span className="report-progress">
       <Progress value={done * 100} size={4} aria-label="Andamento" />
       <span className="soft">{progressWords(report)}</span>
     </span>
-  );
-};
-
-const Gallery = ({ chosen }: { chosen: string | undefined }) => {
-  const { may } = useDesk();
-  const { data } = useApiQuery('GET /v1/reports/kinds');
-  // A user without `orders:read` is a client of the bank, and is offered only the client reports.
-  const isOffered = (kind: string): boolean =>
-    data?.items.some(
-      ({ name, audience }) => name === kind && (may('orders:read') || audience === 'client'),
-    ) ?? false;
-  const groups = reportGroups
-    .map(({ name, kinds }) => ({ name, kinds: kinds.filter(({ kind }) => isOffered(kind)) }))
-    .filter(({ kinds }) => kinds.length > 0);
-  return (
-    <Section title="Pedir um relatório">
-      <div className="menu gallery">
-        {groups.map(({ name, kinds }) => (
-          <div key={name}>
-            <h3>{name}</h3>
-            <ul>
-              {kinds.map((one) => (
-                <li key={one.kind}>
-                  <Link
-                    to="/relatorios"
-                    search={{ pedir: one.kind }}
-                    aria-current={one.kind === chosen ? 'true' : undefined}
-                  >
-                    <strong>{one.name}</strong>
-                    <small>{one.about}</small>
-                  </Link>
-                </li>
-              ))}
-            </ul>
-          </div>
-        ))}
-      </div>
-    </Section>
   );
 };

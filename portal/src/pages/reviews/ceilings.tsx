@@ -7,6 +7,7 @@ import { date, document, isoDay } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Confirm } from '../../parts/confirm.tsx';
+import { useAreaNames } from '../../parts/names.ts';
 import { Facts, Section } from '../../parts/section.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { groupName } from '../../words/decision.ts';
@@ -92,6 +93,7 @@ export const Ceilings = () => {
 
 const Approval = ({ ceiling, onClose }: { ceiling: ReviewCeiling; onClose: () => void }) => {
   const { call } = useDesk();
+  const areaName = useAreaNames();
   const { reviewId, orderKey, reviewer } = ceiling;
   const approve = useChange(async () => {
     await call('POST /v1/reviews/ceilings/{reviewId}/approve', { path: { reviewId } });
@@ -114,7 +116,7 @@ const Approval = ({ ceiling, onClose }: { ceiling: ReviewCeiling; onClose: () =>
           [
             'Ordem revisada',
             <Link key="order" to="/ordens/$orderKey" params={{ orderKey }}>
-              {money(ceiling.reviewedCents)}, área {ceiling.areaId}
+              {money(ceiling.reviewedCents)}, {areaName(ceiling.areaId)}
             </Link>,
           ],
           ['Contrato', ceiling.contractId ?? 'Qualquer um'],

@@ -187,7 +187,7 @@ const Doubt = ({ question, order }: { question: ReviewQuestion; order: Order }) 
 
   const [text, source] = quoteOf(question, order);
   return (
-    <blockquote>
+    <blockquote className="quoted-clause">
       <q>{text}</q>
       <footer>
         {source}

@@ -6,12 +6,13 @@ import type { Query } from '../../api/client.ts';
 import type { ApiProblem } from '../../api/problem.ts';
 import { date, document, instantAfterVerb, isoDay, startOfDay } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { colleagueName } from '../../parts/owner.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { deadline } from '../../words/deadline.ts';
 import { orderState, progressWords, type State } from '../../words/order-state.ts';
 import { partyName } from '../../words/words.ts';
 import { CompanyLink, useIsClient } from '../companies/links.tsx';
-import { flowState, problemSentences } from '../flows/flow-words.ts';
+import { flowState, isCatchingUp, problemSentences } from '../flows/flow-words.ts';
 import { FlowLink, useFlows } from '../flows/links.tsx';
 import { type OrderSearch, orderQuery } from '../orders/order-query.ts';
 
@@ -42,12 +43,14 @@ const daysAgo = (days: number): string | undefined => startOfDay(isoDay(new Date
 
 type Listed = Pick<OrderSummary, 'orderKey' | 'requester' | 'contractId' | 'amountCents'>;
 
+export const reviewKey = (orderKey: string): string => `review ${orderKey}`;
+
 const orderTask = (
   { orderKey, requester, contractId, amountCents }: Listed,
   state: State,
   { note, to = '/ordens/$orderKey' }: { note?: string; to?: '/ordens/$orderKey' | '/revisao/$orderKey' } = {},
 ): Task => ({
-  key: `${to} ${orderKey}`,
+  key: to === '/revisao/$orderKey' ? reviewKey(orderKey) : orderKey,
   link: (
     <Link to={to} params={{ orderKey }}>
       {partyName(requester)}
@@ -119,11 +122,12 @@ const useChanges = (): TaskList[] => {
 
   const toApprove = items
     .filter(({ author, contributors }) => mayApprove && ![author.id, ...contributors].includes(person.id))
+    .toSorted((a, b) => Date.parse(a.proposedAt) - Date.parse(b.proposedAt))
     .map(
       (change): Task => ({
         key: change.id,
         link: changeLink(change),
-        about: joined(change.reason, change.author.name ?? change.author.id),
+        about: joined(change.reason, colleagueName(change.owner)),
         state: { tone: 'warn', word: `proposta ${instantAfterVerb(change.proposedAt)}` },
       }),
     );
@@ -295,7 +299,7 @@ const useTroubledFlows = (): TaskList => {
     name: 'dados',
     title: 'Cargas e pipelines com problema',
     tasks: (flows.data?.items ?? [])
-      .filter(({ problems }) => problems.length > 0)
+      .filter((flow) => flow.problems.length > 0 && !isCatchingUp(flow))
       .toSorted((one, other) => Number(other.problems[0] === 'failed') - Number(one.problems[0] === 'failed'))
       .map((flow) => ({
         key: `${flow.kind} ${flow.name}`,

@@ -9,7 +9,7 @@ import { useDesk } from '../../session/session.tsx';
 import { problemWords } from '../../words/problems.ts';
 import { partyName } from '../../words/words.ts';
 import { useIsClient } from '../companies/links.tsx';
-import { changeLink, joined, type Task, type TaskList } from './tasks.tsx';
+import { changeLink, joined, reviewKey, type Task, type TaskList } from './tasks.tsx';
 import { FormAddress } from './unsent.tsx';
 
 const RowAction = ({ label, run }: { label: string; run: () => Promise<unknown> }) => {
@@ -47,8 +47,8 @@ export const useSavedDrafts = (): TaskList => {
   return { name: 'rascunhos', title: 'Seus rascunhos', tasks, isCut: false, queries: [drafts] };
 };
 
-/** For a supervisor: all the proposals and reviews that wait, oldest first, each with its owner. */
-export const useTeamWork = (): TaskList => {
+/** For a supervisor: the waiting proposals and reviews that are not in their `own` lists, oldest first. */
+export const useTeamWork = (own: readonly TaskList[]): TaskList => {
   const { call, may, person } = useDesk();
   const isSupervisor = !useIsClient() && may('mandates:approve');
   const changes = useApiQuery('GET /v1/mandates/changes', { when: isSupervisor });
@@ -64,7 +64,7 @@ export const useTeamWork = (): TaskList => {
   }));
   const orders = (reviews.data?.items ?? []).map(
     ({ orderKey, requester, contractId, amountCents, createdAt, createdBy, owner }) => ({
-      key: orderKey,
+      key: reviewKey(orderKey),
       link: (
         <Link to="/revisao/$orderKey" params={{ orderKey }}>
           {partyName(requester)}
@@ -87,7 +87,9 @@ export const useTeamWork = (): TaskList => {
     }),
   );
 
+  const listed = new Set(own.flatMap((list) => list.tasks.map(({ key }) => key)));
   const tasks = (isSupervisor ? [...proposals, ...orders] : [])
+    .filter(({ key }) => !listed.has(key))
     .toSorted((a, b) => Date.parse(a.since) - Date.parse(b.since))
     .map(
       ({ since, owner, ...task }): Task => ({
@@ -103,7 +105,7 @@ export const useTeamWork = (): TaskList => {
   return {
     name: 'equipe',
     title: 'Trabalho da equipe',
-    scope: 'na fila, por ordem de chegada',
+    scope: 'com outras pessoas, por ordem de chegada',
     tasks,
     isCut,
     queries: [changes, reviews],

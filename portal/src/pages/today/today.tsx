@@ -23,7 +23,8 @@ const maxShown = 5;
 export const TodayPage = () => {
   const { lista } = route.useSearch();
   const setup = useSetup();
-  const lists = [useSavedDrafts(), ...useTaskLists(), useTeamWork()];
+  const own = [useSavedDrafts(), ...useTaskLists()];
+  const lists = [...own, useTeamWork(own)];
   const unsent = useUnsent();
   const queries = lists.flatMap((list) => list.queries);
   const isLoading = queries.some((query) => query.isLoading);

@@ -1,7 +1,6 @@
 import { Button, FileButton } from '@mantine/core';
 import { type DragEvent, type ReactNode, useRef, useState } from 'react';
 import { Notice } from '../notice.tsx';
-import './signed-pdf.css';
 
 const maxBytes = 20 * 1024 * 1024;
 

@@ -1,0 +1,34 @@
+import { Button, Menu } from '@mantine/core';
+import { Link } from '@tanstack/react-router';
+import { useApiQuery } from '../../parts/api-query.ts';
+import { useDesk } from '../../session/session.tsx';
+import { kindWords } from '../../words/reports.ts';
+
+/** Opens the request form of any report kind that the user may ask for. */
+export const ReportMenu = () => {
+  const { may } = useDesk();
+  const { data } = useApiQuery('GET /v1/reports/kinds');
+
+  // A user without `orders:read` is a client of the bank, and is offered only the client reports.
+  const isOffered = (kind: string) =>
+    may('orders:read') || data?.items.some(({ name, audience }) => name === kind && audience === 'client');
+  const kinds = Object.entries(kindWords).filter(([kind]) => isOffered(kind));
+
+  return (
+    <Menu withInitialFocusPlaceholder={false}>
+      <Menu.Target>
+        <Button variant="default">Novo relatório</Button>
+      </Menu.Target>
+      <Menu.Dropdown>
+        {kinds.map(([kind, { title, about }]) => (
+          <Menu.Item
+            key={kind}
+            renderRoot={(props) => <Link to="/relatorios" search={{ pedir: kind }} {...props} />}
+          >
+            {title} <small className="wide-only">{about}</small>
+          </Menu.Item>
+        ))}
+      </Menu.Dropdown>
+    </Menu>
+  );
+};
