@@ -73,6 +73,11 @@ export const flowTests = (): void => {
       await go(`/lake?tabela=${table}`);
       await page.getByRole('main').locator(advice).getByText(table).waitFor();
     }
+
+    await go('/lake');
+    await page.locator('.cm-content').fill('FROM pessoal.folha');
+    await page.keyboard.press('Control+Enter');
+    await advice.getByText('pessoal.folha').waitFor();
   });
 
   it("tells the data team if it cannot find out who may read a load's table", async () => {

@@ -1,4 +1,5 @@
 import type { FieldViolation } from '../../platform/http/problem.ts';
+import { type CodedViolation, violation } from '../../shared/wording/violations/violations.ts';
 import type { PartialRequest } from './request.ts';
 
 /** Checks that each further act belongs to a party of the order, and is named once. */
@@ -14,14 +15,12 @@ export const checkFurtherActs = ({
   const seen = new Set([`${requester.document} ${own}`]);
 
   return furtherActs.flatMap(({ power, party = requester.document }, index) => {
-    const refuse = (field: string, message: string) => [
-      { pointer: `/furtherActs/${index}/${field}`, message },
+    const refuse = (field: string, detail: CodedViolation) => [
+      { pointer: `/furtherActs/${index}/${field}`, ...detail },
     ];
 
-    if (!parties.includes(party))
-      return refuse('party', 'expected the requester or a guarantor of this order');
-    if (seen.has(`${party} ${power}`))
-      return refuse('power', 'the order already has this act for this party');
+    if (!parties.includes(party)) return refuse('party', violation('party_not_in_order'));
+    if (seen.has(`${party} ${power}`)) return refuse('power', violation('act_repeated'));
     seen.add(`${party} ${power}`);
     return [];
   });

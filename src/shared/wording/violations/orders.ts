@@ -22,6 +22,14 @@ export const orderViolations = {
     pt: 'Valor em aberto só vale sem um valor, e em área sem valor máximo.',
   },
   party_repeated: { en: 'this party is already in the order', pt: 'Esta parte já está na ordem.' },
+  party_not_in_order: {
+    en: 'expected the requester or a guarantor of this order',
+    pt: 'Informe o requisitante ou um garantidor desta ordem.',
+  },
+  act_repeated: {
+    en: 'the order already has this act for this party',
+    pt: 'A ordem já tem este ato para esta parte.',
+  },
   guarantor_repeated: {
     en: 'expected one entry for a guarantor of this order',
     pt: 'Este garantidor já está na ordem.',
