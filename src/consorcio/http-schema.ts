@@ -14,7 +14,7 @@ const reais = z.string().describe('Reais with two decimals: `585.00`.');
 const percent = z.string().describe('Percentage with four decimals: `1.9500`.');
 const day = z.iso.date();
 
-const decimal = (pattern: RegExp, places: number, expected: string) =>
+const decimal = (pattern: RegExp, places: number, expected: string | z.core.$ZodCheckRegexParams) =>
   z
     .string()
     .regex(pattern, expected)

@@ -4,7 +4,7 @@ import { isOverflow, withinYamlDepth, YamlTooDeepError } from '../../platform/ya
 import { messageOf } from '../../shared/errors.ts';
 import { readJsonText } from '../../shared/json-text.ts';
 import type { ViolationDetail } from '../../shared/wording/violations/violations.ts';
-import { type Issue, type Kind, kinds, type Path } from '../model/schema.ts';
+import { type Kind, kinds, type Path, type RecordViolation } from '../model/schema.ts';
 import { type Part, partsOf, wholeFileChars } from './parts.ts';
 
 /** An error or warning about a file. `field` is the path within the entry, such as `people[2].cpf`. */
@@ -17,7 +17,7 @@ export type RawEntry = {
   line: number;
   lineOf: (path: Path) => number;
   /** Rewords a validation error for an entry that came from another format, such as a spreadsheet. */
-  explain?: (issue: Issue) => ViolationDetail & { found?: string };
+  explain?: (issue: RecordViolation) => ViolationDetail & { found?: string };
 };
 
 export const fieldOf = (path: Path): string =>

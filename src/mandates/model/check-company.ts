@@ -22,10 +22,10 @@ import {
   type Company,
   documentOf,
   type Instrument,
-  type Issue,
   isExplicit,
   type MandateRule,
   type Path,
+  type RecordViolation,
   type Representative,
   type Signers,
 } from './schema.ts';
@@ -44,8 +44,8 @@ const within =
  * Returns the internal inconsistencies of a company record, or else the violations that the quorum engine
  * would report for it.
  */
-export const companyIssues = (company: Company): Issue[] => {
-  const issues: Issue[] = [];
+export const companyIssues = (company: Company): RecordViolation[] => {
+  const issues: RecordViolation[] = [];
   const refuse: Refuse = (isWrong, path, detail) => {
     if (isWrong) issues.push({ path, ...detail });
   };
@@ -323,10 +323,10 @@ const checkSigners = (
     );
 };
 
-const compiledIssues = (company: Company): Issue[] => {
+const compiledIssues = (company: Company): RecordViolation[] => {
   const mandate = mandateOf({ content: company, version: 1 });
   const parsed = parseInput(caseOf(mandate, '2000-01-01T00:00:00Z', openIds()));
-  const refused = (parsed.ok ? [] : parsed.violations).map(({ pointer, message }): Issue => {
+  const refused = (parsed.ok ? [] : parsed.violations).map(({ pointer, message }): RecordViolation => {
     const path = originAt(mandate, pointer);
     return pointer.endsWith('/counting')
       ? { path, code: 'counting_with_company', message }
@@ -336,7 +336,7 @@ const compiledIssues = (company: Company): Issue[] => {
   // Skip this check for a company without rules: its approvals may be meant for the rules of a partner
   // system.
   const unused = (company.rules?.length ? (company.approvals ?? []) : []).flatMap(
-    ({ fact }, index): Issue[] =>
+    ({ fact }, index): RecordViolation[] =>
       facts.includes(fact)
         ? []
         : [

@@ -11,15 +11,15 @@ import {
   type Area,
   alternativeFields,
   type Entry,
-  type Issue,
   isLongForm,
   type Kind,
   type Path,
   type Person,
+  type RecordViolation,
   sections,
 } from './schema.ts';
 
-export type Checked = { entry: Entry | null; issues: Issue[] };
+export type Checked = { entry: Entry | null; issues: RecordViolation[] };
 
 /** Parses one incoming record and checks its consistency. `entry` is null if there is any issue. */
 export const checkEntry = (kind: Kind, value: unknown, now: Date = new Date()): Checked => {
@@ -35,7 +35,7 @@ export const checkEntry = (kind: Kind, value: unknown, now: Date = new Date()): 
 
 const listsAlternatives = (field: unknown): boolean => alternativeFields.some((one) => one === field);
 
-const issuesOf = (issue: z.core.$ZodIssue, base: Path, record: unknown): Issue[] => {
+const issuesOf = (issue: z.core.$ZodIssue, base: Path, record: unknown): RecordViolation[] => {
   const path = [...base, ...issue.path];
   if (issue.code === 'unrecognized_keys')
     return issue.keys.map((name) => ({ path: [...path, name], ...violation('unknown_field') }));
@@ -54,19 +54,19 @@ const issuesOf = (issue: z.core.$ZodIssue, base: Path, record: unknown): Issue[]
   return [{ path, ...detailOf(issue) }];
 };
 
-const ownIssues = (entry: Entry, now: Date): Issue[] => {
+const ownIssues = (entry: Entry, now: Date): RecordViolation[] => {
   if (entry.kind === 'companies') return companyIssues(entry.content);
   if (entry.kind === 'people') return personIssues(entry.content, now);
   return entry.kind === 'areas' ? areaIssues(entry.content) : [];
 };
 
-const issueIf = (isWrong: unknown, field: string, detail: CodedViolation): Issue[] =>
+const issueIf = (isWrong: unknown, field: string, detail: CodedViolation): RecordViolation[] =>
   isWrong ? [{ path: [field], ...detail }] : [];
 
 const personIssues = (
   { cpf, born, spouse, assistants, maritalStatus, separateProperty }: Person,
   now: Date,
-): Issue[] => [
+): RecordViolation[] => [
   ...issueIf(born && born > dayInBrazil(now), 'born', violation('date_in_future')),
   ...issueIf(spouse === cpf, 'spouse', violation('same_person')),
   ...issueIf(assistants?.includes(cpf), 'assistants', {
@@ -80,7 +80,12 @@ const personIssues = (
   ),
 ];
 
-const areaIssues = ({ minAmount, maxAmount, minGuarantors = 0, maxGuarantors = 100 }: Area): Issue[] => [
+const areaIssues = ({
+  minAmount,
+  maxAmount,
+  minGuarantors = 0,
+  maxGuarantors = 100,
+}: Area): RecordViolation[] => [
   ...issueIf(
     minAmount && maxAmount && centsOf(minAmount) > centsOf(maxAmount),
     'maxAmount',

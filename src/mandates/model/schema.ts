@@ -372,7 +372,10 @@ export type Signers = z.output<typeof detailedAlternative>;
 export type Path = readonly PropertyKey[];
 
 /** A validation error in a record. `path` is relative to the record. */
-export type Issue = { path: Path } & ViolationDetail;
+export type Issue = { path: Path; message: string };
+
+/** An issue that makes a record invalid. */
+export type RecordViolation = { path: Path } & ViolationDetail;
 
 /** Returns the key that identifies a record within its kind. */
 export const keyOf = ({ kind, content }: Entry): string => {

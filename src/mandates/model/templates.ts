@@ -8,7 +8,13 @@ import {
 } from '../../shared/wording/violations/violations.ts';
 import { amount, centsOf, keys } from './fields.ts';
 import { type AddGroup, holds } from './groups.ts';
-import { type Company, documentOf, type Issue, type MandateRule, type Representative } from './schema.ts';
+import {
+  type Company,
+  documentOf,
+  type MandateRule,
+  type RecordViolation,
+  type Representative,
+} from './schema.ts';
 import { united } from './terms.ts';
 
 type Values = Record<string, readonly string[] | number>;
@@ -17,7 +23,7 @@ type Values = Record<string, readonly string[] | number>;
  * The parameter values that a rule passes to its clause template. People are identified by their index in the
  * company's `people` list.
  */
-type Bound = { values: Values; roles: Map<string, string>; issues: Issue[] };
+type Bound = { values: Values; roles: Map<string, string>; issues: RecordViolation[] };
 
 /**
  * Finds the company's role for a parameter name, also trying its singular: `diretores` matches `diretor`, and

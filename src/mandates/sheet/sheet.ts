@@ -9,7 +9,7 @@ import { plainCount } from '../../shared/wording/counted.ts';
 import type { RawEntry } from '../file/read.ts';
 import { grantTermOf } from '../model/members.ts';
 import { proposedRole } from '../model/papers/titles.ts';
-import type { Company, Issue, Path, Representative } from '../model/schema.ts';
+import type { Company, Path, RecordViolation, Representative } from '../model/schema.ts';
 import { namedRoles } from '../model/warnings.ts';
 import { readRecords } from '../store/records.ts';
 import type { Field, SheetColumn } from './columns.ts';
@@ -133,7 +133,7 @@ const companyEntry = (
   const value = { ...stored, cnpj, name, people };
   const lineOf = ([list, index]: Path): number =>
     (list === 'people' ? rows[listed.indexOf(people[Number(index)] ?? {})]?.line : undefined) ?? line;
-  const explain = ({ path, ...own }: Issue) => {
+  const explain = ({ path, ...own }: RecordViolation) => {
     const found = valueAt(value, path);
     const title = context.columns.find(({ field }) => field === fieldAt(path))?.title;
     const detail = isUnreadable(found) ? found.unreadable : own;

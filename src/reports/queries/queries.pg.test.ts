@@ -190,6 +190,7 @@ describe("a query's report", () => {
     expect((await produce(tokens.colleague, { sql: 'FROM loja.aberta' })).failure).toEqual({
       reason: 'query_invalid',
       message: expect.stringContaining('loja.aberta is restricted'),
+      table: 'loja.aberta',
     });
   });
 
