@@ -13,7 +13,9 @@ import { violation } from '../../shared/wording/violations/violations.ts';
 
 const text = (max: number) => z.string().min(1).max(max);
 /** Areas, platforms, signature methods and powers are named by keys. */
-const key = z.string().regex(/^[A-Za-z0-9_.-]{1,64}$/, failsWith(violation('key')));
+const key = z.string().regex(/^[A-Za-z0-9_.-]{1,64}$/, {
+  error: (issue) => withCode(issue, violation('key').message, violation(issue.input ? 'key' : 'required')),
+});
 
 export const areaKey = key;
 

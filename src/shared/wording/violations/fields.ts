@@ -29,7 +29,7 @@ export const fieldViolations = {
   },
   key: {
     en: 'expected 1 to 64 letters, digits, "_", "." or "-"',
-    pt: 'Preencha com até 64 letras sem acento, números, “_”, “.” ou “-”, sem espaços.',
+    pt: 'Use até 64 letras sem acento, números, “_”, “.” ou “-”, sem espaços.',
   },
   amount: { en: 'expected an amount in reais such as "50000.00"', pt: 'Escreva o valor como 125.000,00.' },
   percentage: {
