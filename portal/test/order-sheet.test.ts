@@ -58,9 +58,10 @@ describe('order spreadsheet', () => {
 
   it('reports an invalid imported cell as a validation error until that field is edited', () => {
     const row: Row = { ...emptyRow(1), amount: '25.000', problems: { amount: 'not-an-amount' } };
-    expect(
-      violationsOf(orders(edited(row, { contractId: '2,02612E+11' }))).map(({ message }) => message),
-    ).toEqual(['cell: not-an-amount', 'cell: shortened']);
+    expect(violationsOf(orders(edited(row, { contractId: '2,02612E+11' }))).map(({ text }) => text)).toEqual([
+      violationText('amount'),
+      expect.stringContaining('encurtou'),
+    ]);
     expect(violationsOf(orders(edited(row, { amount: '25,00' })))).toEqual([]);
   });
 

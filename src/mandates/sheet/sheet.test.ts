@@ -141,7 +141,7 @@ describe('spreadsheet layout', () => {
   const read = async (bytes, options = {}) => {
     const sheet = await readSheet(db, { name: 'a', bytes: await bytes }, options);
     const [entry] = sheet.entries;
-    const errors = checkEntry('companies', entry.value).issues.map((issue) => entry.explain(issue));
+    const errors = checkEntry('companies', entry.value).issues.map((issue) => entry.explain(issue).message);
     return { ...sheet, people: entry.value.people, errors, assumed: assumedTexts(sheet) };
   };
   const ceilings = ({ people }) => people.map(({ upTo }) => upTo);
