@@ -29,7 +29,7 @@ export const companyWithAttorneys = (
     instruments: numbers.map((n) => ({
       id: `procuracao-${n}`,
       kind: 'procuracao',
-      issued: dayIn(-30),
+      issued: dayIn(-1 - (n % 50)),
       until: dayIn(40 * (1 + (n % 9))),
       powers: acts.filter((_, bit) => (1 + (n % 31)) & (1 << bit)),
       upTo: `${50_000 * (1 + (n % 6))}.00`,

@@ -2,6 +2,7 @@ import type { QuorumInput } from '../../quorum/contract.ts';
 import { decideUnhashed } from '../../quorum/quorum.ts';
 import { grantingAct } from '../model/papers/attorneys.ts';
 import { caseFor } from '../model/quorum-case.ts';
+import { openReduction } from './reduce.ts';
 
 /** Who granted a power of attorney, by their ids in the quorum input, and when it was issued. */
 export type Grant = { grantors: string[]; at: string };
@@ -30,7 +31,8 @@ const checkGrant = (input: QuorumInput, { grantors, at }: Grant): GrantorsFindin
 
 /** Returns the finding for each grant. Those with the same grantors and day are checked once. */
 export const checkGrantors = (input: QuorumInput, grants: readonly Grant[]): GrantorsFinding[] => {
+  const [reduced = input] = openReduction([input])(act).cases;
   const distinct = new Map(grants.map((grant) => [JSON.stringify(grant), grant]));
-  const findings = new Map([...distinct].map(([key, grant]) => [key, checkGrant(input, grant)]));
+  const findings = new Map([...distinct].map(([key, grant]) => [key, checkGrant(reduced, grant)]));
   return grants.map((grant) => findings.get(JSON.stringify(grant)) ?? null);
 };

@@ -124,12 +124,16 @@ export const signingTable = (
     })),
   );
 
+  // A row names the facts of every procuração, so an input with facts stays whole.
+  const reduce = input.facts?.length ? undefined : openReduction([input]);
   const rows = [];
   for (const { kind, act } of actsOf([{ ...input, rules: [...input.rules, ...scopes] }])) {
     if (!budget.hasTime()) break;
+
+    const order = reduce?.(act).cases[0] ?? caseFor(input, act);
     rows.push({
       kind,
-      outcome: outcomeOf({ ...withApproved(caseFor(input, act), approvals), limit: listed }),
+      outcome: outcomeOf({ ...withApproved(order, approvals), limit: listed }),
     });
   }
   return mergeAmountRanges(rows);

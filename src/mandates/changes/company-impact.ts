@@ -176,12 +176,18 @@ export const companyImpact = async (
   const input = caseOf(next, at.toISOString(), idOf);
   const earlier = caseOf(old, at.toISOString(), idOf);
   const { nameOf, named } = namesOf([old, next], idOf);
+  const versions = {
+    before: before && { company: before, mandate: old, input: earlier },
+    after: { company: after, mandate: next, input },
+  };
 
   // The engine may reject a partner's response as invalid input.
   const isComparable = !served || parseInput(earlier).ok;
-  const compared = isComparable
-    ? await analyse(caller, 'impact', { input, before: earlier, powers: served?.asked })
-    : null;
+  // Much of the findings is computed in this thread, while another compares the signers.
+  const [compared, findings] = await Promise.all([
+    isComparable ? analyse(caller, 'impact', { input, before: earlier, powers: served?.asked }) : null,
+    findingsOf(context, change, versions, { idOf, nameOf }),
+  ]);
   const impact = compared ?? unknownImpact(input);
   const { acts = [], from = null, mayGain = [] } = impact.omitted ?? {};
 
@@ -194,10 +200,6 @@ export const companyImpact = async (
   );
   const notAnalysed = { acts, from: dayOf(from), mayGain: mayGain.map(nameOf), signing: !table?.isWhole };
 
-  const versions = {
-    before: before && { company: before, mandate: old, input: earlier },
-    after: { company: after, mandate: next, input },
-  };
   return {
     names: await namesFor(context, change, [old, next]),
     namedPowers: namedPowers([earlier, input]),
@@ -214,7 +216,7 @@ export const companyImpact = async (
     })),
     isWhole: impact.isWhole && !notAnalysed.signing,
     ...((impact.omitted || notAnalysed.signing) && { notAnalysed }),
-    findings: await findingsOf(context, change, versions, { idOf, nameOf }),
+    findings,
     represents: await readRepresentedNames(db, after.cnpj, maxRepresented),
   };
 };

@@ -219,7 +219,10 @@ export const changeWarnings = (before: Company | null, after: Company, now: Date
 
   const keyIn = (company: Company, { code, path, message }: Warning): string =>
     `${findingKey(company, code, path)} ${message}`;
-  const known = new Set(companyWarnings(before, now).map((one) => keyIn(before, one)));
+  const warnings = companyWarnings(after, now);
+  const known = new Set(
+    warnings.length > 0 ? companyWarnings(before, now).map((one) => keyIn(before, one)) : [],
+  );
   // A company's first procuração starts the warning about attorneys who cite none, but changes nothing for them.
   const earlier = new Set(before.people?.map((entry) => canonicalJson(entry)));
   const isUntouched = ({ code, path }: Warning): boolean =>
@@ -228,7 +231,7 @@ export const changeWarnings = (before: Company | null, after: Company, now: Date
     !hasUnheldPaper(after);
 
   return [
-    ...companyWarnings(after, now).filter((one) => !known.has(keyIn(after, one)) && !isUntouched(one)),
+    ...warnings.filter((one) => !known.has(keyIn(after, one)) && !isUntouched(one)),
     ...remainingGrants(before, after, now.getTime()),
   ];
 };
