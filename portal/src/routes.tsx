@@ -113,7 +113,7 @@ const tree = root.addChildren([
   start,
   page('/hoje', 'orders:read', today, 'lista'),
   page('/ordens', 'orders:read', orders, 'visao', 'busca', 'area', 'motivo', 'de', 'ate', 'ordem', 'pagina'),
-  page('/ordens/nova', 'orders:write', newOrder, 'cnpj', 'como', 'refazer'),
+  page('/ordens/nova', 'orders:write', newOrder, 'cnpj', 'como', 'refazer', 'ato', 'valor', 'garantia'),
   page('/ordens/planilha', 'orders:write', orderSheet),
   page('/ordens/$orderKey', 'orders:read', order),
   page('/revisao', 'orders:review', reviews),

@@ -71,21 +71,22 @@ export type Order = {
   implied?: ImpliedAct[];
 };
 
-/** Compiles a record once, and returns the engine input of any order for it, built as the desk builds it. */
-export const ordersOf = (
-  content: Company,
-  { headOffice, holding, implied }: Pick<Order, 'headOffice' | 'holding' | 'implied'> = {},
-) => {
+type Related = Pick<Order, 'headOffice' | 'holding' | 'implied'>;
+
+export const nameOfDocument = (document: string): string => names.get(document) ?? 'company';
+
+export const compiled = (content: Company, { headOffice, holding, implied }: Related) => {
   const own: Versioned = {
     content,
     version: 1,
     ...(headOffice && { headOffice: { content: headOffice, version: 1 } }),
   };
-  const mandate = mandateOf(
-    own,
-    new Map(holding && [[holding.cnpj, { content: holding, version: 1 }]]),
-    implied,
-  );
+  return mandateOf(own, new Map(holding && [[holding.cnpj, { content: holding, version: 1 }]]), implied);
+};
+
+/** Compiles a record once, and returns the engine input of any order for it, built as the desk builds it. */
+export const ordersOf = (content: Company, related: Related = {}) => {
+  const mandate = compiled(content, related);
 
   return ({ power, reais = 10, at = now, isGuarantor = false }: Order): QuorumInput => {
     const party = { type: 'company', document: content.cnpj } as const;
@@ -112,7 +113,7 @@ export const ordersOf = (
       at: new Date(at),
       settlements: [],
       uses: [],
-      idOf: (document: string) => names.get(document) ?? 'company',
+      idOf: nameOfDocument,
     };
     return companyInput(facts, powersFor(content, mandate, power), null, new Map());
   };

@@ -151,4 +151,19 @@ export const newOrderTests = (): void => {
     await heading('Aurora Alimentos S.A.').waitFor();
     expect(await orders()).toBe(before + 1);
   });
+
+  it('asks about collateral, and sends it as a further act', async () => {
+    const { cnpj } = demo('secured_credit').company;
+    await as(
+      'Ana Moreira',
+      `/ordens/nova?cnpj=${cnpj}&ato=issue_credit_note&valor=300.000,00&garantia=imovel`,
+    );
+    await choose('Plataforma', 'Bankline Empresas');
+    await choose('Meio', 'Assinatura digital (ICP-Brasil)');
+    await verdict(/Denise Furtado e Edgar Lemos/).waitFor();
+    expect(await inaccessible()).toEqual([]);
+
+    await page.getByRole('switch', { name: 'Imóvel de Moinho Campo Largo Ltda.' }).uncheck();
+    await verdict(/Denise Furtado ou Edgar Lemos/).waitFor();
+  });
 };

@@ -168,7 +168,7 @@ describe('a company', () => {
     async (month, verdict) => {
       const limit = { kind: 'period_limit', period: 'month', maxCents: 1_000, usedCents: null } as const;
       const powers = { ...anaWith(limit), groups: [], rules: [rule({ id: 'ana', mandatory: ['ana'] })] };
-      const uses = [{ company: 'company', person: 'ana', month } as LimitUse];
+      const uses = [{ company: 'company', person: 'ana', powers: ['borrow'], month } as LimitUse];
       expect((await company(powers, { uses })).verdict).toBe(verdict);
     },
   );

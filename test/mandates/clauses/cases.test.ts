@@ -3,13 +3,13 @@ import { ruleAdvice } from '../../../src/mandates/changes/rule-advice.ts';
 import { fieldOf } from '../../../src/mandates/file/read.ts';
 import { checkEntry } from '../../../src/mandates/model/check.ts';
 import { mandateOf } from '../../../src/mandates/model/powers.ts';
-import { ownDebt } from '../../../src/mandates/model/reading/implied-acts.ts';
 import type { Company } from '../../../src/mandates/model/schema.ts';
 import { companyWarnings } from '../../../src/mandates/model/warnings.ts';
 import { decideUnhashed } from '../../../src/quorum/quorum.ts';
 import { cnpjNumber } from '../../services/builders/document-numbers.ts';
 import { cpfOf, inputFor, now } from '../records.ts';
 import { answerOf, orderOf, readCases } from './cases.ts';
+import { decideWithFurtherAct } from './further-act.ts';
 
 type Expected = Record<string, string>;
 type Related = { headOffice?: Company | undefined; holding?: Company | undefined };
@@ -23,34 +23,32 @@ const recordOf = (fields: Partial<Company>, cnpj = cnpjNumber(1)): Company => {
   return JSON.parse(text.replaceAll('HOLDING', cnpjNumber(2)).replaceAll(/(?<=")[A-Z](?=")/g, cpfOf));
 };
 
-/** A secured loan needs signers for the loan, and for a mortgage that secures the company's own debt. */
-const answerFor = (record: Company, label: string, related: Related): string | undefined => {
-  const { furtherAct, ...order } = orderOf(label);
-  const first = decideUnhashed(inputFor(record, { ...order, ...related }));
-  if (!furtherAct || first.verdict === 'no_quorum') return answerOf(first.verdict, first.coalitions.minimal);
+const answerFor = async (record: Company, label: string, related: Related): Promise<string | undefined> => {
+  const { furtherAct, ...order } = { ...orderOf(label), ...related };
+  if (furtherAct) {
+    const { verdict, sets } = await decideWithFurtherAct(record, order, furtherAct);
+    return answerOf(verdict, sets);
+  }
 
-  const input = inputFor(record, { ...order, ...related, power: furtherAct });
-  const facts = input.facts?.map((fact) => (fact.id === ownDebt.id ? { ...fact, holds: true } : fact));
-  const second = decideUnhashed({ ...input, facts });
-  const minimal: string[][] = [];
-  const unions = first.coalitions.minimal.flatMap((one) =>
-    second.coalitions.minimal.map((other) => [...new Set([...one, ...other])]),
-  );
-  for (const set of unions.sort((one, other) => one.length - other.length))
-    if (!minimal.some((smaller) => smaller.every((name) => set.includes(name)))) minimal.push(set);
-  return answerOf(second.verdict === 'quorum' ? first.verdict : second.verdict, minimal);
+  const { verdict, coalitions } = decideUnhashed(inputFor(record, order));
+  return answerOf(verdict, coalitions.minimal);
 };
 
-const answersFor = (record: Company, expected: Expected, related: Related = {}) =>
-  Object.fromEntries(Object.keys(expected).map((label) => [label, answerFor(record, label, related)]));
+const answersFor = async (record: Company, expected: Expected, related: Related = {}) => {
+  const answers = Object.keys(expected).map(async (label) => [
+    label,
+    await answerFor(record, label, related),
+  ]);
+  return Object.fromEntries(await Promise.all(answers));
+};
 
 test.each(readCases<{ company: Company; expected: Expected }>('companies.yaml'))(
   '$company.name has the signers of its papers',
-  ({ company, expected }) => {
+  async ({ company, expected }) => {
     const initialOf = (cpf: string): string =>
       company.people?.find((entry) => entry.cpf === cpf)?.name.normalize('NFD')[0] ?? '';
     const record = recordOf(JSON.parse(JSON.stringify(company).replaceAll(/\b\d{11}\b/g, initialOf)));
-    expect(answersFor(record, expected)).toEqual(expected);
+    expect(await answersFor(record, expected)).toEqual(expected);
   },
 );
 
@@ -67,7 +65,7 @@ test.each(readCases<EdgeCase>('edge-cases.yaml'))('$papers', async (edgeCase) =>
     headOffice: headOffice && recordOf(headOffice),
     holding: holding && recordOf(holding, cnpjNumber(2)),
   };
-  expect(answersFor(company, expected, related)).toEqual(expected);
+  expect(await answersFor(company, expected, related)).toEqual(expected);
 
   const [after, at] = [{ company, mandate: mandateOf({ content: company, version: 1 }) }, new Date(now)];
   const warnings = companyWarnings(company, at).map(({ code, path }) => ({ code, field: fieldOf(path) }));

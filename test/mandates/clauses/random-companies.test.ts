@@ -5,6 +5,7 @@ import { companyAsKnown } from '../../../src/mandates/store/known-at.ts';
 import { times } from '../../services/runner/times.ts';
 import { attorney, director } from '../records.ts';
 import { signs, subsetsOf } from './brute-force.ts';
+import { decideWithFurtherAct } from './further-act.ts';
 import { type FullRecord, type Group, generatorOf, signersFor } from './random-company.ts';
 
 const seeds = (count: number): number[] => Array.from({ length: count }, (_, seed) => seed);
@@ -220,6 +221,34 @@ test.each(Object.entries(laws))('law %s', (_, law) => {
       expect(gained, `seed ${seed}`).toEqual([]);
       if (isEqual) expect(fewer, `seed ${seed}`).toEqual(more);
       checked += fewer.flat().length;
+    }
+  }
+  expect(checked).toBeGreaterThan(0);
+});
+
+test('law 11: a further act never lets a new set sign, and keeps those that can sign both acts', async () => {
+  let checked = 0;
+
+  for (const seed of seeds(times(5, 100))) {
+    const generate = generatorOf(seed);
+    const [group, orders] = [generate.group(), generate.orders()];
+    const { head, branch, holding } = group;
+
+    for (const { power, reais, day } of orders) {
+      const further = generate.pick(...orders.filter((other) => other.power !== power)).power;
+      const order = { power, reais, at: `${day}T15:00:00.000Z`, headOffice: branch && head, holding };
+      const { sets } = await decideWithFurtherAct(branch ?? head, order, further);
+
+      const each = signersFor(
+        group,
+        [power, further].map((act) => ({ power: act, reais, day, facts: [] })),
+      );
+      const candidates = subsetsOf([...new Set([...each, sets].flat(2))]);
+      expect(
+        candidates.filter((set) => containsOneOf(set, sets)),
+        `seed ${seed}`,
+      ).toEqual(candidates.filter((set) => each.every((ofAct) => containsOneOf(set, ofAct))));
+      checked += sets.length;
     }
   }
   expect(checked).toBeGreaterThan(0);

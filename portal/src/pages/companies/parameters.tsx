@@ -19,6 +19,7 @@ const parameterNames: Names = {
   declaredPowers: 'Atos com assinantes declarados na ordem',
   avalPowers: 'Atos com aval, sem o cônjuge',
   guarantorPower: 'Poder exigido de garantidores',
+  securesOwnDebt: 'Imóvel onerado garante dívida própria',
   amountRequired: 'Valor obrigatório',
   minAmount: 'Valor mínimo',
   maxAmount: 'Valor máximo',

@@ -13,6 +13,9 @@ const duplicateOf = (request: NewOrder): NewOrderState => {
     type,
     document: type === 'company' ? document(plain) : plain,
     civil: civilOf(request.guarantorDetails?.find((details) => details.document === plain)),
+    furtherActs: request.furtherActs
+      ?.filter(({ party }) => (party ?? request.requester.document) === plain)
+      .map(({ power }) => power),
   });
 
   return {
@@ -22,6 +25,7 @@ const duplicateOf = (request: NewOrder): NewOrderState => {
     power: request.power,
     amount: typeof request.amountCents === 'number' ? amount(request.amountCents) : '',
     contractId: '',
+    securesOwnDebt: request.securesOwnDebt ?? undefined,
     requestedBy: request.requestedBy ?? '',
     callbackUrl: '',
     requester: partyOf(request.requester, 0),

@@ -19,6 +19,8 @@ export type PartyState = {
   readonly type: PartyType;
   readonly document: string;
   readonly civil?: CivilState;
+  /** The powers of the party's further acts, such as a mortgage. */
+  readonly furtherActs?: readonly string[];
 };
 
 export type RepresentativeState = {
@@ -58,6 +60,7 @@ export type NewOrderState = {
     stored?: DraftFile;
     orderKey?: string;
   }>;
+  readonly securesOwnDebt?: boolean;
   readonly requestedBy: string;
   readonly callbackUrl: string;
   readonly requester: PartyState;
@@ -138,13 +141,44 @@ export const filledIn = (
 export const isWhole = ({ type, document }: PartyState): boolean =>
   (type === 'company' ? /^\w{12}\d{2}$/ : /^\d{11}$/).test(plainDocument(document));
 
-export const guaranteeOf = ({ power }: NewOrderState, standards: AreaStandards | undefined): Guarantee =>
-  standards?.powers.find(({ key }) => key === power)?.guarantee ?? 'fianca';
+export const mortgage = 'encumber_real_estate';
+
+/** Whoever also sells or mortgages real estate needs the spouse, as for a fiança. */
+export const guaranteeOf = (
+  { power }: NewOrderState,
+  standards: AreaStandards | undefined,
+  { furtherActs = [] }: PartyState,
+): Guarantee => {
+  if (furtherActs.some((act) => [mortgage, 'sell_real_estate'].includes(act))) return 'fianca';
+  return standards?.powers.find(({ key }) => key === power)?.guarantee ?? 'fianca';
+};
+
+/** The order's own act is no further act of the requester, even if it was chosen as one before. */
+export const isOwnAct = (state: NewOrderState, party: PartyState, power: string): boolean =>
+  party === state.requester && power === state.power;
+
+const furtherActsOf = (state: NewOrderState): { power: string; party: string }[] =>
+  [state.requester, ...state.guarantors].flatMap((party) =>
+    (party.furtherActs ?? [])
+      .filter((power) => !isOwnAct(state, party, power))
+      .map((power) => ({ power, party: plainDocument(party.document) })),
+  );
+
+/** Whether the form asks whose debt the company's mortgage secures. Beside a loan or CCB it is its own, unless a copied order says. */
+export const asksWhoseDebt = ({ requester, power, securesOwnDebt }: NewOrderState): boolean => {
+  const givesMortgage =
+    requester.type === 'company' && [power, ...(requester.furtherActs ?? [])].includes(mortgage);
+  const borrows = ['sign_credit_contract', 'issue_credit_note'].includes(power);
+  return givesMortgage && (!borrows || securesOwnDebt !== undefined);
+};
 
 export const guarantorDetailsOf = (state: NewOrderState, standards: AreaStandards | undefined) =>
   state.guarantors.flatMap(
-    ({ type, document, civil }) =>
-      (type === 'person' && civil && detailsOf(document, civil, guaranteeOf(state, standards))) || [],
+    (party) =>
+      (party.type === 'person' &&
+        party.civil &&
+        detailsOf(party.document, party.civil, guaranteeOf(state, standards, party))) ||
+      [],
   );
 
 export const copiedSigningOf = ({ copiedSigning, clauses }: NewOrderState, company: string) =>
@@ -264,6 +298,7 @@ export const orderBody = (
   const unread = state.amount.trim() !== '' && cents === null;
   const text = (value: string): string | undefined => value.trim() || undefined;
   const details = guarantorDetailsOf(state, standards);
+  const furtherActs = furtherActsOf(state);
   const body: OrderBody = {
     ...state.carried,
     ...(cents !== null && { openAmount: undefined }),
@@ -275,6 +310,8 @@ export const orderBody = (
     amountCents: cents,
     requester: partyOf(state.requester),
     guarantors: state.guarantors.map(partyOf),
+    furtherActs: furtherActs.length > 0 ? furtherActs : undefined,
+    securesOwnDebt: asksWhoseDebt(state) ? state.securesOwnDebt : undefined,
     contractId: text(state.contractId),
     contract: state.contract && { sha256: state.contract.sha256, length: state.contract.length },
     requestedBy: text(plainDocument(state.requestedBy)),

@@ -49,7 +49,7 @@ export const Guarantors = ({
               {party.type === 'person' && (
                 <CivilFields
                   civil={party.civil ?? civilOf()}
-                  guarantee={guaranteeOf(state, standards)}
+                  guarantee={guaranteeOf(state, standards, party)}
                   simulated={simulated}
                   pointer={`/guarantorDetails/${described.includes(document) ? described.indexOf(document) : `novo-${index}`}`}
                   onChange={(civil) => set({ ...party, civil })}
@@ -130,7 +130,7 @@ const CivilFields = ({
       {hasSpouseFields(civil, guarantee) && (
         <>
           <p className="soft">
-            {!isOptional && 'Na fiança, a lei exige a assinatura do cônjuge. '}
+            {!isOptional && 'Na fiança e na garantia de imóvel, a lei exige a assinatura do cônjuge. '}
             Informe quem é, se não constar do cadastro.
           </p>
           <div className="columns">

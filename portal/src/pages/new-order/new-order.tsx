@@ -13,11 +13,19 @@ import { Page } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { useDraft } from '../../session/drafts.ts';
 import { useClauses } from './clause.tsx';
+import { Collateral } from './collateral.tsx';
 import { useContractFile } from './contract-file.tsx';
 import { useCopy } from './copy.ts';
 import { DeclaredSigning } from './declared.tsx';
 import { ActFields, AreaField, CompanyFields, MoreFields, Part, SignatureFields } from './fields.tsx';
-import { declaresSigning, emptyOrder, filledIn, isMoreThanSimulation, type NewOrderState } from './form.ts';
+import {
+  declaresSigning,
+  emptyOrder,
+  filledIn,
+  isMoreThanSimulation,
+  mortgage,
+  type NewOrderState,
+} from './form.ts';
 import { Guarantors } from './guarantors.tsx';
 import { useSimulation } from './simulation.ts';
 import { SimulationPanel } from './simulation-panel.tsx';
@@ -26,18 +34,26 @@ const route = getRouteApi('/ordens/nova');
 
 /** The new-order form, with a live quorum simulation next to it. */
 export const NewOrderPage = () => {
-  const { cnpj, como, refazer } = route.useSearch();
-  const name = refazer ? `refazer ${refazer}` : `nova ${como ?? cnpj ?? ''}`;
+  const { cnpj, como, refazer, ato, valor, garantia } = route.useSearch();
+  const asked = [cnpj, ato, valor, garantia].filter(Boolean).join(' ');
+  const name = refazer ? `refazer ${refazer}` : `nova ${como ?? asked}`;
   return <NewOrder key={name} draftName={name} />;
 };
 
 const NewOrder = ({ draftName }: { draftName: string }) => {
-  const { cnpj, como, refazer } = route.useSearch();
+  const { cnpj, como, refazer, ato = '', valor = '', garantia } = route.useSearch();
   const draft = useDraft<NewOrderState>(
     draftName,
     () => ({
       ...emptyOrder(''),
-      requester: { id: 0, type: 'company', document: cnpj ?? '' },
+      requester: {
+        id: 0,
+        type: 'company',
+        document: cnpj ?? '',
+        ...(garantia === 'imovel' && { furtherActs: [mortgage] }),
+      },
+      power: ato,
+      amount: valor,
     }),
     isMoreThanSimulation,
   );
@@ -102,6 +118,7 @@ const NewOrder = ({ draftName }: { draftName: string }) => {
           {standards.data && standards.data.guarantors.max > 0 && (
             <Guarantors {...fields} parties={simulation.result?.parties ?? []} />
           )}
+          <Collateral {...fields} parties={simulation.result?.parties ?? []} />
           {standards.data && isDeclared && (
             <DeclaredSigning
               state={filled}

@@ -89,6 +89,9 @@ const areaParts: KindSpec['parts'] = {
       options: 'powers',
       unset: 'prestar garantia',
     }),
+    field('flag', 'securesOwnDebt', 'Imóvel onerado garante dívida própria', {
+      unset: 'um revisor confirma',
+    }),
   ],
   Prazos: [
     field('integer', 'decisionDeadlineDays', 'Dias para decidir', { unset: '3' }),

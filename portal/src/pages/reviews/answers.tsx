@@ -24,6 +24,7 @@ import { useDraft } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
 import { Question } from './question.tsx';
 import {
+  actNameOf,
   answered,
   emptyReview,
   isAboutSignature,
@@ -93,6 +94,7 @@ export const Answers = ({
             <Question
               key={keyOf(question)}
               question={question}
+              act={actNameOf(question, order)}
               pointer={`/settlements/${answered(questions, state).findIndex(([one]) => one === question)}`}
               answer={state.answers[keyOf(question)]}
               onChange={(answer) => change({ answers: { ...state.answers, [keyOf(question)]: answer } })}

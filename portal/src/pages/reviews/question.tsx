@@ -78,6 +78,7 @@ const wordingOf = (question: ReviewQuestion): Wording => {
 };
 
 type Props = {
+  act: string | undefined;
   question: ReviewQuestion;
   answer: Answer | undefined;
   /** JSON pointer of the answer in the request. */
@@ -88,7 +89,7 @@ type Props = {
 };
 
 /** One review question, worded according to its kind. */
-export const Question = ({ question, answer, pointer, onChange, onReuse }: Props) => {
+export const Question = ({ question, act, answer, pointer, onChange, onReuse }: Props) => {
   const { title, choices } = wordingOf(question);
   const groups = question.kind === 'rule' ? question.groups : [];
   const alternatives = answer?.alternatives ?? [
@@ -117,7 +118,7 @@ export const Question = ({ question, answer, pointer, onChange, onReuse }: Props
         </Notice>
       )}
       <Radio.Group
-        label={title}
+        label={act ? `${act}: ${title}` : title}
         value={answer?.outcome ?? ''}
         onChange={(outcome) => onChange({ ...answer, alternatives, outcome: outcome as Answer['outcome'] })}
       >

@@ -66,26 +66,32 @@ export const keyOf = (question: ReviewQuestion): string =>
     'reservation' in question && question.reservation,
     'text' in question && question.text,
     'endedAt' in question && question.endedAt,
+    ...(question.furtherAct === undefined ? [] : [question.furtherAct]),
   ]);
+
+/** The name of the act that a question is about, if its party has several. */
+export const actNameOf = ({ party, furtherAct }: ReviewQuestion, { parties }: Order): string | undefined =>
+  parties[party]?.acts?.find((act) => act.furtherAct === furtherAct)?.powerName;
 
 export const needsAlternatives = (question: ReviewQuestion, answer: Answer | undefined): boolean =>
   question.kind === 'rule' && question.effect === 'permit' && answer?.outcome === 'applies';
 
 const settlementOf = (question: ReviewQuestion, answer: Answer): Settlement => {
-  const { party } = question;
+  const { party, furtherAct } = question;
+  const act = { party, ...(furtherAct !== undefined && { furtherAct }) };
   const outcome = answer.outcome === 'applies' ? 'applies' : 'does_not_apply';
   switch (question.kind) {
     case 'fact':
       return {
         kind: 'fact',
-        party,
+        ...act,
         fact: question.fact,
         outcome: answer.outcome === 'holds' ? 'holds' : 'does_not_hold',
       };
     case 'term':
       return {
         kind: 'term',
-        party,
+        ...act,
         person: question.person.id,
         group: question.group.id,
         outcome: answer.outcome === 'renewed' ? 'renewed' : 'ended',
@@ -97,14 +103,14 @@ const settlementOf = (question: ReviewQuestion, answer: Answer): Settlement => {
       }));
       return {
         kind: 'rule',
-        party,
+        ...act,
         rule: question.rule,
         outcome,
         ...(needsAlternatives(question, answer) && { alternatives }),
       };
     }
     default: {
-      const doubt = { party, person: question.person.id, reservation: question.reservation };
+      const doubt = { ...act, person: question.person.id, reservation: question.reservation };
       if (question.kind === 'reservation')
         return {
           kind: 'reservation',

@@ -15,7 +15,7 @@ import { useIsClient } from '../companies/links.tsx';
 import { maritalWords } from '../new-order/civil-form.ts';
 import { Answers } from './answers.tsx';
 import { AttachedAuthorisations, ReviewOwner } from './handover.tsx';
-import { isAboutSignature, keyOf } from './review-form.ts';
+import { actNameOf, isAboutSignature, keyOf } from './review-form.ts';
 
 /** The review of one order: its details on the left, the questions on the right. */
 export const Review = ({
@@ -186,12 +186,14 @@ const Doubt = ({ question, order }: { question: ReviewQuestion; order: Order }) 
   if (question.kind === 'fact' && question.declared) return <Declared {...question.declared} party={party} />;
 
   const [text, source] = quoteOf(question, order);
+  const act = actNameOf(question, order);
   return (
     <blockquote className="quoted-clause">
       <q>{text}</q>
       <footer>
         {source}
         {party?.role === 'guarantor' && `. Garantia de ${partyName(party)}`}
+        {act && `. Ato: ${act}`}
       </footer>
     </blockquote>
   );
