@@ -53,7 +53,7 @@ try {
       times.push(performance.now() - start);
     };
     // A page gets its text layer once it is drawn.
-    await Promise.all([shown('.paper-text span', firstPage), shown('.found-people li', suggestions)]);
+    await Promise.all([shown('.paper-text span', firstPage), shown('input[value*="/0001-"]', suggestions)]);
     await page.close();
   }
 

@@ -146,7 +146,7 @@ const tree = root.addChildren([
   page('/empresas/alteracoes/$changeId', 'mandates:read', companyChange),
   page('/empresas/$cnpj', 'mandates:read', company, 'dia', 'leitura', 'aba'),
   page('/empresas/$cnpj/lancar', 'mandates:write', shortForm, 'tipo', 'item', 'corrigir'),
-  page('/empresas/$cnpj/editar', 'mandates:write', editCompany, 'corrigir'),
+  page('/empresas/$cnpj/editar', 'mandates:write', editCompany, 'corrigir', 'linha'),
   page('/cadastros', 'mandates:read', records, 'aba', 'item'),
   page('/cadastros/$tipo', 'mandates:write', editRecord, 'item', 'corrigir'),
   page('/laboratorio', 'quorum:decide', laboratory, 'cnpj'),

@@ -3,7 +3,9 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest';
 import { avoidMidnight } from '../../test/services/runner/midnight.ts';
 import { chromiumMissing } from '../../test/services/servers/chromium.ts';
 import { approvalTests } from './chromium/approval.ts';
+import { clauseCaseTests } from './chromium/clause-cases.ts';
 import { closeFixture, closePage, openFixture, openPage } from './chromium/fixture.ts';
+import { oneScreenTests } from './chromium/one-screen.ts';
 import { paperTests } from './chromium/papers.ts';
 import { weekTests } from './chromium/week.ts';
 
@@ -21,5 +23,7 @@ describe.skipIf(missing !== undefined)(
     describe('a week', { tags: ['long'] }, weekTests);
     paperTests();
     approvalTests();
+    describe('one line at a time', oneScreenTests);
+    clauseCaseTests();
   },
 );

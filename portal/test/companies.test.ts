@@ -11,7 +11,15 @@ import { fullCompany } from './sample-companies.ts';
 it.each(['instruments', 'people', 'rules', 'approvals'] as const)(
   "the summary that the approver of a company change sees includes every meaningful field of the company's %s",
   (section) => {
-    const items = fullCompany[section] as Record<string, unknown>[];
+    const explicit = ['allow', 'require'].map((field) => ({
+      power: '*',
+      [field]: [{ diretor: 1 }],
+      delegable: true,
+    }));
+    const items: Record<string, unknown>[] = [
+      ...(fullCompany[section] ?? []),
+      ...(section === 'rules' ? explicit : []),
+    ];
     const isShown = (field: string) =>
       items.some(
         (item) =>
@@ -21,10 +29,8 @@ it.each(['instruments', 'people', 'rules', 'approvals'] as const)(
       );
     const defaults: Record<string, unknown> = { power: 'other', fact: 'other', kind: 'outro' };
     const fields = Object.keys(companySchema.shape[section].unwrap().element.shape);
-    // The person who approves a mandate change is not shown two fields of a signing rule: `id`, which grants
-    // nothing, and the `review` flag (a reviewer must read the rule for each order), which is implied by a
-    // rule without signers.
-    expect(fields.filter((field) => !isShown(field))).toEqual(section === 'rules' ? ['id', 'review'] : []);
+    // A rule's `id` grants nothing.
+    expect(fields.filter((field) => !isShown(field))).toEqual(section === 'rules' ? ['id'] : []);
   },
 );
 
@@ -105,8 +111,6 @@ it('a general rule of a power of attorney does not read as wider than the paper'
   const names = namesWith({}, { instruments: [{ id: 'p', kind: 'procuracao', powers: ['open_account'] }] });
   const rule = { power: '*', instrument: 'p' };
 
-  expect(ruleWords({ ...rule, signers: [{ procurador: 1 }] }, names)).toMatch(
-    /^O que a procuração outorga: /,
-  );
+  expect(ruleWords({ ...rule, signers: [{ procurador: 1 }] }, names)).toMatch(/^Atos da procuração: /);
   expect(ruleWords({ ...rule, forbid: true }, names)).toMatch(/^Todos os atos: /);
 });

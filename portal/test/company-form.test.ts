@@ -1,10 +1,8 @@
 // @module-tag slow
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { MandateCompany, MandateRepresentative } from '../../src/client/openapi.ts';
-import { mandateTemplates } from '../../src/mandates/changes/templates.ts';
+import type { MandateCompany, MandateRepresentative, MandateRule } from '../../src/client/openapi.ts';
 import { checkEntry } from '../../src/mandates/model/check.ts';
-import { amount } from '../../src/mandates/model/fields.ts';
 import { companySchema, signersOf } from '../../src/mandates/model/schema.ts';
 import { statesOf } from '../../src/mandates/view/ends.ts';
 import { roleForTitle } from '../../src/shared/wording/roles.ts';
@@ -15,10 +13,11 @@ import {
   type EntryList,
   formOf,
   recordOf,
-  tablesOf,
+  tables,
   withInstrument,
   withRow,
 } from '../src/pages/companies/editor/company-form.ts';
+import { isGrant } from '../src/pages/companies/editor/entry-fields.ts';
 import {
   appointmentOf,
   endedWith,
@@ -41,13 +40,48 @@ import { doubtfulRole } from '../src/pages/companies/editor/titles.ts';
 import { ana, bia, caio, companies, fullCompany } from './sample-companies.ts';
 import { missingPaths } from './schema-fields.ts';
 
-const templates = mandateTemplates();
-const tables = tablesOf(templates);
-const choices = choicesOf(fullCompany, { templates, powers: [], channels: [], documents: [] });
+const choices = choicesOf(fullCompany, { powers: [], channels: [], documents: [] });
 const samples = [fullCompany, ...fc.sample(companies, { seed: 43, numRuns: 300 })];
 
+const fraction = { diretor: { weight: '2/3' } };
+
+/** The samples with `allow` or `require` in place of `signers`, and without templates. */
+const explicitSamples = samples.flatMap((company) =>
+  (['allow', 'require'] as const).map((field): MandateCompany => {
+    const grants = company.instruments?.filter(({ kind }) => isGrant({ kind })).map(({ id }) => id);
+    const rules = company.rules?.flatMap(
+      ({ signers, prevails: _prevails, needs, ...rule }): MandateRule[] => {
+        if (!signers) return rule.template ? [] : [rule];
+        if (grants?.includes(rule.instrument ?? '')) return [{ ...rule, require: signers }];
+
+        const alternatives =
+          company === fullCompany
+            ? [
+                ...signers,
+                fraction,
+                { roles: fraction, excludesRequester: true },
+                { roles: { diretor: { weight: 'majority' } }, counting: 'cumulative' as const },
+              ]
+            : signers;
+        return [
+          {
+            ...rule,
+            [field]: alternatives,
+            [field === 'allow' ? 'needs' : 'unless']: needs,
+            ...(!rule.for && { delegable: true }),
+          },
+        ];
+      },
+    );
+    const approvals = company.approvals?.filter(({ fact }) =>
+      rules?.some(({ needs, unless }) => (needs ?? unless)?.includes(fact)),
+    );
+    return { ...company, rules, approvals, confirmedReadings: ['a1b2'] };
+  }),
+);
+
 const saved = (form: Row): MandateCompany => {
-  const { entry, issues } = checkEntry('companies', JSON.parse(JSON.stringify(recordOf(tables, form))));
+  const { entry, issues } = checkEntry('companies', JSON.parse(JSON.stringify(recordOf(form))));
   expect(issues).toEqual([]);
   return entry?.content as MandateCompany;
 };
@@ -71,7 +105,7 @@ const retyped = (fields: readonly Field[], row: Row): Row => {
 };
 
 const retypedCompany = (company: MandateCompany): MandateCompany =>
-  saved(retyped(companyFields(tables), formOf(tables, company)));
+  saved(retyped(companyFields, formOf(company)));
 
 const defaults: Record<string, unknown> = {
   active: true,
@@ -94,27 +128,40 @@ const meaningOf = (company: MandateCompany): unknown =>
   JSON.parse(JSON.stringify(company), (name, value) => {
     if (defaults[name] === value || (typeof value === 'object' && Object.keys(value).length === 0))
       return undefined;
-    if (name === 'signers') return value.map(signersOf);
-    if (['limite', 'porAto', 'porMes'].includes(name)) return amount.parse(String(value));
+    if (name === 'allow' || name === 'require') return value.map(signersOf);
     return name === 'power' ? [value].flat() : value;
   });
 
 describe('the company form with any valid mandate', () => {
   it('a mandate is unchanged after it is opened in the form and saved', () => {
-    for (const company of samples) expect(saved(formOf(tables, company))).toEqual(company);
+    for (const company of samples) expect(saved(formOf(company))).toEqual(company);
+  });
+
+  it('editing one field of each person, rule and approval keeps all the others, in either spelling', () => {
+    for (const company of [...samples, ...explicitSamples.slice(0, 40)])
+      for (const list of ['people', 'rules', 'approvals'] as const) {
+        const form = formOf(company);
+        const rows = rowsIn(form.values, list).map((row) => withValue(row, 'clause', '99'));
+        expect(recordOf(withValue(form, list, rows))).toEqual({
+          ...company,
+          [list]: company[list]?.map((entry) => ({ ...entry, clause: '99' })),
+        });
+      }
   });
 
   it('retyping the values that the company form displays for a mandate produces an equivalent mandate', () => {
-    for (const company of samples) expect(meaningOf(retypedCompany(company))).toEqual(meaningOf(company));
+    for (const company of explicitSamples)
+      expect(meaningOf(retypedCompany(company))).toEqual(meaningOf(company));
   });
 
   it('the company form can express every field and value of the mandates file format', () => {
-    const short = /^\/rules\/signers\/\*\/weight/;
-    // The form never writes the shorthand form of a rule's signers with `weight` (the number of shares that
-    // they must hold), and omits the default `counting: distinct`.
-    expect(
-      missingPaths(companySchema, samples.map(retypedCompany)).filter((path) => !short.test(path)),
-    ).toEqual(['/rules/signers/counting=distinct']);
+    const inferred = /^\/rules\/(signers|template|with|prevails)/;
+    const missing = missingPaths(companySchema, explicitSamples.map(retypedCompany));
+    // The form omits the default `counting: distinct`.
+    expect(missing.filter((path) => !inferred.test(path))).toEqual([
+      '/rules/allow/counting=distinct',
+      '/rules/require/counting=distinct',
+    ]);
   });
 });
 
@@ -123,13 +170,13 @@ describe('the company form with any valid mandate', () => {
  * saved.
  */
 const edited = (list: EntryList, index: number, typed: Record<string, Value>) => {
-  const form = formOf(tables, fullCompany);
+  const form = formOf(fullCompany);
   const row = Object.entries(typed).reduce(
     (before, [name, value]) =>
       edit(before, tables[list].fields.find((one) => one.name === name) as Field, value, choices),
     rowsIn(form.values, list)[index] as Row,
   );
-  return recordOf(tables, withRow(form, list, row.id, row))[list]?.[index];
+  return recordOf(withRow(form, list, row.id, row))[list]?.[index];
 };
 
 describe('editing a person, rule or instrument in the company form', () => {
@@ -180,29 +227,9 @@ describe('editing a person, rule or instrument in the company form', () => {
   });
 
   it('drops the values of fields that no longer apply to a rule', () => {
-    expect(edited('rules', 3, { kind: 'isoladamente', 'with/administradores': 'diretor' })).toEqual({
-      power: 'sign_guarantee',
-      template: 'isoladamente',
-      with: { administradores: 'diretor' },
-    });
+    expect(edited('rules', 3, { kind: 'forbid' })).toEqual({ power: 'sign_guarantee', forbid: true });
+    expect(edited('rules', 2, { kind: 'forbid' })).toEqual({ power: '*', forbid: true });
     expect(edited('rules', 0, { power: ['sign_guarantee'] })).not.toHaveProperty('exceptPowers');
-  });
-
-  it("prefills a rule template's parameters with roles that the company has", () => {
-    expect(edited('rules', 3, { kind: 'diretor-com-procurador' })).toMatchObject({
-      with: { diretores: 'diretor', procuradores: 'procurador' },
-    });
-  });
-
-  it('suggests a role that the rule does not use yet for each new signer row', () => {
-    const { rows } = tables.rules.fields.find(({ name }) => name === 'signers') as Field;
-    const [first, second] = [1, 2].map((id) => newRow(rows?.fields ?? [], id)) as [Row, Row];
-    const [seat] = rowsIn(first.values, 'roles') as [Row];
-    const chosen = withValue(first, 'roles', [withValue(seat, 'role', 'diretor')]);
-    expect(edited('rules', 3, { kind: 'signers' })).toMatchObject({ signers: [{ diretor: 1 }] });
-    expect(edited('rules', 0, { signers: [chosen, second] })).toMatchObject({
-      signers: [{ diretor: 1 }, { procurador: 1 }],
-    });
   });
 
   it.each([{ upTo: '1.50' }, { weight: 'três' }])(
@@ -215,12 +242,12 @@ describe('editing a person, rule or instrument in the company form', () => {
   );
 
   it('updates the entries that cite a legal instrument when its id changes, and removes them when the instrument is removed', () => {
-    const form = formOf(tables, fullCompany);
+    const form = formOf(fullCompany);
     const first = rowsIn(form.values, 'instruments')[0] as Row;
     const renamed = saved(withInstrument(form, first, withValue(first, 'id', 'cs')));
     expect(JSON.stringify(renamed)).toBe(JSON.stringify(renamed).replaceAll('"contrato"', ''));
     expect(withInstrument(form, first, withValue(first, 'id', 'procuracao'))).toBe(form);
-    const { people, approvals } = recordOf(tables, withInstrument(form, first));
+    const { people, approvals } = recordOf(withInstrument(form, first));
     expect([people?.map(({ name }) => name), approvals]).toEqual([['Bia', 'Holding'], undefined]);
   });
 });
@@ -359,9 +386,9 @@ describe('revoking and replacing representatives and instruments', () => {
 
   it("does not give a removed instrument's identifier to a new one", () => {
     const instruments = [{ id: 'instrumento-1', kind: 'procuracao' as const }];
-    const form = formOf(tables, { ...record, instruments });
+    const form = formOf({ ...record, instruments });
     const emptied = withInstrument(form, rowsIn(form.values, 'instruments')[0] as Row);
-    const [added] = recordOf(tables, addInstrument(tables, emptied, 'procuracao')).instruments ?? [];
+    const [added] = recordOf(addInstrument(emptied, 'procuracao')).instruments ?? [];
     expect(added?.id).toMatch(/^instrumento-\d{6}$/);
   });
 });

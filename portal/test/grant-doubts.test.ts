@@ -15,6 +15,7 @@ const usual = {
   until: '2027-01-10',
   powers: ['open_account'],
   way: 'alone',
+  upTo: '1.000',
   grantedBy: ['1', '2'],
 };
 
@@ -34,6 +35,11 @@ it('asks about a procuração without an end date or with too few grantors', () 
   expect(asked({})).toEqual([]);
   expect(asked({ isOpenEnded: 'on' })).toEqual(['termAnswer']);
   expect(asked({ grantedBy: ['1'] })).toEqual(['grantorsAnswer']);
+});
+
+it('takes a blank ceiling for no limit only if the clerk says so', () => {
+  expect(asked({ upTo: '' })).toEqual(['upTo']);
+  expect(asked({ upTo: '', isUnlimited: 'on' })).toEqual([]);
 });
 
 it('leaves the holders to a reviewer unless the clerk confirms', () => {

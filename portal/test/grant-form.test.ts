@@ -112,3 +112,32 @@ it('a renewal shows the amount that divides its rules, and changes it in both', 
   const { rules } = granted(tiered, { ...form, paper: { ...form.paper, values } });
   expect(rules).toEqual([...tiered.rules, ...tiers('80000.00', 'new')]);
 });
+
+const jointly = (count: number | 'all'): MandateCompany => ({
+  ...record,
+  instruments: [{ ...previous, powers: ['open_account'] }],
+  rules: [
+    { power: '*', allow: [{ procurador: 1 }] },
+    { power: 'open_account', require: [{ procurador: count }], instrument: 'old' },
+  ],
+});
+
+it('holders who signed jointly do so for an act that the renewal adds', () => {
+  const company = jointly(2);
+  const form = renewalOf(company, company.instruments?.[0] as MandateInstrument);
+  const powers = ['open_account', 'sign_credit_contract'];
+  const paper = { ...form.paper, values: { ...form.paper.values, id: 'new', powers } };
+
+  expect(granted(company, { ...form, paper }).rules?.slice(2)).toEqual(
+    cited({ power: powers, require: [{ procurador: 2 }] }),
+  );
+});
+
+it('the successor of a holder does not meet a requirement of all holders alone', () => {
+  const { rules } = replaced(jointly('all'), 0, {
+    successor: { cpf: bia, name: 'Bia', role: 'procurador' },
+    instrument: { id: 'new', kind: 'procuracao' },
+    now: new Date('2025-07-01T12:00:00Z'),
+  });
+  expect(rules?.slice(2)).toMatchObject(cited({ forbid: true, review: true, binds: 'holders' }));
+});

@@ -4,12 +4,11 @@ import type { Company } from '../../src/mandates/model/schema.ts';
 import { withCorrections } from '../../src/mandates/store/corrections.ts';
 import { companyAsKnown } from '../../src/mandates/store/known-at.ts';
 import { statesOf } from '../../src/mandates/view/ends.ts';
-import { formOf, recordOf, tablesOf, withRow } from '../src/pages/companies/editor/company-form.ts';
+import { formOf, recordOf, withRow } from '../src/pages/companies/editor/company-form.ts';
 import { withMovedDates } from '../src/pages/companies/editor/moved-dates.ts';
 import { type Row, rowsIn, withValue } from '../src/pages/companies/editor/rows.ts';
 import { withBoard } from '../src/pages/companies/proposal/board.ts';
 
-const tables = tablesOf([]);
 const officer = (name: string, cpf: string, instrument: string) => ({
   name,
   cpf,
@@ -51,7 +50,7 @@ const typed = (form: Row, list: string, index: number, name: string, value: stri
 };
 const dated = (form: Row, day: string): Row => typed(form, 'instruments', 1, 'issued', day);
 const corrected = (record: MandateCompany, ...days: string[]): MandateCompany =>
-  recordOf(tables, days.reduce(dated, formOf(tables, record)));
+  recordOf(days.reduce(dated, formOf(record)));
 
 describe('correcting the date of an amendment', () => {
   const wrong = amended('2026-03-08');
@@ -81,9 +80,9 @@ describe('correcting the date of an amendment', () => {
   });
 
   it('keeps a date that the clerk types', () => {
-    const form = typed(dated(formOf(tables, wrong), '2026-08-03'), 'people', 2, 'from', '2026-10-01');
+    const form = typed(dated(formOf(wrong), '2026-08-03'), 'people', 2, 'from', '2026-10-01');
 
-    expect(recordOf(tables, form).people?.[2]?.from).toBe('2026-10-01');
+    expect(recordOf(form).people?.[2]?.from).toBe('2026-10-01');
   });
 
   it('keeps the ends that another paper of the same day may have set', () => {
@@ -96,8 +95,8 @@ describe('correcting the date of an amendment', () => {
   });
 
   it('moves the dates back if the change becomes a new fact', () => {
-    const { company } = withMovedDates(dated(formOf(tables, wrong), '2026-08-03'), () => false);
+    const { company } = withMovedDates(dated(formOf(wrong), '2026-08-03'), () => false);
 
-    expect(recordOf(tables, company).people).toEqual(wrong.people);
+    expect(recordOf(company).people).toEqual(wrong.people);
   });
 });

@@ -1,6 +1,5 @@
 import { expect } from 'vitest';
 import type { MandateCompany } from '../../src/client/openapi.ts';
-import { mandateTemplates } from '../../src/mandates/changes/templates.ts';
 import { checkEntry } from '../../src/mandates/model/check.ts';
 import { mandateOf } from '../../src/mandates/model/powers.ts';
 import { caseFor, caseOf } from '../../src/mandates/model/quorum-case.ts';
@@ -18,7 +17,7 @@ import {
   type EntryList,
   formOf,
   recordOf,
-  tablesOf,
+  tables,
   withInstrument,
   withRow,
 } from '../src/pages/companies/editor/company-form.ts';
@@ -29,12 +28,13 @@ import {
   newHolder,
   paperFields,
   unanswered,
+  usesAllow,
 } from '../src/pages/companies/editor/grant-form.ts';
 import {
   openQuestions,
-  reservedActFields,
-  withReservedActs,
-} from '../src/pages/companies/editor/reserved-acts.ts';
+  unmentionedActs,
+  withLegalDefault,
+} from '../src/pages/companies/editor/open-questions.ts';
 import {
   type Choices,
   edit,
@@ -43,6 +43,7 @@ import {
   newRow,
   type Row,
   rowsIn,
+  withValue,
 } from '../src/pages/companies/editor/rows.ts';
 
 /** Types papers into the portal's forms, and asks the engine who may sign. */
@@ -50,11 +51,8 @@ import {
 /** What a person types, by field name. A list of rows is an array of objects. */
 export type Typed = { [field: string]: string | string[] | Typed[] };
 
-const templates = mandateTemplates();
-const tables = tablesOf(templates);
 const { powers } = withBuiltIn({ powers: [], platforms: [], signatureMethods: [] });
 const offered = {
-  templates,
   powers: powers.map(({ key, name }) => ({ value: key, name })),
   channels: [],
   documents: [],
@@ -80,54 +78,65 @@ export const person = (name: string, more: Typed = {}): Typed => ({
 });
 
 const submitted = (form: Row) => {
-  const record = withReservedActs(recordOf(tables, form), form, offered);
+  const record = recordOf(form);
   const violations = openQuestions(record, form, offered);
-  return { record, violations, open: violations.map(({ pointer }) => pointer.split('/').at(-1)) };
+  return { record, open: violations.map(({ pointer }) => pointer.split('/').at(-1)) };
 };
 
-export type ByLaws = { kind?: string; people: Typed[]; rules: Typed[]; answers?: Typed };
+export type ByLaws = { kind?: string; people: Typed[]; rules: Typed[]; answer?: 'silent' | 'allowed' };
 
 /** Fills in *Nova empresa*. Returns the record, and the last path segment of each question that is still open. */
-export const enterByLaws = ({ kind = 'contrato_social', people, rules, answers = {} }: ByLaws) => {
-  const blank = newRow(companyFields(tables), 1, { cnpj: cnpjNumber(1), name: 'Empresa' });
-  let form = addInstrument(tables, blank, kind);
+export const enterByLaws = ({ kind = 'contrato_social', people, rules, answer }: ByLaws) => {
+  const blank = newRow(companyFields, 1, { cnpj: cnpjNumber(1), name: 'Empresa' });
+  let form = addInstrument(blank, kind);
   const instrument = rowsIn(form.values, 'instruments')[0] as Row;
-  const choices = () => choicesOf(recordOf(tables, form), offered);
+  const choices = () => choicesOf(recordOf(form), offered);
 
   for (const [list, entries] of Object.entries({ people, rules }) as [EntryList, Typed[]][])
     for (const typed of entries) {
-      form = addEntry(tables, form, list, instrument);
+      form = addEntry(form, list, instrument);
       const row = rowsIn(form.values, list).at(-1) as Row;
       form = withRow(form, list, row.id, typeInto(tables[list].fields, row, typed, choices()));
     }
 
-  const questions = reservedActFields(form, instrument, offered);
-  return submitted(withInstrument(form, instrument, typeInto(questions, instrument, answers, choices())));
+  for (const question of unmentionedActs(recordOf(form), form, offered)) {
+    const paper = rowsIn(form.values, 'instruments')[0] as Row;
+    if (answer === 'silent') form = withLegalDefault(form, question);
+    if (answer === 'allowed') form = withInstrument(form, paper, withValue(paper, question.name, answer));
+  }
+  return submitted(form);
 };
 
 /** Enters R's procuração in the company's editor, or edits the one on record. Returns what `enterByLaws` does. */
 export const editGrant = (stored: MandateCompany, typed: Typed) => {
   const isNew = !stored.instruments?.some(({ kind }) => kind === 'procuracao');
-  let form = isNew ? addInstrument(tables, formOf(tables, stored), 'procuracao') : formOf(tables, stored);
+  let form = isNew ? addInstrument(formOf(stored), 'procuracao') : formOf(stored);
   const instrument = rowsIn(form.values, 'instruments').at(-1) as Row;
   const choices = choicesOf(stored, offered);
 
   if (isNew) {
-    form = addEntry(tables, form, 'people', instrument);
+    form = addEntry(form, 'people', instrument);
     const row = rowsIn(form.values, 'people').at(-1) as Row;
     form = withRow(form, 'people', row.id, typeInto(tables.people.fields, row, person('R'), choices));
   }
 
-  const fields = [...tables.instruments.fields, ...reservedActFields(form, instrument, offered)];
+  const fields = tables.instruments.fields;
   return submitted(withInstrument(form, instrument, typeInto(fields, instrument, typed, choices)));
 };
 
 /** Fills in *Nova procuração* for the holders with these one-letter names. */
 export const enterGrant = (record: MandateCompany, holders: string, typed: Typed): MandateCompany => {
   const choices = choicesOf(record, offered);
-  const dated = { issued: '2026-01-10', until: '2027-01-10', ...typed };
+  const dated = {
+    issued: '2026-01-10',
+    until: '2027-01-10',
+    grantedBy:
+      record.people?.filter(({ role }) => role !== 'procurador').flatMap(({ cpf }) => cpf ?? []) ?? [],
+    ...(!typed.upTo && { isUnlimited: 'on' }),
+    ...typed,
+  };
   const form = {
-    paper: typeInto(paperFields(), newGrant(record).paper, dated, choices),
+    paper: typeInto(paperFields({ onlyLimits: usesAllow(record) }), newGrant(record).paper, dated, choices),
     holders: [...holders].map((name, id) => typeInto(holderFields, newHolder(id), person(name), choices)),
   };
 

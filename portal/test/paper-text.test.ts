@@ -7,7 +7,7 @@ import { document, wholeDocument } from '../src/format.ts';
 import { copiedValuesOf } from '../src/pages/companies/editor/in-paper.ts';
 import { datesIn } from '../src/parts/paper/dates.ts';
 import { maxPages, readPages } from '../src/parts/paper/pages.ts';
-import { sentencesOf, unquoted } from '../src/parts/paper/sentences.ts';
+import { sentencesOf, signingFirst, unquoted } from '../src/parts/paper/sentences.ts';
 import { isOfAnotherCompany, suggestionsOf } from '../src/parts/paper/suggestions.ts';
 import { findAll, findWhole, oneLine, paperText } from '../src/parts/paper/text.ts';
 import * as sample from './sample-papers.ts';
@@ -232,4 +232,25 @@ describe('reading a PDF', () => {
       status: 'too-long',
     });
   });
+});
+
+it('takes neither the name of the register nor a semicolon for a name', () => {
+  const { people } = offered(
+    'ANA LIMA, inscrita no Cadastro de Pessoas Físicas - CPF 731.553.737-68.',
+    'Sônia Vidal Campos; CPF 731.567.454-30',
+  );
+  expect(people.map(({ name }) => name)).toEqual(['Ana Lima', 'Sônia Vidal Campos']);
+});
+
+it('cites an article and its paragraph, and lists the sentences about signing first', () => {
+  const sentences = marked(
+    'Art. 9º A venda de imóveis depende da assembleia geral.',
+    '§ 1º É vedado prestar aval ou fiança a terceiros.',
+    'Art. 17 Os contratos são assinados pelo presidente com o tesoureiro.',
+  );
+  expect(signingFirst(sentences).map(({ clause }) => clause)).toEqual([
+    'art. 17',
+    'art. 9º',
+    'art. 9º, § 1º',
+  ]);
 });

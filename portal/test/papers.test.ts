@@ -20,36 +20,31 @@ const acts = [
 const [account, loan, guarantee, sell, encumber] = acts;
 
 const inRole = (role: string, names: string): Typed[] => [...names].map((name) => person(name, { role }));
-const seats = (...alternatives: Record<string, string>[]): Typed => ({
-  kind: 'signers',
+const allow = (...alternatives: Record<string, string>[]): Typed => ({
+  kind: 'allow',
+  power: ['*'],
   signers: alternatives.map((one) => ({
     roles: Object.entries(one).map(([role, count]) => ({ role, count })),
   })),
 });
-const says = (guarantees: string, realEstate = guarantees): Typed => ({
-  guarantees,
-  realEstate,
-  ...(guarantees === 'authorised' && { guaranteesBy: 'de quem o documento indica' }),
-  ...(realEstate === 'authorised' && { realEstateBy: 'de quem o documento indica' }),
-});
+const alone = allow({ administrador: '1' });
 
-const limitada = (names: string, kind: string, answers: Typed, ...more: Typed[]): ByLaws => ({
+const limitada = (names: string, ...rules: Typed[]): ByLaws => ({
   people: inRole('administrador', names),
-  rules: [{ kind }, ...more],
-  answers,
+  rules,
 });
 const board = [
   person('A', { title: 'Diretora-Presidente' }),
   person('B', { title: 'Diretor Financeiro' }),
   person('C', { title: 'Diretor' }),
 ];
-const estatuto = (answers: Typed, ...rules: Typed[]): ByLaws => ({
+const estatuto = (...rules: Typed[]): ByLaws => ({
   kind: 'estatuto',
   people: board,
   rules,
-  answers,
+  answer: 'allowed',
 });
-const soleOwner = limitada('A', 'isoladamente', says('allowed'));
+const soleOwner: ByLaws = { ...limitada('A', { ...alone, delegable: 'on' }), answer: 'allowed' };
 
 type Paper = {
   text: string;
@@ -64,100 +59,28 @@ type Paper = {
 /** Clauses in the style of public papers, reworded. The signers are model-labelled. */
 const papers: Paper[] = [
   {
-    text: 'A e B administram isoladamente. Não podem obrigar a sociedade por terceiros, nem vender ou gravar imóveis, sem que o outro sócio autorize.',
-    byLaws: limitada('AB', 'isoladamente', says('authorised')),
-    signers: 'A B | A B | review | review | review',
-  },
-  {
     text: 'A e B, em conjunto ou separadamente, praticam os atos compreendidos no objeto social.',
-    byLaws: limitada('AB', 'isoladamente', says('silent')),
+    byLaws: { ...limitada('AB', alone), answer: 'silent' },
     signers: 'A B | A B | review | review | review',
   },
   {
-    text: 'A sócia única A administra sozinha e pode vender ou hipotecar imóveis. Avais e fianças são proibidos.',
-    byLaws: limitada('A', 'isoladamente', says('forbidden', 'allowed')),
-    signers: 'A | A | - | A | A',
-    anyMortgage: 'review',
-  },
-  {
-    text: 'Qualquer administrador assina só. Imóveis e garantias a terceiros pedem a assinatura de todos.',
-    byLaws: limitada('ABC', 'isoladamente', says('together')),
-    signers: 'A B C | A B C | A+B+C | A+B+C | A+B+C',
-  },
-  {
-    text: 'A e B assinam sempre juntos, inclusive quanto a imóveis. É nula a fiança dada em nome da sociedade.',
-    byLaws: limitada('AB', 'todos-em-conjunto', says('forbidden', 'allowed')),
-    signers: 'A+B | A+B | - | A+B | A+B',
-    anyMortgage: 'review',
-  },
-  {
-    text: 'Cada administrador gere a sociedade sozinho; empréstimos acima de R$ 100 mil exigem dois. Vedado o aval.',
-    byLaws: limitada('ABC', 'isoladamente', says('forbidden', 'silent'), {
-      ...seats({ administrador: '2' }),
-      power: [loan],
-      above: '100.000',
-      prevails: 'true',
-    }),
-    signers: 'A B C | A+B A+C B+C | - | review | review',
-  },
-  {
-    text: 'A administra só. Vender ou onerar imóveis cabe a sócios com a maioria do capital: B tem 60 quotas, C e D, 20 cada.',
+    text: 'Cada administrador gere a sociedade sozinho, e pode dispor de imóveis; empréstimos acima de R$ 100 mil exigem dois. Vedado o aval.',
     byLaws: {
-      people: [
-        ...inRole('administrador', 'A'),
-        ...Object.entries({ B: '60', C: '20', D: '20' }).map(([name, weight]) =>
-          person(name, { role: 'sócio', weight }),
-        ),
-      ],
-      rules: [
-        seats({ administrador: '1' }),
-        { ...seats({ sócio: 'weight majority' }), power: [sell, encumber], prevails: 'true' },
-      ],
-      answers: says('silent', 'own'),
+      ...limitada(
+        'ABC',
+        alone,
+        { ...allow({ administrador: '2' }), kind: 'require', power: [loan], above: '100.000' },
+        { kind: 'forbid', power: [guarantee] },
+      ),
+      answer: 'allowed',
     },
-    signers: 'A | A | review | B | B',
+    signers: 'A B C | A+B A+C B+C | - | A B C | A B C',
     anyMortgage: 'review',
   },
   {
     text: 'A administradora pode abrir e movimentar contas e tomar empréstimos, e nada mais.',
-    byLaws: {
-      people: inRole('administrador', 'A'),
-      rules: [{ kind: 'isoladamente', power: [account, loan] }],
-    },
+    byLaws: limitada('A', { ...alone, power: [account, loan] }),
     signers: 'A | A | - | - | -',
-  },
-  {
-    text: 'Obrigam a companhia dois diretores. Ao conselho compete autorizar garantias e a alienação ou oneração de imóveis.',
-    byLaws: estatuto(says('authorised'), seats({ diretor: '2' })),
-    signers: 'A+B A+C B+C | A+B A+C B+C | review | review | review',
-  },
-  {
-    text: 'Em qualquer ato, até de garantia ou sobre imóveis, assina a Diretora-Presidente sozinha, ou dois diretores.',
-    byLaws: estatuto(says('allowed'), seats({ 'Diretora-Presidente': '1' }, { diretor: '2' })),
-    signers: 'A B+C | A B+C | A B+C | A B+C | A B+C',
-  },
-  {
-    text: 'Assinam dois diretores. Para vender imóveis, um deles é a Presidente; para onerá-los, quaisquer dois. Vedadas as fianças.',
-    byLaws: estatuto(says('forbidden', 'allowed'), seats({ diretor: '2' }), {
-      ...seats({ 'Diretora-Presidente': '1', diretor: '1' }),
-      power: [sell],
-      prevails: 'true',
-    }),
-    signers: 'A+B A+C B+C | A+B A+C B+C | - | A+B A+C | A+B A+C B+C',
-    anyMortgage: 'review',
-  },
-  {
-    text: 'O presidente representa a associação, e movimenta contas com o tesoureiro. Imóveis dependem da assembleia.',
-    byLaws: {
-      kind: 'estatuto',
-      people: [...inRole('presidente', 'A'), ...inRole('tesoureiro', 'B')],
-      rules: [
-        seats({ presidente: '1' }),
-        { ...seats({ presidente: '1', tesoureiro: '1' }), power: [account], prevails: 'true' },
-      ],
-      answers: says('silent', 'authorised'),
-    },
-    signers: 'A+B | A | review | review | review',
   },
   {
     text: 'Procuração: R pode tomar o financiamento e dar o imóvel em hipoteca.',
@@ -166,21 +89,11 @@ const papers: Paper[] = [
     signers: 'A | A R | A | A | A R',
   },
   {
-    text: 'Procuração: R recebe amplos e gerais poderes para gerir os negócios da outorgante.',
-    byLaws: soleOwner,
-    grants: [['R', { powers: ['*'], way: 'alone' }]],
-    signers: 'A R | A | A | A | A',
-  },
-  {
-    text: 'Procuração: R tem amplos poderes, inclusive para vender e onerar imóveis, mas não presta aval nem toma empréstimos.',
-    byLaws: soleOwner,
-    grants: [['R', { powers: ['*'], barred: [guarantee, loan], way: 'alone' }]],
-    signers: 'A R | A | A | A R | A R',
-    anyMortgage: 'A',
-  },
-  {
-    text: 'Procuração: R movimenta apenas a conta 123-4. Estatuto: a diretoria só toma empréstimos, por dois diretores.',
-    byLaws: estatuto({}, { ...seats({ diretor: '2' }), power: [loan] }),
+    text: 'Procuração: R movimenta apenas a conta 123-4. Estatuto: procuradores movimentam contas, e dois diretores tomam empréstimos.',
+    byLaws: estatuto(
+      { ...allow({ procurador: '1' }), power: [account] },
+      { ...allow({ diretor: '2' }), power: [loan] },
+    ),
     grants: [['R', { powers: [account], way: 'alone', condition: 'Só a conta 123-4.' }]],
     signers: 'review | A+B A+C B+C | - | - | -',
   },
@@ -205,13 +118,13 @@ const papers: Paper[] = [
   },
   {
     text: 'Estatuto: dois diretores, ou um com um procurador, em qualquer ato. Procuração: R movimenta contas, na forma do estatuto.',
-    byLaws: estatuto(says('allowed'), { kind: 'dois-diretores-ou-diretor-com-procurador' }),
+    byLaws: estatuto(allow({ diretor: '2' }, { diretor: '1', procurador: '1' })),
     grants: [['R', { powers: [account], way: 'byLaws' }]],
     signers: 'A+B A+C A+R B+C B+R C+R | A+B A+C B+C | A+B A+C B+C | A+B A+C B+C | A+B A+C B+C',
   },
   {
     text: 'Estatuto: toda a diretoria, em qualquer ato. Procurações: com o Diretor Financeiro, R toma até R$ 500 mil, e S até R$ 100 mil.',
-    byLaws: estatuto(says('allowed'), { kind: 'todos-em-conjunto' }),
+    byLaws: estatuto({ ...allow({ diretor: 'all' }), delegable: 'on' }),
     grants: [
       ['R', { powers: [loan], upTo: '500.000', way: 'withOfficer', cosigner: 'Diretor Financeiro' }],
       ['S', { powers: [loan], upTo: '100.000', way: 'withOfficer', cosigner: 'Diretor Financeiro' }],
@@ -229,18 +142,39 @@ it.each(papers)('$text', ({ byLaws, grants = [], signers, anyMortgage }) => {
   expect(signersOf(whole, [encumber], 200_000)).toEqual([anyMortgage ?? signers.split(' | ').at(-1)]);
 });
 
-it('asks before it takes "all acts" for guarantees and real estate, or a special clause for one more option', () => {
-  const special = { ...seats({ administrador: 'all' }), power: [sell] };
+it('asks before it takes "all acts" for guarantees and real estate', () => {
+  const asked = (...power: string[]) => enterByLaws(limitada('AB', alone, { kind: 'forbid', power })).open;
 
-  expect(enterByLaws(limitada('AB', 'isoladamente', {})).open).toEqual(['guarantees', 'realEstate']);
-  expect(enterByLaws(limitada('AB', 'isoladamente', says('silent', 'own'), special)).open).toEqual([
-    'realEstate',
-    'prevails',
-  ]);
+  expect(asked(loan)).toEqual(['guarantees-1', 'realEstate-1']);
+  expect(asked(guarantee, sell)).toEqual(['realEstate-1']);
+  expect(asked(guarantee, sell, encumber)).toEqual([]);
+});
+
+it('preselects no role, kind of clause, act, count or approval', () => {
+  const people = [...inRole('diretor', 'A'), person('B')];
+  const asked = (rule: Typed) => enterByLaws({ people, rules: [rule] }).open;
+
+  expect(asked({})).toEqual(['role', 'kind', 'power']);
+  expect(asked({ kind: 'allow' })).toEqual(['role', 'power', 'count', 'role']);
+  expect(asked({ kind: 'approval' })).toEqual(['role', 'power', 'unless']);
+});
+
+it('adds a procuração to a record with signers in that spelling, where general powers give only administration', () => {
+  const record = {
+    ...enterByLaws(soleOwner).record,
+    rules: [{ power: '*', signers: [{ administrador: 1 }] }],
+  };
+  const signers = (typed: Typed) =>
+    signersOf(enterGrant(record, 'R', { powers: ['*'], way: 'alone', ...typed }), acts, 200_000, true).join(
+      ' | ',
+    );
+
+  expect(signers({})).toBe('A R | A | A | A | A');
+  expect(signers({ barred: [guarantee, loan] })).toBe('A R | A | A | A R | A R');
 });
 
 const withAttorneys = enterByLaws(
-  estatuto(says('allowed'), { kind: 'dois-diretores-ou-diretor-com-procurador' }),
+  estatuto(allow({ diretor: '2' }, { diretor: '1', procurador: '1' })),
 ).record;
 const directors = 'A+B A+C B+C';
 
@@ -253,40 +187,10 @@ it('records a procuração for other matters in either form, and its holder sign
     expect(signersOf(record, acts, 200_000)).toEqual(acts.map(() => directors));
 });
 
-it('asks a new or edited procuração for its acts, but not one that is untouched or being revoked', () => {
-  const silent = { ...says('silent'), loans: 'silent', otherActs: 'silent' };
-  const general = editGrant(withAttorneys, { powers: ['*'], ...silent });
-  const borrower = editGrant(withAttorneys, { powers: ['*'], ...silent, loans: 'allowed' });
-  const withR = 'A+B A+C A+R B+C B+R C+R';
+it('asks a new procuração for its acts, and one whose acts are cleared', () => {
+  const { record, open } = editGrant(withAttorneys, { powers: [loan] });
 
-  expect(editGrant(withAttorneys, silent).open).toEqual(['powers']);
-  expect(general.open).toEqual([]);
-  expect(signersOf(general.record, [account, loan, sell], 1)).toEqual([withR, directors, directors]);
-  expect(signersOf(borrower.record, [loan, 'issue_cheque'], 1)).toEqual([withR, directors]);
-
-  expect(editGrant(general.record, {}).open).toEqual([]);
-  expect(editGrant(general.record, { revokedAt: '2026-02-01T12:00:00.000Z' }).open).toEqual([]);
-  expect(editGrant(general.record, { until: '2030-01-01' }).open).toEqual(['powers']);
-});
-
-it('names the act that a rule of its own leaves out', () => {
-  const sale = { kind: 'forbid', power: [sell] };
-  const { violations } = enterByLaws(limitada('AB', 'isoladamente', says('silent', 'own'), sale));
-
-  expect(violations.map(({ text }) => text)).toEqual([
-    expect.stringContaining('Nenhuma regra cita “Onerar imóvel”'),
-  ]);
-});
-
-it('asks whose authorisation a clause needs, and keeps its words for the reviewer', () => {
-  const answers = { guarantees: 'authorised', realEstate: 'authorised' };
-  const long =
-    'de sócios que representem ao menos três quartos do capital social, reunidos em assembleia convocada para esse fim';
-  const entered = (more: Typed) => enterByLaws(limitada('AB', 'isoladamente', { ...answers, ...more }));
-  expect(entered({}).open).toEqual(['guaranteesBy', 'realEstateBy']);
-
-  const { record } = entered({ guaranteesBy: 'todos os demais sócios', realEstateBy: long });
-  const asked = record.rules?.flatMap(({ unless = [] }) => unless.map((id) => record.facts?.[id] ?? id));
-  expect(asked).toEqual(['autorização (todos os demais sócios)', `autorização ${long}`]);
-  expect(signersOf(record, [guarantee, sell], 1)).toEqual(['review', 'review']);
+  expect(open).toEqual([]);
+  expect(editGrant(withAttorneys, {}).open).toEqual(['powers']);
+  expect(editGrant(record, { powers: [] }).open).toEqual(['powers']);
 });

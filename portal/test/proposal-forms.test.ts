@@ -1,11 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { CompanyMandate, MandateCompany, MandatePreview } from '../../src/client/openapi.ts';
-import { checkEntry } from '../../src/mandates/model/check.ts';
 import type { Company } from '../../src/mandates/model/schema.ts';
 import { statesOf } from '../../src/mandates/view/ends.ts';
 import { ana, bia, caio, company, person } from '../../test/services/builders/sample-company.ts';
-import { violationOf } from '../src/api/problem.ts';
-import { shownViolations } from '../src/pages/companies/editor/company-form.ts';
 import { entriesToRevoke, personRevoked } from '../src/pages/companies/editor/revocation.ts';
 import { type Board, boardOf, withBoard } from '../src/pages/companies/proposal/board.ts';
 import { fieldChanges } from '../src/pages/companies/words/changes.ts';
@@ -138,13 +135,4 @@ it('the headline tells a loss from joint signing, and names once who both gains 
     'Ana passa a assinar só em conjunto',
     'Bia perde poder de assinar',
   ]);
-});
-
-it('a rule with a blank role asks for the role', () => {
-  const { issues } = checkEntry('companies', company(1, { rules: [{ power: '*', signers: [{ '': 1 }] }] }));
-  const violations = issues.map(({ path, ...detail }) =>
-    violationOf({ pointer: `/${path.join('/')}`, ...detail }),
-  );
-
-  expect(shownViolations(violations).map(({ text }) => text)).toEqual(['Diga qual cargo ou pessoa assina.']);
 });

@@ -43,6 +43,25 @@ export const articles = (company: Company = bakery): string[] => [
   'Registro na JUCEPAR sob o nº 41200000001',
 ];
 
+export const furnitureArticles = [
+  'CONTRATO SOCIAL',
+  'MÓVEIS VALE DO CEDRO LTDA',
+  'CNPJ 98.411.587/0001-26 - NIRE 41209876543',
+  'MARINA QUEIROZ BASTOS, brasileira, casada, empresária, RG 7.111.222-3 SSP/PR, CPF 731.416.567-03, residente em Curitiba/PR; RAUL TEIXEIRA DANTAS, brasileiro, solteiro, engenheiro, CPF 731.430.284-75, residente em Curitiba/PR; e LÍVIA AMARAL FONTES, brasileira, viúva, contadora, CPF 731.444.001-81, residente em Pinhais/PR, ajustam o seguinte.',
+  'Cláusula 1ª. A sociedade usa o nome MÓVEIS VALE DO CEDRO LTDA e tem capital de R$ 600.000,00.',
+  'Cláusula 6ª. A administração cabe aos sócios MARINA QUEIROZ BASTOS, RAUL TEIXEIRA DANTAS e LÍVIA AMARAL FONTES, que assinam isoladamente atos de até R$ 100.000,00 e, acima desse valor, sempre dois em conjunto.',
+  'Parágrafo único. É vedado prestar aval ou fiança a terceiros. Vender ou onerar imóveis depende de autorização de todos os sócios.',
+  'Curitiba, 10 de março de 2025.',
+];
+
+export const minutesWithChair = [
+  'ATA DE ELEIÇÃO DA DIRETORIA DA ASSOCIAÇÃO RECANTO DOS IPÊS',
+  'Em 3 de março de 2026 os associados elegeram BEATRIZ NOVAES LEME para Presidente e OTÁVIO RANGEL PIRES para Tesoureiro, com mandato até 31 de março de 2028.',
+  'Londrina, 3 de março de 2026.',
+  'DANILO FREIRE MATOS, CPF 731.553.737-68, que presidiu a mesa',
+  'Sônia Vidal Campos; secretária da mesa, CPF 731.567.454-30',
+];
+
 export const amendment = (day: string): string[] => [
   'PRIMEIRA ALTERAÇÃO CONTRATUAL',
   `${[helena, otavio].map(identified).join('; ')}, sócios de ${named(bakery)}, resolvem alterar o contrato social.`,

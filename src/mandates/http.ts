@@ -42,6 +42,7 @@ import { clientDocuments, readCompanyView, type Viewer } from './view/company.ts
 import { companyViewExample, documentExample, searchExample } from './view/examples.ts';
 import { companyViewSchema, documentSchema, readingSchema, searchSchema } from './view/schema.ts';
 import { searchMandates, searchPending } from './view/search.ts';
+import { readSigners, signersExample, signersQuery, signersSchema } from './view/signers.ts';
 import { withStandings } from './view/standing.ts';
 import { addWorkListRoutes } from './worklist/routes.ts';
 
@@ -84,6 +85,7 @@ export const mandateRoutes =
     app.addHook('onClose', async () => resumeAnalyses?.());
 
     addReading(app, deps);
+    addSigners(app, deps);
     addDocuments(app, deps);
     addCompanyListRoute(app, deps);
     addConversionRoute(app, deps);
@@ -125,6 +127,36 @@ export const mandateRoutes =
       },
     );
   };
+
+const addSigners = (app: App, deps: MandateRoutesDeps): void => {
+  app.get(
+    '/v1/mandates/companies/:cnpj/signers',
+    operation(
+      'mandates:read',
+      {
+        params: companyParams,
+        querystring: signersQuery,
+        response: { 200: signersSchema.meta({ title: 'CompanySigners', examples: [signersExample] }) },
+        operationId: 'getCompanySigners',
+        summary: 'Get who may sign one act for a company',
+        description:
+          'It reads only the record, without the rules for some channels or products and what was used of a limit per period. Simulate an order to include those.',
+      },
+      { serialPerClient: true },
+    ),
+    async (request) => {
+      const principal = principalOf(request);
+      const company = request.params.cnpj;
+      requireCompany(principal, company);
+
+      const signers = await readSigners({ ...deps, caller: callerKey(principal) }, company, request.query);
+      if (!signers) throw noCompany();
+
+      await audit(deps, request, 'mandate.read', company);
+      return signers;
+    },
+  );
+};
 
 const addReading = (app: App, deps: MandateRoutesDeps): void => {
   app.post(

@@ -135,6 +135,8 @@ describe.each([
       await page.getByRole('button', { name: 'Entrar com a conta do banco' }).click();
       await page.getByRole('button', { name: 'Clara Nogueira' }).click();
       await page.getByRole('heading', { level: 1, name: 'Padaria Aurora Ltda' }).waitFor();
+      await page.getByRole('link', { name: 'Por ato e valor' }).click();
+      await page.getByRole('table', { name: 'Quem assina' }).waitFor();
       expect(await page.getByRole('main').textContent()).toMatch(
         /50\.000,00[\s\S]*Helena Prado, isoladamente/,
       );

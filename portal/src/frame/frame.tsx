@@ -63,7 +63,8 @@ export const Frame = () => {
     ['N', () => mayCreate && void navigate(newOrder)],
     ['shift+?', () => setHelping(true)],
   ]);
-  const shown = useSections();
+  // The laboratory opens from a company's page and from the search.
+  const shown = useSections().filter(({ to }) => to !== '/laboratorio' || !may('mandates:read'));
   return (
     <div className="shell">
       <a className="skip" href="#conteudo">

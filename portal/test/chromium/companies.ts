@@ -2,22 +2,20 @@ import { expect, it } from 'vitest';
 import { demo } from '../../../test/services/builders/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { pdfOf } from '../../../test/services/builders/mandates.ts';
+import {
+  addClause,
+  addFreeText,
+  addPerson,
+  box,
+  edit,
+  finishClauses,
+  nameCompany,
+  step,
+  tab,
+} from './editor.ts';
 import { as, button, go, heading, inaccessible, link, page, verdict } from './fixture.ts';
 
 const pdf = (name: string) => ({ name, mimeType: 'application/pdf', buffer: pdfOf(name) });
-export const box = (name: string) => page.getByRole('group', { name, exact: true });
-
-/** Answers what an instrument that gives all acts says about those that need express powers. */
-export const answerReservedActs = async (answer = 'allowed', instrument = 1): Promise<void> => {
-  const questions = box(`Instrumento ${instrument}`).getByLabel('O que o documento diz sobre');
-  await questions.first().waitFor();
-  for (const question of await questions.all()) await question.selectOption(answer);
-};
-
-const bySeats = async (rule: string, role: string): Promise<void> => {
-  await box(rule).getByLabel('O que a cláusula diz').selectOption('Montar com cargos e quantidades');
-  await box(rule).getByLabel('Do cargo').selectOption(role);
-};
 
 const propose = async (): Promise<string> => {
   await page.getByLabel('Motivo').fill('Contrato social de 10/11.');
@@ -38,23 +36,15 @@ export const companyTests = (): void => {
     tags: ['long'],
   }, async () => {
     await as('Ana Moreira', '/empresas/nova');
-    await page.getByLabel('Razão social').fill('Padaria Aurora Ltda');
-    await page.getByLabel('CNPJ', { exact: true }).fill(cnpjNumber(1));
-    await box('Representante 1').getByLabel('Nome').fill('Helena Prado');
-    await box('Representante 1').getByLabel('CPF').fill('123');
-    await box('Representante 1').getByLabel('Cargo').selectOption('diretor');
-    await bySeats('Regra 1', 'diretor');
-    await box('Regra 1').getByLabel('Até o valor').fill('50.000');
-    await answerReservedActs();
-    await page.getByLabel('Motivo').fill('Contrato social.');
+    await nameCompany('Padaria Aurora Ltda', cnpjNumber(1));
+    await step('Pessoas');
+    await addPerson({ name: 'Helena Prado', cpf: '123', role: 'diretor' });
+    await step('Cláusulas');
+    await addClause({ does: 'Diz quem assina', upTo: '50.000', who: [{ diretor: '1' }] });
+    await finishClauses();
     await button('Enviar para aprovação').click();
-    await box('Representante 1').getByText('Informe um CPF válido').waitFor();
-    await box('Representante 1').getByLabel('CPF').fill(cpfNumber(1));
-    await box('Instrumento 1').locator('input[type=file]').setInputFiles(pdf('contrato.pdf'));
-    await link('contrato.pdf').waitFor();
-    await box('Regra 1')
-      .getByRole('row', { name: /Helena Prado, isoladamente/ })
-      .waitFor();
+    await box('Pessoa').getByText('Informe um CPF válido').waitFor();
+    await box('Pessoa').getByLabel('CPF').fill(cpfNumber(1));
     await verdict('Helena Prado ganha poder de assinar').waitFor();
     expect(await inaccessible()).toEqual([]);
     const change = await propose();
@@ -68,8 +58,10 @@ export const companyTests = (): void => {
       .getByRole('link', { name: 'Padaria Aurora Ltda' })
       .click();
     await heading('Padaria Aurora Ltda').waitFor();
+    await tab('Por ato e valor');
     await page.getByRole('row', { name: /Até R\$\s50\.000,00 Helena Prado, isoladamente/ }).waitFor();
     await page.getByRole('row', { name: /Acima de R\$\s50\.000,00 Ninguém pode assinar/ }).waitFor();
+    await tab('Histórico');
     await page.getByText('Proposta por Ana Moreira, aprovada por Bruno Tavares').waitFor();
     expect(await inaccessible()).toEqual([]);
   });
@@ -78,20 +70,18 @@ export const companyTests = (): void => {
     tags: ['long'],
   }, async () => {
     await as('Ana Moreira', '/empresas/nova');
-    await page.getByLabel('Razão social').fill('Metalúrgica Serra Ltda');
-    await page.getByLabel('CNPJ', { exact: true }).fill(cnpjNumber(7));
-    await box('Representante 1').getByLabel('Nome').fill('Otávio Lins');
-    await box('Representante 1').getByLabel('CPF').fill(cpfNumber(7));
-    await box('Representante 1').getByLabel('Cargo').selectOption('diretor');
-    await box('Representante 1').getByLabel('Até').fill('31/01/2020');
-    expect(await box('Representante 1').getByLabel('Depois dessa data').inputValue()).toBe('');
-    await box('Representante 1').getByLabel('Depois dessa data').selectOption('Segue no cargo');
-    await bySeats('Regra 1', 'diretor');
-    await verdict('Otávio Lins ganha poder de assinar').waitFor();
-    await button('Regra').click();
-    await box('Regra 2').getByLabel('O que a cláusula diz').selectOption('review');
-    await box('Regra 2').getByLabel('Texto da cláusula').fill('Empréstimos dependem dos sócios.');
-    await page.getByText('Regra 2: Esta regra manda as ordens para revisão, mesmo as que').waitFor();
+    await nameCompany('Metalúrgica Serra Ltda', cnpjNumber(7));
+    await step('Pessoas');
+    await addPerson({ name: 'Otávio Lins', cpf: cpfNumber(7), role: 'diretor' }, { Até: '31/01/2020' });
+    await edit('Otávio Lins');
+    expect(await page.getByLabel('Depois dessa data').inputValue()).toBe('');
+    await page.getByLabel('Depois dessa data').selectOption('Segue no cargo');
+    await step('Cláusulas');
+    await addClause({ does: 'Diz quem assina', who: [{ diretor: '1' }] });
+    await page.getByRole('row', { name: /Otávio Lins, isoladamente/ }).waitFor();
+    await addFreeText('Empréstimos dependem dos sócios.');
+    await finishClauses();
+    await page.getByText('manda as ordens para revisão, mesmo as que').waitFor();
     expect(await inaccessible()).toEqual([]);
   });
 
@@ -120,7 +110,7 @@ export const companyTests = (): void => {
 
     await as('Davi Pacheco', '/empresas');
     await heading('Própria Ltda').waitFor();
-    expect(await link('Propor alteração').count()).toBe(0);
+    expect(await link('Editar').or(button('Novo documento')).count()).toBe(0);
     await page.locator('input[type=file]').setInputFiles(pdf('procuração.pdf'));
     await page.getByText('O banco confere o documento').waitFor();
     await link('procuração.pdf').waitFor();

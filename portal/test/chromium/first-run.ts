@@ -2,12 +2,22 @@ import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { date, isoDay } from '../../src/format.ts';
-import { answerReservedActs } from './companies.ts';
+import {
+  actOn,
+  addClause,
+  addFreeText,
+  addGrant,
+  addPerson,
+  box,
+  finishClauses,
+  line,
+  nameCompany,
+  step,
+} from './editor.ts';
 import { as, button, go, inaccessible, link, page, verdict } from './fixture.ts';
 import { fillOrder } from './new-order.ts';
 import { approve, path, pdf, propose } from './records.ts';
 
-const box = (name: string) => page.getByRole('group', { name, exact: true });
 const cnpj = cnpjNumber(1);
 
 const createArea = async (): Promise<void> => {
@@ -29,43 +39,31 @@ const createArea = async (): Promise<void> => {
   expect(await inaccessible()).toEqual([]);
 };
 
-const enterPerson = async (number: number, name: string, document: string, role: string): Promise<void> => {
-  const person = box(`Representante ${number}`);
-  await person.getByLabel('Nome').fill(name);
-  await person.getByLabel('CPF ou CNPJ').fill(document);
-  await person.getByLabel('Cargo').selectOption(role);
-  await person.getByLabel('Desde').fill('01/02/2020');
-};
-
 const enterCompany = async (): Promise<void> => {
   await as('Renata Prado');
   await link('Cadastrar empresa').click();
-  await page.getByLabel('Razão social').fill('Padaria Aurora Ltda');
-  await page.getByLabel('CNPJ', { exact: true }).fill(cnpj);
-  const add = (instrument: number, what: string) =>
-    box(`Instrumento ${instrument}`).getByRole('button', { name: what, exact: true }).click();
-  await box('Instrumento 1').locator('input[type=file]').setInputFiles(pdf('contrato social.pdf'));
+  await nameCompany('Padaria Aurora Ltda', cnpj);
+  await box('Documento').locator('input[type=file]').setInputFiles(pdf('contrato social.pdf'));
   await link('contrato social.pdf').waitFor();
-  await enterPerson(1, 'Helena Albuquerque', cpfNumber(1), 'administrador');
-  for (let more = 0; more < 3; more++) await add(1, 'Representante');
-  await enterPerson(2, 'Horizonte Participações S.A.', cnpjNumber(2), 'sócio');
-  await enterPerson(3, 'Otávio Vasconcelos', cpfNumber(3), 'diretor');
-  await enterPerson(4, 'Beatriz Figueiredo', cpfNumber(4), 'diretor');
-  await box('Regra 1').getByLabel('O que a cláusula diz').selectOption('socia-pessoa-juridica');
-  await box('Regra 1').getByLabel('Sócia pessoa jurídica').selectOption('sócio');
-  await add(1, 'Regra');
-  await box('Regra 2').getByLabel('O que a cláusula diz').selectOption('review');
-  await box('Regra 2').getByLabel('Texto da cláusula').fill('Onerar imóveis depende dos sócios.');
+  await addGrant(['Contratar empréstimos, inclusive por CCB']);
+  await page.getByLabel('Valor máximo').fill('150.000');
 
-  await button('Procuração').click();
-  await box('Instrumento 2').getByLabel('Poderes outorgados').selectOption('*');
-  await add(2, 'Representante');
-  await enterPerson(5, 'Paulo Bittencourt', cpfNumber(5), 'procurador');
-  await add(2, 'Regra');
-  await box('Regra 3').getByLabel('O que a cláusula diz').selectOption('procurador-com-alcada');
-  await box('Regra 3').getByLabel('Alçada por ato').fill('150.000');
-  await box('Regra 3').getByLabel('Total por mês').fill('200.000');
-  for (const instrument of [1, 2]) await answerReservedActs('allowed', instrument);
+  await step('Pessoas');
+  for (const person of [
+    { name: 'Helena Albuquerque', cpf: cpfNumber(1), role: 'administrador', paper: 1 },
+    { name: 'Otávio Vasconcelos', cpf: cpfNumber(3), role: 'diretor', paper: 1 },
+    { name: 'Beatriz Figueiredo', cpf: cpfNumber(4), role: 'diretor', paper: 1 },
+    { name: 'Paulo Bittencourt', cpf: cpfNumber(5), role: 'procurador', paper: 2 },
+  ])
+    await addPerson(person, { Desde: '01/02/2020' });
+
+  await step('Cláusulas');
+  await addClause(
+    { does: 'Diz quem assina', who: [{ administrador: '1', diretor: '2' }, { procurador: '1' }] },
+    1,
+  );
+  await addFreeText('Onerar imóveis depende dos sócios.', 1);
+  await finishClauses();
   await approve(await propose('Contrato social e procuração.'));
 };
 
@@ -98,11 +96,11 @@ const openCompany = async (): Promise<void> => {
 
 const revokePowerOfAttorney = async (order: string): Promise<void> => {
   await openCompany();
-  await link('Revogar Paulo Bittencourt').click();
+  await actOn('Paulo Bittencourt', 'Revogar');
   await approve(await propose('Notificação de revogação.'));
   await link('Ver Padaria Aurora Ltda').click();
   await page.getByText('Mandatos encerrados').click();
-  await page.getByRole('row', { name: /^Paulo Bittencourt.*Revogada em \d\d\/\d\d\/\d{4}/ }).waitFor();
+  await line(/^Paulo Bittencourt.*Revogada em \d\d\/\d\d\/\d{4}/).waitFor();
   await go(order);
   await verdict(/^Beatriz .*, Helena .* e Otávio Vasconcelos assinam em conjunto$/).waitFor();
   expect(await verdict(/Paulo/).count()).toBe(0);

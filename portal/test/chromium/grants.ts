@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
-import { approve, box } from './companies.ts';
+import { approve } from './companies.ts';
+import { addClause, addPerson, box, edit, line, step, tab } from './editor.ts';
 import { as, button, inaccessible, link, newPaper, page, verdict } from './fixture.ts';
 
 const cnpj = cnpjNumber(60);
@@ -19,38 +20,35 @@ const approveSeeing = async (...texts: RegExp[]): Promise<void> => {
   expect(await page.getByText('Confira antes de aprovar').count()).toBe(0);
 
   await approve(new URL(page.url()).pathname.replace('/portal', ''));
-  await as('Ana Moreira', companyPage);
+  await as('Ana Moreira', `${companyPage}?aba=atos`);
 };
 
 /** These tests run in order, on one company. */
 export const grantTests = (): void => {
-  it('asks whether a president is a director, and whether a special clause prevails', async () => {
+  it('asks whether a president is a director, and what the by-laws say of guarantees', async () => {
     await as('Ana Moreira', `/empresas/nova?cnpj=${cnpj}`);
     await page.getByLabel('Razão social').fill('Aracati Têxtil S.A.');
-    await enter('Representante 1', 'Lúcia Reis', 601);
-    await box('Representante 1').getByLabel('Título no documento').fill('Diretora Financeira');
-    await box('Regra 1').getByLabel('O que a cláusula diz').selectOption('isoladamente');
-
-    await button('Representante').click();
-    await enter('Representante 2', 'Marcos Teles', 602);
-    await box('Representante 2').getByLabel('Cargo').selectOption('presidente');
-    await button('Sim, conta como diretor').click();
-
-    await button('Regra').click();
-    await box('Regra 2').getByLabel('O que a cláusula diz').selectOption('todos-em-conjunto');
-    await box('Regra 2').getByLabel('Ato', { exact: true }).selectOption('Alienar ou onerar imóvel');
-    await page.getByLabel('Motivo').fill('Estatuto.');
+    await step('Pessoas');
+    await addPerson({ name: 'Lúcia Reis', cpf: cpfNumber(601), role: 'diretor' });
+    await addPerson({ name: 'Marcos Teles', cpf: cpfNumber(602), role: 'presidente' });
+    await step('Cláusulas');
+    await addClause({ does: 'Diz quem assina', who: [{ diretor: '1' }], byAttorney: true });
+    await addClause({
+      does: 'Exige mais alguém',
+      acts: ['Alienar ou onerar imóvel'],
+      who: [{ diretor: 'todos' }],
+    });
+    await step('Conferir');
     await button('Enviar para aprovação').click();
-    await page.getByText('Corrija 3 pontos').waitFor();
+    await page.getByText('Corrija um campo').waitFor();
 
-    await box('Regra 2').getByLabel('Diante das outras regras').selectOption('true');
-    await page.getByLabel('Fiança, aval').selectOption('O documento veda, sem exceção');
-    await page.getByLabel('Vender ou onerar imóveis').selectOption('Tem regra própria, lançada acima');
-    await approveSeeing(
-      /presidente \(cargo: diretor\)/,
-      /Prevalece sobre as outras regras/,
-      /garantia: proibido/,
-    );
+    await button('Tem cláusula própria').click();
+    await page.getByRole('radio', { name: 'Veda' }).check();
+    await line(/^Marcos Teles.*Confirme o cargo/)
+      .getByRole('button')
+      .click();
+    await button('Sim, conta como diretor').click();
+    await approveSeeing(/presidente \(cargo: diretor\)/, /garantia: proibido/);
 
     const row = (name: RegExp) => page.getByRole('row', { name }).getByRole('cell').last().textContent();
     expect(await row(/^Alienar imóvel/)).toBe('Lúcia Reis e Marcos Teles');
@@ -65,7 +63,7 @@ export const grantTests = (): void => {
     await newPaper('Procuração');
     await enter('Outorgado 1', 'Tiago Leite', 603);
     await button('Enviar para aprovação').click();
-    await page.getByText('Corrija 4 pontos').waitFor();
+    await page.getByText('Corrija 5 pontos').waitFor();
 
     await page.getByLabel('Data do documento').fill('15/01/2025');
     await page.getByLabel('Vale até').fill('15/01/2090');
@@ -80,6 +78,7 @@ export const grantTests = (): void => {
     const signs = page.getByRole('row', { name: /Tiago Leite, isoladamente/ });
     expect(await signs.textContent()).toMatch(/^Contratar.*Até R\$\s50\.000,00/);
 
+    await tab('Documentos');
     await link('Renovar Procuração de 15/01/2025').click();
     await page.getByLabel('Data do documento').fill('21/12/2025');
     await page.getByLabel('Vale até').fill('21/12/2091');
@@ -89,16 +88,16 @@ export const grantTests = (): void => {
       /Tiago Leite.*termina com o instrumento, em 21\/12\/2091/,
     );
 
-    await page
-      .getByRole('row', { name: /^Tiago Leite.*Procuração de 15\/01\/2025.*Procuração de 21\/12\/2025/ })
-      .waitFor();
     expect(await signs.textContent()).toMatch(/^Contratar.*Até R\$\s50\.000,00/);
+    await tab('Resumo');
+    for (const end of ['15/01/2090', '21/12/2091']) await line(new RegExp(`^Tiago Leite.*${end}`)).waitFor();
   });
 
   it('corrects the ceiling of a power of attorney in one field', async () => {
-    await as('Ana Moreira', `${companyPage}/editar`);
+    await as('Ana Moreira', `${companyPage}?aba=regras`);
+    await edit('Procuração de 21/12/2025');
+    await page.getByLabel('Valor máximo').fill('80.000');
     await page.getByLabel('É um erro de digitação').selectOption('correction');
-    await box('Instrumento 3').getByLabel('Valor máximo').fill('80.000');
     await page.getByLabel('Motivo').fill('O valor estava errado.');
     await approveSeeing(/Valor máximo: R\$\s50\.000,00 → R\$\s80\.000,00/);
 
@@ -107,10 +106,10 @@ export const grantTests = (): void => {
 
   it("lists the ways to sign, the company's restrictions and each person's limits", async () => {
     await as('Ana Moreira', companyPage);
-    await link('Regras e documentos').click();
+    await tab('Por ato e valor');
 
     const list = (name: string) => page.getByRole('region', { name, exact: true }).textContent();
-    expect(await list('Formas de assinar')).toMatch(/Todos os atos.*: 1 diretor/i);
+    expect(await list('Formas de assinar')).toMatch(/Todos os atos.* 1 diretor/i);
     expect(await list('Restrições da empresa')).toMatch(/Prestar garantia: proibido/i);
     expect(await list('Limites de cada pessoa')).toMatch(/Tiago Leite.*R\$\s80\.000,00/);
     expect(await inaccessible()).toEqual([]);

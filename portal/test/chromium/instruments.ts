@@ -2,21 +2,25 @@ import { buffer } from 'node:stream/consumers';
 import PDFDocument from 'pdfkit';
 import { expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
-import { answerReservedActs, approve, box } from './companies.ts';
+import { approve } from './companies.ts';
+import {
+  actOn,
+  add,
+  addClause,
+  addGrant,
+  addPerson,
+  box,
+  edit,
+  finishClauses,
+  line,
+  step,
+  tab,
+} from './editor.ts';
 import { as, button, inaccessible, link, page, verdict } from './fixture.ts';
 import { pdf } from './records.ts';
 
 const cnpj = cnpjNumber(43);
 const companyPage = `/empresas/${cnpj}`;
-const add = (instrument: number, name: string) =>
-  box(`Instrumento ${instrument}`).getByRole('button', { name, exact: true }).click();
-
-const enter = async (number: number, name: string): Promise<void> => {
-  await box(`Representante ${number}`).getByLabel('Nome').fill(name);
-  await box(`Representante ${number}`)
-    .getByLabel('CPF')
-    .fill(cpfNumber(430 + number));
-};
 
 const proposeAndApprove = async (check?: () => Promise<void>): Promise<void> => {
   await page.getByLabel('Motivo').fill('Conforme o documento.');
@@ -60,49 +64,48 @@ export const instrumentTests = (): void => {
     await as('Ana Moreira', '/empresas/nova');
     await page.getByLabel('Razão social').fill('Moinho Boa Vista Ltda');
     await page.getByLabel('CNPJ', { exact: true }).fill(cnpj);
-    await box('Instrumento 1')
+    await box('Documento')
       .locator('input[type=file]')
       .setInputFiles(await redPdf());
     await expect.poll(firstPixel).toEqual([255, 0, 0, 255]);
-    await enter(1, 'Helena Prado');
-    await box('Representante 1').getByLabel('Cargo').selectOption('Outro cargo…');
+    await addGrant(['Abrir conta']);
+    await add('Documento');
+    await page.getByLabel('Tipo').selectOption('Substabelecimento');
+    await page.getByLabel('Deriva de').selectOption('2. Procuração');
+
+    await step('Pessoas');
+    await add('Pessoa', 1);
+    await page.getByLabel('Nome').fill('Helena Prado');
+    await box('Pessoa').getByLabel('CPF').fill(cpfNumber(431));
+    await page.getByLabel('Cargo').selectOption('Outro cargo…');
     await page.keyboard.type('gerente geral');
-    await button('Mais campos: Representante 1').click();
+    await button('Mais campos: Pessoa').click();
     await page.getByRole('menuitem', { name: 'Telefone' }).click();
     await page.locator('input:focus').fill('11999990000');
-    await box('Regra 1').getByLabel('O que a cláusula diz').selectOption('todos-em-conjunto');
-    await box('Regra 1')
-      .getByRole('row', { name: /Helena Prado, isoladamente/ })
-      .waitFor();
-    await button('Procuração').click();
-    await box('Instrumento 2').getByLabel('Poderes outorgados').selectOption('*');
-    await add(2, 'Representante');
-    await enter(2, 'Caio Dias');
-    await add(2, 'Regra');
-    await box('Regra 2').getByLabel('O que a cláusula diz').selectOption('diretor-com-procurador');
-    await box('Regra 2').getByLabel('Cargo de Diretores').selectOption('gerente geral');
-    await button('Substabelecimento').click();
-    await add(3, 'Representante');
-    await enter(3, 'Duda Reis');
-    expect(await box('Representante 3').getByLabel('Substabelecido por').inputValue()).toBe(cpfNumber(432));
-    await box('Regra 2')
-      .getByRole('row', { name: /Duda Reis/ })
-      .waitFor();
-    for (const instrument of [1, 2]) await answerReservedActs('allowed', instrument);
+    await page.keyboard.press('Enter');
+    await addPerson({ name: 'Caio Dias', cpf: cpfNumber(432), role: 'procurador', paper: 2 });
+    await addPerson({ name: 'Duda Reis', cpf: cpfNumber(433), role: 'procurador', paper: 3 });
+    await line(/^Duda Reis.*Substabelecimento de Caio Dias/).waitFor();
+
+    await step('Cláusulas');
+    await addClause({ does: 'Diz quem assina', who: [{ 'gerente geral': 'todos' }, { procurador: '1' }] }, 1);
+    await page.getByRole('row', { name: /Duda Reis/ }).waitFor();
+    await finishClauses();
     await proposeAndApprove(() => expect.poll(firstPixel, { timeout: 60_000 }).toEqual([255, 0, 0, 255]));
   });
 
   it("clears a representative's phone number when the CPF is changed to another person's", async () => {
-    await as('Ana Moreira', `${companyPage}/editar`);
-    const phone = box('Representante 1').getByLabel('Telefone');
+    await as('Ana Moreira', companyPage);
+    await edit('Helena Prado');
+    const phone = box('Pessoa').getByLabel('Telefone');
     expect(await phone.inputValue()).toBe('11999990000');
-    await box('Representante 1').getByLabel('CPF').fill(cpfNumber(439));
+    await box('Pessoa').getByLabel('CPF').fill(cpfNumber(439));
     expect(await phone.inputValue()).toBe('');
   });
 
   it('revokes a power of attorney and its sub-delegation, and shows both as revoked rather than due for renewal', async () => {
     await as('Ana Moreira', companyPage);
-    await link('Regras e documentos').click();
+    await tab('Documentos');
     await link('Revogar Procuração').click();
     await page.getByLabel('Revogada em').fill('10/03/2025 14:30');
     await page.getByText('Os poderes de Duda Reis (procurador)').waitFor();
@@ -110,9 +113,13 @@ export const instrumentTests = (): void => {
     await proposeAndApprove();
     const expectRevoked = async (names: RegExp[]): Promise<void> => {
       for (const name of names)
-        await page.getByRole('row', { name }).getByText('Revogada em 10/03/2025, às 14:30').waitFor();
+        await page
+          .getByRole('row', { name })
+          .or(line(name))
+          .getByText('Revogada em 10/03/2025, às 14:30')
+          .waitFor();
     };
-    await link('Regras e documentos').click();
+    await tab('Documentos');
     await expectRevoked([/^Procuração/, /^Substabelecimento/]);
     await link('Resumo').click();
     await page.getByText('Mandatos encerrados').click();
@@ -124,12 +131,12 @@ export const instrumentTests = (): void => {
     tags: ['long'],
   }, async () => {
     await as('Ana Moreira', companyPage);
-    await link('Substituir Helena Prado (gerente geral)').click();
+    await actOn('Helena Prado', 'Substituir');
     await page.getByLabel('Nome', { exact: true }).fill('Rita Sales');
     await page.getByLabel('CPF').fill(cpfNumber(438));
     const isNew = page.getByRole('switch', { name: 'A nomeação consta de um novo instrumento' });
     await isNew.click();
-    expect(await page.getByLabel('Instrumento em que consta').inputValue()).toBe('');
+    expect(await page.getByLabel('Documento em que consta').inputValue()).toBe('');
     await isNew.click();
     await page.getByLabel('Data do documento').fill('05/03/2025');
     await box('Anexar documento').locator('input[type=file]').setInputFiles(pdf('ata.pdf'));
@@ -140,10 +147,10 @@ export const instrumentTests = (): void => {
     await verdict('Rita Sales ganha poder de assinar; Helena Prado perde poder de assinar').waitFor();
     expect(await inaccessible()).toEqual([]);
     await proposeAndApprove();
-    await page.getByRole('row', { name: /Rita Sales, isoladamente/ }).waitFor();
+    await verdict('Rita Sales, isoladamente').waitFor();
     await page.getByText('Mandatos encerrados').click();
-    await page.getByRole('row', { name: /^Helena Prado.*Revogada em/ }).waitFor();
-    await link('Regras e documentos').click();
+    await line(/^Helena Prado.*Revogada em/).waitFor();
+    await tab('Documentos');
     await page
       .getByRole('row', { name: /^Ata de 05\/03\/2025.*Rita Sales$/ })
       .getByRole('link', { name: /^Ata de/ })

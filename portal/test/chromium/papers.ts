@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { cnpjNumber } from '../../../test/services/builders/document-numbers.ts';
 import { articles, helena, lucia, otavio, paperFile, paulo, powerOfAttorney } from '../sample-papers.ts';
-import { box } from './companies.ts';
+import { actOn, add, box, fillClause, giveRole, line, step } from './editor.ts';
 import { as, button, inaccessible, link, newPaper, page, verdict } from './fixture.ts';
 
 export const section = (title: string | RegExp) =>
@@ -32,18 +32,24 @@ export const send = async (): Promise<string> => {
 
 /** Enters a three-partner Ltda from its contrato social. Two partners administer, each alone. */
 export const enterLtda = async (paragraphs: readonly string[]) => {
-  const file = await fillFrom('contrato social.pdf', paragraphs);
-  for (const [index, role] of ['sócio-administrador', 'sócio-administrador', 'sócio'].entries())
-    await box(`Representante ${index + 1}`)
-      .getByLabel('Cargo')
-      .selectOption(role);
+  const file = await attach('contrato social.pdf', paragraphs);
+  await step('Pessoas');
+  for (const { name } of [helena, otavio]) await giveRole(name, 'sócio-administrador');
+  await page.getByRole('button', { name: new RegExp(`^${lucia.name}`) }).click();
+  await expect.poll(() => tinted('paper-target')).toMatch(/^LÚCIA\s+DOS\s+REIS$/);
+  await giveRole(lucia.name, 'sócio');
 
-  await button('Citar na regra').first().click();
-  await box('Regra 1').getByLabel('O que a cláusula diz').selectOption('isoladamente');
-  for (const question of ['Fiança, aval', 'Vender ou onerar imóveis'])
-    await page.getByLabel(question).selectOption('authorised');
-  for (const question of ['Quem autoriza as garantias', 'Quem autoriza os atos'])
-    await page.getByLabel(question).selectOption('de todos os sócios');
+  await step('Cláusulas');
+  await button('Lançar').first().click();
+  await fillClause({ does: 'Diz quem assina', who: [{ administrador: '1' }], byAttorney: true });
+  await button('O trecho diz mais').click();
+  await fillClause({
+    does: 'Exige aprovação',
+    acts: ['Prestar garantia', 'Alienar ou onerar imóvel'],
+    approval: 'autorização de todos os sócios',
+  });
+  await button('Incluir').click();
+  await step('Conferir');
   return file;
 };
 
@@ -51,27 +57,31 @@ export const enterLtda = async (paragraphs: readonly string[]) => {
 const tinted = (name: string): Promise<string> =>
   page.evaluate((highlight) => [...(CSS.highlights.get(highlight) ?? [])].map(String).join(' '), name);
 
+/** Returns a function that says in how many fields the user has typed since this call. */
+export const countTypedFields = async (): Promise<() => Promise<number>> => {
+  const typed = await page.evaluateHandle(() => {
+    const fields = new Set<EventTarget | null>();
+    window.addEventListener('beforeinput', ({ target }) => fields.add(target));
+    return fields;
+  });
+  return () => typed.evaluate(({ size }) => size);
+};
+
 export const paperTests = (): void => {
   const company = { name: 'Confeitaria Três Irmãos Ltda', cnpj: cnpjNumber(82) };
 
   it('takes a three-partner Ltda from its PDF to approval without a typed field', async () => {
     await as('Ana Moreira', '/empresas/nova');
-    const typed = await page.evaluateHandle(() => {
-      const fields = new Set<EventTarget | null>();
-      window.addEventListener('beforeinput', ({ target }) => fields.add(target));
-      return fields;
-    });
+    const typed = await countTypedFields();
 
     await enterLtda(articles(company));
     await verdict(`${helena.name} e ${otavio.name} ganham poder de assinar`).waitFor();
     expect(await page.getByText(/Confira antes de aprovar|Não consta do documento/).count()).toBe(0);
     expect((await page.getByRole('complementary', { name: 'Documento' }).boundingBox())?.width).toBe(640);
-    await section('Encontrado no documento').getByRole('button', { name: lucia.name, exact: true }).click();
-    await expect.poll(() => tinted('paper-target')).toMatch(/^LÚCIA\s+DOS\s+REIS$/);
     expect(await tinted('paper-mark')).toMatch(/^CLÁUSULA 6ª.*um ano\.$/);
     expect(await inaccessible()).toEqual([]);
     const change = await send();
-    expect(await typed.evaluate(({ size }) => size)).toBe(0);
+    expect(await typed()).toBe(0);
 
     await as('Bruno Tavares', change);
     await page.getByText('Cada regra e a sua frase').click();
@@ -79,7 +89,7 @@ export const paperTests = (): void => {
     await page
       .locator('details', { hasText: 'Cada regra e a sua frase' })
       .getByRole('listitem')
-      .filter({ hasText: /isoladamente.*“CLÁUSULA 6ª/ })
+      .filter({ hasText: /1 administrador.*“CLÁUSULA 6ª/ })
       .waitFor();
     await expect
       .poll(() =>
@@ -92,9 +102,7 @@ export const paperTests = (): void => {
     expect(await inaccessible()).toEqual([]);
     await button('Aprovar alteração').click();
     await link(`Ver ${company.name}`).click();
-    await page
-      .getByRole('row', { name: /^Demais atos.*Helena.*isoladamente.*Otávio.*isoladamente/ })
-      .waitFor();
+    await verdict(/Helena.*isoladamente.*Otávio.*isoladamente/).waitFor();
   });
 
   it("shows the approver another company's paper and a ceiling that it lacks, which stays marked after a rejection", async () => {
@@ -120,21 +128,24 @@ export const paperTests = (): void => {
 
     await as('Ana Moreira', change);
     await link('Corrigir e reenviar').click();
-    await page.getByText('Não consta do documento', { exact: true }).scrollIntoViewIfNeeded();
+    await line(/^Procuração.*Não consta do documento/)
+      .getByRole('button')
+      .click();
+    await page.getByText('Não consta do documento', { exact: true }).waitFor();
     await page.getByLabel('Valor máximo').fill('500.000');
     await page.getByText('Não consta do documento', { exact: true }).waitFor({ state: 'detached' });
   });
 
   it('dates a revocation from its paper', async () => {
     await as('Ana Moreira', `/empresas/${company.cnpj}`);
-    await link(`Revogar ${otavio.name}`).click();
+    await actOn(otavio.name, 'Revogar');
     await fillFrom('revogação.pdf', ['REVOGAÇÃO DE PODERES', 'Curitiba, 10 de março de 2025.']);
     expect(await page.getByLabel('Revogada em').inputValue()).toBe('10/03/2025 00:00');
   });
 
   it('reopens a rejected revocation in its own form, and has not stored the paper that it replaced', async () => {
     await as('Ana Moreira', `/empresas/${company.cnpj}`);
-    await link(`Revogar ${helena.name}`).click();
+    await actOn(helena.name, 'Revogar');
     await attach('engano.pdf', powerOfAttorney('2026-02-16'));
     await page.getByText('O CNPJ desta empresa não consta do documento').waitFor();
     await attach('certa.pdf', ['REVOGAÇÃO DE PODERES']);
@@ -161,13 +172,15 @@ export const paperTests = (): void => {
     await page.getByLabel('Buscar no documento').fill('clausula 100');
     await expect.poll(() => tinted('paper-target')).toBe('CLÁUSULA 100');
 
-    await box('Representante 1').getByLabel('Nome').fill("Helena D'Ávila Sousa");
-    await box('Representante 1').getByText('Não consta do documento').waitFor();
-    await box('Representante 1').getByLabel('Nome').fill(helena.name);
-    await box('Representante 1').getByText('Não consta do documento').waitFor({ state: 'detached' });
+    await step('Pessoas');
+    await add('Pessoa');
+    await box('Pessoa').getByLabel('Nome').fill("Helena D'Ávila Sousa");
+    await box('Pessoa').getByText('Não consta do documento').waitFor();
+    await box('Pessoa').getByLabel('Nome').fill(helena.name);
+    await box('Pessoa').getByText('Não consta do documento').waitFor({ state: 'detached' });
 
     await attach('foto.pdf', []);
     await page.getByText('Este arquivo é uma imagem, sem texto.').waitFor();
-    expect(await button('Preencher com estes dados').count()).toBe(0);
+    expect(await page.getByText('Dar um cargo').count()).toBe(0);
   });
 };

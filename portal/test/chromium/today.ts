@@ -6,13 +6,14 @@ import { isDecided, orderOf } from '../../../test/services/builders/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { company } from '../../../test/services/builders/sample-company.ts';
 import { isoDay } from '../../src/format.ts';
-import { approve, box } from './companies.ts';
+import { approve } from './companies.ts';
+import { box, edit } from './editor.ts';
 import { as, button, desk, go, inaccessible, link, newPaper, page } from './fixture.ts';
 
 const tasks = (name: string) => page.getByRole('region', { name });
 const portalPath = (): string => new URL(page.url()).pathname.replace('/portal', '');
 
-const store = (record: object) =>
+export const store = (record: object) =>
   runCommand(register, ['mandates', 'apply', '-'], {
     pool: desk.db,
     env: { LASTRO_HOME: desk.home },
@@ -65,6 +66,7 @@ export const todayTests = (): void => {
     await as('Ana Moreira', companyPage);
     await page.getByText('Recusada por Bruno Tavares: O teto é 200 mil').waitFor();
     await correct('O teto é 200 mil');
+    await edit('Procuração de');
     expect(await page.getByLabel('Valor máximo').inputValue()).toBe('300.000,00');
     expect(await inaccessible()).toEqual([]);
     await page.getByLabel('Valor máximo').fill('200.000');
@@ -74,7 +76,7 @@ export const todayTests = (): void => {
     await page.getByText('Carregando o que precisa de você').waitFor({ state: 'detached' });
     await tasks('Suas alterações recusadas').waitFor({ state: 'detached' });
     await approve(corrected);
-    await go(companyPage);
+    await go(`${companyPage}?aba=atos`);
     await page.getByRole('row', { name: /^Contratar.*Até R\$\s200\.000,00.*Tiago Leite/ }).waitFor();
   });
 

@@ -7,7 +7,8 @@ import { isWaiting, orderOf } from '../../../test/services/builders/desk.ts';
 import { date } from '../../src/format.ts';
 import { readPages } from '../../src/parts/paper/pages.ts';
 import * as sample from '../sample-papers.ts';
-import { approve, box } from './companies.ts';
+import { approve } from './companies.ts';
+import { actOn, box, edit, fillClause, finishClauses, giveRole, line, step, tab } from './editor.ts';
 import {
   as,
   button,
@@ -41,10 +42,15 @@ const downloaded = async (click: () => Promise<void>): Promise<Buffer> => {
 
 /** The text of *Quem assina*, today or on another day. */
 const whoSigns = async (company: typeof bakery, day?: string): Promise<string> => {
-  await as('Ana Moreira', `${pageOf(company)}${day ? `?dia=${day}` : ''}`);
+  await as('Ana Moreira', `${pageOf(company)}?aba=atos${day ? `&dia=${day}` : ''}`);
   await heading(company.name).waitFor();
   await page.reload();
   return String(await section('Quem assina').textContent());
+};
+
+const rename = async (person: string, name: string): Promise<void> => {
+  await edit(person);
+  await box('Pessoa').getByLabel('Nome').fill(name);
 };
 
 const enterGrant = async (day: string, until: string): Promise<void> => {
@@ -60,8 +66,9 @@ const companyTasks = (): void => {
   it('registers a Ltda from its PDF; the draft waits in Hoje, and the proposal is found as pending', async () => {
     await as('Ana Moreira', '/empresas/nova');
     contract = (await enterLtda(sample.articles())).buffer;
-    await box('Representante 1').getByLabel('Nome').fill("Helena D'Ávila Sousa");
-    await box('Representante 3').getByLabel('Nome').fill('Lúcia Reis');
+    await step('Pessoas');
+    await rename(helena.name, "Helena D'Ávila Sousa");
+    await rename(sample.lucia.name, 'Lúcia Reis');
 
     await go('/hoje');
     await tasks('Seus rascunhos')
@@ -72,6 +79,7 @@ const companyTasks = (): void => {
     await page.reload();
     await tasks('Seus rascunhos').getByRole('link').click();
     await link('contrato social.pdf').waitFor();
+    await step('Conferir');
     change = await send();
     expect(await button('Aprovar alteração').count()).toBe(0);
 
@@ -92,7 +100,7 @@ const companyTasks = (): void => {
     await as('Ana Moreira', '/hoje');
     await tasks('Suas alterações recusadas').getByRole('link').click();
     await link('Corrigir e reenviar').click();
-    await box('Representante 3').getByLabel('Nome').fill(sample.lucia.name);
+    await rename('Lúcia Reis', sample.lucia.name);
     change = await send();
 
     await as('Bruno Tavares', change);
@@ -109,19 +117,19 @@ const companyTasks = (): void => {
   it('the company says who signs a loan and a guarantee, and keeps the PDF unchanged', async () => {
     const signers = await whoSigns(bakery);
     expect(signers).toMatch(
-      /Só com autorização de todos os sócios.*Demais atos.*Helena.*isoladamente.*Otávio.*isoladamente/,
+      /Regra geral.*Helena.*isoladamente.*Otávio.*isoladamente.*Só com autorização de todos os sócios/,
     );
     expect(signers).not.toContain('Lúcia');
 
-    await link('Regras e documentos').click();
+    await tab('Documentos');
     expect(await downloaded(() => link('contrato social.pdf').click())).toEqual(contract);
     expect.soft(await inaccessible()).toEqual([]);
   });
 
   it('an amendment and the correction of a name are both approved, and a past day shows the right people', async () => {
     await as('Ana Moreira', `${pageOf(bakery)}/editar`);
+    await rename("Helena D'Ávila Sousa", helena.name);
     await page.getByLabel('É um erro de digitação').selectOption('correction');
-    await box('Representante 1').getByLabel('Nome').fill(helena.name);
     await page.getByLabel('Motivo').fill('É Souza, com z.');
     const correction = await send();
 
@@ -129,8 +137,7 @@ const companyTasks = (): void => {
     await newPaper('Alteração contratual');
     await fillFrom('alteração.pdf', sample.amendment(inDays(-10)));
     await page.getByLabel(`${otavio.name} (`).selectOption('leaves');
-    await button(`Incluir no formulário: ${renata.name}`).click();
-    await box('Representante 4').getByLabel('Cargo').selectOption('sócio-administrador');
+    await giveRole(renata.name, 'sócio-administrador');
     await verdict(
       `${renata.name} ganha poder de assinar; ${otavio.name} perde poder de assinar a partir de ${date(inDays(-10))}`,
     ).waitFor();
@@ -159,10 +166,11 @@ const companyTasks = (): void => {
 
   it("correcting the amendment's date moves the handover", async () => {
     await as('Ana Moreira', `${pageOf(bakery)}/editar`);
-    await page.getByLabel('É um erro de digitação').selectOption('correction');
-    await box('Instrumento 2')
+    await edit('Alteração contratual');
+    await box('Documento')
       .getByLabel('Data do documento')
       .fill(date(inDays(-8)));
+    await page.getByLabel('É um erro de digitação').selectOption('correction');
     await page.getByText('A data de um documento mudou').waitFor();
     await page.getByLabel('Motivo').fill('A data estava errada.');
     await approve(await send());
@@ -173,23 +181,25 @@ const companyTasks = (): void => {
 
   it('registers an S.A. from its estatuto and its ata, offering the name of a known CPF', async () => {
     await as('Ana Moreira', '/empresas/nova');
-    await fillFrom('estatuto.pdf', sample.byLaws);
-    await button('Citar na regra').click();
-    await fillFrom('ata.pdf', sample.minutes(inDays(-700), [caio, marta, helena]));
-    for (const number of [1, 2, 3]) {
-      await box(`Representante ${number}`).getByLabel('Cargo').selectOption('diretor');
-      await box(`Representante ${number}`)
-        .getByLabel('Até', { exact: false })
-        .first()
+    await attach('estatuto.pdf', sample.byLaws);
+    await step('Cláusulas');
+    await button('Lançar').click();
+    await fillClause({ does: 'Diz quem assina', who: [{ diretor: '2' }, { diretor: '1', procurador: '1' }] });
+    await button('Incluir').click();
+    await finishClauses('Não fala disso');
+
+    await attach('ata.pdf', sample.minutes(inDays(-700), [caio, marta, helena]));
+    await step('Pessoas');
+    for (const { name } of [caio, marta, helena]) {
+      await giveRole(name, 'diretor');
+      await edit(name);
+      await box('Pessoa')
+        .getByLabel('Até')
         .fill(date(inDays(23)));
     }
-    await box('Representante 3').getByLabel('Nome').fill('');
-    await box('Representante 3').getByRole('button', { name: 'Usar este nome' }).click();
-    await box('Regra 1')
-      .getByLabel('O que a cláusula diz')
-      .selectOption('Dois diretores em conjunto, ou um diretor em conjunto com um procurador.');
-    for (const question of ['Fiança, aval', 'Vender ou onerar imóveis'])
-      await page.getByLabel(question).selectOption('silent');
+    await box('Pessoa').getByLabel('Nome').fill('');
+    await button('Usar este nome').click();
+    await step('Conferir');
     await approve(await send());
 
     expect(await whoSigns(steelworks)).toContain(`Dois entre ${caio.name}, ${marta.name} e ${helena.name}`);
@@ -221,20 +231,19 @@ const attorneyTasks = (): void => {
     await approve(await send());
 
     await as('Ana Moreira', pageOf(steelworks));
+    await tab('Por ato e valor');
     await page.getByRole('row', { name: /cédula.*Até R\$\s500\.000,00.*Paulo/ }).waitFor();
     expect(await page.getByRole('row', { name: /Acima de R\$\s500\.000,00.*Paulo/ }).count()).toBe(0);
     expect(await lapses()).toContain('Procuração de');
 
     await go(pageOf(steelworks));
-    await link(/^Renovar Procuração/).click();
+    await actOn(paulo.name, 'Renovar a procuração');
     await enterGrant(inDays(0), inDays(383));
     await approve(await send());
     expect(await lapses()).not.toContain('Procuração de');
 
     await go(pageOf(steelworks));
-    await page
-      .getByRole('row', { name: new RegExp(`^${paulo.name}.*${date(inDays(18))}.*${date(inDays(383))}`) })
-      .waitFor();
+    for (const days of [18, 383]) await line(new RegExp(`^${paulo.name}.*${date(inDays(days))}`)).waitFor();
     expect.soft(await inaccessible()).toEqual([]);
   });
 
@@ -263,7 +272,7 @@ const attorneyTasks = (): void => {
     expect.soft(await inaccessible()).toEqual([]);
 
     await go(pageOf(steelworks));
-    await link(`Revogar ${paulo.name}`).click();
+    await actOn(paulo.name, 'Revogar');
     await page.getByLabel('O que é revogado').selectOption({ index: 2 });
     await verdict(
       `só a partir de ${date(inDays(19))}, mas segue como procurador até ${date(inDays(18))}`,
@@ -339,7 +348,7 @@ const orderTasks = (): void => {
     expect.soft(await inaccessible()).toEqual([]);
 
     await go(pageOf(bakery));
-    await link(`Revogar ${renata.name}`).click();
+    await actOn(renata.name, 'Revogar');
     const change = await send();
     await page.getByText('Passar adiante').click();
     await page.getByLabel('Passar para').selectOption('Clara Nogueira');

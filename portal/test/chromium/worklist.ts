@@ -4,6 +4,7 @@ import { dayInBrazil } from '../../../src/shared/brazil-time.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { date } from '../../src/format.ts';
+import { line, tab } from './editor.ts';
 import { as, button, desk, heading, inaccessible, link, page } from './fixture.ts';
 
 const inDays = (days: number): string => dayInBrazil(new Date(Date.now() + days * 86_400_000));
@@ -74,11 +75,14 @@ export const workListTests = (): void => {
     await link(company.name).click();
     await heading(company.name).waitFor();
     await page.getByText('Mandatos encerrados').click();
-    await page.getByRole('row', { name: /^Olga Brito.*Revogada em/ }).waitFor();
+    await line(/^Olga Brito.*Revogada em/).waitFor();
     expect(await page.getByText(/Vencido|Renovação do mandato/).count()).toBe(0);
+    await tab('Por ato e valor');
+    await page.getByRole('table', { name: 'Quem assina' }).waitFor();
     expect(await page.getByRole('table', { name: 'Quem assina' }).getByRole('rowheader').count()).toBe(2);
     expect(await inaccessible()).toEqual([]);
 
+    await button('Ver em outra data').click();
     await page.getByLabel('Ver como estava em').fill(date(inDays(-30)));
     await page
       .getByRole('row', { name: /ou sem valor.*Dois entre Marta Viana, Nuno Teles e Olga Brito/ })

@@ -106,6 +106,13 @@ const withApproved = (input: QuorumInput, approvals: readonly Approval[]): Quoru
   return { ...input, facts };
 };
 
+/** Returns who may sign the input's own act. */
+export const signersOfAct = (
+  input: QuorumInput,
+  recorded: readonly Approval[],
+): Omit<SigningRow, keyof ActKind> =>
+  outcomeOf({ ...withApproved(input, forAnyContract(recorded, input.at)), limit: searched });
+
 /** Returns who may sign what, up to how much and with whom, at the instant `input.at`. */
 export const signingTable = (
   input: QuorumInput,

@@ -4,6 +4,7 @@ import type { Budget } from './acts.ts';
 import { type Examined, findDeadEntries } from './dead-entries.ts';
 import { checkGrantors, type Grant } from './grantors.ts';
 import { impactOf } from './impact.ts';
+import { type AskedAct, jointSigners } from './joint-signers.ts';
 import { lintMandate } from './lint.ts';
 import { signerChanges } from './signer-changes.ts';
 import { lossesByPower, quorumLosses, signingTable } from './signing.ts';
@@ -44,6 +45,8 @@ export const tasks = {
     dead: findDeadEntries(input, entries, budget),
     isWhole: !budget.isSpent(),
   }),
+  jointSigners: ({ further, ...own }: AskedAct & { further: AskedAct[] }, _budget: Budget) =>
+    jointSigners([own, ...further]),
   lint: ({ input }: { input: QuorumInput }, _budget: Budget) => lintMandate(input, lookAheadDays),
 };
 

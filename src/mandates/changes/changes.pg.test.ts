@@ -217,6 +217,24 @@ describe("a company's page", () => {
     expect((await page(cnpj)).status).toBe(404);
   });
 
+  it('tells a client who signs an act only for its own company, and refuses an unknown act', async () => {
+    const [cnpj, other] = [await stored(113), await stored(114)];
+    const { token: as } = await mintToken({
+      issuer: desk.sandbox.issuer,
+      client: cnpj,
+      scope: 'mandates:read',
+    });
+    const ask = (of: string, power: string) =>
+      desk.call('GET', `/v1/mandates/companies/${of}/signers?power=${power}`, { as });
+
+    expect((await ask(cnpj, 'sign_credit_contract')).body).toMatchObject({
+      outcome: 'quorum',
+      isOpenAmount: true,
+    });
+    expect((await ask(other, 'sign_credit_contract')).status).toBe(404);
+    expect((await ask(cnpj, 'sign_garantee')).status).toBe(422);
+  });
+
   it("lets a company's representative view the company's page and upload documents, but nothing else", async () => {
     const cnpj = await stored(13);
     const { token } = await mintToken({

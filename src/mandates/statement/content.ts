@@ -5,6 +5,7 @@ import { dayWords } from '../../shared/wording/formats.ts';
 import {
   amountWords,
   boundNames,
+  clauseWords,
   instrumentName,
   type Names,
   named,
@@ -72,7 +73,7 @@ const citationOf = (
   { instrument: id, clause, text }: Pick<Representative, 'instrument' | 'clause' | 'text'>,
 ): string => {
   const instrument = instruments.find((one) => one.id === id);
-  const source = sentence([instrument && instrumentName(instrument), clause && `cláusula ${clause}`]);
+  const source = sentence([instrument && instrumentName(instrument), clause && clauseWords(clause)]);
   return sentence([source, text && `“${text}”`], ': ') || 'Não informado';
 };
 

@@ -171,6 +171,11 @@ const isOnRecord = ({ approvals }: Mandate, fact: string, at: Date): boolean => 
   return inForce.some((one) => one.holds && !inForce.some((other) => !other.holds && covers(other, one)));
 };
 
+export const tooSlow = (): Problem =>
+  new Problem('unavailable', 'Listing who may sign for this company took too long. Try again shortly.', {
+    headers: { 'retry-after': '5' },
+  });
+
 /**
  * Returns who may sign which acts for a company at an instant, and what in its mandate expires in the
  * following 90 days.
@@ -196,14 +201,7 @@ export const overviewOf = async (
     approvals: mandate.approvals,
     ends: [...new Set(ending.map((end) => end.at))],
   });
-  if (!found)
-    throw new Problem(
-      'unavailable',
-      'Listing who may sign for this company took too long. Try again shortly.',
-      {
-        headers: { 'retry-after': '5' },
-      },
-    );
+  if (!found) throw tooSlow();
 
   const { named } = namesOf([mandate], idOf);
   const signing = withNames(found.rows, named);

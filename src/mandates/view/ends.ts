@@ -1,6 +1,6 @@
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay, startOfDay } from '../../shared/local-days.ts';
-import { instrumentName } from '../../shared/wording/mandates.ts';
+import { clauseWords, instrumentName } from '../../shared/wording/mandates.ts';
 import { earliest, type Term, termOf } from '../model/instruments.ts';
 import { grantOf, grantTermOf } from '../model/members.ts';
 import type { Company, Instrument, Representative } from '../model/schema.ts';
@@ -107,7 +107,7 @@ export const ruleName = (company: Company, index: number): string => {
   const rule = company.rules?.[index];
   const instrument = company.instruments?.find(({ id }) => id === rule?.instrument);
   if (!instrument) return `Regra ${subjectOf(company, { kind: 'rule', index }).name}`;
-  return `Regra de assinatura: ${instrumentName(instrument)}${rule?.clause ? `, cláusula ${rule.clause}` : ''}`;
+  return `Regra de assinatura: ${instrumentName(instrument)}${rule?.clause ? `, ${clauseWords(rule.clause)}` : ''}`;
 };
 
 const stateOf = (term: Term, last: string | undefined, at: Date): EntryState => {

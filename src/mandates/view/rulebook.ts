@@ -4,6 +4,7 @@ import { decimalText } from '../../shared/decimal.ts';
 import { dayWords } from '../../shared/wording/formats.ts';
 import {
   alternativeWords,
+  clauseWords,
   given,
   grantLimitWords,
   instrumentName,
@@ -39,7 +40,7 @@ const money = (cents: number): string => reais(decimalText(BigInt(cents), 2));
 
 const sourceOf = ({ company }: Context, entry: Pick<MandateRule, 'instrument' | 'clause'>): string | null => {
   const [instrument] = chainOf(company, entry.instrument);
-  const parts = [instrument && instrumentName(instrument), entry.clause && `cláusula ${entry.clause}`];
+  const parts = [instrument && instrumentName(instrument), entry.clause && clauseWords(entry.clause)];
   return sentence([...parts, isOfHeadOffice(entry) && 'cadastro da matriz']) || null;
 };
 

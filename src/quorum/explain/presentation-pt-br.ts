@@ -1,4 +1,4 @@
-import { given, instrumentKinds, instrumentName } from '../../shared/wording/mandates.ts';
+import { clauseWords, given, instrumentKinds, instrumentName } from '../../shared/wording/mandates.ts';
 import { withFullStop } from '../../shared/written/sentence.ts';
 import type { Requirement } from '../contract.ts';
 
@@ -99,7 +99,7 @@ export const presentationPtBr = {
       given([
         Object.hasOwn(instrumentKinds, instrument) &&
           instrumentName({ kind: instrument as keyof typeof instrumentKinds, ...(issued && { issued }) }),
-        clause && `cláusula ${clause}`,
+        clause && clauseWords(clause),
       ]).join(', '),
     record: (facts: readonly string[]) => `falta registrar ${all(facts)}`,
     refused: (facts: readonly string[]) => `consta recusa de ${all(facts)}`,

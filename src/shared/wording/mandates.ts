@@ -49,6 +49,10 @@ type Instrument = { kind?: keyof typeof instrumentKinds; title?: string; issued?
 export const instrumentName = ({ kind, title, issued }: Instrument): string =>
   title ?? `${kind ? instrumentKinds[kind] : 'Instrumento'}${issued ? ` de ${dayWords(issued)}` : ''}`;
 
+/** Cites a clause by its number. One such as "art. 17" already says what it is. */
+export const clauseWords = (clause: string): string =>
+  /^(art|cl[aá.]|item|§)/i.test(clause) ? clause : `cláusula ${clause}`;
+
 type Scope = Partial<Record<'powers' | 'channels' | 'products', string[] | null>>;
 
 export const scopeWords = ({ powers, channels, products }: Scope, names: Names): string[] =>
@@ -63,8 +67,9 @@ export const rowActWords = (
   { powers, channels, products }: Scope,
   rows: readonly Scope[],
   names: Names,
+  others = 'Demais atos',
 ): string => {
-  const rest = rows.some((row) => row.powers) ? 'Demais atos' : 'Todos os atos';
+  const rest = rows.some((row) => row.powers) ? others : 'Todos os atos';
   const siblings = rows.filter((row) => String(row.powers) === String(powers));
 
   return sentence([
@@ -195,7 +200,7 @@ export const boundNames = (
   Object.fromEntries(
     instruments.flatMap(({ id, powers, upTo }) =>
       powers || upTo
-        ? [[`bound ${id}`, powers ? 'o que a procuração outorga' : 'todos os atos, no limite da procuração']]
+        ? [[`bound ${id}`, powers ? 'atos da procuração' : 'todos os atos, no limite da procuração']]
         : [],
     ),
   );

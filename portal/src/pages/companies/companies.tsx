@@ -15,8 +15,7 @@ import { Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
-import { CompanyLink, useIsClient } from './links.tsx';
-import { PersonLink } from './people.tsx';
+import { CompanyLink, PersonLink, useIsClient } from './links.tsx';
 import { UnstoredCompanies } from './unstored.tsx';
 import './companies.css';
 

@@ -1,16 +1,13 @@
 import { getRouteApi, Link } from '@tanstack/react-router';
-import { useEffect, useState } from 'react';
 import type { CompanyMandate, OrderSummary } from '../../../../src/client/openapi.ts';
 import type { Names } from '../../../../src/shared/wording/mandates.ts';
 import { date, day, document, isoDay, shortInstant } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Documents, useUpload } from '../../parts/documents.tsx';
-import { TextField } from '../../parts/field.tsx';
-import { ButtonLink } from '../../parts/links.tsx';
 import { Notice } from '../../parts/notice.tsx';
-import { Page, Panel } from '../../parts/page.tsx';
+import { Page } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
-import { Facts, Section } from '../../parts/section.tsx';
+import { Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
@@ -18,20 +15,19 @@ import { useDesk } from '../../session/session.tsx';
 import { stateWords } from '../../words/order-state.ts';
 import { CheckDocument } from './check-document.tsx';
 import { useClauseNames } from './clause-names.ts';
-import { EntryLines } from './entry-state.tsx';
 import { Instruments } from './instruments.tsx';
 import { Lapses } from './lapses.tsx';
 import { companiesLink, documentAddress, useIsClient } from './links.tsx';
 import { missingOf } from './missing-documents.ts';
-import { CompanyPeople } from './people.tsx';
 import { NewPaperMenu, useMayEdit } from './proposal/links.tsx';
 import { Approvals } from './record-sections.tsx';
 import { RejectedChanges } from './rejected.tsx';
 import { Rulebook } from './rulebook.tsx';
 import { SigningTable } from './signing-table.tsx';
-import { asStored, ReadingField, readingOf, readings, StatementButton } from './statement.tsx';
+import { asStored, readingOf, readings, StatementButton } from './statement.tsx';
+import { Summary } from './summary.tsx';
+import { WhoSigns } from './who-signs.tsx';
 import { namesWith } from './words/phrases.ts';
-import { ruleWords } from './words/rules.ts';
 import './companies.css';
 import { money } from '../../../../src/shared/wording/formats.ts';
 
@@ -39,11 +35,13 @@ const route = getRouteApi('/empresas/$cnpj');
 
 const tabs = [
   [undefined, 'Resumo'],
-  ['regras', 'Regras e documentos'],
-  ['ordens', 'Ordens e assinaturas'],
+  ['atos', 'Por ato e valor'],
+  ['regras', 'Documentos'],
+  ['ordens', 'Ordens'],
+  ['historico', 'Histórico'],
 ] as const;
 
-/** A company's page. It opens with who may sign what, what expires soon, and the people. */
+/** A company's page. It opens with its clauses and people, beside the question of who signs an act. */
 export const CompanyPage = () => {
   const { cnpj } = route.useParams();
   const { dia, leitura, aba } = route.useSearch();
@@ -66,7 +64,9 @@ export const CompanyPage = () => {
         )}
       </Page>
     );
+
   const { record } = data;
+  const [tab] = tabs.find(([name]) => name === aba) ?? [];
   const names = namesWith(
     {
       ...clauses,
@@ -79,20 +79,14 @@ export const CompanyPage = () => {
   return (
     <Page
       title={record.name}
-      above={!isClient && companiesLink}
       about={document(record.cnpj)}
       actions={
         <>
           <StatementButton view={data} />
-          {mayEdit && (
-            <ButtonLink to="/empresas/$cnpj/editar" params={{ cnpj }} variant="default">
-              Propor alteração
-            </ButtonLink>
-          )}
           {mayEdit && <NewPaperMenu cnpj={cnpj} />}
         </>
       }
-      panel={<History view={data} dia={dia} />}
+      panel={<WhoSigns view={data} />}
     >
       <Notices view={data} isOtherDay={dia !== undefined} />
       <nav className="tabs" aria-label="Partes do cadastro">
@@ -109,44 +103,26 @@ export const CompanyPage = () => {
           </Link>
         ))}
       </nav>
-      {aba === 'regras' && <Rulebook view={data} />}
-      {aba === 'regras' && <RulesAndPapers view={data} names={names} />}
-      {aba === 'ordens' && <Orders view={data} isClient={isClient} />}
-      {aba === 'ordens' && !isClient && <CheckDocument cnpj={cnpj} />}
-      {aba !== 'regras' && aba !== 'ordens' && <Summary view={data} names={names} />}
-      {(aba === 'regras' || (isClient && aba !== 'ordens')) && (
-        <CompanyDocuments view={data} isClient={isClient} />
-      )}
+      {tab === undefined && <Summary view={data} names={names} />}
+      {tab === 'atos' && <ByAct view={data} names={names} />}
+      {tab === 'regras' && <Instruments view={data} names={names} />}
+      {tab === 'regras' && <Approvals view={data} names={names} />}
+      {(tab === 'regras' || (isClient && !tab)) && <CompanyDocuments view={data} isClient={isClient} />}
+      {tab === 'ordens' && <Orders view={data} isClient={isClient} />}
+      {tab === 'ordens' && !isClient && <CheckDocument cnpj={cnpj} />}
+      {tab === 'historico' && <History view={data} />}
     </Page>
   );
 };
 
-type Part = { view: CompanyMandate; names: Names };
-
-const Summary = ({ view, names }: Part) => (
+const ByAct = ({ view, names }: { view: CompanyMandate; names: Names }) => (
   <>
     <Section title="Quem assina">
       <SigningTable signing={view.mergedSigning} names={names} />
       {!view.isWhole && <p className="faint">As regras são extensas demais para listar todos os atos.</p>}
     </Section>
     <Lapses view={view} />
-    <CompanyPeople view={view} names={names} />
-  </>
-);
-
-const RulesAndPapers = ({ view, names }: Part) => (
-  <>
-    <Section title="Regras">
-      <ol className="lines mandate-lines">
-        <EntryLines
-          words={view.record.rules?.map((rule) => ruleWords(rule, names))}
-          states={view.states.rules}
-        />
-      </ol>
-      {!view.record.rules?.length && <p className="soft">Nenhuma regra cadastrada.</p>}
-    </Section>
-    <Approvals view={view} names={names} />
-    <Instruments view={view} names={names} />
+    <Rulebook view={view} />
   </>
 );
 
@@ -226,7 +202,7 @@ const CompanyDocuments = ({
     });
   });
   return (
-    <Section title="Documentos" aside={may('mandates:write') && upload.button}>
+    <Section title="Arquivos" aside={may('mandates:write') && upload.button}>
       {upload.problem}
       {upload.isDone && (
         <Notice tone="good" title="Documento recebido">
@@ -310,88 +286,39 @@ const Orders = ({
   );
 };
 
-const History = ({
-  view: { record, version, history, day: shown, reading },
-  dia,
-}: {
-  view: CompanyMandate;
-  dia: string | undefined;
-}) => {
-  const navigate = route.useNavigate();
-  const [typed, setTyped] = useState(shown);
-  useEffect(() => setTyped(dia ?? isoDay(new Date())), [dia]);
-  const choose = (value: string): void => {
-    setTyped(value);
-    // Do not query while the day is only partly typed.
-    if (/^\d{4}-\d{2}-\d{2}$/.test(value))
-      void navigate({
-        search: (now) => (value === isoDay(new Date()) ? {} : { ...now, dia: value }),
-        replace: true,
-      });
-  };
-  return (
-    <Panel label="Histórico da empresa" narrow>
-      <Facts
-        rows={[
-          ['Versão', version],
-          ['Representantes', new Set(record.people?.map(({ cpf, cnpj }) => cpf ?? cnpj)).size],
-        ]}
-      />
-      <TextField label="Ver como estava em" type="date" value={typed} onChange={choose} />
-      {dia && (
-        <ReadingField
-          value={reading}
-          onChange={(chosen) =>
-            void navigate({
-              search: { dia, leitura: chosen === 'stored' ? asStored : undefined },
-              replace: true,
-            })
-          }
-        />
+const History = ({ view: { record, history } }: { view: CompanyMandate }) => (
+  <Section title="Histórico">
+    <ul className="lines mandate-lines">
+      {history.map(
+        ({ version: number, since, author, approver, reason, document: sha256, isErased, isCorrection }) => (
+          <li key={number}>
+            <Link
+              to="/empresas/$cnpj"
+              params={{ cnpj: record.cnpj }}
+              search={{ dia: isoDay(new Date(since)), leitura: asStored }}
+            >
+              Versão {number}, {day(since)}
+            </Link>
+            {isCorrection && <small>Correção de erro de digitação</small>}
+            {reason && <p>{reason}</p>}
+            {author && (
+              <small>
+                {approver
+                  ? `Proposta por ${author.name ?? author.id}, aprovada por ${approver.name ?? approver.id}`
+                  : `Aplicada por ${author.id}, na linha de comando`}
+                {isErased && '. Teve dados pessoais apagados'}
+              </small>
+            )}
+            {sha256 && (
+              <small>
+                <a href={documentAddress(record.cnpj, sha256)} download>
+                  Documento da versão {number}
+                </a>
+              </small>
+            )}
+          </li>
+        ),
       )}
-      <Section title="Histórico">
-        <ul className="lines mandate-lines">
-          {history.map(
-            ({
-              version: number,
-              since,
-              author,
-              approver,
-              reason,
-              document: sha256,
-              isErased,
-              isCorrection,
-            }) => (
-              <li key={number}>
-                <Link
-                  to="/empresas/$cnpj"
-                  params={{ cnpj: record.cnpj }}
-                  search={{ dia: isoDay(new Date(since)), leitura: asStored }}
-                >
-                  Versão {number}, {day(since)}
-                </Link>
-                {isCorrection && <small>Correção de erro de digitação</small>}
-                {reason && <p>{reason}</p>}
-                {author && (
-                  <small>
-                    {approver
-                      ? `Proposta por ${author.name ?? author.id}, aprovada por ${approver.name ?? approver.id}`
-                      : `Aplicada por ${author.id}, na linha de comando`}
-                    {isErased && '. Teve dados pessoais apagados'}
-                  </small>
-                )}
-                {sha256 && (
-                  <small>
-                    <a href={documentAddress(record.cnpj, sha256)} download>
-                      Documento da versão {number}
-                    </a>
-                  </small>
-                )}
-              </li>
-            ),
-          )}
-        </ul>
-      </Section>
-    </Panel>
-  );
-};
+    </ul>
+  </Section>
+);

@@ -1,7 +1,6 @@
 import { useParams, useSearch } from '@tanstack/react-router';
-import { useMemo } from 'react';
-import type { CompanyMandate, MandateCompany, MandateTemplate } from '../../../../src/client/openapi.ts';
-import { violationText } from '../../../../src/shared/wording/violations/violations.ts';
+import { useEffect, useState } from 'react';
+import type { CompanyMandate, MandateCompany } from '../../../../src/client/openapi.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Notice } from '../../parts/notice.tsx';
 import { Page } from '../../parts/page.tsx';
@@ -9,31 +8,27 @@ import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
 import { type Saved, WithSavedDraft } from '../../session/saved-drafts.tsx';
 import { absentValues } from './change-papers.ts';
-import {
-  choicesOf,
-  formOf,
-  newForm,
-  ownFields,
-  recordOf,
-  recordPointer,
-  type Tables,
-  tablesOf,
-} from './editor/company-form.ts';
+import { formOf, type List, newForm, tables } from './editor/company-form.ts';
 import { DraftSigning } from './editor/draft-signing.tsx';
-import { InstrumentBoxes } from './editor/instrument-boxes.tsx';
-import { withMovedDates } from './editor/moved-dates.ts';
-import { useOffered } from './editor/offered.ts';
-import { openQuestions, withReservedActs } from './editor/reserved-acts.ts';
-import { MoreFields, RowFields } from './editor/row-box.tsx';
-import { type Row, textIn } from './editor/rows.ts';
+import { OneLine, Steps, steps, WholeRecord } from './editor/layouts.tsx';
+import { openQuestions, required } from './editor/open-questions.ts';
+import { OpenReadings } from './editor/open-readings.tsx';
+import { textIn, withValue } from './editor/rows.ts';
+import { type CompanyDraft, type Editor, useEditor } from './editor/use-editor.ts';
 import { companiesLink } from './links.tsx';
-import { ChangeKind, changeKindPointer } from './proposal/change-kind.tsx';
-import { takersOf, withDocument } from './proposal/from-paper.ts';
+import { ChangeKind, changeKindPointer, needsKind } from './proposal/change-kind.tsx';
+import { lineKey } from './proposal/entry-key.ts';
+import { instrumentCiting, withDocument, withHeader } from './proposal/from-paper.ts';
 import { ProposalPage } from './proposal/proposal-page.tsx';
 import { useProposal } from './proposal/use-proposal.ts';
 import { type Rejected, RejectionNotice, useRejected } from './rejected.tsx';
-import { namesWith } from './words/phrases.ts';
-import { templateNames } from './words/rules.ts';
+
+type Line = { key: string; list: List };
+
+const lineIn = (parameter = ''): Line | undefined => {
+  const [key, list] = /^(instruments|people|rules|approvals)-[0-9]{1,3}$/.exec(parameter) ?? [];
+  return key ? { key, list: list as List } : undefined;
+};
 
 /** Proposes a new company, or any change to a stored one. */
 export const EditCompanyPage = () => {
@@ -44,29 +39,26 @@ export const EditCompanyPage = () => {
     when: cnpj !== undefined,
     uncached: true,
   });
-  const templates = useApiQuery('GET /v1/mandates/templates');
   const { rejected, ...change } = useRejected();
   const view = answer.data;
+  const line = lineIn(search.linha);
 
   const name = [
     'empresa',
     rejected?.id ?? cnpj ?? search.cnpj?.replace(/\W/g, '').slice(0, 14) ?? 'nova',
+    ...(line ? [line.key] : []),
   ].join('-');
-  if (templates.data && change.isReady && (view || cnpj === undefined))
+  if (change.isReady && (view || cnpj === undefined))
     return (
       <WithSavedDraft key={name} name={name}>
-        {(saved) => <Editor view={view} templates={templates.data.items} rejected={rejected} saved={saved} />}
+        {(saved) => <CompanyForm view={view} line={line} rejected={rejected} saved={saved} />}
       </WithSavedDraft>
     );
 
   return (
     <Page title={cnpj ? 'Propor alteração' : 'Nova empresa'} above={companiesLink}>
-      <QueryResult to={templates} waiting="Carregando as cláusulas">
-        {() => (
-          <QueryResult<unknown> to={change.isReady ? answer : change.answer} waiting="Carregando a empresa">
-            {() => null}
-          </QueryResult>
-        )}
+      <QueryResult<unknown> to={change.isReady ? answer : change.answer} waiting="Carregando a empresa">
+        {() => null}
       </QueryResult>
     </Page>
   );
@@ -74,66 +66,86 @@ export const EditCompanyPage = () => {
 
 type Props = {
   view: CompanyMandate | undefined;
-  templates: readonly MandateTemplate[];
+  /** The only line to edit. */
+  line: Line | undefined;
   rejected: Rejected | undefined;
   saved: Saved;
 };
 
-const initialDraft = ({ view, rejected }: Props, tables: Tables, cnpj: string | undefined) => {
+const initialDraft = ({ view, rejected, line }: Props, cnpj: string | undefined) => {
   const opened = (rejected?.correction.content as MandateCompany | undefined) ?? view?.record;
   const proof = rejected?.document ? `sha256:${rejected.document.sha256}` : '';
   // The supporting document goes last, because the form opens its last file.
   const names = Object.entries(rejected?.records[0]?.names ?? {}).filter(
     ([key]) => key.startsWith('sha256:') && key !== proof,
   );
+  const lineReason = line ? `Alteração de ${tables[line.list].one.toLowerCase()}.` : '';
   const earlierKind = rejected?.isCorrection ? 'correction' : 'fact';
 
   return {
     form: {
-      company: opened ? formOf(tables, opened) : newForm(tables, cnpj),
+      company: opened ? formOf(opened) : newForm(cnpj),
       version: (rejected?.correction ?? view)?.version ?? 0,
       kind: rejected ? earlierKind : '',
     },
-    reason: rejected?.reason ?? (view ? '' : 'Cadastro inicial.'),
+    reason: rejected?.reason ?? (view ? lineReason : 'Cadastro inicial.'),
     proof,
     files: { ...Object.fromEntries(names), ...(rejected?.document && { [proof]: rejected.document.name }) },
   };
 };
 
-const Editor = (props: Props) => {
-  const { view, templates, rejected, saved } = props;
+/** Fills in a new instrument's header when its paper has been read, once, so that a field can be cleared. */
+const useHeader = ({ form, paper: { source, reading }, onChange }: Editor): void => {
+  const instrument = instrumentCiting(form, source?.key);
+  useEffect(() => {
+    if (
+      !source ||
+      !reading ||
+      !instrument ||
+      instrument.stored ||
+      instrument.values.filledFrom === source.key
+    )
+      return;
+    onChange(withHeader(form, withValue(instrument, 'filledFrom', source.key), reading.suggestions));
+  });
+};
+
+const RedatedNotice = () => (
+  <Notice tone="warn" title="A data de um documento mudou: confira as que dependem dela">
+    <p>
+      Os inícios, fins e revogações tirados dela a acompanham. Ajuste os que o documento fixa de outro modo.
+    </p>
+  </Notice>
+);
+
+const titleOf = ({ view, line }: Props): string => {
+  if (line) return `Editar ${tables[line.list].one.toLowerCase()}`;
+  return view ? 'Propor alteração' : 'Nova empresa';
+};
+
+const CompanyForm = (props: Props) => {
+  const { view, rejected, saved, line } = props;
   const { cnpj } = useSearch({ strict: false });
-  const tables = useMemo(() => tablesOf(templates), [templates]);
-  const proposal = useProposal({
+  const proposal = useProposal<CompanyDraft & { kind: string }>({
     saved,
     view,
-    title: view ? 'Propor alteração' : 'Nova empresa',
-    initial: () => initialDraft(props, tables, cnpj),
-    companyOf: ({ company }) => ({
-      name: textIn(company.values, 'name'),
-      cnpj: textIn(company.values, 'cnpj'),
-    }),
+    title: titleOf(props),
+    initial: () => initialDraft(props, cnpj),
+    companyOf: ({ company: { values } }) => ({ name: textIn(values, 'name'), cnpj: textIn(values, 'cnpj') }),
   });
   const { version, kind } = proposal.form;
-  // A rejected proposal's new paper is not on record, so a change of its date is always a correction.
-  const { company, isRedated } = withMovedDates(
-    proposal.form.company,
-    (id) => kind === 'correction' || !view?.record.instruments?.some((paper) => paper.id === id),
-  );
-  const onChange = (changed: Row): void => proposal.change((form) => ({ ...form, company: changed }));
+  const hasSteps = !view && !rejected;
+  const [step, setStep] = useState(0);
 
-  const offered = useOffered(proposal.documents, templates);
-  const record = withReservedActs(recordOf(tables, company), company, offered);
-  const choices = choicesOf(record, offered);
-  const facts = Object.fromEntries(choices.facts.map(({ value, name }) => [value, name]));
-  const own = {
-    fields: ownFields.filter(({ name }) => !view || name !== 'cnpj'),
-    row: company,
-    place: recordPointer,
-    onChange,
-  };
-  const unclassified =
-    view && kind === '' ? [{ pointer: changeKindPointer, text: violationText('required') }] : [];
+  const editor = useEditor(proposal, {
+    line: hasSteps ? lineKey('instruments', 1) : line?.key,
+    // A rejected proposal's new paper is not on record, so a change of its date is always a correction.
+    isCorrected: (id) => kind === 'correction' || !view?.record.instruments?.some((paper) => paper.id === id),
+  });
+  useHeader(editor);
+  const { form, record, choices } = editor;
+  const asksKind = view !== undefined && needsKind(view.record, record);
+  const unclassified = asksKind && kind === '' ? [required(changeKindPointer)] : [];
 
   return (
     <ProposalPage
@@ -141,52 +153,35 @@ const Editor = (props: Props) => {
       record={record}
       version={version}
       choices={choices}
-      isCorrection={kind === 'correction'}
+      isCorrection={asksKind && kind === 'correction'}
       doubted={rejected && absentValues(rejected, proposal.paper, view)}
       resubmits={rejected?.id}
-      unanswered={[...unclassified, ...openQuestions(record, company, offered)]}
-      takers={takersOf(tables, company, proposal.paper.source?.key, { isNewCompany: !view, onChange })}
+      unanswered={[...unclassified, ...openQuestions(record, form, choices)]}
+      onNext={hasSteps && step < steps.length - 1 ? () => setStep(step + 1) : undefined}
       onDocument={(reference) => {
-        proposal.change((form) => ({
-          ...form,
-          company: withDocument(tables, form.company, reference, !view),
-        }));
+        proposal.change((draft) => ({ ...draft, company: withDocument(draft.company, reference, !view) }));
         return !view;
       }}
-      actions={<MoreFields {...own} of="Empresa" />}
-      lead={
-        <>
-          {rejected && <RejectionNotice change={rejected} />}
-          {view && (
-            <ChangeKind
-              value={kind}
-              onChange={(chosen) => proposal.change((form) => ({ ...form, kind: chosen }))}
-            />
-          )}
-        </>
-      }
+      lead={rejected && <RejectionNotice change={rejected} />}
       effects={
-        <Section title="Quem poderia assinar hoje">
-          <DraftSigning company={record} label="Quem assina pelo cadastro proposto" />
-        </Section>
+        (!view || asksKind) && (
+          <Section title="Como fica">
+            <DraftSigning company={record} label="Quem assina pelo cadastro proposto" />
+          </Section>
+        )
       }
     >
-      <RowFields {...own} />
-      <InstrumentBoxes
-        tables={tables}
-        form={company}
-        record={record}
-        names={namesWith({ ...facts, ...view?.names, ...templateNames(templates) }, record)}
-        onChange={onChange}
-      />
-      {isRedated && (
-        <Notice tone="warn" title="A data de um documento mudou: confira as que dependem dela">
-          <p>
-            Os inícios, fins e revogações tirados dela a acompanham. Ajuste os que o documento fixa de outro
-            modo.
-          </p>
-        </Notice>
+      {hasSteps && <Steps editor={editor} step={step} onStep={setStep} />}
+      {line && <OneLine editor={editor} list={line.list} only={line.key} />}
+      {view && !line && <OpenReadings editor={editor} stored={view.record} />}
+      {!hasSteps && !line && <WholeRecord editor={editor} isNew={!view} />}
+      {asksKind && (
+        <ChangeKind
+          value={kind}
+          onChange={(chosen) => proposal.change((draft) => ({ ...draft, kind: chosen }))}
+        />
       )}
+      {editor.isRedated && <RedatedNotice />}
     </ProposalPage>
   );
 };

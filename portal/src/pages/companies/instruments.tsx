@@ -5,7 +5,7 @@ import { Table } from '../../parts/table.tsx';
 import { upperFirst } from '../../words/words.ts';
 import { EntryTerm } from './entry-state.tsx';
 import { documentAddress } from './links.tsx';
-import { FormLink } from './proposal/links.tsx';
+import { EditLink, FormLink } from './proposal/links.tsx';
 import { grantWords } from './words/entries.ts';
 
 /**
@@ -16,15 +16,15 @@ export const Instruments = ({ view, names }: { view: CompanyMandate; names: Name
   const { cnpj, instruments = [], people = [] } = view.record;
   if (instruments.length === 0) return null;
   return (
-    <Section title="Instrumentos">
+    <Section title="Documentos">
       <Table
-        label="Instrumentos"
+        label="Documentos"
         items={instruments.map((instrument, index) => ({ instrument, index }))}
         keyOf={({ instrument }) => instrument.id}
         className="mandate stacked"
         columns={[
           {
-            name: 'Instrumento',
+            name: 'Documento',
             of: ({ instrument }) => {
               const source = instruments.find(({ id }) => id === instrument.delegatedFrom);
               return (
@@ -52,6 +52,12 @@ export const Instruments = ({ view, names }: { view: CompanyMandate; names: Name
                 <EntryTerm state={view.states.instruments[index]} />
                 {view.states.instruments[index]?.state !== 'revoked' && (
                   <div className="entry-actions">
+                    <EditLink
+                      cnpj={cnpj}
+                      list="instruments"
+                      index={index}
+                      subject={instrumentName(instrument)}
+                    />
                     {instrument.kind === 'procuracao' && (
                       <FormLink
                         cnpj={cnpj}

@@ -1,4 +1,5 @@
 import { Link } from '@tanstack/react-router';
+import { isErasedSeat } from '../../../../src/shared/wording/erased-seat.ts';
 import { useDesk } from '../../session/session.tsx';
 
 export const CompanyLink = ({ cnpj, name }: { cnpj: string; name: string }) => (
@@ -6,6 +7,16 @@ export const CompanyLink = ({ cnpj, name }: { cnpj: string; name: string }) => (
     {name}
   </Link>
 );
+
+/** Links to a person's page. The CPF goes in the browser's history state, so that it stays out of the URL. */
+export const PersonLink = ({ cpf, name }: { cpf: string; name: string }) =>
+  isErasedSeat(cpf) ? (
+    name
+  ) : (
+    <Link to="/empresas/pessoa" state={{ person: { cpf, name } }}>
+      {name}
+    </Link>
+  );
 
 export const companiesLink = (
   <Link to="/empresas" activeOptions={{ exact: true }}>

@@ -62,16 +62,16 @@ const Signers = ({ outcome, combinations, total, subjectTo }: MergedSigningRow) 
     <StateWord tone={outcome === 'needs_review' ? 'warn' : 'bad'}>{outcomeWords[outcome]}</StateWord>
   );
 
-/** The table of signer combinations by act and amount. */
+/** The table of signer combinations by act and amount, with the general rule first. */
 export const SigningTable = ({ signing, names }: { signing: readonly MergedSigningRow[]; names: Names }) => (
   <Table
     label="Quem assina"
-    items={signing}
+    items={signing.toSorted((one, other) => Number(one.powers !== null) - Number(other.powers !== null))}
     keyOf={({ powers, channels, products, amount }) => JSON.stringify([powers, channels, products, amount])}
     className="mandate signing stacked"
     empty="Ninguém assina por esta empresa."
     columns={[
-      { name: 'Ato', of: (row) => rowActWords(row, signing, names) },
+      { name: 'Ato', of: (row) => rowActWords(row, signing, names, 'Regra geral') },
       { name: 'Valor', of: (row) => `${amountWords(row)}${row.orWithoutAmount ? ', ou sem valor' : ''}` },
       { name: 'Quem assina', of: (row) => <Signers {...row} /> },
     ]}

@@ -95,11 +95,13 @@ const inTitleCase = (name: string): string =>
 
 /** What follows a name where a paper identifies a person. Nationality and marital status are the surest signs. */
 const qualifications = [
-  /[\s,]+\(?(?:de\s+)?(?:nacionalidade|brasileir|portugues|argentin|italian|espanhol|estrangeir|casad[oa]|solteir|divorciad|viuv|maior\b)/g,
-  /[\s,:–-]+\(?(?:portador|inscrit[oa]|titular\s+d|nascid|natural\s+d|cpf|c\.p\.f|rg\b)/g,
+  /[\s,;]+\(?(?:de\s+)?(?:nacionalidade|brasileir|portugues|argentin|italian|espanhol|estrangeir|casad[oa]|solteir|divorciad|viuv|maior\b)/g,
+  /[\s,;:–-]+\(?(?:(?:president|secretari)[aeo]\s+d[ao]|portador|inscrit[oa]|titular\s+d|nascid|natural\s+d|cpf|c\.p\.f|rg\b)/g,
 ];
 
 const address = /\b(rua|avenida|av\.|bairro|cidade|estado|municipio|cep|ssp|identidade)\b[^,;\n]*$/;
+
+const registerName = /\b(cadastro|pessoas? fisicas?|ministerio|registro geral|receita federal)\b/;
 
 /** The words of an office. A company's name may start with one of them, so they are not among `leadIns`. */
 const officeWords =
@@ -124,6 +126,7 @@ const personBefore = (paper: PaperText, from: number, to: number): Found | undef
       .flatMap(({ index }) => nameBefore(paper, from + index) ?? [])
       .map((name) => withoutOffice(paper, name))
       .filter(({ start, value }) => start >= from && value.includes(' ') && !/\d| - /.test(value))
+      .filter(({ value }) => !registerName.test(fold(value)))
       .filter(({ end }) => !address.test(paper.folded.slice(Math.max(from, end - 50), end))),
   );
   const name = sure.at(-1) ?? likely.at(-1);

@@ -1,7 +1,9 @@
 import { Button } from '@mantine/core';
 import { type ReactNode, useState } from 'react';
+import { clauseWords } from '../../../../src/shared/wording/mandates.ts';
 import { count } from '../../format.ts';
-import { type Sentence, topicNames } from './sentences.ts';
+import { upperFirst } from '../../words/words.ts';
+import { type Sentence, signingFirst, topicNames } from './sentences.ts';
 import type { Span } from './text.ts';
 import type { Paper } from './use-paper.ts';
 
@@ -25,7 +27,7 @@ export const MarkedSentences = ({
   actionOf?: ((sentence: Sentence) => ReactNode) | undefined;
 }) => {
   const [isWhole, setWhole] = useState(false);
-  const shown = isWhole ? sentences : sentences.slice(0, firstShown);
+  const shown = signingFirst(sentences).slice(0, isWhole ? undefined : firstShown);
 
   return (
     <>
@@ -35,7 +37,7 @@ export const MarkedSentences = ({
             <div className="sentence-head">
               <small>
                 {[
-                  sentence.clause && `Cláusula ${sentence.clause}`,
+                  sentence.clause && upperFirst(clauseWords(sentence.clause)),
                   ...sentence.topics.map((topic) => topicNames[topic]),
                 ]
                   .filter(Boolean)

@@ -20,7 +20,7 @@ export type Topic = keyof typeof topicNames;
 export type Sentence = Span & {
   readonly text: string;
   readonly topics: readonly Topic[];
-  /** The number of the clause or article that the sentence is in, such as "6ª". */
+  /** The number of the clause or article that the sentence is in, such as "6ª", "6ª, § 1º" or "art. 17". */
   readonly clause: string | undefined;
 };
 
@@ -91,6 +91,14 @@ const clauseLabel = new RegExp(
   `^(?:clausula|artigo|art\\.?)\\s*(\\d+(?:\\.\\d+)*[ºª°ao]?|[ivxl]+\\b|${ordinal}(?:[ -]${ordinal})?)`,
 );
 
+const paragraphLabel = new RegExp(`^(?:§|paragrafo)\\s*(\\d+[º°o]?|${ordinal})`);
+
+/** Returns the number in a sentence's opening label, as it is written. */
+const numberAfter = (label: RegExp, text: string): string | undefined => {
+  const [whole = '', number] = label.exec(fold(text.slice(0, 60))) ?? [];
+  return number && text.slice(whole.length - number.length, whole.length);
+};
+
 /** A line that starts a clause. It needs a capital, because a cited "art. 997" may also start a line. */
 const clauseStart =
   /^(?:(?:CL[AÁ]USULA|Cl[aá]usula|ARTIGO|Artigo|PAR[AÁ]GRAFO|Par[aá]grafo|CAP[IÍ]TULO|Cap[ií]tulo|T[IÍ]TULO|SE[CÇ][AÃ]O|Se[cç][aã]o)\s|(?:ART|Art)\.?\s*\d|§\s*\d+\S{0,2}\s*[-–—.:]?\s*\p{Lu})/u;
@@ -124,18 +132,31 @@ export const sentencesOf = (paper: PaperText): Sentence[] => {
   const starts = startsOf(paper);
   const sentences: Sentence[] = [];
   let clause: string | undefined;
+  let paragraph: string | undefined;
 
   for (const [index, start] of starts.entries()) {
     const passage = paper.text.slice(start, starts[index + 1]).trimEnd();
     const text = oneLine(passage);
     if (!/\p{L}{2}/u.test(text)) continue;
 
-    const label = clauseLabel.exec(fold(text.slice(0, 60)));
-    if (label) clause = text.slice(label[0].length - (label[1]?.length ?? 0), label[0].length);
-    sentences.push({ start, end: start + passage.length, text, topics: topicsOf(text), clause });
+    const number = numberAfter(clauseLabel, text);
+    if (number) clause = /^art/i.test(text) ? `art. ${number}` : number;
+    paragraph = number ? undefined : (numberAfter(paragraphLabel, text) ?? paragraph);
+
+    const cited = clause && paragraph ? `${clause}, § ${paragraph.toLowerCase()}` : clause;
+    sentences.push({ start, end: start + passage.length, text, topics: topicsOf(text), clause: cited });
   }
   return sentences;
 };
+
+const rankOf = ({ text, topics }: Sentence): number => {
+  if (!topics.includes('representation')) return topics.includes('administration') ? 2 : 3;
+  return /assin|isoladamente|conjunt|individualmente/.test(fold(text)) ? 0 : 1;
+};
+
+/** Puts the sentences about who signs first, and otherwise keeps the paper's order. */
+export const signingFirst = (sentences: readonly Sentence[]): Sentence[] =>
+  sentences.toSorted((one, other) => rankOf(one) - rankOf(other));
 
 /** What a quotation must contain of a sentence. A clerk may leave out its heading, but not an exception. */
 const withoutHeading = (text: string): string =>

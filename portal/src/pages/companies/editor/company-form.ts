@@ -1,9 +1,8 @@
-import type { MandateCompany, MandateDocument, MandateTemplate } from '../../../../../src/client/openapi.ts';
+import type { MandateCompany, MandateDocument } from '../../../../../src/client/openapi.ts';
 import { instrumentName } from '../../../../../src/shared/wording/mandates.ts';
 import { longForm } from '../../../../../src/shared/wording/rules.ts';
-import { violationText } from '../../../../../src/shared/wording/violations/violations.ts';
 import type { Violation } from '../../../api/problem.ts';
-import { plainDocument } from '../../../format.ts';
+import { document, plainDocument } from '../../../format.ts';
 import type { Option } from '../../../parts/field.tsx';
 import { nextId } from '../../../parts/next-id.ts';
 import { approvalFields, fact, instrumentFields, isGrant, personFields, rare } from './entry-fields.ts';
@@ -39,6 +38,7 @@ export const ownFields: readonly Field[] = [
     label: 'CNPJ',
     control: 'text',
     required: true,
+    read: ({ cnpj }) => document(String(cnpj)),
     write: (typed) => ({ cnpj: plainDocument(String(typed)) }),
   },
   rare({ name: 'active', label: 'Cadastro encerrado: ninguém assina', control: 'flag', sets: false }),
@@ -57,35 +57,38 @@ export const ownFields: readonly Field[] = [
   }),
   rare({
     name: 'documents',
-    label: 'Outro documento',
+    label: 'Arquivo avulso',
     control: 'list',
     rows: {
       one: 'Documento',
       fields: [{ name: 'document', label: 'Arquivo', control: 'document', required: true }],
     },
-    read: ({ documents }) => (documents as string[] | undefined)?.map((document) => ({ document })),
-    write: (rows) => ({ documents: (rows as Item[]).map(({ document = '' }) => document) }),
+    read: ({ documents }) => (documents as string[] | undefined)?.map((file) => ({ document: file })),
+    write: (rows) => ({ documents: (rows as Item[]).map((row) => row.document ?? '') }),
   }),
 ];
 
-export type Tables = Readonly<Record<EntryList | 'instruments', NonNullable<Field['rows']>>>;
+export type List = EntryList | 'instruments';
 
-export const tablesOf = (templates: readonly MandateTemplate[]): Tables => ({
-  instruments: { one: 'Instrumento', fields: instrumentFields },
-  people: { one: 'Representante', fields: personFields },
-  rules: { one: 'Regra', fields: ruleFields(templates) },
+type Tables = Readonly<Record<List, NonNullable<Field['rows']>>>;
+
+export const tables: Tables = {
+  instruments: { one: 'Documento', fields: instrumentFields },
+  people: { one: 'Pessoa', fields: personFields },
+  rules: { one: 'Cláusula', fields: ruleFields },
   approvals: { one: 'Aprovação', fields: approvalFields },
-});
+};
 
-export const companyFields = (tables: Tables): Field[] => [
+export const companyFields: readonly Field[] = [
   ...ownFields,
+  { name: 'confirmedReadings', label: 'Leituras conferidas', control: 'several' },
   ...Object.entries(tables).map(([name, rows]): Field => ({ name, label: rows.one, control: 'list', rows })),
 ];
 
-export const formOf = (tables: Tables, record: MandateCompany): Row => openRow(companyFields(tables), record);
+export const formOf = (record: MandateCompany): Row => openRow(companyFields, record);
 
-export const recordOf = (tables: Tables, form: Row): MandateCompany =>
-  ({ cnpj: '', ...itemOf(companyFields(tables), form) }) as MandateCompany;
+export const recordOf = (form: Row): MandateCompany =>
+  ({ cnpj: '', ...itemOf(companyFields, form) }) as MandateCompany;
 
 /**
  * Returns a random unused instrument id. A sequential number could reuse the id of a removed instrument, and
@@ -96,7 +99,7 @@ export const freeInstrumentId = (taken: readonly string[]): string => {
   return taken.includes(id) ? freeInstrumentId(taken) : id;
 };
 
-export const addInstrument = (tables: Tables, form: Row, kind = ''): Row => {
+export const addInstrument = (form: Row, kind = ''): Row => {
   const rows = rowsIn(form.values, 'instruments');
   const id = freeInstrumentId(rows.map(({ values }) => textIn(values, 'id')));
   const [source, another] = rows.filter(({ values }) => values.kind === 'procuracao');
@@ -106,7 +109,7 @@ export const addInstrument = (tables: Tables, form: Row, kind = ''): Row => {
 };
 
 /**
- * Returns the defaults for a new representative: the previous representative's role and term, and the
+ * Returns the defaults for a new representative: the previous representative's term, and the
  * delegator if the instrument is a sub-delegation.
  */
 const usualPerson = (people: readonly Row[], cited: Values): Values => {
@@ -120,30 +123,34 @@ const usualPerson = (people: readonly Row[], cited: Values): Values => {
   const term = ['from', 'until', 'afterTerm', 'afterTermUntil'].map((name) => [name, textIn(typed, name)]);
   return {
     ...Object.fromEntries(term),
-    role: previous?.values.role ?? (isGrant(cited) ? 'procurador' : ''),
+    role: isGrant(cited) ? 'procurador' : '',
     'delegatedBy/cpf': delegator && !another ? plainDocument(textIn(delegator.values, 'cpf')) : '',
   };
 };
 
 /** Adds a representative, rule or approval to the form, under `instrument` if one is given. */
-export const addEntry = (tables: Tables, form: Row, list: EntryList, instrument?: Row): Row => {
+export const addEntry = (form: Row, list: EntryList, instrument?: Row, given: Values = {}): Row => {
   const rows = rowsIn(form.values, list);
   const cited = instrument?.values ?? {};
   const row = newRow(tables[list].fields, nextId(rows), {
     instrument: textIn(cited, 'id'),
     ...(list === 'people' && usualPerson(rows, cited)),
     ...(list === 'rules' && isGrant(cited) && { binds: 'holders' }),
+    ...given,
   });
   const opened = cited.kind === 'substabelecimento' ? ['delegatedBy/cpf'] : [];
   return withValue(form, list, [...rows, { ...row, opened }]);
 };
 
-/** A new company starts with its articles of association, one representative and one rule. */
-export const newForm = (tables: Tables, cnpj = ''): Row => {
-  const form = addInstrument(tables, newRow(companyFields(tables), 1, { cnpj }), 'contrato_social');
-  const [first] = rowsIn(form.values, 'instruments');
-  return addEntry(tables, addEntry(tables, form, 'people', first), 'rules', first);
-};
+/** A new company starts with its articles of association, and with nobody who signs. */
+export const newForm = (cnpj = ''): Row =>
+  addInstrument(
+    newRow(companyFields, 1, { cnpj: cnpj.length === 14 ? document(cnpj) : cnpj }),
+    'contrato_social',
+  );
+
+export const instrumentOf = (form: Row, entry: Row): Row | undefined =>
+  rowsIn(form.values, 'instruments').find(({ values }) => values.id === entry.values.instrument);
 
 const mapRows = (form: Row, list: string, change: (row: Row) => Row | Row[]): Row =>
   withValue(form, list, rowsIn(form.values, list).flatMap(change));
@@ -181,6 +188,14 @@ export const withInstrument = (form: Row, before: Row, after?: Row): Row => {
   );
 };
 
+const usualApprovals = [
+  'autorização de todos os sócios',
+  'autorização de sócios com a maioria do capital',
+  'autorização de sócios com três quartos do capital',
+  'autorização do conselho de administração',
+  'autorização da assembleia geral',
+];
+
 const usualRoles = [
   'administrador',
   'diretor',
@@ -198,11 +213,10 @@ const usualRoles = [
 ];
 
 /**
- * The form's options that do not come from the record: the installation's templates, powers and channels, and
+ * The form's options that do not come from the record: the installation's powers and channels, and
  * the company's files.
  */
 export type Offered = {
-  readonly templates: readonly MandateTemplate[];
   readonly powers: readonly Option[];
   readonly channels: readonly Option[];
   readonly documents: readonly Pick<MandateDocument, 'sha256' | 'name'>[];
@@ -219,7 +233,9 @@ const named = (values: readonly string[]): Option[] =>
 
 export const choicesOf = (record: MandateCompany, offered: Offered): Choices => {
   const { people = [], rules = [], approvals = [], instruments = [], facts = {} } = record;
-  const alternatives = rules.flatMap(({ signers = [] }) => signers.map(longForm));
+  const alternatives = rules.flatMap(({ allow, require, signers }) =>
+    (allow ?? require ?? signers ?? []).map(longForm),
+  );
   const held = people.map(({ role }) => role);
   const titles = people.flatMap(({ title }) => title ?? []);
   const members = distinct(
@@ -227,8 +243,6 @@ export const choicesOf = (record: MandateCompany, offered: Offered): Choices => 
   );
   const limits = people.flatMap((person) => person.limits ?? []);
   return {
-    heldRoles: named(held),
-    titles: named(titles),
     roles: named([
       ...held,
       ...titles,
@@ -243,13 +257,11 @@ export const choicesOf = (record: MandateCompany, offered: Offered): Choices => 
     products: named([...rules, ...limits].flatMap(({ products = [] }) => products)),
     facts: distinct([
       ...Object.entries(facts).map(([value, name]) => ({ value, name: name || value })),
-      ...offered.templates
-        .filter(({ id }) => rules.some(({ template }) => template === id))
-        .flatMap((template) => template.facts.map(({ id, text }) => ({ value: id, name: text }))),
       ...named([
         ...rules.flatMap(({ needs = [], unless = [] }) => [...needs, ...unless]),
         ...alternatives.flatMap(({ needs = [] }) => needs),
         ...approvals.map((approval) => approval.fact),
+        ...usualApprovals,
       ]),
     ]),
     instruments: instruments.map((one, index) => ({
@@ -262,17 +274,6 @@ export const choicesOf = (record: MandateCompany, offered: Offered): Choices => 
 };
 
 /**
- * Returns the company record with only the rule at `index`, to preview that rule alone. Also keeps the rules
- * on who signs for a representative that is itself a company.
- */
-export const withOnlyRule = ({ rules = [], ...record }: MandateCompany, index: number): MandateCompany => ({
-  ...record,
-  name: record.name || '–',
-  rules: rules.filter((rule, at) => at === index || rule.for !== undefined),
-  approvals: undefined,
-});
-
-/**
  * Maps a validation error's JSON pointer to the form field that shows the value, since the record and the
  * form differ in shape.
  */
@@ -280,19 +281,12 @@ const shownPointer = (pointer: string): string =>
   pointer
     .replace(/(\/people\/\d+)\/cnpj$/, '$1/cpf')
     .replace(/\/delegatedBy$/, '/delegatedBy/cpf')
-    .replace(/(\/signers\/\d+)\/.*/, '$1')
+    .replace(/\/(allow|require|signers)(\/\d+)\b.*/, '/signers$2')
     .replace(/\/facts\/.*/, '/facts')
     .replace(
-      /\/(power|powers|exceptPowers|suspended|channels|products|needs|unless|excecoes|grantedBy|replaces|replacesRules)\/\d+$/,
+      /\/(power|powers|exceptPowers|suspended|channels|products|needs|unless|grantedBy|replaces|replacesRules)\/\d+$/,
       '/$1',
     );
 
 export const shownViolations = (violations: readonly Violation[] = []): Violation[] =>
-  violations.map((one) => ({
-    ...one,
-    pointer: shownPointer(one.pointer),
-    // Roles are keys, so the API takes a blank one for an unknown field.
-    ...(/\/signers\/\d+(\/roles)?\/$/.test(one.pointer) && {
-      text: violationText('signers_required'),
-    }),
-  }));
+  violations.map((one) => ({ ...one, pointer: shownPointer(one.pointer) }));

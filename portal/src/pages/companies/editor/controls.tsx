@@ -12,7 +12,16 @@ import {
 } from '../../../parts/field.tsx';
 import type { PaperText } from '../../../parts/paper/text.ts';
 import { StateWord } from '../../../parts/state.tsx';
-import { type Choices, type Field, isExclusive, textIn, textsIn, type Value, type Values } from './rows.ts';
+import {
+  bundleSeparator,
+  type Choices,
+  type Field,
+  isExclusive,
+  textIn,
+  textsIn,
+  type Value,
+  type Values,
+} from './rows.ts';
 
 /** The context that the editor page provides to its form controls. */
 export type Editing = {
@@ -41,6 +50,7 @@ type Picked = FieldProps & {
   options: readonly Option[];
   empty?: string | undefined;
   other?: string | undefined;
+  prompt?: string | undefined;
 };
 
 /**
@@ -55,7 +65,7 @@ const focusInput = (box: HTMLDivElement | null): void => box?.querySelector('inp
  * A select whose options always include its current value. If `other` is set, the user can also type a new
  * value.
  */
-const Pick = ({ options, empty, other, ...field }: Picked) => {
+const Pick = ({ options, empty, other, prompt = 'Escolha', ...field }: Picked) => {
   const [isTyping, setTyping] = useState(false);
   const { value, onChange, required } = field;
   if (isTyping)
@@ -71,7 +81,7 @@ const Pick = ({ options, empty, other, ...field }: Picked) => {
   return (
     <SelectField
       {...field}
-      empty={empty ?? (required ? (value === '' ? 'Escolha' : undefined) : '–')}
+      empty={empty ?? (required ? (value === '' ? prompt : undefined) : '–')}
       options={[
         ...(isListed ? [] : [{ value, name: value }]),
         ...options,
@@ -84,9 +94,6 @@ const Pick = ({ options, empty, other, ...field }: Picked) => {
     />
   );
 };
-
-/** Joins the values of an option that stands for several. No key contains it. */
-export const bundleSeparator = '\u001f';
 
 const unbundled = (values: readonly string[], index: number, chosen: string): string[] => {
   const parts = chosen.split(bundleSeparator);
@@ -169,7 +176,7 @@ export const DocumentField = (field: Omit<Picked, 'options'>) => {
 
 /** Renders the input control for a field of any type except `list`. */
 export const Control = ({
-  field: { name, label, control, required = false, hint, options = [], first = [], empty, other },
+  field: { name, label, control, required = false, hint, options = [], first = [], empty, other, prompt },
   values,
   pointer,
   isMissing,
@@ -195,6 +202,7 @@ export const Control = ({
   const listed = {
     options: [...first, ...(typeof options === 'string' ? choices[options] : options)],
     other,
+    prompt,
   };
   switch (control) {
     case 'choice':

@@ -30,8 +30,7 @@ export const useDraftView = (company: MandateCompany) => {
 export const DraftSigning = ({ company, label }: { company: MandateCompany; label: string }) => {
   const { data, error, refetch } = useDraftView(company);
   if (error && error.type !== 'validation-failed') return <ProblemNotice problem={error} retry={refetch} />;
-  if (error || !data)
-    return <p className="soft">Preencha o CNPJ, os representantes e o que a cláusula pede.</p>;
+  if (error || !data) return <p className="soft">Preencha o CNPJ, as pessoas e as cláusulas.</p>;
   return (
     <section className="draft-signing" aria-label={label}>
       <SigningTable signing={data.mergedSigning} names={data.names} />
@@ -41,9 +40,9 @@ export const DraftSigning = ({ company, label }: { company: MandateCompany; labe
 };
 
 const entryNames: Readonly<Record<string, string>> = {
-  instruments: 'Instrumento',
-  people: 'Representante',
-  rules: 'Regra',
+  instruments: 'Documento',
+  people: 'Pessoa',
+  rules: 'Cláusula',
   approvals: 'Aprovação',
 };
 

@@ -1,6 +1,15 @@
 import { instrumentKinds, periods } from '../../../../../src/shared/wording/mandates.ts';
-import { isoDay, plainDocument } from '../../../format.ts';
-import { type Field, type Item, noAct, optionsOf, type Row, textIn, type Values } from './rows.ts';
+import { isoDay, plainDocument, wholeDocument } from '../../../format.ts';
+import {
+  bundleSeparator,
+  type Field,
+  type Item,
+  noAct,
+  optionsOf,
+  type Row,
+  textIn,
+  type Values,
+} from './rows.ts';
 import { roleFromTitle } from './titles.ts';
 
 /** The fields of instruments, representatives and approvals. */
@@ -35,7 +44,7 @@ export const clause: Field = { name: 'clause', label: 'Número da cláusula', co
 export const clauseText: Field = { name: 'text', label: 'Texto da cláusula', control: 'long' };
 export const instrument = rare({
   name: 'instrument',
-  label: 'Instrumento em que consta',
+  label: 'Documento em que consta',
   control: 'choice',
   options: 'instruments',
   empty: 'Nenhum',
@@ -58,6 +67,11 @@ const ofGrant = (field: Field): Field => ({
 const flagOf = (kind: string, field: Omit<Field, 'control'>): Field =>
   rare({ ...field, control: 'flag', sets: true, when: (values) => values.kind === kind });
 
+export const noActOption = {
+  value: noAct,
+  name: 'Nenhum destes atos: a procuração trata de outros assuntos',
+};
+
 export const instrumentFields: readonly Field[] = [
   {
     name: 'kind',
@@ -79,13 +93,16 @@ export const instrumentFields: readonly Field[] = [
     required: true,
     isWide: true,
     first: [
-      { value: noAct, name: 'Nenhum destes atos: a procuração trata de outros assuntos' },
-      { value: '*', name: 'Todos os que o contrato social ou o estatuto admite a procuradores' },
+      noActOption,
+      {
+        value: ['open_account', 'operate_account'].join(bundleSeparator),
+        name: 'Poderes gerais: só abrir e movimentar conta',
+      },
     ],
     hint: ({ kind }) =>
       kind === 'substabelecimento'
         ? 'Em branco: os da procuração de que deriva'
-        : 'Só fica em branco se as regras desta procuração citarem os atos',
+        : 'Se os outorgados assinam em conjunto, lance isso como cláusula da procuração',
     read: ({ powers: acts }) => ((acts as string[] | undefined)?.length === 0 ? noAct : acts),
     write: (typed) => {
       const acts = typed as string[];
@@ -93,7 +110,7 @@ export const instrumentFields: readonly Field[] = [
       return acts.includes('*') ? {} : { powers: acts };
     },
   }),
-  ofGrant({ name: 'upTo', label: 'Valor máximo', control: 'money', hint: 'Por ato' }),
+  ofGrant({ name: 'upTo', label: 'Valor máximo', control: 'money', hint: 'Por ato. Em branco: sem limite' }),
   ofGrant({
     name: 'grantedBy',
     label: 'Quem outorgou',
@@ -138,12 +155,12 @@ export const instrumentFields: readonly Field[] = [
     control: 'choice',
     options: 'instruments',
     empty: 'Nenhum',
-    hint: 'Termina junto com esse instrumento',
+    hint: 'Termina junto com esse documento',
     isRare: (values) => values.kind !== 'substabelecimento',
   },
   rare({
     name: 'replaces',
-    label: 'Substitui o instrumento',
+    label: 'Substitui o documento',
     control: 'several',
     options: 'instruments',
     hint: 'Ele termina na véspera do início deste, com tudo o que nele consta',
@@ -208,7 +225,7 @@ export const personFields: readonly Field[] = [
     label: 'CPF ou CNPJ',
     control: 'text',
     required: true,
-    read: ({ cpf, cnpj }) => cpf ?? cnpj,
+    read: ({ cnpj, cpf = cnpj }) => cpf && wholeDocument(String(cpf)),
     write: (typed) => {
       const number = plainDocument(String(typed));
       return number.length === 14 ? { cnpj: number } : { cpf: number };

@@ -4,17 +4,16 @@ import type {
   MandateRepresentative,
   MandateRule,
 } from '../../../../../src/client/openapi.ts';
-import { violationText } from '../../../../../src/shared/wording/violations/violations.ts';
 import type { Violation } from '../../../api/problem.ts';
 import { amount } from '../../../format.ts';
 import { freeInstrumentId, recordPointer } from './company-form.ts';
-import { instrumentFields, personFields, role } from './entry-fields.ts';
+import { instrumentFields, noActOption, personFields, role } from './entry-fields.ts';
 import { doubtsIn, grantorsQuestion, isDoubt, termQuestion } from './grant-doubts.ts';
-import { reservedActs } from './reserved-acts.ts';
+import { required } from './open-questions.ts';
 import { carriedRules } from './revocation.ts';
 import {
+  blankFields,
   type Field,
-  fieldsFor,
   itemOf,
   noAct,
   prefilledRow,
@@ -33,8 +32,30 @@ export type GrantForm = {
   readonly previous?: MandateInstrument;
   /** The fewest people who may grant a power of attorney. */
   readonly grantorsNeeded?: number;
+  /** Whether the company's rules use `allow`, so that a power of attorney only limits its holders. */
+  readonly onlyLimits?: boolean;
   /** The amounts in the rules that a renewal copies. */
   readonly thresholds?: readonly string[];
+};
+
+export const usesAllow = ({ rules = [] }: MandateCompany): boolean => rules.some(({ allow }) => allow);
+
+/** The acts that an attorney's general powers do not include (Código Civil, art. 661). */
+const reservedActs = [
+  'sign_guarantee',
+  'sell_real_estate',
+  'encumber_real_estate',
+  'sign_credit_contract',
+  'issue_credit_note',
+  'issue_cheque',
+  'close_fx_contract',
+  'release_collateral',
+  'grant_power_of_attorney',
+];
+
+const everyOpenAct = {
+  value: '*',
+  name: 'Todos os que o contrato social ou o estatuto admite a procuradores',
 };
 
 type Way = {
@@ -84,6 +105,7 @@ const signingFields = (previous: MandateInstrument | undefined): Field[] => [
   {
     name: 'barred',
     label: 'Atos vedados aos outorgados',
+    isRare: true,
     control: 'several',
     options: 'powers',
     isWide: true,
@@ -146,26 +168,34 @@ export const paperFields = ({
   previous,
   grantorsNeeded = 0,
   thresholds = [],
+  onlyLimits = false,
 }: Partial<GrantForm> = {}): Field[] => [
   instrumentField('issued', { required: true }),
   instrumentField('until', { isRare: false, required: true, when: ({ isOpenEnded }) => !isOpenEnded }),
-  instrumentField('upTo'),
+  ifGranting(
+    instrumentField('upTo', { required: true, hint: 'Por ato', when: ({ isUnlimited }) => !isUnlimited }),
+  ),
   { name: 'isOpenEnded', label: 'Por prazo indeterminado', control: 'flag' },
+  ifGranting({ name: 'isUnlimited', label: 'Sem limite de valor', control: 'flag' }),
   ifGranting(termQuestion),
   instrumentField('powers', {
+    ...(!onlyLimits && { first: [noActOption, everyOpenAct] }),
     hint: (values) =>
       textsIn(values, 'powers').includes(noAct)
         ? 'A procuração fica no cadastro, e os outorgados não assinam nada por ela.'
         : undefined,
     follow: ({ values }, choices): Values => {
+      const reserved = reservedActs.filter((act) => choices.powers.some(({ value }) => value === act));
       if (textsIn(values, 'powers').includes('*'))
-        return { barred: [...new Set([...textsIn(values, 'barred'), ...reservedActs(choices)])] };
+        return { barred: [...new Set([...textsIn(values, 'barred'), ...reserved])] };
       return previous ? {} : { barred: [] };
     },
   }),
   ...signingFields(previous).map(ifGranting),
   ...thresholds.map(thresholdField).map(ifGranting),
   instrumentField('grantedBy'),
+  // With `signers`, only this answer lets an attorney without a ceiling meet a clause on large amounts.
+  instrumentField('grantorsConfirmed', { isRare: ({ isUnlimited }) => onlyLimits || !isUnlimited }),
   ifGranting(grantorsQuestion(grantorsNeeded)),
   instrumentField('registry', { hint: 'Cartório, livro e folha' }),
   ...['from', 'title', 'delegatedFrom', 'id', 'document'].map((name) => instrumentField(name)),
@@ -274,6 +304,17 @@ export const renewalOf = (record: MandateCompany, previous: MandateInstrument): 
 
 type Amounts = { aloneUpTo: string | undefined; thresholds: Readonly<Record<number, string>> | undefined };
 
+/** Extends a renewed joint signature to the acts that the earlier paper did not grant. */
+const withAddedActs = (
+  rule: MandateRule,
+  previous: MandateInstrument | undefined,
+  powers: string[] = [],
+): MandateRule => {
+  const added = powers.filter((act) => previous?.powers && !previous.powers.includes(act));
+  const isExtended = rule.require && rule.power !== '*' && added.length > 0;
+  return isExtended ? { ...rule, power: [...new Set([rule.power, added].flat())] } : rule;
+};
+
 const rulesOf = (
   record: MandateCompany,
   { paper, holders, previous, thresholds: earlier = [] }: GrantForm,
@@ -284,6 +325,7 @@ const rulesOf = (
   const lastDay = previous && lastDayOf(record, previous);
   const carried = (previous ? carriedRules(record, previous.id, id) : [])
     .filter((rule) => !isBar(rule))
+    .map((rule) => withAddedActs(rule, previous, powers))
     .map((rule): MandateRule => ({ ...rule, above: retyped(rule.above), upTo: retyped(rule.upTo) }))
     .map((rule) => (rule.until === lastDay ? { ...rule, until: undefined } : rule));
   if (powers?.length === 0) return carried.filter((rule) => !isPermitting(rule));
@@ -298,6 +340,15 @@ const rulesOf = (
   const roles = [...new Set(holders.map(({ values }) => textIn(values, 'role')))];
   const each = roles.flatMap((own) => ways[way]?.signers?.(own, textIn(paper.values, 'cosigner')) ?? []);
   const signers = way === 'all' ? [Object.fromEntries(roles.map((own) => [own, 'all' as const]))] : each;
+  if (usesAllow(record)) {
+    const together = { ...scope, above: aloneUpTo, require: signers, holdersOnly: ways[way]?.holdersOnly };
+    const isJoint = signers.length > 0 && way !== 'alone';
+    return [
+      ...(isJoint ? [together] : []),
+      ...carried.filter((rule) => !rule.require && !isPermitting(rule)),
+    ];
+  }
+
   const joint = { ...sole, ...scope, signers, holdersOnly: ways[way]?.holdersOnly, text: undefined };
   const alone = { ...joint, upTo: aloneUpTo, signers: roles.map((own) => ({ [own]: 1 })), prevails: false };
   return [
@@ -342,12 +393,4 @@ export const paperPointer = ({ instruments = [] }: MandateCompany): string =>
 
 /** Returns the unanswered questions. The API would read a missing act, end or co-signer as no limit. */
 export const unanswered = (record: MandateCompany, { paper, ...form }: GrantForm): Violation[] =>
-  fieldsFor(paperFields(form), paper)
-    .shown.filter(
-      ({ name, required }) =>
-        required && !textIn(paper.values, name).trim() && !textsIn(paper.values, name).some(Boolean),
-    )
-    .map(({ name }) => ({
-      pointer: `${paperPointer(record)}/${name}`,
-      text: violationText('required'),
-    }));
+  blankFields(paperFields(form), paper).map((name) => required(`${paperPointer(record)}/${name}`));

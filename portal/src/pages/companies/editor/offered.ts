@@ -1,9 +1,8 @@
-import type { MandateTemplate } from '../../../../../src/client/openapi.ts';
 import { useApiQuery } from '../../../parts/api-query.ts';
 import type { Option } from '../../../parts/field.tsx';
 import { useDesk } from '../../../session/session.tsx';
 import type { Offered } from './company-form.ts';
-import { bundleSeparator } from './controls.tsx';
+import { bundleSeparator } from './rows.ts';
 
 const optionsOf = (items: readonly { key: string; name: string }[] = []) =>
   items.map(({ key, name }) => ({ value: key, name }));
@@ -23,17 +22,13 @@ const withBundles = (powers: readonly Option[]): Option[] => [
 ];
 
 /** Loads the option lists of the form's fields. */
-export const useOffered = (
-  documents: Offered['documents'],
-  templates: readonly MandateTemplate[] = [],
-): Offered => {
+export const useOffered = (documents: Offered['documents']): Offered => {
   const { may } = useDesk();
   // Prefer `/v1/domains`: it lists the keys that orders use, which may come from a partner system. Users who
   // cannot read orders get `/v1/mandates/catalog` instead.
   const domains = useApiQuery('GET /v1/domains', { when: may('orders:read') }).data;
   const catalog = useApiQuery('GET /v1/mandates/catalog', { when: !may('orders:read') }).data;
   return {
-    templates,
     powers: withBundles(optionsOf(domains?.powers ?? catalog?.powers.map(({ record }) => record))),
     channels: optionsOf(domains?.platforms ?? catalog?.platforms.map(({ record }) => record)),
     documents,

@@ -135,11 +135,25 @@ export const carriedRules = (
 
 /** In a paper that names only the successor, "all" or "majority" of the attorneys would let them sign alone. */
 const forSuccessor = (rule: MandateRule): MandateRule => {
-  const { signers, template = '', with: _with, needs: _needs, prevails: _prevails, ...scope } = rule;
+  const {
+    signers,
+    require,
+    template = '',
+    holdersOnly: _holdersOnly,
+    with: _with,
+    needs: _needs,
+    prevails: _prevails,
+    ...scope
+  } = rule;
   const isShare =
-    /:"(all|majority)"/.test(JSON.stringify(signers ?? [])) || /todos|maioria|exceto/.test(template);
+    /:"(all|majority)"/.test(JSON.stringify(signers ?? require ?? [])) ||
+    /todos|maioria|exceto/.test(template);
   const text = 'A procuração anterior pedia todos ou a maioria. Confira com quem esta pessoa assina.';
-  return isShare ? { ...scope, review: true, addsSigners: true, text } : rule;
+  if (!isShare) return rule;
+
+  return require
+    ? { ...scope, review: true, forbid: true, binds: 'holders', text }
+    : { ...scope, review: true, addsSigners: true, text };
 };
 
 type Bounds = Pick<MandateInstrument, 'powers' | 'upTo'>;

@@ -1,5 +1,5 @@
 import { Button, Menu } from '@mantine/core';
-import { type ReactNode, useContext } from 'react';
+import { useContext } from 'react';
 import { AddButton, RemoveButton } from '../../../parts/buttons.tsx';
 import { fieldId, Violations } from '../../../parts/field.tsx';
 import { nextId } from '../../../parts/next-id.ts';
@@ -8,7 +8,7 @@ import { isMissingFrom } from './in-paper.ts';
 import { KnownPerson } from './known-person.tsx';
 import { edit, type Field, fieldsFor, newRow, type Row, reveal, rowsIn } from './rows.ts';
 
-type RowProps = {
+export type RowProps = {
   fields: readonly Field[];
   row: Row;
   /** JSON pointer of the row in the request. */
@@ -49,7 +49,14 @@ export const RowFields = ({ fields, row, place, onChange }: RowProps) => {
 };
 
 /** A menu of a row's hidden, rarely used fields. Choosing one reveals and focuses it. */
-export const MoreFields = ({ fields, row, place, onChange, of }: RowProps & { of: string }) => {
+export const MoreFields = ({
+  fields,
+  row,
+  place,
+  onChange,
+  of,
+  label = 'Mais campos',
+}: RowProps & { of: string; label?: string }) => {
   const { closed } = fieldsFor(fields, row);
   const open = (field: Field): void => {
     onChange(reveal(row, field));
@@ -64,8 +71,8 @@ export const MoreFields = ({ fields, row, place, onChange, of }: RowProps & { of
   return (
     <Menu position="bottom-end" withinPortal={false} withInitialFocusPlaceholder={false}>
       <Menu.Target>
-        <Button variant="subtle" size="compact-xs" aria-label={`Mais campos: ${of}`}>
-          Mais campos
+        <Button variant="subtle" size="compact-xs" aria-label={`${label}: ${of}`}>
+          {label}
         </Button>
       </Menu.Target>
       <Menu.Dropdown>
@@ -79,40 +86,38 @@ export const MoreFields = ({ fields, row, place, onChange, of }: RowProps & { of
   );
 };
 
+/** The errors at a JSON pointer that has no input of its own. */
+export const RowErrors = ({ place }: { place: string }) => {
+  const wrong = useContext(Violations).filter(({ pointer }) => pointer === place);
+  return [...new Set(wrong.map(({ text }) => text))].map((words) => (
+    <p key={words} className="mantine-InputWrapper-error error">
+      {words}
+    </p>
+  ));
+};
+
 /** A titled box with a row's fields, and the errors that concern the row as a whole. */
 export const RowBox = ({
   title,
-  about,
   className = 'box',
   onRemove,
-  onFocus,
-  children,
   ...props
 }: RowProps & {
   title: string;
-  about?: string;
   className?: string;
   onRemove: (() => void) | undefined;
-  onFocus?: () => void;
-  children?: ReactNode;
 }) => {
   const id = fieldId(props.place);
-  const wrong = useContext(Violations).filter(({ pointer }) => pointer === props.place);
   return (
-    <fieldset id={id} className={`record-box ${className}`} aria-labelledby={`${id}-nome`} onFocus={onFocus}>
+    <fieldset id={id} className={`record-box ${className}`} aria-labelledby={`${id}-nome`}>
       <div className="record-head">
         <strong id={`${id}-nome`}>{title}</strong>
-        <small className="cut">{about}</small>
+        <small />
         <MoreFields {...props} of={title} />
         {onRemove && <RemoveButton what={title} onClick={onRemove} />}
       </div>
-      {[...new Set(wrong.map(({ text }) => text))].map((words) => (
-        <p key={words} className="mantine-InputWrapper-error error">
-          {words}
-        </p>
-      ))}
+      <RowErrors place={props.place} />
       <RowFields {...props} />
-      {children}
     </fieldset>
   );
 };

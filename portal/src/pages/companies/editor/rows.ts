@@ -3,8 +3,7 @@ import type { Option } from '../../../parts/field.tsx';
 
 /**
  * Represents a record as form rows while it is edited. Field definitions say how each property is shown and
- * written back. An edited row is rebuilt only from the fields on screen, so it cannot keep a value that the
- * form does not show.
+ * written back. Saving a stored row changes only the properties that the edit changed.
  */
 
 export type Item = Readonly<Record<string, unknown>>;
@@ -14,10 +13,7 @@ export type Values = Readonly<Record<string, Value>>;
 export type Row = {
   readonly id: number;
   readonly values: Values;
-  /**
-   * The stored item that the row was loaded from. It is sent unchanged until the row is edited, which
-   * preserves its original notation.
-   */
+  /** The stored item that the row was loaded from. */
   readonly stored?: Item | undefined;
   /** Names of the rarely used fields that are currently visible. */
   readonly opened: readonly string[];
@@ -29,8 +25,6 @@ export type Row = {
 export type Choices = Readonly<
   Record<
     | 'roles'
-    | 'heldRoles'
-    | 'titles'
     | 'people'
     | 'individuals'
     | 'holdings'
@@ -81,6 +75,8 @@ export type Field = {
   readonly first?: readonly Option[];
   /** Label of the empty option. */
   readonly empty?: string;
+  /** What a required select shows until the user chooses. */
+  readonly prompt?: string;
   /** Label of the option that lets the user type a value that is not listed. */
   readonly other?: string;
   /** The value that a flag field writes to the record when the flag is on. */
@@ -93,6 +89,8 @@ export type Field = {
   /** Reads the field's value from the record. Needed if the stored name or shape differs from the form's. */
   readonly read?: (item: Item) => unknown;
   readonly write?: (value: unknown, values: Values) => Item;
+  /** Stored properties that have no field, and are dropped once this one is edited. */
+  readonly replaces?: readonly string[];
   /**
    * Returns the values to update when this field changes. Other fields that the user has edited are not
    * overwritten.
@@ -102,6 +100,9 @@ export type Field = {
 
 /** The choice of no act in a list of acts. No act has this key. */
 export const noAct = '(none)';
+
+/** Joins the values of an option that stands for several. No key contains it. */
+export const bundleSeparator = '\u001f';
 
 /** Whether a choice in a list stands for all of its options or for none, and so excludes any other. */
 export const isExclusive = (choice: string): boolean => choice === '*' || choice === noAct;
@@ -130,10 +131,7 @@ const shownValue = ({ control, sets, rows }: Field, given: unknown): Value => {
   if (control === 'several') return [given ?? []].flat() as string[];
   if (given === undefined) return '';
   if (control === 'flag') return given === sets ? 'on' : '';
-  if (control !== 'money') return String(given);
-  // An amount in a clause template's parameters is stored as it was written, possibly in Brazilian notation
-  // (`1.000,00`).
-  return /^\d+(\.\d{1,2})?$/.test(String(given)) ? amount(Math.round(Number(given) * 100)) : String(given);
+  return control === 'money' ? amount(Math.round(Number(given) * 100)) : String(given);
 };
 
 /**
@@ -200,9 +198,7 @@ export const fieldsFor = (
   return { shown: applicable.filter((field) => !isClosed(field)), closed: applicable.filter(isClosed) };
 };
 
-/** Converts a form row to the item that is sent to the API. */
-export const itemOf = (fields: readonly Field[], row: Row): Item => {
-  if (row.stored && row.edited.length === 0) return row.stored;
+const writtenBy = (fields: readonly Field[], row: Row): Item => {
   const { shown, closed } = fieldsFor(fields, row);
   const item: Record<string, unknown> = {};
   for (const field of [...shown, ...closed.filter(({ isImplied }) => isImplied)]) {
@@ -214,6 +210,49 @@ export const itemOf = (fields: readonly Field[], row: Row): Item => {
   }
   return item;
 };
+
+const canonical = (value: unknown): string =>
+  JSON.stringify(value, (_, part: unknown) => {
+    const isRecord = typeof part === 'object' && part !== null && !Array.isArray(part);
+    return isRecord ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1))) : part;
+  });
+
+/** Whether two JSON values are equal. A draft comes back from the server with its keys in another order. */
+export const isSame = (one: unknown, other: unknown): boolean => canonical(one) === canonical(other);
+
+export const isUntouched = ({ stored, edited }: Row): boolean => stored !== undefined && edited.length === 0;
+
+/** Converts a form row to the item that is sent to the API. */
+export const itemOf = (fields: readonly Field[], row: Row): Item => {
+  const { stored, edited } = row;
+  if (!stored) return writtenBy(fields, row);
+  if (edited.length === 0) return stored;
+
+  const [before, after] = [writtenBy(fields, openRow(fields, stored)), writtenBy(fields, row)];
+  const dropped = fields.flatMap(({ name, replaces = [] }) => (edited.includes(name) ? replaces : []));
+  const properties = Object.keys({ ...stored, ...after })
+    .filter((name) => !dropped.includes(name))
+    .map((name) => [name, isSame(before[name], after[name]) ? stored[name] : after[name]]);
+  return Object.fromEntries(properties.filter(([, value]) => value !== undefined));
+};
+
+/** Returns a row for another version of its stored item, with what the user has changed in it. */
+export const rebased = (fields: readonly Field[], row: Row, stored: Item): Row => {
+  const [before, after] = [openRow(fields, row.stored ?? {}), openRow(fields, stored, row.id)];
+  const changed = Object.entries(row.values).filter(([name, value]) => !isSame(value, before.values[name]));
+  return { ...after, edited: row.edited, values: { ...after.values, ...Object.fromEntries(changed) } };
+};
+
+/** Returns the paths of a row's required fields that are blank, such as `signers/0/roles/1/role`. */
+export const blankFields = (fields: readonly Field[], row: Row): string[] =>
+  fieldsFor(fields, row).shown.flatMap((field) => {
+    const { name, rows, required, empty } = field;
+    if (!rows) return required && !empty && sentValue(field, row.values) === undefined ? [name] : [];
+
+    return rowsIn(row.values, name).flatMap((inner, index) =>
+      blankFields(rows.fields, inner).map((path) => `${name}/${index}/${path}`),
+    );
+  });
 
 const including = (names: readonly string[], name: string): readonly string[] =>
   names.includes(name) ? names : [...names, name];

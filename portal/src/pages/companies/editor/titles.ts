@@ -1,5 +1,10 @@
 import type { MandateCompany } from '../../../../../src/client/openapi.ts';
-import { roleForTitle, roleStem, usualOffices } from '../../../../../src/shared/wording/roles.ts';
+import {
+  isCompoundOf,
+  roleForTitle,
+  roleStem,
+  usualOffices,
+} from '../../../../../src/shared/wording/roles.ts';
 import { longForm } from '../../../../../src/shared/wording/rules.ts';
 import { type Row, textIn, type Values } from './rows.ts';
 
@@ -19,9 +24,13 @@ export const doubtfulRole = ({ values }: Row, { rules = [] }: MandateCompany): s
   const role = textIn(values, 'role');
   if (textIn(values, 'title') !== '') return undefined;
 
+  const explicit = rules
+    .flatMap(({ allow, require }) => allow ?? require ?? [])
+    .flatMap((one) => Object.keys(longForm(one).roles ?? {}))
+    .filter((counted) => !isCompoundOf(role, counted));
   const named = rules.flatMap(({ signers = [], with: parameters = {} }) => [
     ...signers.flatMap((one) => Object.keys(longForm(one).roles ?? {})),
     ...Object.values(parameters).map(String),
   ]);
-  return roleForTitle(role, named);
+  return roleForTitle(role, [...explicit, ...named]);
 };

@@ -1,52 +1,34 @@
 import { Button, Checkbox } from '@mantine/core';
-import { useMemo } from 'react';
-import type { CompanyMandate, MandateCompany, MandateTemplate } from '../../../../../src/client/openapi.ts';
-import { violationText } from '../../../../../src/shared/wording/violations/violations.ts';
+import type { CompanyMandate, MandateCompany } from '../../../../../src/client/openapi.ts';
 import type { Violation } from '../../../api/problem.ts';
 import { fieldsOf, SelectField, TextField } from '../../../parts/field.tsx';
 import { Section } from '../../../parts/section.tsx';
 import type { Saved } from '../../../session/saved-drafts.tsx';
-import {
-  addInstrument,
-  choicesOf,
-  formOf,
-  recordOf,
-  recordPointer,
-  type Tables,
-  tablesOf,
-} from '../editor/company-form.ts';
+import { Clauses } from '../editor/clauses.tsx';
+import { addInstrument, formOf, recordPointer, withInstrument } from '../editor/company-form.ts';
+import { sourceIndexOf } from '../editor/conversion.ts';
 import { DraftSigning } from '../editor/draft-signing.tsx';
-import { InstrumentBoxes } from '../editor/instrument-boxes.tsx';
-import { useOffered } from '../editor/offered.ts';
-import { openQuestions, withReservedActs } from '../editor/reserved-acts.ts';
-import { type Field, optionsOf, type Row } from '../editor/rows.ts';
-import { namesWith } from '../words/phrases.ts';
-import { ruleWords, templateNames } from '../words/rules.ts';
-import { type Board, boardOf, type Outcome, withBoard } from './board.ts';
-import { takersOf, withDocument } from './from-paper.ts';
+import { instrumentFields } from '../editor/entry-fields.ts';
+import { EntryList } from '../editor/entry-list.tsx';
+import { openQuestions, required } from '../editor/open-questions.ts';
+import { People } from '../editor/people.tsx';
+import { RowBox } from '../editor/row-box.tsx';
+import { optionsOf, type Row, rowsIn } from '../editor/rows.ts';
+import { type CompanyDraft, useEditor } from '../editor/use-editor.ts';
+import { ruleWords } from '../words/rules.ts';
+import { type Board, boardOf, type Outcome, withBoard, withRulesFrom } from './board.ts';
+import { withDocument, withHeader } from './from-paper.ts';
 import { ProposalPage } from './proposal-page.tsx';
 import { useProposal } from './use-proposal.ts';
 
 const titles = { ata: 'Ata de eleição', alteracao: 'Alteração contratual' };
 const outcomes = { stays: 'Fica como está', reelected: 'Tem novo mandato', leaves: 'Sai do cargo' };
 
-/** The paper's kind and its people's term are asked once, so their own fields are offered only on request. */
-const shortTables = (templates: readonly MandateTemplate[]): Tables => {
-  const tables = tablesOf(templates);
-  const changed = (list: 'instruments' | 'people', changes: Readonly<Record<string, Partial<Field>>>) => ({
-    ...tables[list],
-    fields: tables[list].fields.map((field) => ({ ...field, ...changes[field.name] })),
-  });
-
-  return {
-    ...tables,
-    instruments: changed('instruments', {
-      kind: { isRare: true, isImplied: true },
-      issued: { required: true },
-    }),
-    people: changed('people', { from: { isRare: true }, until: { isRare: true } }),
-  };
-};
+/** The form's title says the paper's kind, so that field is offered only on request. */
+const paperFields = instrumentFields.map((field) => {
+  if (field.name === 'kind') return { ...field, isRare: true, isImplied: true };
+  return field.name === 'issued' ? { ...field, required: true } : field;
+});
 
 const unansweredIn = (board: Board, { instruments = [] }: MandateCompany): Violation[] => {
   const isDated = Boolean(board.from || instruments.at(-1)?.issued);
@@ -54,7 +36,7 @@ const unansweredIn = (board: Board, { instruments = [] }: MandateCompany): Viola
     ...(isDated ? [] : [`${recordPointer}/instruments/${instruments.length - 1}/issued`]),
     ...board.officers.filter(({ outcome }) => outcome === '').map(({ index }) => `/board/${index}`),
   ];
-  return pointers.map((pointer) => ({ pointer, text: violationText('required') }));
+  return pointers.map(required);
 };
 
 type Part = { board: Board; record: MandateCompany; onChange: (part: Partial<Board>) => void };
@@ -160,62 +142,63 @@ const EndedRules = ({
 type Props = {
   view: CompanyMandate;
   kind: Board['kind'];
-  templates: readonly MandateTemplate[];
   saved: Saved;
 };
 
 /** The short form of an *ata de eleição* or an *alteração contratual*: who enters, who stays and who leaves. */
-export const BoardForm = ({ view, kind, templates, saved }: Props) => {
-  const tables = useMemo(() => shortTables(templates), [templates]);
+export const BoardForm = ({ view, kind, saved }: Props) => {
   const initial = () => {
-    const company = addInstrument(
-      tables,
-      formOf(tables, view.record),
-      kind === 'ata' ? 'ata' : 'contrato_social',
-    );
+    const company = addInstrument(formOf(view.record), kind === 'ata' ? 'ata' : 'contrato_social');
     return {
       form: { company, board: boardOf(view, kind, new Date()), version: view.version },
       reason: `${titles[kind]}.`,
     };
   };
-  const proposal = useProposal({ saved, view, title: titles[kind], initial });
-  const { company, board, version } = proposal.form;
-  const onChange = (changed: Row): void => proposal.change((form) => ({ ...form, company: changed }));
+  const proposal = useProposal<CompanyDraft & { board: Board }>({
+    saved,
+    view,
+    title: titles[kind],
+    initial,
+  });
+  const editor = useEditor(proposal, {
+    onConverted: (form, { rules = [] }) => ({
+      ...form,
+      board: withRulesFrom(
+        form.board,
+        rules.map((rule) => sourceIndexOf(view.record, rule)),
+      ),
+    }),
+  });
+  const { form: company, record: typed, names, choices, onChange } = editor;
+  const { board, version } = proposal.form;
   const onBoard = (part: Partial<Board>): void =>
     proposal.change((form) => ({ ...form, board: { ...form.board, ...part } }));
 
-  const offered = useOffered(proposal.documents, templates);
-  const typed = recordOf(tables, company);
-  const record = withBoard(withReservedActs(typed, company, offered), board);
-  const names = namesWith({ ...view.names, ...templateNames(templates) }, typed);
-  const takers = takersOf(tables, company, proposal.paper.source?.key, { isNewCompany: false, onChange });
-  const isOfficer = (cpf: string): boolean =>
-    board.officers.some(({ index, outcome }) => typed.people?.[index]?.cpf === cpf && outcome !== 'leaves');
+  const record = withBoard(typed, board);
+  const papers = rowsIn(company.values, 'instruments');
+  const paper = papers.at(-1) as Row;
+  const staying = board.officers.flatMap(({ index, outcome }) =>
+    outcome === 'leaves' ? [] : (typed.people?.[index]?.cpf ?? []),
+  );
 
   return (
     <ProposalPage
       proposal={proposal}
       record={record}
       version={version}
-      choices={choicesOf(typed, offered)}
-      labels={{}}
-      unanswered={[...unansweredIn(board, typed), ...openQuestions(record, company, offered)]}
+      choices={choices}
+      unanswered={[...unansweredIn(board, typed), ...openQuestions(record, company, choices)]}
       takers={{
-        ...takers,
-        ...(takers.fill && {
-          fill: (found) => {
-            takers.fill?.(found);
-            if (found.from && !board.from) onBoard({ from: found.from.value });
-            if (found.until && !board.until) onBoard({ until: found.until.value });
-          },
-        }),
-        actionsOf: (person) =>
-          isOfficer(person.cpf) ? 'Já está no cadastro' : (takers.actionsOf?.(person) ?? {}),
+        fill: (found) => {
+          onChange(withHeader(company, paper, found));
+          if (found.from && !board.from) onBoard({ from: found.from.value });
+          if (found.until && !board.until) onBoard({ until: found.until.value });
+        },
       }}
       onDocument={(reference) => {
         proposal.change((form) => ({
           ...form,
-          company: withDocument(tables, form.company, reference, false, proposal.isMistaken),
+          company: withDocument(form.company, reference, false, proposal.isMistaken),
         }));
         const cited = typed.instruments?.at(-1)?.document;
         return !cited || proposal.isMistaken(cited);
@@ -226,16 +209,23 @@ export const BoardForm = ({ view, kind, templates, saved }: Props) => {
         </Section>
       }
     >
-      <Officers board={board} record={typed} onChange={onBoard} />
-      <InstrumentBoxes
-        tables={tables}
-        form={company}
-        record={record}
-        names={names}
-        onChange={onChange}
-        only={titles[kind]}
+      <RowBox
+        title={titles[kind]}
+        fields={paperFields}
+        row={paper}
+        place={`${recordPointer}/instruments/${papers.length - 1}`}
+        onChange={(changed) => onChange(withInstrument(company, paper, changed))}
+        onRemove={undefined}
       />
+      <Officers board={board} record={typed} onChange={onBoard} />
+      <Section title="Quem entra">
+        <People editor={editor} within={paper} staying={staying} />
+      </Section>
       <Term board={board} onChange={onBoard} />
+      <Section title="Novas cláusulas e aprovações">
+        <Clauses editor={editor} within={paper} proposed={record} />
+        <EntryList editor={editor} list="approvals" within={paper} />
+      </Section>
       <EndedRules
         board={board}
         wordsOf={(index) => (typed.rules?.[index] ? ruleWords(typed.rules[index], names) : '')}

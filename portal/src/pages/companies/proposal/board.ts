@@ -55,6 +55,14 @@ export const boardOf = ({ record, states }: CompanyMandate, kind: Board['kind'],
   };
 };
 
+/** Carries the answers over to converted rules. `sources` has each one's position before the conversion. */
+export const withRulesFrom = (board: Board, sources: readonly number[]): Board => ({
+  ...board,
+  rules: sources.flatMap((source, index) =>
+    board.rules.filter((answer) => answer.index === source).map(({ ends }) => ({ index, ends })),
+  ),
+});
+
 /** Ends a term by `last` at the latest, whatever it said about staying in office. */
 const endedBy = (entry: MandateRepresentative, last: string): MandateRepresentative => {
   const { until, afterTerm, afterTermUntil, ...rest } = entry;

@@ -18,6 +18,7 @@ import {
   paperPointer,
   renewalOf,
   unanswered,
+  usesAllow,
 } from '../editor/grant-form.ts';
 import { useOffered } from '../editor/offered.ts';
 import { MoreFields, RowBox, RowFields } from '../editor/row-box.tsx';
@@ -36,7 +37,7 @@ export const AddedRules = ({ view, record }: { view: CompanyMandate; record: Man
   const lines = new Set(record.rules?.slice(view.record.rules?.length).map((rule) => ruleWords(rule, names)));
   return (
     lines.size > 0 && (
-      <Notice tone="off" title="Regras do novo instrumento: confira com o documento">
+      <Notice tone="off" title="Regras do novo documento: confira com o documento">
         <ul className="dotted">
           {[...lines].map((line) => (
             <li key={line}>{line}</li>
@@ -53,7 +54,7 @@ export const AddedRules = ({ view, record }: { view: CompanyMandate; record: Man
  */
 const quoted = (before: MandateCompany, record: MandateCompany, text: string | undefined): MandateCompany => {
   const { rules = [], people = [] } = record;
-  const signing = rules.slice(before.rules?.length).filter(({ signers, review }) => signers && !review);
+  const signing = rules.slice(before.rules?.length).filter(({ signers, require }) => signers ?? require);
   const holders = people.slice(before.people?.length);
 
   if (signing.length > 0)
@@ -113,7 +114,7 @@ export const GrantPage = ({ view, previous, saved }: Props) => {
       reason: previous ? 'Renovação de procuração.' : 'Nova procuração.',
     }),
   });
-  const form = { ...proposal.form, grantorsNeeded: grantorsNeededIn(view) };
+  const form = { ...proposal.form, grantorsNeeded: grantorsNeededIn(view), onlyLimits: usesAllow(stored) };
   const set = (part: Partial<Form>): void => proposal.change((before) => ({ ...before, ...part }));
   const record = quoted(stored, granted(stored, form), form.quotation);
 

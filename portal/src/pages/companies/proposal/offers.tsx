@@ -58,6 +58,7 @@ export const AnotherCompany = ({
 /** The values that the paper's text contains. */
 export const PaperOffers = ({ paper, record, takers }: Props) => {
   if (!paper.reading) return null;
+  if (!takers.fill) return <AnotherCompany paper={paper} company={record} />;
 
   const { suggestions } = paper.reading;
   const { kind, company, cnpj, issued, from, until, registry, people } = suggestions;
@@ -68,7 +69,7 @@ export const PaperOffers = ({ paper, record, takers }: Props) => {
       </Passage>
     );
 
-  const fill = takers.fill && (
+  const fill = (
     <Button variant="default" size="xs" onClick={() => takers.fill?.(suggestions)}>
       Preencher com estes dados
     </Button>
@@ -88,14 +89,15 @@ export const PaperOffers = ({ paper, record, takers }: Props) => {
         ]}
       />
       <ul className="lines found-people" aria-label="Pessoas com CPF">
-        {people.map(({ cpf, name }) => (
-          <li key={cpf.value}>
-            <div>
-              {shown(name) ?? 'Nome não encontrado'} <small>{shown(cpf, wholeDocument)}</small>
-            </div>
-            <PersonActions person={{ cpf: cpf.value, name: name?.value ?? '' }} takers={takers} />
-          </li>
-        ))}
+        {takers.actionsOf &&
+          people.map(({ cpf, name }) => (
+            <li key={cpf.value}>
+              <div>
+                {shown(name) ?? 'Nome não encontrado'} <small>{shown(cpf, wholeDocument)}</small>
+              </div>
+              <PersonActions person={{ cpf: cpf.value, name: name?.value ?? '' }} takers={takers} />
+            </li>
+          ))}
       </ul>
     </Section>
   );

@@ -9,12 +9,18 @@ import { ProblemNotice } from '../../../parts/problem-notice.tsx';
 import type { Proposal } from './use-proposal.ts';
 import '../../../parts/signed-pdf/signed-pdf.css';
 
-type Props<Form> = { proposal: Proposal<Form>; busy: boolean; onDocument: (reference: string) => void };
+type Props<Form> = {
+  proposal: Proposal<Form>;
+  busy: boolean;
+  isLastStep: boolean;
+  onDocument: (reference: string) => void;
+};
 
 /** The panel of a form: the paper, or a place to drop it, and the button that sends the proposal. */
 export const PaperPanel = <Form,>({
   proposal: { paper, attach, uploads },
   busy,
+  isLastStep,
   onDocument,
 }: Props<Form>) => {
   const [isOver, setOver] = useState(false);
@@ -35,10 +41,10 @@ export const PaperPanel = <Form,>({
 
   const foot = (
     <div className="create">
-      <Button type="submit" loading={busy}>
-        Enviar para aprovação
+      <Button type="submit" loading={busy} variant={isLastStep ? 'filled' : 'default'}>
+        {isLastStep ? 'Enviar para aprovação' : 'Continuar'}
       </Button>
-      <p className="faint">Só passa a valer quando outra pessoa aprovar.</p>
+      {isLastStep && <p className="faint">Só passa a valer quando outra pessoa aprovar.</p>}
     </div>
   );
   return (
@@ -53,7 +59,7 @@ export const PaperPanel = <Form,>({
         <p className="soft">
           {paper.source
             ? 'Arraste para cá outro documento.'
-            : 'Comece pelo documento: arraste o PDF para cá. O que estiver no texto dele é oferecido ao formulário.'}
+            : 'Arraste o PDF para cá, para lê-lo ao lado do formulário.'}
         </p>
         {upload.button}
       </fieldset>

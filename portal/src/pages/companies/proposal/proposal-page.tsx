@@ -40,7 +40,8 @@ type Props<State> = {
   takers?: Takers;
   /** Cites a dropped document in the form. Returns false if it only supports the change. */
   onDocument?: (reference: string) => boolean;
-  actions?: ReactNode;
+  /** Goes to the next step. Until the last one, the form is not previewed or sent. */
+  onNext?: (() => void) | undefined;
   /** What comes before the paper's suggestions. */
   lead?: ReactNode;
   /** What follows the effect of the change, once the record is valid. */
@@ -125,7 +126,7 @@ const Conflict = ({ isNew }: { isNew: boolean }) => (
 
 /** A form beside its paper. It sends the changed record for a second person's approval. */
 export const ProposalPage = <State,>(props: Props<State>) => {
-  const { proposal, record, choices, labels, takers = {}, onDocument, isCorrection } = props;
+  const { proposal, record, choices, labels, takers = {}, onDocument, isCorrection, onNext } = props;
   const { view, title, draft, paper, texts, attach, show, uploads } = proposal;
   const { reason, proof } = draft.state;
 
@@ -133,22 +134,22 @@ export const ProposalPage = <State,>(props: Props<State>) => {
   const options = { basedOn, merges: true, ...(isCorrection && { isCorrection }) };
   const { submit, violations, busy, problem } = useSending(props, options);
   const setProof = (reference: string): void => draft.update(() => ({ proof: reference }));
-  // A short form's record grants too much until its questions are answered, so it is not previewed.
-  const isPreviewed = !uploads.isBusy && !(labels && props.unanswered?.length);
+  // A record grants too much until its questions are answered, so it is not previewed.
+  const isPreviewed = !onNext && !uploads.isBusy && !props.unanswered?.length;
 
   return (
     <EditingContext value={{ choices, upload: attach, show, texts, doubted: props.doubted }}>
       <Violations value={violations}>
-        <Form send={submit} className="panel-form">
+        <Form send={onNext ?? submit} className="panel-form">
           <Page
             title={title}
             above={view ? <CompanyLink {...view.record} /> : companiesLink}
             about={view && document(record.cnpj)}
-            actions={props.actions}
             panel={
               <PaperPanel
                 proposal={proposal}
                 busy={busy}
+                isLastStep={!onNext}
                 onDocument={(reference) => void (onDocument?.(reference) || setProof(reference))}
               />
             }
@@ -168,25 +169,27 @@ export const ProposalPage = <State,>(props: Props<State>) => {
                 {props.effects}
               </DraftImpact>
             )}
-            <Section title="Para quem aprova">
-              <div className="stack">
-                <AreaField
-                  label="Motivo"
-                  pointer="/reason"
-                  required
-                  maxLength={4_000}
-                  value={reason}
-                  onChange={(value) => draft.update(() => ({ reason: value }))}
-                />
-                <DocumentField
-                  label="Documento que comprova"
-                  pointer="/document"
-                  required={false}
-                  value={proof || (addedFile(view?.record, record) ?? '')}
-                  onChange={setProof}
-                />
-              </div>
-            </Section>
+            {!onNext && (
+              <Section title="Para quem aprova">
+                <div className="stack">
+                  <AreaField
+                    label="Motivo"
+                    pointer="/reason"
+                    required
+                    maxLength={4_000}
+                    value={reason}
+                    onChange={(value) => draft.update(() => ({ reason: value }))}
+                  />
+                  <DocumentField
+                    label="Documento que comprova"
+                    pointer="/document"
+                    required={false}
+                    value={proof || (addedFile(view?.record, record) ?? '')}
+                    onChange={setProof}
+                  />
+                </div>
+              </Section>
+            )}
           </Page>
         </Form>
       </Violations>

@@ -1,6 +1,6 @@
 import { getRouteApi } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
-import type { CompanyMandate, MandateTemplate } from '../../../../../src/client/openapi.ts';
+import type { CompanyMandate } from '../../../../../src/client/openapi.ts';
 import { useApiQuery } from '../../../parts/api-query.ts';
 import { Notice } from '../../../parts/notice.tsx';
 import { Page } from '../../../parts/page.tsx';
@@ -20,7 +20,6 @@ type Search = ReturnType<typeof route.useSearch>;
 /** Returns the form that the address asks for, or undefined if its person or instrument is not in the record. */
 const formFor = (
   view: CompanyMandate,
-  templates: readonly MandateTemplate[],
   { tipo, item }: Search,
   rejected: Rejected | undefined,
 ): ((saved: Saved) => ReactNode) | undefined => {
@@ -29,7 +28,7 @@ const formFor = (
   const instrument = instruments.findIndex(({ id }) => id === item);
 
   if (tipo === 'ata' || tipo === 'alteracao')
-    return (saved) => <BoardForm {...{ view, templates, saved }} kind={tipo} />;
+    return (saved) => <BoardForm {...{ view, saved }} kind={tipo} />;
   if (tipo === 'procuracao') return (saved) => <GrantPage {...{ view, saved }} />;
   if (tipo === 'renovacao' && instrument >= 0)
     return (saved) => <GrantPage {...{ view, saved }} previous={instruments[instrument]} />;
@@ -48,13 +47,8 @@ export const ShortFormPage = () => {
   const search = route.useSearch();
   const company = useApiQuery('GET /v1/mandates/companies/{cnpj}', { path: { cnpj }, uncached: true });
   const { rejected, ...change } = useRejected();
-  const templates = useApiQuery('GET /v1/mandates/templates');
 
-  const form =
-    change.isReady &&
-    company.data &&
-    templates.data &&
-    formFor(company.data, templates.data.items, search, rejected);
+  const form = change.isReady && company.data && formFor(company.data, search, rejected);
   const name = (rejected ? [search.tipo, rejected.id] : [search.tipo, cnpj, search.item])
     .filter(Boolean)
     .join('-');
@@ -67,15 +61,11 @@ export const ShortFormPage = () => {
 
   return (
     <Page title="Novo documento" above={companiesLink}>
-      <QueryResult<unknown> to={change.isReady ? templates : change.answer}>
+      <QueryResult<unknown> to={change.isReady ? company : change.answer} waiting="Carregando a empresa">
         {() => (
-          <QueryResult to={company} waiting="Carregando a empresa">
-            {({ record }) => (
-              <Notice tone="off" title="O cadastro mudou, e este endereço não vale mais">
-                <CompanyLink cnpj={cnpj} name={`Ver ${record.name}`} />
-              </Notice>
-            )}
-          </QueryResult>
+          <Notice tone="off" title="O cadastro mudou, e este endereço não vale mais">
+            <CompanyLink cnpj={cnpj} name="Ver o cadastro atual" />
+          </Notice>
         )}
       </QueryResult>
     </Page>

@@ -4,6 +4,7 @@ import type { MandateCompany } from '../../../../../src/client/openapi.ts';
 import {
   and,
   boundNames,
+  clauseWords,
   given,
   instrumentName,
   type Names,
@@ -36,7 +37,7 @@ export const citationWords = (
   { instrument, clause }: { instrument?: string; clause?: string },
   names: Names,
 ): string | undefined =>
-  given([instrument && instrumentOf(instrument, names), clause && `cláusula ${clause}`]).join(', ') ||
+  given([instrument && instrumentOf(instrument, names), clause && clauseWords(clause)]).join(', ') ||
   undefined;
 
 export const revocationWords = (revokedAt: string | undefined): string | undefined =>

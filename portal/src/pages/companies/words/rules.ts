@@ -17,7 +17,7 @@ import { citationWords, cited, termWords, who } from './phrases.ts';
  * Returns a template parameter's label without the suffix about command-line syntax: `Sócios e quotas
  * (nome:quotas)` becomes `Sócios`.
  */
-export const parameterLabel = (label: string): string => label.replace(/ e quotas.*/, '');
+const parameterLabel = (label: string): string => label.replace(/ e quotas.*/, '');
 
 /**
  * Returns the display names of the standard clause templates and their parameters. The keys are prefixed, so
@@ -44,7 +44,7 @@ const parameterWords = (
   return `${names[`parameter ${template} ${name}`] ?? name}: ${Array.isArray(value) ? named(value, names) : value}`;
 };
 
-const effectWords = (rule: MandateRule, names: Names): string => {
+export const effectWords = (rule: MandateRule, names: Names): string => {
   const { template, with: values = {}, forbid, review, addsSigners } = rule;
   if (template) {
     const parameters = Object.entries(values).map((parameter) => parameterWords(template, parameter, names));

@@ -1,0 +1,103 @@
+import type { MandateCompany } from '../../../../../src/client/openapi.ts';
+import { violationText } from '../../../../../src/shared/wording/violations/violations.ts';
+import type { Violation } from '../../../api/problem.ts';
+import { addEntry, entryLists, type List, recordPointer, tables } from './company-form.ts';
+import { isGrant } from './entry-fields.ts';
+import { blankFields, type Choices, isUntouched, type Row, rowsIn, textIn, textsIn } from './rows.ts';
+
+/** What a clerk must answer before a company's record is sent, because a blank would grant more than the paper does. */
+
+export const required = (pointer: string): Violation => ({ pointer, text: violationText('required') });
+
+/** Whether a power of attorney that is new, or gains a holder, leaves its acts unsaid. The API would read that as no limit. */
+const lacksActs = (form: Row, { stored, edited, values }: Row): boolean => {
+  const inherits = values.kind === 'substabelecimento' && Boolean(values.delegatedFrom);
+  const listsActs = textsIn(values, 'powers').some((act) => act && act !== '*');
+  if (!isGrant(values) || inherits || listsActs || values.revokedAt) return false;
+
+  const hasNewHolder = rowsIn(form.values, 'people').some(
+    (person) => person.values.instrument === values.id && person.stored?.instrument !== stored?.id,
+  );
+  return !stored || hasNewHolder || edited.includes('powers') || edited.includes('kind');
+};
+
+/** Returns the paths of the fields that an entry still needs. */
+export const missingIn = (form: Row, list: List, row: Row): string[] => {
+  const blank = isUntouched(row) ? [] : blankFields(tables[list].fields, row);
+  if (list !== 'instruments') return blank;
+
+  return [...blank.filter((name) => name !== 'powers'), ...(lacksActs(form, row) ? ['powers'] : [])];
+};
+
+/** "All acts" in by-laws rarely includes these (Código Civil, art. 1.015; Lei 6.404, art. 142, VIII). */
+const subjects = {
+  guarantees: ['sign_guarantee'],
+  realEstate: ['sell_real_estate', 'encumber_real_estate'],
+};
+
+/** Who authorises those acts if the by-laws are silent. */
+const authorisations: Readonly<Record<string, string>> = {
+  contrato_social: 'autorização dos sócios',
+  estatuto: 'autorização do conselho ou da assembleia',
+};
+
+/** `name` is the value of the instrument's row that says `allowed` once the clerk has confirmed the acts. */
+export type Unmentioned = { name: string; acts: string[]; instrument: Row; pointer: string };
+
+/** Returns the guarantees and real estate that new by-laws would permit only as part of "all acts". */
+export const unmentionedActs = (
+  { rules = [], instruments = [] }: MandateCompany,
+  form: Row,
+  { powers }: Pick<Choices, 'powers'>,
+): Unmentioned[] => {
+  const ignored = instruments.flatMap(({ id, kind, until, revokedAt, replaces = [] }) =>
+    isGrant({ kind }) || until || revokedAt ? [id, ...replaces] : replaces,
+  );
+  const replaced = instruments.flatMap(({ replacesRules = [] }) => replacesRules);
+  const lasting = rules.filter(
+    ({ id = '', instrument = '', until }) =>
+      !until && !ignored.includes(instrument) && !replaced.includes(id),
+  );
+
+  return rowsIn(form.values, 'instruments').flatMap((instrument) => {
+    const { stored, values } = instrument;
+    const own = rules.filter((rule) => rule.instrument === values.id);
+    const general = own.filter(({ allow, power }) => allow && power === '*');
+    if (stored || !(textIn(values, 'kind') in authorisations)) return [];
+
+    const mentioned = [...own, ...lasting].flatMap(({ power }) => power);
+    const isOpen = (act: string): boolean =>
+      powers.some(({ value }) => value === act) &&
+      general.some(({ exceptPowers }) => !exceptPowers?.includes(act)) &&
+      !mentioned.includes(act);
+    return Object.entries(subjects)
+      .map(([name, acts]) => ({
+        name,
+        acts: acts.filter(isOpen),
+        instrument,
+        pointer: `${recordPointer}/rules/${name}-${instrument.id}`,
+      }))
+      .filter(({ name, acts }) => acts.length > 0 && values[name] !== 'allowed');
+  });
+};
+
+/** Adds the clause that the law supplies where the by-laws are silent. */
+export const withLegalDefault = (form: Row, { acts, instrument }: Unmentioned): Row =>
+  addEntry(form, 'rules', instrument, {
+    kind: 'approval',
+    power: acts,
+    unless: [authorisations[textIn(instrument.values, 'kind')] ?? ''],
+  });
+
+export const openQuestions = (
+  record: MandateCompany,
+  form: Row,
+  choices: Pick<Choices, 'powers'>,
+): Violation[] => {
+  const missing = (['instruments', ...entryLists] as const).flatMap((list) =>
+    rowsIn(form.values, list).flatMap((row, index) =>
+      missingIn(form, list, row).map((path) => `${recordPointer}/${list}/${index}/${path}`),
+    ),
+  );
+  return [...missing, ...unmentionedActs(record, form, choices).map(({ pointer }) => pointer)].map(required);
+};

@@ -1,0 +1,85 @@
+import { Button, Menu } from '@mantine/core';
+import { useRef } from 'react';
+import { wholeDocument } from '../../../format.ts';
+import type { Option } from '../../../parts/field.tsx';
+import type { FoundPerson } from '../../../parts/paper/names.ts';
+import { Passage } from '../../../parts/paper/passages.tsx';
+import { instrumentCiting } from '../proposal/from-paper.ts';
+import { addEntry } from './company-form.ts';
+import styles from './editor.module.css';
+import { EntryList } from './entry-list.tsx';
+import type { Row } from './rows.ts';
+import type { Editor } from './use-editor.ts';
+
+type Props = {
+  editor: Editor;
+  within?: Row;
+  /** The CPFs of those who keep their office, and are not offered. */
+  staying?: readonly string[];
+};
+
+type RoleMenuProps = { person: FoundPerson; roles: readonly Option[]; onChoose: (role: string) => void };
+
+/** A menu and not a select, in which an arrow key would already give the first role. */
+const RoleMenu = ({ person: { name, cpf }, roles, onChoose }: RoleMenuProps) => (
+  <Menu position="bottom-end" withinPortal={false} withInitialFocusPlaceholder={false}>
+    <Menu.Target>
+      <Button variant="default" size="xs" aria-label={`Dar um cargo a ${(name ?? cpf).value}`}>
+        Dar um cargo
+      </Button>
+    </Menu.Target>
+    <Menu.Dropdown>
+      {[...roles, { value: '', name: 'Outro cargo…' }].map((role) => (
+        <Menu.Item key={role.value} onClick={() => onChoose(role.value)}>
+          {role.name}
+        </Menu.Item>
+      ))}
+    </Menu.Dropdown>
+  </Menu>
+);
+
+/** The people entered so far, and those whom the paper names. One of those is added only when given a role. */
+export const People = ({ editor, within, staying = [] }: Props) => {
+  const { form, record, paper, choices } = editor;
+  const instrument = within ?? instrumentCiting(form, paper.source?.key);
+  const { people = [], from, until } = (instrument && paper.reading?.suggestions) || {};
+  const entered = record.people?.filter((person) => person.instrument === instrument?.values.id) ?? [];
+  const known = [...staying, ...entered.map(({ cpf }) => cpf)];
+  const offered = people.filter(({ cpf }) => !known.includes(cpf.value));
+
+  const offers = useRef<HTMLDivElement>(null);
+  const include = ({ cpf, name }: FoundPerson, role: string): void => {
+    // The form of an ata asks for the term once.
+    const term = within
+      ? undefined
+      : { ...(from && { from: from.value }), ...(until && { until: until.value }) };
+    const given = { ...term, cpf: wholeDocument(cpf.value), name: name?.value ?? '', role };
+
+    // The chosen line leaves the page, and would take the focus with it.
+    offers.current?.focus({ preventScroll: true });
+    if (given.name && given.role) editor.onChange(addEntry(form, 'people', instrument, given));
+    else editor.add('people', instrument, given);
+  };
+
+  return (
+    <div ref={offers} tabIndex={-1} className={styles.part}>
+      <EntryList editor={editor} list="people" within={within} />
+      {offered.length > 0 && (
+        <div>
+          <small>O documento cita estas pessoas. Só entra no cadastro quem receber um cargo.</small>
+          <ul className={styles.offered} aria-label="Pessoas citadas no documento">
+            {offered.map((person) => (
+              <li key={person.cpf.value}>
+                <Passage paper={paper} at={person.name ?? person.cpf}>
+                  {person.name?.value ?? 'Nome não encontrado'}{' '}
+                  <small className="unbroken">{wholeDocument(person.cpf.value)}</small>
+                </Passage>
+                <RoleMenu person={person} roles={choices.roles} onChoose={(role) => include(person, role)} />
+              </li>
+            ))}
+          </ul>
+        </div>
+      )}
+    </div>
+  );
+};

@@ -1,0 +1,98 @@
+import type { Pool } from 'pg';
+import { z } from 'zod';
+import { hasAmount } from '../../partners/partners.ts';
+import { Problem } from '../../platform/http/problem.ts';
+import { analyse } from '../analysis/analyse.ts';
+import { unknownKey, withPowersUsed } from '../model/check.ts';
+import { day, key } from '../model/fields.ts';
+import { type Mandate, mandateOf } from '../model/powers.ts';
+import { caseFor, caseOf, openIds } from '../model/quorum-case.ts';
+import { withDebtor } from '../model/reading/implied-acts.ts';
+import { withBuiltIn } from '../model/reference-data.ts';
+import { readStoredCatalog } from '../store/records.ts';
+import { namesOf, tooSlow } from './company.ts';
+import { momentOf, readRecordsAt } from './reading.ts';
+import { mergedRow, readingSchema } from './schema.ts';
+
+export const signersQuery = z.strictObject({
+  power: key,
+  amountCents: z.coerce.number().int().min(0).optional(),
+  collateral: z
+    .enum(['real_estate'])
+    .optional()
+    .describe('The company also mortgages its own property for this debt.'),
+  day: day.optional(),
+  reading: readingSchema.optional(),
+});
+
+export const signersSchema = mergedRow.pick({ outcome: true, combinations: true, subjectTo: true }).extend({
+  isWhole: z.boolean().describe('false: `combinations` is shortened.'),
+  isOpenAmount: z.boolean().describe('The act has an amount and none was given, so it exceeds every limit.'),
+  powers: z
+    .array(z.object({ key: z.string(), name: z.string() }))
+    .describe('The acts that can be asked about.'),
+});
+
+type Signers = z.output<typeof signersSchema>;
+
+export const signersExample: Signers = {
+  outcome: 'quorum',
+  combinations: [['Helena Prado']],
+  subjectTo: [],
+  isWhole: true,
+  isOpenAmount: false,
+  powers: [{ key: 'sign_credit_contract', name: 'Contratar operação de crédito' }],
+};
+
+/** No key has a space, so no rule for some channels applies. */
+const channel = 'any other';
+
+/** Returns who may sign one act for a company by its record alone, or null if it has none. */
+export const readSigners = async (
+  { db, clock, caller }: { db: Pool; clock: () => Date; caller: string },
+  cnpj: string,
+  asked: z.output<typeof signersQuery>,
+): Promise<Signers | null> => {
+  const moment = momentOf(clock(), asked.day, asked.reading ?? 'stored');
+  const records = await readRecordsAt(db, cnpj, moment);
+  if (!records) return null;
+
+  const catalog = withBuiltIn(await readStoredCatalog(db));
+  const powers = withPowersUsed(records.own, catalog.powers);
+  const keys = asked.collateral ? [asked.power, 'encumber_real_estate'] : [asked.power];
+  const [unknown] = keys.flatMap(
+    (one) => unknownKey({ ...catalog, powers }, { kind: 'powers', key: one, path: [] }) ?? [],
+  );
+  if (unknown) throw new Problem('validation-failed', unknown);
+
+  const { amountCents = null } = asked;
+  const isOpen = (power: string): boolean =>
+    amountCents === null && powers.some((one) => one.key === power && hasAmount(one));
+  const about = {
+    isOpenAmount: keys.some(isOpen),
+    powers: powers.map((one) => ({ key: one.key, name: one.name })),
+  };
+  if (records.own.content.active === false)
+    return { ...about, outcome: 'nobody', combinations: [], subjectTo: [], isWhole: true };
+
+  const mandate = mandateOf(records.own, records.holdings, records.implied);
+  const idOf = openIds();
+  const actOf = (power: string, source: Mandate) => {
+    const act = { power, amountCents, channel, ...(isOpen(power) && { openAmount: true }) };
+    return {
+      input: caseFor(caseOf(source, moment.at.toISOString(), idOf), act),
+      approvals: source.approvals,
+    };
+  };
+  const further = keys.slice(1).map((power) => actOf(power, withDebtor(mandate, 'self')));
+  const found = await analyse(caller, 'jointSigners', { ...actOf(asked.power, mandate), further });
+  if (!found) throw tooSlow();
+
+  const { named } = namesOf([mandate], idOf);
+  return {
+    ...about,
+    ...found,
+    combinations: named(found.combinations),
+    subjectTo: found.subjectTo.map((one) => ({ ...one, combinations: named(one.combinations) })),
+  };
+};
