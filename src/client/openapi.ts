@@ -53,6 +53,8 @@ export type OrderSummary = {
     | { type: 'company'; document: string; name: string | null }
     | { type: 'person'; document: string; name: string | null }
   )[];
+  furtherActs?: { power: string; party: string }[];
+  securesOwnDebt?: boolean;
   createdAt: string;
   decideBy: string;
   decidedAt: string | null;
@@ -89,8 +91,8 @@ export type Signing = {
     reason: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable';
     cause?: 'unconfirmed_mandate';
     since: string;
-    questions: { party: number; fact: string; text: string }[];
-    conditionalSigners?: { party: number; people: string[] }[];
+    questions: { party: number; furtherAct?: number; fact: string; text: string }[];
+    conditionalSigners?: { party: number; furtherAct?: number; people: string[] }[];
   } | null;
   contradictedAt: string | null;
   sufficient: boolean;
@@ -117,6 +119,7 @@ export type Signing = {
   missing: { party: number; anyOf: string[][] }[];
   otherDecisions: {
     party: number;
+    furtherAct?: number;
     decidedAt: string;
     verdict: 'quorum' | 'no_quorum' | 'undetermined';
     superseded: boolean;
@@ -265,6 +268,42 @@ export type QuorumOutput = {
   engineVersion: string;
 };
 
+export type OrderAct = {
+  role: 'requester' | 'guarantor';
+  type: 'company' | 'person';
+  document: string;
+  name: string | null;
+  verdict: 'quorum' | 'no_quorum' | 'undetermined';
+  failureReason:
+    | 'no_representatives'
+    | 'all_reserved'
+    | 'no_channel_access'
+    | 'no_grouping'
+    | 'forbidden'
+    | 'no_rule'
+    | 'signers_not_enough'
+    | 'person_unknown'
+    | 'person_deceased'
+    | 'person_incapable'
+    | 'undetermined'
+    | 'abandoned'
+    | 'cancelada'
+    | null;
+  people: OrderPerson[];
+  combinations: string[][];
+  combinationsTotal: number;
+  remedies: { steps: { person: string | null; text: string }[]; signers: string[] }[];
+  doubts: Doubt[];
+  presentation: PartyPresentation;
+  input: Record<string, unknown>;
+  decision: QuorumOutput;
+  explanation: string;
+  certificate: string | null;
+  power: string;
+  powerName: string;
+  furtherAct?: number;
+};
+
 export type OrderParty = {
   role: 'requester' | 'guarantor';
   type: 'company' | 'person';
@@ -296,6 +335,7 @@ export type OrderParty = {
   decision: QuorumOutput;
   explanation: string;
   certificate: string | null;
+  acts?: OrderAct[];
 };
 
 export type Order = {
@@ -351,6 +391,8 @@ export type Order = {
     | { type: 'company'; document: string; name: string | null }
     | { type: 'person'; document: string; name: string | null }
   )[];
+  furtherActs?: { power: string; party: string }[];
+  securesOwnDebt?: boolean;
   createdAt: string;
   decideBy: string;
   decidedAt: string | null;
@@ -429,6 +471,8 @@ export type CreatedOrder = {
   amountCents: number | null;
   requester: { type: 'company'; document: string } | { type: 'person'; document: string };
   guarantors: ({ type: 'company'; document: string } | { type: 'person'; document: string })[];
+  furtherActs?: { power: string; party: string }[];
+  securesOwnDebt?: boolean;
   createdAt: string;
   decideBy: string;
   decidedAt: string | null;
@@ -458,6 +502,8 @@ export type NewOrder = {
         spouseSigns?: boolean | null;
       }[]
     | null;
+  furtherActs?: { power: string; party?: string | null }[] | null;
+  securesOwnDebt?: boolean | null;
   representatives?:
     | {
         document: string;
@@ -520,11 +566,13 @@ export type ReviewQuestion =
   | {
       kind: 'reservation';
       party: number;
+      furtherAct?: number;
       earlier: {
         settlement:
           | {
               kind: 'reservation';
               party: number;
+              furtherAct?: number;
               person: string;
               group?: string;
               reservation: number;
@@ -533,6 +581,7 @@ export type ReviewQuestion =
           | {
               kind: 'rule';
               party: number;
+              furtherAct?: number;
               rule: string;
               outcome: 'applies' | 'does_not_apply';
               alternatives?: {
@@ -544,11 +593,25 @@ export type ReviewQuestion =
                 excludesRequester?: boolean;
               }[];
             }
-          | { kind: 'fact'; party: number; fact: string; outcome: 'holds' | 'does_not_hold' }
-          | { kind: 'term'; party: number; person: string; group: string; outcome: 'renewed' | 'ended' }
+          | {
+              kind: 'fact';
+              party: number;
+              furtherAct?: number;
+              fact: string;
+              outcome: 'holds' | 'does_not_hold';
+            }
+          | {
+              kind: 'term';
+              party: number;
+              furtherAct?: number;
+              person: string;
+              group: string;
+              outcome: 'renewed' | 'ended';
+            }
           | {
               kind: 'relative';
               party: number;
+              furtherAct?: number;
               person: string;
               reservation: number;
               cpf?: string;
@@ -571,11 +634,13 @@ export type ReviewQuestion =
   | {
       kind: 'relative';
       party: number;
+      furtherAct?: number;
       earlier: {
         settlement:
           | {
               kind: 'reservation';
               party: number;
+              furtherAct?: number;
               person: string;
               group?: string;
               reservation: number;
@@ -584,6 +649,7 @@ export type ReviewQuestion =
           | {
               kind: 'rule';
               party: number;
+              furtherAct?: number;
               rule: string;
               outcome: 'applies' | 'does_not_apply';
               alternatives?: {
@@ -595,11 +661,25 @@ export type ReviewQuestion =
                 excludesRequester?: boolean;
               }[];
             }
-          | { kind: 'fact'; party: number; fact: string; outcome: 'holds' | 'does_not_hold' }
-          | { kind: 'term'; party: number; person: string; group: string; outcome: 'renewed' | 'ended' }
+          | {
+              kind: 'fact';
+              party: number;
+              furtherAct?: number;
+              fact: string;
+              outcome: 'holds' | 'does_not_hold';
+            }
+          | {
+              kind: 'term';
+              party: number;
+              furtherAct?: number;
+              person: string;
+              group: string;
+              outcome: 'renewed' | 'ended';
+            }
           | {
               kind: 'relative';
               party: number;
+              furtherAct?: number;
               person: string;
               reservation: number;
               cpf?: string;
@@ -622,11 +702,13 @@ export type ReviewQuestion =
   | {
       kind: 'rule';
       party: number;
+      furtherAct?: number;
       earlier: {
         settlement:
           | {
               kind: 'reservation';
               party: number;
+              furtherAct?: number;
               person: string;
               group?: string;
               reservation: number;
@@ -635,6 +717,7 @@ export type ReviewQuestion =
           | {
               kind: 'rule';
               party: number;
+              furtherAct?: number;
               rule: string;
               outcome: 'applies' | 'does_not_apply';
               alternatives?: {
@@ -646,11 +729,25 @@ export type ReviewQuestion =
                 excludesRequester?: boolean;
               }[];
             }
-          | { kind: 'fact'; party: number; fact: string; outcome: 'holds' | 'does_not_hold' }
-          | { kind: 'term'; party: number; person: string; group: string; outcome: 'renewed' | 'ended' }
+          | {
+              kind: 'fact';
+              party: number;
+              furtherAct?: number;
+              fact: string;
+              outcome: 'holds' | 'does_not_hold';
+            }
+          | {
+              kind: 'term';
+              party: number;
+              furtherAct?: number;
+              person: string;
+              group: string;
+              outcome: 'renewed' | 'ended';
+            }
           | {
               kind: 'relative';
               party: number;
+              furtherAct?: number;
               person: string;
               reservation: number;
               cpf?: string;
@@ -674,11 +771,13 @@ export type ReviewQuestion =
   | {
       kind: 'fact';
       party: number;
+      furtherAct?: number;
       earlier: {
         settlement:
           | {
               kind: 'reservation';
               party: number;
+              furtherAct?: number;
               person: string;
               group?: string;
               reservation: number;
@@ -687,6 +786,7 @@ export type ReviewQuestion =
           | {
               kind: 'rule';
               party: number;
+              furtherAct?: number;
               rule: string;
               outcome: 'applies' | 'does_not_apply';
               alternatives?: {
@@ -698,11 +798,25 @@ export type ReviewQuestion =
                 excludesRequester?: boolean;
               }[];
             }
-          | { kind: 'fact'; party: number; fact: string; outcome: 'holds' | 'does_not_hold' }
-          | { kind: 'term'; party: number; person: string; group: string; outcome: 'renewed' | 'ended' }
+          | {
+              kind: 'fact';
+              party: number;
+              furtherAct?: number;
+              fact: string;
+              outcome: 'holds' | 'does_not_hold';
+            }
+          | {
+              kind: 'term';
+              party: number;
+              furtherAct?: number;
+              person: string;
+              group: string;
+              outcome: 'renewed' | 'ended';
+            }
           | {
               kind: 'relative';
               party: number;
+              furtherAct?: number;
               person: string;
               reservation: number;
               cpf?: string;
@@ -732,11 +846,13 @@ export type ReviewQuestion =
   | {
       kind: 'term';
       party: number;
+      furtherAct?: number;
       earlier: {
         settlement:
           | {
               kind: 'reservation';
               party: number;
+              furtherAct?: number;
               person: string;
               group?: string;
               reservation: number;
@@ -745,6 +861,7 @@ export type ReviewQuestion =
           | {
               kind: 'rule';
               party: number;
+              furtherAct?: number;
               rule: string;
               outcome: 'applies' | 'does_not_apply';
               alternatives?: {
@@ -756,11 +873,25 @@ export type ReviewQuestion =
                 excludesRequester?: boolean;
               }[];
             }
-          | { kind: 'fact'; party: number; fact: string; outcome: 'holds' | 'does_not_hold' }
-          | { kind: 'term'; party: number; person: string; group: string; outcome: 'renewed' | 'ended' }
+          | {
+              kind: 'fact';
+              party: number;
+              furtherAct?: number;
+              fact: string;
+              outcome: 'holds' | 'does_not_hold';
+            }
+          | {
+              kind: 'term';
+              party: number;
+              furtherAct?: number;
+              person: string;
+              group: string;
+              outcome: 'renewed' | 'ended';
+            }
           | {
               kind: 'relative';
               party: number;
+              furtherAct?: number;
               person: string;
               reservation: number;
               cpf?: string;
@@ -797,6 +928,7 @@ export type Review = {
     | {
         kind: 'reservation';
         party: number;
+        furtherAct?: number;
         person: string;
         group?: string;
         reservation: number;
@@ -805,6 +937,7 @@ export type Review = {
     | {
         kind: 'rule';
         party: number;
+        furtherAct?: number;
         rule: string;
         outcome: 'applies' | 'does_not_apply';
         alternatives?: {
@@ -816,11 +949,19 @@ export type Review = {
           excludesRequester?: boolean;
         }[];
       }
-    | { kind: 'fact'; party: number; fact: string; outcome: 'holds' | 'does_not_hold' }
-    | { kind: 'term'; party: number; person: string; group: string; outcome: 'renewed' | 'ended' }
+    | { kind: 'fact'; party: number; furtherAct?: number; fact: string; outcome: 'holds' | 'does_not_hold' }
+    | {
+        kind: 'term';
+        party: number;
+        furtherAct?: number;
+        person: string;
+        group: string;
+        outcome: 'renewed' | 'ended';
+      }
     | {
         kind: 'relative';
         party: number;
+        furtherAct?: number;
         person: string;
         reservation: number;
         cpf?: string;
@@ -911,6 +1052,8 @@ export type UnsignedOrder = {
     | { type: 'company'; document: string; name: string | null }
     | { type: 'person'; document: string; name: string | null }
   )[];
+  furtherActs?: { power: string; party: string }[];
+  securesOwnDebt?: boolean;
   createdAt: string;
   decideBy: string;
   decidedAt: string | null;
@@ -1204,6 +1347,8 @@ export type WaitingReview = {
     | { type: 'company'; document: string; name: string | null }
     | { type: 'person'; document: string; name: string | null }
   )[];
+  furtherActs?: { power: string; party: string }[];
+  securesOwnDebt?: boolean;
   createdAt: string;
   decideBy: string;
   decidedAt: string | null;
@@ -1227,6 +1372,7 @@ export type ReviewPreview = {
     | {
         kind: 'reservation';
         party: number;
+        furtherAct?: number;
         person: string;
         group?: string;
         reservation: number;
@@ -1235,6 +1381,7 @@ export type ReviewPreview = {
     | {
         kind: 'rule';
         party: number;
+        furtherAct?: number;
         rule: string;
         outcome: 'applies' | 'does_not_apply';
         alternatives?: {
@@ -1246,11 +1393,19 @@ export type ReviewPreview = {
           excludesRequester?: boolean;
         }[];
       }
-    | { kind: 'fact'; party: number; fact: string; outcome: 'holds' | 'does_not_hold' }
-    | { kind: 'term'; party: number; person: string; group: string; outcome: 'renewed' | 'ended' }
+    | { kind: 'fact'; party: number; furtherAct?: number; fact: string; outcome: 'holds' | 'does_not_hold' }
+    | {
+        kind: 'term';
+        party: number;
+        furtherAct?: number;
+        person: string;
+        group: string;
+        outcome: 'renewed' | 'ended';
+      }
     | {
         kind: 'relative';
         party: number;
+        furtherAct?: number;
         person: string;
         reservation: number;
         cpf?: string;
@@ -1321,6 +1476,8 @@ export type NewOrders = {
           spouseSigns?: boolean | null;
         }[]
       | null;
+    furtherActs?: { power: string; party?: string | null }[] | null;
+    securesOwnDebt?: boolean | null;
     representatives?:
       | {
           document: string;
@@ -1535,6 +1692,27 @@ export type QuorumDecided = {
     combinations: string[][];
     combinationsTotal: number;
     certificate?: string | null;
+    acts?: {
+      power: string;
+      furtherAct?: number;
+      verdict: 'quorum' | 'no_quorum' | 'undetermined';
+      failureReason:
+        | 'no_representatives'
+        | 'all_reserved'
+        | 'no_channel_access'
+        | 'no_grouping'
+        | 'forbidden'
+        | 'no_rule'
+        | 'signers_not_enough'
+        | 'person_unknown'
+        | 'person_deceased'
+        | 'person_incapable'
+        | 'undetermined'
+        | 'abandoned'
+        | 'cancelada'
+        | null;
+      certificate: string | null;
+    }[];
   }[];
   certificate: string | null;
   decidedAt: string;
@@ -1689,6 +1867,27 @@ export type OrderRedecided = {
     combinations: string[][];
     combinationsTotal: number;
     certificate?: string | null;
+    acts?: {
+      power: string;
+      furtherAct?: number;
+      verdict: 'quorum' | 'no_quorum' | 'undetermined';
+      failureReason:
+        | 'no_representatives'
+        | 'all_reserved'
+        | 'no_channel_access'
+        | 'no_grouping'
+        | 'forbidden'
+        | 'no_rule'
+        | 'signers_not_enough'
+        | 'person_unknown'
+        | 'person_deceased'
+        | 'person_incapable'
+        | 'undetermined'
+        | 'abandoned'
+        | 'cancelada'
+        | null;
+      certificate: string | null;
+    }[];
   }[];
   certificate: string | null;
   decidedAt: string;
@@ -2902,6 +3101,7 @@ export type MandateArea = {
   powers?: string[];
   declaredPowers?: string[];
   guarantorPower?: string;
+  securesOwnDebt?: boolean;
   requesters?: ('company' | 'person')[];
   amountRequired?: boolean;
   minAmount?: string;
@@ -2917,6 +3117,18 @@ export type MandateArea = {
   callbacks?: boolean;
   notify?: boolean;
   refusalEmail?: string;
+};
+
+export type CompanySigners = {
+  outcome: 'quorum' | 'needs_approval' | 'needs_review' | 'forbidden' | 'nobody';
+  combinations: string[][];
+  subjectTo: {
+    conditions: { kind: 'fact' | 'reservation' | 'term'; text: string }[];
+    combinations: string[][];
+  }[];
+  isWhole: boolean;
+  isOpenAmount: boolean;
+  powers: { key: string; name: string }[];
 };
 
 export type CompanyPage = {
@@ -3032,13 +3244,27 @@ export type MandatePreview = {
     ifReviewed?: boolean;
     gained: string[][];
     lost: string[][];
+    isSample?: boolean;
   }[];
   isWhole: boolean;
+  notAnalysed?: {
+    acts: {
+      power: string | null;
+      channel: string | null;
+      product: string | null;
+      amount: { from: number; upTo: number | null } | null;
+    }[];
+    from: string | null;
+    mayGain: string[];
+    signing: boolean;
+  };
   findings: {
     severity: 'error' | 'warning' | 'info';
     code: string;
     field: string;
     power?: string;
+    powers?: string[];
+    day?: string;
     message: string;
   }[];
   represents: string[];
@@ -3084,6 +3310,30 @@ export type MandateChange = {
       power: string;
       amountCents: number | null;
       effect: 'signature_counts' | 'completed' | 'contradiction_lifted' | 'signature_lost' | 'contradicted';
+    }[];
+    isWhole: boolean;
+  };
+  affectedOrders?: {
+    total: number;
+    items: {
+      orderKey: string;
+      areaId: string;
+      contractId: string | null;
+      requester: string | null;
+      power: string;
+      amountCents: number | null;
+      effect:
+        | 'signature_counts'
+        | 'completed'
+        | 'contradiction_lifted'
+        | 'signature_lost'
+        | 'contradicted'
+        | 'quorum_lost'
+        | 'quorum_gained'
+        | 'fewer_signers'
+        | 'more_signers'
+        | 'other_signers'
+        | 'decided_again';
     }[];
     isWhole: boolean;
   };
@@ -4142,6 +4392,8 @@ export type OrderWithWaitingDocument = {
     | { type: 'company'; document: string; name: string | null }
     | { type: 'person'; document: string; name: string | null }
   )[];
+  furtherActs?: { power: string; party: string }[];
+  securesOwnDebt?: boolean;
   createdAt: string;
   decideBy: string;
   decidedAt: string | null;
@@ -4216,6 +4468,8 @@ export type OrderWithSignedDocument = {
     | { type: 'company'; document: string; name: string | null }
     | { type: 'person'; document: string; name: string | null }
   )[];
+  furtherActs?: { power: string; party: string }[];
+  securesOwnDebt?: boolean;
   createdAt: string;
   decideBy: string;
   decidedAt: string | null;
@@ -4556,6 +4810,16 @@ export type Api = {
     answer: CompanyMandate;
   };
   'GET /v1/mandates/areas': { answer: { items: { version: number; record: MandateArea }[] } };
+  'GET /v1/mandates/companies/{cnpj}/signers': {
+    query: {
+      power: string;
+      amountCents?: number;
+      collateral?: 'real_estate';
+      day?: string;
+      reading?: 'stored' | 'known';
+    };
+    answer: CompanySigners;
+  };
   'GET /v1/mandates/companies/{cnpj}/documents/{sha256}': { answer: Response };
   'GET /v1/mandates/companies': { query: { cursor?: string; limit?: number }; answer: CompanyPage };
   'GET /v1/mandates/companies/{cnpj}/conversion': { answer: MandateConversion };
