@@ -60,7 +60,7 @@ const explicitSamples = samples.flatMap((company) =>
                 ...signers,
                 fraction,
                 { roles: fraction, excludesRequester: true },
-                { roles: { diretor: { weight: 'majority' } }, counting: 'cumulative' as const },
+                { roles: { diretor: { weight: 'majority' } }, excludesRequester: true },
               ]
             : signers;
         return [
