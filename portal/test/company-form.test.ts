@@ -41,7 +41,14 @@ import { ana, bia, caio, companies, fullCompany } from './sample-companies.ts';
 import { missingPaths } from './schema-fields.ts';
 
 const choices = choicesOf(fullCompany, { powers: [], channels: [], documents: [] });
-const samples = [fullCompany, ...fc.sample(companies, { seed: 43, numRuns: 300 })];
+/** A company with a holding, such as `fullCompany`, cannot count a person twice. */
+const cumulative: MandateCompany = {
+  cnpj: fullCompany.cnpj,
+  name: 'Empresa',
+  people: [{ cpf: ana, name: 'Ana', role: 'diretor' }],
+  rules: [{ power: '*', signers: [{ roles: { diretor: 1 }, counting: 'cumulative' }] }],
+};
+const samples = [fullCompany, cumulative, ...fc.sample(companies, { seed: 43, numRuns: 300 })];
 
 const fraction = { diretor: { weight: '2/3' } };
 
