@@ -11,13 +11,12 @@ import { type Measured, measure, median } from '../processes.ts';
 
 // npm run bench -- database-first-read [--sizes 500000,5000000 --servers postgres,mariadb --release 0.6.0 --runs 3]
 // Times the first run of a proposed pipeline, with its comparison, on tables whose cursor has no index. With --release,
-// also times `lastro load` of the first table beside that release. Whole processes are timed. --memory is LAKE_MEMORY,
-// whose default would be a fifth of the machine.
+// also times `lastro load` of the first table beside that release. Whole processes are timed. --memory sets LAKE_MEMORY.
 const { values } = parseArgs({
   options: {
     sizes: { type: 'string', default: '500000,5000000' },
     servers: { type: 'string', default: 'postgres,mariadb' },
-    memory: { type: 'string', default: '400MB' },
+    memory: { type: 'string' },
     release: { type: 'string' },
     runs: { type: 'string', default: '3' },
   },

@@ -2,7 +2,7 @@
  * Compares a silver table with its database table. The source keeps changing meanwhile, so a row that differs is
  * `pending` if the next run will read it, or if a run has changed it since the comparison began.
  */
-import { currentSchema, findTable, loadTable, logFields, scan } from '../../lake/lake.ts';
+import { currentSchema, duckType, findTable, loadTable, logFields, scan } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import {
   allRows,
@@ -114,26 +114,55 @@ const sumsOf = async (
   return sums;
 };
 
-const differencesSql = (
-  { silver: { key, columns: declared } }: Pipeline,
+/** A join holds one side in memory, so a large table is joined in buckets of keys. Each bucket scans both sides. */
+const bucketBytes = 64 * 1024 * 1024;
+const maxBuckets = 16;
+
+/** Fills a table with the keys that only one side has, or whose values differ. */
+const findUnequal = async (
+  session: DuckSession,
+  { silver: { key } }: Pipeline,
   source: SourceRows,
-  { silver, pending, columns }: { silver: string; pending: string; columns: readonly ResultColumn[] },
-): string => {
+  { silver, columns, bytes }: { silver: string; columns: readonly ResultColumn[]; bytes: number },
+): Promise<string> => {
   const keys = list(key);
   const changes = columns.map(
     ({ name }) =>
       `CASE WHEN s.${quoteName(name)} IS DISTINCT FROM t.${quoteName(name)} THEN ${quoteText(name)} END`,
   );
+  // Equal values of different types may have different hashes.
+  const typedKey = source.columns
+    .filter(({ name }) => key.includes(name))
+    .map(({ name, type }) => `TRY_CAST(${quoteName(name)} AS ${duckType(type)})`);
+  const buckets = Math.min(maxBuckets, 1 + Math.floor(bytes / bucketBytes));
+
+  const sideSql = (rows: string, bucket: number): string =>
+    `(SELECT *, true AS _has FROM ${rows} WHERE hash(${typedKey.join(', ')}) % ${buckets} = ${bucket})`;
+  const bucketSql = (bucket: number): string => `FROM (
+      SELECT ${keys}, CASE WHEN t._has IS NULL THEN 'missing' WHEN s._has IS NULL THEN 'extra' ELSE 'changed' END AS _difference,
+        CASE WHEN s._has AND t._has THEN concat_ws(', ', ${['NULL', ...changes].join(', ')}) END AS _columns
+      FROM ${sideSql(source.rows, bucket)} s FULL JOIN ${sideSql(silver, bucket)} t USING (${keys})
+    ) WHERE _columns IS DISTINCT FROM ''`;
+
+  const unequal = await fill(session, 'unequal', bucketSql(0));
+  for (let bucket = 1; bucket < buckets; bucket++)
+    await session.connection.run(`INSERT INTO ${unequal} ${bucketSql(bucket)}`);
+  return unequal;
+};
+
+const differencesSql = (
+  { silver: { key, columns: declared } }: Pipeline,
+  source: SourceRows,
+  { unequal, pending }: { unequal: string; pending: string },
+): string => {
+  const keys = list(key);
   // If `silver.sql` computes the key, a rejected record has none.
   const rejectedKey = key.map((name) => `${name in declared ? '' : 'NULL AS '}${quoteName(name)}`);
   const rejected = `(SELECT ${rejectedKey.join(', ')} FROM ${source.typed} WHERE _outcome = 'rejected')`;
 
-  return `SELECT ${keys}, CASE WHEN p._has THEN 'pending' ELSE _difference END AS _difference, _columns FROM (
-      SELECT ${keys}, CASE WHEN t._has IS NULL THEN 'missing' WHEN s._has IS NULL THEN 'extra' ELSE 'changed' END AS _difference,
-        CASE WHEN s._has AND t._has THEN concat_ws(', ', ${['NULL', ...changes].join(', ')}) END AS _columns
-      FROM (SELECT *, true AS _has FROM ${source.rows}) s FULL JOIN (SELECT *, true AS _has FROM ${silver}) t USING (${keys})
-    ) d ANTI JOIN ${rejected} r USING (${keys}) LEFT JOIN (SELECT DISTINCT ${keys}, true AS _has FROM (${pending})) p USING (${keys})
-    WHERE _columns IS DISTINCT FROM ''
+  return `SELECT ${keys}, CASE WHEN p._has THEN 'pending' ELSE _difference END AS _difference, _columns
+    FROM ${unequal} d ANTI JOIN ${rejected} r USING (${keys})
+      LEFT JOIN (SELECT DISTINCT ${keys}, true AS _has FROM (${pending})) p USING (${keys})
     UNION ALL SELECT *, 'rejected', NULL FROM ${rejected}`;
 };
 
@@ -241,7 +270,9 @@ export const compareWithSource = async (
     .filter((column) => !stored.has(column.name))
     .map((column) => `, NULL AS ${quoteName(column.name)}`);
   const silver = `(SELECT *${newColumns.join('')} FROM ${comparable(current.relation)})`;
-  await fill(session, differencesTable, differencesSql(pipeline, sourceRows, { silver, pending, columns }));
+  const bytes = pages.reduce((total, page) => total + page.bytes, 0);
+  const unequal = await findUnequal(session, pipeline, sourceRows, { silver, columns, bytes });
+  await fill(session, differencesTable, differencesSql(pipeline, sourceRows, { unequal, pending }));
 
   const summary = await summarise(session, pipeline);
   const sourceCount = (await count(session, sourceRows.rows)) + summary.differences.rejected.count;

@@ -126,7 +126,7 @@ const batchesOf = (
   const total = captures.reduce((sum, capture) => sum + sizeOf(capture), 0);
   const maxBytes = Math.min(
     memoryBytes / 8,
-    256 * megabyte,
+    64 * megabyte,
     isShared ? Math.max(16 * megabyte, total / 16) : total,
   );
   const batches: { first: number; captures: IndexedCapture[] }[] = [];
