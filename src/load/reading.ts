@@ -15,7 +15,7 @@ import { isSamePartition, withPartitions } from './recipe/partitions.ts';
 import type { Recipe } from './recipe/recipe.ts';
 import type { LoadDeps, LoadRequest } from './request.ts';
 import { copyFromDatabase } from './sources/copy-database.ts';
-import { filesOf, hashOf, recordedName, versionOf } from './sources/files.ts';
+import { filesOf, goneFrom, hashOf, recordedName, versionOf } from './sources/files.ts';
 import { describeInput, type Input, type SourceFile } from './sources/input.ts';
 import type { Work } from './work.ts';
 import { withoutErased } from './writing/erased-rows.ts';
@@ -128,6 +128,29 @@ const sameNameNotices = async (
   return [...notices.values()];
 };
 
+/** A loaded file that has left its folder was either cleared away or, as Spark does, replaced under a new name. */
+const goneFileNotices = async (
+  sources: readonly string[],
+  loaded: readonly LoadedFile[],
+  files: readonly SourceFile[],
+): Promise<string[]> => {
+  const names = new Set(files.map(({ name }) => recordedName(name)));
+  const byContent = Map.groupBy(files, ({ fingerprint }) => fingerprint);
+  const isFound = ({ name, fingerprint }: LoadedFile): boolean =>
+    names.has(name) || (byContent.get(fingerprint) ?? []).some((file) => isSamePartition(file, name));
+  const absent = [...new Set(loaded.filter((file) => !isFound(file)).map(({ name }) => name))];
+
+  const notices: string[] = [];
+  for (const source of sources.filter((each) => !names.has(recordedName(each)))) {
+    const gone = await goneFrom(source, absent);
+    if (gone.length > 0)
+      notices.push(
+        `${source} no longer has ${plainCount(gone.length, 'loaded file')} (${gone.length > 1 ? '…, ' : ''}${gone.at(-1)}), whose rows stay. If it was overwritten and holds the whole table, load it with --replace`,
+      );
+  }
+  return notices;
+};
+
 /** Fetches the sources and separates new files from those already loaded. */
 export const selectFiles = async (work: Work): Promise<Selection> => {
   const { deps, request, target, session, signal, runId, notices, step } = work;
@@ -177,7 +200,11 @@ export const selectFiles = async (work: Work): Promise<Selection> => {
   }
 
   const { fresh, repeated } = splitRepeated(request, target.loaded, files);
-  if (!request.replace && !request.key) notices.push(...(await sameNameNotices(deps, target.loaded, fresh)));
+  if (!request.replace && !request.key) {
+    notices.push(...(await sameNameNotices(deps, target.loaded, fresh)));
+    if (!('url' in from)) notices.push(...(await goneFileNotices(from, target.loaded, files)));
+  }
+
   const checkUnchanged = async (): Promise<void> => {
     for (const { name, path, version } of fresh)
       if ((await versionOf(path)) !== version)

@@ -16,7 +16,7 @@ import { ExpectedError } from '../../platform/cli/errors.ts';
 import { blocksOf } from '../../platform/io/source.ts';
 import { openStore } from '../../platform/store/open-store.ts';
 import type { S3Options } from '../../platform/store/s3.ts';
-import { messageOf } from '../../shared/errors.ts';
+import { codeOf, messageOf } from '../../shared/errors.ts';
 
 export type SourceDeps = Scratch & {
   readonly s3?: S3Options;
@@ -31,6 +31,8 @@ const groupPatterns = extensionGroups.map(
 const auxiliaryName = /^([._]|~\$)|_\$folder\$$/;
 /** The logs of Delta and Hudi tables, whose partitions also keep the files of deleted rows. */
 const tableLogs = ['_delta_log', '.hoodie'];
+/** Where Spark and Hadoop keep the files of a job that is running or has failed. */
+const stagingFolder = /^(_temporary$|\.spark-staging-)/;
 const hasPattern = (text: string): boolean => /[*?[{]/.test(text);
 
 /** The name under which a file is recorded: the same wherever the command is run from. */
@@ -56,6 +58,21 @@ const dataNames = (deps: SourceDeps, folder: string, names: readonly string[]): 
   return visible.filter(isLoaded);
 };
 
+/** Leaves out what lies in a staging folder, unless the source names that folder. */
+const committed = (deps: SourceDeps, source: string, paths: readonly string[]): string[] => {
+  const isStaging = (part: string): boolean =>
+    stagingFolder.test(part) && !source.split(/[\\/]/).includes(part);
+  const { kept = [], staged = [] } = Object.groupBy(paths, (path) =>
+    path.split(/[\\/]/).some(isStaging) ? 'staged' : 'kept',
+  );
+
+  if (staged.length > 0)
+    deps.notice?.(
+      `${staged[0]}${staged.length > 1 ? ` and ${staged.length - 1} more` : ''}: skipped, as the output of an unfinished job`,
+    );
+  return kept;
+};
+
 const filesAmong = async (paths: readonly string[]): Promise<string[]> => {
   const files: string[] = [];
   for (const path of paths) if ((await stat(path)).isFile()) files.push(path);
@@ -65,7 +82,11 @@ const filesAmong = async (paths: readonly string[]): Promise<string[]> => {
 /** A folder's own files. If none of them is a table, those in its `name=value` subfolders. */
 const filesInFolder = async (deps: SourceDeps, folder: string): Promise<string[]> => {
   const names = (await readdir(folder)).sort();
-  const paths = names.map((name) => join(folder, name));
+  const paths = committed(
+    deps,
+    folder,
+    names.map((name) => join(folder, name)),
+  );
   const files = new Set(await filesAmong(paths));
   const own = dataNames({ ...deps, notice: undefined }, folder, [...files]);
   // A JSON file beside partitions is their manifest.
@@ -94,7 +115,9 @@ const localFiles = async (deps: SourceDeps, source: string): Promise<LocalFile[]
   const paths = found
     ? dataNames(deps, source, await filesInFolder(deps, source))
     : await filesAmong(
-        (await Array.fromAsync(glob(source))).filter((path) => !basename(path).startsWith('~$')),
+        committed(deps, source, await Array.fromAsync(glob(source))).filter(
+          (path) => !basename(path).startsWith('~$'),
+        ),
       );
   return paths.sort().map((path) => ({ name: path, path }));
 };
@@ -109,12 +132,18 @@ const s3Files = async (deps: SourceDeps, url: string): Promise<LocalFile[]> => {
     const keys = listed.includes(pattern)
       ? [pattern]
       : hasPattern(pattern)
-        ? listed.filter((key) => matchesGlob(key, pattern))
+        ? committed(
+            deps,
+            url,
+            listed.filter((key) => matchesGlob(key, pattern)),
+          )
         : dataNames(
             deps,
             url,
-            listed.filter(
-              (key) => key.startsWith(folder) && !key.includes('/_temporary/', folder.length - 1),
+            committed(
+              deps,
+              url,
+              listed.filter((key) => key.startsWith(folder)),
             ),
           );
     const files: LocalFile[] = [];
@@ -148,6 +177,18 @@ export const filesOf = async (deps: SourceDeps, source: string): Promise<DataFil
   for (const file of found) files.push(...(await unpack({ ...deps, ...choice }, file)));
   if (files.length === 0) throw new ExpectedError(`${source}: no data file found`);
   return files;
+};
+
+/** Of the recorded names that a folder or pattern did not yield, those that it would have if they still existed. */
+export const goneFrom = async (source: string, names: readonly string[]): Promise<string[]> => {
+  const root = recordedName(source).replace(/\/$/, '');
+  const isCovered = (name: string): boolean =>
+    name.startsWith(`${root}/`) || (hasPattern(source) && matchesGlob(name, root));
+
+  const gone: string[] = [];
+  for (const name of names.filter(isCovered))
+    if (name.startsWith('s3://') || (await stat(name).catch(codeOf)) === 'ENOENT') gone.push(name);
+  return gone;
 };
 
 /** The SHA-256 of a file's content. */

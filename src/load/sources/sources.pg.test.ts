@@ -179,6 +179,18 @@ describe('PostgreSQL sources', () => {
     ]);
   });
 
+  it('finds a mixed-case name unless SQL finds another, and says how to keep an infinite date', async () => {
+    const { pool, url } = t.database;
+    const preview = (...args: string[]) => t.load(url, 'pg.contas', '--source-table', ...args, '--dry-run');
+    await pool.query(`CREATE TABLE "Contas" AS SELECT unnest('{2026-01-01,infinity}'::date[]) AS fim`);
+
+    expect((await preview('Contas')).files[0]?.rejects[0]?.message).toContain('--type fim=string');
+    expect((await preview('public.Contas', '--type', 'fim=string')).rows).toBe(2);
+
+    await pool.query('CREATE TABLE contas AS SELECT generate_series(1, 3) AS n');
+    expect((await preview('Contas')).rows).toBe(3);
+  });
+
   it("keeps the comments of a table and its columns, under the columns' new names", async () => {
     const { pool, url } = t.database;
     await pool.query(`CREATE TABLE taxas (id int, "TaxaMensal" float8); INSERT INTO taxas VALUES (1, 0.02);

@@ -48,7 +48,13 @@ const splitRows = async (
   const cases = columns.flatMap((column, at) => {
     const { name, from, to } = column;
     const found = `${quoteText(`column "${name}": expected ${to}, found "`)} || left(c${at}::VARCHAR, 40) || '"'`;
-    const misfit = `WHEN ${losesValue(`c${at}`, column)} THEN ${problem('value', found)}`;
+    const remedy = quoteText(
+      `; the lake has no infinite dates, but --type ${name}=string keeps them as text`,
+    );
+    const message = /^(date|timestamp)/.test(to)
+      ? `${found} || if(c${at}::VARCHAR IN ('infinity', '-infinity'), ${remedy}, '')`
+      : found;
+    const misfit = `WHEN ${losesValue(`c${at}`, column)} THEN ${problem('value', message)}`;
     const empty = `WHEN c${at} IS NULL THEN ${problem('missing-key', quoteText(`the key column "${name}" is empty`))}`;
     return [...(from === to || to === 'string' ? [] : [misfit]), ...(key.includes(name) ? [empty] : [])];
   });

@@ -25,7 +25,23 @@ const tableSql = `
 const fieldsOf = async (db: pg.Client, select: string): Promise<pg.FieldDef[]> =>
   (await db.query(`${select} LIMIT $1`, [0])).fields;
 
-const describeTable = async (db: pg.Client, name: string): Promise<Description> => {
+/** Quotes a name such as `Contas` if a table has it, and none has the lower-case name that SQL would take it for. */
+const resolveName = async (db: pg.Client, name: string): Promise<string> => {
+  if (name.includes('"')) return name;
+
+  const folded = name.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
+  const { rows } = await db.query<{ name: string }>(
+    `SELECT c.oid::regclass::text AS name
+     FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace, unnest($1::text[]) WITH ORDINALITY AS s (spelling, at)
+     WHERE nspname || '.' || relname = spelling OR (relname = spelling AND pg_table_is_visible(c.oid))
+     ORDER BY at, relname = spelling LIMIT 1`,
+    [[folded, name]],
+  );
+  return rows[0]?.name ?? name;
+};
+
+const describeTable = async (db: pg.Client, stated: string): Promise<Description> => {
+  const name = await resolveName(db, stated);
   const [table] = (await db.query<Omit<Description, 'columns' | 'denied'>>(tableSql, [name])).rows;
   if (!table) throw new Error(`relation ${name} does not exist`);
 
@@ -71,6 +87,6 @@ const describeQuery = async (db: pg.Client, query: string): Promise<Description>
   };
 };
 
-/** A table's name is resolved as in SQL. */
+/** A table's name is resolved as in SQL, or else as it is written. */
 export const describePostgres = (db: pg.Client, selection: Selection): Promise<Description> =>
   'table' in selection ? describeTable(db, selection.table) : describeQuery(db, selection.query);
