@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import { configuredPolicies, exposedByRollback, openConfiguredLake } from '../lake/lake.ts';
+import { withholdingPipelines } from '../pipelines/pipelines.ts';
 import { ExpectedError } from '../platform/cli/errors.ts';
 import { localUser } from '../platform/cli/local-user.ts';
 import type { Config } from '../platform/config.ts';
@@ -288,6 +289,13 @@ const describeExposedTables = async (config: Config, pool: Pool): Promise<string
   }
 };
 
+const describeWithholding = async (config: Config, pool: Pool): Promise<string[]> => {
+  const what = 'Pipelines that leave columns at their source, which it would copy';
+  const advice = 'Move their files away on every machine until you upgrade again';
+  const files = { folder: config.LASTRO_PIPELINES, home: config.LASTRO_HOME };
+  return describe({ what, advice }, await withholdingPipelines(pool, files));
+};
+
 /**
  * Prepares the database for a downgrade, so that the release `to` can start on it again.
  * @throws ExpectedError that lists the stored restrictions, such as a mandate's revocation date, that it
@@ -295,6 +303,7 @@ const describeExposedTables = async (config: Config, pool: Pool): Promise<string
  */
 export const prepareRollback = async (config: Config, pool: Pool, to: RollbackTarget): Promise<void> => {
   const found = to === '0.3.0' ? await describeExposedTables(config, pool) : [];
+  found.push(...(await describeWithholding(config, pool)));
   const ignored = releasesFrom(to).flatMap((release) => ignoredBy[release]);
   if (to === '0.6.0') ignored.push(broadHolds);
 

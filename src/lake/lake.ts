@@ -51,6 +51,7 @@ export {
   personalSchema,
   type Readers,
   rawRowsProperty,
+  readersProperty,
   readersSchema,
   recipeProperty,
   type SourceLayout,

@@ -1,3 +1,4 @@
+export { withholdingPipelines } from './database/withholding.ts';
 export type { Pipeline, PipelineDeclaration } from './definition/declaration.ts';
 export { definePipeline, pipelineKit, secret } from './definition/define.ts';
 export { loadPipelines } from './definition/registry.ts';

@@ -1,4 +1,10 @@
-import { claimModelTable, requireLineage, requireTransactions } from '../lake/lake.ts';
+import {
+  claimModelTable,
+  findTable,
+  readersProperty,
+  requireLineage,
+  requireTransactions,
+} from '../lake/lake.ts';
 import { type LeasedRun, runLease, runLeaseTtlMs, trackRun } from '../platform/jobs/runs.ts';
 import { type Fence, holderName, withLease } from '../platform/ledger/leases.ts';
 import * as ledger from '../platform/ledger/ledger.ts';
@@ -22,7 +28,7 @@ import { isModelChanged, newRun, pipelineKind, type RunReport, runDetails } from
 import { captureEvents } from './streams/captured-events.ts';
 import { type Body, bodiesOf } from './transform/bodies.ts';
 import { type LazySession, withLazySession } from './transform/session.ts';
-import { claimSilver } from './transform/silver-tables.ts';
+import { claimSilver, silverTable } from './transform/silver-tables.ts';
 import { ExpectationError, mergeSilver } from './transform/transform.ts';
 import type { PipelineDeps } from './types.ts';
 
@@ -56,6 +62,8 @@ export type WindowOutcome = {
   readonly error?: string;
 };
 
+type TableReaders = { readonly table: string; readonly readers: string | undefined };
+
 export type PipelineRun = {
   readonly pipeline: string;
   /** `attemptId` is the name that release 0.1.0 gave `runId`. */
@@ -70,6 +78,8 @@ export type PipelineRun = {
   readonly checkFailures?: readonly string[];
   /** After a backfill: the rows of silver that the source no longer returns. Absent if that cannot be told. */
   readonly lost?: LostKeys;
+  /** The existing tables whose readers the run changed. Absent if there are none. */
+  readonly changedReaders?: readonly TableReaders[];
 };
 
 /**
@@ -86,7 +96,7 @@ export const runPipeline = (
   withLazySession(deps, async (session) => {
     const { layer, signal } = options;
     const run = { deps, pipeline, session };
-    await claimTables(deps, pipeline);
+    const changedReaders = await claimTables(deps, pipeline);
     const { windows, lost }: Loaded =
       layer === 'gold' || !(await hasWork(run, options))
         ? { windows: [] }
@@ -109,6 +119,7 @@ export const runPipeline = (
       ...(refreshed?.failures.length ? { goldFailures: refreshed.failures } : {}),
       ...(checkFailures.length > 0 ? { checkFailures } : {}),
       ...(lost && { lost }),
+      ...(changedReaders.length > 0 && { changedReaders }),
     };
   });
 
@@ -124,15 +135,27 @@ const otherOwners = (
   );
 };
 
+const storedReaders = ({ lake }: PipelineDeps, { name, gold = [] }: Pipeline): Promise<TableReaders[]> =>
+  Promise.all(
+    [silverTable(name), ...gold.map((each) => `gold.${each.name}`)].map(async (table) => ({
+      table,
+      readers: (await findTable(lake, table))?.metadata.properties[readersProperty],
+    })),
+  );
+
 /**
  * Records on the pipeline's silver and gold tables who owns them and who may read them (`readers`), so that a
- * change of access takes effect with the next run even if no window is due.
+ * change of access takes effect with the next run even if no window is due. Returns those changes.
  * @throws TableOwnerError
  */
-const claimTables = async (deps: PipelineDeps, pipeline: Pipeline): Promise<void> => {
+const claimTables = async (deps: PipelineDeps, pipeline: Pipeline): Promise<TableReaders[]> => {
+  const before = await storedReaders(deps, pipeline);
+
   await claimSilver(deps.lake, pipeline);
   for (const gold of pipeline.gold ?? [])
     await requireLineage(deps.pool, await claimModelTable(deps, goldModel(pipeline, gold, [])));
+
+  return (await storedReaders(deps, pipeline)).filter(({ readers }, at) => readers !== before[at]?.readers);
 };
 
 /**
@@ -403,7 +426,7 @@ const positionOf = async (
   { pool }: PipelineDeps,
   pipeline: Pipeline,
   cadence: CadenceName,
-): Promise<Pick<CaptureRequest, 'watermark' | 'knownColumns'>> => {
+): Promise<Pick<CaptureRequest, 'watermark' | 'knownColumns' | 'knownLayout'>> => {
   const { name, source, windows } = pipeline;
   if (source.kind !== 'custom' && !(source.kind === 'http' && source.incremental)) return { watermark: null };
   if (!returnsChanges(pipeline))
@@ -412,7 +435,7 @@ const positionOf = async (
   // Release 0.5.0 recorded no columns. With full windows, it also removed unchanged rows, which a whole read restores.
   const set = await latestWatermarked(pool, name);
   const knownColumns = set?.progress.columns ?? ('full' in windows ? [] : undefined);
-  return { watermark: set?.watermark ?? null, knownColumns };
+  return { watermark: set?.watermark ?? null, knownColumns, knownLayout: set?.progress.layout };
 };
 
 /** Acknowledges the committed watermark to the source. If this fails, the next run acknowledges it. */

@@ -87,7 +87,7 @@ const remedyFor = ({ name, table, policy }: GovernedTable, reader: Principal): s
   if (owner.startsWith('domains of '))
     return `put \`-- readers: ${areas.join(', ')}\` in its domain's file, and consolidate again`;
   if (pipeline !== undefined && owner !== '')
-    return `declare readers: { areas: ${JSON.stringify(areas)} } in its pipeline, then \`lastro pipeline run ${pipeline}\`, even if nothing is due`;
+    return `declare readers: { areas: ${JSON.stringify(areas)} } in its pipeline, then \`lastro pipeline run ${pipeline}\``;
   return byPolicy;
 };
 

@@ -7,6 +7,7 @@ import {
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import type { Log } from '../../platform/log.ts';
 import { openMetrics } from '../../platform/metrics.ts';
+import { showRun } from '../commands/run.ts';
 import { definePipeline } from '../definition/define.ts';
 import { alertOn } from '../monitoring/alerts.ts';
 import { watchPipelines } from '../monitoring/metrics.ts';
@@ -195,4 +196,59 @@ it("a new table has the transaction's fields unless it ignores them, and no excl
     ['1', null],
     ['2', rows[0].xmin],
   ]);
+});
+
+let hour = 0;
+
+/** Runs a pipeline of the table and publication `name` an hour later, and returns what the command would print. */
+const follow = async (name: string, { exclude = [] as string[], url = source.url, columns = {} } = {}) => {
+  const followed = definePipeline({
+    name,
+    about: 'a table that changes its shape',
+    windows: pipeline.windows,
+    source: pgLogicalSource({ urlFrom: 'SOURCE_URL', table: name, publication: name, exclude }),
+    silver: { ...pipeline.silver, sql: undefined, columns: { ...pipeline.silver.columns, ...columns } },
+  });
+  fixture.setClock(new Date(Date.UTC(2024, 2, 1, ++hour, 5)).toISOString());
+  return showRun(await fixture.run(followed, {}, { env: { SOURCE_URL: url } }));
+};
+
+it('an excluded column is not stored after it is renamed or dropped', { tags: ['slow'] }, async () => {
+  await source.run(`CREATE TABLE tokens (id bigint PRIMARY KEY, saldo int, v1 text);
+    CREATE PUBLICATION tokens FOR TABLE tokens`);
+  await follow('tokens', { exclude: ['v1'] });
+
+  await source.run(`INSERT INTO tokens VALUES (1, 1, 'SEGREDO'); ALTER TABLE tokens RENAME v1 TO v2;
+    INSERT INTO tokens VALUES (2, 2, 'SEGREDO'); ALTER TABLE tokens RENAME v2 TO v3`);
+  await follow('tokens', { exclude: ['v3'] });
+  await source.run("INSERT INTO tokens VALUES (3, 3, 'SEGREDO'); ALTER TABLE tokens DROP v3");
+  await follow('tokens');
+
+  expect(await fixture.rows('silver.tokens', 'id')).toHaveLength(3);
+  expect(JSON.stringify(await fixture.rows('bronze.tokens', 'decode(corpo)'))).not.toContain('SEGREDO');
+});
+
+it('names the remedy for a partitioned table, and for a dropped partition', { tags: ['slow'] }, async () => {
+  await source.run(`CREATE TABLE pix (id bigint PRIMARY KEY, saldo int) PARTITION BY LIST (id);
+    CREATE TABLE pix_1 PARTITION OF pix FOR VALUES IN (1); CREATE TABLE pix_2 PARTITION OF pix DEFAULT;
+    CREATE PUBLICATION pix FOR TABLE pix; INSERT INTO pix VALUES (1, 1)`);
+  const [, remedy = ''] = /configuration .*(ALTER .*true\)).* after 1 try/.exec(await follow('pix')) ?? [];
+
+  await source.run(remedy);
+  expect(await follow('pix')).toContain('1 new');
+  await source.run('DROP TABLE pix_1');
+  expect(await follow('pix')).toMatch(/no longer has: pix_1;.*--remove-missing/);
+});
+
+it('names the remedy for an infinite date', { tags: ['slow'] }, async () => {
+  await source.run(`CREATE TABLE prazos (id bigint PRIMARY KEY, saldo int, fim date);
+    CREATE PUBLICATION prazos FOR TABLE prazos; INSERT INTO prazos VALUES (1, 1, 'infinity')`);
+
+  expect(await follow('prazos', { columns: { fim: { type: 'date' } } })).toContain("fim the type 'string'");
+});
+
+it('a refused login is not tried again', { tags: ['slow'] }, async () => {
+  const url = Object.assign(new URL(source.url), { username: 'ninguem' }).href;
+
+  expect(await follow('recusada', { url })).toMatch(/: login .* after 1 try/);
 });

@@ -22,10 +22,10 @@ export type LogPage = {
   readonly complete: bigint;
 };
 
-/** A table, its key, and the columns that its records must not have. */
+/** A table, its key, and which columns its records may have. */
 export type LoggedTable = TableName & {
   readonly key: readonly string[];
-  readonly withheld: readonly string[];
+  readonly isKept: (column: string) => boolean;
 };
 
 export type LogLimits = { readonly changes: number; readonly bytes: number };
@@ -65,7 +65,7 @@ const openPage = (table: LoggedTable, cursor: LogCursor) => {
   const records: ChangeRecord[] = [];
   const missing: MissingValue[] = [];
   const relations = new Map<number, Relation>();
-  const { key, withheld } = table;
+  const { key, isKept } = table;
   let transaction: Open | undefined;
   let complete = cursor.lsn;
   // Number of changes to skip in the page's first transaction.
@@ -130,9 +130,10 @@ const openPage = (table: LoggedTable, cursor: LogCursor) => {
     transaction.count++;
     if (transaction.count <= skip) return;
     const made = toRecords(relation, key, change, transaction.facts, transaction.count * 2);
-    for (const record of made.records) for (const column of withheld) delete record[column];
+    for (const { name } of relation.columns)
+      if (!isKept(name)) for (const record of made.records) delete record[name];
     records.push(...made.records);
-    missing.push(...made.missing.filter(({ column }) => !withheld.includes(column)));
+    missing.push(...made.missing.filter(({ column }) => isKept(column)));
     page.changes++;
   };
   return page;

@@ -10,6 +10,7 @@ import {
   withTable,
 } from '../database/source-table.ts';
 import type { CustomSource, SourcePage } from '../definition/declaration.ts';
+import { columnFilter, listPartitions, lostPartitionsNotice } from './layout.ts';
 import { type LogLimits, readLogPage } from './log-reading.ts';
 import { lookUp } from './pg-rows.ts';
 import { parseTable } from './pg-table.ts';
@@ -57,6 +58,8 @@ type Reading = {
   readonly slot: string;
   readonly options: LogicalSourceOptions;
   readonly limits: LogLimits;
+  /** The fields that silver declares. */
+  readonly declared: readonly string[];
   readonly open: <T>(work: (table: SourceTable) => Promise<T>) => Promise<T>;
 };
 
@@ -115,14 +118,17 @@ const logFrom = (from: LogPosition, now: LogPosition): Extract<Next, { phase: 'l
 });
 
 const logPage = async (
-  { url, slot, options, limits, open }: Reading,
+  { url, slot, options, limits, declared, open }: Reading,
   next: Extract<Next, { phase: 'log' }>,
-  signal: AbortSignal,
+  { knownLayout, signal }: Parameters<CustomSource['read']>[0],
 ): Promise<SourcePage> => {
-  const { key, withheld, address } = await open(async (table) => table);
+  const described = await open(async (table) => table);
+  const { key, address } = described;
+  const isKept = columnFilter(described, { declared, withheldBefore: knownLayout?.withheld ?? [] });
+
   const page = await readLogPage(
     { url, slot, publication: options.publication },
-    { ...parseTable(options.table), key: key.map(({ name }) => name), withheld },
+    { ...parseTable(options.table), key: key.map(({ name }) => name), isKept },
     { lsn: parseLsn(next.lsn), skip: next.skip },
     { upTo: parseLsn(next.upTo), limits, signal },
   );
@@ -156,7 +162,8 @@ export const pgLogicalSource = (options: LogicalSourceOptions): CustomSource => 
   const readingFor = (request: Parameters<NonNullable<CustomSource['readTable']>>[0]): Reading => {
     // The log identifies rows only by a primary key.
     const table = { ...tableRequest(options, request), key: undefined };
-    return { url: table.url, slot, options, limits, open: (work) => withTable(table, request, work) };
+    const { url, required: declared = [] } = table;
+    return { url, slot, options, limits, declared, open: (work) => withTable(table, request, work) };
   };
 
   return {
@@ -167,10 +174,10 @@ export const pgLogicalSource = (options: LogicalSourceOptions): CustomSource => 
     optionalFields: transactionFields,
     name: `postgres log ${options.table} publication ${options.publication} slot ${slot}`,
     read: async (request) => {
-      const { next, watermark, knownColumns, signal } = request;
+      const { next, watermark, knownColumns, knownLayout } = request;
       const reading = readingFor(request);
       const pageAt = (position: Next): Promise<SourcePage> =>
-        position.phase === 'table' ? tablePage(reading, position) : logPage(reading, position, signal);
+        position.phase === 'table' ? tablePage(reading, position) : logPage(reading, position, request);
 
       const before = watermark === null ? null : parsePosition(watermark);
       const start = await withPostgres(reading.url, async (db) => {
@@ -179,15 +186,18 @@ export const pgLogicalSource = (options: LogicalSourceOptions): CustomSource => 
       });
       if (next !== null) return pageAt(JSON.parse(next) as Next);
 
-      const { columns, readsAll, notice } = await reading.open(async (table) =>
-        columnChanges(table, knownColumns),
-      );
+      const described = await reading.open(async (table) => table);
+      const { columns, readsAll, notice } = columnChanges(described, knownColumns);
+      const partitions = await withPostgres(reading.url, (db) => listPartitions(db, options.table));
+      const layout = { withheld: described.withheld, partitions };
+      const notices = [notice, lostPartitionsNotice(partitions, knownLayout?.partitions)].filter(Boolean);
+
       const first: Next = before
         ? { ...logFrom(start, await withPostgres(reading.url, currentPosition)), thenTable: readsAll }
         : { phase: 'table', after: null, from: formatPosition(start) };
       // Only a pipeline's first read reports them, so that a table without these columns stays as it is.
       const types = before ? undefined : transactionFields.map((field) => [field, 'string'] as const);
-      return { ...(await pageAt(first)), columns, types, notice };
+      return { ...(await pageAt(first)), columns, types, layout, notice: notices.join('; ') || undefined };
     },
     readTable: (request) =>
       readingFor(request).open(async (table) => {

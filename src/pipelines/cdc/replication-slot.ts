@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ExpectedError } from '../../platform/cli/errors.ts';
+import { SourceSetupError } from '../../platform/databases/failures.ts';
 import { formatLsn, parseLsn } from '../../platform/postgres/lsn.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { SourceHold } from '../definition/declaration.ts';
@@ -186,24 +187,30 @@ export const confirmSlot = async (db: Db, slot: string, { system, lsn }: LogPosi
  */
 export const checkPublication = async (db: Db, publication: string, name: string): Promise<void> => {
   const { schema, table } = parseTable(name);
-  const { rows } = await db.query<{ all_changes: boolean; has_table: boolean }>(
+  const { rows } = await db.query<{ all_changes: boolean; has_table: boolean; lacks_root: boolean }>(
     `SELECT pubinsert AND pubupdate AND pubdelete AND pubtruncate AS all_changes,
-            EXISTS (SELECT FROM pg_publication_tables t WHERE t.pubname = p.pubname AND t.schemaname = $2 AND t.tablename = $3) AS has_table
+            EXISTS (SELECT FROM pg_publication_tables t WHERE t.pubname = p.pubname AND t.schemaname = $2 AND t.tablename = $3) AS has_table,
+            NOT pubviaroot AND EXISTS (SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+              WHERE nspname = $2 AND relname = $3 AND relkind = 'p') AS lacks_root
      FROM pg_publication p WHERE pubname = $1`,
     [publication, schema, table],
   );
   const found = rows[0];
   const full = `"${schema}"."${table}"`;
   if (!found)
-    throw new Error(
+    throw new SourceSetupError(
       `publication ${publication} does not exist in the source; run CREATE PUBLICATION "${publication}" FOR TABLE ${full}`,
     );
+  if (!found.has_table && found.lacks_root)
+    throw new SourceSetupError(
+      `${full} is partitioned; run ALTER PUBLICATION "${publication}" SET (publish_via_partition_root = true), or create another publication with that option if others read this one`,
+    );
   if (!found.has_table)
-    throw new Error(
+    throw new SourceSetupError(
       `publication ${publication} does not include the table; run ALTER PUBLICATION "${publication}" ADD TABLE ${full}`,
     );
   if (!found.all_changes)
-    throw new Error(
+    throw new SourceSetupError(
       `publication ${publication} leaves changes out: ALTER PUBLICATION "${publication}" SET (publish = 'insert, update, delete, truncate')`,
     );
 };

@@ -82,6 +82,15 @@ it('a run with nothing due names --refill, which fetches a full list again on th
   expect(await stored('lista')).toEqual({ rows: first, windows: ['done'] });
 });
 
+it('a run names the readers that it applied, once', async () => {
+  const pipeline = { ...(await loaded('aberta')), readers: { areas: ['CRD01'] } };
+
+  expect(showRun(await fixture.run(pipeline))).toBe(
+    'aberta\n  changed the readers of silver.aberta to areas:CRD01',
+  );
+  expect(showRun(await fixture.run(pipeline))).toBe('aberta: nothing is due');
+});
+
 it('a failed reload leaves the table and its window as they were', async () => {
   const pipeline = await loaded('fora');
   serve(undefined);

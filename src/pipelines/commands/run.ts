@@ -183,6 +183,9 @@ export const showRun = (run: PipelineRun & { error?: string }, pipeline?: Pipeli
     ({ owner, error }) => `  not built, in pipeline ${owner}: ${error}`,
   );
   const lines = [
+    ...(run.changedReaders ?? []).map(
+      ({ table, readers }) => `  changed the readers of ${table} to ${readers}`,
+    ),
     ...windows,
     ...gold,
     ...others,

@@ -76,6 +76,7 @@ const readPage = async (
   return {
     body: Buffer.from(JSON.stringify(records)),
     address: table.address,
+    layout: { withheld: table.withheld },
     next: next && JSON.stringify({ after: next, start } satisfies Position),
     types: reportsTypes
       ? table.columns.map((column) => [column.name, silverType(column, records)])

@@ -139,7 +139,7 @@ describe.each(['postgres', 'mysql'] as const)('%s', (kind) => {
     ]);
   });
 
-  it('an excluded column is not read, and a misspelled one stops the read', async () => {
+  it('an excluded column is not read, even after a rollback, and a misspelled one stops the read', async () => {
     await t.propose(`clientes${kind}`, t[kind].url, 'clientes', '--exclude', 'senha_hash');
     expect((await t.definition(`clientes${kind}`)).match(/\w+: ..senha_hash|senha_hash:/g)).toEqual([
       "exclude: ['senha_hash",
@@ -149,6 +149,11 @@ describe.each(['postgres', 'mysql'] as const)('%s', (kind) => {
     expect((await excluding('senha_hash')).records).toEqual([{ id: '1', nome: 'Ana' }]);
     await expect(excluding('senha')).rejects.toThrow('no column senha');
     await expect(excluding('id')).rejects.toThrow('the key needs id');
+
+    await t.pipeline('run', `clientes${kind}`);
+    await expect(prepareRollback(parseConfig(t.env), t.database.pool, '0.6.0')).rejects.toThrow(
+      new RegExp(`it would copy: .*clientes${kind}`),
+    );
   });
 
   it('a user with grants on some columns reads those, with a password from a file', async () => {

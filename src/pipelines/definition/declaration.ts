@@ -99,6 +99,12 @@ export type SourcePage = {
   readonly columns?: readonly string[];
   /** For the first page: fields and their types. From then on, each gets such a column unless it is declared or ignored. */
   readonly types?: readonly (readonly [field: string, type: SilverColumn['type']])[];
+  /** For the first page of a database table. The next read gets it back as `knownLayout`. */
+  readonly layout?: {
+    /** The columns that were left at the source. */
+    readonly withheld: readonly string[];
+    readonly partitions?: readonly string[];
+  };
   /** A line for the run's report. */
   readonly notice?: string;
 };
@@ -127,6 +133,7 @@ export type CustomSource = {
      * returns every row. Empty in a backfill.
      */
     readonly knownColumns?: readonly string[];
+    readonly knownLayout?: SourcePage['layout'];
     /** What the pipeline declares, for a source that has no key of its own. */
     readonly silver?: Pick<Silver, 'columns' | 'key'>;
     readonly env: NodeJS.ProcessEnv;

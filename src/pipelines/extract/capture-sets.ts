@@ -35,6 +35,7 @@ export type Progress = PageState & {
   /** The columns that a database table had. */
   readonly columns?: readonly string[] | undefined;
   readonly types?: SourcePage['types'];
+  readonly layout?: SourcePage['layout'];
   /** True if the set is no extraction, but the keys that a backfill removed (see `removals.ts`). */
   readonly removes?: boolean | undefined;
 };

@@ -6,7 +6,7 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { openScreening } from '../../platform/privacy/screening.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { newId } from '../../shared/ids.ts';
-import type { CustomSource, HttpSource, Pipeline } from '../definition/declaration.ts';
+import type { CustomSource, HttpSource, Pipeline, SourcePage } from '../definition/declaration.ts';
 import {
   type CadenceName,
   cadencesOf,
@@ -72,6 +72,7 @@ export type CaptureRequest = {
   readonly watermark: string | null;
   /** The columns that the source had at the watermark; see `CustomSource.read`. */
   readonly knownColumns?: readonly string[] | undefined;
+  readonly knownLayout?: SourcePage['layout'];
   /** The window is not the next one in order: it is repeated, retried, or fills a gap. */
   readonly isBackfill?: boolean;
   readonly signal: AbortSignal;
@@ -208,6 +209,7 @@ const readWindow = async (
         zone: pipeline.zone,
         watermark: request.watermark,
         knownColumns,
+        knownLayout: request.knownLayout,
         silver: pipeline.silver,
         isParent,
         keyPaths: keyPathsOf(pipeline, isParent),

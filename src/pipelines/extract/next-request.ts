@@ -54,6 +54,7 @@ export const nextStep = (
     notice: at.notice ?? read.notice,
     shortfall: at.shortfall ?? read.shortfall,
     columns: at.columns ?? read.columns,
+    layout: at.layout ?? read.layout,
     types: at.types ?? read.types,
     isEveryRow: at.isEveryRow ?? read.isEveryRow,
   };

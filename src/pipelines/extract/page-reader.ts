@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { unlessAborted } from '../../platform/concurrency.ts';
 import { retryAfterMs } from '../../platform/connections/retry-after.ts';
+import { failureReason } from '../../platform/databases/failures.ts';
 import { FileError } from '../../platform/io/file-error.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
@@ -84,6 +85,8 @@ const retryableReasons = new Set([
   'not_json',
   'truncated',
   'not_utf8',
+  // A deployment may be creating the table or its grants again.
+  'unreadable_table',
 ]);
 
 const rowsMoved = 'rows were added or removed during pagination, so some may have been missed';
@@ -160,6 +163,7 @@ export type PageRead = {
   readonly isEveryRow?: boolean | undefined;
   readonly columns?: readonly string[] | undefined;
   readonly types?: SourcePage['types'];
+  readonly layout?: SourcePage['layout'];
 };
 
 /** The parameters of a page request, including the template values shared by all pages. */
@@ -169,6 +173,7 @@ export type PageRequest = RangeRequest &
     readonly watermark: string | null;
     readonly silver?: Silver;
     readonly knownColumns?: readonly string[] | undefined;
+    readonly knownLayout?: SourcePage['layout'];
     /**
      * True to request the parent list (such as orders) instead of the source's own records (such as each
      * order's items).
@@ -391,7 +396,7 @@ const readCustom = async (
   state: PageState,
   signal: AbortSignal,
 ): Promise<PageRead> => {
-  const { from, to, slice, watermark, knownColumns, silver } = request;
+  const { from, to, slice, watermark, knownColumns, knownLayout, silver } = request;
   const { page, offset, next } = state;
   const begun = performance.now();
   const place = `${source.name} ${from.toISOString()} ${JSON.stringify(slice)} ${next ?? ''}`;
@@ -416,7 +421,18 @@ const readCustom = async (
   try {
     // A cancelled run must not wait for a custom source that may never return.
     const given = await unlessAborted(
-      source.read({ from, to, slice, next, watermark, knownColumns, silver, env: deps.env, signal }),
+      source.read({
+        from,
+        to,
+        slice,
+        next,
+        watermark,
+        knownColumns,
+        knownLayout,
+        silver,
+        env: deps.env,
+        signal,
+      }),
       signal,
     );
     const records = countRecords(textOf(given.body), source.records);
@@ -428,12 +444,13 @@ const readCustom = async (
     });
     const after =
       given.next === null ? undefined : { page: page + 1, offset: offset + records, next: given.next };
-    const { isEveryRow, columns, types, notice } = given;
-    return { capture, after, isEveryRow, columns, types, notice };
+    const { isEveryRow, columns, types, layout, notice } = given;
+    return { capture, after, isEveryRow, columns, types, layout, notice };
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof PaginationLostError) throw error;
-    const refused = error instanceof FileError ? 'bad_file' : 'connection';
+    const ofDatabase = source.readTable && failureReason(error);
+    const refused = error instanceof FileError ? 'bad_file' : (ofDatabase ?? 'connection');
     return { capture: captureOf(new Uint8Array(), { refused, detail: messageOf(error) }), after: undefined };
   }
 };

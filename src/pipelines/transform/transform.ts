@@ -356,6 +356,9 @@ const saysNothingNew = async (
 ): Promise<boolean> => {
   if (waiting.length === 0) return true;
   if (!state || waiting.some(whyIncomplete)) return false;
+  // A change to a database table is noticed only once, and only a merge reports it.
+  if (waiting.some(({ progress }) => progress.layout && progress.notice)) return false;
+
   const found = await pool.query(
     `SELECT 1 FROM pipeline_captures c WHERE c.set_id = ANY ($1) AND c.refused IS NULL AND NOT EXISTS (
        SELECT 1 FROM pipeline_captures p JOIN pipeline_sets s USING (set_id)
@@ -389,6 +392,17 @@ const lacksPages = async (
   return found.rowCount !== 0;
 };
 
+const infiniteDateNotices = async ({ connection }: DuckSession, faults: string): Promise<string[]> => {
+  const rows = await allRows(
+    connection,
+    `SELECT DISTINCT field FROM ${faults} WHERE regexp_full_match(detail, 'expected (date|timestamp|timestamptz), found -?infinity') ORDER BY 1`,
+  );
+  return rows.map(
+    ({ field }) =>
+      `the lake has no infinite dates; to keep those rows, give ${field} the type 'string', or set contract.types to 'evolve'`,
+  );
+};
+
 const budgetNotices = async (
   { session }: SilverDeps,
   { name, silver }: Pipeline,
@@ -398,13 +412,16 @@ const budgetNotices = async (
   const budget = silver.budget ?? { share: 0.05 };
   const maxQuarantined = 'rows' in budget ? budget.rows : Math.floor(budget.share * counts.records);
   const shown = `${counts.quarantined} of ${plainCount(counts.records, 'row goes', 'rows go')} to quarantine`;
-  if (counts.quarantined <= maxQuarantined) return [`${shown}; the budget allows ${maxQuarantined}`];
+  const advice = await infiniteDateNotices(session, faults);
+  if (counts.quarantined <= maxQuarantined)
+    return [`${shown}; the budget allows ${maxQuarantined}`, ...advice];
+
   const [first] = await allRows(
     session.connection,
     `SELECT concat_ws(': ', 'record ' || (_registro % ${recordsPerResponse} + 1), '"' || field || '"', detail) AS fault FROM ${faults} ORDER BY _registro LIMIT 1`,
   );
   throw new PipelineError(
-    `${name}: ${shown}, and the budget allows ${maxQuarantined}; nothing was committed to silver. Correct the data or the contract, or raise the budget. First: ${maskText(String(first?.['fault']))}`,
+    `${name}: ${shown}, and the budget allows ${maxQuarantined}; nothing was committed to silver. Correct the data or the contract, or raise the budget. First: ${[maskText(String(first?.['fault'])), ...advice].join('; ')}`,
   );
 };
 
