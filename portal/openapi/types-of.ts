@@ -75,7 +75,7 @@ const operationType = (
     .map(([type, { schema = {} }]) => (type === json ? write(schema) : 'Response'));
   const lines = [
     ...(Object.keys(query.properties ?? {}).length > 0 ? [`query: ${write(query)}`] : []),
-    ...(requestBody ? [`body${isOptional ? '?' : ''}: ${body ? write(body) : 'Blob'}`] : []),
+    ...(requestBody ? [`body${isOptional ? '?' : ''}: ${body ? write(body) : 'Blob | Uint8Array'}`] : []),
     `answer: ${[...new Set(answers)].join(' | ') || 'unknown'}`,
   ];
   return `'${method} ${path}': { ${lines.join('; ')} };\n`;

@@ -53,6 +53,16 @@ describe('the API client', () => {
     },
   );
 
+  it.each([Buffer.from('%PDF'), new TextEncoder().encode('a%PDFz').subarray(1, 5), new Blob(['%PDF'])])(
+    'uploads %o as bytes',
+    async (body) => {
+      const { call, requests } = await serve(reply(200, 'application/json', '{}'));
+      await call('POST /v1/orders/{orderKey}/contract', { path: { orderKey: 'o' }, body });
+      expect(requests[0].body).toBe('%PDF');
+      expect(requests[0].headers['content-type']).not.toBe('application/json');
+    },
+  );
+
   it('returns the unread Response for a file download', async () => {
     const { call } = await serve(reply(200, 'application/pdf', '%PDF'));
     const response = await call('GET /v1/orders/{orderKey}/document', { path: { orderKey: 'o' } });

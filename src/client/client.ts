@@ -98,7 +98,11 @@ export const createClient = ({
 }: ClientOptions): Client => {
   const call = async (operation: string, options: UntypedOptions = {}): Promise<unknown> => {
     const [method, template = ''] = operation.split(' ');
-    const { body, idempotencyKey, signal } = options;
+    const { idempotencyKey, signal } = options;
+    const body =
+      options.body instanceof Uint8Array
+        ? new Blob([new Uint8Array(options.body)], { type: 'application/octet-stream' })
+        : options.body;
     const url = urlOf(baseUrl, template, options);
     const headers = new Headers(options.headers);
     headers.set('authorization', `Bearer ${await token()}`);
