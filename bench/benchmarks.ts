@@ -21,6 +21,7 @@ export const benchmarks: Record<string, string | null> = {
   'models/models.ts': '--rows 20000',
   'models/scorecards.ts': '',
   'orders/fairness.ts': '--seconds 2',
+  'orders/mail.ts': '--orders 5 --rounds 1',
   'orders/order-changes.ts': '--orders 20',
   'orders/order-search.ts': '--orders 2000 --companies 200',
   'orders/orders.ts': '--signed 10 --companies 5 --orders 50 --alone 5 --rate 10 --memory 50 --stored 500',

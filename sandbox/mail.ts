@@ -66,6 +66,8 @@ export const startMailSink = async (host: string): Promise<MailSink> => {
     authOptional: true,
     disabledCommands: ['STARTTLS', 'AUTH'],
     logger: false,
+    // Clients keep idle connections open, and closing would wait for them.
+    closeTimeout: 50,
     onData: (stream, session, callback) => {
       text(stream).then((raw) => {
         if (refusals > 0) {

@@ -29,10 +29,12 @@ export const openClient = async (
   closing: AsyncDisposableStack,
   source: string,
   options: Pick<SignedOptions, 'companies' | 'latencyMs'>,
+  settings: Record<string, string> = {},
 ): Promise<Client> => {
   const env = {
     RATE_LIMIT_PER_MINUTE: '100000000',
     MANDATES_SERVE: 'parameters,domains,powers,people,registry',
+    ...settings,
   };
   const desk = closing.use(await openDesk({ source, latencyMs: options.latencyMs, env }));
   // One version's periodic jobs would run while the other is measured.

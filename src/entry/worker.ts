@@ -96,7 +96,15 @@ export const startWorker = async (
     concurrency: config.REPORT_CONCURRENCY,
     reached,
   });
-  await workOnMail({ db, jobs, log, clock, send: senders.sendMail, reached });
+  await workOnMail({
+    db,
+    jobs,
+    log,
+    clock,
+    send: senders.sendMail,
+    connections: config.SMTP_CONNECTIONS,
+    reached,
+  });
   const stopping = new AbortController();
   const runLastro = openRunLastro({ home: config.LASTRO_HOME, stopping: stopping.signal });
   const runDeps = { jobs, db, log, runLastro, serviceNow: configuredServiceNow(config) };

@@ -230,15 +230,20 @@ it('requests to ServiceNow keep working after the OAuth token expires', async ()
 it('SMTP authenticates with OAuth to a server certified by a private CA, and renews a refused token', async () => {
   await using gateway = await startGateway();
   const users: string[] = [];
+  let token: string | undefined;
   const server = new SMTPServer({
     ...certificates.server,
     authMethods: ['XOAUTH2'],
     disableReverseLookup: true,
-    onAuth: ({ username, accessToken }, _, done) =>
+    onMailFrom: (_address, _session, done) =>
+      done(gateway.accepts(token) ? null : new Error('session expired')),
+    onAuth: ({ username, accessToken }, _, done) => {
+      token = accessToken;
       done(
         null,
         gateway.accepts(accessToken) ? { user: username } : { data: { status: '401', schemes: 'bearer' } },
-      ),
+      );
+    },
     onData: (stream, { user, secure }, done) =>
       stream.resume().on('end', () => {
         users.push(`${user} ${secure}`);

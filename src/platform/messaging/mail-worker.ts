@@ -84,9 +84,18 @@ export const pruneMail = async ({ db, clock }: Pick<MailDeps, 'db' | 'clock'>): 
 export const workOnMail = async ({
   jobs,
   send,
+  connections,
   ...deps
-}: Omit<MailDeps, 'send'> & { readonly jobs: Jobs; readonly send: SendMail | undefined }): Promise<void> => {
-  if (send) await jobs.work(mailQueue, 4, (job, context) => deliverMail({ ...deps, send }, job, context));
+}: Omit<MailDeps, 'send'> & {
+  readonly jobs: Jobs;
+  readonly send: SendMail | undefined;
+  readonly connections: number;
+}): Promise<void> => {
+  // Two jobs share a connection: one sends while the other waits for the database.
+  if (send)
+    await jobs.work(mailQueue, 2 * connections, (job, context) =>
+      deliverMail({ ...deps, send }, job, context),
+    );
   await jobs.work(retentionQueue, 1, () => pruneMail(deps));
   await jobs.schedule({ queue: retentionQueue, cron: '43 * * * *' });
 };

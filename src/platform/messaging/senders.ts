@@ -24,7 +24,12 @@ export const openSenders = (
 ): Senders & { readonly close: () => Promise<void> } => {
   const { smtp, alerts } = connectionsOf(config);
   const mailer = config.SMTP_URL
-    ? openMailer({ url: config.SMTP_URL, from: config.MAIL_FROM, ...smtp })
+    ? openMailer({
+        url: config.SMTP_URL,
+        from: config.MAIL_FROM,
+        connections: config.SMTP_CONNECTIONS,
+        ...smtp,
+      })
     : undefined;
   const webhooks = openWebhooks({ secret: webhookSecret, clock, ...webhookPolicy(config) });
   const alertHttp = openHttpClients(Object.values(alerts));

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { flag, type Topic, url } from '../setting-schemas.ts';
+import { count, flag, type Topic, url } from '../setting-schemas.ts';
 
 export const messagingTopic = {
   title: 'Messages and e-mail',
@@ -14,6 +14,10 @@ export const messagingTopic = {
         'Mail server: `smtps://user:password@host`, or `smtp://host:587`, which must offer STARTTLS unless it is local. Default: the sandbox, which stores the mail; without the sandbox, no e-mail is sent.',
       schema: url('smtp', 'smtps').optional(),
       secret: true,
+    },
+    SMTP_CONNECTIONS: {
+      about: 'Maximum connections of one process to the mail server.',
+      schema: count(1, 32).default(4),
     },
     MAIL_FROM: {
       about: 'Sender of e-mails: `Lastro <lastro@bank.example>`.',
