@@ -200,6 +200,19 @@ const addedAfterSixthRelease: Restriction[] = [
     sql: `${openOrders} AND recorded_hold->>'heldBy' <> '0.6.0'`,
   },
   {
+    what: 'Undecided orders with their own deadline, and open orders with awaitPendingChanges',
+    advice: 'Wait for them, or withdraw them',
+    sql: `SELECT envelope_id AS name FROM order_states WHERE is_undecided AND parametros ? 'signingDeadline'
+      OR (is_undecided OR is_open) AND parametros ? 'awaitPendingChanges'`,
+  },
+  {
+    what: 'Areas and pending changes with maxSigningDeadlineDays or awaitPendingChanges',
+    advice: 'Remove the fields, and approve or reject the changes',
+    sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)
+      WHERE tipo = 'areas' AND has_signing_options(conteudo)
+      UNION ALL SELECT alteracao_id FROM alteracoes_mandato WHERE situacao = 'pending' AND has_signing_options(registros)`,
+  },
+  {
     what: 'Mandates and pending changes with confirmedReadings',
     advice: 'Remove the field, and approve or reject the changes',
     sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)

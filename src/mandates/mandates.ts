@@ -3,6 +3,12 @@
 export { assuming, conditionsOf } from './analysis/conditions.ts';
 export { requireCompany, requireStaff } from './changes/access.ts';
 export type { FindAffectedOrders } from './changes/corrected-orders.ts';
+export {
+  mayReadChange,
+  type PendingChange,
+  pendingRecordsSql,
+  readPendingChanges,
+} from './changes/pending.ts';
 export type { AffectedOrder, OpenOrders } from './changes/schema.ts';
 export { parseOption } from './commands/options.ts';
 export { openSources } from './commands/sources.ts';

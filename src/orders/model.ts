@@ -113,6 +113,7 @@ export type OrderTerms = Pick<
   | 'draftRetentionDays'
   | 'notifyParticipants'
   | 'refusalEmail'
+  | 'awaitPendingChanges'
 > & {
   consultsPowers: boolean;
   requiresRegistry: boolean;
@@ -142,6 +143,8 @@ export type OrderTerms = Pick<
   securesOwnDebt?: boolean;
   /** How long the order may await signatures; absent: it never expires. */
   signingLimitSeconds?: number;
+  /** The order's own deadline, in RFC 3339. It replaces `signingLimitSeconds`. */
+  signingDeadline?: string;
 };
 
 /** The author of a change to an order, and the request id. */

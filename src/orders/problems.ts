@@ -12,6 +12,7 @@ export type ConflictReason =
   | 'expired'
   | 'needs_review'
   | 'on_hold'
+  | 'no_deadline'
   | 'nobody_to_notify'
   | 'notifications_disabled'
   | 'notified_recently'

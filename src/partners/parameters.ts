@@ -5,6 +5,10 @@ import type { Call, PartnerResult, PartyType } from './contract.ts';
 import { amount } from './money.ts';
 
 const days = z.int().min(0).max(36_500);
+const signingSeconds = z
+  .int()
+  .min(1)
+  .max(36_500 * 86_400);
 const partyTypes = { pessoa_juridica: 'company', pessoa_fisica: 'person' } as const;
 const partyType = z
   .enum(['pessoa_juridica', 'pessoa_fisica'])
@@ -43,11 +47,9 @@ export const areaSchema = z
     maximo_representantes: z.int().min(1),
     idade_maxima_evidencia_segundos: z.int().min(0).default(0),
     limite_indeterminado_segundos: z.int().min(1),
-    prazo_assinatura_segundos: z
-      .int()
-      .min(1)
-      .max(36_500 * 86_400)
-      .nullish(),
+    prazo_assinatura_segundos: signingSeconds.nullish(),
+    prazo_maximo_assinatura_segundos: signingSeconds.nullish(),
+    aguarda_alteracoes_pendentes: z.boolean().nullish(),
     retencao_rascunho_dias: days,
     retencao_evidencia_dias: days,
     url_assinatura: signingUrl.nullish(),
@@ -105,6 +107,12 @@ export const areaSchema = z
     undeterminedLimitSeconds: area.limite_indeterminado_segundos,
     /** How long an order with quorum may await signatures before it expires; absent: it never expires. */
     ...(area.prazo_assinatura_segundos ? { signingLimitSeconds: area.prazo_assinatura_segundos } : {}),
+    /** The limit of an order's own or extended deadline; absent: `signingLimitSeconds`. */
+    ...(area.prazo_maximo_assinatura_segundos
+      ? { maxSigningLimitSeconds: area.prazo_maximo_assinatura_segundos }
+      : {}),
+    /** Whether a signature is `unconfirmed` while a proposed change would take its signer's power. */
+    ...(area.aguarda_alteracoes_pendentes ? { awaitPendingChanges: true } : {}),
     draftRetentionDays: area.retencao_rascunho_dias,
     /** Legal retention period for the evidence of decided orders. */
     evidenceRetentionDays: area.retencao_evidencia_dias,

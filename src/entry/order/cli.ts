@@ -79,6 +79,7 @@ const addPlace = (parent: Command, context: CliContext): Command =>
     .option('--no-secures-own-debt', "it secures somebody else's debt")
     .option('--signer <cpf>', 'ask only this person to sign (repeatable)', repeated)
     .option('--signing-url <url>', "the link in the signers' messages")
+    .option('--deadline <time>', "the last day to sign, or an RFC 3339 time (default: the area's deadline)")
     .option('--file <path>', 'the JSON body of POST /v1/orders, or - for standard input; options override it')
     .option('--idempotency-key <key>', 'repeating the command with this key returns the same order')
     .option('--wait <seconds>', 'how long to wait for the decision', integerOption(0), 30)
@@ -225,6 +226,23 @@ const addSign = (parent: Command, context: CliContext): Command =>
         }),
     );
 
+const addExtend = (parent: Command, context: CliContext): Command =>
+  parent
+    .command('extend')
+    .description("extend an open order's signing deadline, keeping its signatures")
+    .argument(...orderArgument)
+    .argument('<deadline>', 'the new last day to sign, or an RFC 3339 time')
+    .option('--reason <text>', 'why; it is not sent to the signers')
+    .addHelpText('after', '\nExamples:\n  lastro order extend CCB-1 2027-01-15')
+    .action((name: string, signingDeadline: string, options: Options & { reason?: string }) =>
+      withApi(context, options, async ({ api }) => {
+        const path = await pathOf(api, name, options);
+        const body = { signingDeadline, reason: options.reason };
+
+        await printOrder(context, options, await api('POST /v1/orders/{orderKey}/extend', { path, body }));
+      }),
+    );
+
 const addWithdraw = (parent: Command, context: CliContext): Command =>
   parent
     .command('withdraw')
@@ -251,7 +269,7 @@ const addWithdraw = (parent: Command, context: CliContext): Command =>
 export const register: RegisterCommands = (program, context) => {
   const parent = program.command('order').description('place, show, list, sign and withdraw orders');
 
-  for (const add of [addPlace, addShow, addList, addSign, addWithdraw])
+  for (const add of [addPlace, addShow, addList, addSign, addExtend, addWithdraw])
     add(parent, context)
       .option('--area <id>', 'the area of the order')
       .option('--url <url>', 'address of the API (default: LASTRO_URL, or the local `lastro up`)')

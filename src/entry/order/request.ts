@@ -27,6 +27,7 @@ export type RequestOptions = {
   securesOwnDebt?: boolean;
   signer?: string[];
   signingUrl?: string;
+  deadline?: string;
 };
 
 /** Parses an amount in reais into cents. */
@@ -73,6 +74,7 @@ const fieldsOf = (options: RequestOptions): Partial<NewOrder> => {
     platform,
     signatureMethod,
     signingUrl,
+    signingDeadline: options.deadline,
   };
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 };

@@ -15,7 +15,7 @@ const days = (seconds: number | undefined): number | null =>
  * Returns the parameters of a bank department (area) with the names and units of the mandates file.
  * Parameters that the file format lacks keep their own names.
  */
-const valuesOf = (parameters: AreaParameters): Values => {
+const valuesOf = (parameters: AreaParameters, withMaxDeadline: boolean): Values => {
   const {
     areaId: _,
     sigla,
@@ -26,6 +26,8 @@ const valuesOf = (parameters: AreaParameters): Values => {
     guarantors,
     undeterminedLimitSeconds,
     signingLimitSeconds,
+    maxSigningLimitSeconds = signingLimitSeconds,
+    awaitPendingChanges = false,
     callbackAllowed,
     notifyParticipants,
     platforms,
@@ -50,6 +52,8 @@ const valuesOf = (parameters: AreaParameters): Values => {
     maxGuarantors: guarantors.max,
     decisionDeadlineDays: days(undeterminedLimitSeconds),
     signingDeadlineDays: days(signingLimitSeconds),
+    ...(withMaxDeadline && { maxSigningDeadlineDays: days(maxSigningLimitSeconds) }),
+    awaitPendingChanges,
     signingHosts: parameters.signingHosts?.toSorted() ?? [],
     callbacks: callbackAllowed,
     notify: notifyParticipants,
@@ -94,6 +98,8 @@ const loosening: Readonly<Record<string, Loosens>> = {
   evidenceMaxAgeSeconds: raised,
   decisionDeadlineDays: raised,
   signingDeadlineDays: raised,
+  maxSigningDeadlineDays: raised,
+  awaitPendingChanges: lowered,
   draftRetentionDays: lowered,
   evidenceRetentionDays: lowered,
 };
@@ -117,5 +123,12 @@ export const changedValues = (
  * Lists the changed parameters of an area, and whether each change loosens a restriction or shortens
  * retention.
  */
-export const changedParameters = (before: AreaParameters, after: AreaParameters): ParameterChange[] =>
-  changedValues(valuesOf(before), valuesOf(after), (name) => loosening[name] ?? (() => true));
+export const changedParameters = (before: AreaParameters, after: AreaParameters): ParameterChange[] => {
+  // A maximum that only follows the area's deadline is no change of its own.
+  const statesMax = [before, after].some((area) => area.maxSigningLimitSeconds !== undefined);
+  return changedValues(
+    valuesOf(before, statesMax),
+    valuesOf(after, statesMax),
+    (name) => loosening[name] ?? (() => true),
+  );
+};

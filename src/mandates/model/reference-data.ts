@@ -130,6 +130,10 @@ export const parametersOf = (area: Area, catalog: Catalog): AreaParameters => ({
   evidenceMaxAgeSeconds: 0,
   undeterminedLimitSeconds: (area.decisionDeadlineDays ?? 3) * daySeconds,
   ...(area.signingDeadlineDays ? { signingLimitSeconds: area.signingDeadlineDays * daySeconds } : {}),
+  ...(area.maxSigningDeadlineDays
+    ? { maxSigningLimitSeconds: area.maxSigningDeadlineDays * daySeconds }
+    : {}),
+  ...(area.awaitPendingChanges && { awaitPendingChanges: true }),
   draftRetentionDays: area.draftRetentionDays ?? 30,
   evidenceRetentionDays: area.evidenceRetentionDays ?? defaultEvidenceDays,
   ...(area.signingUrl && { signingUrl: area.signingUrl }),

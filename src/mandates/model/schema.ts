@@ -317,6 +317,15 @@ const areaSchema = z
     maxGuarantors: z.int().min(0).max(100).optional(),
     decisionDeadlineDays: days.optional(),
     signingDeadlineDays: days.optional(),
+    maxSigningDeadlineDays: days
+      .optional()
+      .describe("The limit of an order's own or extended deadline. Default: `signingDeadlineDays`."),
+    awaitPendingChanges: z
+      .boolean()
+      .optional()
+      .describe(
+        "A signature is `unconfirmed` while a proposed change would take its signer's power. Default: false.",
+      ),
     draftRetentionDays: days.optional(),
     evidenceRetentionDays: days.optional(),
     signingUrl: signingUrl

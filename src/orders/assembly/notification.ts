@@ -6,6 +6,7 @@ import { batched, batchLockTimeout } from '../../platform/postgres/coalesce.ts';
 import { prepared, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { Decisions } from '../../quorum/quorum.ts';
 import { type NotificationJob, notificationQueue, type Reminder } from '../lifecycle/notification-queue.ts';
+import { firstDeadline, isOverdue } from '../lifecycle/signing-state.ts';
 import {
   type FailureReason,
   type OpenOrder,
@@ -292,8 +293,10 @@ export const notifyNow = async (
     decision.parties.some(({ output }) => output.stableUntil !== null && now >= new Date(output.stableUntil))
   )
     return false;
-  const limit = failureReason ? undefined : order.terms.signingLimitSeconds;
-  const deadline = limit === undefined ? null : new Date(at.getTime() + limit * 1_000);
+
+  const deadline = failureReason ? null : firstDeadline(order.terms, at);
+  if (isOverdue({ deadline }, now)) return false;
+
   const known = notices.filter(isReachable);
   const notified = { ...order, parties: partiesAsStored(decision), deadline, redecided: 0 };
   const { refused } = await send(deps, notified, known, call);

@@ -35,6 +35,8 @@ export type Signature = {
   /** False if the person signed only for other parties of the order. */
   isForParty: boolean;
   readings: Sources<Reading>;
+  /** A pending change would take the signer's power, and the order awaits such changes. */
+  awaitsChange?: boolean;
   /** For a signature on paper: the powers at several moments of its day. `readings.later` is then at its report. */
   onDay?: readonly Sources<Reading>[] | undefined;
   /**
@@ -110,7 +112,7 @@ const signedIn = (reading: Reading, accepted: readonly Accepted[]): string[] => 
   ...new Set(accepted.filter((one) => stillCounts(reading, one)).map(({ person }) => person)),
 ];
 
-const isSufficient = ({ input, output }: Reading, signed: string[]): boolean =>
+export const isSufficient = ({ input, output }: Reading, signed: string[]): boolean =>
   signed.length > 0 && output.verdict === 'quorum' && checkSigners(input, signed);
 
 const judge = ({ now, accepted }: Judging, reading: Reading, person: string): Judged => {
@@ -240,6 +242,10 @@ export const checkParty = async (
     const judged = signature.onDay
       ? judgeOnPaper(judging, signature, confirmedDays.has(dayOf(signature)))
       : judgeSignature(judging, signature);
+    if (judged?.rejection === null && signature.awaitsChange) {
+      result.rejections.push('unconfirmed');
+      continue;
+    }
     result.rejections.push(judged ? judged.rejection : 'unconfirmed');
     if (!judged) result.doubts.push(index);
     if (!judged || judged.rejection) continue;
@@ -260,5 +266,11 @@ export const checkParty = async (
     const last = valid.pop() as Accepted;
     result.rejections[last.index] = 'no_power';
   }
-  return { ...result, completions: await completionsOf(decide, now, signedIn(now.reading, valid)) };
+
+  // Whoever has signed and awaits a change is listed as missing only if nobody else can complete the party.
+  const waiting = new Set(signatures.filter(({ awaitsChange }) => awaitsChange).map(({ person }) => person));
+  const signed = signedIn(now.reading, valid);
+  const byOthers = await completionsOf(decide, { ...now, signers: now.signers.difference(waiting) }, signed);
+  const needsWaiting = byOthers.length === 0 && waiting.size > 0;
+  return { ...result, completions: needsWaiting ? await completionsOf(decide, now, signed) : byOthers };
 };

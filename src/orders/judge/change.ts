@@ -13,7 +13,7 @@ export type OrderHead = Lifecycle & Pick<SigningRow, 'orderKey' | 'areaId' | 're
 type TimedActor = Actor & { at: Date };
 
 /** An entry in the order's timeline, and its row in the audit trail, which has `audited` as its detail. */
-export type Entry = NonNullable<Effects['entry']> & TimedActor & { audited?: object };
+export type Entry = NonNullable<Effects['entry']> & TimedActor;
 
 /** What to write about one order, all or nothing. `store/write-change.ts` writes it. */
 export type OrderChange = {
@@ -23,7 +23,7 @@ export type OrderChange = {
   expected?: { revision: number; hasEnded: boolean; mandateVersions: Record<string, number> };
   updated?: TimedActor;
   /** Set once an event has been applied. */
-  effects?: Pick<Effects, 'ending' | 'failure' | 'heldParties'>;
+  effects?: Pick<Effects, 'ending' | 'deadline' | 'failure' | 'heldParties'>;
   entries: readonly Entry[];
   messages: readonly OrderMessage[];
   notifications: readonly NotificationJob[];

@@ -5,6 +5,7 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { decideOrder } from '../decide/decision.ts';
 import type { OrderFacts, PartyFacts } from '../decide/facts.ts';
 import type { SignedAct } from '../decide/limit-charges.ts';
+import { losingPower } from '../decide/lost-powers.ts';
 import { type LimitUse, limitedCompanies } from '../decide/period-limits.ts';
 import type { Reading } from '../decide/powers.ts';
 import {
@@ -17,7 +18,7 @@ import type { ConditionalSigners, SignatureQuestion, SigningRow } from '../lifec
 import type { OrderDecision, PartyDecision } from '../model.ts';
 import { orderWordings } from '../presentation/wording.ts';
 import { withConditionalSigners } from './conditional-signers.ts';
-import type { OrderToJudge, ReportedSignature } from './snapshot.ts';
+import type { OrderToJudge, Proposal, ReportedSignature } from './snapshot.ts';
 
 export type CheckDeps = { decisions: Pick<Decisions, 'decide'>; idOf: PersonIds };
 
@@ -47,15 +48,57 @@ export type SignatureCheck = {
   conditionalSigners: ConditionalSigners[];
   /** Each signature that counts, once for every party that it counts for. */
   acts: SignedAct[];
+  /** Whether a signer's power depends on a pending change. */
+  awaitsChange: boolean;
 };
 
 type Decide = (input: QuorumInput) => Promise<QuorumOutput>;
+
+const deciderFor =
+  ({ decisions }: CheckDeps, { orderKey, areaId }: SigningRow): Decide =>
+  async (input) => {
+    const decided = await decisions.decide(areaId, input);
+    if (!decided)
+      throw new Error(`the engine rejected an input of order ${orderKey} that it previously accepted`);
+    return decided.output;
+  };
 
 const readingOf = async (decide: Decide, party: PartyDecision): Promise<Reading> => {
   const given = JSON.parse(party.input) as QuorumInput;
   if (given.version) return { input: given, output: party.output };
   const input = toVersion2(given);
   return { input, output: await decide(input) };
+};
+
+/** Returns the ids of the people from whom a pending change would take a power that the order relies on. */
+export const threatenedBy = async (
+  deps: CheckDeps,
+  checked: Checked,
+  { facts, incapacitated }: Proposal,
+): Promise<string[]> => {
+  const decide = deciderFor(deps, checked.signing);
+  const proposed = await decideAgain(deps, { ...checked, facts });
+  const signed = checked.signatures.map(({ person }) => person);
+
+  const people = incapacitated.map((cpf) => deps.idOf(cpf));
+  for (const [index, party] of checked.decision.parties.entries()) {
+    const before = await readingOf(decide, party);
+    const after = await readingOf(decide, proposed.parties[index] as PartyDecision);
+    people.push(...losingPower(before, after, signed));
+  }
+  return people;
+};
+
+/** Returns the signatures that must await a pending change. On a signed order, those that count already do not. */
+const awaitingChanges = async (deps: CheckDeps, checked: Checked): Promise<ReportedSignature[]> => {
+  const { signing, signatures, proposals = [] } = checked;
+  const people: string[] = [];
+  for (const proposal of proposals) people.push(...(await threatenedBy(deps, checked, proposal)));
+
+  return signatures.filter(
+    ({ person, rejection }) =>
+      people.includes(person) && (signing.state !== 'signed' || rejection === 'unconfirmed'),
+  );
 };
 
 const isStableAt = ({ output: { stableUntil } }: Reading, at: Date): boolean =>
@@ -213,15 +256,11 @@ const actsOf = (
 /** Judges an order's signatures for every party. */
 export const checkSignatures = async (deps: CheckDeps, checked: Checked): Promise<SignatureCheck> => {
   const { signing, settlements, signatures, decisions, decision, at } = checked;
-  const { orderKey, areaId, deadline } = signing;
-  const decide: Decide = async (input) => {
-    const decided = await deps.decisions.decide(areaId, input);
-    if (!decided)
-      throw new Error(`the engine rejected an input of order ${orderKey} that it previously accepted`);
-    return decided.output;
-  };
+  const { orderKey, deadline } = signing;
+  const decide = deciderFor(deps, signing);
   const current = await Promise.all(decision.parties.map((party) => readingOf(decide, party)));
   const past = await readingsOfSignatures(deps, decide, checked, current);
+  const waiting = await awaitingChanges(deps, checked);
   const answerTo = (party: number, signature: ReportedSignature): boolean | undefined => {
     const fact = factOf(orderKey, signature);
     const found = settlements.find((one) => one.kind === 'fact' && one.party === party && one.fact === fact);
@@ -253,7 +292,15 @@ export const checkSignatures = async (deps: CheckDeps, checked: Checked): Promis
         onDay: past[n]?.onDay.map((one) => ofParty(one, index)),
       };
       const isForParty = signature.parties?.includes(index) ?? true;
-      return { ...signature, ...paper, isForParty, readings, answer: answerTo(index, signature) };
+      const awaitsChange = waiting.includes(signature);
+      return {
+        ...signature,
+        ...paper,
+        isForParty,
+        awaitsChange,
+        readings,
+        answer: answerTo(index, signature),
+      };
     });
     const now = current[index] as Reading;
     const result = await checkParty(decide, judged, {
@@ -273,6 +320,7 @@ export const checkSignatures = async (deps: CheckDeps, checked: Checked): Promis
     parties,
     rejections: signatures.map((_, index) => rejectionOf(parties, index)),
     completedAt: ends.length === parties.length ? new Date(Math.max(...ends)) : null,
+    awaitsChange: waiting.length > 0,
     acts: actsOf(checked, parties),
     conditionalSigners: parties.flatMap(({ toReview: people = [] }, party) =>
       people.length > 0 ? [{ party, people }] : [],

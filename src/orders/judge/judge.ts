@@ -111,7 +111,7 @@ const withCheck = (before: OrderChange, order: Case, check: SignatureCheck): Ord
     sufficient: completedAt !== null,
     completions,
   }));
-  const change = { ...withRejections(before, order, rejections), checks };
+  const change = { ...withRejections(before, order, rejections), ...whileAwaiting(order, check), checks };
   const signatures = countedSignatures(order, rejections);
 
   if (endedAt) {
@@ -124,6 +124,15 @@ const withCheck = (before: OrderChange, order: Case, check: SignatureCheck): Ord
   const missing = missingSigners(actsOf(order.order.request), checks);
   return isNews ? withEvent(change, { type: 'partially_signed', signatures, missing }, order) : change;
 };
+
+const awaitedChangeMs = 5 * 60_000;
+
+/**
+ * Keeps a recheck scheduled while a signature awaits a pending change. The end of the proposal makes it due at once,
+ * so the delay matters only if that happens during this check.
+ */
+const whileAwaiting = ({ at }: Case, { awaitsChange }: SignatureCheck): Pick<OrderChange, 'recheckAt'> =>
+  awaitsChange ? { recheckAt: new Date(+at + awaitedChangeMs) } : {};
 
 type Progress = { change: OrderChange; check: SignatureCheck | null };
 
@@ -259,7 +268,7 @@ const judgeSigned = async (deps: JudgeDeps, before: OrderChange, order: Case): P
   const rejections = order.signatures.map(({ rejection }, index) =>
     rejection === 'unconfirmed' ? (check.rejections[index] as RejectionReason | null) : rejection,
   );
-  let change = withRejections(before, order, rejections);
+  let change: OrderChange = { ...withRejections(before, order, rejections), ...whileAwaiting(order, check) };
   if (hasErasedSigner(order)) return change;
 
   if (haveCountedChanged(order, rejections)) {

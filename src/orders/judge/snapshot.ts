@@ -1,3 +1,4 @@
+import type { PendingChange } from '../../mandates/mandates.ts';
 import type { EvidenceItem, OrderFacts } from '../decide/facts.ts';
 import type { LimitUse } from '../decide/period-limits.ts';
 import type { ReviewRecord } from '../decide/review/records.ts';
@@ -57,6 +58,8 @@ export type OrderSnapshot = {
   /** Oldest first. Like `evidence`, it is loaded only if there are signatures to judge. */
   decisions: PastDecision[];
   evidence: EvidenceItem[];
+  /** The mandate records that have a pending change. Loaded only if there are signatures that would await one. */
+  pendingRecords: string[];
 };
 
 export type Moment = { at: Date; facts: Sources<OrderFacts> };
@@ -70,10 +73,15 @@ export type ReportedSignature = StoredSignature &
     moments?: Moment[];
   };
 
+/** A pending change, with what the sources of powers would say now if it were approved. */
+export type Proposal = PendingChange & { facts: OrderFacts };
+
 /** A snapshot, with what the sources of powers say now (`facts`) and said at each signature. */
 export type GatheredOrder = Omit<OrderSnapshot, 'signatures'> & {
   facts: OrderFacts;
   signatures: readonly ReportedSignature[];
+  /** The pending changes that signatures must await. */
+  proposals?: readonly Proposal[];
 };
 
 /** The usage of limits per period at the time of a signature, for one version of the powers. */

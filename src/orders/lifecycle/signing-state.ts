@@ -1,6 +1,6 @@
 import type { Verdict } from '../../quorum/contract.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
-import type { FailureReason, WaitCause } from '../model.ts';
+import type { FailureReason, OrderTerms, WaitCause } from '../model.ts';
 import { conflict } from '../problems.ts';
 import type { AnnouncedRequest } from './messages.ts';
 import type { OrderState } from './states.ts';
@@ -93,6 +93,15 @@ export type SigningRow = {
 export const isOutdated = ({ stableUntil, chargedAt }: SigningRow, now: Date): boolean =>
   (stableUntil !== null && now >= stableUntil) ||
   (chargedAt !== null && dayInBrazil(chargedAt) < dayInBrazil(now));
+
+/** Returns the deadline that an order gets with its first quorum. */
+export const firstDeadline = (
+  { signingDeadline, signingLimitSeconds }: OrderTerms,
+  decidedAt: Date,
+): Date | null => {
+  if (signingDeadline) return new Date(signingDeadline);
+  return signingLimitSeconds ? new Date(+decidedAt + signingLimitSeconds * 1_000) : null;
+};
 
 /** True from the deadline on, even before housekeeping has recorded the expiry. */
 export const isOverdue = ({ deadline }: Pick<SigningRow, 'deadline'>, now: Date): boolean =>

@@ -33,6 +33,7 @@ type Events = {
   signed: { endedAt: Date; signatures: CountedSignature[]; charged: readonly string[] };
   withdrawn: { cause: WithdrawalCause; reason: string | null };
   expired: { endedAt: Date };
+  extended: { previousDeadline: Date; deadline: Date; reason: string | null };
   /** A further signature counts for an order that is already signed. */
   signatures_changed: { signatures: CountedSignature[] };
   signatures_rechecked: { areSufficient: boolean };
@@ -45,12 +46,14 @@ export type OrderEvent<Type extends keyof Events = keyof Events> = {
 /** What is stored and sent together with the next state. */
 export type Effects = {
   /** The entry in the order's timeline, and its action in the audit trail. */
-  entry?: { type: string; action: string; detail?: Record<string, unknown> };
+  entry?: { type: string; action: string; detail?: Record<string, unknown>; audited?: object };
   message?: { type: `envelope.${string}`; fields: object };
   /** `pending` sends whatever the next state calls for: requests to sign, or notices of a hold. */
   notices?: 'pending' | 'order_withdrawn' | 'order_expired';
   /** The signing ends, and the order's limits are released except for the people in `charged`. */
   ending?: { at: Date; charged: readonly string[] };
+  /** The new signing deadline. */
+  deadline?: Date;
   /** The order ends before its first decision. */
   failure?: 'cancelada' | 'abandoned';
   /** The decision to show during a hold. Null shows the last one with a quorum; undefined changes nothing. */
@@ -237,6 +240,19 @@ const transitions: { [Type in keyof Events]: Rule<OrderEvent<Type>> } = {
       message: { type: 'envelope.expired', fields: { signingState: 'expired', endedAt } },
       notices: 'order_expired',
     }),
+  },
+
+  extended: {
+    from: openStates,
+    to: (order, { previousDeadline, deadline, reason }) => {
+      const dates = { previousDeadline, deadline };
+      return {
+        next: order,
+        deadline,
+        entry: { type: 'extended', action: 'order.extend', detail: { ...dates, reason }, audited: dates },
+        message: { type: 'envelope.extended', fields: { signingState, ...dates } },
+      };
+    },
   },
 
   signatures_changed: {

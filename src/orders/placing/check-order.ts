@@ -17,6 +17,7 @@ import { mortgage } from '../decide/party-act.ts';
 import type { OrdersDeps } from '../dependencies.ts';
 import type { OrderTerms } from '../model.ts';
 import { partnerUnavailableProblem, refused, unconfirmedProblem } from '../problems.ts';
+import { checkDeadline } from '../request/deadline.ts';
 import { type ReadOrder, readOrder, type ThreadResult } from '../request/read-order.ts';
 import type { OrderRequest } from '../request/request.ts';
 import { checkStandards } from '../request/standards.ts';
@@ -71,7 +72,7 @@ export type AcceptedOrder = { request: OrderRequest; terms: OrderTerms; limitSec
  * Parses a request body and validates it against the area's standards. All violations are reported together.
  */
 export const checkOrder = async (
-  { db, partners, callbackProblem }: OrdersDeps,
+  { db, partners, callbackProblem, clock }: OrdersDeps,
   caller: Caller,
   body: unknown,
 ): Promise<AcceptedOrder> => {
@@ -86,7 +87,17 @@ export const checkOrder = async (
   violations.push(...declared);
   const unreachable = request.callbackUrl && callbackProblem?.(request.callbackUrl, [request.areaId]);
   if (unreachable) violations.push({ pointer: '/callbackUrl', code: 'callback_url', message: unreachable });
+
+  const now = clock();
+  const own =
+    request.signingDeadline === undefined
+      ? undefined
+      : checkDeadline(request.signingDeadline, parameters.value ?? {}, { start: now, earliest: now });
+  violations.push(...(own?.violations ?? []));
   if (violations.length > 0 || parameters.value === null) throw refused(violations, omitted);
+
+  // A decision after the signing deadline would be of no use.
+  const secondsLeft = own ? (+own.deadline - +now) / 1_000 : Infinity;
   const accepted = request as OrderRequest;
   return {
     request: accepted,
@@ -96,13 +107,14 @@ export const checkOrder = async (
       ...furtherTerms(accepted, parameters.value, domains.value),
       ...ownDebtTerms(accepted, parameters.value),
       powerName: nameOf(domains.value.powers, accepted.power),
+      ...(own && { signingDeadline: own.deadline.toISOString() }),
       howToSign: {
         platform: nameOf(domains.value.platforms, accepted.platform),
         method: nameOf(domains.value.signatureMethods, accepted.signatureMethod),
         areaUrl: parameters.value.signingUrl,
       },
     },
-    limitSeconds: parameters.value.undeterminedLimitSeconds,
+    limitSeconds: Math.min(parameters.value.undeterminedLimitSeconds, secondsLeft),
   };
 };
 
@@ -162,6 +174,7 @@ export const termsOf = (
     draftRetentionDays: parameters.draftRetentionDays,
     notifyParticipants: parameters.notifyParticipants,
     refusalEmail: parameters.refusalEmail,
+    ...(parameters.awaitPendingChanges && { awaitPendingChanges: true }),
     ...(parameters.signingLimitSeconds ? { signingLimitSeconds: parameters.signingLimitSeconds } : {}),
     consultsPowers: power?.consultsPowers ?? false,
     guarantee: power?.guarantee ?? 'fianca',

@@ -41,7 +41,7 @@ export const signingSchema = z
     deadline: instant
       .nullable()
       .describe(
-        'When the order expires; null if its area sets no deadline, or during a hold caused by an upgrade.',
+        'When the order expires; null if neither it nor its area sets a deadline, or during a hold caused by an upgrade.',
       ),
     endedAt: instant
       .nullable()
@@ -233,4 +233,13 @@ export const signingMessages = [
       description:
         'A term or rule in the decision has begun or ended. Call `revalidate` before asking anybody to sign.',
     }),
+  z
+    .object({
+      type: z.literal('envelope.extended'),
+      ...messageHead,
+      signingState: z.literal('awaiting_signatures'),
+      previousDeadline: instant,
+      deadline: instant,
+    })
+    .meta({ title: 'OrderExtended' }),
 ] as const;

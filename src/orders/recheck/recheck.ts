@@ -1,4 +1,5 @@
 import { recallOrder } from '../../archive/archive.ts';
+import { readPendingChanges } from '../../mandates/mandates.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import type { Store } from '../../platform/store/store.ts';
 import type { AssemblyDeps } from '../assembly/assembly.ts';
@@ -19,6 +20,7 @@ import { finishRecheck } from '../store/recheck-queue.ts';
 import { commitChange, writeChange } from '../store/write-change.ts';
 import { replayDecision } from './earlier-release.ts';
 import { withLimitUsage } from './limit-usage.ts';
+import { gatherProposals, recordsBehind } from './proposals.ts';
 import { gatherSignatureFacts } from './signature-facts.ts';
 
 export type RecheckDeps = Pick<
@@ -96,7 +98,15 @@ const gather = async (
   const signatures =
     facts.missing.length > 0 ? [] : await gatherSignatureFacts(deps, { ...snapshot, current: facts, call });
 
-  return { ...snapshot, facts, signatures, replay };
+  const { pendingRecords } = snapshot;
+  const own = pendingRecords.length > 0 ? recordsBehind(snapshot, facts.evidence) : [];
+  const changes = await readPendingChanges(
+    deps.db,
+    own.filter((name) => pendingRecords.includes(name)),
+  );
+  const proposals = await gatherProposals(deps, changes, { order, facts, call });
+
+  return { ...snapshot, facts, signatures, proposals, replay };
 };
 
 /** Nothing is locked while an order is judged, except the limits per period of the `limited` companies. */

@@ -10,6 +10,7 @@ import { isStorableText } from '../../shared/storable-text.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { violation } from '../../shared/wording/violations/violations.ts';
+import { deadlineSchema } from './deadline.ts';
 
 const text = (max: number) => z.string().min(1).max(max);
 /** Areas, platforms, signature methods and powers are named by keys. */
@@ -147,6 +148,9 @@ export const orderRequestSchema = z.strictObject({
   signing: optional(z.array(signing).max(101).overwrite(withPlainDocuments)),
   signers: optional(z.array(cpf).min(1).max(500)).describe(
     'CPFs of the intended signers, for all parties. Only they are asked to sign, and a party with no combination among them has no quorum. Default: everyone who is in a combination.',
+  ),
+  signingDeadline: optional(deadlineSchema).describe(
+    "The last day to sign, in São Paulo, or an RFC 3339 timestamp, within the area's `maxSigningDeadlineDays`. Default: the area's deadline.",
   ),
   callbackUrl: optional(z.url({ protocol: /^https?$/ }).max(2_000)),
   signingUrl: optional(signingUrl).describe(

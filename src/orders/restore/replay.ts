@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { type Backlog, entriesOf } from '../../platform/journal/replay.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
 import { type Ended, endAgain, endedEntry, type ReplayDeps, stateOf } from './endings.ts';
+import { extendAgain } from './extensions.ts';
 import { restoreUses, usesEntry } from './limit-uses.ts';
 import { listLostEvidence } from './lost-evidence.ts';
 import { removeSignaturesAgain } from './removed-signatures.ts';
@@ -18,12 +19,12 @@ const lostText = (ended: Ended | undefined, usesLimits: boolean): string => {
 };
 
 /**
- * Reapplies removals of signatures, order endings and limit usage from the journal. Returns what was reapplied, and
+ * Reapplies removals of signatures, extensions, order endings and limit usage from the journal. Returns what was reapplied, and
  * the orders, files and signatures that were lost. Idempotent. Erasures must be reapplied afterwards.
  */
 export const replayOrders = async (deps: ReplayDeps, backlog: Backlog): Promise<Undone[]> => {
-  // Removals come first, since an order that has ended keeps its signatures.
-  const undone = await removeSignaturesAgain(deps.db, backlog);
+  // Removals and extensions come first, since an order that has ended keeps its signatures and deadline.
+  const undone = [...(await removeSignaturesAgain(deps.db, backlog)), ...(await extendAgain(deps, backlog))];
   // If the journal records several endings for an order, keep the first. Any later ending was written during
   // or before a previous reconciliation.
   const endings = new Map(

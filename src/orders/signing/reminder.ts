@@ -18,18 +18,22 @@ import { withoutDeparted } from './departed.ts';
 /** Minimum time between an order's last notification and a reminder, however many people request one. */
 const pauseMinutes = 10;
 
-/** The number of the next reminder. @throws Problem `conflict` if people were notified too recently */
-const nextRound = async (db: Db, orderKey: string, now: Date): Promise<number> => {
+/** Returns the number of the next reminder, and when people were last notified. An extension counts as a reminder. */
+export const nextRound = async (db: Db, orderKey: string): Promise<{ round: number; last: Date | null }> => {
   // Ignore notifications sent to the bank department (area), because the company's people did not receive
   // them.
   const { rows } = await db.query<{ round: number; last: Date | null }>(
     `SELECT count(*)::int + 1 AS round, greatest(max(data_evento),
        (SELECT max(enviada_em) FROM notificacoes WHERE envelope_id = $1 AND destinatario <> 'area')) AS last
-     FROM eventos_envelope WHERE envelope_id = $1 AND tipo_evento = 'reminded'`,
+     FROM eventos_envelope WHERE envelope_id = $1 AND tipo_evento IN ('reminded', 'extended')`,
     [orderKey],
   );
-  const { round = 1, last = null } = rows[0] ?? {};
-  if (!last || now.getTime() - last.getTime() >= pauseMinutes * 60_000) return round;
+  return rows[0] ?? { round: 1, last: null };
+};
+
+/** @throws Problem `conflict` if people were notified too recently */
+const assertPause = (last: Date | null, now: Date): void => {
+  if (!last || now.getTime() - last.getTime() >= pauseMinutes * 60_000) return;
   throw conflict(
     'notified_recently',
     `People were notified at ${last.toISOString()}. Try again ${pauseMinutes} minutes after that.`,
@@ -68,7 +72,9 @@ export const remind = async (deps: CertifyingDeps, reader: Reader, orderKey: str
     if (people.length === 0)
       throw conflict('nobody_to_notify', 'No representative can sign or fix what prevents the quorum.');
     const at = deps.clock();
-    const round = await nextRound(tx, orderKey, at);
+    const { round, last } = await nextRound(tx, orderKey);
+    assertPause(last, at);
+
     await recordEvent(tx, order, {
       type: 'reminded',
       action: 'order.remind',

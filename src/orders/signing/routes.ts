@@ -13,6 +13,8 @@ import { orderKeyParams, orderSchema } from '../view/schema.ts';
 import type { OrderView } from '../view/view.ts';
 import { reportLanes } from './costly-reports.ts';
 import { declineOrder, declineSchema } from './decline.ts';
+import { extendOrder, extensionSchema } from './extension.ts';
+import { findPendingChanges, pendingChangesSchema } from './pending-changes.ts';
 import { remind } from './reminder.ts';
 import { reportSignatures, signatureReportSchema } from './signatures.ts';
 import { withdrawOrder } from './withdrawal.ts';
@@ -138,11 +140,39 @@ const addEndings = (app: Parameters<Routes>[0], deps: CertifyingDeps): void => {
   );
 };
 
+const addFollowUps = (app: Parameters<Routes>[0], deps: CertifyingDeps): void => {
+  app.post(
+    '/v1/orders/:orderKey/extend',
+    operation('orders:write', {
+      ...onOrder,
+      body: extensionSchema,
+      operationId: 'extendOrder',
+      problems: [...problems, 'partner-unavailable'],
+      summary: "Extend an open order's signing deadline",
+      description:
+        "Up to the area's `maxSigningDeadlineDays` after the first decision. Signatures are kept, and those who have not signed are told. Repeating the request changes nothing.",
+    }),
+    async (request) => extendOrder(deps, readerOf(deps, request), request.params.orderKey, request.body),
+  );
+  app.get(
+    '/v1/orders/:orderKey/pending-changes',
+    operation('orders:read', {
+      params: orderKeyParams,
+      response: { 200: pendingChangesSchema },
+      operationId: 'listOrderPendingChanges',
+      problems: ['order-archived', 'too-much-work', 'partner-unavailable'],
+      summary: "List the proposed changes that would take a power from an open order's signers",
+    }),
+    async (request) => findPendingChanges(deps, readerOf(deps, request), request.params.orderKey),
+  );
+};
+
 /** The routes of an order after its verdict: reminders, signatures, withdrawal and new decisions. */
 export const signingRoutes =
   (deps: CertifyingDeps): Routes =>
   (app) => {
     addEndings(app, deps);
+    addFollowUps(app, deps);
     app.post(
       '/v1/orders/:orderKey/remind',
       operationsOf('desk')(

@@ -32,6 +32,7 @@ const headRow = (
   contradictedAt: order.contradictedAt,
   lapsesAt: order.lapsesAt,
   endedAt: effects?.ending?.at,
+  deadline: effects?.deadline,
   failure: effects?.failure,
   keepsParties: effects?.heldParties === undefined,
   heldParties: effects?.heldParties,
@@ -62,7 +63,7 @@ const headSql = `
     SELECT t.* FROM settings, json_to_recordset((SELECT $2::json)) AS t (n int, key text, revision int, "hasEnded" boolean,
       "mandateVersions" jsonb, at timestamptz, author text, "hasEvent" boolean, outcome text, hold jsonb,
       "contradictedAt" timestamptz, "lapsesAt" timestamptz, "endedAt" timestamptz, failure text, "keepsParties" boolean,
-      "heldParties" json, people int, release text, "forbidsRollback" boolean)
+      "heldParties" json, deadline timestamptz, people int, release text, "forbidsRollback" boolean)
     WHERE NOT EXISTS (SELECT FROM unnest(ARRAY(SELECT jsonb_object_keys(t."mandateVersions"))) AS cnpj
       WHERE (t."mandateVersions"->cnpj)::int < (SELECT versao FROM mandatos WHERE tipo = 'companies' AND chave = cnpj))
   ), with_event AS (
@@ -70,7 +71,7 @@ const headSql = `
       desfecho_assinatura = t.outcome, desfecho_em = coalesce(t."endedAt", desfecho_em),
       suspensao = t.hold || jsonb_strip_nulls(jsonb_build_object('secondsLeft', ${secondsLeftSql})),
       prazo_assinatura = CASE WHEN ${secondsLeftSql} IS NULL
-        THEN coalesce(prazo_assinatura, t.at + make_interval(secs => (suspensao->>'secondsLeft')::float8)) END,
+        THEN coalesce(t.deadline, prazo_assinatura, t.at + make_interval(secs => (suspensao->>'secondsLeft')::float8)) END,
       contradita_em = t."contradictedAt", vence_em = t."lapsesAt",
       decisao_suspensa = CASE WHEN t."keepsParties" THEN decisao_suspensa ELSE t."heldParties" END,
       motivo_espera = CASE t.hold->>'reason' WHEN 'needs_review' THEN 'needs_review' END, parceiro_esperado = NULL,

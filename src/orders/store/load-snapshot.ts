@@ -1,3 +1,4 @@
+import { pendingRecordsSql } from '../../mandates/mandates.ts';
 import { batched } from '../../platform/postgres/coalesce.ts';
 import { type Db, prepared, unnestBatch } from '../../platform/postgres/pool.ts';
 import type { OrderSnapshot, PastDecision, StoredSignature } from '../judge/snapshot.ts';
@@ -9,7 +10,10 @@ import { type OrderRow, orderRowColumns, parseOrderRow } from './orders.ts';
 import { signatureColumns } from './signatures.ts';
 import { hasSignaturesSql, signingRowColumns, signingTables } from './signing.ts';
 
-type Details = Pick<OrderSnapshot, 'decidedAt' | 'inputs' | 'participants' | 'declineReason' | 'evidence'> & {
+type Details = Pick<
+  OrderSnapshot,
+  'decidedAt' | 'inputs' | 'participants' | 'declineReason' | 'evidence' | 'pendingRecords'
+> & {
   signatures: InJson<StoredSignature>[];
   decisions: InJson<PastDecision>[];
 };
@@ -50,6 +54,9 @@ const detailColumns = selectList<Details>({
   declineReason: `(SELECT v.detalhe->>'reason' FROM eventos_envelope v
     WHERE v.envelope_id = e.envelope_id AND v.tipo_evento = 'declined' ORDER BY v.sequencia DESC LIMIT 1)`,
   signatures: signaturesSql,
+  pendingRecords: forSignatures(
+    `to_json(CASE WHEN e.parametros ? 'awaitPendingChanges' THEN ${pendingRecordsSql} ELSE '{}' END)`,
+  ),
   decisions: forSignatures(decisionsSql),
   evidence: forSignatures(evidenceSql('v.envelope_id = e.envelope_id')),
 });
@@ -65,7 +72,17 @@ const snapshotsSql = prepared(
 const dateOrNull = (text: string | null): Date | null => (text === null ? null : new Date(text));
 
 const parseSnapshot = ({ n: _, order, answers, reviews, ...row }: SnapshotRow): OrderSnapshot => {
-  const { decidedAt, inputs, participants, declineReason, signatures, decisions, evidence, ...signing } = row;
+  const {
+    decidedAt,
+    inputs,
+    participants,
+    declineReason,
+    signatures,
+    decisions,
+    evidence,
+    pendingRecords,
+    ...signing
+  } = row;
 
   return {
     ...parseOrderRow({ order, answers, reviews }),
@@ -74,6 +91,7 @@ const parseSnapshot = ({ n: _, order, answers, reviews, ...row }: SnapshotRow): 
     inputs,
     participants,
     declineReason,
+    pendingRecords,
     signatures: signatures.map((one) => ({
       ...one,
       signedAt: new Date(one.signedAt),

@@ -154,7 +154,8 @@ const outcomesSql = prepared(
       data_atualizacao = o.em, atualizado_por = 'lastro',
       decidido_em = CASE WHEN o.status_envelope IN ('concluido', 'falha') THEN o.em END,
       prazo_assinatura = CASE WHEN o.status_envelope = 'concluido'
-        THEN o.em + make_interval(secs => (e.parametros->>'signingLimitSeconds')::float8) END,
+        THEN coalesce((e.parametros->>'signingDeadline')::timestamptz,
+          o.em + make_interval(secs => (e.parametros->>'signingLimitSeconds')::float8)) END,
       excluir_em = CASE WHEN o.status_envelope IN ('concluido', 'falha')
         THEN o.em + make_interval(days => (e.parametros->>'evidenceRetentionDays')::int) END
     FROM limite, json_to_recordset($2::json) AS o (n int, envelope_id text, status_envelope text,

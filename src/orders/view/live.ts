@@ -20,6 +20,7 @@ const changing = [
   'order.signed',
   'order.withdraw',
   'order.expire',
+  'order.extend',
 ];
 
 /** Maximum changes sent individually in one poll. Beyond this, clients are only told that there are many. */

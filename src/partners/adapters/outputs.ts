@@ -21,6 +21,10 @@ const text = z.string().nullable();
 const instant = z.iso.datetime({ offset: true });
 const whole = z.int().min(0);
 const days = whole.max(36_500);
+const signingSeconds = z
+  .int()
+  .min(1)
+  .max(36_500 * 86_400);
 // Reject punctuated CPFs and CNPJs: they would match nobody, and be misread as "not an operator" or "unknown
 // person".
 const cpf = z
@@ -86,10 +90,9 @@ const area = z.strictObject({
   maxRepresentatives: whole.min(1),
   evidenceMaxAgeSeconds: whole,
   undeterminedLimitSeconds: whole.min(1),
-  signingLimitSeconds: whole
-    .min(1)
-    .max(36_500 * 86_400)
-    .optional(),
+  signingLimitSeconds: signingSeconds.optional(),
+  maxSigningLimitSeconds: signingSeconds.optional(),
+  awaitPendingChanges: z.boolean().optional(),
   draftRetentionDays: days,
   evidenceRetentionDays: days,
   signingUrl: signingUrl.optional(),

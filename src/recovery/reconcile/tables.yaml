@@ -14,7 +14,7 @@ reapplied:
   assinaturas: [desk.signature-removed, desk.signature]
   direitos_retirados: [access.withdrawal]
   emails: [person.erasure]
-  envelopes: [desk.ended, desk.placed, person.erasure]
+  envelopes: [desk.ended, desk.extended, desk.placed, person.erasure]
   erased_records: [privacy.erased-records]
   erasure_receipts: [privacy.receipt]
   erasure_returns: [privacy.return]

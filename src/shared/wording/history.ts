@@ -1,5 +1,6 @@
 // The Portuguese phrases of an order's history, which the portal and reports share.
 
+import { timeInBrazil } from '../brazil-time.ts';
 import { dayWords } from './formats.ts';
 
 /** The names of the partner systems in Portuguese. */
@@ -24,6 +25,7 @@ const byPerson: Readonly<Record<string, string>> = {
   document_confirmed: 'confirmou que o PDF é o contrato da ordem',
   document_accepted: 'revisou e aceitou o PDF assinado',
   document_rejected: 'recusou o PDF assinado',
+  extended: 'prorrogou o prazo',
   reminded: 'pediu um aviso',
   declined: 'avisou que uma pessoa não vai assinar',
 };
@@ -79,6 +81,8 @@ export const eventWords = ({ type, who, signer, detail }: Event): string | undef
       : `O sistema de ${systemNames[text('partner')] ?? 'um parceiro'} não respondeu; nova tentativa marcada`;
   if (type === 'signatures_reported')
     return `${who} informou ${detail['count'] === 1 ? 'uma assinatura' : `${detail['count']} assinaturas`}`;
+  if (type === 'extended' && text('deadline'))
+    return `${who} ${byPerson[type]} até ${timeInBrazil.format(new Date(text('deadline')))}`;
   if (type === 'declined' && signer) return `${who} avisou que ${signer} não vai assinar`;
   if (type === 'signature_corrected') {
     const [from, to] = ['from', 'to'].map((name) => dayWords(text(name)));
