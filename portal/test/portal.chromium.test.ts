@@ -18,6 +18,7 @@ import { dutyByKeyboardTests, orderByKeyboardTests } from './chromium/keyboard.t
 import { laboratoryTests } from './chromium/laboratory.ts';
 import { layoutTests } from './chromium/layout.ts';
 import { newOrderTests } from './chromium/new-order.ts';
+import { orderPageTests } from './chromium/order-page.ts';
 import { orderSheetTests } from './chromium/order-sheet.ts';
 import { orderTests } from './chromium/orders.ts';
 import { pageTests } from './chromium/pages.ts';
@@ -66,6 +67,7 @@ describe.skipIf(missing !== undefined)(
     groundTests();
     instrumentTests();
     todayTests();
+    orderPageTests();
     // Late, so that the pages show what the other tests stored.
     layoutTests();
     // Late, because it starts alert evaluation, which adds load.

@@ -8,7 +8,6 @@ import {
 } from '../../../src/shared/wording/history.ts';
 import { date } from '../format.ts';
 import { together } from './decision.ts';
-import { partner, upperFirst } from './words.ts';
 
 export type Line = { readonly at: string; readonly text: string; readonly reason?: string };
 
@@ -23,23 +22,6 @@ const eventLine = (
   const reason = reasonGiven({ type, detail });
 
   return text === undefined ? null : { at, text, ...(reason && { reason }) };
-};
-
-/**
- * Returns the lines of an order's history for partner responses, grouped by minute. Responses fetched while
- * the order was being simulated, before it was created, are dated at its creation.
- */
-const answerLines = ({ evidence, timeline, createdAt }: Order): Line[] => {
-  const first = timeline[0]?.at ?? createdAt;
-  const answers = evidence.map((one) => ({
-    at: [first, one.receivedAt].toSorted()[1] ?? first,
-    system: partner[one.partner] ?? one.partner,
-  }));
-  return [...Map.groupBy(answers, ({ at }) => at.slice(0, 16)).values()].map((all) => {
-    const systems = together([...new Set(all.map(({ system }) => system))]);
-    const isOne = systems === partner['registry'];
-    return { at: all[0]?.at ?? '', text: `${upperFirst(systems)} ${isOne ? 'respondeu' : 'responderam'}` };
-  });
 };
 
 /** Returns history lines for the notifications sent, grouped by minute, template and channel. */
@@ -79,6 +61,5 @@ export const historyOf = (order: Order): Line[] =>
   [
     ...signatureLines(order),
     ...order.timeline.flatMap((event) => eventLine(order, event) ?? []),
-    ...answerLines(order),
     ...notificationLines(order),
   ].toSorted((one, other) => one.at.localeCompare(other.at));

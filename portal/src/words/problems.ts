@@ -92,6 +92,7 @@ const byReason: Record<string, Words> = {
     title: 'Um id do arquivo é de outra pessoa',
     advice: 'Troque os ids no arquivo para importar uma cópia.',
   },
+  no_deadline: { title: 'Esta ordem não tem prazo correndo' },
   notified_recently: { title: 'Já houve um aviso há menos de 10 minutos' },
 };
 

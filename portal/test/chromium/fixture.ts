@@ -309,13 +309,13 @@ const wrong = async ({ width, colorScheme }: Look, withAxe: boolean): Promise<st
  * wide light one. axe is slow, so it runs on only two calls in four. In the `crash` suite, every call runs
  * axe in all four combinations of width and colour scheme.
  */
-export const inaccessible = async (): Promise<string[]> => {
-  const withAxe = isCrashSuite || calls % 4 < 2;
+export const inaccessible = async ({ isThorough = isCrashSuite } = {}): Promise<string[]> => {
+  const withAxe = isThorough || calls % 4 < 2;
   const turn = ++calls % 2;
   const found: string[] = [];
   if (process.env.SCREENSHOTS)
     await page.screenshot({ path: join(process.env.SCREENSHOTS, `${calls}.png`), fullPage: true });
-  for (const look of isCrashSuite ? looks : looks.slice(turn, turn + 1))
+  for (const look of isThorough ? looks : looks.slice(turn, turn + 1))
     found.push(...(await wrong(look, withAxe)));
   await page.setViewportSize({ width: wide, height: 800 });
   return found;

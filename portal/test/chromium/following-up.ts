@@ -27,7 +27,7 @@ export const followUpTests = (): void => {
 
     await page.getByRole('heading', { name: '1 de 2 assinaturas' }).waitFor();
     const mark = (name: string) =>
-      page.getByRole('rowheader', { name }).getByRole('img').getAttribute('aria-label');
+      page.getByRole('listitem').filter({ hasText: name }).getByRole('img').getAttribute('aria-label');
     expect([await mark('Bruno Teixeira'), await mark('Ana Beatriz')]).toEqual([
       'Assinou',
       'Ainda não assinou',

@@ -9,50 +9,39 @@ import { isCrashSuite } from '../../../test/services/runner/times.ts';
 import { as, button, desk, go, heading, inaccessible, link, page, verdict } from './fixture.ts';
 import { combinationsIn } from './signer-lines.ts';
 
-/** Returns the signer combinations shown on the page, and the people marked as signers. */
+/** Returns the signer combinations that the page states as rules, and the people marked as signers. */
 const shownSigners = async () => {
-  const { columns, lines, ticked } = await page.evaluate(() => {
-    const nameIn = (row: Element): string =>
-      row.querySelector('.person > span:last-child')?.firstChild?.textContent?.trim() ?? '';
-    const columns = [...document.querySelectorAll('table.signers')].flatMap((table) =>
-      [...table.querySelectorAll('thead .option')].map((_, index) =>
-        [...table.querySelectorAll('tbody tr')]
-          .filter((row) => row.querySelectorAll('.option')[index]?.querySelector('.tick'))
-          .map(nameIn)
-          .sort(),
-      ),
-    );
-    const lines = [...document.querySelectorAll('.combinations li')].map(({ textContent }) => textContent);
-    const ticked = [...document.querySelectorAll('tr:has([aria-label="Ainda não assinou"])')].map(nameIn);
-    return { columns, lines, ticked };
-  });
-
-  return {
-    combinations: [...columns, ...lines.flatMap(combinationsIn)].sort(),
-    ticked: [...new Set(ticked)].sort(),
-  };
-};
-
-/** Checks the headline. One that would only count the combinations may state them instead. */
-const expectHeadline = async (headline: string, combinations: string[][]): Promise<void> => {
   const prefix = /^Podem assinar: /;
-  await verdict(headline).or(verdict(prefix)).waitFor();
+  const sentences = await page.getByText(prefix).allTextContents();
+  const lines = await page.locator('[class*=combinations] li').allTextContents();
+  const ticked = await page.locator('li:has([aria-label="Ainda não assinou"]) strong').allTextContents();
 
-  for (const stated of await verdict(prefix).allTextContents()) {
-    expect(headline).toBe(`Há ${combinations.length} combinações que podem assinar`);
-    expect(combinationsIn(stated.replace(prefix, '')).sort()).toEqual(combinations);
-  }
+  const rules = [
+    ...sentences.map((text) => text.replace(prefix, '').replace(/[;,] [^;,]*garantidor.*/, '')),
+    ...lines,
+  ];
+  return { combinations: rules.flatMap(combinationsIn).sort(), ticked: [...new Set(ticked)].sort() };
 };
 
 const expectSigners = async (order: OrderView, request: object): Promise<void> => {
   await go('/nada');
   await heading('Página não encontrada').waitFor();
   await go(`/ordens/${order.orderKey}`);
-  const combinations = expectedCombinations(order, (request as { signers?: string[] }).signers)
-    .flat()
-    .sort();
-  await expectHeadline(order.presentation.headline, combinations);
-  expect(await shownSigners()).toEqual({ combinations, ticked: [...new Set(combinations.flat())].sort() });
+  await verdict(order.presentation.headline)
+    .or(verdict(/^Podem assinar: /))
+    .waitFor();
+
+  // Each party's combinations are named by its headline, or else stated as rules.
+  const text = (await page.textContent('#root')) ?? '';
+  const expected = expectedCombinations(order, (request as { signers?: string[] }).signers);
+  const asRules = expected.filter((sets, index) => {
+    const { headline = '' } = order.parties[index]?.presentation ?? {};
+    return !text.includes(headline) || !sets.flat().every((name) => headline.includes(name));
+  });
+  expect(await shownSigners()).toEqual({
+    combinations: asRules.flat().sort(),
+    ticked: [...new Set(expected.flat(2))].sort(),
+  });
   expect(
     await page
       .getByText(/pes_|sign_\w+/)
@@ -68,7 +57,7 @@ const decisionTests = (): void => {
     const sample =
       /16 with both|gives a fiança|membership has expired|not sign together|whom the order names|majority of the/;
     await as('Ana Moreira', '/ordens');
-    await link('Aurora Alimentos S.A.').first().waitFor();
+    await heading('Ordens').waitFor();
     for (const { name, request, expect: end } of sandboxCases())
       if (!('status' in end) && (isCrashSuite || sample.test(name)))
         await expectSigners(await desk.decide(request), request);

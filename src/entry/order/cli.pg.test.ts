@@ -65,6 +65,14 @@ it("fails for a stranger's signature, and does not choose among the orders of on
   await expect(order('show CCB-2')).rejects.toThrow('several orders');
 });
 
+it('places an order with its own deadline, and extends it', async () => {
+  const [first, later] = [2, 4].map((days) => new Date(Date.now() + days * 86_400_000).toISOString());
+  const placed = JSON.parse(await order(`${place} --deadline ${first} --json`));
+  const extended = JSON.parse(await order(`extend ${placed.orderKey} ${later} --json`));
+
+  expect([placed.signing.deadline, extended.signing.deadline]).toEqual([first, later]);
+});
+
 it('names the signer who declined', async () => {
   const { orderKey } = JSON.parse(await order(`${place} --json`));
   await desk.call('POST', `/v1/orders/${orderKey}/decline`, { body: { document: '90000000175' } });

@@ -14,6 +14,7 @@ const words: Record<string, string> = {
   'order.cancel': 'Cancelou ordem',
   'order.abandon': 'Abandonou rascunho',
   'order.redecide': 'Decidiu ordem de novo',
+  'order.extend': 'Prorrogou o prazo',
   'order.outdate': 'Registrou decisão vencida',
   'order.hold': 'Suspendeu ordem',
   'order.flag': 'Conferiu de novo ordem assinada',

@@ -29,6 +29,8 @@ const parameterNames: Names = {
   evidenceMaxAgeSeconds: 'Idade máxima das consultas, em segundos',
   decisionDeadlineDays: 'Dias para decidir',
   signingDeadlineDays: 'Dias para assinar',
+  maxSigningDeadlineDays: 'Máximo de dias para assinar',
+  awaitPendingChanges: 'Assinatura aguarda alteração pendente',
   draftRetentionDays: 'Dias de guarda dos rascunhos',
   evidenceRetentionDays: 'Dias de guarda das evidências',
   callbacks: 'Aceita endereço de retorno',

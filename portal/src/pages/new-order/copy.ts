@@ -26,6 +26,7 @@ const duplicateOf = (request: NewOrder): NewOrderState => {
     amount: typeof request.amountCents === 'number' ? amount(request.amountCents) : '',
     contractId: '',
     securesOwnDebt: request.securesOwnDebt ?? undefined,
+    signingDeadline: '',
     requestedBy: request.requestedBy ?? '',
     callbackUrl: '',
     requester: partyOf(request.requester, 0),

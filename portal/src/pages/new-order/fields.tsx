@@ -117,9 +117,21 @@ export const SignatureFields = ({ standards, field }: Fields) => (
 /** Rarely needed fields, collapsed unless one of them has a value. */
 export const MoreFields = ({ state, standards, field }: Fields) => (
   <Part title="Mais opções">
-    <details className="fold plain" open={state.requestedBy !== '' || state.callbackUrl !== ''}>
-      <summary>{standards?.callbackAllowed ? 'Quem pediu e endereço de retorno' : 'Quem pediu'}</summary>
+    <details
+      className="fold plain"
+      open={Boolean(state.signingDeadline || state.requestedBy || state.callbackUrl)}
+    >
+      <summary>
+        {standards?.callbackAllowed ? 'Prazo, quem pediu e endereço de retorno' : 'Prazo e quem pediu'}
+      </summary>
       <div className="columns">
+        <TextField
+          label="Assinar até"
+          type="date"
+          {...field('signingDeadline')}
+          hint="Em branco, vale o prazo da área"
+          required={false}
+        />
         <TextField
           label="CPF de quem pede"
           {...field('requestedBy')}

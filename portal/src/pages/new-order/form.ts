@@ -52,6 +52,7 @@ export type NewOrderState = {
   readonly power: string;
   readonly amount: string;
   readonly contractId: string;
+  readonly signingDeadline: string;
   /** The PDF to be signed. Its file is `stored` with the draft, or is that of the order `orderKey`. */
   readonly contract?: Readonly<{
     name: string;
@@ -81,6 +82,7 @@ export const emptyOrder = (areaId: string): NewOrderState => ({
   power: '',
   amount: '',
   contractId: '',
+  signingDeadline: '',
   requestedBy: '',
   callbackUrl: '',
   requester: { id: 0, type: 'company', document: '' },
@@ -313,6 +315,7 @@ export const orderBody = (
     furtherActs: furtherActs.length > 0 ? furtherActs : undefined,
     securesOwnDebt: asksWhoseDebt(state) ? state.securesOwnDebt : undefined,
     contractId: text(state.contractId),
+    signingDeadline: state.signingDeadline || undefined,
     contract: state.contract && { sha256: state.contract.sha256, length: state.contract.length },
     requestedBy: text(plainDocument(state.requestedBy)),
     callbackUrl: text(state.callbackUrl),

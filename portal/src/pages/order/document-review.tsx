@@ -20,6 +20,7 @@ import {
   reviewWarnings,
   signatureDoubtWords,
 } from '../../words/signed-pdf.ts';
+import styles from './order.module.css';
 import { RejectDocument } from './reject-document.tsx';
 
 type Props = { order: Order; item: SignedDocument; hasContract: boolean };
@@ -194,7 +195,7 @@ const Doubts = ({
       value={chosen.map(String)}
       onChange={(values) => choose(values.map(Number))}
     >
-      <div className="stack signer-choices">
+      <div className={`stack ${styles.choices}`}>
         {[...item.check.signatures.entries()]
           .filter(([index]) => item.reviewable.includes(index))
           .map(([index, signature]) => (

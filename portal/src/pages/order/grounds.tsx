@@ -4,6 +4,8 @@ import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { partyName } from '../../words/words.ts';
 import { documentAddress } from '../companies/links.tsx';
+import styles from './order.module.css';
+import tables from './people.module.css';
 
 type Ground = NonNullable<OrderParty['presentation']['grounds']>[number];
 
@@ -37,11 +39,11 @@ export const Grounds = ({ party }: { party: OrderParty }) => {
       title={party.role === 'guarantor' ? `Origem dos poderes: ${partyName(party)}` : 'Origem dos poderes'}
     >
       {grounds.map(({ company, text, citations }, index) => (
-        <div className="ground" key={`${company} ${String(index)}`}>
+        <div className={styles.ground} key={`${company} ${String(index)}`}>
           <p className="soft">{text}</p>
           {citations.length > 0 && (
             <Table
-              className="ways-table stacked"
+              className={`${tables.explained} stacked`}
               label={text}
               items={citations}
               keyOf={(citation) => String(citations.indexOf(citation))}

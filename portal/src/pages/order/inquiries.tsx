@@ -3,6 +3,7 @@ import { counted, instantInWords, time } from '../../format.ts';
 import { Section } from '../../parts/section.tsx';
 import { Glyph } from '../../parts/state.tsx';
 import { partnerName } from '../../words/words.ts';
+import styles from './order.module.css';
 
 /**
  * Shown while a partner is unavailable: which partners have responded, the retries so far, and the order's
@@ -23,7 +24,7 @@ export const Inquiries = ({ order, waiting }: { order: Order; waiting: NonNullab
   return (
     <>
       <Section title="Consultas desta ordem">
-        <ul className="lines inquiries">
+        <ul className={`lines ${styles.inquiries}`}>
           {[...answered].map(([name, at]) => (
             <li key={name}>
               <Glyph tone="good" label="Respondeu" />

@@ -4,12 +4,16 @@ import IconDots from '@tabler/icons-react/icons/IconDots';
 import { useState } from 'react';
 import type { Order } from '../../../../src/client/openapi.ts';
 import { ApiProblem } from '../../api/problem.ts';
+import { instantInWords } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { Confirm } from '../../parts/confirm.tsx';
-import { AreaField } from '../../parts/field.tsx';
+import { AreaField, TextField } from '../../parts/field.tsx';
+import { FormDialog } from '../../parts/form-dialog.tsx';
 import { ButtonLink } from '../../parts/links.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { partyName } from '../../words/words.ts';
+import { useIsClient } from '../companies/links.tsx';
+import { RecordSignatures } from './papers.tsx';
 import { useRedone } from './redone.tsx';
 
 export const isOpen = ({ status }: Order): boolean => status === 'draft' || status === 'processing';
@@ -109,19 +113,77 @@ const DecideAgain = ({ order: { orderKey }, close }: DialogProps) => {
   );
 };
 
+const Extend = ({ order: { orderKey, signing, remindable }, close }: DialogProps) => {
+  const { call } = useDesk();
+  const [signingDeadline, setDeadline] = useState('');
+  const [reason, setReason] = useState('');
+  const extend = useChange(async () => {
+    await call('POST /v1/orders/{orderKey}/extend', {
+      path: { orderKey },
+      body: { signingDeadline, reason },
+    });
+    close();
+  });
+
+  return (
+    <FormDialog title="Prorrogar o prazo" action="Prorrogar" send={extend} close={close}>
+      <p>
+        As assinaturas já colhidas continuam valendo.
+        {remindable && ' Quem ainda não assinou recebe o novo prazo.'}
+      </p>
+      <TextField
+        label="Assinar até"
+        type="date"
+        pointer="/signingDeadline"
+        required
+        hint={signing?.deadline ? `Prazo atual: ${instantInWords(signing.deadline)}` : undefined}
+        value={signingDeadline}
+        onChange={setDeadline}
+      />
+      <AreaField
+        label="Motivo"
+        hint="Fica no histórico; quem assina não o vê."
+        required={false}
+        maxLength={500}
+        value={reason}
+        onChange={setReason}
+      />
+    </FormDialog>
+  );
+};
+
+const dialogs = {
+  cancel: Cancel,
+  withdraw: Withdraw,
+  decide: DecideAgain,
+  extend: Extend,
+  record: RecordSignatures,
+};
+
 /** The action buttons available in the order's current state. */
 export const OrderActions = ({ order }: { order: Order }) => {
   const { may } = useDesk();
-  const [dialog, setDialog] = useState<'cancel' | 'withdraw' | 'decide' | null>(null);
+  const [dialog, setDialog] = useState<keyof typeof dialogs | null>(null);
   const { orderKey } = order;
   const { mayRedo } = useRedone(order);
-  const close = (): void => setDialog(null);
+  const isStaff = !useIsClient();
+  const mayChange = may('orders:write') && order.signingState === 'awaiting_signatures';
+  const OpenDialog = dialog && dialogs[dialog];
+
   return (
     <>
       {order.waiting?.reason === 'needs_review' && may('orders:review') && (
         <ButtonLink to="/revisao/$orderKey" params={{ orderKey }}>
           Revisar
         </ButtonLink>
+      )}
+      {mayChange && isStaff && (
+        <Button
+          variant={order.presentation.signable ? 'filled' : 'default'}
+          onClick={() => setDialog('record')}
+        >
+          Registrar assinaturas
+        </Button>
       )}
       {order.certificate && (
         <Button component="a" href={`/v1/orders/${orderKey}/document`} target="_blank" variant="default">
@@ -139,7 +201,7 @@ export const OrderActions = ({ order }: { order: Order }) => {
           {mayRedo ? 'Refazer' : 'Duplicar'}
         </ButtonLink>
       )}
-      {may('orders:write') && order.signingState === 'awaiting_signatures' && (
+      {mayChange && (
         <Button variant="default" onClick={() => setDialog('withdraw')}>
           Retirar
         </Button>
@@ -152,6 +214,9 @@ export const OrderActions = ({ order }: { order: Order }) => {
             </ActionIcon>
           </Menu.Target>
           <Menu.Dropdown>
+            {order.signing?.deadline && (
+              <Menu.Item onClick={() => setDialog('extend')}>Prorrogar o prazo</Menu.Item>
+            )}
             {isOpen(order) ? (
               <Menu.Item onClick={() => setDialog('cancel')}>Cancelar ordem</Menu.Item>
             ) : (
@@ -160,9 +225,7 @@ export const OrderActions = ({ order }: { order: Order }) => {
           </Menu.Dropdown>
         </Menu>
       )}
-      {dialog === 'cancel' && <Cancel order={order} close={close} />}
-      {dialog === 'decide' && <DecideAgain order={order} close={close} />}
-      {dialog === 'withdraw' && <Withdraw order={order} close={close} />}
+      {OpenDialog && <OpenDialog order={order} close={() => setDialog(null)} />}
     </>
   );
 };

@@ -5,6 +5,7 @@ import { useAreaNames, useNames } from '../../parts/names.ts';
 import { Panel } from '../../parts/page.tsx';
 import { Facts, Section } from '../../parts/section.tsx';
 import { historyOf } from '../../words/history.ts';
+import styles from './order.module.css';
 
 /** The side panel with an order's facts, history and technical details. */
 export const OrderPanel = ({ order }: { order: Order }) => {
@@ -26,7 +27,7 @@ export const OrderPanel = ({ order }: { order: Order }) => {
         ]}
       />
       <Section title="Histórico">
-        <ol className="history">
+        <ol className={styles.history}>
           {historyOf(order).map(({ at, text, reason }) => (
             <li key={`${at} ${text}`}>
               <time dateTime={at}>{shortInstant(at)}</time>
@@ -38,7 +39,7 @@ export const OrderPanel = ({ order }: { order: Order }) => {
           ))}
         </ol>
       </Section>
-      <details className="fold">
+      <details className={`fold ${styles.details}`}>
         <summary>Detalhes técnicos</summary>
         <Technical name="Número" text={order.orderKey} />
         {order.evidence.map(({ partner, sha256 }) => (
@@ -59,7 +60,7 @@ export const OrderPanel = ({ order }: { order: Order }) => {
 };
 
 const Technical = ({ name, text }: { name: string; text: string }) => (
-  <div className="technical">
+  <div className={styles.technical}>
     <p className="faint">
       {name}{' '}
       <CopyText text={text} done="Copiado" variant="subtle" size="compact-xs">

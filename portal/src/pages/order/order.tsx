@@ -1,4 +1,5 @@
 import { getRouteApi, Link } from '@tanstack/react-router';
+import { money } from '../../../../src/shared/wording/formats.ts';
 import { document } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { ButtonLink } from '../../parts/links.tsx';
@@ -9,20 +10,20 @@ import { Verdict } from '../../parts/state.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { archiveAge } from '../../words/archive-age.ts';
-import { verdictOf } from '../../words/order-state.ts';
 import { partyName } from '../../words/words.ts';
 import { Authorisations } from './authorisations.tsx';
+import { Checklist } from './checklist.tsx';
 import { CompanyLinks } from './company-links.tsx';
 import { Inquiries } from './inquiries.tsx';
+import styles from './order.module.css';
 import { isOpen, OrderActions } from './order-actions.tsx';
 import { OrderPanel } from './order-panel.tsx';
 import { Papers } from './papers.tsx';
-import { PartySection, withRuleHeadline } from './party-section.tsx';
-import { Progress } from './progress.tsx';
+import { PartySection } from './party-section.tsx';
+import { PendingChanges } from './pending-changes.tsx';
 import { Redone } from './redone.tsx';
 import { SignedDocuments } from './signed-documents.tsx';
-import './order.css';
-import { money } from '../../../../src/shared/wording/formats.ts';
+import { orderVerdict } from './who-signs.ts';
 
 const route = getRouteApi('/ordens/$orderKey');
 
@@ -54,7 +55,12 @@ export const OrderPage = () => {
       </Page>
     );
 
-  const verdict = verdictOf(order);
+  const actOf = ({ power, party }: { power: string; party: string }): string => {
+    const guarantor = order.parties.find((one) => one.role === 'guarantor' && one.document === party);
+    return guarantor ? `${nameOf(power)} (${partyName(guarantor)})` : nameOf(power);
+  };
+  const acts = [nameOf(order.power), ...(order.furtherActs ?? []).map(actOf)];
+
   return (
     <Page
       key={orderKey}
@@ -69,7 +75,7 @@ export const OrderPage = () => {
       }
       about={
         <>
-          <span>{nameOf(order.power)}</span>
+          <span>{acts.join(' + ')}</span>
           {order.amountCents !== null && <span>{money(order.amountCents)}</span>}
           <span>{document(order.requester.document)}</span>
           {order.requester.type === 'company' && <CompanyLinks cnpj={order.requester.document} />}
@@ -78,11 +84,14 @@ export const OrderPage = () => {
       actions={<OrderActions order={order} />}
       panel={<OrderPanel order={order} />}
     >
-      <div role="status">
-        <Verdict {...verdict} title={withRuleHeadline(verdict.title, order)} />
+      <div className={styles.summary}>
+        <div role="status">
+          <Verdict {...orderVerdict(order)} />
+        </div>
+        <PendingChanges order={order} />
       </div>
       <Redone order={order} />
-      <Progress order={order} />
+      {order.presentation.signable && <Checklist order={order} />}
       {order.waiting?.reason === 'waiting_partner' && !order.waiting.cause && (
         <Inquiries order={order} waiting={order.waiting} />
       )}

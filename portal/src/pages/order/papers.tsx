@@ -14,6 +14,8 @@ import { Section } from '../../parts/section.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { partyName } from '../../words/words.ts';
 import { useIsClient } from '../companies/links.tsx';
+import styles from './order.module.css';
+import { PendingChanges } from './pending-changes.tsx';
 import {
   checkSignatureForm,
   isCorrection,
@@ -24,36 +26,18 @@ import {
   signersToAsk,
 } from './signature-form.ts';
 
-/**
- * Lists the scans of an order's hand-signed documents, with a button that records the signatures on a scan.
- */
-export const Papers = ({ order }: { order: Order }) => {
-  const { orderKey, signing, signingState } = order;
-  const { may } = useDesk();
-  const [isOpen, setOpen] = useState(false);
+/** Lists the scans of an order's hand-signed documents. */
+export const Papers = ({ order: { orderKey, signing } }: { order: Order }) => {
   const isStaff = !useIsClient();
-  const papers =
-    useApiQuery('GET /v1/orders/{orderKey}/papers', { path: { orderKey }, when: Boolean(signing) && isStaff })
-      .data?.items ?? [];
-  const mayRecord = isStaff && may('orders:write') && signingState === 'awaiting_signatures';
-  if (papers.length === 0 && !mayRecord) return null;
+  const { data } = useApiQuery('GET /v1/orders/{orderKey}/papers', {
+    path: { orderKey },
+    when: Boolean(signing) && isStaff,
+  });
+  if (!data?.items.length) return null;
+
   return (
-    <Section
-      title="Papel assinado"
-      aside={
-        mayRecord && (
-          <Button variant="default" size="xs" onClick={() => setOpen(true)}>
-            Registrar assinaturas
-          </Button>
-        )
-      }
-    >
-      {papers.length === 0 ? (
-        <p className="soft">Se a ordem foi assinada em papel, registre quem assinou e anexe a cópia.</p>
-      ) : (
-        <Documents documents={papers} address={(sha256) => `/v1/orders/${orderKey}/papers/${sha256}`} />
-      )}
-      {isOpen && <RecordSignatures order={order} close={() => setOpen(false)} />}
+    <Section title="Papel assinado">
+      <Documents documents={data.items} address={(sha256) => `/v1/orders/${orderKey}/papers/${sha256}`} />
     </Section>
   );
 };
@@ -64,7 +48,7 @@ type Fields = { form: SignatureForm; change: (part: Partial<SignatureForm>) => v
  * A dialog that records who signed a paper document and when. The server decides whether those signatures
  * count.
  */
-const RecordSignatures = ({ order, close }: { order: Order; close: () => void }) => {
+export const RecordSignatures = ({ order, close }: { order: Order; close: () => void }) => {
   const { call } = useDesk();
   const formId = useId();
   const [form, setForm] = useState<SignatureForm>({ chosen: [], other: '', signedOn: '', file: null });
@@ -121,6 +105,7 @@ const RecordSignatures = ({ order, close }: { order: Order; close: () => void })
       <Violations value={refused}>
         <Form id={formId} send={submit} className="stack">
           {refused.length > 0 ? <FormErrors violations={refused} /> : <FormErrors problem={send.problem} />}
+          <PendingChanges order={order} uncached />
           <p>
             Confira as assinaturas no papel: o registro não pode ser desfeito. Se foram feitas em dias
             diferentes, registre um dia de cada vez. Para corrigir uma data enquanto a ordem não estiver
@@ -131,7 +116,7 @@ const RecordSignatures = ({ order, close }: { order: Order; close: () => void })
             value={[...form.chosen]}
             onChange={(chosen) => change({ chosen })}
           >
-            <div className="stack signer-choices">
+            <div className={`stack ${styles.choices}`}>
               {signersToAsk(order).map(({ document, name }) => (
                 <Checkbox key={document} value={document} label={name} />
               ))}
@@ -160,7 +145,7 @@ const Capacities = ({ order, form, change }: Fields & { order: Order }) =>
       value={[...(form.capacities?.[document] ?? [])]}
       onChange={(chosen) => change({ capacities: { ...form.capacities, [document]: chosen } })}
     >
-      <div className="stack signer-choices">
+      <div className={`stack ${styles.choices}`}>
         {parties.map((party) => (
           <Checkbox
             key={party.document}

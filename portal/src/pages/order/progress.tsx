@@ -5,9 +5,8 @@ import { useAction } from '../../parts/action.ts';
 import { NotifyCompany } from '../../parts/notify-company.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { useDesk } from '../../session/session.tsx';
-import { listed } from '../../words/decision.ts';
-import { isAwaited } from './party-section.tsx';
-import './progress.css';
+import { isAwaited } from './people.tsx';
+import styles from './progress.module.css';
 
 /** How many have signed an order that may be signed now, who is missing, and how to reach them. */
 export const Progress = ({ order }: { order: Order }) => {
@@ -28,7 +27,7 @@ export const Progress = ({ order }: { order: Order }) => {
   );
 
   return (
-    <section className="progress box" aria-label="Andamento das assinaturas">
+    <section className={styles.progress} aria-label="Andamento das assinaturas">
       <div className="section-head">
         <h2>
           {signed.length} de {needed} {needed === 1 ? 'assinatura' : 'assinaturas'}
@@ -43,21 +42,15 @@ export const Progress = ({ order }: { order: Order }) => {
         </div>
       </div>
       <progress aria-hidden value={signed.length} max={needed} />
-      <dl>
-        <dt>Falta</dt>
-        <dd>
-          <strong>{missingText}</strong>
-        </dd>
-        {signed.length > 0 && (
-          <>
-            <dt>{signed.length > 1 ? 'Assinaram' : 'Assinou'}</dt>
-            <dd>{listed(signed.map(({ name }) => name ?? 'pessoa sem nome'))}</dd>
-          </>
-        )}
-      </dl>
+      {/* Until somebody signs, the order's headline says who is missing. */}
+      {signed.length > 0 && (
+        <p>
+          Falta <strong>{missingText}</strong>
+        </p>
+      )}
       {show.problem && <ProblemNotice problem={show.problem} />}
       {unsigned && (
-        <ul className="contacts" aria-label="Contatos de quem não assinou">
+        <ul className={styles.contacts} aria-label="Contatos de quem não assinou">
           {unsigned.map(({ id, name, email, phone }) => (
             <li key={id}>
               <strong>{name}</strong>

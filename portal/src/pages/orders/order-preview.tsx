@@ -13,10 +13,10 @@ import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { Facts, Section } from '../../parts/section.tsx';
 import { Verdict } from '../../parts/state.tsx';
 import { remedyText } from '../../words/decision.ts';
-import { verdictOf } from '../../words/order-state.ts';
 import { actWords, partyName } from '../../words/words.ts';
-import { SignatureGlyph } from '../order/party-section.tsx';
+import { SignatureGlyph } from '../order/people.tsx';
 import { Progress } from '../order/progress.tsx';
+import { orderVerdict } from '../order/who-signs.ts';
 
 /** Shows why an order is in its state and what to do next, without leaving the list. */
 export const OrderPreview = ({
@@ -76,7 +76,7 @@ export const OrderPreview = ({
             <h2 className="who">{partyName(order.requester)}</h2>
             <p className="soft">{actWords(order, nameOf)}</p>
           </div>
-          <Verdict {...verdictOf(order)} />
+          <Verdict {...orderVerdict(order)} />
           <Progress key={order.orderKey} order={order} />
           {ways.length > 0 && (
             <Section title="O que resolve">

@@ -96,6 +96,14 @@ const areaParts: KindSpec['parts'] = {
   Prazos: [
     field('integer', 'decisionDeadlineDays', 'Dias para decidir', { unset: '3' }),
     field('integer', 'signingDeadlineDays', 'Dias para assinar', { unset: 'sem prazo' }),
+    field('integer', 'maxSigningDeadlineDays', 'Máximo de dias para assinar', {
+      unset: 'o mesmo prazo',
+      hint: 'Limita o prazo próprio de uma ordem e as prorrogações.',
+    }),
+    field('flag', 'awaitPendingChanges', 'Assinatura aguarda alteração pendente', {
+      unset: 'não',
+      hint: 'Se uma proposta tira poderes de quem assinou, a assinatura só conta após a decisão.',
+    }),
     field('integer', 'draftRetentionDays', 'Dias de guarda dos rascunhos', { unset: '30' }),
     field('integer', 'evidenceRetentionDays', 'Dias de guarda das evidências', { unset: '3.650' }),
   ],
