@@ -270,7 +270,8 @@ export const checkParty = async (
   // Whoever has signed and awaits a change is listed as missing only if nobody else can complete the party.
   const waiting = new Set(signatures.filter(({ awaitsChange }) => awaitsChange).map(({ person }) => person));
   const signed = signedIn(now.reading, valid);
-  const byOthers = await completionsOf(decide, { ...now, signers: now.signers.difference(waiting) }, signed);
+  const others = new Set([...now.signers].filter((person) => !waiting.has(person)));
+  const byOthers = await completionsOf(decide, { ...now, signers: others }, signed);
   const needsWaiting = byOthers.length === 0 && waiting.size > 0;
   return { ...result, completions: needsWaiting ? await completionsOf(decide, now, signed) : byOthers };
 };

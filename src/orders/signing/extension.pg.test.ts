@@ -6,8 +6,13 @@ import {
   reasonsOf,
   representative,
 } from '../../../test/services/builders/changing-desk.ts';
+import { transaction } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
+import type { SigningRow } from '../lifecycle/signing-state.ts';
+import { replayOrders } from '../restore/replay.ts';
 import { expireOverdue } from '../store/deadlines.ts';
+import { readSigning } from '../store/signing.ts';
+import { applyEvent } from '../store/write-change.ts';
 import type { OrderView } from '../view/view.ts';
 
 const inDays = (days: number): Date => new Date(Date.now() + days * 86_400_000);
@@ -72,4 +77,31 @@ it("a deadline beyond the area's is refused until the setting that the refusal n
 it('an order without a deadline has none to extend', async () => {
   await setArea({});
   expect((await extend(await desk.orderFor(cnpj), inDays(5))).body.reason).toBe('no_deadline');
+});
+
+it('an extension that the database lost is applied again from its journal entry, once', async () => {
+  await setArea({ signingDeadlineDays: 10 });
+  const [previousDeadline, deadline] = [inDays(2), inDays(5)];
+  const order = await desk.orderFor(cnpj, { signingDeadline: previousDeadline });
+
+  const entries = await transaction(desk.db, async (tx) => {
+    const head = (await readSigning(tx, order.orderKey, { lock: true })) as SigningRow;
+    const event = { type: 'extended', previousDeadline, deadline, reason: null } as const;
+    await tx.query('SAVEPOINT backup');
+    await applyEvent(desk.deps, tx, head, event, { author: 'ana', requestId: 'req_1' });
+    const { rows } = await tx.query(
+      "SELECT kind, body, now()::text AS at FROM journal_entries WHERE body->>'order' = $1",
+      [order.orderKey],
+    );
+    await tx.query('ROLLBACK TO backup');
+    return rows;
+  });
+  const replay = () => replayOrders(desk.deps, { entries, segments: [], unreadable: [], head: undefined });
+
+  expect([...(await replay()), ...(await replay())]).toMatchObject([
+    { reapplied: true },
+    { reapplied: true },
+  ]);
+  expect((await desk.read(order)).signing?.deadline).toBe(deadline.toISOString());
+  expect(await desk.messagesOf(order)).toEqual(['quorum_decided', 'extended']);
 });

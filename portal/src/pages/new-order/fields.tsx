@@ -129,6 +129,8 @@ export const MoreFields = ({ state, standards, field }: Fields) => (
           label="Assinar até"
           type="date"
           {...field('signingDeadline')}
+          // A draft from before an upgrade lacks the field.
+          value={state.signingDeadline ?? ''}
           hint="Em branco, vale o prazo da área"
           required={false}
         />
