@@ -3,6 +3,8 @@ import type { AreaParameters } from '../../partners/partners.ts';
 import type { FieldViolation } from '../../platform/http/problem.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay, isLocalDate } from '../../shared/local-days.ts';
+import { failsWith } from '../../shared/schema-violations.ts';
+import { violation } from '../../shared/wording/violations/violations.ts';
 
 const dayOrInstant = z.union([z.iso.date(), z.iso.datetime({ offset: true })]);
 
@@ -10,7 +12,7 @@ export const deadlineSchema = z
   .string()
   .refine(
     (text) => text.startsWith('2') && dayOrInstant.safeParse(text).success,
-    'expected a date like 2026-12-31, or an RFC 3339 timestamp',
+    failsWith(violation('deadline')),
   );
 
 type Limits = Pick<AreaParameters, 'signingLimitSeconds' | 'maxSigningLimitSeconds'>;
@@ -33,13 +35,11 @@ export const checkDeadline = (
   const isLastDay = latest && text === dayInBrazil(latest);
   const deadline = isLastDay ? latest : new Date(instantOf(text));
 
-  if (latest && deadline > latest) {
-    const message = `expected a deadline up to ${latest.toISOString()}; to allow a later one, raise the area's maxSigningDeadlineDays`;
-    return { deadline, violations: [{ pointer, message }] };
-  }
-  if (deadline < earliest) {
-    const message = `expected a deadline after ${earliest.toISOString()}`;
-    return { deadline, violations: [{ pointer, message }] };
-  }
-  return { deadline, violations: [] };
+  const violations: FieldViolation[] = [];
+  if (latest && deadline > latest)
+    violations.push({ pointer, ...violation('deadline_too_late', { latest: latest.toISOString() }) });
+  else if (deadline < earliest)
+    violations.push({ pointer, ...violation('deadline_too_early', { earliest: earliest.toISOString() }) });
+
+  return { deadline, violations };
 };

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { storableText } from '../../platform/http/text-schema.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { optional } from '../../shared/optional-field.ts';
+import { violation } from '../../shared/wording/violations/violations.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import type { OrdersDeps } from '../dependencies.ts';
 import { notificationQueue } from '../lifecycle/notification-queue.ts';
@@ -49,7 +50,7 @@ export const extendOrder = async (
 ): Promise<OrderView> => {
   const { areaId, decidedAt, createdAt } = await getOrder(deps, reader, orderKey);
   const { value: area } = (await readStandards(deps, reader, areaId)).parameters;
-  if (!area) throw refused([{ pointer: '', message: 'unknown area' }]);
+  if (!area) throw refused([{ pointer: '', ...violation('area_unknown') }]);
 
   await transaction(deps.db, async (tx) => {
     const order = await readSigning(tx, orderKey, { lock: true });

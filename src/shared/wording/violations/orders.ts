@@ -1,3 +1,4 @@
+import { timeInBrazil } from '../../brazil-time.ts';
 import { money } from '../formats.ts';
 import { withParams } from './entry.ts';
 
@@ -21,6 +22,20 @@ export const orderViolations = {
     en: 'allowed only without amountCents, and only in an area with no maximum amount',
     pt: 'Valor em aberto só vale sem um valor, e em área sem valor máximo.',
   },
+  deadline: {
+    en: 'expected a date like 2026-12-31, or an RFC 3339 timestamp',
+    pt: 'Informe o último dia para assinar.',
+  },
+  deadline_too_late: withParams<{ latest: string }>({
+    en: ({ latest }) =>
+      `expected a deadline up to ${latest}; to allow a later one, raise the area's maxSigningDeadlineDays`,
+    pt: ({ latest }) =>
+      `O limite é ${timeInBrazil.format(new Date(latest))}. Para ir além, aumente “Máximo de dias para assinar” na área.`,
+  }),
+  deadline_too_early: withParams<{ earliest: string }>({
+    en: ({ earliest }) => `expected a deadline after ${earliest}`,
+    pt: ({ earliest }) => `Informe um prazo depois de ${timeInBrazil.format(new Date(earliest))}.`,
+  }),
   party_repeated: { en: 'this party is already in the order', pt: 'Esta parte já está na ordem.' },
   party_not_in_order: {
     en: 'expected the requester or a guarantor of this order',
