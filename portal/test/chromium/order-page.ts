@@ -4,6 +4,7 @@ import { register } from '../../../src/mandates/cli.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { orderOf } from '../../../test/services/builders/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { notified } from '../../../test/services/builders/signing.ts';
 import { date, isoDay } from '../../src/format.ts';
 import { as, button, desk, inaccessible, link, page, verdict } from './fixture.ts';
 
@@ -55,8 +56,9 @@ const expectOneScreen = async (picture: string): Promise<void> => {
 };
 
 export const orderPageTests = (): void => {
-  it("an order's page: keeps a signature when its deadline is extended, and names the area's limit", async () => {
+  it("an order's page: keeps a signature when its deadline is extended, and refuses an earlier one", async () => {
     const orderKey = await placeOrder({ signingDeadline: inDays(3) });
+    await notified(desk, orderKey, 'signature_requested', 3);
     const signatures = [{ document: marina.cpf, signedAt: new Date().toISOString() }];
     await desk.call('POST', `/v1/orders/${orderKey}/signatures`, { body: { signatures } });
     await as('Ana Moreira', `/ordens/${orderKey}`);
@@ -66,9 +68,9 @@ export const orderPageTests = (): void => {
 
     await button('Mais ações').click();
     await page.getByRole('menuitem', { name: 'Prorrogar o prazo' }).click();
-    await page.getByLabel('Assinar até').fill(date(inDays(60)));
+    await page.getByLabel('Assinar até').fill(date(inDays(1)));
     await button('Prorrogar').click();
-    await page.getByRole('alert').getByText('Máximo de dias para assinar').first().waitFor();
+    await page.getByRole('alert').getByText('Informe um prazo depois de').first().waitFor();
     expect.soft(await inaccessible()).toEqual([]);
 
     await page.getByLabel('Assinar até').fill(date(inDays(10)));

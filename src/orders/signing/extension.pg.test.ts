@@ -1,5 +1,6 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { type MailSink, startMailSink } from '../../../sandbox/mail.ts';
 import {
   type ChangingDesk,
   openChangingDesk,
@@ -17,14 +18,19 @@ import type { OrderView } from '../view/view.ts';
 
 const inDays = (days: number): Date => new Date(Date.now() + days * 86_400_000);
 
+let sink: MailSink;
 let desk: ChangingDesk;
 let cnpj: string;
 beforeAll(async () => {
-  desk = await openChangingDesk();
+  sink = await startMailSink('127.0.0.1');
+  desk = await openChangingDesk({ SMTP_URL: sink.url });
   const people = [representative('A', 'diretor'), representative('B', 'diretor')];
   ({ cnpj } = await desk.company(people, [{ power: '*', signers: [{ diretor: 2 }] }]));
 });
-afterAll(() => desk.close());
+afterAll(async () => {
+  await desk.close();
+  await sink.close();
+});
 
 const setArea = (fields: object) => desk.apply({ areas: [{ id: 'JUR01', name: 'Jurídico', ...fields }] });
 const extend = (order: OrderView, signingDeadline: Date | string, as?: string) =>

@@ -35,7 +35,7 @@ export const PendingChanges = ({
       <p>
         {data.awaitPendingChanges
           ? 'Quem perde poderes fica com a assinatura a confirmar até a decisão. Os demais podem concluir a ordem.'
-          : 'Aguarde a decisão ou colha a assinatura de outra pessoa: com a aprovação, esta pode deixar de valer.'}
+          : 'A assinatura de quem perde poderes pode deixar de valer. Aguarde a decisão, ou peça a de outra pessoa.'}
       </p>
       {changes.map(({ id, reason }) => (
         <Link key={id} to="/empresas/alteracoes/$changeId" params={{ changeId: id }} className="link">
