@@ -531,6 +531,7 @@ export type NewOrder = {
       }[]
     | null;
   signers?: string[] | null;
+  signingDeadline?: string | null;
   callbackUrl?: string | null;
   signingUrl?: string | null;
   metadata?: Record<string, unknown> | null;
@@ -1106,6 +1107,13 @@ export type SignatureReport = {
   }[];
 };
 
+export type Extension = { signingDeadline: string; reason?: string | null };
+
+export type OrderPendingChanges = {
+  awaitPendingChanges: boolean;
+  items: { people: { id: string; name: string | null }[]; change: { id: string; reason: string } | null }[];
+};
+
 export type ReminderPreview = { items: { to: string | null; subject: string; text: string }[] };
 
 export type OrderCounts = {
@@ -1505,6 +1513,7 @@ export type NewOrders = {
         }[]
       | null;
     signers?: string[] | null;
+    signingDeadline?: string | null;
     callbackUrl?: string | null;
     signingUrl?: string | null;
     metadata?: Record<string, unknown> | null;
@@ -2121,6 +2130,33 @@ export type OrderOutdated = {
   outdatedAt: string;
 };
 
+export type OrderExtended = {
+  type: 'envelope.extended';
+  id: string;
+  orderKey: string;
+  areaId: string;
+  contractId?: string | null;
+  metadata?: Record<string, unknown>;
+  power?: string;
+  amountCents?: number | null;
+  state?:
+    | 'deciding'
+    | 'needs_review'
+    | 'awaiting_signatures'
+    | 'outdated'
+    | 'on_hold'
+    | 'signed'
+    | 'withdrawn'
+    | 'expired'
+    | 'refused'
+    | 'cancelled'
+    | 'timed_out';
+  updatedAt?: string;
+  signingState: 'awaiting_signatures';
+  previousDeadline: string;
+  deadline: string;
+};
+
 export type CreditDecided = {
   type: 'credit.decided' | 'credit.reviewed';
   id: string;
@@ -2177,6 +2213,7 @@ export type Message =
   | OrderPartiallySigned
   | OrderSignaturesChanged
   | OrderOutdated
+  | OrderExtended
   | CreditDecided
   | ModelChanged
   | OrderWaiting;
@@ -3110,6 +3147,8 @@ export type MandateArea = {
   maxGuarantors?: number;
   decisionDeadlineDays?: number;
   signingDeadlineDays?: number;
+  maxSigningDeadlineDays?: number;
+  awaitPendingChanges?: boolean;
   draftRetentionDays?: number;
   evidenceRetentionDays?: number;
   signingUrl?: string;
@@ -4662,6 +4701,8 @@ export type Api = {
   };
   'POST /v1/orders/{orderKey}/decline': { body: Decline; answer: Order };
   'POST /v1/orders/{orderKey}/signatures': { body: SignatureReport; answer: Order };
+  'POST /v1/orders/{orderKey}/extend': { body: Extension; answer: Order };
+  'GET /v1/orders/{orderKey}/pending-changes': { answer: OrderPendingChanges };
   'GET /v1/orders/{orderKey}/remind': { answer: ReminderPreview };
   'POST /v1/orders/{orderKey}/remind': { answer: Order };
   'POST /v1/orders/{orderKey}/revalidate': { query: { hold?: 'true' | 'false' }; answer: Order };
@@ -5039,7 +5080,7 @@ export type Api = {
   'GET /v1/orders/{orderKey}/authorisations': { answer: { items: MandateDocument[] } };
   'POST /v1/orders/{orderKey}/authorisations': {
     query: { name: string; party?: number };
-    body: Blob;
+    body: Blob | Uint8Array;
     answer: MandateDocument;
   };
   'GET /v1/orders/{orderKey}/review/documents/{sha256}': { answer: Response };
@@ -5059,7 +5100,7 @@ export type Api = {
   };
   'POST /v1/orders/{orderKey}/papers': {
     query: { name: string };
-    body: Blob;
+    body: Blob | Uint8Array;
     answer: {
       sha256: string;
       name: string;
@@ -5095,10 +5136,14 @@ export type Api = {
   'POST /v1/quorum/presentations': { body: PresentationRequest; answer: Presentation };
   'POST /v1/mandates/companies/{cnpj}/documents': {
     query: { name: string };
-    body: Blob;
+    body: Blob | Uint8Array;
     answer: MandateDocument;
   };
-  'POST /v1/mandates/people/documents': { query: { name: string }; body: Blob; answer: MandateDocument };
+  'POST /v1/mandates/people/documents': {
+    query: { name: string };
+    body: Blob | Uint8Array;
+    answer: MandateDocument;
+  };
   'POST /v1/mandates/sheets': {
     query: {
       name: string;
@@ -5118,7 +5163,7 @@ export type Api = {
       keepTotals?: 'true' | 'false';
       shortRows?: 'true' | 'false';
     };
-    body: Blob;
+    body: Blob | Uint8Array;
     answer: {
       records: MandateRecords;
       basedOn: Record<string, number>;
@@ -5161,7 +5206,7 @@ export type Api = {
   };
   'POST /v1/orders/{orderKey}/review/documents': {
     query: { name: string; party?: number };
-    body: Blob;
+    body: Blob | Uint8Array;
     answer: MandateDocument;
   };
   'POST /v1/quorum/decisions': {
@@ -5211,15 +5256,15 @@ export type Api = {
     body: DocumentRejection;
     answer: OrderWithSignedDocument;
   };
-  'POST /v1/orders/{orderKey}/contract': { query: { name?: string }; body: Blob; answer: Order };
+  'POST /v1/orders/{orderKey}/contract': { query: { name?: string }; body: Blob | Uint8Array; answer: Order };
   'POST /v1/orders/{orderKey}/signed-document': {
     query: { name?: string };
-    body: Blob;
+    body: Blob | Uint8Array;
     answer: OrderWithSignedDocument;
   };
   'POST /v1/signatures/check': {
     query: { company?: string; power?: string; amount?: string };
-    body: Blob;
+    body: Blob | Uint8Array;
     answer: SignatureCheck;
   };
 };
