@@ -14,3 +14,11 @@ export const dayWords = (day: string): string => day.split('-').reverse().join('
 /** A count with its Portuguese noun: `1 ordem`, `1.200 ordens`. */
 export const quantity = (count: number, noun: string, plural = `${noun}s`): string =>
   `${count.toLocaleString('pt-BR')} ${count === 1 ? noun : plural}`;
+
+/** Formats an RFC 3339 instant in São Paulo's time: `25/11/2026, 14:30`. */
+export const momentWords = (instant: string): string =>
+  new Date(instant).toLocaleString('pt-BR', {
+    timeZone: 'America/Sao_Paulo',
+    dateStyle: 'short',
+    timeStyle: 'short',
+  });

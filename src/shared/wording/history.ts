@@ -1,7 +1,6 @@
 // The Portuguese phrases of an order's history, which the portal and reports share.
 
-import { timeInBrazil } from '../brazil-time.ts';
-import { dayWords } from './formats.ts';
+import { dayWords, momentWords } from './formats.ts';
 
 /** The names of the partner systems in Portuguese. */
 export const systemNames: Readonly<Record<string, string>> = {
@@ -82,7 +81,7 @@ export const eventWords = ({ type, who, signer, detail }: Event): string | undef
   if (type === 'signatures_reported')
     return `${who} informou ${detail['count'] === 1 ? 'uma assinatura' : `${detail['count']} assinaturas`}`;
   if (type === 'extended' && text('deadline'))
-    return `${who} ${byPerson[type]} até ${timeInBrazil.format(new Date(text('deadline')))}`;
+    return `${who} ${byPerson[type]} até ${momentWords(text('deadline'))}`;
   if (type === 'declined' && signer) return `${who} avisou que ${signer} não vai assinar`;
   if (type === 'signature_corrected') {
     const [from, to] = ['from', 'to'].map((name) => dayWords(text(name)));

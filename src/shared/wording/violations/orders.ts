@@ -1,5 +1,4 @@
-import { timeInBrazil } from '../../brazil-time.ts';
-import { money } from '../formats.ts';
+import { momentWords, money } from '../formats.ts';
 import { withParams } from './entry.ts';
 
 /** Mistakes in an order, its review or its signatures. */
@@ -30,11 +29,11 @@ export const orderViolations = {
     en: ({ latest }) =>
       `expected a deadline up to ${latest}; to allow a later one, raise the area's maxSigningDeadlineDays`,
     pt: ({ latest }) =>
-      `O limite é ${timeInBrazil.format(new Date(latest))}. Para ir além, aumente “Máximo de dias para assinar” na área.`,
+      `O limite é ${momentWords(latest)}. Para ir além, aumente “Máximo de dias para assinar” na área.`,
   }),
   deadline_too_early: withParams<{ earliest: string }>({
     en: ({ earliest }) => `expected a deadline after ${earliest}`,
-    pt: ({ earliest }) => `Informe um prazo depois de ${timeInBrazil.format(new Date(earliest))}.`,
+    pt: ({ earliest }) => `Informe um prazo depois de ${momentWords(earliest)}.`,
   }),
   party_repeated: { en: 'this party is already in the order', pt: 'Esta parte já está na ordem.' },
   party_not_in_order: {
