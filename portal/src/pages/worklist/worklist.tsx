@@ -14,7 +14,6 @@ import { useDownload } from '../companies/download.ts';
 import { AfterLapse } from '../companies/entry-state.tsx';
 import { CompanyLink, companiesLink, documentAddress } from '../companies/links.tsx';
 import { SubscriptionButton } from './subscription.tsx';
-import '../companies/companies.css';
 import './worklist.css';
 
 const route = getRouteApi('/empresas/pendencias');
