@@ -15,9 +15,10 @@ const classesUsed = (source: string): string[] =>
 /** Leaves out nested selectors, which their parent limits, and the classes that a selector can match without. */
 const selectorsOf = (css: string): string[] =>
   (css.replace(/\/\*.*?\*\//gs, '').match(/[^{};]+(?=\{)/g) ?? [])
-    .filter((prelude) => !/^\s*(@|&|from\b|to\b|\d)/.test(prelude))
+    .filter((prelude) => !/^\s*(@|from\b|to\b|\d)/.test(prelude))
     .flatMap((list) => list.replace(/:(not|is|where)\((?:[^()]|\([^()]*\))*\)/g, '').split(/,(?![^(]*\))/))
-    .map((selector) => selector.trim());
+    .map((selector) => selector.trim())
+    .filter((selector) => !/^[&>+~]/.test(selector));
 
 /** Returns the selectors outside `styles/` that could match an element of another folder. */
 const unscopedSelectors = (sources: Sources): string[] => {

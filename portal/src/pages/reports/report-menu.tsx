@@ -15,7 +15,7 @@ export const ReportMenu = () => {
   const kinds = Object.entries(kindWords).filter(([kind]) => isOffered(kind));
 
   return (
-    <Menu withInitialFocusPlaceholder={false}>
+    <Menu withinPortal={false} withInitialFocusPlaceholder={false}>
       <Menu.Target>
         <Button variant="default">Novo relatório</Button>
       </Menu.Target>
@@ -25,7 +25,7 @@ export const ReportMenu = () => {
             key={kind}
             renderRoot={(props) => <Link to="/relatorios" search={{ pedir: kind }} {...props} />}
           >
-            {title} <small className="wide-only">{about}</small>
+            {title} <small className="soft wide-only">{about}</small>
           </Menu.Item>
         ))}
       </Menu.Dropdown>

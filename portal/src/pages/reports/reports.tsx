@@ -43,7 +43,6 @@ export const ReportsPage = () => {
   return (
     <Page
       title="Relatórios"
-      about="Seus arquivos e agendamentos"
       actions={may('reports:write') && <ReportMenu />}
       panel={
         pedir &&
