@@ -28,7 +28,7 @@ export const Views = ({ search }: { search: OrderSearch }) => {
   const isSaved = saved.some((one) => sameFilters(one.search, search));
   const usual = [['', { name: 'Todas' }] as const, ...Object.entries(views)];
   return (
-    <nav className="tabs" aria-label="Visões">
+    <nav className="tabs order-views" aria-label="Visões">
       {usual.map(([view, { name }]) => {
         const many = countOf(counts.data, view);
         return (
