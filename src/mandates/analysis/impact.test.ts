@@ -85,3 +85,15 @@ it('says what it did not compare, and who may gain there', () => {
   expect([...gains, ...(omitted?.mayGain ?? [])]).toContain(attorney(14));
   expect(loses).toEqual([]);
 });
+
+it('names the approval that a gain depends on', () => {
+  const company = { ...companyWithAttorneys(0, now), facts: { ata: 'ata do conselho' } };
+  const rules = [{ power: loan, allow: [{ diretor: 1 }], needs: ['ata'] }];
+  const { rows } = impactOf(
+    inputOf({ ...company, rules: [] }),
+    inputOf({ ...company, rules }),
+    openBudget(60_000),
+  );
+
+  expect(rows[0]).toMatchObject({ ifApproved: true, needs: ['ata do conselho'] });
+});

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { QuorumInput } from '../../quorum/contract.ts';
-import { checkSigners, namesIn, replayCase } from '../../quorum/quorum.ts';
+import { checkSigners, factsInPlay, namesIn, replayCase } from '../../quorum/quorum.ts';
 import {
   type ActKind,
   actsOf,
@@ -19,6 +19,8 @@ export type ImpactRow = ActKind & {
   from: string | null;
   /** True if the difference appears only once the rule's approvals are on record. */
   ifApproved: boolean;
+  /** The wording of those approvals. */
+  needs?: string[];
   /** Set if the difference appears only once a reviewer confirms a reservation or a renewal. */
   ifReviewed?: true;
   gained: string[][];
@@ -198,6 +200,11 @@ const compare = ({ cases, standIns }: Reduced, isChanged: (person: string) => bo
   };
 };
 
+const factsOf = (input: QuorumInput): string[] => {
+  const ids = factsInPlay(input);
+  return (input.facts ?? []).flatMap(({ id, text = id }) => (ids.includes(id) ? text : []));
+};
+
 const naturalPersons = ({ people }: QuorumInput): string[] =>
   people.flatMap(({ id, company }) => (company ? [] : id));
 
@@ -259,7 +266,9 @@ export const impactOf = (
 
     const isSample = gained.isSample || lost.isSample || !compared.isWhole;
     const lists = { gained: listed(gained), lost: listed(lost), ...(isSample && { isSample }) };
-    rows.push({ kind, outcome: { from: at === after.at ? null : at, ...label, ...lists } });
+    const admitting = reduced.cases[gained.all.length > 0 ? 1 : 0] as QuorumInput;
+    const needs = label.ifApproved && { needs: factsOf(admitting) };
+    rows.push({ kind, outcome: { from: at === after.at ? null : at, ...label, ...needs, ...lists } });
   }
 
   const isCut = stoppedAt !== null || tooLarge.size > 0;

@@ -99,6 +99,10 @@ export const previewSchema = z
         ...actKind,
         from: isoDay.nullable(),
         ifApproved: z.boolean(),
+        needs: z
+          .array(z.string())
+          .optional()
+          .describe('With `ifApproved`: the conditions that bear on the act.'),
         ifReviewed: z
           .boolean()
           .optional()

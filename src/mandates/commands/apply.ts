@@ -8,6 +8,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { readRetention } from '../../platform/privacy/retention.ts';
 import { knownPersonIdKeys } from '../../platform/security/installation-secrets.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
+import { sum } from '../../shared/sum.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type ApplyOptions, applyEntries } from '../apply.ts';
 import { type Proposed, previewRecords } from '../changes/preview.ts';
@@ -171,10 +172,13 @@ const store = async (
   const { preview = [], corrected } = result.preview ?? {};
   await write(context.stderr, lines(warnings, 'warning: '));
   if (retentionDays !== (await evidenceDaysOf(db))) await write(context.stderr, retentionNotice);
+  const changes = sum(Object.values(counts).map(({ created, changed }) => created + changed));
   const output = [
     ...(dryRun ? read : []),
     ...preview.map(previewText),
-    ...(preview.length === maxPreviews ? [`Only the first ${maxPreviews} changes are shown.`] : []),
+    ...(preview.length === maxPreviews && changes > maxPreviews
+      ? [`Only the first ${maxPreviews} changes are shown.`]
+      : []),
     ...(corrected?.orders.map(correctedOrderText) ?? []),
     ...(corrected?.isWhole === false
       ? ['Not every signed order was examined. The worker checks them all.']

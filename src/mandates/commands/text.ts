@@ -45,7 +45,7 @@ const mergedAct = ({
   amount,
 });
 
-const signingLines = (rows: CompanyView['mergedSigning']): string[] =>
+const rowLines = (rows: CompanyView['mergedSigning']): string[] =>
   rows.flatMap((row) => [
     `${actText(mergedAct(row), rows.some(({ powers }) => powers !== null) ? 'other powers' : 'all powers')}${row.orWithoutAmount ? ' or without an amount' : ''}:`,
     ...row.combinations.map((names) => `  ${names.join(' + ')}`),
@@ -57,6 +57,15 @@ const signingLines = (rows: CompanyView['mergedSigning']): string[] =>
     ),
     ...(row.outcome === 'quorum' || row.outcome === 'needs_approval' ? [] : [`  ${outcomes[row.outcome]}`]),
   ]);
+
+const signingLines = (rows: CompanyView['mergedSigning']): string[] => {
+  const mayMislead = rows.some(
+    ({ amount, orWithoutAmount }) => !amount || (orWithoutAmount && amount.upTo !== null),
+  );
+  const note =
+    '"Without an amount" means an act that never has one, such as open_account. A loan without one exceeds every limit.';
+  return [...rowLines(rows), ...(mayMislead ? [note] : [])];
+};
 
 export const companyText = ({
   record,
@@ -84,6 +93,14 @@ export const companyText = ({
 const allBut = (powers: readonly string[]): string =>
   powers.length === 0 ? 'all powers' : `all powers but ${powers.join(' and ')}`;
 
+const whenText = ({ from, ifApproved, needs = [], ifReviewed }: Preview['acts'][number]): string =>
+  [
+    from ? `, from ${from}` : '',
+    ifApproved ? ', once approved' : '',
+    needs.length > 0 ? ` (${needs.join('; ')})` : '',
+    ifReviewed ? ', subject to a review' : '',
+  ].join('');
+
 const notAnalysedLines = (
   { acts, from, mayGain }: NonNullable<Preview['notAnalysed']>,
   rest: string,
@@ -96,6 +113,7 @@ const notAnalysedLines = (
 export const previewText = ({
   name,
   basedOn,
+  comparedWith,
   differences,
   parameters,
   namedPowers,
@@ -123,13 +141,15 @@ export const previewText = ({
     ...(loses.length > 0 ? [`  lose signing power: ${loses.join(', ')}`] : []),
     ...(losesCosigner.length > 0 ? [`    only for lack of a co-signer: ${losesCosigner.join(', ')}`] : []),
     ...(represents.length > 0 ? [`  also changes who signs for: ${represents.join(', ')}`] : []),
-    ...withoutRepeats(acts).flatMap((act) => [
-      `  ${actText(act, allBut(namedPowers))}${act.from ? `, from ${act.from}` : ''}${act.ifApproved ? ', once approved' : ''}${act.ifReviewed ? ', subject to a review' : ''}:`,
-      ...act.gained.map((names) => `    can sign: ${names.join(' + ')}`),
-      ...act.lost.map((names) => `    can no longer sign: ${names.join(' + ')}`),
-    ]),
-    // For a new company, the lines above already list everybody, but not an act that nobody can sign.
-    ...((basedOn > 0 ? signing.length > 0 : signing.some(({ outcome }) => outcome === 'nobody'))
+    // For a new company, the table below says all that holds today.
+    ...withoutRepeats(acts)
+      .filter(({ from }) => from || comparedWith !== 'nothing' || notAnalysed)
+      .flatMap((act) => [
+        `  ${actText(act, allBut(namedPowers))}${whenText(act)}:`,
+        ...act.gained.map((names) => `    can sign: ${names.join(' + ')}`),
+        ...act.lost.map((names) => `    can no longer sign: ${names.join(' + ')}`),
+      ]),
+    ...(signing.length > 0
       ? ['  who can sign after this change:', ...signingLines(signing).map((line) => `    ${line}`)]
       : []),
     ...(isWhole ? [] : ['  (too large to list in full)']),

@@ -9,7 +9,11 @@ type Act = Pick<MandatePreview['acts'][number], 'power' | 'channel' | 'product' 
 
 const amountsWords = (acts: readonly Act[]): string => {
   const hasAnyAmount = acts.some(({ amount }) => amount?.from === 0 && amount.upTo === null);
-  return hasAnyAmount ? 'qualquer valor' : acts.map((act) => lowerFirst(amountWords(act))).join(' ou ');
+  return hasAnyAmount
+    ? 'qualquer valor'
+    : acts
+        .map((act) => (act.amount || act.power ? lowerFirst(amountWords(act)) : 'atos que não têm valor'))
+        .join(' ou ');
 };
 
 /**
@@ -51,7 +55,7 @@ export const signerLines = (
     .map((act) => {
       const condition = given([
         act.from && `a partir de ${date(act.from)}`,
-        act.ifApproved && 'com a aprovação exigida',
+        act.ifApproved && `com ${act.needs?.join('; ') || 'a aprovação exigida'}`,
         act.ifReviewed && 'se um revisor confirmar a ressalva ou o mandato',
       ]).join(', ');
       return { ...act, sets: act[side], condition };
