@@ -44,8 +44,7 @@ describe('a spreadsheet of representatives', () => {
     );
     const { stdout } = await desk.mandates(['import', file, '--dry-run']);
     expect(stdout).toContain('gain signing power: José');
-    expect(stdout).toContain('who can sign after this change:');
-    expect(stdout).not.toContain('can sign: ');
+    expect(stdout).toContain('A loan without one exceeds every limit.');
     expect(stdout).toContain('line 2: José, "Diretor", until 2099-12-31, up to R$ 1000.00');
     expect(stdout).toContain('line 3: Ana Prado, "diretor", until 2098-02-01, no ceiling');
     expect((await desk.mandates(['import', file])).stderr).toContain('ignored columns: Agência');
