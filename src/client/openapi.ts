@@ -3280,6 +3280,7 @@ export type MandatePreview = {
     amount: { from: number; upTo: number | null } | null;
     from: string | null;
     ifApproved: boolean;
+    needs?: string[];
     ifReviewed?: boolean;
     gained: string[][];
     lost: string[][];
