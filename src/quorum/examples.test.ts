@@ -3,16 +3,16 @@ import { describe, expect, it } from 'vitest';
 import { decide } from './engine/engine.ts';
 import { parseInput } from './input/parse.ts';
 
-const document = readFileSync(new URL('../../docs/reference/quorum-examples.md', import.meta.url), 'utf8');
+const document = readFileSync(new URL('../../examples/quorum/README.md', import.meta.url), 'utf8');
 
-/** The title, input and expected decision of each worked example in `docs/reference/quorum-examples.md`. */
+/** The title, input and expected decision of each worked example in `examples/quorum/README.md`. */
 const examples = [
   ...document.matchAll(
     /^## (.+)$[\s\S]*?^```json case\n([\s\S]*?)^```[\s\S]*?^```json decision\n([\s\S]*?)^```/gm,
   ),
 ].map(([, title = '', input = '', decision = '']) => ({ title, input, decision }));
 
-describe('the worked examples of docs/reference/quorum-examples.md', () => {
+describe('the worked examples of examples/quorum/README.md', () => {
   it('the documentation page of quorum examples contains ten worked examples, each with an input and a decision', () => {
     expect(examples).toHaveLength(10);
   });
