@@ -25,7 +25,7 @@ queries:
   - id: ordens-valor
     name: Valor
     parameters: *periodo
-    chart: { axis: pedido, unit: reais }
+    chart: { axis: pedido, units: { pedido: reais, assinado: reais } }
     sql: |
       SELECT coalesce(sum(valor), 0) AS pedido, coalesce(sum(valor) FILTER (dia_assinatura IS NOT NULL), 0) AS assinado
       FROM gold.ordens
@@ -34,7 +34,7 @@ queries:
   - id: ordens-valor-por-mes
     name: Valor por mês
     parameters: *periodo
-    chart: { axis: mês, type: columns, unit: reais }
+    chart: { axis: mês, type: columns, units: { pedido: reais, assinado: reais } }
     sql: |
       SELECT strftime(data_criacao, '%m/%Y') AS mês, sum(valor) AS pedido,
         sum(valor) FILTER (dia_assinatura IS NOT NULL) AS assinado
@@ -55,7 +55,7 @@ queries:
   - id: ordens-maiores-empresas
     name: Dez maiores empresas
     parameters: *periodo
-    chart: { axis: empresa, type: bars, unit: reais }
+    chart: { axis: empresa, type: bars, units: { valor: reais } }
     sql: |
       SELECT arg_max(empresa, data_criacao) AS empresa, sum(valor) AS valor
       FROM gold.ordens
@@ -66,7 +66,7 @@ queries:
   - id: ordens-valor-por-ato
     name: Valor por ato
     parameters: *periodo
-    chart: { axis: ato, type: bars, unit: reais }
+    chart: { axis: ato, type: bars, units: { valor: reais } }
     sql: |
       SELECT ato, sum(valor) AS valor
       FROM gold.ordens

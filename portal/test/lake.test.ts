@@ -1,10 +1,20 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { openDuckDbEngine } from '../../src/lake/engines/duckdb.ts';
-import { cellText } from '../src/pages/lake/cells.ts';
-import { chartOf, guessChart, unitText } from '../src/pages/lake/chart.ts';
+import { cellText, readersWords } from '../src/pages/lake/cells.ts';
+import { chartOf, guessChart, unitText, withUnit } from '../src/pages/lake/chart.ts';
 import { exampleQuery } from '../src/pages/lake/example-query.ts';
 import { errorRange, sqlErrorWords } from '../src/pages/lake/sql-errors.ts';
+import { sqlHint } from '../src/pages/lake/sql-hints.ts';
+
+const failureOf = async (query: string) => {
+  const sql = `WITH t AS (SELECT 1 AS a, 'x' AS b)\n${query}`;
+  const engine = openDuckDbEngine({ open: () => Promise.reject(new Error('expected no table')) });
+  return {
+    sql,
+    detail: await Array.fromAsync(engine.query(sql)).then(String, (error: Error) => error.message),
+  };
+};
 
 const padding = `'${'ação '.repeat(40)}'`;
 
@@ -21,13 +31,42 @@ it.each([
   ['FROM t WHERE b > 1', 'tipos diferentes', '>'],
   ["SELECT CAST('31/01/2026' AS DATE)", 'não foi lido como data', 'CAST'],
 ])("translates DuckDB's error %#, and finds its place", async (query, title, word) => {
-  const sql = `WITH t AS (SELECT 1 AS a, 'x' AS b)\n${query}`;
-  const engine = openDuckDbEngine({ open: () => Promise.reject(new Error('expected no table')) });
-  const detail = await Array.fromAsync(engine.query(sql)).then(String, (error: Error) => error.message);
+  const { sql, detail } = await failureOf(query);
   const range = errorRange(sql, detail);
 
   expect(sqlErrorWords(detail)?.title).toContain(title);
   expect(sql.slice(range?.from, range?.to)).toBe(word);
+});
+
+it.each([
+  ['FROM t WHERE b="São Paulo"', "aspas simples: 'São Paulo'"],
+  ['FROM t WHERE b IN ("SP", "RJ")', "aspas simples: 'SP'"],
+  ['SELECT "bb" FROM t', 'mais parecido é “b”'],
+  ['FROM t WHERE a>1000,50', 'ponto nos decimais'],
+  ['FROM t WHERE a>1.000.000', 'ponto nos decimais'],
+  ['select top 10 * from t', 'LIMIT 10'],
+  ["SELECT TO_CHAR(a, 'YYYY') FROM t", 'strftime'],
+  ['SELECT datediff(day, a, a) FROM t', "date_diff('day'"],
+  ['SELECT dateadd(day, 1, a) FROM t', 'INTERVAL'],
+  ['SELECT sysdate FROM t', 'current_date'],
+])('says how to correct %s', async (query, hint) => {
+  const { sql, detail } = await failureOf(query);
+
+  expect(sqlHint(sql, detail)).toContain(hint);
+});
+
+it("suggests one of the reader's tables", () => {
+  const detail = 'table an.contrato not found; `lastro tables` lists the tables';
+
+  expect(sqlHint('FROM an.contrato', detail, ['an.clientes', 'an.contratos'])).toContain('“an.contratos”');
+  expect(sqlHint('FROM an.contrato', detail, ['gold.ordens'])).toBeUndefined();
+});
+
+it("tells an area's table from one whose rows are divided by area", () => {
+  const table = { kind: 'table', readers: 'own_areas' } as const;
+
+  expect(readersWords({ ...table, readerAreas: ['CRD01'] })).toBe('só CRD01, todas as linhas');
+  expect(readersWords({ ...table, areaColumn: 'area_id' })).toBe('cada área, as suas linhas');
 });
 
 it('writes reais, percentages and fractions', () => {
@@ -62,6 +101,8 @@ describe('query result chart', () => {
       title: 'parte por mes e area',
       isTime: true,
       series: ['A', 'B'],
+      measures: ['parte'],
+      units: [undefined, undefined],
       points: [
         { label: '01/01/2026', values: [null, null] },
         { label: '01/02/2026', values: [0.8, 0.5] },
@@ -69,6 +110,24 @@ describe('query result chart', () => {
       times: [Date.UTC(2026, 0, 1), Date.UTC(2026, 1, 1)],
       notes: [],
     });
+  });
+
+  it('gives a unit only to its column, and to the axis if all series share it', () => {
+    const result = answer({ uf: 'varchar', clientes: 'bigint', total: 'double' }, ['SP', 2, 9.5]);
+    const choice = withUnit({ axis: 'uf' }, 'total', 'reais');
+
+    expect(chartOf(result, choice)).toMatchObject({ units: [undefined, 'reais'], axisUnit: undefined });
+    expect(chartOf(result, { ...choice, value: 'total' })?.axisUnit).toBe('reais');
+    expect(withUnit(choice, 'total', undefined).units).toEqual({});
+  });
+
+  it('orders the series by name, whatever the order of the rows', () => {
+    const types = { uf: 'varchar', produto: 'varchar', n: 'bigint' };
+
+    expect(guessed(answer(types, ['SP', 'Veículo', 2], ['SP', 'Cartão', 1]))?.series).toEqual([
+      'Cartão',
+      'Veículo',
+    ]);
   });
 
   it('spaces dates evenly if one is null, so that its row is still drawn', () => {
@@ -91,8 +150,8 @@ describe('query result chart', () => {
     );
     const chart = guessed(answer({ mes: 'date', uf: 'varchar', total: 'integer' }, ...rows));
 
-    expect(chart?.series).toEqual(['SP', 'AC', 'BA', 'CE', 'DF', 'outros']);
-    expect(chart?.points[0]?.values).toEqual([900, 100, 100, 100, 100, 300]);
+    expect(chart?.series).toEqual(['AC', 'BA', 'CE', 'DF', 'SP', 'outros']);
+    expect(chart?.points[0]?.values).toEqual([100, 100, 100, 100, 900, 300]);
     expect(chart?.notes).toEqual(['“outros” é a soma das 3 menores séries.']);
   });
 
@@ -156,6 +215,8 @@ it.each([
   ['8805170.00', 'valor', 'decimal(18, 2)', '8.805.170,00'],
   ['-123456789012345678.10', 'valor', 'decimal(38, 2)', '-123.456.789.012.345.678,10'],
   [11880, 'contratos', 'bigint', '11.880'],
+  [100001, 'contrato', 'bigint', '100001'],
+  [100001, 'valor_contrato', 'bigint', '100.001'],
   [2026, 'ano', 'integer', '2026'],
   ['2026-01-31', 'dia', 'date', '31/01/2026'],
   ['2026-03-01T01:30:00.836239Z', 'em', 'timestamp(6) with time zone', '28/02/2026 22:30:00'],

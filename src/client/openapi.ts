@@ -2667,7 +2667,7 @@ export type SavedQuery = {
     value?: string;
     split?: string;
     type?: 'line' | 'columns' | 'bars';
-    unit?: 'reais' | 'percent' | 'fraction';
+    units?: Record<string, 'reais' | 'percent' | 'fraction'>;
   } | null;
   id: string;
   sharedWith: string | null;
@@ -2693,7 +2693,7 @@ export type NewSavedQuery = {
     value?: string;
     split?: string;
     type?: 'line' | 'columns' | 'bars';
-    unit?: 'reais' | 'percent' | 'fraction';
+    units?: Record<string, 'reais' | 'percent' | 'fraction'>;
   } | null;
   sharedWith?: string | null;
 };
@@ -2751,6 +2751,8 @@ export type LakeTable = {
   files: number | null;
   bytes: number | null;
   changed: string | null;
+  readerAreas?: string[];
+  areaColumn?: string;
   purposes: string[];
   partitionBy: string[];
   columns: {
@@ -2771,13 +2773,10 @@ export type LakeTable = {
   }[];
 };
 
-export type QueryNotice = {
-  code: 'masked_column';
-  table: string;
-  column: string;
-  pseudonym: string | null;
-  message: string;
-};
+export type QueryNotice =
+  | { code: 'masked_column'; table: string; column: string; pseudonym: string | null; message: string }
+  | { code: 'not_a_pseudonym'; column: string; message: string }
+  | { code: 'ambiguous_number' | 'ambiguous_date'; literal: string; readAs: string; message: string };
 
 export type LakeAnswer = {
   columns: { name: string; type: string }[];

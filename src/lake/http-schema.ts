@@ -48,6 +48,11 @@ export const tablePageSchema = z
 export const tableSchema = z
   .object({
     ...listed,
+    readerAreas: z.array(z.string()).optional().describe('Present if only these areas may read the table.'),
+    areaColumn: z
+      .string()
+      .optional()
+      .describe('Present if readers get only the rows with their area in this column.'),
     purposes: z.array(z.string()).describe('Purposes for which access to personal columns can be granted.'),
     partitionBy: z.array(z.string()),
     columns: z.array(
@@ -139,21 +144,30 @@ export const querySchema = z
     examples: [{ sql: 'SELECT area_id, count(*) AS ordens FROM gold.envelopes GROUP BY ALL', maxRows: 100 }],
   });
 
+const noticeSchema = z
+  .discriminatedUnion('code', [
+    z.object({
+      code: z.literal('masked_column'),
+      table: z.string(),
+      column: z.string(),
+      pseudonym: z.string().nullable().describe('The column of the table to use instead.'),
+      message: z.string(),
+    }),
+    z.object({ code: z.literal('not_a_pseudonym'), column: z.string(), message: z.string() }),
+    z.object({
+      code: z.enum(['ambiguous_number', 'ambiguous_date']),
+      literal: z.string(),
+      readAs: z.string(),
+      message: z.string(),
+    }),
+  ])
+  .meta({ title: 'QueryNotice' });
+
 export const noticesSchema = z
-  .array(
-    z
-      .object({
-        code: z.literal('masked_column'),
-        table: z.string(),
-        column: z.string(),
-        pseudonym: z.string().nullable().describe('The column of the table to use instead.'),
-        message: z.string(),
-      })
-      .meta({ title: 'QueryNotice' }),
-  )
+  .array(noticeSchema)
   .optional()
   .describe(
-    'The masked columns by which the query joins, groups, filters or counts distinct values. Different people share a mask, so the result may be wrong.',
+    'Why the result may be wrong: the query compares masks, compares a pseudonym with something else, or has a literal with two readings.',
   );
 
 export const queryResultSchema = z

@@ -164,6 +164,8 @@ export const showTable = async (lake: Lake, policies: Policies, name: string, re
     about: policy.about,
     source: policy.source,
     readers: readersOf(policy),
+    ...(typeof policy.readers === 'object' && { readerAreas: [...policy.readers.areas] }),
+    ...(policy.area !== undefined && { areaColumn: policy.area }),
     purposes: [...policy.purposes],
     rows: found.rows,
     files: found.files,

@@ -63,7 +63,7 @@ const queryEntry = (id: string, { name, about, sql, parameters, timeZone, chart 
       ? undefined
       : parameters.map(({ name, type, value }) => ({ name, type, value: value ?? undefined })),
   chart: chart
-    ? { axis: chart.axis, value: chart.value, split: chart.split, type: chart.type, unit: chart.unit }
+    ? { axis: chart.axis, value: chart.value, split: chart.split, type: chart.type, units: chart.units }
     : undefined,
   sql,
 });

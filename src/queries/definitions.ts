@@ -46,10 +46,10 @@ export const queryDefinitionSchema = z.strictObject({
         .describe(
           '`bars` are horizontal. Default: a line for dates, and otherwise columns or bars, whichever fits the labels.',
         ),
-      unit: z
-        .enum(['reais', 'percent', 'fraction'])
+      units: z
+        .record(text(255), z.enum(['reais', 'percent', 'fraction']))
         .optional()
-        .describe('`percent` shows 12.5 as 12,5%, and `fraction` shows 0.125 so.'),
+        .describe('By column. `percent` shows 12.5 as 12,5%, and `fraction` shows 0.125 so.'),
     })
     .nullable()
     .default(null)

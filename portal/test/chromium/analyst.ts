@@ -184,7 +184,7 @@ export const analystTests = (): void => {
     await page.getByRole('form', { name: 'Filtros' }).getByLabel('uf').fill('AC');
     await button('Filtrar').click();
     await panel('Total').getByText('716.085,75').waitFor();
-    await panel('Por estado').getByText('Não filtrado por uf.').waitFor();
+    await panel('Por estado').getByText('Este quadro não usa o filtro “uf”.').waitFor();
     const own = await readWorkbook(await scheduledWorkbook());
     expect(own.map(({ sheet: name }) => name)).toEqual([
       '1. Total',
@@ -258,6 +258,10 @@ export const analystTests = (): void => {
     }
     expect(await page.getByRole('figure').textContent()).toContain('R$');
     expect(await inaccessible()).toEqual([]);
+
+    await run('SELECT 2623 AS clientes, 50.000 AS total FROM gold.ordens LIMIT 1');
+    await page.getByText('50.000 foi lido como 50').waitFor();
+    expect(await page.locator('dd.figure').allTextContents()).toEqual(['2.623', 'R$\u00a050,00']);
 
     await as('Tiago Lemos', '/paineis/ordens');
     await panel('Valor').getByText(/^R\$/).first().waitFor();

@@ -15,7 +15,8 @@ import { formatTableName } from '../iceberg/catalog.ts';
 import { scanLocations } from '../iceberg/scan/scan.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { listTables } from '../iceberg/tables.ts';
-import { findMaskNotices, type QuerySource } from '../policies/mask-notices.ts';
+import { distinctNotices, findMaskNotices, type QuerySource } from '../policies/mask-notices.ts';
+import { findValueNotices } from '../policies/value-notices.ts';
 import { type Node, parseStatement, toSql } from './duckdb-statement.ts';
 import { planViews, viewSql } from './duckdb-views.ts';
 import { type LakeEngine, QueryError, type QueryOptions, querySignal } from './engine.ts';
@@ -164,7 +165,12 @@ const prepare = async (
   const { lake, cache } = await open();
   const sources = new Map<Node, QuerySource>();
   const views = await planViews({ lake, connection, guard, snapshots, timeZone, sources }, statement);
-  onNotices?.(findMaskNotices(statement.tree, sources));
+  onNotices?.(
+    distinctNotices([
+      ...findMaskNotices(statement.tree, sources),
+      ...findValueNotices(statement, [...sources.values()]),
+    ]),
+  );
   signal.throwIfAborted();
   const plans = views.flatMap((view) => ('plan' in view ? [view.plan] : []));
   const locations = [...new Set(plans.flatMap(scanLocations))];

@@ -1,6 +1,7 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Store } from '../../platform/store/store.ts';
-import type { Guard, MaskNotice } from './guard.ts';
+import type { QueryNotice } from '../../shared/wording/query-notices.ts';
+import type { Guard } from './guard.ts';
 import type { NamedValue } from './named-values.ts';
 
 /**
@@ -53,8 +54,8 @@ export type QueryOptions = {
    * control, and reject any query that sets this option.
    */
   readonly guard?: Guard | undefined;
-  /** Called before the query runs, with the columns that it compares although `guard` masks them. */
-  readonly onNotices?: (notices: MaskNotice[]) => void;
+  /** Called before the query runs, with the reasons why its result may not be what was meant. */
+  readonly onNotices?: (notices: QueryNotice[]) => void;
   /**
    * Snapshot ids to read, by full table name. Other tables are read at their current snapshot. DuckDB only.
    */

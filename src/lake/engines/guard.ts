@@ -1,4 +1,5 @@
 import { quoteName } from '../../platform/duckdb/session.ts';
+import type { QueryNotice } from '../../shared/wording/query-notices.ts';
 import type { TableFacts, TableProperties } from '../iceberg/governance.ts';
 import { type Predicate, predicateSql } from '../iceberg/scan/predicate.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
@@ -32,6 +33,8 @@ export type TableAccess = {
   readonly masks: ReadonlyMap<string, string>;
   /** The names of the table's pseudonym columns, used or not. */
   readonly pseudonyms?: readonly string[];
+  /** The area whose pseudonyms the caller gets. */
+  readonly pseudonymArea?: string;
   /** Columns to add after the stored ones, each with its DuckDB expression. */
   readonly added?: ReadonlyMap<string, string>;
   /** Secret DuckDB variables that those expressions read. */
@@ -39,14 +42,7 @@ export type TableAccess = {
 };
 
 /** Says that a query joins, groups, filters or counts distinct values by a column that is masked for its reader. */
-export type MaskNotice = {
-  readonly code: 'masked_column';
-  readonly table: string;
-  readonly column: string;
-  /** The column to use instead, if there is one. */
-  readonly pseudonym: string | null;
-  readonly message: string;
-};
+export type MaskNotice = Extract<QueryNotice, { code: 'masked_column' }>;
 
 /**
  * Decides what the caller may see of a table. Called for each table of a query before any data is read.

@@ -69,6 +69,7 @@ export const guardTables =
     return {
       rows,
       pseudonyms: [...pseudonyms.keys()],
+      pseudonymArea: area,
       added: new Map(used.map(([name, field]) => [name, pseudonymSql(field, area)])),
       variables: used.length > 0 ? { [keyVariable]: pseudonymKey(policies, area) } : undefined,
       masks: new Map(

@@ -1,8 +1,9 @@
 // A stored result outlives the query that made it. These functions note what the query read, so that the result can
 // be refused to someone who has lost a right since, and deleted when a person is erased.
 
+import type { QueryNotice } from '../../shared/wording/query-notices.ts';
 import { QueryError } from '../engines/engine.ts';
-import type { Guard, MaskNotice } from '../engines/guard.ts';
+import type { Guard } from '../engines/guard.ts';
 import type { LakeErasure } from '../erasure/erase-lake.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { findTable } from '../iceberg/tables.ts';
@@ -19,8 +20,8 @@ export type KeptRead = {
   readonly isGranted: boolean;
   /** Sequence number of the oldest snapshot that it may have read. Null if the table had none. */
   readonly sequence: number | null;
-  /** The masked columns of the table that the query compared. */
-  readonly notices?: readonly MaskNotice[];
+  /** The notices of the result, which are stored with its first read. */
+  readonly notices?: readonly QueryNotice[];
 };
 
 /** Wraps a guard so that it appends each read to `reads`. */

@@ -1,3 +1,4 @@
+import type { QueryNotice } from '../../shared/wording/query-notices.ts';
 import type { Node } from '../engines/duckdb-statement.ts';
 import type { MaskNotice, TableAccess, TableRead } from '../engines/guard.ts';
 import { comparedNames, observeComparisons } from '../lineage/comparisons.ts';
@@ -67,8 +68,8 @@ const noticeOf = ({ table, access }: TableSource, column: string): MaskNotice =>
   return { code: 'masked_column', table, column, pseudonym, message };
 };
 
-export const distinctNotices = (notices: readonly MaskNotice[]): MaskNotice[] => [
-  ...new Map(notices.map((notice) => [originOf(notice.table, notice.column), notice])).values(),
+export const distinctNotices = (notices: readonly QueryNotice[]): QueryNotice[] => [
+  ...new Map(notices.map((notice) => [notice.message, notice])).values(),
 ];
 
 /** Returns a notice for each masked or hidden column by which a query joins, groups, filters or counts values. */
@@ -79,5 +80,5 @@ export const findMaskNotices = (tree: Node, sources: ReadonlyMap<Node, QuerySour
     return read.map((column) => noticeOf(source, column));
   });
 
-  return possible.length === 0 ? [] : distinctNotices(possible).filter(comparisonTest(tree, sources));
+  return possible.length === 0 ? [] : possible.filter(comparisonTest(tree, sources));
 };

@@ -3,10 +3,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type TestLake, testLake } from '../../../test/services/builders/lake.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { personIdsFromKeys } from '../../platform/privacy/person-ids.ts';
+import type { QueryNotice } from '../../shared/wording/query-notices.ts';
 import { declareViews } from '../catalog/views.ts';
 import { openDuckDbEngine } from '../engines/duckdb.ts';
 import type { LakeEngine } from '../engines/engine.ts';
-import type { MaskNotice } from '../engines/guard.ts';
 import { openFileCache } from '../file-cache.ts';
 import { declarePersonal } from '../ownership.ts';
 import { guardTables, type PersonalRead } from './guard-tables.ts';
@@ -59,12 +59,16 @@ afterAll(async () => {
 
 const run = async (sql: string, { area = 'CRD01', granted = false } = {}) => {
   const reads: PersonalRead[] = [];
-  const notices: MaskNotice[] = [];
+  const notices: QueryNotice[] = [];
   const reader = { scopes: new Set(['lake:read']), areas: new Set([area]), granted: { has: () => granted } };
   const guard = guardTables(policies, reader, async (read) => void reads.push(read));
 
   const batches = await Array.fromAsync(
-    engine.query(sql, { guard, onNotices: (found) => notices.push(...found) }),
+    engine.query(sql, {
+      guard,
+      named: [{ name: 'cpf', type: 'text', value: cpf }],
+      onNotices: (found) => notices.push(...found),
+    }),
   );
   return { values: batches.flatMap(({ rows }) => rows.flat()), reads, notices };
 };
@@ -149,10 +153,44 @@ describe('the notice of a masked column', () => {
     'SELECT cpf FROM an.t TABLESAMPLE 5',
   ])('is not given for %s', async (sql) => expect((await run(sql)).notices).toEqual([]));
 
+  it('leaves a way to find a person: by the mask', async () => {
+    expect((await run("SELECT DISTINCT uf FROM an.t WHERE cpf = '***.345.678-**'")).values).toEqual(['SP']);
+  });
+
   it('names no pseudonym for a hidden column, and is not given under a grant', async () => {
     const sql = 'SELECT uf FROM an.t WHERE cpf_oculto IS NOT NULL';
 
     expect((await run(sql)).notices).toMatchObject([{ column: 'cpf_oculto', pseudonym: null }]);
     expect((await run(sql, { granted: true })).notices).toEqual([]);
   });
+});
+
+describe('the notice of a value', () => {
+  const noticesOf = async (condition: string) => {
+    const rows = "SELECT *, cpf_pseudonimo AS pessoa, DATE '2026-01-01' AS dia FROM an.t";
+    return (await run(`SELECT count(*) FROM (${rows}) WHERE ${condition}`, { granted: true })).notices;
+  };
+
+  it.each([
+    ['renda > 50.000', { code: 'ambiguous_number', literal: '50.000', readAs: '50' }],
+    ["renda::DOUBLE BETWEEN '1.500' AND 9000", { code: 'ambiguous_number', readAs: '1.5' }],
+    ["dia >= '01/03/26'", { code: 'ambiguous_date', literal: '01/03/26', readAs: '0001-03-26' }],
+    ["dia >= TIMESTAMP '1-3-26 10:00'", { code: 'ambiguous_date', readAs: '0001-03-26' }],
+    [`cpf_pseudonimo = '${cpf}'`, { code: 'not_a_pseudonym', column: 'cpf_pseudonimo' }],
+    ['pessoa IN ($cpf)', { code: 'not_a_pseudonym' }],
+    ['cpf = cpf_pseudonimo', { code: 'not_a_pseudonym' }],
+    [`pessoa = 'CRD02-${'a'.repeat(20)}'`, { code: 'not_a_pseudonym' }],
+  ])('is given for %s', async (condition, notice) => {
+    const notices = await noticesOf(condition);
+
+    expect(notices).toMatchObject([notice]);
+    expect(JSON.stringify(notices)).not.toContain(cpf);
+  });
+
+  it.each([
+    'renda IN (50000, 50.0000, 0.125, 1000.500, 50.00)',
+    "uf IN ('01/03/26', '50.000') OR strftime(dia, '%d/%m/%y') = '01/03/26'",
+    "dia BETWEEN '2026-03-01' AND strptime('01/03/26', '%d/%m/%y')",
+    `pessoa IN (cpf_pseudonimo, '', 'CRD01-${'a'.repeat(20)}')`,
+  ])('is not given for %s', async (condition) => expect(await noticesOf(condition)).toEqual([]));
 });

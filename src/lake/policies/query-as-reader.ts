@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import type { Principal } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
+import type { QueryNotice } from '../../shared/wording/query-notices.ts';
 import {
   type Column,
   type LakeEngine,
@@ -8,7 +9,6 @@ import {
   QueryTimeoutError,
   type SqlValue,
 } from '../engines/engine.ts';
-import type { MaskNotice } from '../engines/guard.ts';
 import type { NamedValue } from '../engines/named-values.ts';
 import { grantedTables } from './data-access.ts';
 import { guardTables } from './guard-tables.ts';
@@ -36,7 +36,7 @@ export type ReaderQueryResult = {
   readonly truncated: boolean;
   readonly elapsedMs: number;
   readonly timeZone: string;
-  readonly notices: MaskNotice[];
+  readonly notices: QueryNotice[];
 };
 
 /** Maximum size of a result, which is built in memory and displayed in a web page. */
@@ -64,7 +64,7 @@ export const queryAsReader = async (
     timeZone,
     notices: [],
   };
-  const onNotices = (notices: MaskNotice[]) => result.notices.push(...notices);
+  const onNotices = (notices: QueryNotice[]) => result.notices.push(...notices);
   const options = { guard, onNotices, maxRows, named, timeZone, signal, timeoutMs: seconds * 1_000 };
   let bytes = 0;
   try {

@@ -3,6 +3,7 @@ import type { NamedValue } from '../../lake/lake.ts';
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import type { OutputFile } from '../../platform/io/writers/report-file.ts';
 import { maskText } from '../../shared/mask.ts';
+import { type QueryNotice, queryNoticeWords } from '../../shared/wording/query-notices.ts';
 
 /** A sheet of text that explains a workbook's results. */
 export type Note = { readonly titles: readonly string[]; readonly rows: readonly (readonly string[])[] };
@@ -36,6 +37,16 @@ export const filtersNote = (
 
   return { titles: ['consulta', 'filtro', 'valor'], rows };
 };
+
+export type NamedNotices = { readonly name: string; readonly notices: readonly QueryNotice[] };
+
+/** Repeats each query's notices for whoever receives only the file. */
+export const noticesNote = (queries: readonly NamedNotices[]): Note => ({
+  titles: ['consulta', 'aviso', 'o que fazer'],
+  rows: queries.flatMap(({ name, notices }) =>
+    queryNoticeWords(notices).map(({ title, remedy }) => [name, title, remedy]),
+  ),
+});
 
 /** Prepares a note for the workbook writer, on a connection of its own. */
 export const noteFile = async (

@@ -5,7 +5,6 @@ import {
   grantedTables,
   guardTables,
   type KeptRead,
-  type MaskNotice,
   mayRepeatRead,
   noteReads,
   openConfiguredLake,
@@ -24,10 +23,18 @@ import type { OutputFile } from '../../platform/io/writers/report-file.ts';
 import { ReportTooLargeError } from '../../platform/io/writers/too-large.ts';
 import { writeWorkbook } from '../../platform/io/writers/xlsx.ts';
 import { maskText } from '../../shared/mask.ts';
+import type { QueryNotice } from '../../shared/wording/query-notices.ts';
 import type { ProducedReport, ProduceInput, ProduceOptions, ReportRequest } from '../contract.ts';
 import { ReportDeniedError, ReportQueryError } from '../errors.ts';
 import { contentTypes, writeHashed } from '../rendering/render.ts';
-import { closedPanelNote, filtersNote, type Note, noteFile } from './notes.ts';
+import {
+  closedPanelNote,
+  filtersNote,
+  type NamedNotices,
+  type Note,
+  noteFile,
+  noticesNote,
+} from './notes.ts';
 
 type Deps = { readonly config: Config; readonly db: Pool };
 type Reader = Pick<Principal, 'clientId' | 'subject' | 'scopes' | 'areas'>;
@@ -133,8 +140,7 @@ export const produceQueryReport = async (
 
   const path = join(folder, `query.${request.format}`);
   const reads: KeptRead[] = [];
-  const notices: MaskNotice[] = [];
-  const onNotices = (found: MaskNotice[]) => notices.push(...found);
+  const noticed: NamedNotices[] = [];
   const sheets: Sheet[] = [];
   let expectedRows = 0;
   const output = {
@@ -158,7 +164,7 @@ export const produceQueryReport = async (
     const refused: string[] = [];
     const options = {
       guard: noteRefusals(noting, refused),
-      onNotices,
+      onNotices: (notices: QueryNotice[]) => noticed.push({ name, notices }),
       named,
       timeZone,
       signal,
@@ -191,6 +197,11 @@ export const produceQueryReport = async (
   const filters = filtersNote(statements);
   if (request.format === 'xlsx' && filters.rows.length > 0) await addNote('Filtros', filters);
 
+  // A second sheet would rename a single one, which a program may open by its name.
+  const warnings = noticesNote(noticed);
+  if (request.format === 'xlsx' && sheets.length > 1 && warnings.rows.length > 0)
+    await addNote('Avisos', warnings);
+
   const written = await writeHashed(path, async () => (await write(request, sheets)) - noteRows).catch(
     (error: unknown) => Promise.reject(signal.reason ?? error),
   );
@@ -202,6 +213,8 @@ export const produceQueryReport = async (
     contentType,
     snapshotId: null,
     coverage: { until, sources: [] },
-    reads: reads.map((read) => ({ ...read, notices: notices.filter(({ table }) => table === read.table) })),
+    reads: reads.map((read, at) =>
+      at === 0 ? { ...read, notices: noticed.flatMap(({ notices }) => notices) } : read,
+    ),
   };
 };

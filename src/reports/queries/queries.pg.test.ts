@@ -126,10 +126,24 @@ describe("a query's report", () => {
     expect(String(await fileOf(tokens.colleague, report))).toBe('n\r\n2\r\n');
   });
 
+  it('ends a workbook of several sheets with the notices', async () => {
+    const sql = 'SELECT count(DISTINCT cpf) AS n FROM loja.pagamentos WHERE valor BETWEEN $minimo AND 5.000';
+    const report = await produce(
+      tokens.colleague,
+      { sql, parameters: payments.parameters },
+      { format: 'xlsx' },
+    );
+    const last = (await readWorkbook(await fileOf(tokens.colleague, report))).at(-1);
+
+    expect(report).toMatchObject({ rows: 1, notices: [{ code: 'masked_column' }, { literal: '5.000' }] });
+    expect(last?.sheet).toBe('3. Avisos');
+    expect(last?.data.join()).toMatch(/máscara de cpf.*5\.000 foi lido como 5,/);
+  });
+
   it("never gives the author's default CPF to another reader, and a dashboard's file keeps the chart", async () => {
     const values = [gaspar, 'de 012.345.678-90', '1234567890', '11222333000181', '10000000000'];
     const parameters = values.map((value, at) => ({ name: `p${at}`, type: 'text', value }));
-    const chart = { axis: 'a', type: 'bars', unit: 'reais' };
+    const chart = { axis: 'a', type: 'bars', units: { total: 'reais' } };
     const queryId = await save({ name: 'Cliente', sql: 'SELECT $p0 AS a', parameters, chart });
     const body = { name: 'Cliente', sharedWith: 'CRD01', panels: [{ query: queryId, show: 'table' }] };
     const { id } = (await desk.call<Dashboard>('POST', '/v1/dashboards', { as: tokens.owner, body })).body;
@@ -142,7 +156,7 @@ describe("a query's report", () => {
       expect((await open(tokens.colleague, path)).text).not.toContain(gaspar);
     }
     expect(JSON.stringify(await produce(tokens.colleague, { queryId }))).not.toContain(gaspar);
-    expect((await open(tokens.colleague, `dashboards/${id}/file`)).text).toMatch(/type: bars.*unit: reais/);
+    expect((await open(tokens.colleague, `dashboards/${id}/file`)).text).toMatch(/type: bars.*total: reais/s);
     await desk.call('DELETE', `/v1/dashboards/${id}`, { as: tokens.owner });
     await desk.call('DELETE', `/v1/queries/${queryId}`, { as: tokens.owner });
   });

@@ -4,7 +4,7 @@ import type { Dashboard, LakeAnswer, SavedQuery } from '../../../../src/client/o
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Waiting } from '../../parts/waiting.tsx';
 import { linkValues, type Parameter, valuesOf } from '../lake/parameters.ts';
-import { MaskNotice, QueryProblem } from '../lake/query-notices.tsx';
+import { QueryNotices, QueryProblem } from '../lake/query-notices.tsx';
 import { Figures, ResultChart, useChart } from '../lake/result.tsx';
 import { ResultTable } from '../lake/result-table.tsx';
 
@@ -44,7 +44,9 @@ export const DashboardPanel = ({
       </div>
       {query?.about && <p className="soft">{query.about}</p>}
       {query && ignored.length > 0 && (
-        <p className="soft">Não filtrado por {ignored.map(({ name }) => name).join(', ')}.</p>
+        <p className="soft">
+          Este quadro não usa o filtro {ignored.map(({ name }) => `“${name}”`).join(' nem ')}.
+        </p>
       )}
       {query ? (
         <PanelResult show={show} query={{ ...query, parameters }} />
@@ -63,11 +65,11 @@ const PanelResult = ({ show, query }: { show: Show; query: SavedQuery }) => {
     freshMs: 120_000,
   });
 
-  if (error) return <QueryProblem problem={error} retry={refetch} />;
+  if (error) return <QueryProblem problem={error} sql={sql} retry={refetch} />;
   return (
     <div className={isPlaceholderData ? 'old' : undefined}>
       <Waiting for={`Carregando ${query.name}`} while={isLoading} />
-      <MaskNotice notices={data?.notices} />
+      <QueryNotices notices={data?.notices} />
       {data && <Shown show={show} query={query} answer={data} />}
     </div>
   );
@@ -79,7 +81,7 @@ const Shown = ({ show, query, answer }: { show: Show; query: SavedQuery; answer:
   const { chart, choice } = useChart(answer, query.chart);
   if (rows.length === 0) return <p className="soft">Nenhuma linha.</p>;
 
-  if (show === 'figure' && rows.length === 1) return <Figures answer={answer} choice={choice} />;
+  if (show === 'figure' && rows.length === 1) return <Figures answer={answer} choice={query.chart} />;
 
   const table = <ResultTable answer={answer} label={`Tabela de ${query.name}`} />;
   if (show === 'chart' && chart && choice)

@@ -1,3 +1,4 @@
+import type { LakeTable } from '../../../../src/client/openapi.ts';
 import { date } from '../../format.ts';
 
 export const isNumeric = (type: string): boolean =>
@@ -8,7 +9,8 @@ export const isWhole = (type: string): boolean => isNumeric(type) && /int|, ?0\)
 export const isTemporal = (type: string): boolean => /^(date|timestamp)/i.test(type);
 
 /** Whole numbers with such names are codes, which read wrongly with thousands separators: 2.026. */
-const codeName = /(^|_)(id|ano|year|safra|mes|cod|codigo|cep|cpf|cnpj|numero|agencia|conta|versao)(_|$)/i;
+const codeName =
+  /(^|_)(id|ano|year|safra|mes|cod|codigo|cep|cpf|cnpj|numero|agencia|conta|versao)(_|$)|^((n|nr|nu|num)_)?(contrato|proposta|protocolo|matricula)$/i;
 
 const floatFormat = new Intl.NumberFormat('pt-BR', { maximumFractionDigits: 4 });
 const smallFloatFormat = new Intl.NumberFormat('pt-BR', { maximumSignificantDigits: 4 });
@@ -63,6 +65,20 @@ export const cellText = (
 /** Names the zone in which a query cut its days. */
 export const zoneWords = (timeZone: string): string =>
   timeZone === 'America/Sao_Paulo' ? 'horário de Brasília' : `fuso ${timeZone}`;
+
+/** Says who reads a table, and which of its rows. */
+export const readersWords = ({
+  kind,
+  readers,
+  readerAreas,
+  areaColumn,
+}: Pick<LakeTable, 'kind' | 'readers' | 'readerAreas' | 'areaColumn'>): string => {
+  if (kind === 'view') return 'quem lê as tabelas de origem';
+  if (readers !== 'own_areas') return readers === 'everyone' ? 'todos' : 'administradores';
+
+  const who = readerAreas ? `só ${readerAreas.join(', ') || 'quem lê todas as áreas'}` : 'cada área';
+  return `${who}, ${areaColumn ? 'as suas linhas' : 'todas as linhas'}`;
+};
 
 const typeNames: [pattern: RegExp, name: string][] = [
   [/^(list|array)/, 'lista'],

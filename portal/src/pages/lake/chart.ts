@@ -7,6 +7,16 @@ const maxSeries = 6;
 /** The columns that a chart draws, by name, and how. Without `value`, each other numeric column is a series. */
 export type ChartChoice = NonNullable<SavedQuery['chart']>;
 
+export type Unit = NonNullable<ChartChoice['units']>[string] | undefined;
+
+export const unitOf = (choice: ChartChoice | null, column: string): Unit =>
+  choice?.units && Object.hasOwn(choice.units, column) ? choice.units[column] : undefined;
+
+export const withUnit = (choice: ChartChoice, column: string, unit: Unit): ChartChoice => {
+  const { [column]: _, ...others } = choice.units ?? {};
+  return { ...choice, units: unit ? { ...others, [column]: unit } : others };
+};
+
 /** One position on the x-axis, with a value for each series. */
 type Point = { readonly label: string; readonly values: readonly (number | null)[] };
 
@@ -15,6 +25,11 @@ export type Chart = {
   readonly title: string;
   readonly isTime: boolean;
   readonly series: readonly string[];
+  /** The columns whose values are drawn. */
+  readonly measures: readonly string[];
+  /** The unit of each series, and that of the axis if they all share one. */
+  readonly units: readonly Unit[];
+  readonly axisUnit: Unit;
   readonly points: readonly Point[];
   /** Each point's time in milliseconds, if all have their own. Otherwise the points are evenly spaced. */
   readonly times: readonly number[] | null;
@@ -98,6 +113,8 @@ export const chartOf = (result: Result, choice: ChartChoice): Chart | null => {
   );
   const bySeries = Map.groupBy(cells, ({ series }) => series);
   const named = largestSeries(bySeries);
+  // A series' position gives its colour, which must not depend on the order of the rows.
+  if (split) named.sort(new Intl.Collator('pt-BR', { numeric: true }).compare);
   const smallCount = bySeries.size - named.length;
 
   const isTime = isTemporal(axis.type);
@@ -115,10 +132,17 @@ export const chartOf = (result: Result, choice: ChartChoice): Chart | null => {
     split ? cellText(JSON.parse(series), split, timeZone) : JSON.parse(series);
   const isSummed = new Set(cells.map(({ place, series }) => `${place} ${series}`)).size < cells.length;
   const keys = split ? `${axis.name} e ${split.name}` : axis.name;
+
+  const units = new Set(measures.map(({ name }) => unitOf(choice, name)));
+  const axisUnit = units.size === 1 ? [...units][0] : undefined;
+  const series = [...named.map(nameOf), ...(smallCount > 0 ? ['outros'] : [])];
   return {
     title: `${measures.map(({ name }) => name).join(', ')} por ${keys}`,
     isTime,
-    series: [...named.map(nameOf), ...(smallCount > 0 ? ['outros'] : [])],
+    series,
+    measures: measures.map(({ name }) => name),
+    units: series.map((name) => (units.size === 1 ? axisUnit : unitOf(choice, name))),
+    axisUnit,
     points,
     times: isTime ? timesOf(places.map(([place]) => place)) : null,
     notes: [
@@ -151,11 +175,11 @@ const unitFormats = {
 } as const;
 
 /** Writes a number with its unit: `R$ 1.250.000,00`. */
-export const unitText = (value: number, unit: ChartChoice['unit']): string =>
+export const unitText = (value: number, unit: Unit): string =>
   unit ? value.toLocaleString('pt-BR', unitFormats[unit]) : floatText(value);
 
 /** Writes a number for an axis or a bar: `R$ 1,25 mi`. */
-export const shortUnitText = (value: number, unit: ChartChoice['unit']): string =>
+export const shortUnitText = (value: number, unit: Unit): string =>
   value.toLocaleString('pt-BR', {
     ...(unit && unitFormats[unit]),
     notation: 'compact',

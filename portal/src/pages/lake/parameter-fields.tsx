@@ -50,7 +50,7 @@ export const ParameterFields = ({
         )}
         {retype && (
           <SelectField
-            label={`Tipo de $${name}`}
+            label={`Tipo do filtro “${name}”`}
             options={types}
             value={type}
             onChange={(chosen) => {

@@ -78,6 +78,7 @@ const useRun = ({ sql, parameters, timeZone }: EditedQuery) => {
     busy,
     problem,
     answer,
+    sent,
     error: problem && sent === sql ? errorRange(sql, problem.detail) : undefined,
   };
 };
@@ -87,7 +88,7 @@ type Props = { saved: SavedQuery | undefined; table: string | undefined };
 /** The SQL editor above its result, or above the chosen table. A saved query runs as soon as it is opened. */
 export const QueryEditor = ({ saved, table }: Props) => {
   const { query, fields, change, discardChanges } = useEditedQuery(saved);
-  const { run, busy, problem, answer, error } = useRun(query);
+  const { run, busy, problem, answer, sent, error } = useRun(query);
   const catalog = useCatalog();
   const areaName = useAreaNames();
   const navigate = useNavigate();
@@ -147,7 +148,7 @@ export const QueryEditor = ({ saved, table }: Props) => {
           </Button>
           <QueryActions query={query} saved={saved} discardChanges={discardChanges} />
         </div>
-        {problem && <QueryProblem problem={problem} />}
+        {problem && <QueryProblem problem={problem} sql={sent} tables={catalog.tables} />}
         {table && <TableView key={table} table={table} insert={insert} close={closeTable} />}
         {!table && answer && (
           <Result

@@ -1,35 +1,24 @@
 import type { QueryNotice } from '../../../../src/client/openapi.ts';
+import { queryNoticeWords } from '../../../../src/shared/wording/query-notices.ts';
 import type { ApiProblem } from '../../api/problem.ts';
 import { Notice } from '../../parts/notice.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { ClosedTable } from './closed-table.tsx';
 import { sqlErrorWords } from './sql-errors.ts';
+import { sqlHint } from './sql-hints.ts';
 
-const listed = (names: readonly string[]): string => new Intl.ListFormat('pt-BR').format(new Set(names));
-
-/** Warns that a query compared masked columns, and names what to use instead. */
-export const MaskNotice = ({ notices = [] }: { notices: readonly QueryNotice[] | undefined }) => {
-  if (notices.length === 0) return null;
-
-  const columns = listed(notices.map(({ column }) => column));
-  const pseudonyms = listed(notices.flatMap(({ pseudonym }) => pseudonym ?? []));
-  return (
-    <Notice tone="warn" title={`O resultado pode estar errado: a consulta comparou a máscara de ${columns}`}>
-      <p>
-        Pessoas diferentes têm a mesma máscara; um CNPJ aparece inteiro.{' '}
-        {pseudonyms && (
-          <>
-            Para juntar, agrupar ou contar CPFs, use <code>{pseudonyms}</code>.{' '}
-          </>
-        )}
-        Para filtrar pelo valor, peça acesso a {listed(notices.map(({ table }) => table))}.
-      </p>
+/** Says how a query was read where its author may have meant something else, and what to write instead. */
+export const QueryNotices = ({ notices = [] }: { notices: readonly QueryNotice[] | undefined }) =>
+  queryNoticeWords(notices).map(({ title, remedy }) => (
+    <Notice key={title} tone="warn" title={title}>
+      <p>{remedy}</p>
     </Notice>
-  );
-};
+  ));
+
+type ProblemProps = { problem: ApiProblem; sql?: string; tables?: readonly string[]; retry?: () => unknown };
 
 /** Says why a query failed. The engine's own message is shown at once only if it has no translation. */
-export const QueryProblem = ({ problem, retry }: { problem: ApiProblem; retry?: () => unknown }) => {
+export const QueryProblem = ({ problem, sql = '', tables, retry }: ProblemProps) => {
   if (problem.table) return <ClosedTable table={problem.table} />;
 
   const words = sqlErrorWords(problem.detail);
@@ -40,13 +29,10 @@ export const QueryProblem = ({ problem, retry }: { problem: ApiProblem; retry?: 
       </ProblemNotice>
     );
 
+  const hint = sqlHint(sql, problem.detail, tables);
   return (
     <Notice tone="bad" title={words.title}>
-      {words.suggestion && (
-        <p>
-          O nome mais parecido é <code>{words.suggestion}</code>.
-        </p>
-      )}
+      {hint && <p>{hint}</p>}
       <details>
         <summary>Mensagem original</summary>
         <pre lang="en">{problem.detail}</pre>

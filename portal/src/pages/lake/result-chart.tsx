@@ -63,7 +63,7 @@ const layoutOf = ({ chart, choice, height = 220 }: Props) => {
   const values = {
     type: 'number',
     width: 84,
-    tickFormatter: (value: number) => shortUnitText(value, choice.unit),
+    tickFormatter: (value: number) => shortUnitText(value, chart.axisUnit),
   } as const;
 
   if (type === 'line') return { type, size: { height }, x: lineAxis(chart), y: values };
@@ -88,8 +88,7 @@ const layoutOf = ({ chart, choice, height = 220 }: Props) => {
 };
 
 const Plot = (props: Props) => {
-  const { series, points, times } = props.chart;
-  const { unit } = props.choice;
+  const { series, points, times, units } = props.chart;
   const { type, size, x, y } = layoutOf(props);
 
   const draw = (name: string, at: number) => {
@@ -117,7 +116,7 @@ const Plot = (props: Props) => {
           <LabelList
             position="right"
             {...axis.tick}
-            formatter={(value) => (typeof value === 'number' ? shortUnitText(value, unit) : '')}
+            formatter={(value) => (typeof value === 'number' ? shortUnitText(value, units[at]) : '')}
           />
         )}
       </Bar>
@@ -138,7 +137,7 @@ const Plot = (props: Props) => {
         <Tooltip
           {...tooltip}
           labelFormatter={(_, [first]) => first?.payload.label}
-          formatter={(value) => unitText(Number(value), unit)}
+          formatter={(value, name) => unitText(Number(value), units[series.indexOf(String(name))])}
         />
         {series.map(draw)}
       </ComposedChart>

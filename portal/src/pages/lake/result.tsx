@@ -4,8 +4,17 @@ import type { LakeAnswer } from '../../../../src/client/openapi.ts';
 import { counted } from '../../format.ts';
 import { duration } from '../insights/period.ts';
 import { cellText, isNumeric, zoneWords } from './cells.ts';
-import { type ChartChoice, chartOf, fitsResult, guessChart, typeOf, unitText } from './chart.ts';
-import { MaskNotice } from './query-notices.tsx';
+import {
+  type ChartChoice,
+  chartOf,
+  fitsResult,
+  guessChart,
+  typeOf,
+  unitOf,
+  unitText,
+  withUnit,
+} from './chart.ts';
+import { QueryNotices } from './query-notices.tsx';
 import { ResultTable } from './result-table.tsx';
 
 export const ResultChart = lazy(() => import('./result-chart.tsx'));
@@ -13,7 +22,8 @@ export const ResultChart = lazy(() => import('./result-chart.tsx'));
 /** Returns the chart of the chosen columns, or of the guessed ones if the result does not have those. */
 export const useChart = (answer: LakeAnswer, chosen: ChartChoice | null) =>
   useMemo(() => {
-    const choice = chosen && fitsResult(answer, chosen) ? chosen : guessChart(answer);
+    const columns = chosen && fitsResult(answer, chosen) ? chosen : guessChart(answer);
+    const choice = columns && { ...columns, units: chosen?.units };
     return { choice, chart: choice && chartOf(answer, choice) };
   }, [answer, chosen]);
 
@@ -52,12 +62,13 @@ export const Result = ({ answer, isOld, chosen, choose }: ResultProps) => {
   const { choice: drawn, chart } = useChart(answer, chosen);
   const figure =
     answer.rows.length === 1 && answer.columns.every(({ type }) => isNumeric(type)) && answer.columns[0];
-  const choice = drawn ?? (figure ? { axis: figure.name } : null);
+  const choice = drawn ?? (figure ? { axis: figure.name, units: chosen?.units } : null);
   const showsChart = choice !== null && shape === 'chart';
+  const measures = figure ? answer.columns.map(({ name }) => name) : chart?.measures;
 
   return (
     <div className={isOld ? 'answer old' : 'answer'}>
-      <MaskNotice notices={answer.notices} />
+      <QueryNotices notices={answer.notices} />
       <div className="selectors">
         <p role="status" className="soft">
           {!isOld && answerWords(answer)}
@@ -80,15 +91,18 @@ export const Result = ({ answer, isOld, chosen, choose }: ResultProps) => {
             />
           )}
           {!figure && <Selectors columns={answer.columns} choice={choice} choose={choose} />}
-          <NativeSelect
-            label="Unidade"
-            size="xs"
-            data={units}
-            value={choice.unit ?? ''}
-            onChange={({ currentTarget }) =>
-              choose({ ...choice, unit: units[currentTarget.selectedIndex]?.value || undefined })
-            }
-          />
+          {measures?.map((name) => (
+            <NativeSelect
+              key={name}
+              label={`Unidade de “${name}”`}
+              size="xs"
+              data={units}
+              value={unitOf(choice, name) ?? ''}
+              onChange={({ currentTarget }) =>
+                choose(withUnit(choice, name, units[currentTarget.selectedIndex]?.value || undefined))
+              }
+            />
+          ))}
         </div>
       )}
       {showsChart && figure && <Figures answer={answer} choice={choice} />}
@@ -108,7 +122,7 @@ export const Result = ({ answer, isOld, chosen, choose }: ResultProps) => {
   );
 };
 
-/** Shows each column of a single row as a figure. The unit applies to the chosen value, or else to every number. */
+/** Shows each column of a single row as a figure, in its own unit. */
 export const Figures = ({
   answer: { columns, rows, timeZone },
   choice,
@@ -119,16 +133,13 @@ export const Figures = ({
   <dl className="result-figures">
     {columns.map((column, at) => {
       const value = rows[0]?.[at];
-      const isMeasure =
-        value !== null && isNumeric(column.type) && (choice?.value ?? column.name) === column.name;
+      const unit = value !== null && isNumeric(column.type) && unitOf(choice, column.name);
 
       return (
         <div key={column.name}>
           <dt>{column.name.replaceAll('_', ' ')}</dt>
           <dd className="figure">
-            {isMeasure && choice?.unit
-              ? unitText(Number(value), choice.unit)
-              : cellText(value, column, timeZone)}
+            {unit ? unitText(Number(value), unit) : cellText(value, column, timeZone)}
           </dd>
         </div>
       );

@@ -8,18 +8,13 @@ import { StateWord } from '../../parts/state.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
 import { flowKinds, flowState } from '../flows/flow-words.ts';
 import { FlowLink, useFlows } from '../flows/links.tsx';
-import { typeWords } from './cells.ts';
+import { readersWords, typeWords } from './cells.ts';
 import { ClosedTable } from './closed-table.tsx';
 import { sampleQuery, sqlTable } from './example-query.ts';
 import { QueryProblem } from './query-notices.tsx';
 import { ResultTable } from './result-table.tsx';
 
 const shownAs = { clear: null, masked: 'com máscara', hidden: 'oculta' } as const;
-const readers = {
-  everyone: 'todos',
-  own_areas: 'cada área, as suas linhas',
-  administrators: 'administradores',
-} as const;
 
 const periods: Record<string, string> = { year: 'ano', month: 'mês', day: 'dia', hour: 'hora' };
 
@@ -113,7 +108,7 @@ const Details = ({ table, data, insert }: Props & { data: LakeTable }) => (
         ['Partição', data.partitionBy.map(partitionWords).join(', ') || null],
         ['Atualizada', data.changed && instantInWords(data.changed)],
         ['Origem', data.source || null],
-        ['Quem lê', readers[data.readers]],
+        ['Quem lê', readersWords(data)],
       ]}
     />
     <Writers table={table} />

@@ -14,7 +14,7 @@ import { redirect } from '../../session/person.ts';
 import { useDesk } from '../../session/session.tsx';
 import { isRunning, reportState } from '../../words/reports.ts';
 import { ClosedTable } from '../lake/closed-table.tsx';
-import { MaskNotice } from '../lake/query-notices.tsx';
+import { QueryNotices } from '../lake/query-notices.tsx';
 import { sqlErrorWords } from '../lake/sql-errors.ts';
 import { RepeatFields, repeatFor, untilOf } from './repeat-fields.tsx';
 
@@ -108,7 +108,7 @@ const Delivery = ({ placed }: { placed: Report }) => {
   const { tone, word } = reportState(report);
   return (
     <>
-      <MaskNotice notices={report.notices} />
+      <QueryNotices notices={report.notices} />
       <Notice
         tone={tone}
         title={isReady ? `Baixado, com ${counted(report.rows ?? 0, 'linha', 'linhas')}` : word}

@@ -18,7 +18,7 @@ import {
   reportTitle,
 } from '../../words/reports.ts';
 import { zoneWords } from '../lake/cells.ts';
-import { MaskNotice } from '../lake/query-notices.tsx';
+import { QueryNotices } from '../lake/query-notices.tsx';
 import { sqlErrorWords } from '../lake/sql-errors.ts';
 import { NextStep } from './next-step.tsx';
 
@@ -78,7 +78,7 @@ const Standing = ({ report }: { report: Report }) => {
           }
         />
       </div>
-      <MaskNotice notices={report.notices} />
+      <QueryNotices notices={report.notices} />
       <Section title="Arquivo">
         <Facts
           rows={[

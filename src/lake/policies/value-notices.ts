@@ -1,0 +1,120 @@
+// Finds values that SQL accepts but may read differently from their author. Columns are recognised by name, without
+// their scope, which is enough for a notice.
+
+import type { QueryNotice } from '../../shared/wording/query-notices.ts';
+import {
+  constantOf,
+  isNode,
+  lower,
+  type Node,
+  type Statement,
+  text,
+  visit,
+} from '../engines/duckdb-statement.ts';
+import { names, nodes } from '../lineage/expressions.ts';
+import type { QuerySource } from './mask-notices.ts';
+import { pseudonymName, pseudonymPattern } from './pseudonyms.ts';
+
+/** What an expression holds. A `document` is a column that has a pseudonym. */
+type Kind = 'pseudonym' | 'document' | 'text' | 'other';
+
+/** `value` is set for a constant or a parameter, and `column` for a column. */
+type Operand = { readonly kind: Kind; readonly column?: string | undefined; readonly value?: unknown };
+
+const textFunction =
+  /^(strftime|format|printf|concat|\|\||left|right|substr(ing)?|[lr]?trim|upper|lower|replace)$/;
+
+const isTextExpression = (node: Node): boolean =>
+  textFunction.test(lower(node.function_name)) || (isNode(node.cast_type) && node.cast_type.id === 'VARCHAR');
+
+const columnOf = (node: Node): string | undefined => names(node.column_names).at(-1);
+
+/** Returns a function that tells what an expression holds. A name with several meanings is `other`. */
+const kindFinder = (tree: Node, sources: readonly QuerySource[]): ((node: Node) => Kind) => {
+  const kinds = new Map<string | undefined, Kind>();
+  const declare = (name: string, kind: Kind) =>
+    kinds.set(name, (kinds.get(name) ?? kind) === kind ? kind : 'other');
+  const kindOf = (node: Node): Kind =>
+    kinds.get(columnOf(node)) ?? (isTextExpression(node) ? 'text' : 'other');
+
+  for (const { schema, access } of sources.filter((source) => 'table' in source)) {
+    for (const name of access.added?.keys() ?? []) declare(name, 'pseudonym');
+    for (const { name, type } of schema.fields) {
+      if (access.pseudonyms?.includes(pseudonymName(name))) declare(lower(name), 'document');
+      else declare(lower(name), type === 'string' ? 'text' : 'other');
+    }
+  }
+
+  const views = sources.flatMap((source) => ('view' in source ? [source.view] : []));
+  visit([views, tree], (node) => {
+    if (node.class !== undefined && node.alias) declare(lower(node.alias), kindOf(node));
+  });
+  return kindOf;
+};
+
+/** A Brazilian writes fifty thousand as 50.000. */
+const numberNotices = (literal: string): QueryNotice[] => {
+  if (!/^-?[1-9]\d{0,2}\.\d{3}$/.test(literal)) return [];
+
+  const readAs = String(Number(literal));
+  const message = `${literal} was read as the decimal number ${readAs}. Write ${literal.replace('.', '')} for thousands, or ${literal}0 to confirm.`;
+  return [{ code: 'ambiguous_number', literal, readAs, message }];
+};
+
+/** DuckDB reads 01/03/26 as 26 March of the year 1. */
+const dateNotices = (value: string): QueryNotice[] => {
+  const [literal, year = '', , month = '', day = ''] =
+    /^(\d\d?)([/-])(\d\d?)\2(\d\d?)(?=$|[ T])/.exec(value.trim()) ?? [];
+  if (!literal) return [];
+
+  const readAs = `${year.padStart(4, '0')}-${month.padStart(2, '0')}-${day.padStart(2, '0')}`;
+  const message = `The date ${literal} was read as ${readAs}. Write the year first, with four digits: '2026-01-31'.`;
+  return [{ code: 'ambiguous_date', literal, readAs, message }];
+};
+
+/** Whether a node converts the texts among its operands to the type of the others, or to a stated one. */
+const convertsText = (node: Node, operands: readonly Operand[]): boolean => {
+  if (node.class === 'CAST') return !isTextExpression(node);
+
+  const converts = /^COMPARE_|COALESCE/.test(text(node.type)) || /^date/.test(lower(node.function_name));
+  return converts && operands.every(({ kind }) => kind === 'other');
+};
+
+/** The notice does not repeat the value, which is usually a CPF. */
+const pseudonymNotices = (operands: readonly Operand[], area: string | undefined): QueryNotice[] => {
+  const column = operands.find(({ kind }) => kind === 'pseudonym')?.column;
+  const neverMatches = ({ kind, value }: Operand): boolean =>
+    value ? String(value).match(pseudonymPattern)?.[1] !== area : kind === 'document';
+  if (!column || !operands.some(neverMatches)) return [];
+
+  const message = `${column} was compared with something that is not a pseudonym of your area, so they are never equal. Compare it with another pseudonym column, or with a value copied from one.`;
+  return [{ code: 'not_a_pseudonym', column, message }];
+};
+
+/** Returns a notice for each literal with two readings, and each pseudonym compared with what cannot be one. */
+export const findValueNotices = (
+  { tree, named }: Statement,
+  sources: readonly QuerySource[],
+): QueryNotice[] => {
+  const area = sources.find((source) => 'table' in source)?.access.pseudonymArea;
+  const kindOf = kindFinder(tree, sources);
+  const operandOf = (node: Node): Operand => {
+    const parameter = named.find(({ name, type }) => type === 'text' && name === lower(node.identifier));
+    return { kind: kindOf(node), column: columnOf(node), value: (parameter ?? constantOf(node))?.value };
+  };
+
+  const notices: QueryNotice[] = [];
+  visit(tree, (node) => {
+    const constant = constantOf(node);
+    if (constant?.scale === 3) notices.push(...numberNotices((Number(constant.value) / 1_000).toFixed(3)));
+
+    const parts = [node.left, node.right, node.input, node.lower, node.upper, node.child, node.children];
+    const operands = nodes(parts.flat()).map(operandOf);
+    if (/^COMPARE_(NOT_?)?(EQUAL|IN|DISTINCT_FROM)$/.test(text(node.type)))
+      notices.push(...pseudonymNotices(operands, area));
+    if (convertsText(node, operands))
+      for (const { value } of operands)
+        notices.push(...numberNotices(text(value)), ...dateNotices(text(value)));
+  });
+  return notices;
+};

@@ -1,0 +1,54 @@
+/** A reason why a query's result may not be what its author meant. `message` says it in English. */
+export type QueryNotice = { readonly message: string } & (
+  | {
+      readonly code: 'masked_column';
+      readonly table: string;
+      readonly column: string;
+      /** The column to use instead, if there is one. */
+      readonly pseudonym: string | null;
+    }
+  | { readonly code: 'not_a_pseudonym'; readonly column: string }
+  | {
+      readonly code: 'ambiguous_number' | 'ambiguous_date';
+      readonly literal: string;
+      readonly readAs: string;
+    }
+);
+
+type NoticeWords = { readonly title: string; readonly remedy: string };
+
+const findPerson =
+  'Para achar uma pessoa, filtre por outra coluna, como o contrato, ou pela máscara que a tabela mostra ' +
+  "(123.456.789-00 vira '***.456.789-**'), e confira as linhas: podem ser de outra pessoa.";
+
+const wordsOf = (notice: QueryNotice): NoticeWords => {
+  switch (notice.code) {
+    case 'masked_column':
+      return {
+        title: `O resultado pode estar errado: a consulta comparou a máscara de ${notice.column}`,
+        remedy: notice.pseudonym
+          ? `Pessoas diferentes têm a mesma máscara; um CNPJ aparece inteiro. Para juntar, agrupar ou contar CPFs, use ${notice.pseudonym}. ${findPerson}`
+          : 'A consulta só vê o que a tabela mostra a você. Use outra coluna.',
+      };
+    case 'not_a_pseudonym':
+      return {
+        title: `${notice.column} foi comparado com algo que não é um pseudônimo da sua área`,
+        remedy: `Os dois nunca são iguais. Compare-o com outra coluna de pseudônimos, ou com um valor copiado dela. ${findPerson}`,
+      };
+    case 'ambiguous_number':
+      return {
+        title: `${notice.literal} foi lido como ${notice.readAs.replace('.', ',')}`,
+        remedy: `Em SQL, o ponto separa os decimais. Para milhares, escreva ${notice.literal.replace('.', '')}. Se a leitura está certa, escreva ${notice.literal}0.`,
+      };
+    case 'ambiguous_date':
+      return {
+        title: `A data ${notice.literal} foi lida como ${notice.readAs.split('-').reverse().join('/')}`,
+        remedy: "Em SQL, o ano vem primeiro, com quatro dígitos. Escreva como '2026-01-31'.",
+      };
+  }
+};
+
+/** Words the notices in Portuguese. Columns of the same name in several tables give one. */
+export const queryNoticeWords = (notices: readonly QueryNotice[]): NoticeWords[] => [
+  ...new Map(notices.map(wordsOf).map((words) => [words.title, words])).values(),
+];
