@@ -1,5 +1,5 @@
 // A change of columns needs a table's exclusive lock. While a request for that lock waits for one long report, every
-// later reader waits behind the request. So it is made only for a change that can succeed, and briefly each time.
+// later reader waits behind the request. So it is made only for a change that can succeed, and briefly at first.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DatabaseError, escapeIdentifier } from 'pg';
@@ -27,7 +27,7 @@ const tryStatements = async (tx: Tx, statements: string, code: string): Promise<
 
 /**
  * Takes a table's exclusive lock until the transaction ends. The default wait exceeds PostgreSQL's `deadlock_timeout`,
- * after which autovacuum gives way.
+ * after which autovacuum gives way. The last attempt waits longer, since readers that overlap never leave a gap.
  * @throws ExpectedError that names the sessions that hold the table
  */
 export const lockExclusively = async (
@@ -35,8 +35,10 @@ export const lockExclusively = async (
   relation: string,
   { waitMs = 1_500, attempts = 10 } = {},
 ): Promise<void> => {
-  const lock = `SET LOCAL lock_timeout = ${waitMs}; LOCK ${relation}; ${setUsualLockTimeout}`;
   for (let attempt = 1; attempt <= attempts; attempt++) {
+    const timeoutMs = attempt < attempts ? waitMs : 20 * waitMs;
+    const lock = `SET LOCAL lock_timeout = ${timeoutMs}; LOCK ${relation}; ${setUsualLockTimeout}`;
+
     if (await tryStatements(tx, lock, lockNotAvailable)) return;
     if (attempt < attempts) await sleep(waitMs);
   }

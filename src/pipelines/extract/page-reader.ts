@@ -85,7 +85,9 @@ const retryableReasons = new Set([
   'not_json',
   'truncated',
   'not_utf8',
-  // A deployment may be creating the table or its grants again.
+  // A deployment may be rotating a password, or creating a table, its grants or its publication again.
+  'login',
+  'configuration',
   'unreadable_table',
 ]);
 

@@ -1,6 +1,6 @@
 import { codeOf, messageOf } from '../../shared/errors.ts';
 
-/** A source's options do not fit its database, so trying again cannot help. */
+/** A source's options do not fit its database. */
 export class SourceSetupError extends Error {}
 
 type FailureReason = 'login' | 'configuration' | 'unreadable_table';
