@@ -27,5 +27,5 @@ it("prints a new company's table, and only the gains that begin later", () => {
   });
 
   expect(text.match(/can sign: .*/g)).toEqual(['can sign: Bia']);
-  expect(text).toMatch(/sign_guarantee, any amount:\s+forbidden/);
+  expect(text).toMatch(/sign_guarantee,\sany amount:\s+forbidden/);
 });
