@@ -1,9 +1,8 @@
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { MandateChange } from '../../../src/client/openapi.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { paperFile } from '../sample-papers.ts';
-import { as, button, desk, inaccessible, page, verdict } from './fixture.ts';
+import { as, button, desk, inaccessible, page, showOnLaptop, verdict } from './fixture.ts';
 
 const cnpj = cnpjNumber(87);
 const name = 'Móveis Vale do Cedro Ltda';
@@ -87,12 +86,9 @@ export const approvalTests = (): void => {
       'Bruno Tavares',
       await propose(companyWith('100000.00', 'raul@cedro.example'), 'Limite digitado errado', correction),
     );
-    await page.emulateMedia({ colorScheme: 'light' });
-    await page.setViewportSize({ width: 1_366, height: 768 });
     await page.getByText('Cada regra e a sua frase').waitFor();
     await page.getByRole('img', { name: 'contrato.pdf, página 1' }).waitFor();
-    if (process.env.SCREENSHOTS)
-      await page.screenshot({ path: join(process.env.SCREENSHOTS, 'portal-approval.png') });
+    await showOnLaptop('portal-approval');
 
     let bottom = 0;
     for (const part of [

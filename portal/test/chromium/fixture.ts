@@ -243,6 +243,16 @@ const looks: readonly Look[] = [
 ];
 let calls = 0;
 
+/** Shows the page as on a laptop. With `SCREENSHOTS`, saves its picture in that folder, as for the manual. */
+export const showOnLaptop = async (picture: string): Promise<void> => {
+  await page.setViewportSize({ width: 1_366, height: 768 });
+  await page.emulateMedia({ colorScheme: 'light' });
+  await page.locator('html[data-mantine-color-scheme=light]').waitFor({ state: 'attached' });
+
+  if (process.env.SCREENSHOTS)
+    await page.screenshot({ path: join(process.env.SCREENSHOTS, `${picture}.png`) });
+};
+
 /** Returns how many pixels the page overflows its window horizontally. */
 const overhang = (): Promise<number> =>
   page.evaluate(async () => {

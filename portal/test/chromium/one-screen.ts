@@ -5,7 +5,7 @@ import { date } from '../../src/format.ts';
 import { furnitureArticles, inDays, minutesWithChair } from '../sample-papers.ts';
 import { approve } from './companies.ts';
 import { addClause, box, chooseSeveral, edit, fillClause, giveRole, line, step, tab } from './editor.ts';
-import { as, button, go, inaccessible, newPaper, page, verdict } from './fixture.ts';
+import { as, button, go, inaccessible, newPaper, page, showOnLaptop, verdict } from './fixture.ts';
 import { attach, countTypedFields, send } from './papers.ts';
 import { store } from './today.ts';
 
@@ -36,6 +36,7 @@ const enterArticles = async (): Promise<void> => {
     byAttorney: true,
   });
   await page.getByRole('row', { name: /Acima de.*Dois entre/ }).waitFor();
+  await showOnLaptop('portal-clause');
   expect.soft(await inaccessible()).toEqual([]);
   await button('Incluir').click();
   expect.soft(await inaccessible()).toEqual([]);
@@ -166,7 +167,7 @@ export const oneScreenTests = (): void => {
     await verdict(/^Caio Menezes Portela, isoladamente; ou dois entre/).waitFor();
     await line(/^Caio.*mais 43 dias/).waitFor();
     expect.soft(await inaccessible()).toEqual([]);
-    await page.setViewportSize({ width: 1_366, height: 768 });
+    await showOnLaptop('portal-company');
     expect.soft(await page.evaluate(() => window.document.documentElement.scrollHeight)).toBe(768);
 
     await page.getByLabel('Com imóvel da empresa').check();

@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import type { Locator } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { register } from '../../../src/mandates/cli.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
@@ -6,7 +6,7 @@ import { orderOf } from '../../../test/services/builders/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { notified } from '../../../test/services/builders/signing.ts';
 import { date, isoDay } from '../../src/format.ts';
-import { as, button, desk, inaccessible, link, page, verdict } from './fixture.ts';
+import { as, button, desk, inaccessible, link, page, showOnLaptop, verdict } from './fixture.ts';
 
 const inDays = (days: number): string => isoDay(new Date(Date.now() + days * 86_400_000));
 
@@ -40,19 +40,16 @@ const placeOrder = async (more: object): Promise<string> => {
   return (await desk.decide({ ...orderOf('joint'), requester, contractId: 'CCB-4471', ...more })).orderKey;
 };
 
+const bottomOf = (part: Locator): Promise<number> =>
+  part.evaluate((element) => element.getBoundingClientRect().bottom + window.scrollY);
+
 /** Checks that a laptop shows the state, the main action and all signers without scrolling. */
 const expectOneScreen = async (picture: string): Promise<void> => {
-  await page.setViewportSize({ width: 1_366, height: 768 });
-  await page.emulateMedia({ colorScheme: 'light' });
+  await showOnLaptop(picture);
 
   const signers = page.getByRole('list', { name: /^Assinaturas por/ });
   for (const part of [verdict(/^Podem assinar: dois entre/), button('Registrar assinaturas'), signers])
-    expect(
-      await part.evaluate((element) => element.getBoundingClientRect().bottom + window.scrollY),
-    ).toBeLessThan(768);
-
-  if (process.env.SCREENSHOTS)
-    await page.screenshot({ path: join(process.env.SCREENSHOTS, `${picture}.png`) });
+    expect(await bottomOf(part)).toBeLessThan(768);
 };
 
 export const orderPageTests = (): void => {
@@ -106,6 +103,8 @@ export const orderPageTests = (): void => {
 
     await button('Registrar assinaturas').click();
     await page.getByRole('dialog').getByText(warning).waitFor();
+    await showOnLaptop('signature-dialog');
+    expect(await bottomOf(button('Registrar'))).toBeLessThan(await bottomOf(page.getByRole('dialog')));
     expect(await inaccessible()).toEqual([]);
     await button('Voltar').click();
   });

@@ -121,7 +121,7 @@ export const paperTests = (): void => {
 
     await as('Bruno Tavares', change);
     await ofAnother();
-    await page.getByText(/^Não consta do texto do documento\s*R\$\s5\.000\.000,00$/).waitFor();
+    await page.getByText(/^Não consta do texto do documento\s*R\$\s5\.000\.000,00\s*Se é erro/).waitFor();
     await button('Recusar').click();
     await page.getByRole('dialog').getByRole('button', { name: 'Recusar' }).click();
     await page.getByText('Recusada por Bruno Tavares').waitFor();

@@ -55,6 +55,17 @@ const Warnings = ({ preview }: Pick<Props, 'preview'>) => {
   );
 };
 
+export const Remarks = ({ preview, isOpen = false }: { preview: MandatePreview; isOpen?: boolean }) => {
+  const { remarks } = sortFindings(preview);
+  return (
+    remarks.length > 0 && (
+      <Collapsed title={`Observações (${remarks.length})`} isOpen={isOpen}>
+        <Bullets lines={remarks} />
+      </Collapsed>
+    )
+  );
+};
+
 const NotAnalysed = ({ preview: { notAnalysed, namedPowers, names } }: Pick<Props, 'preview'>) => {
   const { acts = [], from, mayGain = [] } = notAnalysed ?? {};
   const lines = given([
@@ -141,7 +152,6 @@ export const RecordPreview = ({
 /** The collapsed rest of a company's preview: everybody who signs afterwards, and remarks that need no action. */
 export const RecordDetails = ({ preview, names }: Props) => {
   const { signing = [], notAnalysed, name } = preview;
-  const { remarks } = sortFindings(preview);
   return (
     <>
       {signing.length > 0 && (
@@ -150,11 +160,7 @@ export const RecordDetails = ({ preview, names }: Props) => {
           {notAnalysed?.signing && <p className="soft">O cadastro é extenso, e faltam atos nesta tabela.</p>}
         </Collapsed>
       )}
-      {remarks.length > 0 && (
-        <Collapsed title={`Observações (${remarks.length})`}>
-          <Bullets lines={remarks} />
-        </Collapsed>
-      )}
+      <Remarks preview={preview} />
     </>
   );
 };

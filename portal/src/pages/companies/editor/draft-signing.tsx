@@ -6,7 +6,7 @@ import { useApiQuery } from '../../../parts/api-query.ts';
 import { Notice } from '../../../parts/notice.tsx';
 import { ProblemNotice } from '../../../parts/problem-notice.tsx';
 import { CompanyLink } from '../links.tsx';
-import { Impact } from '../preview.tsx';
+import { Impact, Remarks } from '../preview.tsx';
 import { SigningTable } from '../signing-table.tsx';
 import { shownViolations } from './company-form.ts';
 
@@ -101,6 +101,7 @@ export const DraftImpact = ({
     <>
       <div role="status" className="stack">
         {isValid && preview && <Impact preview={preview} word="Com esta alteração" />}
+        {isValid && preview && <Remarks preview={preview} isOpen />}
         {isValid && !preview && <p className="soft">Nada foi alterado ainda.</p>}
         {!isValid && (
           <p className="soft">Preencha os campos para ver quem ganha e quem perde poder de assinar.</p>
