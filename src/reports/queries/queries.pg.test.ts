@@ -347,7 +347,7 @@ queries:
       sql: 'SELECT meta FROM loja.metas WHERE $de IS NOT NULL AND uf <> $cpf',
       parameters: [
         { name: 'de', type: 'date', value: '2026-12-01' },
-        { name: 'cpf', type: 'text', value: osvaldo },
+        { name: 'cpf', type: 'text', value: null },
       ],
     });
     const reportOf = async (...queries: string[]): Promise<Report> => {
@@ -357,7 +357,8 @@ queries:
         panels: queries.map((query) => ({ query, show: 'table' })),
       };
       const { id } = (await desk.call<Dashboard>('POST', '/v1/dashboards', { as: tokens.owner, body })).body;
-      return produce(tokens.colleague, { dashboardId: id }, { format: 'xlsx' });
+      const values = queries.includes(open) ? { cpf: osvaldo } : {};
+      return produce(tokens.colleague, { dashboardId: id, values }, { format: 'xlsx' });
     };
 
     const report = await reportOf(closed, open);
