@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { configuredPolicies, exposedByRollback, openConfiguredLake } from '../lake/lake.ts';
+import { configuredPolicies, exposedByRollback, listHeldCopies, openConfiguredLake } from '../lake/lake.ts';
 import { withholdingPipelines } from '../pipelines/pipelines.ts';
 import { ExpectedError } from '../platform/cli/errors.ts';
 import { localUser } from '../platform/cli/local-user.ts';
@@ -276,6 +276,11 @@ const broadHolds: Restriction = {
   sql: 'SELECT hold_id AS name FROM broad_holds',
 };
 
+const heldCopies = {
+  what: 'Copies of rows under a legal hold, from which it would erase',
+  advice: 'Once those holds are lifted, run `lastro table maintain`',
+};
+
 /** The restrictions that each release is the last to ignore. */
 const ignoredBy: Record<RollbackTarget, Restriction[]> = {
   '0.3.0': addedAfterThirdRelease,
@@ -291,12 +296,20 @@ const describe = ({ what, advice }: { what: string; advice: string }, names: rea
   return names.length > 0 ? [`- ${what}: ${names.slice(0, maxNamed).join(', ')}${more}. ${advice}.`] : [];
 };
 
-const describeExposedTables = async (config: Config, pool: Pool): Promise<string[]> => {
+const describeLakeTables = async (config: Config, pool: Pool, to: RollbackTarget): Promise<string[]> => {
+  // The schema's owner may run this without the object store's settings.
+  const copies = await pool.query("SELECT FROM iceberg_tables WHERE table_namespace = 'guarda_legal'");
+  if (to !== '0.3.0' && copies.rowCount === 0 && config.LAKE_CATALOG !== 'glue') return [];
+
   const { lake, close } = await openConfiguredLake({ config, pool });
   try {
+    const held = describe(heldCopies, await listHeldCopies(lake));
+    if (to !== '0.3.0') return held;
+
     const what = 'Tables with declared or inherited masks or row filters';
     const advice = 'In LAKE_POLICIES, list those or set "readers": "admin"';
-    return describe({ what, advice }, await exposedByRollback(lake, await configuredPolicies(config, pool)));
+    const exposed = await exposedByRollback(lake, await configuredPolicies(config, pool));
+    return [...held, ...describe({ what, advice }, exposed)];
   } finally {
     await close();
   }
@@ -315,7 +328,7 @@ const describeWithholding = async (config: Config, pool: Pool): Promise<string[]
  * would ignore
  */
 export const prepareRollback = async (config: Config, pool: Pool, to: RollbackTarget): Promise<void> => {
-  const found = to === '0.3.0' ? await describeExposedTables(config, pool) : [];
+  const found = await describeLakeTables(config, pool, to);
   found.push(...(await describeWithholding(config, pool)));
   const ignored = releasesFrom(to).flatMap((release) => ignoredBy[release]);
   if (to === '0.6.0') ignored.push(broadHolds);

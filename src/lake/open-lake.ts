@@ -11,7 +11,7 @@ import { openHivePublisher } from './catalog/hive-manifests.ts';
 import { jdbcCatalog } from './catalog/jdbc.ts';
 import { mirrorCatalog } from './catalog/mirror.ts';
 import { openCluster } from './cluster/open-cluster.ts';
-import { keepHeldRows, releaseHeldRows } from './holds/holds.ts';
+import { keepHeldRows, mayShorten, releaseHeldRows } from './holds/holds.ts';
 import type { Lake } from './iceberg/table.ts';
 import { listTables, openLake } from './iceberg/tables.ts';
 import { describeMachine, jobLimits } from './limits.ts';
@@ -80,6 +80,7 @@ export const openConfiguredLake = async ({
     erasures: { ...suppressionDeps(config, pool), policies: () => configuredPolicies(config) },
     holds: {
       keep: (table, options) => keepHeldRows({ config, pool, lake }, table, options?.isDropped),
+      mayShorten: (table, shortened, tx) => mayShorten(tx ?? pool, table, shortened),
       release: () => releaseHeldRows({ config, pool, lake }),
     },
     forbidRollback: async (sources) => {

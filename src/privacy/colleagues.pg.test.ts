@@ -50,6 +50,40 @@ it('an erasure replaces only her CPF in a query, tells its owner, and lists it w
   expect(await stored()).not.toHaveProperty('redactedAt');
 });
 
+it('an erasure replaces the name and address of her lake rows, lists what is uncertain, and shows its outcome', async () => {
+  const her = cpfNumber(4);
+  const rows = [
+    `${her},Lia da Rosa,lia@example.com,da Rosa`,
+    `${her},,sem@example.com,`,
+    `${cpfNumber(5)},Rui Sá,sem@example.com,Sá`,
+  ];
+  await desk.loadCsv(
+    'banco.sac',
+    `cpf,nome,email,sobrenome\n${rows.join('\n')}`,
+    '--personal',
+    'cpf:delete,nome,email,sobrenome',
+  );
+  await desk.loadCsv('banco.contas', 'cod_cliente,saldo\n1,10\n');
+  const as = await desk.token('CRD01', 'lake:read');
+  const queryOn = (name: string, email: string) => ({
+    name: `Caso ${name}`,
+    sql: `SELECT '${email}', 'sem@example.com', 'Eva da Rosa'`,
+  });
+  const body = queryOn('Lia da Rosa', 'lia@example.com');
+  const { id } = (await desk.call<SavedQuery>('POST', '/v1/queries', { as, body })).body;
+
+  const output = await desk.lastro('erase', her, '--reference', 'L2');
+  expect(output).toContain(`check: query ${id}`);
+  expect(output).toMatch(/not searched: .* banco\.contas.*--personal cpf:delete/);
+  expect((await desk.call('GET', `/v1/queries/${id}`, { as })).body).toMatchObject(
+    queryOn('Pessoa apagada', 'apagado@example.invalid'),
+  );
+
+  const officer = { as: await desk.token('*', 'privacy:read') };
+  const { outcomes } = (await desk.call<{ outcomes: object[] }>('GET', '/v1/privacy/requests', officer)).body;
+  expect(outcomes[0]).toMatchObject({ reference: 'L2', isComplete: true, erased: { lakeRows: 2 } });
+});
+
 it("`access withdraw` lists what a leaver owns, and `access owned` removes it and nobody else's", async () => {
   const [leaver, colleague] = [await desk.token('*', 'admin'), await desk.token('CRD02', 'lake:read')];
   const store = async (method: 'POST' | 'PUT', path: string, body: object, as = leaver) => {

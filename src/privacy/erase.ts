@@ -5,11 +5,18 @@ import { openJournal, publishJournal } from '../platform/journal/journal.ts';
 import { requireCurrentDatabase } from '../platform/journal/state.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { readHolds, rowHolds } from '../platform/privacy/holds.ts';
-import { readErasedPeople, startSuppression, suppressionDeps } from '../platform/privacy/suppressions.ts';
+import { importJournalledErasures } from '../platform/privacy/journalled-erasures.ts';
+import {
+  readErasedPeople,
+  renewKeptRecords,
+  startSuppression,
+  suppressionDeps,
+} from '../platform/privacy/suppressions.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import { completeReceipts } from '../publish/publish.ts';
 import type { ErasureRequest } from './contract.ts';
 import { watchLoads } from './final-loads.ts';
+import { withLakeAliases } from './lake-aliases.ts';
 import { leftoversOf } from './leftovers.ts';
 import { lookUpPerson } from './lookup.ts';
 import { generalHolds, type KeptByHold, keptByHolds, keptRecords, outcomeOf } from './receipt/outcome.ts';
@@ -40,6 +47,7 @@ export const erasePerson = async (
   const [config, db] = [context.config(), await context.postgres()];
   const journal = openJournal(config, db, lake.store);
   await requireCurrentDatabase(journal);
+  if (!dryRun) await importJournalledErasures(journal);
 
   const { archive } = await eraseStage('archive', { ...request, context });
 
@@ -47,15 +55,16 @@ export const erasePerson = async (
   const inForce = await readHolds(db);
   const holds = rowHolds(inForce, cpf);
   const isHeld = (holds.personHold ?? holds.broadHold) !== undefined;
-  const subject = await lookUpPerson(journal, { cpf, at });
+  const subject = await withLakeAliases({ config, db, lake }, await lookUpPerson(journal, { cpf, at }));
   const erasure = { ...request, ...subject, ...holds, db, at, config, lake, isHeld };
 
   const record = dryRun ? undefined : await openErasureJournal(journal, cpf);
   if (!dryRun)
     await startSuppression(suppressionDeps(config, db), { cpf, reference, at, key: await journal.secret() });
+  const suppressed = (await readErasedPeople(suppressionDeps(config, db))).find(cpf);
   const { desk, mandates, mail, reports, freeText } = await eraseStage('database', {
     ...erasure,
-    suppressed: (await readErasedPeople(suppressionDeps(config, db))).find(cpf),
+    suppressed,
     reports: archive?.reports ?? [],
   });
   const files = await filesOfPerson(db, subject.personIds, desk.erased);
@@ -74,7 +83,10 @@ export const erasePerson = async (
 
   if (!dryRun) await updateHeldCopies(lake);
   const finalLoadsOf = await watchLoads(db, lake);
-  const { tables: inLake, queryResults } = (await eraseStage('lake', erasure)).lake;
+  const eraseLake = async () => (await eraseStage('lake', erasure)).lake;
+  const { tables: inLake, queryResults } = await (dryRun
+    ? eraseLake()
+    : renewKeptRecords(db, suppressed, eraseLake));
   for (const { table: resource, rows, files } of dryRun ? [] : inLake.erased)
     await recordAudit(db, { at, by, action: 'lake.erase', resource, detail: { reference, rows, files } });
 

@@ -4,6 +4,7 @@ import { counted } from '../shared/wording/counted.ts';
 import type { PersonErased } from './erase.ts';
 import { leftoversText } from './leftovers.ts';
 import type { KeptByHold } from './receipt/outcome.ts';
+import { unlinkedRowsAdvice } from './wording.ts';
 
 const grounds = {
   open: 'it is not decided yet; cancel it first',
@@ -59,6 +60,18 @@ const redactionsText = ({ texts: { work, columns } }: PersonErased, would: strin
   ),
 ];
 
+const uncertainText = ({ texts: { toCheck }, lake: { unlinked } }: PersonErased): string[] => [
+  ...toCheck.map(
+    (place) =>
+      `check: ${place} has a value of the person's lake rows, which stays because it may mean somebody else`,
+  ),
+  ...(unlinked.length > 0
+    ? [
+        `not searched: rows that have only a code of the person, such as a customer number, in ${unlinked.join(', ')}. ${unlinkedRowsAdvice}`,
+      ]
+    : []),
+];
+
 /** The output of `lastro erase`. */
 export const erasureText = (erased: PersonErased): string => {
   const { dryRun, desk, mandates, mail, reports, lake, holds } = erased;
@@ -89,6 +102,7 @@ export const erasureText = (erased: PersonErased): string => {
     ),
     ...holds.map(holdText),
     ...leftoversText(erased),
+    ...uncertainText(erased),
     'database backups and older snapshots of the lake keep the person until they expire; see docs/desk/erasure.md',
   ].join('\n');
 };

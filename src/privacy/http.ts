@@ -27,7 +27,7 @@ import { searchWholeTrail } from './access/readers.ts';
 import { subjectReportSchema } from './access/schema.ts';
 import { signedPdf } from './documents.ts';
 import { receiptDocument } from './receipt/document.ts';
-import { findReceipt } from './receipt/receipts.ts';
+import { findReceipt, listOutcomes, runOutcomeSchema } from './receipt/receipts.ts';
 import { recordDocument } from './record/document.ts';
 import { readProcessingRecord } from './record/record.ts';
 import { addSuppressionRoutes } from './suppressions/routes.ts';
@@ -157,6 +157,10 @@ const addAuditSearch = (app: App, deps: Deps): void => {
 
 const requestsSchema = auditSchema
   .extend({
+    outcomes: z
+      .array(runOutcomeSchema)
+      .optional()
+      .describe("Every run of this page's erasures, newest first."),
     suppressions: z
       .array(suppressionSchema)
       .optional()
@@ -200,7 +204,11 @@ const addRequestList = (app: App, { db }: Deps): void => {
       const references = page.items.flatMap(({ action, resource }) =>
         action === 'person.erase' ? [resource] : [],
       );
-      return { ...page, suppressions: await listSuppressions(db, { references }) };
+      return {
+        ...page,
+        outcomes: await listOutcomes(db, references),
+        suppressions: await listSuppressions(db, { references }),
+      };
     },
   );
 };

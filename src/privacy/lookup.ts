@@ -7,6 +7,8 @@ import { identify, mentionSql, type Person } from '../platform/privacy/search.ts
 
 /** Everything that leads from a CPF to a person's records. `aliases` includes their former names and addresses. */
 export type Subject = Person & {
+  /** Texts that may or may not mean them; see `withLakeAliases`. */
+  readonly possibleAliases?: readonly string[];
   /** Their opaque ids, the current one first. */
   readonly personIds: readonly string[];
   /** The desk's orders that name them anywhere. Each has its own files. */

@@ -67,16 +67,28 @@ const reports = {
   },
 } satisfies PlaceIn<'database'>;
 
+const placesOf = ({ work, columns }: Redactions): string[] => [
+  ...work.map(({ kind, id, owner }) => `${kind} ${id} of ${owner}`),
+  ...columns.map(({ table, column }) => `${table}.${column}`),
+];
+
 /** Reasons, purposes and other text that people typed. `columns` finds it. */
 const freeText = {
   find: async () => ({}),
-  erase: async (erasure): Promise<Redactions> => {
-    const { db, cpf } = erasure;
-    if (erasure.isHeld) return { work: [], columns: [] };
+  erase: async (erasure): Promise<Redactions & { toCheck: string[] }> => {
+    const { db, cpf, possibleAliases = [] } = erasure;
+    if (erasure.isHeld) return { work: [], columns: [], toCheck: [] };
 
     const { kept } = await eraseFromMandates(db, cpf, { ...erasure, dryRun: true });
     if (!erasure.dryRun) await blankReportsOnPerson(db, cpf);
-    return redactMentions(db, erasure, kept.length > 0 ? ['mandates'] : []);
+    const except = kept.length > 0 ? ['mandates'] : [];
+    const done = await redactMentions(db, erasure, except);
+    if (possibleAliases.length === 0) return { ...done, toCheck: [] };
+
+    const doubtful = await redactMentions(db, { ...erasure, aliases: possibleAliases, dryRun: true }, except);
+    // A dry run finds again what it would have replaced.
+    const listed = erasure.dryRun ? placesOf(done) : [];
+    return { ...done, toCheck: placesOf(doubtful).filter((place) => !listed.includes(place)) };
   },
 } satisfies PlaceIn<'database'>;
 

@@ -16,7 +16,9 @@ import { idsOfPerson } from '../platform/privacy/person-ids.ts';
 import { readErasedPeople } from '../platform/privacy/suppressions.ts';
 import { expireReports } from '../reports/reports.ts';
 import type { Search } from './contract.ts';
+import { withLakeAliases } from './lake-aliases.ts';
 import { lookUpPerson } from './lookup.ts';
+import { places } from './places.ts';
 import { eraseStage } from './stages.ts';
 import { replaySuppressions } from './suppressions/suppressions.ts';
 
@@ -176,6 +178,25 @@ export const replayLakeErasures = async (
     for await (const batch of declaredCpfs(deps))
       for (const cpf of batch) for (const hash of hashesOf(cpf)) if (wanted.has(hash)) cpfs.set(hash, cpf);
   });
+
+  // Free text may have a name that only the restored lake knows.
+  for (const erasure of erasures) {
+    const cpf = cpfs.get(erasure.subject);
+    if (!cpf || erasure.personHold || erasure.broadHold) continue;
+
+    const subject = await withLakeAliases(
+      { config, db, lake },
+      await lookUpPerson(journal, { cpf, at: erasure.at }),
+    );
+    await places.database.freeText.erase({
+      ...erasure,
+      ...subject,
+      db,
+      suppressed: undefined,
+      isHeld: false,
+      dryRun: false,
+    });
+  }
 
   const replay = async (keepsSnapshots: boolean): Promise<void> => {
     for (const { subject, at, heldAreas, heldKeys, personHold, broadHold } of erasures) {

@@ -49,6 +49,12 @@ export const dateWords = (when: string | Date): string =>
 export const unarchivedOrdersNote =
   'Ordens que ainda estão no sistema de origem e nunca foram arquivadas não foram pesquisadas. Você pode pedir ao controlador que as verifique.';
 
+export const unlinkedRowsNote =
+  'Registros da base analítica ligados a você só por um código, como o de cliente ou de conta, não foram pesquisados. Você pode pedir ao controlador que os verifique.';
+
+export const unlinkedRowsAdvice =
+  'Query them by that code. To include them, load the table with a column of CPFs and `--personal cpf:delete`';
+
 export const documentWords = (document: string): string => documentSpellings(document).at(-1) ?? document;
 
 /** Gives the findings of a search the retention periods in force. */

@@ -292,6 +292,15 @@ describe('erasure', () => {
     expect((await rowsOf('clientes')).map(({ cpf }) => cpf)).toEqual([joao, '93000455558']);
     expect((await receiptOf(maria)).remaining).not.toContain(`publication ${name}`);
     expect([await erase(maria), await due()]).toEqual([[], []]);
+
+    await site.load(`${name}.clientes`, people, '--force');
+    await refresh();
+    expect((await rowsOf('clientes')).map(({ cpf }) => cpf)).toEqual([
+      joao,
+      joao,
+      '93000455558',
+      '93000455558',
+    ]);
   });
 
   it('lists the copy of a table that keeps the person', async () => {

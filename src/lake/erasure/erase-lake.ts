@@ -1,16 +1,16 @@
 import { quoteText } from '../../platform/duckdb/session.ts';
-import { readErasedPeople } from '../../platform/privacy/suppressions.ts';
+import { readErasedPeople, readErasureTimes } from '../../platform/privacy/suppressions.ts';
 import { cpfPattern } from '../../shared/cpf-mentions.ts';
-import { declaredSource, erasedProperty, type SourceLayout } from '../iceberg/governance.ts';
+import { declaredSource, type SourceLayout } from '../iceberg/governance.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
 import { loadTable } from '../iceberg/tables.ts';
-import { originOf, savedAtProperty } from '../lineage/lineage.ts';
+import { originOf } from '../lineage/lineage.ts';
 import { expireSnapshots } from '../maintenance/expire.ts';
 import { factsOf, type GovernedTable, governedTables, lineagesOf } from '../policies/decide.ts';
 import { isOrderList } from '../policies/order-list.ts';
 import { builtInTables, type Policies } from '../policies/policies.ts';
-import { type SideTable, sideTableOf } from '../policies/side-tables.ts';
+import { rawSourcesOf, type SideTable, sideTableOf } from '../policies/side-tables.ts';
 import { findInDropped } from './dropped.ts';
 import {
   combined,
@@ -34,11 +34,13 @@ import {
   derivedColumns,
   type ErasureRequest,
   failingRows,
+  holdsOnCopies,
   inheritedSubjects,
   isHeld,
   type Subject,
   subjectRule,
 } from './rules.ts';
+import { predatesErasure, wasErasedWith, withHoldsOf } from './sources.ts';
 import { eraseVersions } from './versions.ts';
 
 export type LakeDeps = ErasureDeps & { readonly policies: Policies };
@@ -80,6 +82,8 @@ export type LakeErasure = {
   readonly inSnapshots: readonly string[];
   /** The tables that the desk's next export erases. */
   readonly exported: readonly string[];
+  /** Tables that lack the CPF and do not declare whose rows they are. They may know the person by a code. */
+  readonly unlinked: readonly string[];
 };
 
 /**
@@ -88,7 +92,15 @@ export type LakeErasure = {
  * for the erased rows' earlier versions in the history table.
  */
 type Done = TableOutcome &
-  RawSource & { readonly isClear: boolean; readonly erasedVersions: string; readonly layout: SourceLayout };
+  RawSource & {
+    readonly isClear: boolean;
+    readonly erasedVersions: string;
+    readonly layout: SourceLayout;
+    /** When an earlier run may last have erased the person from it or its sources; see `readErasureTimes`. */
+    readonly erasedAt: number;
+    /** The legal holds that keep its copies from being erased. */
+    readonly holds: readonly string[];
+  };
 
 type Walk = {
   readonly deps: LakeDeps;
@@ -180,29 +192,6 @@ const sidePlan = async (walk: Walk, name: string, { of, kind }: SideTable, schem
   };
 };
 
-/**
- * Whether the latest erasure that changed the SQL model's table is at least as recent as the latest one that
- * changed its source table.
- */
-const wasErasedWith = async ({ lake }: LakeDeps, model: string, source: string): Promise<boolean> => {
-  const erasedAt = async (name: string) =>
-    (await loadTable(lake, name)).metadata.properties[erasedProperty] ?? '';
-  return (await erasedAt(model)) >= (await erasedAt(source));
-};
-
-/** Whether a SQL model was last built before an erasure changed its source table. */
-const predatesErasure = async ({ lake, pool }: LakeDeps, model: string, source: string): Promise<boolean> => {
-  const erasedAt = (await loadTable(lake, source)).metadata.properties[erasedProperty] ?? null;
-  const savedAt = (await loadTable(lake, model)).metadata.properties[savedAtProperty];
-  if (savedAt !== undefined) return savedAt < (erasedAt ?? '');
-
-  const { rowCount } = await pool.query('SELECT FROM sql_models WHERE table_name = $1 AND built_at < $2', [
-    model,
-    erasedAt,
-  ]);
-  return rowCount === 1;
-};
-
 const modelPlan = async ({ deps, visit, versions }: Walk, { name, table }: GovernedTable): Promise<Plan> => {
   const [lineage] = lineagesOf(deps.policies, name, factsOf(table));
   const [subjects, stale, computed]: [Subject[], string[], string[]] = [[], [], []];
@@ -216,12 +205,25 @@ const modelPlan = async ({ deps, visit, versions }: Walk, { name, table }: Gover
       stale.push(...(lineage.unknown ? ['*'] : derivedColumns(lineage, source, own)));
     const origins = done.subjects.map(({ column }) => originOf(source, column));
     const isCopied = lineage.columns.some(({ copies }) => copies.some((origin) => origins.includes(origin)));
-    if (isCopied || (done.rows === 0 && !(await predatesErasure(deps, name, source)))) continue;
+    if (isCopied || (done.rows === 0 && !(await predatesErasure(deps, name, source, done.erasedAt))))
+      continue;
     const columns = lineage.unknown ? ['*'] : derivedColumns(lineage, source, own);
     if (inherited.length === 0) stale.push(...columns);
     else if (done.rows > 0 || !(await wasErasedWith(deps, name, source))) computed.push(...columns);
   }
   return { subjects, stale, computed };
+};
+
+/** The names of the tables whose rows a table copies or is built from. */
+const sourcesOf = (walk: Walk, { name, table }: GovernedTable): readonly string[] => {
+  const side = sideTableOf(name, table.metadata.properties);
+  if (!side) {
+    const [lineage] = lineagesOf(walk.deps.policies, name, factsOf(table));
+    return lineage?.tables ?? rawSourcesOf(table.metadata.properties);
+  }
+
+  const names = side.kind === 'responses' ? silversOf(walk, name).map((each) => each.name) : [side.of];
+  return names.flatMap((each) => [each, `${each}_historico`]);
 };
 
 const planOf = async (walk: Walk, governed: GovernedTable): Promise<Plan> => {
@@ -346,7 +348,8 @@ export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promi
     [],
   ];
   const person = request.dryRun ? undefined : (await readErasedPeople(deps.lake.erasures)).find(request.cpf);
-  const inSnapshots: string[] = [];
+  const erasedAtIn = await readErasureTimes(deps.lake.erasures, request.cpf);
+  const [inSnapshots, unlinked]: [string[], string[]] = [[], []];
   const orderLists = tables.values().filter(({ table }) => isOrderList(table.metadata.properties));
   const exported = ['gold.envelopes', ...orderLists.map(({ name }) => name)];
   const builtIn = new Set([...(await builtInTables()), ...exported]);
@@ -364,12 +367,21 @@ export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promi
     const own = await eraseTable(deps, name, rule, request);
     if (rule?.edit && !request.dryRun) await eraseSlices(walk, name);
     const outcome = combined(walk.versions.get(name), own);
-    const { rows, files, columns, left } = outcome;
+    const { rows, files, columns } = outcome;
+
+    const sources = sourcesOf(walk, governed).flatMap((source) => visited.get(source) ?? []);
+    const isSide =
+      name === failingRows || sideTableOf(name, governed.table.metadata.properties) !== undefined;
+    // A model that has rows which were erased from its source awaits a rebuild, whatever else is held.
+    const holding = sources.filter((source) => isSide || source.rows === 0);
+    const left = rule ? outcome.left : withHoldsOf(holding, outcome.left);
+
     if (files > 0) erased.push({ table: name, columns, rows, files });
     if (rule && (await expireEarlier(walk, governed, outcome))) expiring.push(name);
     const isUnlisted = !rule && left.length === 0 && !builtIn.has(name);
     if (isUnlisted && (await isInEarlierSnapshots(deps, await loadTable(deps.lake, name), request.cpf)))
       inSnapshots.push(name);
+    if (isUnlisted && !isSide && sources.length === 0) unlinked.push(name);
     const remainder = { table: name, rows: 0, columns: [], until: null, ref: null };
     remaining.push(...left.map((each) => ({ ...remainder, ...each })));
     const outdated = files === 0 ? [...stale, ...computed] : stale;
@@ -384,6 +396,11 @@ export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promi
       schema: currentSchema(governed.table.metadata),
       subjects,
       isClear,
+      erasedAt: Math.max(erasedAtIn(name), ...sources.map(({ erasedAt }) => erasedAt)),
+      holds: [
+        ...left.flatMap(({ holds = [] }) => holds),
+        ...(subjects.length > 0 ? holdsOnCopies(governed.policy, request) : []),
+      ],
       erasedVersions,
       layout: declaredSource(governed.table.metadata.properties),
     });
@@ -404,5 +421,5 @@ export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promi
   }
   for (const each of await findInDropped(deps, request.cpf))
     remaining.push({ ...each, ground: 'dropped', ref: null });
-  return { erased, remaining, expiring, inSnapshots, exported };
+  return { erased, remaining, expiring, inSnapshots, exported, unlinked };
 };

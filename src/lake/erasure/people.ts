@@ -12,6 +12,7 @@ import { openSession } from '../limits.ts';
 import { type GovernedTable, governedTables } from '../policies/decide.ts';
 import { configuredPolicies } from '../policies/policies.ts';
 import { sideTableOf } from '../policies/side-tables.ts';
+import { statedProcessing } from '../policies/table-policy.ts';
 import { scanPlan } from '../scan.ts';
 import { eraseFromLake, type LakeDeps } from './erase-lake.ts';
 import { anyOf, filesWith, holderSql, inGroups, textSql } from './mentions.ts';
@@ -70,11 +71,17 @@ export type LakeHolding = {
   /** The table's personal columns, by their names in lower case, and the purposes for which they may be read. */
   readonly personal: Readonly<Record<string, PersonalColumn>>;
   readonly purposes: readonly string[];
+  readonly stated: ReturnType<typeof statedProcessing>;
+  /** The table lacks the CPF: it was built from the person's rows, or has their pseudonym. */
+  readonly isIndirect: boolean;
 };
+
+const indirectGrounds: readonly unknown[] = ['rebuild', 'source', 'scored'];
 
 const maxRecords = 1_000;
 
-const recordsOf = async (deps: LakeDeps, { table, policy }: GovernedTable, cpf: string) => {
+/** Returns the person's rows in a table that declares whose rows they are, without other people's columns. */
+export const recordsOf = async (deps: LakeDeps, { table, policy }: GovernedTable, cpf: string) => {
   const plan = await planFiles(deps.lake, table);
   const subjects = declaredSubjects(policy, plan.schema);
   const records: Record<string, unknown>[] = [];
@@ -121,6 +128,9 @@ export const findInLake = async (
       records: await recordsOf(deps, governed, cpf),
       personal: Object.fromEntries(governed.policy.personal),
       purposes: governed.policy.purposes.map((purpose) => deps.policies.purposes[purpose] ?? purpose),
+      stated: statedProcessing(deps.policies, governed.name, governed.policy),
+      isIndirect:
+        parts.length > 0 && parts.every((part) => 'ground' in part && indirectGrounds.includes(part.ground)),
     });
   }
   const dropped = remaining.filter(({ ground }) => ground === 'dropped');
@@ -133,6 +143,8 @@ export const findInLake = async (
       records: [],
       personal: {},
       purposes: [],
+      stated: { purposes: [], source: '' },
+      isIndirect: false,
     })),
   ];
 };

@@ -87,9 +87,15 @@ const holdOnTable = (
   return typeof readers === 'string' ? broadHold : heldAreas.find((held) => readers.areas.includes(held));
 };
 
-/** Whether a legal hold can apply to rows that the table no longer has, such as raw records and earlier snapshots. */
+/** The legal holds that can apply to rows that the table no longer has, such as raw records and earlier snapshots. */
+export const holdsOnCopies = (policy: TablePolicy, request: ErasureRequest): readonly string[] => {
+  const whole = holdOnTable(policy, request);
+  if (whole !== undefined) return [whole];
+  return policy.area === undefined ? [] : request.heldAreas;
+};
+
 export const isHeld = (policy: TablePolicy, request: ErasureRequest): boolean =>
-  holdOnTable(policy, request) !== undefined || (policy.area !== undefined && request.heldAreas.length > 0);
+  holdsOnCopies(policy, request).length > 0;
 
 /** SQL for the values under which a column may name an order, a person or a company; see `heldKeys`. */
 const keysSql = ({ name, type }: Field): string[] => {

@@ -1,7 +1,9 @@
 // Rows under a legal hold that leave a table are copied to a table in `heldNamespace` before their snapshot goes.
 // Pinning the snapshot instead would also keep everybody else's rows from erasure.
+
 import { hash } from 'node:crypto';
 import { allRows, quoteText } from '../../platform/duckdb/session.ts';
+import { forbidRollbackTo } from '../../platform/postgres/upgrade/rollback-guard.ts';
 import { type Hold, rowHolds } from '../../platform/privacy/holds.ts';
 import { commit } from '../commit.ts';
 import type { LakeDeps } from '../erasure/erase-lake.ts';
@@ -112,6 +114,8 @@ export const copyHeldRows = async (
   const table = await ensureCopy(deps, source, before.schema);
   using copied = await scan(deps, table);
   const append = await writeDataFiles(deps, table, `(FROM ${removed} EXCEPT ALL FROM ${copied.relation})`);
+  // Earlier releases do not know which area's hold covers a copy, and would erase from it.
+  await forbidRollbackTo(deps.pool, '0.6.0');
   await commit(deps, { fence: 'none' }, [{ table, append }]);
 
   return {

@@ -1,13 +1,14 @@
 import { hash } from 'node:crypto';
 import type { Pool } from 'pg';
 import type { Config } from '../../platform/config.ts';
-import { transaction } from '../../platform/postgres/pool.ts';
+import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { type Hold, readHolds } from '../../platform/privacy/holds.ts';
 import { counted } from '../../shared/wording/counted.ts';
 import type { LakeDeps } from '../erasure/erase-lake.ts';
 import { withLakeDeps } from '../erasure/people.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
 import { heldNamespace, heldSourceProperty } from '../iceberg/governance.ts';
+import { planFiles } from '../iceberg/scan/scan.ts';
 import type { HeldCopy, Lake, Table } from '../iceberg/table.ts';
 import { findTable, listTables } from '../iceberg/tables.ts';
 import { recordedLineages, savedAtProperty } from '../lineage/lineage.ts';
@@ -30,7 +31,10 @@ const withCopies = <T>(deps: Deps, work: (tools: LakeDeps, holds: Hold[]) => Pro
   });
 
 /** Lastro's own tables and SQL models repeat records that a hold keeps at their source. */
-const isDerived = async ({ name, metadata: { properties } }: Table): Promise<boolean> => {
+const isDerived = async ({
+  name,
+  metadata: { properties },
+}: Pick<Table, 'name' | 'metadata'>): Promise<boolean> => {
   const isModel = recordedLineages(properties).length > 0 && !(savedAtProperty in properties);
   return isModel || heldSourceProperty in properties || (await builtInTables()).has(formatTableName(name));
 };
@@ -74,6 +78,41 @@ export const keepHeldRows = async (deps: Deps, name: string, isDropped = false):
     );
     return copies;
   });
+};
+
+/** Implements `LakeHolds.mayShorten`. It runs inside a commit, so it leaves the copying to the next maintenance. */
+export const mayShorten = async (
+  db: Db,
+  table: Pick<Table, 'name' | 'metadata'>,
+  shortened: Table['metadata'],
+): Promise<boolean> => {
+  const { 'table-uuid': uuid, 'current-snapshot-id': current } = table.metadata;
+  const kept = new Set(shortened.snapshots.map((snapshot) => snapshot['snapshot-id']));
+  const lost = removalsOf(table.metadata).filter(({ from }) => !kept.has(from));
+  if (lost.length === 0 || (await isDerived(table)) || (await readHolds(db)).length === 0) return true;
+
+  const { rows } = await db.query<{ changes: string[] }>(
+    'SELECT changes FROM held_row_searches WHERE table_uuid = $1',
+    [uuid],
+  );
+  const searched = new Set(rows[0]?.changes);
+  // A snapshot that was rolled back was compared with whichever was current then.
+  return lost.every((removal) =>
+    removal.to === current
+      ? searched.values().some((key) => key.startsWith(`${removal.from} `))
+      : searched.has(keyOf(removal)),
+  );
+};
+
+/** Returns the names of the copies that have rows. */
+export const listHeldCopies = async (lake: Lake): Promise<string[]> => {
+  const names: string[] = [];
+  for (const name of (await listTables(lake, heldNamespace)).map(formatTableName)) {
+    const table = await findTable(lake, name);
+    const isCopy = table && heldSourceProperty in table.metadata.properties;
+    if (isCopy && (await planFiles(lake, table)).files.length > 0) names.push(name);
+  }
+  return names;
 };
 
 /** Implements `LakeHolds.release`. */

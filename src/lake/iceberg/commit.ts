@@ -10,7 +10,21 @@ import { cacheMetadata, readMetadata, writeLocation } from './io.ts';
 import { formatMetadata, type TableMetadata } from './metadata.ts';
 import { countRetirable, retireMetadata, withoutOldest } from './retention.ts';
 
-export type CommitDeps = { readonly store: Store; readonly catalog: Catalog; readonly clock: () => Date };
+export type CommitDeps = {
+  readonly store: Store;
+  readonly catalog: Catalog;
+  readonly clock: () => Date;
+  readonly holds?: SnapshotGuard;
+};
+
+export type SnapshotGuard = {
+  /** Whether a table may lose the snapshots that `shortened` lacks: not if they may have held rows without a copy. */
+  readonly mayShorten: (
+    table: { name: TableName; metadata: TableMetadata },
+    shortened: TableMetadata,
+    tx?: Tx,
+  ) => Promise<boolean>;
+};
 
 export type CurrentTable = { readonly entry: CatalogEntry; readonly metadata: TableMetadata };
 
@@ -60,7 +74,11 @@ export const commitTable = async (
     const current = await requireCurrent(deps, name, tx);
     const next = await build(current);
     if (!next) return { ...current, changed: false };
-    const to = await writeNext(deps, current, next);
+
+    const shortened = withoutOldest(next, deps.clock());
+    const isHeld =
+      shortened !== next && (await deps.holds?.mayShorten({ name, metadata: next }, shortened, tx)) === false;
+    const to = await writeNext(deps, current, isHeld ? next : shortened);
     try {
       if ((await deps.catalog.swap(name, { from: current.entry, to }, tx)) === 'done') {
         return { entry: { metadataLocation: to }, metadata: next, changed: true };
@@ -127,7 +145,7 @@ const writeNext = async (
   for (const old of log.slice(0, unread))
     await retireMetadata(deps, old['metadata-file'], metadata).catch(() => {});
   return writeMetadata(deps.store, version, {
-    ...withoutOldest(next, now),
+    ...next,
     'last-updated-ms': Math.max(now.getTime(), metadata['last-updated-ms'], next['last-updated-ms']),
     'metadata-log': log.slice(unread),
   });

@@ -5,6 +5,7 @@ import type { Store } from '../../platform/store/store.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Policies } from '../policies/policies.ts';
 import type { Catalog, TableName } from './catalog.ts';
+import type { SnapshotGuard } from './commit.ts';
 import type { Readers } from './governance.ts';
 import type { DataFile, LiveFile } from './manifests/data-file.ts';
 import type { TableMetadata } from './metadata.ts';
@@ -49,7 +50,7 @@ export type Lake = {
 /** Held rows that a change removed: the table that now has them, and the ids of their holds. */
 export type HeldCopy = { readonly table: string; readonly rows: number; readonly holds: readonly string[] };
 
-export type LakeHolds = {
+export type LakeHolds = SnapshotGuard & {
   /**
    * Copies the held rows that only a table's earlier snapshots have, or with `isDropped` all of them. Call it before
    * discarding snapshots. Safe to kill and to repeat.

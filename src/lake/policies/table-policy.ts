@@ -210,3 +210,16 @@ export const auditedColumns = (policy: TablePolicy, schema: Schema, current: Sch
 /** Returns the columns that a policy refers to by name, for masks, erasure and row filters. */
 export const namedColumns = ({ area, personal }: TablePolicy): Set<string | undefined> =>
   new Set([area, ...personal.keys(), ...personal.values().map(({ retain }) => retain?.from)]);
+
+/** What the bank has stated about a table's processing, without the defaults, which allow a grant for any purpose. */
+export const statedProcessing = (policies: Policies, table: string, { purposes, source }: TablePolicy) => {
+  const [name, entry] = entriesOf(policies, table)[0] ?? [];
+  const isDefault =
+    !entry?.purposes.length && Object.keys(policies.purposes).every((each) => purposes.includes(each));
+  const isBuiltInPattern = !policies.builtIn && name !== table;
+
+  return {
+    purposes: isDefault ? [] : purposes.map((purpose) => policies.purposes[purpose] ?? purpose),
+    source: isBuiltInPattern ? '' : source,
+  };
+};

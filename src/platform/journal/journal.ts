@@ -65,6 +65,9 @@ export const readingSecrets = async (journal: Journal): Promise<readonly string[
   return known.length > 0 ? known : [await journal.secret()];
 };
 
+/** The key, in hexadecimal, under which journal entries hash CPFs. */
+export const subjectKey = (secret: string): string => keyFor(secret, 'subject').toString('hex');
+
 const hasherOf = (secret: string): ((document: string) => string) => {
   const key = keyFor(secret, 'subject');
   return (document) => createHmac('sha256', key).update(document).digest('hex');
@@ -213,7 +216,8 @@ const startSegment = (db: Pool): Promise<string> =>
            THEN $2 || to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24/') || $1 ELSE $1 END AS id
          FROM journal_entries WHERE segment_id IS NULL
        ), assigned AS (UPDATE journal_entries SET segment_id = (SELECT id FROM segment) WHERE segment_id IS NULL)
-       INSERT INTO journal_segments (segment_id, checkpoint) SELECT id, checkpoint FROM segment RETURNING segment_id AS id`,
+       INSERT INTO journal_segments (segment_id, checkpoint, may_have_old_erasures)
+       SELECT id, checkpoint, false FROM segment RETURNING segment_id AS id`,
       [name, recentPrefix],
     );
     return rows[0]?.id ?? name;

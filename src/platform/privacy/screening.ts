@@ -81,6 +81,9 @@ export const showReferences = (all: readonly string[]): string => {
 
 const eraseAgain = 'repeat `lastro erase CPF --reference REFERENCE`';
 
+const keyAdvice =
+  '. To keep changed rows out too, first give the table a key other than the CPF (`load --key`, `silver.key`)';
+
 const wording: Record<ReturnOutcome, (records: string, references: string) => string> = {
   left_out: (records, references) => `${records} left out, as erased before (${references})`,
   anonymised: (records, references) => `${records} anonymised, as erased before (${references})`,
@@ -101,8 +104,9 @@ const noticesOf = (tallies: Iterable<Tally>, unreadable: readonly Request[]): st
   for (const [place, inPlace] of Map.groupBy(tallies, (tally) => tally.place))
     for (const [outcome, alike] of Map.groupBy(inPlace, (tally) => tally.outcome)) {
       const records = sumOf(alike, (tally) => tally.records);
+      const advice = outcome === 'stored' && place !== 'mandates' ? keyAdvice : '';
       notices.push(
-        `${place}: ${wording[outcome](plainCount(records, 'record'), showReferences(referencesOf(alike)))}`,
+        `${place}: ${wording[outcome](plainCount(records, 'record'), showReferences(referencesOf(alike)))}${advice}`,
       );
     }
 

@@ -2,10 +2,12 @@
  * What erasures remember. A *suppression* stands for one person's request, and has keyed hashes of the records that the
  * erasure found. Writers consult it through `screening.ts`.
  */
+
 import { createHmac, hash } from 'node:crypto';
 import { cpfCandidates, cpfPattern } from '../../shared/cpf-mentions.ts';
 import { newId } from '../../shared/ids.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
+import { subjectKey } from '../journal/journal.ts';
 import type { Db } from '../postgres/pool.ts';
 import { knownPersonIdKeys } from '../security/installation-secrets.ts';
 import { personIds, personIdsFromKeys } from './person-ids.ts';
@@ -57,6 +59,15 @@ const hmac = (key: string, text: string): Buffer =>
 const maskOf = (key: string, personId = ''): bigint =>
   hmac(key, `bucket ${personId}`).readBigInt64BE() >> 11n;
 
+/** Begins the id of a suppression that was read from the journal. Its person's id is under the journal's key. */
+export const journalledPrefix = 'jrn_';
+
+const withJournalKeys = (keys: readonly string[]): string[] => [...keys, ...keys.map(subjectKey)];
+
+/** Every id under which a person's suppressions may be stored. */
+export const suppressedIds = (keys: readonly string[], cpf: string): string[] =>
+  withJournalKeys(keys).map((key) => personIds(Buffer.from(key, 'hex'))(cpf));
+
 /**
  * Starts the suppression of a request, unless it is running. Call it before erasing.
  * @param key the current PERSON_ID_KEY
@@ -71,11 +82,11 @@ export const startSuppression = async (
 
   await db.query(
     `WITH indexed AS (
-       UPDATE suppressions SET person_ids = $3, masked_bucket = $4 WHERE person_ids && $3 AND masked_bucket IS NULL)
+       UPDATE suppressions SET person_ids = $3, masked_bucket = $4 WHERE person_ids && $6 AND masked_bucket IS NULL)
      INSERT INTO suppressions (suppression_id, reference, person_ids, masked_bucket, started_at)
      SELECT $1, $2, $3, $4, $5
-     WHERE NOT EXISTS (SELECT FROM suppressions WHERE reference = $2 AND person_ids && $3 AND ended_at IS NULL)`,
-    [newId('sup', at), reference, ids, masked, at],
+     WHERE NOT EXISTS (SELECT FROM suppressions WHERE reference = $2 AND person_ids && $6 AND ended_at IS NULL)`,
+    [newId('sup', at), reference, ids, masked, at, suppressedIds([key, ...personIdKeys()], cpf)],
   );
 };
 
@@ -102,7 +113,9 @@ export const readErasedPeople = async (deps: SuppressionDeps | undefined): Promi
      FROM suppressions WHERE ended_at IS NULL ORDER BY started_at DESC`,
   );
   const rows = found?.rows ?? [];
-  const keys = deps && rows.length > 0 ? deps.personIdKeys() : [];
+  const known = deps && rows.length > 0 ? deps.personIdKeys() : [];
+  const hasJournalled = rows.some(({ id, masked }) => masked === null && id.startsWith(journalledPrefix));
+  const keys = hasJournalled ? withJournalKeys(known) : known;
 
   const buckets = new Set<number>();
   const unreadable: Row[] = [];
@@ -178,10 +191,55 @@ export const rememberRecords = async (
     const count = alike.filter(({ isVersion }) => !isVersion).length;
     await db.query(
       `INSERT INTO erased_records (batch_id, suppression_id, place, treatment, records, hashes)
-       VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT (batch_id) DO UPDATE SET remembered_at = excluded.remembered_at`,
+       VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT (batch_id)
+       DO UPDATE SET remembered_at = excluded.remembered_at, hashes = excluded.hashes`,
       [hash('sha256', `${id} ${treatment} ${hashes}`), id, place, treatment, count, hashes],
     );
   }
+};
+
+/**
+ * Runs an erasure from the lake, and then forgets the records that an earlier run kept and this one did not. They may
+ * have left their table meanwhile, and would return without a notice.
+ */
+export const renewKeptRecords = async <T>(
+  db: Db,
+  person: ErasedPerson | undefined,
+  erase: () => Promise<T>,
+): Promise<T> => {
+  const { rows } = await db.query<{ now: string }>('SELECT to_json(clock_timestamp()) AS now');
+  const result = await erase();
+
+  // The journal records updates, but no deletions.
+  await db.query(
+    `UPDATE erased_records SET hashes = '{}'
+     WHERE suppression_id = ANY ($1) AND treatment = 'keep' AND place <> 'mandates' AND remembered_at < $2`,
+    [person?.suppressions.map(({ id }) => id) ?? [], rows[0]?.now],
+  );
+  return result;
+};
+
+/**
+ * Returns the latest time, in milliseconds, at which a person may have been erased from a place: 0 if never, and
+ * infinity if unknown. An erasure without hashes (of an earlier release, or whose suppression ended) counts everywhere.
+ */
+export const readErasureTimes = async (
+  deps: SuppressionDeps | undefined,
+  cpf: string,
+): Promise<(place: string) => number> => {
+  const ids = suppressedIds(deps?.personIdKeys() ?? [], cpf);
+  if (!deps || ids.length === 0) return () => Infinity;
+
+  const { rows } = await deps.db.query<{ place: string | null; at: Date }>(
+    `SELECT place, remembered_at AS at FROM suppressions JOIN erased_records USING (suppression_id)
+     WHERE person_ids && $1 AND treatment <> 'keep'
+     UNION ALL
+     SELECT NULL, greatest(started_at, (SELECT max(erased_at) FROM erasure_receipts WHERE person_ids && $1))
+     FROM suppressions WHERE person_ids && $1 AND (ended_at IS NOT NULL OR NOT starts_with(suppression_id, 'sup_'))`,
+    [ids],
+  );
+  return (place) =>
+    Math.max(0, ...rows.filter((row) => (row.place ?? place) === place).map(({ at }) => at.getTime()));
 };
 
 /** The number of rows that a table lacks because of running suppressions. */

@@ -17,10 +17,11 @@ import { detailOf } from '../../shared/schema-violations.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
 import { plainDocument } from '../../shared/written/document.ts';
 import type { ArchivedRows, Search } from '../contract.ts';
+import { withLakeAliases } from '../lake-aliases.ts';
 import { lookUpPerson } from '../lookup.ts';
 import { publicationRecipients, recipientsOfPerson } from '../recipients.ts';
 import { findPerson } from '../stages.ts';
-import { withPeriodsInForce } from '../wording.ts';
+import { unlinkedRowsAdvice, withPeriodsInForce } from '../wording.ts';
 import { type ArchivedOrder, auditedResources, notRecorded, readsOf } from './readers.ts';
 
 export type SubjectDeps = {
@@ -38,6 +39,7 @@ const notes = [
   'issuedReports lists the reports that name the person. Reports on a whole area may include the person without naming them; their files are deleted after the retention period, and the requester and purpose stay in the audit trail.',
   'database, store and lake list every place in which `lastro erase` finds the person. lake[].records has up to 1,000 rows of the tables that declare whose rows they are; elsewhere the rows are only counted, because they may be about someone else.',
   'Not searched: the content of uploaded documents, backups, and names without a CPF in the lake.',
+  `Not searched: lake rows that have only a code of the person, such as a customer or account number. ${unlinkedRowsAdvice}.`,
   'DynamoDB is not searched: neither orders that were never archived, nor copies of archived or erased ones.',
   'Credit decisions and batch scores are found if they were made by `customer`, or mention the CPF. Look up the others by the ids of the applications.',
   'database[].treatment says what an erasure would do to the column. The data is still there.',
@@ -95,7 +97,7 @@ export const subjectReport = async (
   return withOpened(openConfiguredLake({ config, pool: db }), async ({ lake }) => {
     const person = await lookUpPerson(openJournal(config, db, lake.store), { cpf, at });
     const holdings = await findPerson({
-      ...person,
+      ...(await withLakeAliases({ config, db, lake }, person)),
       db,
       config,
       lake,

@@ -12,6 +12,7 @@ import {
   declaredWords,
   documentWords,
   unarchivedOrdersNote,
+  unlinkedRowsNote,
 } from '../wording.ts';
 import type { SubjectReport } from './answer.ts';
 import { recordText } from './lake-record.ts';
@@ -213,9 +214,11 @@ const otherRecordsSection = ({ mandates, emails, lake }: SubjectReport): Section
       ...(mandates.namedByOthers > 0
         ? [['Cadastro de outra pessoa', 'Cita o seu CPF, por exemplo como cônjuge']]
         : []),
-      ...cpfOnly.map(({ table, records }) => [
+      ...cpfOnly.map(({ table, records, isIndirect }) => [
         'Base analítica',
-        `O seu CPF consta ${records.length > 0 ? 'de outros registros ' : ''}da tabela ${table}`,
+        isIndirect
+          ? `A tabela ${table} não tem o seu CPF, mas pode ter dados derivados dos seus`
+          : `O seu CPF consta ${records.length > 0 ? 'de outros registros ' : ''}da tabela ${table}`,
       ]),
     ],
   };
@@ -272,10 +275,10 @@ const purposesSection = (
       const { name, purpose, ground, retention } = activityInPortuguese(activity, config);
       return [name, purpose, ground, retention];
     }),
-    ...banksTables(lake).map(({ table, personal, purposes }) => {
+    ...banksTables(lake).map(({ table, personal, stated: { purposes, source } }) => {
       const { grounds, period } = declaredWords(Object.values(personal));
       return [
-        `Tabela ${table}`,
+        `Tabela ${table}. Origem: ${source || 'não declarada'}`,
         purposes.length > 0 ? `Consulta permitida para: ${purposes.join('; ')}` : 'Não declarada',
         grounds.join('; ') || 'Não declarada',
         period,
@@ -309,8 +312,9 @@ export const answerDocument = (report: SubjectReport, cpf: string, config: Confi
     notes: [
       hasData
         ? 'Confirmamos que tratamos dados pessoais seus nos sistemas de ordens de assinatura e na base analítica. Dados de outras pessoas foram omitidos.'
-        : 'Não encontramos dados pessoais seus nos sistemas de ordens de assinatura nem na base analítica.',
+        : 'Não encontramos dados pessoais seus, pelo CPF, nos sistemas de ordens de assinatura nem na base analítica.',
       'A busca foi feita pelo CPF. Ela não abrange outros sistemas do controlador, cópias de segurança nem o conteúdo de documentos digitalizados.',
+      unlinkedRowsNote,
       unarchivedOrdersNote,
       'Também não foram pesquisadas as cópias, no sistema de origem, de ordens já arquivadas ou eliminadas do arquivo.',
       'Consultas de rotina a ordens e a decisões de crédito não são registradas. Buscas no cadastro e consultas à base analítica são registradas, mas não por titular.',

@@ -43,3 +43,9 @@ it("omits the columns that record a row's origin, but not a bank's own of the sa
   expect(recordText({ cpf, ...origin }, personal, cpf)).toBe(`cpf: ${cpf}`);
   expect(recordText({ cpf, source: 'agência' }, personal, cpf)).toBe(`cpf: ${cpf}; source: agência`);
 });
+
+it('joins the lines of an address', () => {
+  expect(recordText({ endereco: 'Rua A, 21\r\nSão Luiz\n' }, personal, cpf)).toBe(
+    'endereco: Rua A, 21, São Luiz',
+  );
+});

@@ -26,6 +26,16 @@ const wordsOf = (column: string): string[] =>
     .toLowerCase()
     .split(/[^a-z]+/);
 
+export const isAboutOtherPerson = (column: string): boolean =>
+  wordsOf(column).some((word) => otherPerson.test(word));
+
+const oneLine = (text: string): string =>
+  text
+    .trim()
+    .split(/[\r\n]+/)
+    .join(', ')
+    .replaceAll('\t', ' ');
+
 /**
  * A person's row in the lake, as they may see it. An erasure takes all personal columns to be theirs by default. Here
  * that would disclose a guarantor or a spouse, so a doubtful column is shown only if `with` lists it.
@@ -50,13 +60,12 @@ export const recordText = (
     .map((column) => column.toLowerCase());
   const isDoubtful = (column: string): boolean =>
     !declaredOwn.includes(column.toLowerCase()) &&
-    ((isShared && Object.hasOwn(personal, column.toLowerCase())) ||
-      wordsOf(column).some((word) => otherPerson.test(word)));
+    ((isShared && Object.hasOwn(personal, column.toLowerCase())) || isAboutOtherPerson(column));
 
   return cells
     .map(({ column, value, citesOther }) => {
       if (citesOther) return `${column}: (omitido: cita outra pessoa)`;
-      return `${column}: ${isDoubtful(column) ? '(omitido: pode ser de outra pessoa)' : value}`;
+      return `${column}: ${isDoubtful(column) ? '(omitido: pode ser de outra pessoa)' : oneLine(value)}`;
     })
     .join('; ');
 };

@@ -1,7 +1,11 @@
 // @module-tag slow
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+
+import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { dotted, type ErasureDesk, openErasureDesk } from '../../../test/erasure/erasure-desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { prepareRollback } from '../../entry/downgrade.ts';
+import { commitTable } from '../../lake/iceberg/commit.ts';
+import { loadTable, openConfiguredLake } from '../../lake/lake.ts';
 import { allRows, openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
 import { readHolds } from '../../platform/privacy/holds.ts';
 
@@ -54,12 +58,18 @@ it("`load --replace` and `table drop` name the hold, and keep her rows and nobod
   await desk.lastro('table', 'maintain');
   expect(await heldNotes(her)).toEqual(['x', 'x', 'y']);
 
+  const guard = await desk.db.query('SELECT compatible FROM lastro_migrations WHERE number = 85');
+  const refusal = () => prepareRollback(desk.parts.config, desk.db, '0.6.0').then(String, String);
+  expect(guard.rows).toEqual([{ compatible: false }]);
+  expect(await refusal()).toContain('guarda_legal.a_parcelas');
+
   const tables = await desk.call('GET', '/v1/tables', { as: await desk.token('*', 'lake:read') });
   expect([tables.status, tables.text]).toEqual([200, expect.not.stringContaining('guarda_legal')]);
 
   await desk.lastro('hold', her, '--release');
   await desk.lastro('table', 'maintain');
   expect(await heldNotes(her)).toEqual([]);
+  expect(await refusal()).not.toContain('guarda_legal');
 });
 
 it('expiry keeps the rows that an update and a rollback removed before the hold, each once', async () => {
@@ -106,4 +116,56 @@ it('keeps a dropped column, nested values, and a row that names her in a text', 
   await expire('d.notas');
   const copy = /guarda_legal\.d_notas_\w+/.exec(await desk.lastro('tables'));
   expect(await desk.lastro('sql', `SELECT itens FROM ${copy}`)).toContain('4711');
+});
+
+it.each([
+  { table: 'e.copied', her: cpfNumber(9), notice: 'left out' },
+  { table: 'e.released', her: cpfNumber(10), notice: 'accepted as new' },
+])(
+  'a row that left $table under a hold is $notice after the final erasure',
+  async ({ table, her, notice }) => {
+    await load(table, [`${her},antiga`]);
+    await hold(her);
+    await desk.erase(her);
+    await load(table, [`${her},nova`], '--replace');
+    await desk.lastro('hold', her, '--release');
+    if (table === 'e.released') await desk.lastro('table', 'maintain');
+    await desk.erase(her);
+
+    expect((await load(table, [`${her},antiga`], '--force')).notices.join()).toContain(notice);
+  },
+);
+
+it('a commit shortens a long history only once its held rows are copied', async () => {
+  const her = cpfNumber(11);
+  await load('f.a', [`${her},antiga`]);
+  await load('f.a', [`${her},nova`], '--replace');
+  await hold(her);
+  const { lake, close } = await openConfiguredLake({ config: desk.parts.config, pool: desk.db });
+  onTestFinished(close);
+
+  const { name, metadata } = await loadTable(lake, 'f.a');
+  const emptyAppends = metadata.snapshots.slice(-1).flatMap((last) =>
+    Array.from({ length: 500 }, (_, at) => ({
+      ...last,
+      'snapshot-id': String(at + 1),
+      'parent-snapshot-id': at === 0 ? last['snapshot-id'] : String(at),
+      summary: { operation: 'append' },
+    })),
+  );
+  const snapshots = [...metadata.snapshots, ...emptyAppends];
+  const commitHistory = async (): Promise<number> => {
+    await commitTable(lake, name, undefined, async () => ({
+      ...metadata,
+      snapshots,
+      refs: {},
+      'current-snapshot-id': '500',
+    }));
+    return (await loadTable(lake, 'f.a')).metadata.snapshots.length;
+  };
+
+  expect(await commitHistory()).toBe(502);
+  expect(await lake.holds?.keep('f.a')).toMatchObject([{ rows: 1 }]);
+  expect(await commitHistory()).toBe(250);
+  await commitTable(lake, name, undefined, async () => metadata);
 });

@@ -1,7 +1,13 @@
 import type { Config } from '../../platform/config.ts';
 import { quantity } from '../../shared/wording/formats.ts';
 import type { Section, TableDocument } from '../../signed-pdf/signed-pdf.ts';
-import { activityInPortuguese, dateWords, documentWords, unarchivedOrdersNote } from '../wording.ts';
+import {
+  activityInPortuguese,
+  dateWords,
+  documentWords,
+  unarchivedOrdersNote,
+  unlinkedRowsNote,
+} from '../wording.ts';
 import type { KeptRecord, Outcome } from './outcome.ts';
 import type { Receipt } from './receipts.ts';
 
@@ -78,8 +84,8 @@ export const receiptDocument = (receipt: Receipt, cpf: string | undefined, confi
   });
   const summary = receipt.isComplete
     ? erased.length > 0
-      ? 'Seus dados pessoais foram eliminados.'
-      : 'Não restam dados pessoais seus a eliminar.'
+      ? 'Seus dados pessoais localizados pelo CPF foram eliminados.'
+      : 'Não restam dados pessoais seus a eliminar entre os localizados pelo CPF.'
     : `${erased.length > 0 ? 'Parte dos seus dados pessoais foi eliminada. Os demais' : 'Seus dados pessoais'} foram mantidos pelos motivos abaixo.`;
 
   return {
@@ -94,6 +100,8 @@ export const receiptDocument = (receipt: Receipt, cpf: string | undefined, confi
     ],
     notes: [
       'Este comprovante abrange os sistemas de ordens de assinatura e a base analítica, e não outros sistemas do controlador.',
+      unlinkedRowsNote,
+      'Textos livres que citam você sem o CPF, o nome completo ou o e-mail cadastrados podem ter permanecido.',
       unarchivedOrdersNote,
       `As cópias de segurança são guardadas por ${quantity(config.BACKUP_KEEP_DAYS, 'dia')} e depois descartadas. Se uma delas for restaurada, a eliminação é aplicada de novo.`,
       ...(receipt.expiring.length > 0

@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import { Problem } from '../../platform/http/problem.ts';
 import type { Journal } from '../../platform/journal/journal.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
@@ -31,6 +32,8 @@ export const storeReceipt = async (tx: Tx, run: ErasureRun): Promise<void> => {
   const detail = { receiptId, subject: personIds[0] };
   await recordAudit(tx, { at: erasedAt, by: erasedBy, action: 'person.erase', resource: reference, detail });
 };
+
+const isComplete = ({ kept, remaining }: Outcome): boolean => kept.length + remaining.length === 0;
 
 /** The proof of an erasure. `erased` sums all its runs; the rest is as the last one left it. */
 export type Receipt = Outcome & {
@@ -86,11 +89,46 @@ export const findReceipt = async (journal: Journal, reference: string, cpf?: str
     reference,
     subject: last.personIds[0] ?? '',
     runs: runs.map(({ erasedAt, erasedBy }) => ({ at: erasedAt.toISOString(), by: erasedBy })),
-    isComplete: last.outcome.kept.length + last.outcome.remaining.length === 0,
+    isComplete: isComplete(last.outcome),
     ...last.outcome,
     expiring: await expiringCopies(journal.db, last),
     erased,
   };
+};
+
+export const runOutcomeSchema = z.object({
+  receiptId: z.string().describe("As in the entry's `detail`."),
+  reference: z.string(),
+  erasedAt: z.string(),
+  isComplete: z.boolean().describe('Whether only copies that expire by themselves remained.'),
+  erased: z.record(z.string(), z.int()).describe('How many records of each kind this run erased.'),
+  grounds: z
+    .array(z.string())
+    .describe('Why records were kept, such as `legal_hold`, `retention` or `pending`.'),
+  remaining: z.array(z.string()).describe('The places that still had the person.'),
+});
+
+/** Returns the outcome of each run under these references, newest first. */
+export const listOutcomes = async (
+  db: Db,
+  references: readonly string[],
+): Promise<z.output<typeof runOutcomeSchema>[]> => {
+  const { rows } = await db.query<
+    Pick<ErasureRun, 'reference' | 'erasedAt' | 'outcome'> & { receiptId: string }
+  >(
+    `SELECT receipt_id AS "receiptId", reference, erased_at AS "erasedAt", outcome FROM erasure_receipts
+     WHERE reference = ANY ($1) ORDER BY erased_at DESC`,
+    [references],
+  );
+
+  return rows.map(({ outcome, erasedAt, ...run }) => ({
+    ...run,
+    erasedAt: erasedAt.toISOString(),
+    isComplete: isComplete(outcome),
+    erased: outcome.erased,
+    grounds: [...new Set(outcome.kept.map(({ ground }) => ground))],
+    remaining: [...outcome.remaining],
+  }));
 };
 
 export type IncompleteErasure = Pick<ErasureRun, 'reference' | 'erasedAt'>;

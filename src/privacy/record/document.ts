@@ -28,7 +28,7 @@ const readersWords: Readonly<Record<string, string>> = {
 const lakeRow = ({
   table,
   readers,
-  purposes,
+  stated: { purposes },
   columns,
   undeclared,
   publications,

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { configuredPolicies, type PersonalColumn } from '../../lake/lake.ts';
+import { configuredPolicies, type PersonalColumn, statedProcessing } from '../../lake/lake.ts';
 import type { Config } from '../../platform/config.ts';
 import { readCatalogue, treatments } from '../../platform/privacy/catalogue.ts';
 import { readRetention } from '../../platform/privacy/retention.ts';
@@ -50,6 +50,7 @@ const lakeTablesOf = async ({ config, db }: Deps, { tables, publications }: Inve
     about: policy.closed ?? policy.about,
     readers: typeof policy.readers === 'string' ? policy.readers : policy.readers.areas.join(', '),
     purposes: policy.purposes.map((purpose) => policies.purposes[purpose] ?? purpose),
+    stated: statedProcessing(policies, name, policy),
     columns: [...policy.personal].map(([column, declared]) => columnOf(column, declared)),
     undeclared,
     publications: publications.filter((each) => each.tables.includes(name)).map((each) => each.name),

@@ -1,8 +1,9 @@
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
-import { openJournal } from '../../platform/journal/journal.ts';
-import { idsOfPerson } from '../../platform/privacy/person-ids.ts';
+import { openJournal, readingSecrets } from '../../platform/journal/journal.ts';
+import { importJournalledErasures } from '../../platform/privacy/journalled-erasures.ts';
+import { suppressedIds } from '../../platform/privacy/suppressions.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
@@ -46,9 +47,11 @@ export const suppressionCommand = async (
   const [config, db] = [context.config(), await context.postgres()];
   const items = await withOpened(openConfiguredStore(config), async ({ store }) => {
     const journal = openJournal(config, db, store);
+    await importJournalledErasures(journal);
+
     const found = await listSuppressions(db, {
       references: reference === undefined ? undefined : [reference],
-      personIds: cpf === undefined ? undefined : await idsOfPerson(journal, cpf),
+      personIds: cpf === undefined ? undefined : suppressedIds(await readingSecrets(journal), cpf),
     });
     if (isFiltered && found.length === 0)
       throw new ExpectedError('no erasure matches; `lastro suppression` lists them', 1);

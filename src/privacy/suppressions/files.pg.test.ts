@@ -1,14 +1,23 @@
 // @module-tag slow
+
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { dotted } from '../../../test/erasure/erasure-desk.ts';
 import { openReturnsSite, type ReturnsSite } from '../../../test/erasure/returns-site.ts';
 import { prepareRollback } from '../../entry/downgrade.ts';
+import { withOpened } from '../../platform/cli/context.ts';
 import { parseConfig } from '../../platform/config.ts';
+import {
+  addJournalEntry,
+  openJournal,
+  publishJournal,
+  subjectHasher,
+} from '../../platform/journal/journal.ts';
 import { openScreening } from '../../platform/privacy/screening.ts';
 import { suppressionDeps } from '../../platform/privacy/suppressions.ts';
 import { newSecrets } from '../../platform/security/installation-secrets.ts';
+import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 
 let site: ReturnsSite;
 beforeEach(async () => {
@@ -99,6 +108,12 @@ it('a consolidation leaves out an event that is delivered again, also after a ro
   await consolidate();
   await site.erase(zilda, 'R1');
 
+  await consolidate();
+  await site.lastro('quarantine', 'replay', '--table', 'app.eventos');
+  expect(await site.lines('SELECT document FROM app.eventos')).toEqual([`{"cpf":"${regina}"}`]);
+  const undeclared = await site.attempt('consolidate', join(site.folder, 'in'), '--table', 'app.outros');
+  expect(undeclared.stderr).toContain(`app.outros: ${stored}`);
+
   await site.file('in/2.jsonl', events);
   const again = await consolidate();
   expect(again).toMatchObject({ exitCode: 0, stderr: expect.stringContaining(`app.eventos: ${leftOut}`) });
@@ -154,6 +169,53 @@ it('announces a person of whose erasure there is only a receipt, and keeps her o
   expect(await site.load('t.a', customers, ...deletes)).toContain(stored);
   await site.erase(zilda, 'R1');
   expect(await site.load('t.a', customers)).toContain(leftOut);
+});
+
+it('announces a person of whose erasure there is only a journal entry, as release 0.5.0 wrote it', async () => {
+  const [config, db] = [parseConfig(site.env), site.pool()];
+  await withOpened(openConfiguredStore(config), async ({ store }) => {
+    const journal = openJournal(config, db, store);
+    const entry = { reference: 'R1', by: 'dpo', at: new Date(), heldAreas: [], orders: [], reports: [] };
+    await addJournalEntry(db, 'person.erasure', { ...entry, subject: (await subjectHasher(journal))(zilda) });
+    await publishJournal(journal);
+  });
+  await db.query('UPDATE journal_segments SET may_have_old_erasures = DEFAULT');
+  await site.lastro('suppression', '--cpf', zilda);
+
+  expect(await site.load('t.a', customers, ...deletes)).toContain(stored);
+  await site.erase(zilda, 'R1');
+  expect(await site.load('t.a', customers)).toContain(leftOut);
+  expect(await site.lastro('suppression')).toMatchObject({ items: [{ reference: 'R1' }] });
+});
+
+it("neither a loaded file nor a rollback brings her back, and the notice's remedy keeps a daily extract out", async () => {
+  const extract = (day: number): string[] => [
+    'cpf,nome,dia',
+    `${zilda},Zilda,${day}`,
+    `${regina},Regina,${day}`,
+  ];
+  const load = [
+    'load',
+    await site.file('1.csv', extract(1).join('\n')),
+    '--table',
+    't.a',
+    ...deletes,
+  ] as const;
+  await site.lastro(...load);
+  const snapshotId: string = (await site.pool().query('SELECT snapshot_id FROM loaded_files')).rows[0]
+    .snapshot_id;
+  const { runId } = await site.lastro<{ runId: string }>(...load, '--replace', '--force');
+  await site.erase(zilda, 'R1');
+
+  await site.lastro(...load);
+  await expect(site.lastro('load', 'rollback', runId)).rejects.toThrow('erasure');
+  await expect(site.lastro('table', 'rollback', 't.a', '--to', snapshotId)).rejects.toThrow(snapshotId);
+  expect(await names('t.a')).toEqual(['Regina']);
+
+  expect(await site.load('t.a', extract(2), '--replace')).toContain('a key other than the CPF');
+  await site.load('t.a', extract(2), '--key', 'cpf,nome');
+  await site.erase(zilda, 'R1');
+  expect(await site.load('t.a', extract(3), '--replace')).toContain(leftOut);
 });
 
 it('reports a write that began before an erasure', async () => {

@@ -1,4 +1,5 @@
 // @module-tag slow
+
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { openReturnsSite, type ReturnsSite } from '../../../test/erasure/returns-site.ts';
 import {
@@ -14,6 +15,7 @@ import { databaseSource } from '../../pipelines/database/database-source.ts';
 import type { Pipeline } from '../../pipelines/definition/declaration.ts';
 import { definePipeline } from '../../pipelines/definition/define.ts';
 import { dueWindows } from '../../pipelines/due-windows.ts';
+import { rollbackPipeline } from '../../pipelines/rollback.ts';
 import type { RunOptions } from '../../pipelines/run.ts';
 import { consumeStream } from '../../pipelines/streams/consume-stream.ts';
 import { withSession } from '../../pipelines/transform/session.ts';
@@ -118,6 +120,48 @@ it('a changed list brings her into no layer and fails no count, until the suppre
   await site.lastro('suppression', 'R1', '--end', '--reason', 'Nova conta');
   await run(pipeline);
   expect(await silver()).toEqual(['1,Zilda,11', '2,Regina,21', '3,Nova,1']);
+});
+
+it('neither an unchanged list nor a rollback brings her back', async () => {
+  const pipeline = pipelineOf();
+  await run(pipeline);
+  raiseBalances();
+  const [{ runId }] = JSON.parse(await run(pipeline)).windows;
+  await site.erase(zilda, 'R1');
+
+  await run(pipeline);
+  expect(await tablesWithHer()).toEqual([]);
+  const signal = AbortSignal.timeout(60_000);
+  await rollbackPipeline({ ...fixture.deps, pipelines: [pipeline] }, pipeline, {
+    run: runId,
+    before: true,
+    signal,
+  });
+  expect([await tablesWithHer(), await silver()]).toEqual([[], ['2,Regina,20']]);
+});
+
+it("a pipeline's copies stay under her hold, and a model without CPFs is listed for her and for no stranger", async () => {
+  const gold = [
+    { name: 'alvo', sql: 'SELECT id, cpf, nome FROM silver.clientes', key: ['id'] },
+    { name: 'mala', sql: 'SELECT id, nome FROM gold.alvo', key: ['id'] },
+  ];
+  const remaining = async (cpf: string): Promise<string[]> => {
+    const { stdout } = await site.attempt('erase', cpf, '--reference', 'R1', '--json');
+    return JSON.parse(stdout).lake.remaining.map(({ table, ground }) => `${ground} ${table}`);
+  };
+  await run(pipelineOf({ gold }));
+
+  await site.lastro('hold', zilda, '--reason', 'Processo 1');
+  const held = await remaining(zilda);
+  expect(held).toEqual(expect.arrayContaining(['legal_hold bronze.clientes', 'legal_hold gold.alvo']));
+  expect(held.filter((each) => !each.startsWith('legal_hold'))).toEqual([]);
+
+  await site.lastro('hold', zilda, '--release');
+  for (const _ of [1, 2]) expect(await remaining(zilda)).toEqual(['rebuild gold.mala']);
+  expect(await remaining('52998224725')).toEqual([]);
+  expect(await site.lastro('report', 'subject', zilda, '--purpose', 'Pedido do titular')).toMatchObject({
+    lake: [{ table: 'gold.mala', isIndirect: true, stated: { purposes: [], source: '' } }],
+  });
 });
 
 it('an unchanged list brings her back once the suppression has ended', async () => {

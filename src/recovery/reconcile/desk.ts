@@ -16,6 +16,7 @@ import { watchJournal } from '../../platform/journal/watch.ts';
 import { subscribersOf } from '../../platform/messaging/outbox.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { type GaugeDeps, queriedGauge } from '../../platform/postgres/queried-gauge.ts';
+import { importJournalledErasures } from '../../platform/privacy/journalled-erasures.ts';
 import { personIdsFromKeys } from '../../platform/privacy/person-ids.ts';
 import { openConfiguredLinks } from '../../platform/store/configured-links.ts';
 import { replayDroppedMail } from '../../privacy/privacy.ts';
@@ -105,5 +106,13 @@ export const keepJournal = async (config: Config, parts: ProcessParts): Promise<
     await close();
     throw error;
   }
+
+  // A long journal must not delay the start.
+  void importJournalledErasures(journal).catch((error: unknown) =>
+    parts.log.warn(
+      { err: error },
+      'earlier erasures could not be read from the journal; run `lastro suppression`',
+    ),
+  );
   return close;
 };

@@ -32,6 +32,8 @@ export type RecordShape = {
   readonly content: readonly string[];
   /** A quarantine table: a row is the person's if its text mentions them anywhere. */
   readonly isQuarantine: boolean;
+  /** A consolidated table's column of JSON documents, which may have a CPF anywhere. */
+  readonly document?: string | undefined;
   readonly layout: SourceLayout;
 };
 
@@ -105,6 +107,7 @@ export const shapeOf = (
     key: (planned.key ?? (table ? keyOf(table) : [])).map(lower),
     content: contentOf(columns, properties).map((column) => lower(column.name)),
     isQuarantine: false,
+    document: properties[ownerProperty] === 'consolidation' ? 'document' : undefined,
   };
 };
 

@@ -12,12 +12,12 @@ import { planFiles } from '../../iceberg/scan/scan.ts';
 import { findTable, loadTable } from '../../iceberg/tables.ts';
 import type { GovernedTable } from '../../policies/decide.ts';
 import { builtInTables, type Policies } from '../../policies/policies.ts';
-import { sideTableOf } from '../../policies/side-tables.ts';
+import { rawSourcesOf, sideTableOf } from '../../policies/side-tables.ts';
 import { scanPlan } from '../../scan.ts';
 import type { ErasureDeps, TableRule } from '../erase-table.ts';
 import { filesWith, rowMentionSql } from '../mentions.ts';
 import { responsesIn } from '../responses.ts';
-import { type RecordShape, shapeOf } from './identity.ts';
+import { type Planned, type RecordShape, shapeOf } from './identity.ts';
 import { eventShapes, peopleInEvent, visitResponse } from './raw.ts';
 import { peopleInRow, rowSql, watchedIn } from './rows.ts';
 
@@ -103,7 +103,7 @@ export const rememberTable = async (
   governed: GovernedTable,
   rule: TableRule | undefined,
 ): Promise<void> => {
-  const { name, table } = governed;
+  const { name, table, policy } = governed;
   if ((await builtInTables()).has(name)) return;
 
   const pattern = new RegExp(cpfPattern(person.cpf));
@@ -116,15 +116,22 @@ export const rememberTable = async (
   };
 
   const side = sideTableOf(name, table.metadata.properties);
-  const shapeOfTable = async (of: string) => shapeOf(deps.policies, of, await findTable(deps.lake, of));
+  const shapeOfTable = async (of: string, planned?: Planned) =>
+    shapeOf(deps.policies, of, await findTable(deps.lake, of), planned);
   const isBronzeWith = (column: string): boolean =>
     side?.kind === 'responses' && currentSchema(table.metadata).fields.some((field) => field.name === column);
-  const place = side?.kind === 'history' ? side.of : name;
+  // A held copy's rows would return to the table that they left.
+  const [heldFrom] = rule && policy.heldSource ? rawSourcesOf(table.metadata.properties) : [];
+  const place = heldFrom ?? (side?.kind === 'history' ? side.of : name);
+  const ofCopy = {
+    columns: currentSchema(table.metadata).fields,
+    personal: Object.fromEntries(policy.personal),
+  };
 
   let records: AsyncIterable<ErasedRecord>;
   if (side && isBronzeWith('fatia')) records = inResponses(search, await shapeOfTable(side.of));
   else if (isBronzeWith('lido_em')) records = inEvents(search);
-  else records = inRows(search, await shapeOfTable(place));
+  else records = inRows(search, await shapeOfTable(place, heldFrom ? ofCopy : {}));
 
   await rememberRecords(deps.pool, person, place, await Array.fromAsync(records));
 };

@@ -25,7 +25,12 @@ import {
 } from './identity.ts';
 
 /** A column that may hold a CPF, with SQL for the text to search. */
-type Watched = { readonly name: string; readonly text: string; readonly subject: Subject | undefined };
+type Watched = {
+  readonly name: string;
+  readonly text: string;
+  readonly subject: Subject | undefined;
+  readonly isDocument?: true;
+};
 
 const isNumber = ({ type }: ShapeColumn): boolean => /^(long|double|float|decimal)/.test(String(type));
 
@@ -41,12 +46,13 @@ const valueSql = (column: ShapeColumn): string => {
 
 /** @param others further columns that hold CPFs */
 export const watchedIn = (
-  { columns, subjects, isQuarantine }: RecordShape,
+  { columns, subjects, isQuarantine, document }: RecordShape,
   others: readonly string[] = [],
 ): Watched[] =>
-  columns.flatMap((column) => {
+  columns.flatMap((column): Watched[] => {
     const name = column.name.toLowerCase();
     const subject = subjects.find((each) => each.column === name);
+    if (!subject && name === document) return [{ name, subject, text: textSql(column), isDocument: true }];
     if (!subject && !(others.includes(name) && (column.type === 'string' || isNumber(column)))) return [];
 
     const whole = isNumber(column) ? valueSql(column) : textSql(column);
@@ -104,6 +110,13 @@ const numberSql = ({ text }: Watched): string => `CASE WHEN ${text} >= ':' THEN 
   WHEN strlen(${text}) = 14 THEN TRY_CAST(replace(replace(${text}, '.', ''), '-', '') AS BIGINT)
   ELSE TRY_CAST(${text} AS BIGINT) END`;
 
+/** SQL for the list of such numbers in a column. */
+const numbersSql = (column: Watched): string =>
+  column.isDocument
+    ? `list_transform(regexp_extract_all(${column.text}, '\\d{3}\\.\\d{3}\\.\\d{3}-\\d{2}|\\d{9,}'),
+        lambda __text: TRY_CAST(translate(__text, '.-', '') AS BIGINT))`
+    : `[${numberSql(column)}]`;
+
 /** The bucket of a text that may have a CPF in an unusual form or among other words. It is always examined. */
 const unusual = -1;
 
@@ -112,6 +125,11 @@ const bucketSql = (column: Watched): string => {
   const mayHaveCpf = `regexp_matches(${column.text}, '\\d{8}|(\\d{3}[ ./-]?){3}\\d{2}')`;
   return column.subject ? `coalesce(${bucket}, CASE WHEN ${mayHaveCpf} THEN ${unusual} END)` : bucket;
 };
+
+const inBucketsSql = (column: Watched, buckets: readonly number[]): string =>
+  column.isDocument
+    ? `list_has_any(list_transform(${numbersSql(column)}, lambda __n: __n % ${bucketCount}), '[${buckets}]'::BIGINT[])`
+    : `${bucketSql(column)} IN ${listSql(buckets, 'BIGINT')}`;
 
 /** Hashes every distinct CPF, to find the buckets of the people whom an earlier release erased. */
 const unindexedBuckets = async (
@@ -124,7 +142,7 @@ const unindexedBuckets = async (
   for (const key of unindexed.length > 0 ? keys : []) {
     const { sql, parameters } = personIdSql(`lpad(n::VARCHAR, 11, '0')`, Buffer.from(key, 'hex'));
     const found = await connection.runAndReadAll(
-      `SELECT n % ${bucketCount} FROM (SELECT DISTINCT unnest([${watched.map(numberSql)}]) AS n FROM ${relation})
+      `SELECT n % ${bucketCount} FROM (SELECT DISTINCT unnest(flatten([${watched.map(numbersSql)}])) AS n FROM ${relation})
        WHERE ${sql} IN ${listSql(unindexed, 'VARCHAR')}`,
       parameters,
     );
@@ -212,7 +230,7 @@ export const screenRows = async (
     ...screening.buckets,
     ...(await unindexedBuckets(connection, screening, watched, relation)),
   ];
-  const isCandidate = anyOf(watched.map((column) => `${bucketSql(column)} IN ${listSql(buckets, 'BIGINT')}`));
+  const isCandidate = anyOf(watched.map((column) => inBucketsSql(column, buckets)));
   const candidates = quoteName(`candidates_${randomUUID()}`);
   await connection.run(`CREATE TABLE ${candidates} AS FROM ${relation} WHERE ${isCandidate}`);
 

@@ -30,6 +30,11 @@ export const forbidRollback = async (db: Db): Promise<void> => {
   await db.query('SELECT forbid_rollback()');
 };
 
+/** Does the same for the releases up to a later one. */
+export const forbidRollbackTo = async (db: Db, release: RollbackTarget): Promise<void> => {
+  await db.query('SELECT forbid_rollback($1::int)', [guards[release].number]);
+};
+
 /**
  * Lets an earlier release start on this database again. It ignores newer restrictions, such as a hold on
  * an order. No such restriction can be committed until this transaction ends: look for stored ones after this

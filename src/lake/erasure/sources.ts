@@ -1,0 +1,54 @@
+/** What an erasure from a table means for the tables that are built from it. */
+import { erasedProperty } from '../iceberg/governance.ts';
+import { loadTable } from '../iceberg/tables.ts';
+import { savedAtProperty } from '../lineage/lineage.ts';
+import type { ErasureDeps, Left } from './erase-table.ts';
+
+/**
+ * Whether the latest erasure that changed the SQL model's table is at least as recent as the latest one that
+ * changed its source table.
+ */
+export const wasErasedWith = async (
+  { lake }: ErasureDeps,
+  model: string,
+  source: string,
+): Promise<boolean> => {
+  const erasedAt = async (name: string) =>
+    (await loadTable(lake, name)).metadata.properties[erasedProperty] ?? '';
+  return (await erasedAt(model)) >= (await erasedAt(source));
+};
+
+/**
+ * Whether a SQL model was last built before the person was erased from its source table.
+ * @param latest the latest time at which that may have happened; the table itself records only anybody's last erasure
+ */
+export const predatesErasure = async (
+  { lake, pool }: ErasureDeps,
+  model: string,
+  source: string,
+  latest: number,
+): Promise<boolean> => {
+  const ofAnybody = (await loadTable(lake, source)).metadata.properties[erasedProperty];
+  if (ofAnybody === undefined) return false;
+
+  const erasedAt = new Date(Math.min(Date.parse(ofAnybody), latest)).toISOString();
+  const savedAt = (await loadTable(lake, model)).metadata.properties[savedAtProperty];
+  if (savedAt !== undefined) return savedAt < erasedAt;
+
+  const { rowCount } = await pool.query('SELECT FROM sql_models WHERE table_name = $1 AND built_at < $2', [
+    model,
+    erasedAt,
+  ]);
+  return rowCount === 1;
+};
+
+/** A copy is erased only after its sources, so the legal holds on those are why its rows stay. */
+export const withHoldsOf = (
+  sources: readonly { readonly holds: readonly string[] }[],
+  left: readonly Left[],
+): Left[] => {
+  const holds = [...new Set(sources.flatMap((source) => source.holds))];
+  return left.map((each) =>
+    each.ground === 'undeclared' && holds.length > 0 ? { ...each, ground: 'legal_hold', holds } : each,
+  );
+};
