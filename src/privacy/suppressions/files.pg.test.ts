@@ -208,8 +208,8 @@ it("neither a loaded file nor a rollback brings her back, and the notice's remed
   await site.erase(zilda, 'R1');
 
   await site.lastro(...load);
-  await expect(site.lastro('load', 'rollback', runId)).rejects.toThrow('erasure');
-  await expect(site.lastro('table', 'rollback', 't.a', '--to', snapshotId)).rejects.toThrow(snapshotId);
+  expect((await site.attempt('load', 'rollback', runId)).error).toContain('erasure');
+  expect((await site.attempt('table', 'rollback', 't.a', '--to', snapshotId)).error).toContain(snapshotId);
   expect(await names('t.a')).toEqual(['Regina']);
 
   expect(await site.load('t.a', extract(2), '--replace')).toContain('a key other than the CPF');
