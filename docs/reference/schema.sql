@@ -130,10 +130,13 @@ CREATE CONSTRAINT TRIGGER forbid_rollback AFTER INSERT ON alteracoes_mandato DEF
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_restriction_after_0_4(new.registros)) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_history AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_replacement_or_correction(new.registros)) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_restrictions AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_restriction_after_0_5(new.registros)) EXECUTE FUNCTION forbid_rollback_before('74');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_acts AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_own_debt_default(new.registros)) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_readings AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_confirmed_readings(new.registros)) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_rules AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_allow_or_require(new.registros)) EXECUTE FUNCTION forbid_rollback_before('85');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_signing AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_signing_options(new.registros)) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE CONSTRAINT TRIGGER forbid_rollback_contributors AFTER INSERT OR UPDATE OF contributors ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND new.contributors <> '{}'::text[]) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE TRIGGER journal AFTER UPDATE OF situacao ON alteracoes_mandato FOR EACH ROW WHEN (old.situacao = 'pending'::text AND new.situacao = 'rejected'::text) EXECUTE FUNCTION journal_rejected_change();
+CREATE TRIGGER recheck_awaiting_orders AFTER UPDATE OF situacao ON alteracoes_mandato FOR EACH ROW WHEN (old.situacao = 'pending'::text AND new.situacao <> 'pending'::text) EXECUTE FUNCTION recheck_awaiting_orders();
 
 CREATE TABLE analysed_releases (
   release text NOT NULL,
@@ -637,6 +640,8 @@ CREATE TRIGGER export_revision AFTER UPDATE OF conferencias ON envelopes FOR EAC
 CREATE CONSTRAINT TRIGGER forbid_rollback AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao IS NOT NULL) EXECUTE FUNCTION forbid_rollback_on_write();
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao ? 'isFromUpgrade'::text) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_upgrade AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao ? 'heldBy'::text) EXECUTE FUNCTION forbid_rollback_before('74');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_acts AFTER INSERT ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.parametros ?| '{furtherActs,securesOwnDebt}'::text[]) EXECUTE FUNCTION forbid_rollback_before('85');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_signing AFTER INSERT ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.parametros ?| '{signingDeadline,awaitPendingChanges}'::text[]) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_upgrade AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.suspensao ->> 'heldBy'::text) <> '0.6.0'::text) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE CONSTRAINT TRIGGER forbid_rollback_guarantor_details AFTER INSERT ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.pedido ? 'guarantorDetails'::text) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE TRIGGER journal AFTER INSERT ON envelopes REFERENCING NEW TABLE AS placed FOR EACH STATEMENT EXECUTE FUNCTION journal_placed_orders();
@@ -723,6 +728,7 @@ CREATE TABLE eventos_envelope (
 );
 CREATE TRIGGER eventos_nao_assinado AFTER INSERT ON eventos_envelope FOR EACH ROW WHEN (new.tipo_evento = 'not_signed'::text) EXECUTE FUNCTION retirar_nao_assinado();
 CREATE TRIGGER journal AFTER INSERT ON eventos_envelope FOR EACH ROW WHEN (new.tipo_evento = ANY (ARRAY['signed'::text, 'withdrawn'::text, 'not_signed'::text, 'expired'::text, 'cancelled'::text])) EXECUTE FUNCTION journal_ending();
+CREATE TRIGGER journal_extension AFTER INSERT ON eventos_envelope FOR EACH ROW WHEN (new.tipo_evento = 'extended'::text) EXECUTE FUNCTION journal_extension();
 
 CREATE TABLE evidencias (
   envelope_id text NOT NULL,
@@ -823,6 +829,7 @@ CREATE TABLE journal_segments (
   segment_id text NOT NULL,
   checkpoint boolean NOT NULL,
   created_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
+  may_have_old_erasures boolean NOT NULL DEFAULT true,
   PRIMARY KEY (segment_id)
 );
 CREATE INDEX journal_segments_by_time ON journal_segments USING btree (created_at);
@@ -921,6 +928,7 @@ CREATE TABLE lost_limit_uses (
   valor_centavos bigint NOT NULL,
   em timestamp with time zone NOT NULL,
   outro_poder text,
+  poderes text[],
   PRIMARY KEY (envelope_id, empresa, pessoa_id)
 );
 CREATE INDEX lost_limit_uses_empresa_em_idx ON lost_limit_uses USING btree (empresa, em);
@@ -1429,6 +1437,7 @@ CREATE UNIQUE INDEX pipeline_sets_open ON pipeline_sets USING btree (pipeline, s
 CREATE INDEX pipeline_sets_waiting ON pipeline_sets USING btree (pipeline, state) WHERE state = ANY (ARRAY['open'::text, 'complete'::text]);
 CREATE INDEX pipeline_sets_latest ON pipeline_sets USING btree (pipeline, completed_at) WHERE state = 'merged'::text;
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER INSERT ON pipeline_sets DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.progress ? 'removes'::text) EXECUTE FUNCTION forbid_rollback_before('74');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_6 AFTER UPDATE OF progress ON pipeline_sets DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.progress #> '{layout,withheld}'::text[]) <> '[]'::jsonb) EXECUTE FUNCTION forbid_rollback_before('85');
 
 CREATE TABLE pipeline_silver (
   pipeline text NOT NULL,
@@ -1535,6 +1544,7 @@ CREATE TABLE relatorios (
   aviso_lido_em timestamp with time zone,
   nome_arquivo text,
   leituras jsonb,
+  tabela_negada text,
   PRIMARY KEY (relatorio_id),
   CHECK ((status_relatorio = 'falha'::text) = (motivo_falha IS NOT NULL)),
   CHECK (status_relatorio <> 'concluido'::text OR objeto IS NOT NULL AND hash_sha256 IS NOT NULL AND bytes IS NOT NULL AND expira_em IS NOT NULL AND linhas IS NOT NULL AND cobertura IS NOT NULL),
@@ -1827,6 +1837,7 @@ CREATE TABLE usos_de_limite (
   valor_centavos bigint NOT NULL,
   em timestamp with time zone NOT NULL,
   outro_poder text,
+  poderes text[],
   PRIMARY KEY (envelope_id, empresa, pessoa_id),
   FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
 );
@@ -1875,8 +1886,10 @@ CREATE CONSTRAINT TRIGGER forbid_rollback AFTER INSERT ON versoes_mandato DEFERR
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_restriction_after_0_4(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_history AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.correcao OR has_replacement_or_correction(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_restrictions AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_restriction_after_0_5(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('74');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_acts AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_own_debt_default(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_readings AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_confirmed_readings(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_rules AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_allow_or_require(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('85');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_signing AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.tipo = 'areas'::text AND has_signing_options(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE CONSTRAINT TRIGGER forbid_rollback_erased_seats AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (strpos(new.conteudo, '"apagada-'::text) > 0) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE TRIGGER identify AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS stored FOR EACH STATEMENT EXECUTE FUNCTION identify_stored_people();
 CREATE TRIGGER journal AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS stored FOR EACH STATEMENT EXECUTE FUNCTION journal_mandates();
@@ -2459,6 +2472,14 @@ AS $function$
   ELSE false END
 $function$;
 
+CREATE OR REPLACE FUNCTION public.has_own_debt_default(records text)
+ RETURNS boolean
+ LANGUAGE sql
+ IMMUTABLE
+AS $function$
+  SELECT strpos(records, '"securesOwnDebt":') > 0
+$function$;
+
 CREATE OR REPLACE FUNCTION public.has_pseudonym(columns text[])
  RETURNS boolean
  LANGUAGE sql
@@ -2495,6 +2516,14 @@ AS $function$
     '$.** ? (@.instruments.withoutReserve == true || exists(@.instruments.formerHolders[0])
       || exists(@.instruments.maxAttorneyMonths) || exists(@.alsoIs))')
   ELSE false END
+$function$;
+
+CREATE OR REPLACE FUNCTION public.has_signing_options(records text)
+ RETURNS boolean
+ LANGUAGE sql
+ IMMUTABLE
+AS $function$
+  SELECT records ~ '"(maxSigningDeadlineDays|awaitPendingChanges)":'
 $function$;
 
 CREATE OR REPLACE FUNCTION public.identify_lost_people(cpfs text[])
@@ -2610,6 +2639,16 @@ BEGIN
       FROM assinaturas a
       WHERE NEW.tipo_evento = 'signed' AND a.envelope_id = NEW.envelope_id AND motivo_recusa IS NULL))
   FROM envelopes WHERE envelope_id = NEW.envelope_id;
+  RETURN NULL;
+END $function$;
+
+CREATE OR REPLACE FUNCTION public.journal_extension()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+BEGIN
+  INSERT INTO journal_entries (kind, body)
+  VALUES ('desk.extended', jsonb_build_object('order', NEW.envelope_id, 'deadline', NEW.detalhe->'deadline'));
   RETURN NULL;
 END $function$;
 
@@ -2802,6 +2841,17 @@ BEGIN
   RETURN NULL;
 END
 $function$;
+
+CREATE OR REPLACE FUNCTION public.recheck_awaiting_orders()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+BEGIN
+  UPDATE reconferencias SET tentar_em = now(), marcada_em = clock_timestamp() WHERE envelope_id IN (
+    SELECT envelope_id FROM reconferencias r JOIN envelopes e USING (envelope_id)
+    WHERE e.parametros ? 'awaitPendingChanges' AND e.decidido_em IS NOT NULL FOR UPDATE OF r SKIP LOCKED);
+  RETURN NULL;
+END $function$;
 
 CREATE OR REPLACE FUNCTION public.recusar_alteracao()
  RETURNS trigger
