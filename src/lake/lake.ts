@@ -24,7 +24,6 @@ export {
   type Scratch,
   type SqlValue,
 } from './engines/engine.ts';
-export type { MaskNotice } from './engines/guard.ts';
 export { type NamedValue, valueError } from './engines/named-values.ts';
 export { openEngine, openRemoteEngine } from './engines/open-engine.ts';
 export { resolveTable } from './engines/table-names.ts';
