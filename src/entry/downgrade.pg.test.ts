@@ -17,6 +17,8 @@ import { prepareRollback } from './downgrade.ts';
 let desk: MandatesDesk;
 beforeAll(async () => {
   desk = await openMandatesDesk();
+  // Only an upgraded installation is rolled back, and it starts without gold.ordens.
+  await desk.db.query('DELETE FROM orders_table');
 });
 afterAll(() => desk.close());
 beforeEach(() => transaction(desk.db, (tx) => allowRollback(tx, '0.3.0')));
