@@ -32,7 +32,7 @@ const caddy = join(prefix, 'bin/caddy');
 const lacksTools = `set LASTRO_COMPOSE_PREFIX, or run: micromamba create -y -p ${prefix} -c conda-forge docker-compose caddy`;
 const missing = cannotInstall() ?? cannotBuild() ?? (existsSync(caddy) ? undefined : lacksTools);
 
-const previous = '0.5.0';
+const previous = '0.6.0';
 const quietMs = 10 * 60_000;
 
 const keptFolder = process.env['LASTRO_TEST_IMAGE'];
@@ -206,14 +206,20 @@ describe.skipIf(missing)(`an installation of ${previous} in use (${missing ?? 'f
     await server?.close();
   });
 
-  it('gets a second copy of its orders, and a wait that it can lift, from the upgrade in the manual', async () => {
-    // That release's own upgrade sets a wait that its API and worker cannot lift, but only if it runs for over a
-    // second. Start from that worse case on a fast machine too.
-    await server.follow('Upgrading', release);
-    await server.query("ALTER SYSTEM SET synchronous_standby_names = 'lastro_wal'");
-    await server.query('SELECT pg_reload_conf()');
+  it('keeps the second copy of its orders through the upgrade in the manual', async () => {
     await expectOrdersToWaitForBackup(server);
     await expectMoreOrders(traffic);
+
+    await server.follow('Upgrading');
+
+    await expectOrdersToWaitForBackup(server);
+    await expectMoreOrders(traffic);
+    await expectNoAlert(server);
+  });
+
+  it('gets a wait that it can lift from that upgrade, if its roles were created before 0.6.0', async () => {
+    await server.query('REVOKE ALTER SYSTEM ON PARAMETER synchronous_standby_names FROM lastro_desk');
+    await server.query('REVOKE EXECUTE ON FUNCTION pg_reload_conf() FROM lastro_desk');
 
     const output = await server.follow('Upgrading');
 

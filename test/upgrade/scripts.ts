@@ -23,7 +23,7 @@ const load = (lastro: Lastro, file: string, table: string, ...options: string[])
   lastro.text('load', `inputs/${file}`, '--table', table, ...options);
 
 /** Returns a query's rows as CSV lines, without the header. */
-const csv = async (lastro: Lastro, sql: string): Promise<string[]> =>
+export const csv = async (lastro: Lastro, sql: string): Promise<string[]> =>
   (await lastro.text('sql', sql, '--format', 'csv')).trim().split(/\r?\n/).slice(1);
 
 /** Returns the rows that a token gets from a table, or the HTTP status of the refusal. */

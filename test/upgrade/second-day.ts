@@ -7,7 +7,7 @@ import { inspect, isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../src/shared/errors.ts';
 import { type Lastro, newSite, openLastro, type Site } from './driver.ts';
 import { checkout, installRelease, releasesSince, type Version } from './releases.ts';
-import { type Script, scripts } from './scripts.ts';
+import type { Script } from './scripts.ts';
 
 const fees = Array.from({ length: 26 }, (_, at) => ({ id: at + 1, valor: (at + 1) * 10 }));
 
@@ -65,7 +65,7 @@ const runSecondDay = async (
     if (isDeepStrictEqual(found, result)) same++;
     else
       console.log(
-        `  DIFFERS ${name}\n    expected ${inspect(result)}\n    found ${inspect(found, { depth: 4 })}`,
+        `  DIFFERS ${name}\n    expected ${inspect(result, { depth: 4 })}\n    found ${inspect(found, { depth: 4 })}`,
       );
   }
 
@@ -73,7 +73,18 @@ const runSecondDay = async (
   if (same < chosen.length) process.exitCode = 1;
 };
 
-const runScripts = async (version: Version, folder: string, isControl: boolean): Promise<void> => {
+export type ScriptSet = {
+  readonly scripts: Record<string, Script>;
+  /** Writes the files and settings that the installation needs before it starts. */
+  readonly configure?: (site: Site) => void;
+};
+
+const runScripts = async (
+  { scripts, configure }: ScriptSet,
+  version: Version,
+  folder: string,
+  isControl: boolean,
+): Promise<void> => {
   const old = installRelease(version);
   const site = await newSite(folder);
   Object.assign(site.env, {
@@ -83,6 +94,7 @@ const runScripts = async (version: Version, folder: string, isControl: boolean):
   for (const name of ['empty', 'models']) mkdirSync(join(folder, name));
   cpSync(join(import.meta.dirname, 'fixtures'), join(folder, 'inputs'), { recursive: true });
   cpSync(join(folder, 'inputs/pipelines'), join(folder, 'inputs/new-pipelines'), { recursive: true });
+  configure?.(site);
   await using _ = await serveFees(site);
 
   const all = Object.entries(scripts).filter(([, { since = version }]) =>
@@ -95,9 +107,13 @@ const runScripts = async (version: Version, folder: string, isControl: boolean):
   else await runSecondDay(`second day after ${version}`, [checkout, site], all, kept);
 };
 
-export const upgradeScripts = (version: Version, folder: string): Promise<void> =>
-  runScripts(version, folder, false);
+export const upgradeScripts =
+  (set: ScriptSet) =>
+  (version: Version, folder: string): Promise<void> =>
+    runScripts(set, version, folder, false);
 
 /** Shows that the kept results are what the release itself gives. */
-export const controlScripts = (version: Version, folder: string): Promise<void> =>
-  runScripts(version, folder, true);
+export const controlScripts =
+  (set: ScriptSet) =>
+  (version: Version, folder: string): Promise<void> =>
+    runScripts(set, version, folder, true);

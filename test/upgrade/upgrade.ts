@@ -9,6 +9,9 @@ import { parseArgs } from 'node:util';
 import { upgradeCorrectedMandates } from './corrected-mandates.ts';
 import { upgradeCorrectedRules } from './corrected-rules.ts';
 import { rollBackReplacements, upgradeCorrectedSigners } from './corrected-signers.ts';
+import { dataScripts } from './daily/data.ts';
+import { deskScripts } from './daily/desk.ts';
+import { upgradeOfficeScripts } from './daily/office.ts';
 import { newSite, openLastro, type Site } from './driver.ts';
 import { type Filled, fillHome } from './fill.ts';
 import { upgradeBroadHolds, upgradeNarrowHold } from './holds.ts';
@@ -18,6 +21,7 @@ import { differences, type Reads, readHome } from './read.ts';
 import { compareReleasedAnswers } from './released-answers.ts';
 import { checkout, hasRelease, installRelease, releasesSince, type Version } from './releases.ts';
 import { rollBackRestrictions } from './restrictions.ts';
+import { scripts } from './scripts.ts';
 import { controlScripts, upgradeScripts } from './second-day.ts';
 import { upgradeUnfinishedWork } from './unfinished.ts';
 
@@ -113,8 +117,11 @@ const scenarios: Record<string, Scenario> = {
   'orders-table-0.6.0': { version: '0.6.0', run: openOrdersTable },
   ...forEachRelease('unfinished-', upgradeUnfinishedWork),
   // Earlier releases lack the scripts' commands.
-  ...forEachRelease('scripts-', upgradeScripts, '0.3.0'),
-  ...forEachRelease('control-', controlScripts, '0.3.0'),
+  ...forEachRelease('scripts-', upgradeScripts({ scripts }), '0.3.0'),
+  ...forEachRelease('control-', controlScripts({ scripts }), '0.3.0'),
+  'daily-desk-0.5.0': { version: '0.5.0', run: upgradeScripts(deskScripts) },
+  'daily-data-0.5.0': { version: '0.5.0', run: upgradeScripts(dataScripts) },
+  'daily-office-0.6.0': { version: '0.6.0', run: upgradeOfficeScripts },
 };
 
 const short = ['0.1.0', `scripts-${releasesSince('0.1.0').at(-1)}`];
