@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { checkDailyFiles } from '../../test/files/daily-files.ts';
 import { type Loading, startLoading, typesOf } from '../../test/files/loading.ts';
 import { findRun } from '../platform/jobs/runs.ts';
 import { findHoles } from '../platform/ledger/queries.ts';
@@ -13,6 +14,10 @@ afterAll(() => t.close());
 
 const rollBack = ({ runId }: { runId: string | null }) => t.lastro(['load', 'rollback', runId ?? '']);
 const tables = async (): Promise<string> => (await t.lastro(['tables', '--json'])).stdout;
+
+it('a table that is cut into daily files of random conventions keeps its values', async () => {
+  expect((await checkDailyFiles(t, 1, 3)).files).toBeGreaterThan(1);
+});
 
 describe('appending loads', () => {
   const text =
@@ -139,7 +144,9 @@ describe('appending loads', () => {
     ]);
   });
 
-  it("the command line rebuilt from a load's run record repeats the load with the same options", async () => {
+  it("the command line rebuilt from a load's run record repeats the load with the same options", {
+    tags: ['slow'],
+  }, async () => {
     const args = [
       '--no-header',
       '--separator',
@@ -179,7 +186,9 @@ describe('replacing and upserting loads', () => {
     expect(typesOf(await t.load(old, 'b.replaced', '--type', 'id=string'))).toEqual(['id string']);
   });
 
-  it("in an upsert of several files, a column that the later file lacks keeps the earlier file's value", async () => {
+  it("in an upsert of several files, a column that the later file lacks keeps the earlier file's value", {
+    tags: ['slow'],
+  }, async () => {
     await t.load(await t.file('m0.csv', 'id,a,b\n1,w,old\n3,w,old\n4,w,old\n'), 'b.several');
     const first = await t.file('m1.csv', 'id,a,b\n1,x,new\n2,x,new\n3,x,\n');
     const second = await t.file('m2.csv', 'id,a\n1,y\n2,y\n3,y\n4,y\n');
@@ -219,7 +228,7 @@ describe('replacing and upserting loads', () => {
     expect((await t.load(first, 'b.keyed', '--key', 'id')).rows).toBe(0);
   });
 
-  it('rolls back the latest load after compaction', async () => {
+  it('rolls back the latest load after compaction', { tags: ['slow'] }, async () => {
     await t.load(await t.file('c1.csv', 'id\n1\n'), 'b.compacted');
     await t.load(await t.file('c2.csv', 'id\n2\n'), 'b.compacted');
     const last = await t.load(await t.file('c3.csv', 'id\n3\n'), 'b.compacted');

@@ -82,6 +82,23 @@ describe('the first record of a company', () => {
   });
 });
 
+it('a change takes effect only when a second person approves what was shown', async () => {
+  const cnpj = cnpjNumber(77);
+  const [author, approver] = [await person('ana', 'CRD02'), await person('bia', 'CRD02')];
+  const readCompany = () => desk.call('GET', `/v1/mandates/companies/${cnpj}`, { as: approver });
+  const change = await propose({ companies: [{ ...newcomer, cnpj }] }, author);
+  const other = await propose({ companies: [{ ...newcomer, cnpj: cnpjNumber(78) }] }, author);
+  expect(change.records).toMatchObject([{ gains: ['Nuno Reis'] }]);
+
+  for (const as of [author, await person('ANA', 'CRD01')])
+    expect((await approve(change, as)).body.type).toBe('/problems/second-person-required');
+  expect((await approve({ ...change, digest: other.digest }, approver)).status).toBe(409);
+  expect((await readCompany()).status).toBe(404);
+
+  expect((await approve(change, approver)).status).toBe(200);
+  expect((await readCompany()).body.record).toMatchObject(newcomer);
+});
+
 describe('a change of an area', () => {
   it("lists the partner system's parameters that an area change drops, and requires an approver from another area", async () => {
     const change = await propose(
