@@ -112,5 +112,6 @@ it('a general rule of a power of attorney does not read as wider than the paper'
   const rule = { power: '*', instrument: 'p' };
 
   expect(ruleWords({ ...rule, signers: [{ procurador: 1 }] }, names)).toMatch(/^Atos da procuração: /);
+  expect(ruleWords({ ...rule, require: [{ procurador: 2 }] }, names)).toMatch(/^Atos da procuração: /);
   expect(ruleWords({ ...rule, forbid: true }, names)).toMatch(/^Todos os atos: /);
 });

@@ -13,7 +13,7 @@ import { fillGold, fillSilver } from '../../../test/models/credit-lake.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { orderOf } from '../../../test/services/builders/desk.ts';
 import { exportNow } from '../../../test/services/builders/export-now.ts';
-import { as, button, desk, heading, inaccessible, link, page } from './fixture.ts';
+import { as, button, desk, heading, inaccessible, link, page, showOnLaptop } from './fixture.ts';
 
 const cpf = '52998224725';
 const maskedCpf = '***.982.247-**';
@@ -246,6 +246,7 @@ export const analystTests = (): void => {
     );
     await page.getByText('a consulta comparou a máscara de documento').waitFor();
     expect(await page.getByRole('figure').count()).toBe(0);
+    await showOnLaptop('query');
     await page.getByText('Gráfico', { exact: true }).click();
     await page.getByLabel('Unidade').selectOption('reais');
     for (const type of ['columns', 'bars']) {

@@ -17,7 +17,8 @@ const expectedTexts = {
   amount: '1.234.567,89',
   company: 'AuroraAlimentosS.A.',
   area: 'CréditoaEmpresas',
-  state: 'Comquórum',
+  state: 'Aguardaassinaturas',
+  verdict: 'Comquórum',
 };
 type TextName = keyof typeof expectedTexts;
 
@@ -61,7 +62,7 @@ export const formatTests = (): void => {
     await row.getByRole('link').click();
     await heading('Aurora Alimentos S.A.').waitFor();
     await page.getByText('Crédito a Empresas').first().waitFor();
-    expectShown(await page.getByRole('main').textContent(), 'amount', 'area', 'state');
+    expectShown(await page.getByRole('main').textContent(), 'amount', 'area', 'verdict');
 
     const reader = await desk.token('CRD01', 'orders:read reports:read reports:write');
     const fetched = async (address: string): Promise<ArrayBuffer> =>
@@ -89,7 +90,7 @@ export const formatTests = (): void => {
       const path = await save(`ordens.${format}`, file);
       if (format === 'pdf') {
         const text = await pdfText(path);
-        if (text !== null) expectShown(text, 'day', 'time', 'company', 'area', 'state');
+        if (text !== null) expectShown(text, 'day', 'time', 'company', 'area', 'verdict');
         continue;
       }
       const [order] = await readReport(path, format, columns);

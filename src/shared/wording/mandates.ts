@@ -207,9 +207,9 @@ export const boundNames = (
 
 /** Words the acts of a rule for `*`. In a power of attorney, its signers have only what that paper grants. */
 export const everyActWords = (
-  rule: { instrument?: string | undefined; for?: unknown; signers?: unknown; template?: unknown },
+  rule: Partial<Record<'instrument' | 'for' | 'require' | 'signers' | 'template', unknown>>,
   names: Names,
 ): string => {
-  const isGrant = rule.instrument && !rule.for && (rule.signers ?? rule.template);
+  const isGrant = rule.instrument && !rule.for && (rule.require ?? rule.signers ?? rule.template);
   return (isGrant ? names[`bound ${rule.instrument}`] : undefined) ?? 'todos os atos';
 };

@@ -27,7 +27,7 @@ export const Tables = ({ chosen }: { chosen: string | undefined }) => {
     <>
       <TextInput
         aria-label="Procurar tabela"
-        placeholder="Tabela, coluna ou assunto"
+        placeholder="Tabela ou assunto"
         maxLength={200}
         value={wanted}
         onChange={({ currentTarget }) => setWanted(currentTarget.value)}

@@ -26,7 +26,7 @@ export const CompanyLinks = ({ cnpj }: { cnpj: string }) => (
   <>
     <MandateLink cnpj={cnpj} />
     <Link to="/ordens" search={{ busca: cnpj }} className="link">
-      Ordens da empresa
+      Outras ordens
     </Link>
   </>
 );

@@ -90,6 +90,7 @@ export const RecordSignatures = ({ order, close }: { order: Order; close: () => 
       opened
       onClose={close}
       closeOnClickOutside={false}
+      size="xl"
       title="Registrar assinaturas"
       actions={
         <>

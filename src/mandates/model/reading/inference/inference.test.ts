@@ -98,3 +98,12 @@ describe('an attorney', () => {
       expect(warningsOf(company([A, B, P], rules, cured))).toEqual([]);
   });
 });
+
+it('warns that a clause in words sends to review what an allow permits', () => {
+  const rules = [
+    { power: '*', allow: [{ diretor: 1 }] },
+    { power: loan, review: true, text: 'Empréstimos dependem dos sócios.' },
+  ];
+
+  expect(warningsOf(company([A], rules))).toMatchObject([{ code: 'clause_binds', path: ['rules', 1] }]);
+});

@@ -9,8 +9,9 @@ import { isAboutGrantors } from '../implied-acts.ts';
 import { coversAct, minOf, overlaps } from '../wording.ts';
 
 /** Warns about each clause in words that sends orders to review although other rules permit them. */
-const clausesInWords = ({ name }: Company, { stated }: Compiled, now: number): Warning[] => {
-  const current = stated.filter(({ rule }) => spanOf(rule).end > now);
+const clausesInWords = ({ name }: Company, { stated, explicit }: Compiled, now: number): Warning[] => {
+  const allows = explicit.filter(({ written }) => written.allow);
+  const current = [...stated, ...allows].filter(({ rule }) => spanOf(rule).end > now);
   const message = `this clause sends orders of ${name} to review although other rules permit them; set "addsSigners: true" if it restricts nothing, or else "addsSigners: false"`;
 
   return current
