@@ -20,8 +20,13 @@ export const flowTests = (): void => {
     await load('parcelas.csv', 'cobranca.parcelas', '--type', 'valor=long');
 
     await as('Iara Campos', '/operacao');
-    await page.getByRole('row', { name: 'cobranca.parcelas 1 linha está em quarentena' }).waitFor();
+    await link(/^Ver .* com problema$/).waitFor();
     expect(await page.getByText('Tudo funciona').count()).toBe(0);
+    await link(/^Ver .* com problema$/).click();
+    await page
+      .getByRole('table', { name: 'Cargas e pipelines' })
+      .getByRole('row', { name: /^cobranca\.parcelas.*quarentena.* 1$/i })
+      .waitFor();
 
     await go('/lake?tabela=cobranca.parcelas');
     await link('1 linha').click();
