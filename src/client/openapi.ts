@@ -4263,6 +4263,15 @@ export type SubjectRequestPage = {
   partial: boolean;
   sealedAt: string | null;
   notRecorded?: string[];
+  outcomes?: {
+    receiptId: string;
+    reference: string;
+    erasedAt: string;
+    isComplete: boolean;
+    erased: Record<string, number>;
+    grounds: string[];
+    remaining: string[];
+  }[];
   suppressions?: Suppression[];
 };
 
