@@ -29,6 +29,7 @@ import { register as eraseCommand } from '../privacy/cli.ts';
 import type { Leftovers } from '../privacy/leftovers.ts';
 import { findReceipt } from '../privacy/receipt/receipts.ts';
 import { readProcessingRecord } from '../privacy/record/record.ts';
+import { endSuppression, listSuppressions } from '../privacy/suppressions/suppressions.ts';
 import { register } from './cli.ts';
 import { enqueueDuePublications, publishQueues } from './jobs.ts';
 import { lockExclusively } from './locks.ts';
@@ -362,6 +363,12 @@ describe('erasure', () => {
     await site.desk.db.query('UPDATE recovery_state SET behind_since = now()');
     await expect(refresh()).rejects.toThrow('older than the object store');
     await site.desk.db.query('UPDATE recovery_state SET behind_since = NULL');
+
+    // The other tests' erasures would block the rollback too.
+    const { config, store } = site.desk.parts;
+    const journal = openJournal(config, site.desk.db, store.store);
+    for (const { id } of await listSuppressions(site.desk.db, {}))
+      await endSuppression(journal, id, { by: 'ana', at: new Date(), reason: 'Rollback' });
 
     const rollBack = () => prepareRollback(site.desk.parts.config, site.desk.db, '0.5.0');
     await expect(rollBack()).rejects.toThrow(`Publications, whose copies its erasure would miss: ${name}`);
