@@ -11,12 +11,14 @@ import { openHivePublisher } from './catalog/hive-manifests.ts';
 import { jdbcCatalog } from './catalog/jdbc.ts';
 import { mirrorCatalog } from './catalog/mirror.ts';
 import { openCluster } from './cluster/open-cluster.ts';
-import { keepHeldRows, mayShorten, releaseHeldRows } from './holds/holds.ts';
 import type { Lake } from './iceberg/table.ts';
 import { listTables, openLake } from './iceberg/tables.ts';
 import { describeMachine, jobLimits } from './limits.ts';
 import { isAnyProtected } from './policies/downgrade.ts';
 import { configuredPolicies } from './policies/policies.ts';
+
+/** Loaded on demand, because it brings the lake's write path, which a query does not need. */
+const loadHolds = () => import('./holds/holds.ts');
 
 export type ConfiguredLake = {
   readonly lake: Lake;
@@ -79,9 +81,11 @@ export const openConfiguredLake = async ({
     recovery,
     erasures: { ...suppressionDeps(config, pool), policies: () => configuredPolicies(config) },
     holds: {
-      keep: (table, options) => keepHeldRows({ config, pool, lake }, table, options?.isDropped),
-      mayShorten: (table, shortened, tx) => mayShorten(tx ?? pool, table, shortened),
-      release: () => releaseHeldRows({ config, pool, lake }),
+      keep: async (table, options) =>
+        (await loadHolds()).keepHeldRows({ config, pool, lake }, table, options?.isDropped),
+      mayShorten: async (table, shortened, tx) =>
+        (await loadHolds()).mayShorten(tx ?? pool, table, shortened),
+      release: async () => (await loadHolds()).releaseHeldRows({ config, pool, lake }),
     },
     forbidRollback: async (sources) => {
       if (!sources || (await isAnyProtected(lake, await configuredPolicies(config, pool), sources)))

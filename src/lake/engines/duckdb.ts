@@ -15,8 +15,7 @@ import { formatTableName } from '../iceberg/catalog.ts';
 import { scanLocations } from '../iceberg/scan/scan.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { listTables } from '../iceberg/tables.ts';
-import { distinctNotices, findMaskNotices, type QuerySource } from '../policies/mask-notices.ts';
-import { findValueNotices } from '../policies/value-notices.ts';
+import type { QuerySource } from '../policies/mask-notices.ts';
 import { type Node, parseStatement, toSql } from './duckdb-statement.ts';
 import { planViews, viewSql } from './duckdb-views.ts';
 import { type LakeEngine, QueryError, type QueryOptions, querySignal } from './engine.ts';
@@ -165,12 +164,17 @@ const prepare = async (
   const { lake, cache } = await open();
   const sources = new Map<Node, QuerySource>();
   const views = await planViews({ lake, connection, guard, snapshots, timeZone, sources }, statement);
-  onNotices?.(
-    distinctNotices([
-      ...findMaskNotices(statement.tree, sources),
-      ...findValueNotices(statement, [...sources.values()]),
-    ]),
-  );
+  if (onNotices) {
+    // Tracing a query takes several modules that `lastro sql` does not need.
+    const { distinctNotices, findMaskNotices } = await import('../policies/mask-notices.ts');
+    const { findValueNotices } = await import('../policies/value-notices.ts');
+    onNotices(
+      distinctNotices([
+        ...findMaskNotices(statement.tree, sources),
+        ...findValueNotices(statement, [...sources.values()]),
+      ]),
+    );
+  }
   signal.throwIfAborted();
   const plans = views.flatMap((view) => ('plan' in view ? [view.plan] : []));
   const locations = [...new Set(plans.flatMap(scanLocations))];
