@@ -83,13 +83,19 @@ export const expectedCombinations = (
   { verdict, parties }: OrderView,
   chosen?: readonly string[],
 ): string[][][] =>
-  parties.map(({ input, people }) => {
+  parties.map(({ input, people, acts = [{ input }] }) => {
     if (verdict !== 'quorum') return [];
     const person = (id: string) => people.find((one) => one.id === id);
-    return decide(input as QuorumInput)
-      .coalitions.minimal.filter((set) =>
-        set.every((id) => chosen?.includes(person(id)?.document ?? '') ?? true),
-      )
+    const sets = acts.map((act) => decide(act.input as QuorumInput).coalitions.minimal).reduce(minimalUnions);
+    return sets
+      .filter((set) => set.every((id) => chosen?.includes(person(id)?.document ?? '') ?? true))
       .map((set) => set.map((id) => person(id)?.name ?? '').sort())
       .sort();
   });
+
+/** The smallest sets that include one set of each list. */
+const minimalUnions = (left: string[][], right: string[][]): string[][] =>
+  left
+    .flatMap((one) => right.map((other) => [...new Set([...one, ...other])]))
+    .sort((one, other) => one.length - other.length)
+    .filter((set, at, all) => !all.slice(0, at).some((earlier) => earlier.every((id) => set.includes(id))));

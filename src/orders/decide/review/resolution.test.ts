@@ -26,6 +26,8 @@ const seen = inputWith('depende do conselho');
 
 /** The minimal order view that `checkResolutions` needs. */
 const order = {
+  requester: { type: 'company', document: '11222333000181' },
+  guarantors: [],
   parties: [{ people: [{ id: 'p1', reasons: [{ code: 'other', reservation: 0 }] }] }],
 } as unknown as OrderView;
 
