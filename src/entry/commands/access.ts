@@ -12,7 +12,7 @@ import {
 import { everyClient } from '../../platform/identity/known-callers.ts';
 import { registerRecord } from '../../privacy/privacy.ts';
 import { registerExplain } from '../access/explain.ts';
-import { listOwned, ownedText, registerOwned } from '../access/owned.ts';
+import { listOwned, ownedText, registerOwned } from '../access/owned-command.ts';
 
 /** `lastro access`: explains a token's rights, and withdraws rights before tokens expire. */
 export const register: RegisterCommands = (program, context) => {
@@ -31,6 +31,7 @@ Examples:
   lastro access withdraw --subject maria@bank.example --reason "Desligada"
   lastro access explain "$TOKEN"
   lastro access explain --table gold.envelopes
+  lastro access owned maria --remove query:carteira
   lastro access record
   lastro access list
   lastro access restore wdr_01M…`,
