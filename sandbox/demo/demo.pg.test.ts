@@ -12,6 +12,7 @@ afterAll(() => desk.close());
 
 const demo = async (more: NodeJS.ProcessEnv = {}) => {
   const env = {
+    DATABASE_URL: desk.databaseUrl,
     LASTRO_HOME: desk.home,
     LASTRO_PORT: new URL(desk.url).port,
     LASTRO_SANDBOX_PORT: new URL(desk.sandbox.url).port,

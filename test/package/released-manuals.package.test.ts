@@ -14,6 +14,7 @@ const notRunnable = [
   '/pipelines-sources.md',
   '/portal.md',
   '/report-files.md',
+  'data/publish.md',
   'desk/signatures.md',
   'reference/archive.md',
 ];

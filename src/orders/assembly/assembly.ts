@@ -67,7 +67,7 @@ export const largeAssemblyQueue: Queue<AssemblyJob> = {
 /**
  * The size up to which a company's signing powers count as ordinary: its number of representatives, and the
  * JSON length of its groups and rules. Such a company's quorum is decided in a few milliseconds (`npm run
- * bench:quorum`); a larger one's takes up to a second.
+ * bench -- quorum`); a larger one's takes up to a second.
  */
 const ordinary = { people: 30, characters: 16_384 };
 
