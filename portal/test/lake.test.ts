@@ -55,6 +55,12 @@ it.each([
   expect(sqlHint(sql, detail)).toContain(hint);
 });
 
+it('asks for the values of a PIVOT', async () => {
+  const { detail } = await failureOf('PIVOT t ON b USING sum(a)');
+
+  expect(sqlErrorWords(detail)?.title).toContain('Liste os valores do PIVOT');
+});
+
 it("suggests one of the reader's tables", () => {
   const detail = 'table an.contrato not found; `lastro tables` lists the tables';
 
@@ -128,6 +134,12 @@ describe('query result chart', () => {
       'Cartão',
       'Veículo',
     ]);
+  });
+
+  it('draws no chart of one row of totals, even with a saved choice', () => {
+    const totals = answer({ saldo: 'double', parcelas: 'bigint' }, [30.5, 4]);
+
+    expect(chartOf(totals, { axis: 'saldo', units: { saldo: 'reais' } })).toBeNull();
   });
 
   it('spaces dates evenly if one is null, so that its row is still drawn', () => {

@@ -304,6 +304,12 @@ export const constantOf = (node: unknown): Constant | undefined => {
   return { value: constant.value, type: text(constant.type.id), scale };
 };
 
+/** Returns the value of a constant or of a text parameter. */
+export const givenValue = (node: Node, named: Statement['named']): unknown => {
+  const parameter = named.find(({ name, type }) => type === 'text' && name === lower(node.identifier));
+  return (parameter ?? constantOf(node))?.value;
+};
+
 export const isNode = (value: unknown): value is Node =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 

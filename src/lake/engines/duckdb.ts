@@ -170,7 +170,7 @@ const prepare = async (
     const { findValueNotices } = await import('../policies/value-notices.ts');
     onNotices(
       distinctNotices([
-        ...findMaskNotices(statement.tree, sources),
+        ...findMaskNotices(statement, sources),
         ...findValueNotices(statement, [...sources.values()]),
       ]),
     );

@@ -33,6 +33,10 @@ const conditionsOf = (node: Node): unknown[] => {
   ];
 };
 
+/** Splits conditions at AND and OR. */
+const termsOf = (conditions: unknown): Node[] =>
+  nodes(conditions).flatMap((node) => (node.class === 'CONJUNCTION' ? termsOf(node.children) : [node]));
+
 /** The lists of expressions by which a node puts rows together. */
 const groupingsOf = (node: Node): Node[][] => {
   const isDistinct = node.distinct === true || countsValues.test(lower(node.function_name));
@@ -63,9 +67,10 @@ const maxWork = 20_000;
 
 /**
  * Returns an observer for `traceQuery`.
- * @param found called with the source columns of each grouping, and with each source column of a condition alone
+ * @param found called with the source columns of each grouping, and with each source column of a condition alone,
+ * together with that condition
  */
-export const observeComparisons = (found: (key: readonly Origin[]) => void) => {
+export const observeComparisons = (found: (key: readonly Origin[], condition?: Node) => void) => {
   const results = new Map<unknown, readonly Flow[]>();
   let work = 0;
   const spend = (amount: number): void => {
@@ -99,7 +104,8 @@ export const observeComparisons = (found: (key: readonly Origin[]) => void) => {
       query,
       ...ownNodes([query.select_list, query.modifiers, query.having, query.qualify]),
     ]) {
-      for (const origin of originsOf(conditionsOf(node), isCount)) found([origin]);
+      for (const term of termsOf(conditionsOf(node).flat()))
+        for (const origin of originsOf(term, isCount)) found([origin], term);
       for (const keys of groupingsOf(node)) found(keys.flatMap(keyOrigins));
     }
     if (groupsByAll(query)) found(originsOf(query.select_list, isAggregate));

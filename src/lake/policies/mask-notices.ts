@@ -1,8 +1,9 @@
+import { visibleCnpj } from '../../platform/duckdb/mask-sql.ts';
 import type { QueryNotice } from '../../shared/wording/query-notices.ts';
-import type { Node } from '../engines/duckdb-statement.ts';
+import { givenValue, type Node, type Statement, text } from '../engines/duckdb-statement.ts';
 import type { MaskNotice, TableAccess, TableRead } from '../engines/guard.ts';
 import { comparedNames, observeComparisons } from '../lineage/comparisons.ts';
-import { type Relation, UntraceableError } from '../lineage/expressions.ts';
+import { nodes, type Relation, UntraceableError } from '../lineage/expressions.ts';
 import { type Origin, originOf } from '../lineage/lineage.ts';
 import { type Trace, traceQuery } from '../lineage/trace-query.ts';
 import { pseudonymName, pseudonymSuffix } from './pseudonyms.ts';
@@ -26,11 +27,29 @@ const tableRelation = ({ table, schema, access: { masks, added } }: TableSource)
   reads: [],
 });
 
+/** The masked text columns, which show a CNPJ unchanged. Hidden and numeric columns do not. */
+const columnsShowingCnpjs = ({ table, schema, access }: TableSource): Origin[] =>
+  schema.fields
+    .filter(({ name, type }) => type === 'string' && access.pseudonyms?.includes(pseudonymName(name)))
+    .map(({ name }) => originOf(table, name));
+
+/** Whether a condition is `column = CNPJ` or `column IN (CNPJ, …)`. */
+const isCnpjFilter = ({ type, left, right, children }: Node, named: Statement['named']): boolean => {
+  if (type !== 'COMPARE_EQUAL' && type !== 'COMPARE_IN') return false;
+
+  const operands = nodes([left, right, children].flat());
+  const others = operands.filter((node) => !visibleCnpj.test(text(givenValue(node, named))));
+  return others.length === 1 && others[0]?.class === 'COLUMN_REF';
+};
+
 /** Returns a test of whether the query compares a column. */
 const comparisonTest = (
-  tree: Node,
+  { tree, named }: Statement,
   sources: ReadonlyMap<Node, QuerySource>,
 ): ((notice: MaskNotice) => boolean) => {
+  const showsCnpjs = new Set(
+    [...sources.values()].filter((source) => 'table' in source).flatMap(columnsShowingCnpjs),
+  );
   const compared = new Set<Origin>();
   const trace: Trace = {
     conditions: new Set(),
@@ -40,7 +59,10 @@ const comparisonTest = (
       if (!source) throw new UntraceableError('a table with the name of a CTE');
       return 'view' in source ? traceQuery(source.view, trace) : tableRelation(source);
     },
-    observe: observeComparisons((origins) => {
+    observe: observeComparisons((origins, condition) => {
+      if (condition && origins.every((origin) => showsCnpjs.has(origin)) && isCnpjFilter(condition, named))
+        return;
+
       // Grouping by a mask together with its pseudonym keeps people apart.
       const key = new Set(origins);
       for (const origin of key) if (!key.has(origin + pseudonymSuffix)) compared.add(origin);
@@ -61,7 +83,7 @@ const comparisonTest = (
 const noticeOf = ({ table, access }: TableSource, column: string): MaskNotice => {
   const pseudonym = access.pseudonyms?.find((name) => name === pseudonymName(column)) ?? null;
   const remedy = pseudonym
-    ? `To join, group or count CPFs, use ${pseudonym}; to find one person, request access`
+    ? `To join, group or count CPFs, use ${pseudonym}; to join by CNPJ, which masks leave whole, remove the punctuation on both sides; to find one person, request access`
     : 'Request access';
   const message = `${table}.${column} is masked for you, so the query compared masks, and its result may be wrong. ${remedy} (POST /v1/data-access).`;
 
@@ -73,12 +95,15 @@ export const distinctNotices = (notices: readonly QueryNotice[]): QueryNotice[] 
 ];
 
 /** Returns a notice for each masked or hidden column by which a query joins, groups, filters or counts values. */
-export const findMaskNotices = (tree: Node, sources: ReadonlyMap<Node, QuerySource>): MaskNotice[] => {
+export const findMaskNotices = (
+  statement: Statement,
+  sources: ReadonlyMap<Node, QuerySource>,
+): MaskNotice[] => {
   const possible = [...sources.values()].flatMap((source) => {
     if ('view' in source) return [];
     const read = [...source.access.masks.keys()].filter((column) => has(source.columns, column));
     return read.map((column) => noticeOf(source, column));
   });
 
-  return possible.length === 0 ? [] : possible.filter(comparisonTest(tree, sources));
+  return possible.length === 0 ? [] : possible.filter(comparisonTest(statement, sources));
 };

@@ -129,6 +129,9 @@ describe('the notice of a masked column', () => {
   it.each([
     'SELECT count(*) FROM an.t a JOIN an.t b USING (cpf)',
     `SELECT uf FROM an.t WHERE cpf = '${cpf}'`,
+    `SELECT uf FROM an.t WHERE cpf IN ('11222333000181', '${cpf}')`,
+    "SELECT uf FROM an.t WHERE cpf = '00000000000191'",
+    "SELECT uf FROM an.t WHERE cpf <> '11222333000181'",
     'SELECT count(DISTINCT cpf) FROM an.t',
     'SELECT cpf, count(*) FROM an.t GROUP BY 1',
     'SELECT cpf.trim(), count(*) FROM an.t GROUP BY ALL',
@@ -151,7 +154,20 @@ describe('the notice of a masked column', () => {
     'SELECT cpf_pseudonimo, cpf, count(*) FROM an.t GROUP BY ALL',
     'SELECT cpf FROM an.t UNION ALL SELECT quem FROM an.v',
     'SELECT cpf FROM an.t TABLESAMPLE 5',
+    "SELECT uf FROM an.t WHERE uf = 'PJ' AND cpf = '11222333000181'",
+    "SELECT uf FROM an.v WHERE quem IN ('11.222.333/0001-81', '12ABC34501DE35')",
   ])('is not given for %s', async (sql) => expect((await run(sql)).notices).toEqual([]));
+
+  it.each(['cpf_oculto', 'cpf_numero'])('is given for a CNPJ in %s, which shows none', async (column) => {
+    expect((await run(`FROM an.t WHERE ${column} = '11222333000181'`)).notices).toMatchObject([{ column }]);
+  });
+
+  it('leaves a way to join by CNPJ: without punctuation', async () => {
+    const sql = `SELECT uf FROM an.t JOIN (SELECT '11.222.333/0001-81' AS cnpj)
+      ON translate(cpf, './-', '') = translate(cnpj, './-', '')`;
+
+    expect((await run(sql)).values).toEqual(['PJ', 'PJ']);
+  });
 
   it('leaves a way to find a person: by the mask', async () => {
     expect((await run("SELECT DISTINCT uf FROM an.t WHERE cpf = '***.345.678-**'")).values).toEqual(['SP']);
@@ -178,6 +194,7 @@ describe('the notice of a value', () => {
     ["dia >= TIMESTAMP '1-3-26 10:00'", { code: 'ambiguous_date', readAs: '0001-03-26' }],
     [`cpf_pseudonimo = '${cpf}'`, { code: 'not_a_pseudonym', column: 'cpf_pseudonimo' }],
     ['pessoa IN ($cpf)', { code: 'not_a_pseudonym' }],
+    ['uf = cpf_pseudonimo', { code: 'not_a_pseudonym' }],
     ['cpf = cpf_pseudonimo', { code: 'not_a_pseudonym' }],
     [`pessoa = 'CRD02-${'a'.repeat(20)}'`, { code: 'not_a_pseudonym' }],
   ])('is given for %s', async (condition, notice) => {

@@ -4,6 +4,7 @@
 import type { QueryNotice } from '../../shared/wording/query-notices.ts';
 import {
   constantOf,
+  givenValue,
   isNode,
   lower,
   type Node,
@@ -13,7 +14,7 @@ import {
 } from '../engines/duckdb-statement.ts';
 import { names, nodes } from '../lineage/expressions.ts';
 import type { QuerySource } from './mask-notices.ts';
-import { pseudonymName, pseudonymPattern } from './pseudonyms.ts';
+import { pseudonymName, pseudonymPattern, pseudonymSuffix } from './pseudonyms.ts';
 
 /** What an expression holds. A `document` is a column that has a pseudonym. */
 type Kind = 'pseudonym' | 'document' | 'text' | 'other';
@@ -80,14 +81,18 @@ const convertsText = (node: Node, operands: readonly Operand[]): boolean => {
   return converts && operands.every(({ kind }) => kind === 'other');
 };
 
+/** Stored pseudonyms are recognised by their column's name, as in an erasure. */
+const holdsNoPseudonyms = ({ kind, column }: Operand): boolean =>
+  kind === 'document' || (kind === 'text' && column !== undefined && !column.includes(pseudonymSuffix));
+
 /** The notice does not repeat the value, which is usually a CPF. */
 const pseudonymNotices = (operands: readonly Operand[], area: string | undefined): QueryNotice[] => {
   const column = operands.find(({ kind }) => kind === 'pseudonym')?.column;
-  const neverMatches = ({ kind, value }: Operand): boolean =>
-    value ? String(value).match(pseudonymPattern)?.[1] !== area : kind === 'document';
+  const neverMatches = (operand: Operand): boolean =>
+    operand.value ? String(operand.value).match(pseudonymPattern)?.[1] !== area : holdsNoPseudonyms(operand);
   if (!column || !operands.some(neverMatches)) return [];
 
-  const message = `${column} was compared with something that is not a pseudonym of your area, so they are never equal. Compare it with another pseudonym column, or with a value copied from one.`;
+  const message = `${column} was compared with something that does not look like a pseudonym of your area. It never equals a CPF or CNPJ. Compare it with another ${pseudonymSuffix} column, or with a value copied from one. To join by CNPJ, compare the original columns without punctuation.`;
   return [{ code: 'not_a_pseudonym', column, message }];
 };
 
@@ -98,10 +103,11 @@ export const findValueNotices = (
 ): QueryNotice[] => {
   const area = sources.find((source) => 'table' in source)?.access.pseudonymArea;
   const kindOf = kindFinder(tree, sources);
-  const operandOf = (node: Node): Operand => {
-    const parameter = named.find(({ name, type }) => type === 'text' && name === lower(node.identifier));
-    return { kind: kindOf(node), column: columnOf(node), value: (parameter ?? constantOf(node))?.value };
-  };
+  const operandOf = (node: Node): Operand => ({
+    kind: kindOf(node),
+    column: columnOf(node),
+    value: givenValue(node, named),
+  });
 
   const notices: QueryNotice[] = [];
   visit(tree, (node) => {

@@ -31,6 +31,14 @@ export const maskSql = (value: string): string => {
   return `CASE WHEN strlen(${value}) = 11 AND regexp_full_match(${value}, '\\d{11}') THEN concat('***.', ${value}[4:6], '.', ${value}[7:9], '-**') WHEN regexp_matches(${value}, ${suspicion}) THEN ${masked} ELSE ${value} END`;
 };
 
+const cnpjPatterns = [
+  '((?:[1-9A-Z][0-9A-Z]{2}|0[1-9A-Z][0-9A-Z]|00[1-9A-Z])[0-9A-Z]{9}\\d{2})',
+  '([0-9A-Z]{2}\\.[0-9A-Z]{3}\\.[0-9A-Z]{3}/[0-9A-Z]{4}-\\d{2})',
+];
+
+/** Matches the values that a `masked` text column shows unchanged. */
+export const visibleCnpj = new RegExp(`^(?:${cnpjPatterns.join('|')})$`);
+
 /**
  * The masking rules of a `masked` column. A value is hidden unless one rule matches all of it. A CNPJ stays
  * visible, because it identifies a company, unless it starts with 000 and so may be a zero-padded CPF. The
@@ -38,8 +46,7 @@ export const maskSql = (value: string): string => {
  */
 export const columnMaskRules = [
   ['(\\d{3})(\\d{3})(\\d{3})\\d{2}', '***.$2.$3-**'] as const,
-  ['((?:[1-9A-Z][0-9A-Z]{2}|0[1-9A-Z][0-9A-Z]|00[1-9A-Z])[0-9A-Z]{9}\\d{2})', '$1'] as const,
-  ['([0-9A-Z]{2}\\.[0-9A-Z]{3}\\.[0-9A-Z]{3}/[0-9A-Z]{4}-\\d{2})', '$1'] as const,
+  ...cnpjPatterns.map((pattern) => [pattern, '$1'] as const),
   ...maskRules,
 ].map(([pattern, stays]) => [`^(?:${pattern})\\z`, stays] as const);
 

@@ -21,19 +21,23 @@ const findPerson =
   'Para achar uma pessoa, filtre por outra coluna, como o contrato, ou pela máscara que a tabela mostra ' +
   "(123.456.789-00 vira '***.456.789-**'), e confira as linhas: podem ser de outra pessoa.";
 
+const joinByCnpj =
+  'Um CNPJ aparece inteiro, salvo se começa por 000: para juntar por ele, use as colunas originais, ' +
+  "sem a pontuação dos dois lados, com translate(coluna, './-', '').";
+
 const wordsOf = (notice: QueryNotice): NoticeWords => {
   switch (notice.code) {
     case 'masked_column':
       return {
         title: `O resultado pode estar errado: a consulta comparou a máscara de ${notice.column}`,
         remedy: notice.pseudonym
-          ? `Pessoas diferentes têm a mesma máscara; um CNPJ aparece inteiro. Para juntar, agrupar ou contar CPFs, use ${notice.pseudonym}. ${findPerson}`
+          ? `Pessoas diferentes têm a mesma máscara. Para juntar, agrupar ou contar CPFs, use ${notice.pseudonym}. ${findPerson} ${joinByCnpj} Essa junção sai certa, apesar deste aviso.`
           : 'A consulta só vê o que a tabela mostra a você. Use outra coluna.',
       };
     case 'not_a_pseudonym':
       return {
-        title: `${notice.column} foi comparado com algo que não é um pseudônimo da sua área`,
-        remedy: `Os dois nunca são iguais. Compare-o com outra coluna de pseudônimos, ou com um valor copiado dela. ${findPerson}`,
+        title: `${notice.column} foi comparado com algo que não parece um pseudônimo da sua área`,
+        remedy: `Ele nunca é igual a um CPF ou CNPJ. Compare-o com outra coluna terminada em _pseudonimo, ou com um valor copiado dela. ${findPerson} ${joinByCnpj}`,
       };
     case 'ambiguous_number':
       return {

@@ -61,6 +61,10 @@ export const guessChart = (result: Result): ChartChoice | null => {
   return split ? { axis: axis.name, value: value.name, split: split.name } : { axis: axis.name };
 };
 
+/** Whether the result is one row of numbers, which has no axis to draw. */
+export const isTotals = ({ columns, rows }: Result): boolean =>
+  rows.length === 1 && columns.every(({ type }) => isNumeric(type));
+
 /** Whether the result has the chosen columns. A saved choice may be older than the query. */
 export const fitsResult = ({ columns }: Result, { axis, value, split }: ChartChoice): boolean =>
   [axis, value, split].every((name) => name === undefined || columns.some((column) => column.name === name));
@@ -100,7 +104,7 @@ export const chartOf = (result: Result, choice: ChartChoice): Chart | null => {
   const numbers = columns.filter((column) => isNumeric(column.type) && column !== axis && column !== split);
   const chosen = numbers.filter(({ name }) => name === (choice.value ?? name));
   const measures = split ? chosen.slice(-1) : chosen;
-  if (!axis || measures.length === 0) return null;
+  if (!axis || measures.length === 0 || isTotals(result)) return null;
 
   const cells = rows.flatMap((row) =>
     measures.map(

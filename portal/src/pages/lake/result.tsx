@@ -9,6 +9,7 @@ import {
   chartOf,
   fitsResult,
   guessChart,
+  isTotals,
   typeOf,
   unitOf,
   unitText,
@@ -60,8 +61,7 @@ const answerWords = ({ rows, truncated, elapsedMs, timeZone }: LakeAnswer): stri
 export const Result = ({ answer, isOld, chosen, choose }: ResultProps) => {
   const [shape, setShape] = useState('table');
   const { choice: drawn, chart } = useChart(answer, chosen);
-  const figure =
-    answer.rows.length === 1 && answer.columns.every(({ type }) => isNumeric(type)) && answer.columns[0];
+  const figure = isTotals(answer) && answer.columns[0];
   const choice = drawn ?? (figure ? { axis: figure.name, units: chosen?.units } : null);
   const showsChart = choice !== null && shape === 'chart';
   const measures = figure ? answer.columns.map(({ name }) => name) : chart?.measures;

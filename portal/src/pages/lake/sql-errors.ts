@@ -25,6 +25,10 @@ const translations: [pattern: RegExp, words: string][] = [
     /Could not convert string ['"](.*?)['"] to/,
     'Não foi possível converter o texto “$1”. TRY_CAST o deixa sem valor',
   ],
+  [
+    /PIVOT needs its values listed/,
+    'Liste os valores do PIVOT, como em PIVOT t ON ano IN (2025, 2026) USING sum(valor)',
+  ],
   [/expected one statement/, 'Execute uma consulta de cada vez'],
   [/the lake is read-only here/, 'Aqui os dados só são lidos. Comece com SELECT ou WITH'],
   [/function (\S+) is not allowed/, 'A função “$1” não é permitida aqui'],
