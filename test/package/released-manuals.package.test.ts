@@ -17,6 +17,7 @@ const notRunnable = [
   'data/publish.md',
   'desk/signatures.md',
   'reference/archive.md',
+  'reference/models.md',
 ];
 
 /** Lines of output that a later release reworded, and their current form. Wording is not stable; values are. */
