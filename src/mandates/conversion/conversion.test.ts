@@ -238,10 +238,11 @@ describe('a proposal', () => {
     tags: ['slow'],
     timeout: 1_200_000,
   }, async () => {
-    const seeds = times(6, 400);
+    // In the record of seed 180, the conversion divides a rule by date.
+    const seeds = new Set([...Array(times(6, 400)).keys(), 180]);
     let proposals = 0;
 
-    for (let seed = 0; seed < seeds; seed++) {
+    for (const seed of seeds) {
       const { record, party } = signersCase(seed);
       const { record: proposal, compared } = await proposeConversion(record, [party], setting);
       if (!proposal) continue;
@@ -274,7 +275,7 @@ describe('a proposal', () => {
         expect.soft(setsOf(past, act, at, holds), label).toEqual(old);
       }
     }
-    expect(proposals).toBeGreaterThan(seeds * 0.8);
+    expect(proposals).toBeGreaterThan(seeds.size * 0.8);
   });
 });
 

@@ -1,4 +1,5 @@
 import { canonicalJson } from '../../shared/canonical-json.ts';
+import { addDays } from '../model/instruments.ts';
 import { hasAllow } from '../model/papers/attorneys.ts';
 import { type Company, isExplicit, isInferred, type MandateRule, ruleIdOf } from '../model/schema.ts';
 import { pairUp, sameClause } from './same-entry.ts';
@@ -27,10 +28,18 @@ const undoing = (before: Company, after: Company): ((version: Company) => Compan
   const old = before.rules.filter((rule) => isInferred(rule) && !kept.has(rule));
   const isAsWritten = ({ id }: MandateRule): boolean =>
     [...ids].some(([rule, own]) => own === id && !isInferred(rule));
+  // A conversion divides a rule on the days on which its neighbours start or end. Those days are not the rule's own.
+  const boundaries = old.flatMap(({ from, until }) => [from, until && addDays(until, 1)]);
+  const laterParts = onlyIn(after, before).filter(
+    ({ id, from }) =>
+      from && boundaries.includes(from) && old.some((rule) => id?.startsWith(`${ids.get(rule)}.`)),
+  );
+  const isDividedAfter = (day: string): boolean => laterParts.some(({ from }) => from === addDays(day, 1));
+
   // A rule of a new instrument, or with a first day of its own, is an amendment that was entered in the same change.
   const rewritten = onlyIn(after, before)
     .filter((rule) => !isInferred(rule) && !isAsWritten(rule) && lists(before, rule.instrument))
-    .filter(({ from }) => from === undefined || old.some((rule) => rule.from === from));
+    .filter((rule) => !rule.from || laterParts.includes(rule) || old.some(({ from }) => from === rule.from));
   const movesActs = after.instruments?.some(
     ({ id, powers }) => powers && old.some((rule) => rule.instrument === id),
   );
@@ -46,7 +55,9 @@ const undoing = (before: Company, after: Company): ((version: Company) => Compan
       .map((rule) => {
         const [first, latest] = successors.find(([{ id }]) => id === ids.get(rule)) ?? [];
         const from = first?.from === latest?.from ? rule.from : latest?.from;
-        const until = latest?.until ?? (first?.until ? undefined : rule.until);
+        const isFirstPart = first?.until && first.until === latest?.until && isDividedAfter(first.until);
+        const statedEnd = latest?.until ?? (first?.until ? undefined : rule.until);
+        const until = isFirstPart ? rule.until : statedEnd;
         const { from: _, until: __, ...undated } = rule;
         const isNamed = version.instruments?.some(({ replacesRules }) =>
           replacesRules?.includes(first?.id ?? ''),
