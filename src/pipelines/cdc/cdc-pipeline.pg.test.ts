@@ -232,7 +232,7 @@ it('names the remedy for a partitioned table, and for a dropped partition', { ta
   await source.run(`CREATE TABLE pix (id bigint PRIMARY KEY, saldo int) PARTITION BY LIST (id);
     CREATE TABLE pix_1 PARTITION OF pix FOR VALUES IN (1); CREATE TABLE pix_2 PARTITION OF pix DEFAULT;
     CREATE PUBLICATION pix FOR TABLE pix; INSERT INTO pix VALUES (1, 1)`);
-  const [, remedy = ''] = /configuration .*(ALTER .*true\))/.exec(await follow('pix')) ?? [];
+  const [, remedy = ''] = /(ALTER .*true\))/.exec(await follow('pix')) ?? [];
 
   await source.run(remedy);
   expect(await follow('pix')).toContain('1 new');
@@ -250,5 +250,5 @@ it('names the remedy for an infinite date', { tags: ['slow'] }, async () => {
 it('a refused login is named, and tried again in case of a rotation', { tags: ['slow'] }, async () => {
   const url = Object.assign(new URL(source.url), { username: 'ninguem' }).href;
 
-  expect(await follow('recusada', { url })).toMatch(/: login .* after \d tries/);
+  expect(await follow('recusada', { url })).toMatch(/: connection .*ninguem.* after \d tries/);
 });

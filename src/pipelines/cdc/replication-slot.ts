@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ExpectedError } from '../../platform/cli/errors.ts';
-import { SourceSetupError } from '../../platform/databases/failures.ts';
 import { formatLsn, parseLsn } from '../../platform/postgres/lsn.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { SourceHold } from '../definition/declaration.ts';
@@ -198,19 +197,19 @@ export const checkPublication = async (db: Db, publication: string, name: string
   const found = rows[0];
   const full = `"${schema}"."${table}"`;
   if (!found)
-    throw new SourceSetupError(
+    throw new Error(
       `publication ${publication} does not exist in the source; run CREATE PUBLICATION "${publication}" FOR TABLE ${full}`,
     );
   if (!found.has_table && found.lacks_root)
-    throw new SourceSetupError(
+    throw new Error(
       `${full} is partitioned; run ALTER PUBLICATION "${publication}" SET (publish_via_partition_root = true), or create another publication with that option if others read this one`,
     );
   if (!found.has_table)
-    throw new SourceSetupError(
+    throw new Error(
       `publication ${publication} does not include the table; run ALTER PUBLICATION "${publication}" ADD TABLE ${full}`,
     );
   if (!found.all_changes)
-    throw new SourceSetupError(
+    throw new Error(
       `publication ${publication} leaves changes out: ALTER PUBLICATION "${publication}" SET (publish = 'insert, update, delete, truncate')`,
     );
 };

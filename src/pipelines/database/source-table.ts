@@ -1,6 +1,5 @@
 /** A database's table or view as a pipeline sees it: with a key, without the excluded columns, and in pages of records. */
 import { withRelation } from '../../platform/databases/databases.ts';
-import { SourceSetupError } from '../../platform/databases/failures.ts';
 import type { ConnectionContext, Relation, SourceColumn } from '../../platform/databases/relation.ts';
 import { databaseAddress, databaseKind } from '../../shared/database-url.ts';
 import type { ChangeRecord } from '../cdc/change-record.ts';
@@ -38,7 +37,7 @@ export type SourceTable = Relation & {
 export const sourceUrl = ({ urlFrom }: SourceDatabase, env: NodeJS.ProcessEnv): string => {
   const url = env[urlFrom];
   if (url && URL.canParse(url)) return url;
-  throw new SourceSetupError(
+  throw new Error(
     `${urlFrom} is not set; set it to the URL of the source database (postgres://… or mysql://…)`,
   );
 };
@@ -64,7 +63,7 @@ export const columnNamed = (table: Relation, name: string): SourceColumn => {
   const found = table.columns.find((column) => column.name === name);
   if (found) return found;
   const names = table.columns.map((column) => column.name).join(', ');
-  throw new SourceSetupError(`no column ${name} in ${table.name}; its columns are ${names}`);
+  throw new Error(`no column ${name} in ${table.name}; its columns are ${names}`);
 };
 
 /**
@@ -91,7 +90,7 @@ const sourceTable = async (relation: Relation, request: TableRequest): Promise<S
   const { url, exclude = [], required = [], nativeTypes } = request;
   const { name, primaryKey, denied } = relation;
   const key = primaryKey.length > 0 ? primaryKey : (request.key ?? []);
-  if (key.length === 0) throw new SourceSetupError(noPrimaryKey(name));
+  if (key.length === 0) throw new Error(noPrimaryKey(name));
 
   // Each excluded column must exist, because a misspelled or renamed one would be copied.
   for (const excluded of exclude) if (!denied?.includes(excluded)) columnNamed(relation, excluded);
@@ -100,7 +99,7 @@ const sourceTable = async (relation: Relation, request: TableRequest): Promise<S
   const needed = withheld.find((column) => key.includes(column) || required.includes(column));
   if (needed !== undefined) {
     const reason = exclude.includes(needed) ? 'it is in exclude' : 'this user may not select it';
-    throw new SourceSetupError(
+    throw new Error(
       `${name}: ${key.includes(needed) ? 'the key' : 'silver.columns'} needs ${needed}, but ${reason}`,
     );
   }

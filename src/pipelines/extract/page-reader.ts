@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { unlessAborted } from '../../platform/concurrency.ts';
 import { retryAfterMs } from '../../platform/connections/retry-after.ts';
-import { failureReason } from '../../platform/databases/failures.ts';
 import { FileError } from '../../platform/io/file-error.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
@@ -85,10 +84,6 @@ const retryableReasons = new Set([
   'not_json',
   'truncated',
   'not_utf8',
-  // A deployment may be rotating a password, or creating a table, its grants or its publication again.
-  'login',
-  'configuration',
-  'unreadable_table',
 ]);
 
 const rowsMoved = 'rows were added or removed during pagination, so some may have been missed';
@@ -451,8 +446,7 @@ const readCustom = async (
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof PaginationLostError) throw error;
-    const ofDatabase = source.readTable && failureReason(error);
-    const refused = error instanceof FileError ? 'bad_file' : (ofDatabase ?? 'connection');
+    const refused = error instanceof FileError ? 'bad_file' : 'connection';
     return { capture: captureOf(new Uint8Array(), { refused, detail: messageOf(error) }), after: undefined };
   }
 };

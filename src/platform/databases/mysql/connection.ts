@@ -4,7 +4,6 @@ import { connect as connectSocket, isIP } from 'node:net';
 import type { ConnectionOptions, FieldPacket, SslOptions } from 'mysql2';
 import { codeOf } from '../../../shared/errors.ts';
 import { passwordFrom } from '../../postgres/password.ts';
-import { SourceSetupError } from '../failures.ts';
 import type { ConnectionContext } from '../relation.ts';
 import { streamLines } from './lines.ts';
 
@@ -24,21 +23,18 @@ const tlsOptions = async ({ searchParams, hostname }: URL): Promise<{ mode: stri
   // A misspelled parameter could leave the connection unverified.
   const unknown = [...searchParams.keys()].find((name) => !parameters.includes(name));
   if (unknown !== undefined)
-    throw new SourceSetupError(
-      `unknown parameter ${unknown} in the URL; the parameters are ${parameters.join(', ')}`,
-    );
+    throw new Error(`unknown parameter ${unknown} in the URL; the parameters are ${parameters.join(', ')}`);
 
   const authorityFile = searchParams.get('ssl-ca');
   const usualMode = authorityFile === null ? 'PREFERRED' : 'VERIFY_CA';
   const mode = searchParams.get('ssl-mode')?.toUpperCase() ?? usualMode;
-  if (!sslModes.includes(mode))
-    throw new SourceSetupError(`ssl-mode: expected ${sslModes.join(', ')}, found ${mode}`);
+  if (!sslModes.includes(mode)) throw new Error(`ssl-mode: expected ${sslModes.join(', ')}, found ${mode}`);
   if (mode === 'DISABLED') return { mode };
   if (!mode.startsWith('VERIFY')) return { mode, ssl: { rejectUnauthorized: false } };
 
   // The driver would compare the certificate with the name `localhost` instead.
   if (mode === 'VERIFY_IDENTITY' && (isIP(hostname) || hostname.startsWith('[')))
-    throw new SourceSetupError(
+    throw new Error(
       "ssl-mode=VERIFY_IDENTITY needs the server's host name; for an IP address, use VERIFY_CA",
     );
 
@@ -90,7 +86,7 @@ const openSession = async (
   } catch (error) {
     close();
     if (codeOf(error) !== 'PUBLIC_KEY_RETRIEVAL_NOT_ALLOWED') throw error;
-    throw new SourceSetupError(
+    throw new Error(
       "this user's login needs TLS; turn it on at the server, and use ssl-mode=REQUIRED or a stricter mode",
       { cause: error },
     );
@@ -101,8 +97,7 @@ const openSession = async (
 const passwordOf = async (url: URL, env: NodeJS.ProcessEnv): Promise<string | undefined> => {
   const source = url.searchParams.get('passwordfrom');
   if (source === null) return decodeURIComponent(url.password) || env['MYSQL_PWD'];
-  if (!source.startsWith('file:///'))
-    throw new SourceSetupError('passwordfrom: expected file:///path for MySQL');
+  if (!source.startsWith('file:///')) throw new Error('passwordfrom: expected file:///path for MySQL');
   return passwordFrom(source, {})();
 };
 
@@ -115,7 +110,7 @@ export const connectMysql = async (
   { env, signal }: ConnectionContext,
 ): Promise<MysqlSession> => {
   const url = URL.parse(address);
-  if (!url?.hostname) throw new SourceSetupError('expected a URL such as mysql://reader@host:3306/database');
+  if (!url?.hostname) throw new Error('expected a URL such as mysql://reader@host:3306/database');
 
   const { mode, ssl } = await tlsOptions(url);
   const options = {

@@ -1,6 +1,5 @@
 import { isUtf8 } from 'node:buffer';
 import { codeOf } from '../../../shared/errors.ts';
-import { SourceSetupError } from '../failures.ts';
 import {
   type CsvCopy,
   isNumeric,
@@ -37,7 +36,7 @@ const minusSql: Relation['minusSql'] = (column, position, amount) => {
   const [, count, unit] = /^(\d+) *(second|minute|hour|day|week|month|year)s?$/.exec(amount) ?? [];
   if (unit && !isNumeric(column)) return `CAST(${value} - INTERVAL ${count} ${unit} AS CHAR)`;
   const expected = isNumeric(column) ? "a whole number such as '1000'" : "a time such as '10 minutes'";
-  throw new SourceSetupError(
+  throw new Error(
     `overlap: expected ${expected} for the column ${column.name}, found ${JSON.stringify(amount)}`,
   );
 };
@@ -78,7 +77,7 @@ const setZone = async (session: MysqlSession, zone: string): Promise<void> => {
     await session.query(`SET time_zone = ${textLiteral(isUtc(zone) ? '+00:00' : zone)}`);
   } catch (cause) {
     if (codeOf(cause) !== 'ER_UNKNOWN_TIME_ZONE') throw cause;
-    throw new SourceSetupError(`the server's time zone tables lack ${zone}; name an offset such as -03:00`, {
+    throw new Error(`the server's time zone tables lack ${zone}; name an offset such as -03:00`, {
       cause,
     });
   }
