@@ -1,13 +1,9 @@
-import { execFile } from 'node:child_process';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs, promisify } from 'node:util';
-import { demoCompanies } from '../sandbox/demo-companies.ts';
-import { mintToken } from '../sandbox/token.ts';
+import { parseArgs } from 'node:util';
 import type { Dashboard } from '../src/client/openapi.ts';
 import { openConfiguredLake, openEngine } from '../src/lake/lake.ts';
 import { parseConfig } from '../src/platform/config.ts';
-import { openDuckDb, quoteText } from '../src/platform/duckdb/session.ts';
+import { clientOf, loadRows, otherAreaReader, runCommand } from './desk-users.ts';
 import { machine, quantile } from './machine.ts';
 import { openDesk } from './orders/desk.ts';
 
@@ -29,11 +25,6 @@ const [rows, runs] = [Number(values.rows), Number(values.runs)];
 
 await using desk = await openDesk({});
 
-const lastro = (...args: string[]) =>
-  promisify(execFile)(process.execPath, ['src/entry/lastro.ts', ...args], {
-    env: { ...process.env, ...desk.settings },
-  });
-
 const day = "DATE '2023-01-01' + (hash(i) % 900)::INT";
 const tables = {
   'gold.variaveis_credito': `SELECT 'prop-' || i AS proposta_id, ${day} AS data_proposta,
@@ -43,29 +34,11 @@ const tables = {
     CASE WHEN i % 11 = 0 THEN ${day} + 150 END AS data_inadimplencia,
     (CASE WHEN i % 11 = 0 THEN -50000 ELSE 9000 END)::DECIMAL(18, 2) AS resultado FROM range(${rows}) t(i) WHERE i % 10 < 7`,
 };
-for (const [table, select] of Object.entries(tables)) {
-  await using session = await openDuckDb();
-  const file = join(session.folder, 'rows.parquet');
-  await session.connection.run(`COPY (${select}) TO ${quoteText(file)}`);
-  await lastro('load', file, '--table', table, '--readers', 'areas:CRD01');
-}
-await lastro('dashboard', 'apply', 'examples/dashboards/credito.yaml');
+for (const [table, select] of Object.entries(tables))
+  await loadRows(desk, select, '--table', table, '--readers', 'areas:CRD01');
+await runCommand(desk, 'dashboard', 'apply', 'examples/dashboards/credito.yaml');
 
-const clientOf = async (area: string, scope: string) => {
-  const { token } = await mintToken({ issuer: desk.issuer, area, scope });
-  const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
-
-  return async <Body>(path: string, body?: object): Promise<Body> => {
-    const response = await fetch(desk.url + path, {
-      headers,
-      ...(body && { method: 'POST', body: JSON.stringify(body) }),
-    });
-    if (!response.ok) throw new Error(`${path} answered ${response.status}: ${await response.text()}`);
-    return (await response.json()) as Body;
-  };
-};
-const analyst = await clientOf('CRD01', 'lake:read');
-const clerk = await clientOf('CRD02', 'orders:read orders:write');
+const analyst = await clientOf(desk, 'CRD01', 'lake:read');
 
 const loadDashboard = async (): Promise<unknown[]> => {
   const { queries } = await analyst<Dashboard>('/v1/dashboards/credito');
@@ -107,16 +80,7 @@ for (let run = 0; run < runs; run++) {
 await engine.close();
 await close();
 
-const { orderKey } = await clerk<{ orderKey: string }>('/v1/orders?wait=10', {
-  areaId: 'CRD02',
-  platform: 'bankline',
-  signatureMethod: 'digital',
-  power: 'sign_credit_contract',
-  amountCents: 12_500_000,
-  requester: { type: 'company', document: demoCompanies().get('joint')?.company.cnpj },
-});
-const readOrder = () => clerk(`/v1/orders/${orderKey}`);
-await readOrder();
+const readOrder = await otherAreaReader(desk);
 
 const done = new AbortController();
 const loading = (async () => {

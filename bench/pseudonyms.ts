@@ -1,10 +1,7 @@
-import { execFile } from 'node:child_process';
-import { join } from 'node:path';
-import { parseArgs, promisify } from 'node:util';
-import { mintToken } from '../sandbox/token.ts';
+import { parseArgs } from 'node:util';
 import type { LakeAnswer } from '../src/client/openapi.ts';
-import { openDuckDb, quoteText } from '../src/platform/duckdb/session.ts';
 import { customersSql } from '../test/services/builders/customers.ts';
+import { clientOf, loadRows } from './desk-users.ts';
 import { machine, quantile } from './machine.ts';
 import { openDesk } from './orders/desk.ts';
 
@@ -24,30 +21,17 @@ if (values.help) {
 const [rows, runs] = [Number(values.rows), Number(values.runs)];
 
 await using desk = await openDesk({});
-await using session = await openDuckDb();
-const file = join(session.folder, 'customers.parquet');
-await session.connection.run(`COPY (${customersSql(rows)}) TO ${quoteText(file)}`);
 
 for (const table of ['masked.base', 'masked.saldos', 'clear.base', 'clear.saldos']) {
   const personal = `cpf:${table.split('.')[0]}`;
-  await promisify(execFile)(
-    process.execPath,
-    ['src/entry/lastro.ts', 'load', file, '--table', table, '--readers', 'lake', '--personal', personal],
-    { env: { ...process.env, ...desk.settings } },
-  );
+  await loadRows(desk, customersSql(rows), '--table', table, '--readers', 'lake', '--personal', personal);
 }
 
-const { token } = await mintToken({ issuer: desk.issuer, area: 'CRD01', scope: 'lake:read' });
-const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
+const analyst = await clientOf(desk, 'CRD01', 'lake:read');
 
 const time = async (sql: string): Promise<number> => {
   const begun = performance.now();
-  const response = await fetch(`${desk.url}/v1/sql`, {
-    method: 'POST',
-    headers,
-    body: JSON.stringify({ sql }),
-  });
-  const answer = (await response.json()) as LakeAnswer;
+  const answer = await analyst<LakeAnswer>('/v1/sql', { sql });
 
   if (String(answer.rows) !== `${rows},${rows * 100}`)
     throw new Error(`wrong result: ${JSON.stringify(answer)}`);

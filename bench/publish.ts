@@ -1,10 +1,9 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { demoCompanies } from '../sandbox/demo-companies.ts';
-import { mintToken } from '../sandbox/token.ts';
 import { openDuckDb, quoteText } from '../src/platform/duckdb/session.ts';
 import { openBiDatabase } from '../test/services/servers/bi-database.ts';
+import { otherAreaReader } from './desk-users.ts';
 import { machine, quantile } from './machine.ts';
 import { openDesk } from './orders/desk.ts';
 import { type Measured, measure, median } from './processes.ts';
@@ -47,25 +46,7 @@ const [parquet, csv] = [join(desk.home, 'rows.parquet'), join(desk.home, 'rows.c
 const load = () =>
   lastro('load', parquet, '--table', 'gold.propostas', '--readers', 'areas:CRD01', '--replace', '--force');
 
-const { token } = await mintToken({ issuer: desk.issuer, area: 'CRD02', scope: 'orders:read orders:write' });
-const clerk = async (path: string, body?: object): Promise<{ orderKey: string }> => {
-  const response = await fetch(desk.url + path, {
-    headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
-    ...(body && { method: 'POST', body: JSON.stringify(body) }),
-  });
-  if (!response.ok) throw new Error(`${path} answered ${response.status}: ${await response.text()}`);
-  return (await response.json()) as { orderKey: string };
-};
-const { orderKey } = await clerk('/v1/orders?wait=10', {
-  areaId: 'CRD02',
-  platform: 'bankline',
-  signatureMethod: 'digital',
-  power: 'sign_credit_contract',
-  amountCents: 12_500_000,
-  requester: { type: 'company', document: demoCompanies().get('joint')?.company.cnpj },
-});
-const readOrder = () => clerk(`/v1/orders/${orderKey}`);
-await readOrder();
+const readOrder = await otherAreaReader(desk);
 
 const readsMs: number[] = [];
 /** Reads orders until a command ends. psql gets the same company, but its reads are not reported. */
