@@ -18,13 +18,14 @@ import {
 } from './groups.ts';
 import { chainOf, termOf } from './instruments.ts';
 import { indexed, isTransfer, validityOf } from './members.ts';
+import { hasAllow } from './papers/attorneys.ts';
 import { impliedGrantsOf } from './papers/holders.ts';
 import type { Reading } from './reading/context.ts';
-import { byLawsOf, type Officers, officersIn, wereTooFew } from './reading/grantors.ts';
+import { byLawsOf, type Officers, officersIn, wasForbidden, wereTooFew } from './reading/grantors.ts';
 import { actsImplying, type ImpliedAct, impliedActsOf, withImpliedActs } from './reading/implied-acts.ts';
 import { readRules } from './reading/read-rules.ts';
 import { isEverInForce, type Stated } from './reading/wording.ts';
-import { type Company, isExplicit, type Path } from './schema.ts';
+import { type Company, type Instrument, isExplicit, type Path } from './schema.ts';
 
 /** Where in the record the parts of a compiled mandate come from. */
 export type Origins = {
@@ -62,7 +63,7 @@ const standalone: CompileOptions = { version: 0, prefix: '', limitsPerson: () =>
 
 const tooFewGrantors = 'Pelas regras cadastradas, quem outorgou a procuração não bastava para outorgá-la.';
 
-/** Returns whether an entry's power of attorney was granted by too few people. A sub-delegate depends on that entry. */
+/** Returns whether an entry's power of attorney was granted against the by-laws. A sub-delegate depends on that entry. */
 const openGrantorCheck = (
   company: Company,
   reading: Reading,
@@ -70,14 +71,15 @@ const openGrantorCheck = (
   everybody: readonly Group[],
 ) => {
   const byLaws = byLawsOf(reading);
+  // Records in the `signers` spelling keep their released answers.
+  const prohibitions = hasAllow(company) ? reading.prohibitions : [];
+  const isDoubtful = (instrument: Instrument): boolean =>
+    wasForbidden(instrument, prohibitions) ||
+    (instrument.grantedBy !== undefined && wereTooFew(officers(), instrument, byLaws, everybody));
   const doubtful = new Set(
-    (company.instruments ?? []).filter(
-      (instrument) =>
-        instrument.kind === 'procuracao' &&
-        instrument.grantedBy &&
-        wereTooFew(officers(), instrument, byLaws, everybody),
-    ),
+    company.instruments?.filter((one) => one.kind === 'procuracao' && isDoubtful(one)),
   );
+
   return ({ entry }: Seated): boolean =>
     chainOf(company, entry.instrument)
       .slice(0, entry.delegatedBy && !isTransfer(company, entry) ? 1 : undefined)

@@ -86,13 +86,14 @@ export const signs = (
     );
 
   const wasGranted = (paper: Instrument, day = paper.issued ?? ''): boolean => {
+    const granting = { ...order, power: 'grant_power_of_attorney', reais: null, day };
+    const bans = rules.filter(
+      (rule) => rule.forbid && !rule.instrument && !rule.unless && rule.power !== '*',
+    );
+    if (bans.some((rule) => covers(rule, granting))) return false;
+
     const rulesFor = (reais: number | null) =>
-      rules.filter(
-        (rule) =>
-          !rule.instrument &&
-          !rule.forbid &&
-          covers(rule, { ...order, power: 'grant_power_of_attorney', reais, day }),
-      );
+      rules.filter((rule) => !rule.instrument && !rule.forbid && covers(rule, { ...granting, reais }));
     const judging = [null, 0.01].map(rulesFor).find(({ length }) => length > 0);
     if (!paper.grantedBy || !judging) return true;
 

@@ -86,6 +86,16 @@
   people: [*A, *B, { cpf: A, role: procurador, instrument: p }]
   rules: [{ power: "*", allow: [{ administrador: 2 }], delegable: true }, { power: grant_power_of_attorney, allow: [{ administrador: 1 }] }]
   expected: { loan: A+B }
+- papers: The contract forbids naming attorneys, and A names one.
+  instruments: [{ id: p, kind: procuracao, issued: 2026-06-01, grantedBy: [A], powers: [sign_credit_contract] }]
+  people: &withAttorney [*A, { cpf: P, role: procurador, instrument: p }]
+  rules: [*noGuarantees, { power: grant_power_of_attorney, forbid: true }]
+  expected: { loan: A }
+- papers: The contract forbids naming attorneys only after A has named one.
+  instruments: [{ id: p, kind: procuracao, issued: 2026-06-01, grantedBy: [A], powers: [sign_credit_contract] }]
+  people: *withAttorney
+  rules: [*noGuarantees, { power: grant_power_of_attorney, forbid: true, from: 2026-06-10 }]
+  expected: { loan: A|P }
 - papers: The grantor is not in the record.
   instruments: [{ id: p, kind: procuracao, issued: 2026-06-01, grantedBy: [Z], powers: [sign_credit_contract] }]
   people: [{ cpf: A, role: administrador, upTo: "100000.00" }, *P]

@@ -150,6 +150,13 @@ export const wereTooFew = (
   return canBeJudged && !suffice(officers, known, { at, act, ...byLaws, holds: true });
 };
 
+/** Whether the by-laws forbade granting any power of attorney, by name and without exception, on this one's date. */
+export const wasForbidden = (instrument: Instrument, prohibitions: readonly Rule[]): boolean =>
+  !instrument.grantorsConfirmed &&
+  prohibitions
+    .filter((rule) => rule.power === grantingAct && rule.for === undefined && !rule.unless)
+    .some((rule) => ruleApplies(rule, { at: grantedAt(instrument), act: granting }));
+
 /** Whether the grantors of a power of attorney met a special clause on its date; undefined if the record does not say. */
 export const metClause = (
   officers: Officers,
