@@ -12,7 +12,8 @@ import { saveResult } from '../commands/results/save.ts';
 import { guardTables, type PersonalRead } from '../policies/guard-tables.ts';
 import { guardForTerminal } from '../policies/personal-reads.ts';
 import { readPolicies } from '../policies/policies.ts';
-import { eraseFromLake, type LakeDeps } from './erase-lake.ts';
+import type { LakeDeps } from './contract.ts';
+import { eraseFromLake } from './erase-lake.ts';
 import { findInLake } from './people.ts';
 
 let fixture: LakeFixture;

@@ -3,7 +3,7 @@ import { isAlias } from '../../platform/privacy/search.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import { planFiles } from '../iceberg/scan/scan.ts';
 import { type GovernedTable, governedTables } from '../policies/decide.ts';
-import type { LakeDeps } from './erase-lake.ts';
+import type { LakeDeps } from './contract.ts';
 import { anyOf, countRows, holderSql } from './mentions.ts';
 import { recordsOf } from './people.ts';
 import { declaredSubjects } from './rules.ts';

@@ -14,7 +14,8 @@ import { configuredPolicies } from '../policies/policies.ts';
 import { sideTableOf } from '../policies/side-tables.ts';
 import { statedProcessing } from '../policies/table-policy.ts';
 import { scanPlan } from '../scan.ts';
-import { eraseFromLake, type LakeDeps } from './erase-lake.ts';
+import type { LakeDeps } from './contract.ts';
+import { eraseFromLake } from './erase-lake.ts';
 import { anyOf, filesWith, holderSql, inGroups, textSql } from './mentions.ts';
 import { declaredSubjects } from './rules.ts';
 

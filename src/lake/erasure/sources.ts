@@ -42,13 +42,19 @@ export const predatesErasure = async (
   return rowCount === 1;
 };
 
-/** A copy is erased only after its sources, so the legal holds on those are why its rows stay. */
-export const withHoldsOf = (
-  sources: readonly { readonly holds: readonly string[] }[],
+/** A copy is erased only after its sources, so their legal holds or retention periods are why its rows stay. */
+export const withGroundsOf = (
+  sources: readonly { readonly holds: readonly string[]; readonly left: readonly Left[] }[],
   left: readonly Left[],
 ): Left[] => {
   const holds = [...new Set(sources.flatMap((source) => source.holds))];
-  return left.map((each) =>
-    each.ground === 'undeclared' && holds.length > 0 ? { ...each, ground: 'legal_hold', holds } : each,
-  );
+  const retained = sources.flatMap((source) => source.left).filter(({ ground }) => ground === 'retention');
+  const ends = retained.map(({ until }) => until);
+  const until = ends.includes(null) ? null : (ends.sort().at(-1) ?? null);
+
+  return left.map((each) => {
+    if (each.ground !== 'undeclared') return each;
+    if (holds.length > 0) return { ...each, ground: 'legal_hold', holds };
+    return retained.length > 0 ? { ...each, ground: 'retention', until } : each;
+  });
 };

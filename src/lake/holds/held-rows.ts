@@ -6,7 +6,7 @@ import { allRows, quoteText } from '../../platform/duckdb/session.ts';
 import { forbidRollbackTo } from '../../platform/postgres/upgrade/rollback-guard.ts';
 import { type Hold, rowHolds } from '../../platform/privacy/holds.ts';
 import { commit } from '../commit.ts';
-import type { LakeDeps } from '../erasure/erase-lake.ts';
+import type { LakeDeps } from '../erasure/contract.ts';
 import { countRows, inGroups, textSql } from '../erasure/mentions.ts';
 import { declaredSubjects, rowHoldSql } from '../erasure/rules.ts';
 import { formatTableName } from '../iceberg/catalog.ts';

@@ -4,7 +4,7 @@ import type { Config } from '../../platform/config.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { type Hold, readHolds } from '../../platform/privacy/holds.ts';
 import { counted } from '../../shared/wording/counted.ts';
-import type { LakeDeps } from '../erasure/erase-lake.ts';
+import type { LakeDeps } from '../erasure/contract.ts';
 import { withLakeDeps } from '../erasure/people.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
 import { heldNamespace, heldSourceProperty } from '../iceberg/governance.ts';

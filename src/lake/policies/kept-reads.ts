@@ -4,7 +4,7 @@
 import type { QueryNotice } from '../../shared/wording/query-notices.ts';
 import { QueryError } from '../engines/engine.ts';
 import type { Guard } from '../engines/guard.ts';
-import type { LakeErasure } from '../erasure/erase-lake.ts';
+import type { LakeErasure } from '../erasure/contract.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { findTable } from '../iceberg/tables.ts';
 import { factsFinder, factsOf } from './decide.ts';

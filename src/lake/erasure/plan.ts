@@ -1,0 +1,143 @@
+import { quoteText } from '../../platform/duckdb/session.ts';
+import type { SourceLayout } from '../iceberg/governance.ts';
+import { currentSchema } from '../iceberg/metadata.ts';
+import type { Schema } from '../iceberg/schema/schema.ts';
+import { originOf } from '../lineage/lineage.ts';
+import { factsOf, type GovernedTable, lineagesOf } from '../policies/decide.ts';
+import { builtInTables } from '../policies/policies.ts';
+import { type SideTable, sideTableOf } from '../policies/side-tables.ts';
+import type { TableRule } from './erase-table.ts';
+import { anyOf, mentionSql, rowMentionSql } from './mentions.ts';
+import { isOthersSql, type RawSource, rawRule } from './raw-rows.ts';
+import { personEdit } from './responses.ts';
+import {
+  declaredSubjects,
+  deleteRule,
+  derivedColumns,
+  type ErasureRequest,
+  failingRows,
+  inheritedSubjects,
+  type Subject,
+  subjectRule,
+} from './rules.ts';
+import { predatesErasure, wasErasedWith } from './sources.ts';
+import { clearedSource, type Done, silversOf, type Walk } from './walk.ts';
+
+export type Plan = {
+  readonly rule?: TableRule;
+  readonly subjects?: readonly Subject[];
+  readonly stale?: readonly string[];
+  /**
+   * A SQL model's columns that are derived from a CPF, and may hold the CPF itself or a hash of it. Unless
+   * the erasure rule finds the person's rows, these columns are reported as needing a rebuild.
+   */
+  readonly computed?: readonly string[];
+};
+
+const isPipelineBronze = ({ fields }: Schema): boolean => fields.some(({ name }) => name === 'fatia');
+
+const responsesRule = (
+  source: RawSource & { readonly layout: SourceLayout },
+  schema: Schema,
+  request: ErasureRequest,
+): TableRule => {
+  const mentions = (...names: string[]): string =>
+    anyOf(
+      schema.fields.filter(({ name }) => names.includes(name)).map((field) => mentionSql(field, request.cpf)),
+    );
+  // The bronze table of a stream has one event per row, so whole rows can be deleted.
+  if (!isPipelineBronze(schema)) return rawRule(schema, source, mentions('chave', 'documento'), request);
+  return {
+    ...deleteRule(mentions('corpo', 'fatia')),
+    edit: personEdit(source.subjects, source.layout, request.cpf),
+  };
+};
+
+/**
+ * Returns the erasure rule for a quarantine, change or bronze table, provided the person is gone from every
+ * table whose rows it copies.
+ */
+const sidePlan = async (walk: Walk, name: string, { of, kind }: SideTable, schema: Schema): Promise<Plan> => {
+  const { request } = walk;
+  const bronze = kind === 'responses' ? name : of;
+  const isDeclared = (await walk.visit(of))?.subjects.length;
+  const names =
+    bronze.startsWith('bronze.') && !(kind === 'raw' && isDeclared)
+      ? silversOf(walk, bronze).map((each) => each.name)
+      : [of];
+  const sources: Done[] = [];
+  for (const each of names) {
+    const source = await clearedSource(walk, each);
+    if (!source) return {};
+    sources.push(source);
+  }
+  const [first] = sources;
+  if (!first) return {};
+  const source = { ...first, subjects: sources.flatMap(({ subjects }) => subjects) };
+  return {
+    rule:
+      kind === 'raw'
+        ? rawRule(schema, source, rowMentionSql({ schema }, request.cpf), request)
+        : responsesRule(source, schema, request),
+  };
+};
+
+const modelPlan = async ({ deps, visit, versions }: Walk, { name, table }: GovernedTable): Promise<Plan> => {
+  const [lineage] = lineagesOf(deps.policies, name, factsOf(table));
+  const [subjects, stale, computed]: [Subject[], string[], string[]] = [[], [], []];
+  for (const source of lineage?.tables ?? []) {
+    const done = await visit(source);
+    if (!lineage || !done?.isClear) continue;
+    const inherited = inheritedSubjects(lineage, source, done.subjects);
+    subjects.push(...inherited);
+    const own = done.subjects.flatMap((subject) => subject.own);
+    if (versions.get(source)?.rows)
+      stale.push(...(lineage.unknown ? ['*'] : derivedColumns(lineage, source, own)));
+    const origins = done.subjects.map(({ column }) => originOf(source, column));
+    const isCopied = lineage.columns.some(({ copies }) => copies.some((origin) => origins.includes(origin)));
+    if (isCopied || (done.rows === 0 && !(await predatesErasure(deps, name, source, done.erasedAt))))
+      continue;
+    const columns = lineage.unknown ? ['*'] : derivedColumns(lineage, source, own);
+    if (inherited.length === 0) stale.push(...columns);
+    else if (done.rows > 0 || !(await wasErasedWith(deps, name, source))) computed.push(...columns);
+  }
+  return { subjects, stale, computed };
+};
+
+/** Decides how to erase a table: by its own declarations, or by those of its sources. */
+export const planOf = async (walk: Walk, governed: GovernedTable): Promise<Plan> => {
+  const { name, table, policy } = governed;
+  const { request } = walk;
+  const schema = currentSchema(table.metadata);
+  // Lastro's built-in tables are erased by the signature desk and the order archive, which apply their own
+  // retention periods.
+  if ((await builtInTables()).has(name)) return {};
+  const declared = declaredSubjects(policy, schema);
+  const side = sideTableOf(name, table.metadata.properties);
+  if (declared.length === 0 && side && side.kind !== 'history') return sidePlan(walk, name, side, schema);
+  // A stored API response also contains other people's records, so an erasure declared on the bronze table
+  // must not delete the whole row.
+  if (side?.kind === 'responses' && isPipelineBronze(schema)) return sidePlan(walk, name, side, schema);
+  if (name === failingRows) {
+    const cleared: string[] = [];
+    for (const other of walk.tables.keys()) {
+      const source = await clearedSource(walk, other);
+      if (source)
+        cleared.push(`(tabela = ${quoteText(other)} AND NOT ${isOthersSql(schema, source, request.cpf)})`);
+    }
+    return cleared.length === 0
+      ? {}
+      : { rule: deleteRule(`(${anyOf(cleared)} AND ${rowMentionSql({ schema }, request.cpf)})`) };
+  }
+  const { subjects: inherited = [], stale = [], computed = [] } = await modelPlan(walk, governed);
+  const current = side?.kind === 'history' ? await walk.visit(side.of) : undefined;
+  const subjects = [...declared, ...inherited];
+  return subjects.length === 0
+    ? { stale }
+    : {
+        subjects,
+        stale,
+        computed,
+        rule: subjectRule(subjects, policy, schema, request, current?.erasedVersions),
+      };
+};

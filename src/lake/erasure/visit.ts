@@ -1,0 +1,145 @@
+import { cpfPattern } from '../../shared/cpf-mentions.ts';
+import { declaredSource } from '../iceberg/governance.ts';
+import { currentSchema } from '../iceberg/metadata.ts';
+import { loadTable } from '../iceberg/tables.ts';
+import { expireSnapshots } from '../maintenance/expire.ts';
+import type { GovernedTable } from '../policies/decide.ts';
+import { sideTableOf } from '../policies/side-tables.ts';
+import type { LakeRemainder } from './contract.ts';
+import { combined, eraseTable, isInEarlierSnapshots, pinsOf, type TableOutcome } from './erase-table.ts';
+import { erasedVersionsSql } from './history.ts';
+import { type Plan, planOf } from './plan.ts';
+import { erasedSlice } from './responses.ts';
+import { rememberTable } from './returns/remember.ts';
+import { declaredSubjects, failingRows, holdsOnCopies, isHeld } from './rules.ts';
+import { withGroundsOf } from './sources.ts';
+import { eraseVersions } from './versions.ts';
+import { type Done, silversOf, sourcesOf, type Walk } from './walk.ts';
+
+/**
+ * Expires the snapshots from which a rollback or time travel could recover the person's data. Returns whether
+ * there were any.
+ */
+const expireEarlier = async (
+  { deps, request }: Walk,
+  { name, policy }: GovernedTable,
+  { files, left }: TableOutcome,
+): Promise<boolean> => {
+  const isKept = left.length > 0 || isHeld(policy, request);
+  if (
+    files === 0 &&
+    (isKept || !(await isInEarlierSnapshots(deps, await loadTable(deps.lake, name), request.cpf)))
+  )
+    return false;
+  if (!request.dryRun && !request.keepsSnapshots)
+    await expireSnapshots(deps.lake, name, {
+      olderThan: new Date(8.64e15),
+      keepLast: 1,
+      ignoreMainRetention: true,
+    });
+  return true;
+};
+
+/**
+ * Erases, from a silver table and the tables that copy its rows, the versions of the person's rows that lack
+ * a CPF. Records each table's outcome in `walk.versions`.
+ */
+const eraseVersionsOf = async (
+  walk: Walk,
+  { name, policy, table }: GovernedTable,
+  { rule, subjects = [] }: Plan,
+): Promise<void> => {
+  const { deps, request, tables, versions } = walk;
+  if (!rule || subjects.length === 0) return;
+  const { stream } = declaredSource(table.metadata.properties);
+  const isShared = (stream === undefined ? [] : silversOf(walk, `bronze.${stream}`)).some(
+    (other) => declaredSubjects(other.policy, currentSchema(other.table.metadata)).length === 0,
+  );
+  const held = { ...request, keepsRaw: isShared || isHeld(policy, request) };
+  for await (const [governed, outcome] of eraseVersions(deps, held, tables, { name, subjects, rule })) {
+    versions.set(governed.name, combined(versions.get(governed.name), outcome));
+    if (outcome.files > 0) await expireEarlier(walk, governed, outcome);
+  }
+};
+
+/**
+ * Removes the CPF from the request parameters that a pipeline recorded in `pipeline_captures`, from which a
+ * rebuild would read it again.
+ */
+const eraseSlices = async ({ deps, request }: Walk, bronze: string): Promise<void> => {
+  await deps.pool.query(
+    `UPDATE pipeline_captures SET slice = (
+       SELECT jsonb_object_agg(key, CASE WHEN value ~ $2 THEN $3 ELSE value END) FROM jsonb_each_text(slice))
+     WHERE pipeline = $1 AND slice::text ~ $2`,
+    [bronze.slice('bronze.'.length), cpfPattern(request.cpf), erasedSlice],
+  );
+};
+
+const remainingIn = async (
+  { deps, request }: Walk,
+  { name, table }: GovernedTable,
+  { stale = [], computed = [] }: Plan,
+  { files, left }: TableOutcome,
+): Promise<LakeRemainder[]> => {
+  const remainder = { table: name, rows: 0, columns: [], until: null, ref: null };
+  const remaining = left.map((each): LakeRemainder => ({ ...remainder, ...each }));
+
+  const outdated = files === 0 ? [...stale, ...computed] : stale;
+  if (outdated.length > 0) remaining.push({ ...remainder, ground: 'rebuild', columns: outdated });
+
+  for (const pin of await pinsOf(deps, table, request.cpf))
+    remaining.push({ ...remainder, ...pin, ground: 'pinned' });
+  return remaining;
+};
+
+/** Erases the person from one table, after its sources, and says what stays. */
+export const visitTable = async (walk: Walk, governed: GovernedTable): Promise<Done> => {
+  const { deps, request, tables, visited, person } = walk;
+  const {
+    name,
+    policy,
+    table: { metadata },
+  } = governed;
+  const plan = await planOf(walk, governed);
+  const { rule, subjects = [] } = plan;
+  const hasVersions = rule && tables.has(`${name}_historico`) && subjects.some(({ retain }) => retain);
+  const erasedVersions = hasVersions ? await erasedVersionsSql(deps, governed.table, rule) : 'false';
+
+  if (person) await rememberTable(deps, person, governed, rule);
+  await eraseVersionsOf(walk, governed, plan);
+  const own = await eraseTable(deps, name, rule, request);
+  if (rule?.edit && !request.dryRun) await eraseSlices(walk, name);
+  const outcome = combined(walk.versions.get(name), own);
+
+  const sources = sourcesOf(walk, governed).flatMap((source) => visited.get(source) ?? []);
+  const isSide = name === failingRows || sideTableOf(name, metadata.properties) !== undefined;
+  // A model that has rows which were erased from its source awaits a rebuild, whatever else is held.
+  const holding = sources.filter((source) => isSide || source.rows === 0);
+  const left = rule ? outcome.left : withGroundsOf(holding, outcome.left);
+
+  const isExpiring = rule !== undefined && (await expireEarlier(walk, governed, outcome));
+  const isUnlisted = !rule && left.length === 0 && !walk.builtIn.has(name);
+  const isInSnapshots =
+    isUnlisted && (await isInEarlierSnapshots(deps, await loadTable(deps.lake, name), request.cpf));
+
+  return {
+    ...outcome,
+    left,
+    schema: currentSchema(metadata),
+    subjects,
+    // Under a legal hold, rejected rows and raw API responses are kept, because it is unknown which bank
+    // department (area) they belong to.
+    isClear: subjects.length > 0 && left.length === 0 && !isHeld(policy, request),
+    erasedAt: Math.max(walk.erasedAtIn(name), ...sources.map(({ erasedAt }) => erasedAt)),
+    holds: [
+      ...left.flatMap(({ holds = [] }) => holds),
+      ...(subjects.length > 0 ? holdsOnCopies(policy, request) : []),
+    ],
+    erasedVersions,
+    layout: declaredSource(metadata.properties),
+    remaining: await remainingIn(walk, governed, plan, { ...outcome, left }),
+    isExpiring,
+    isInSnapshots,
+    isUnlinked: isUnlisted && !isSide && sources.length === 0,
+  };
+};
