@@ -51,6 +51,8 @@ export type ChecksRequest = Pick<CheckTarget, 'source' | 'erasedRows'> & {
    */
   readonly pointer: readonly string[];
   readonly checks: readonly Check[];
+  /** What a check's failure says about the rows that erasures keep out of its tables. */
+  readonly erasureNotes?: ReadonlyMap<Check, string>;
   /** A new file for the failing rows. */
   readonly file: string;
 };
@@ -62,7 +64,7 @@ export type ChecksRequest = Pick<CheckTarget, 'source' | 'erasedRows'> & {
  */
 export const runChecks = async (
   { query, clock }: { query: Query; clock: () => Date },
-  { table, relation = table, pointer, checks, file, source, erasedRows }: ChecksRequest,
+  { table, relation = table, pointer, checks, file, source, erasedRows, erasureNotes }: ChecksRequest,
 ): Promise<QualityReport> => {
   const checkedAt = clock();
   const target = { relation, source, erasedRows, columns: await columnsOf(query, relation) };
@@ -77,7 +79,8 @@ export const runChecks = async (
       const found = isTwice
         ? nameless
         : await runCheck(check, { query, target, pointer, now: checkedAt, out });
-      results.push({ ...about, ...found, checkedRows });
+      const note = found.outcome === 'fail' && erasureNotes?.get(check);
+      results.push({ ...about, ...found, ...(note && { found: `${found.found} (${note})` }), checkedRows });
     }
   } finally {
     await handle.close();

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { findTable, loadTable, parseStatement, scan } from '../../lake/lake.ts';
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { countSuppressed } from '../../platform/privacy/suppressions.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import type { Check, Pipeline } from '../definition/declaration.ts';
 import { PipelineError } from '../errors.ts';
 import { goldInputs } from '../quality/outcomes.ts';
@@ -67,12 +68,37 @@ export const quarantineByChecks = async (
   });
 };
 
+/** An erased row's values are gone, so `sql` and `reference` checks cannot allow for it. Their failures name it instead. */
+const erasureNotesOf = async (
+  deps: CheckDeps,
+  silver: string,
+  checks: readonly Check[],
+): Promise<Map<Check, string>> => {
+  const notes = new Map<Check, string>();
+
+  for (const check of checks) {
+    const tables = await tablesOf(deps, { checks: [check] });
+    // The pipeline's models lack the rows that silver lacks.
+    if (check.kind === 'sql') tables.add(silver);
+
+    const missing: string[] = [];
+    for (const table of tables) {
+      const rows = await countSuppressed(deps.pool, table);
+      if (rows > 0) missing.push(`${plainCount(rows, 'row')} of ${table}`);
+    }
+    if (missing.length > 0)
+      notes.set(check, `erasures left out ${missing.join(' and ')}, which must stay out`);
+  }
+  return notes;
+};
+
 const silverRequest = async (
   deps: CheckDeps,
   { name, silver }: Pipeline,
   checks: readonly Check[],
 ): Promise<ChecksRequest> => ({
   erasedRows: await countSuppressed(deps.pool, silverTable(name)),
+  erasureNotes: await erasureNotesOf(deps, silverTable(name), checks),
   table: silverTable(name),
   pointer: [...silver.key, 'captura_id', 'posicao'],
   checks,
@@ -173,7 +199,10 @@ const withTables = async <T>(
   }
 };
 
-const tablesOf = async ({ session }: CheckDeps, { checks = [] }: Pipeline): Promise<Set<string>> => {
+const tablesOf = async (
+  { session }: CheckDeps,
+  { checks = [] }: Pick<Pipeline, 'checks'>,
+): Promise<Set<string>> => {
   const names = new Set<string>();
   for (const check of checks) {
     if (check.kind === 'reference') names.add(check.table);

@@ -26,7 +26,12 @@ export type ReturnOutcome = (typeof returnOutcomes)[number];
 type Request = Pick<Suppression, 'id' | 'reference'>;
 
 /** What the erasure did with a record; `new` if it never saw it. */
-export type Verdict = { readonly treatment: Treatment | 'new'; readonly suppression: Suppression };
+export type Verdict = {
+  readonly treatment: Treatment | 'new';
+  readonly suppression: Suppression;
+  /** The erasure had to keep every record that it found. */
+  readonly isDeferred?: boolean;
+};
 
 export type Judge = (person: ErasedPerson, identities: Identities) => Verdict;
 
@@ -45,7 +50,8 @@ export type Screening = ErasedPeople & {
   readonly record: (tx: Db, place: string) => Promise<string[]>;
 };
 
-type Tally = Request & { readonly place: string; readonly outcome: ReturnOutcome; records: number };
+type Tally = Request &
+  Pick<Verdict, 'isDeferred'> & { readonly place: string; readonly outcome: ReturnOutcome; records: number };
 
 const outcomes = { delete: 'left_out', anonymise: 'anonymised', new: 'stored' } as const;
 
@@ -58,13 +64,22 @@ const readJudge = async (db: Db | undefined, place: string): Promise<Judge> => {
   for (const { id, treatment, hashes } of batches?.rows ?? [])
     for (const hash of hashes) treatments.set(`${id} ${hash}`, treatment);
 
+  const keptAll = await db?.query<{ id: string }>(
+    `SELECT suppression_id AS id FROM erased_records GROUP BY 1 HAVING bool_and(treatment = 'keep')`,
+  );
+  const deferred = new Set(keptAll?.rows.map(({ id }) => id));
+
   return ({ suppressions }, identities) => {
     for (const suppression of suppressions)
       for (const identity of identities) {
         const treatment = treatments.get(`${suppression.id} ${suppression.hashOf(`${place} ${identity}`)}`);
         if (treatment) return { treatment, suppression };
       }
-    return { treatment: 'new', suppression: suppressions[0] };
+    return {
+      treatment: 'new',
+      suppression: suppressions[0],
+      isDeferred: suppressions.every(({ id }) => deferred.has(id)),
+    };
   };
 };
 
@@ -84,11 +99,13 @@ const eraseAgain = 'repeat `lastro erase CPF --reference REFERENCE`';
 const keyAdvice =
   '. To keep changed rows out too, first give the table a key other than the CPF (`load --key`, `silver.key`)';
 
-const wording: Record<ReturnOutcome, (records: string, references: string) => string> = {
+const wording: Record<ReturnOutcome | 'deferred', (records: string, references: string) => string> = {
   left_out: (records, references) => `${records} left out, as erased before (${references})`,
   anonymised: (records, references) => `${records} anonymised, as erased before (${references})`,
   stored: (records, references) =>
     `${records} of people who were erased (${references}) accepted as new: if they have not come back, ${eraseAgain}`,
+  deferred: (records, references) =>
+    `${records} of people whose erasure is deferred (${references}) accepted: once their data need not be kept, ${eraseAgain}`,
   unchecked: (_, references) => `an erasure (${references}) began during this write: ${eraseAgain}`,
 };
 
@@ -102,7 +119,9 @@ export const missingKeyNotices = (unreadable: readonly Request[]): string[] =>
 const noticesOf = (tallies: Iterable<Tally>, unreadable: readonly Request[]): string[] => {
   const notices: string[] = [];
   for (const [place, inPlace] of Map.groupBy(tallies, (tally) => tally.place))
-    for (const [outcome, alike] of Map.groupBy(inPlace, (tally) => tally.outcome)) {
+    for (const [outcome, alike] of Map.groupBy(inPlace, (tally) =>
+      tally.isDeferred ? 'deferred' : tally.outcome,
+    )) {
       const records = sumOf(alike, (tally) => tally.records);
       const advice = outcome === 'stored' && place !== 'mandates' ? keyAdvice : '';
       notices.push(
@@ -141,12 +160,12 @@ export const openScreening = async (deps: SuppressionDeps | undefined): Promise<
       judges.set(place, judge);
       return judge;
     },
-    count: (place, { treatment, suppression: { id, reference } }) => {
+    count: (place, { treatment, isDeferred = false, suppression: { id, reference } }) => {
       if (treatment === 'keep') return;
 
       const key = `${id} ${treatment} ${place}`;
       const records = (tallies.get(key)?.records ?? 0) + 1;
-      tallies.set(key, { id, reference, place, outcome: outcomes[treatment], records });
+      tallies.set(key, { id, reference, place, outcome: outcomes[treatment], records, isDeferred });
     },
     notices: () => noticesOf(tallies.values(), people.unreadable),
     appliedReferences: () =>

@@ -26,7 +26,7 @@ const showSuppression = ({ reference, startedAt, endedAt, endedBy, returns }: Su
   });
 
   const details = lines.length > 0 ? lines : ['nothing has arrived'];
-  return [`${reference}: erased on ${day(startedAt)}${ended}`, ...details].join('\n  ');
+  return [`${reference}: erasure run on ${day(startedAt)}${ended}`, ...details].join('\n  ');
 };
 
 /** `lastro suppression` */

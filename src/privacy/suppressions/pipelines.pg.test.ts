@@ -103,14 +103,19 @@ const raiseBalances = (): void => {
 it('a changed list brings her into no layer and fails no count, until the suppression ends', async () => {
   const pipeline = pipelineOf({
     windows: { full: true, every: 'day', guard: { minRows: 2 } },
-    checks: [{ kind: 'row_count', min: 2, onFail: 'stop' }],
+    checks: [
+      { kind: 'row_count', min: 2, onFail: 'stop' },
+      { kind: 'sql', name: 'total', sql: 'SELECT sum(saldo) FROM silver.clientes HAVING sum(saldo) < 30' },
+    ],
     gold: [{ name: 'saldos', sql: 'SELECT id, cpf, nome FROM silver.clientes', key: ['id'] }],
   });
   await run(pipeline);
   await site.erase(zilda, 'R1');
 
   raiseBalances();
-  expect(await run(pipeline)).toContain(leftOut);
+  const output = await run(pipeline);
+  expect(output).toContain(leftOut);
+  expect(output).toContain('found 1 row (erasures left out 1 row of silver.clientes, which must stay out)');
   await run(pipeline, { rebuild: true });
   expect(await tablesWithHer()).toEqual([]);
   expect(await silver()).toEqual(['2,Regina,21']);
@@ -155,6 +160,9 @@ it("a pipeline's copies stay under her hold, and a model without CPFs is listed 
   const held = await remaining(zilda);
   expect(held).toEqual(expect.arrayContaining(['legal_hold bronze.clientes', 'legal_hold gold.alvo']));
   expect(held.filter((each) => !each.startsWith('legal_hold'))).toEqual([]);
+
+  served.push({ id: 3, cpf: zilda, nome: 'Nova', saldo: 1 });
+  expect(await run(pipelineOf({ gold }))).toContain('1 record of people whose erasure is deferred (R1)');
 
   await site.lastro('hold', zilda, '--release');
   for (const _ of [1, 2]) expect(await remaining(zilda)).toEqual(['rebuild gold.mala']);
