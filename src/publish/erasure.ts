@@ -24,6 +24,16 @@ const tablesBehind = ({ copy }: StoredPublication, plan: Plan): string[] => {
   return [...new Set(reads.map(({ table }) => table))];
 };
 
+/** Every publication, with the lake tables behind it. The inventory, the access answer and an erasure read this list. */
+async function* publishedCopies(
+  deps: PlanDeps,
+): AsyncGenerator<{ publication: StoredPublication; plan: Plan; tables: string[] }> {
+  for (const publication of await listPublications(deps.db)) {
+    const plan = await planPublication(deps, publication);
+    yield { publication, plan, tables: tablesBehind(publication, plan) };
+  }
+}
+
 export type PublishedTables = {
   readonly name: string;
   /** The target database; null before the first refresh. */
@@ -38,9 +48,8 @@ export const publicationsOf = async (
 ): Promise<PublishedTables[]> => {
   const found: PublishedTables[] = [];
 
-  for (const publication of await listPublications(deps.db)) {
-    const plan = await planPublication(deps, publication);
-    const tables = tablesBehind(publication, plan).filter((table) => sought.includes(table));
+  for await (const { publication, tables: behind } of publishedCopies(deps)) {
+    const tables = behind.filter((table) => sought.includes(table));
     if (tables.length > 0)
       found.push({ name: publication.name, address: publication.copy?.address ?? null, tables });
   }
@@ -85,11 +94,8 @@ export const eraseFromPublications = async (
   const { db } = deps;
   const results: PublicationErasure[] = [];
 
-  for (const publication of await listPublications(db)) {
+  for await (const { publication, plan, tables } of publishedCopies(deps)) {
     const { name } = publication;
-    const plan = await planPublication(deps, publication);
-    const tables = tablesBehind(publication, plan);
-
     const isAffected =
       (erasure.hasErasedOrders && tables.some((table) => exportedOrderTables.includes(table))) ||
       (await mayHavePerson(deps, publication, plan, erasure));
