@@ -10,6 +10,7 @@ import { personIn } from './erased-texts.ts';
 import { companyIssues } from './model/check-company.ts';
 import { termOf } from './model/instruments.ts';
 import { type Company, type Entry, type Instrument, keyOf, type Representative } from './model/schema.ts';
+import { withoutSpareSeat } from './spare-seats.ts';
 
 export const mandatesPlace = 'mandates';
 
@@ -46,10 +47,14 @@ export const identitiesIn = (entry: Entry, cpf: string): string[] => {
 export const pseudonymsOf = ({ suppressions }: ErasedPerson): ((text: string) => string) =>
   (suppressions.at(-1) ?? suppressions[0]).hashOf;
 
+const seatOf = (person: ErasedPerson): string => erasedSeat(pseudonymsOf(person)('seat'));
+
+const isErased = ({ treatment }: Verdict): boolean => treatment === 'delete' || treatment === 'anonymise';
+
 /** Returns a company's record with seats in place of the person's erased terms; undefined if it must stay as it is. */
 const withSeats = (company: Company, person: ErasedPerson, judge: Judge, at: Date): Company | undefined => {
   const { cpf } = person;
-  const wasErased = (identity: string): boolean => judge(person, [identity]).treatment === 'anonymise';
+  const wasErased = (identity: string): boolean => isErased(judge(person, [identity]));
   const { terms, grants } = partsOf(company, cpf);
   // A term that was extended makes the person a representative again.
   const oldTerms = terms.filter(
@@ -58,7 +63,7 @@ const withSeats = (company: Company, person: ErasedPerson, judge: Judge, at: Dat
   const oldGrants = grants.filter((grant) => wasErased(grantIdentity(company, grant)));
 
   const pseudonym = pseudonymsOf(person);
-  const seat = erasedSeat(pseudonym('seat'));
+  const seat = seatOf(person);
   // A spreadsheet's rows are added to the stored record, which already has the seat.
   const seated = partsOf(company, seat).terms.map((term) => termIdentity(company, term));
   const people = company.people?.filter(
@@ -106,14 +111,17 @@ export const screenEntry = async (screening: Screening, given: Entry, at: Date):
   for (const person of screening.isIdle ? [] : screening.namedIn(JSON.stringify(given.content))) {
     if (!entry) break;
     const judge = await screening.judgeIn(mandatesPlace);
-    const known = identitiesIn(entry, person.cpf).map((identity) => judge(person, [identity]));
+    const known: Verdict[] = identitiesIn(entry, person.cpf).map((identity) => judge(person, [identity]));
     if (known.every(({ treatment }) => treatment === 'keep')) continue;
 
-    const erased = known.find(({ treatment }) => treatment === 'delete' || treatment === 'anonymise');
+    const erased: Verdict | undefined = known.find(isErased);
     const before: Entry = entry;
-    if (erased?.treatment === 'delete' && !restricts(before)) entry = null;
+    if (erased && keyOf(before) === person.cpf && !restricts(before)) entry = null;
     else if (erased && before.kind === 'companies') {
-      const content = withSeats(before.content, person, judge, at);
+      const seated = withSeats(before.content, person, judge, at);
+      const seatless =
+        seated && erased.treatment === 'delete' ? withoutSpareSeat(seated, seatOf(person)) : undefined;
+      const content = seatless ?? seated;
       if (content && companyIssues(content).length === 0) entry = { ...before, content };
     }
 

@@ -14,7 +14,9 @@ import { times } from '../../test/services/runner/times.ts';
 import { decideUnhashed } from '../quorum/quorum.ts';
 import { redacted, withoutPerson } from './erased-seats.ts';
 import type { Company, MandateRule, Representative } from './model/schema.ts';
+import { withoutSpareSeat } from './spare-seats.ts';
 import { undatedPart } from './store/as-known.ts';
+import { erasedTerms } from './store/history.ts';
 import { companyAsKnown } from './store/known-at.ts';
 
 const loan = 'sign_credit_contract';
@@ -39,8 +41,13 @@ const termOf = (random: Random): Partial<Representative> => ({
 });
 
 const companyOf = (random: Random, spelling: 'signers' | 'allow'): Company => {
+  const isFixed = random.chance(0.5);
   const officers = (): Asked[] => [
-    { diretor: random.pick([1, 2, 'all', 'majority', { weight: 'majority' }] as const) },
+    {
+      diretor: isFixed
+        ? random.pick([1, 2])
+        : random.pick([1, 2, 'all', 'majority', { weight: 'majority' }] as const),
+    },
   ];
   const special: MandateRule =
     spelling === 'allow'
@@ -51,7 +58,9 @@ const companyOf = (random: Random, spelling: 'signers' | 'allow'): Company => {
     {
       power: loan,
       instrument: 'p',
-      [spelling === 'allow' ? 'require' : spelling]: [{ procurador: random.pick([1, 'all', 'majority']) }],
+      [spelling === 'allow' ? 'require' : spelling]: [
+        { procurador: isFixed ? random.pick([1, 2]) : random.pick([1, 'all', 'majority']) },
+      ],
     },
     ...random.some([special], 0.5),
   ];
@@ -68,9 +77,20 @@ const companyOf = (random: Random, spelling: 'signers' | 'allow'): Company => {
   );
 };
 
+const asKnown = (versions: [Company, ...Company[]]): Company => {
+  const stored = versions.map((content, at) => ({
+    content,
+    version: at + 1,
+    isCorrection: false,
+    isLater: true,
+    isErasure: at > 0,
+  }));
+  return companyAsKnown(undatedPart(versions[0], true), versions, erasedTerms(stored));
+};
+
 /** Who signs on each day: by the current version, and as known for a day before the first. */
 const signersOf = (versions: [Company, ...Company[]], erased = ''): string[][] =>
-  [versions.at(-1) as Company, companyAsKnown(undatedPart(versions[0], true), versions)].flatMap((record) =>
+  [versions.at(-1) as Company, asKnown(versions)].flatMap((record) =>
     days.map((at) => {
       const { verdict, coalitions } = decideUnhashed(inputFor(record, { power: loan, at }));
       const sets = verdict === 'quorum' ? coalitions.minimal : [];
@@ -89,7 +109,7 @@ it.each(['signers', 'allow'] as const)(
   'erasing anybody from a mandate with %s changes no set of signers on any day',
   { timeout: 600_000 },
   (spelling) => {
-    let signedJointly = 0;
+    let [signedJointly, dropped] = [0, 0];
 
     for (let seed = 0; seed < times(4, 500); seed++) {
       const record = companyOf(newRandom(seed), spelling);
@@ -110,8 +130,19 @@ it.each(['signers', 'allow'] as const)(
         expect(JSON.stringify([past, current])).not.toContain(cpf);
         expect(signersOf([past, current], name), `seed ${seed}, ${name}`).toEqual(before);
         if (before.flat().some((set) => set.includes(name) && set !== name)) signedJointly++;
+
+        const seatless = withoutSpareSeat(current, seat);
+        if (!seatless) continue;
+
+        // The current version, read alone as after an export, loses the person's own sets. Past days lose nothing.
+        const expected = before.map((sets, at) =>
+          sets.filter((set) => at >= days.length || !set.includes(name)),
+        );
+        expect(signersOf([past, seatless], name), `seed ${seed}, without ${name}`).toEqual(expected);
+        dropped++;
       }
     }
+    expect(dropped).toBeGreaterThan(0);
     expect(signedJointly).toBeGreaterThan(0);
   },
 );

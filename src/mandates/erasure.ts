@@ -24,7 +24,9 @@ import { identitiesIn, mandatesPlace, pseudonymsOf } from './erased-returns.ts';
 import { redacted, withoutPerson } from './erased-seats.ts';
 import { hasTexts, type NamesPerson, personIn, withoutTexts } from './erased-texts.ts';
 import { holdsOnVersionSql } from './held-versions.ts';
-import type { Entry } from './model/schema.ts';
+import { bindsCopies } from './model/branches.ts';
+import type { Company, Entry } from './model/schema.ts';
+import { withoutSpareSeat } from './spare-seats.ts';
 import { erasureReason } from './store/history.ts';
 import { activate, lockMandates, rowOf } from './store/records.ts';
 
@@ -94,12 +96,15 @@ const rememberVersions = (
   tx: Tx,
   person: ErasedPerson,
   versions: readonly Version[],
-  keptKeys: ReadonlySet<string>,
+  { keptKeys, seatlessKeys }: RecordPlan,
 ): Promise<void> => {
   const records = versions.map(({ tipo, chave, conteudo }): ErasedRecord => {
     const identities = identitiesIn({ kind: tipo, content: JSON.parse(conteudo) }, person.cpf);
     if (keptKeys.has(chave)) return { treatment: 'keep', identities };
-    return { treatment: chave === person.cpf ? 'delete' : 'anonymise', identities };
+    return {
+      treatment: chave === person.cpf || seatlessKeys.has(chave) ? 'delete' : 'anonymise',
+      identities,
+    };
   });
   return rememberRecords(tx, person, mandatesPlace, records);
 };
@@ -114,6 +119,77 @@ const holdsOnVersions = async (tx: Tx, versions: readonly Version[]): Promise<st
   return rows.map(({ id }) => id);
 };
 
+/** Returns the CNPJs of the other stored establishments of a company: its head office and branches. */
+const otherEstablishments = async (tx: Tx, cnpj: string): Promise<string[]> => {
+  const { rows } = await tx.query<{ chave: string }>(
+    `SELECT chave FROM mandatos WHERE tipo = 'companies' AND chave <> $1 AND starts_with(chave, left($1, 8))`,
+    [cnpj],
+  );
+  return rows.map(({ chave }) => chave);
+};
+
+type RecordPlan = {
+  kept: MandateErasure['kept'];
+  keptKeys: Set<string>;
+  heldRecords: string[];
+  /** The new current versions. */
+  replaced: Entry[];
+  /** The keys of those that have no seat in the person's place. */
+  seatlessKeys: Set<string>;
+};
+
+/** Decides which records keep the person, and what the others become. */
+const planRecords = async (
+  tx: Tx,
+  versions: readonly Mentioning[],
+  { cpf, seat, at, isHeld }: Request & { cpf: string; seat: string },
+): Promise<RecordPlan> => {
+  const kept: MandateErasure['kept'] = [];
+  const keptKeys = new Set<string>();
+  const seated: Company[] = [];
+  const heldRecords: string[] = [];
+  for (const [chave, own] of Map.groupBy(versions, (version) => version.chave)) {
+    const isCompany = own[0]?.tipo === 'companies';
+    const record = isCompany ? chave : 'a person';
+    const holds = await holdsOnVersions(tx, own);
+    if (isHeld || holds.length > 0) {
+      kept.push({ record, ground: 'legal_hold', holds });
+      keptKeys.add(chave);
+      heldRecords.push(`${own[0]?.tipo} ${chave}`);
+      continue;
+    }
+
+    const current = own.find(({ atual }) => atual);
+    if (!current || chave === cpf) continue;
+    const next = isCompany
+      ? withoutPerson(JSON.parse(current.conteudo), { ...current, cpf, seat, at })
+      : 'named_by_others';
+    if (typeof next === 'string') {
+      kept.push({ record, ground: next });
+      keptKeys.add(chave);
+    } else seated.push(next);
+  }
+
+  const replaced: Entry[] = [];
+  const seatlessKeys = new Set<string>();
+  const stillListing = versions.filter(({ chave, atual }) => atual && keptKeys.has(chave));
+  for (const company of seated) {
+    const related = await otherEstablishments(tx, company.cnpj);
+    // A revocation or limit reaches the person's entry in a head office or branch by their CPF.
+    const isRestricted = company.people?.some((entry) => entry.cpf === seat && bindsCopies(company, entry));
+    if (isRestricted && stillListing.some(({ chave }) => related.includes(chave))) {
+      kept.push({ record: company.cnpj, ground: 'named_by_others' });
+      keptKeys.add(company.cnpj);
+      continue;
+    }
+
+    const seatless = related.length === 0 ? withoutSpareSeat(company, seat) : undefined;
+    if (seatless) seatlessKeys.add(company.cnpj);
+    replaced.push({ kind: 'companies', content: seatless ?? company });
+  }
+  return { kept, keptKeys, heldRecords, replaced, seatlessKeys };
+};
+
 /**
  * Erases a person from stored mandates (LGPD, art. 18, VI): their own record and documents, and their identity
  * in ended terms of office and in past versions. Idempotent, and writes only to the database; the retention job
@@ -126,38 +202,15 @@ export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Prom
     const pseudonym = suppressed ? pseudonymsOf(suppressed) : randomPseudonym;
     const placeholder = erasedSeat(pseudonym('seat'));
     const versions = await versionsNaming(tx, cpf, pseudonym);
-    const kept: MandateErasure['kept'] = [];
-    const keptKeys = new Set<string>();
-    const replaced: Entry[] = [];
-    const heldRecords: string[] = [];
-    for (const [chave, own] of Map.groupBy(versions, (version) => version.chave)) {
-      const isCompany = own[0]?.tipo === 'companies';
-      const record = isCompany ? chave : 'a person';
-      const holds = await holdsOnVersions(tx, own);
-      if (request.isHeld || holds.length > 0) {
-        kept.push({ record, ground: 'legal_hold', holds });
-        keptKeys.add(chave);
-        heldRecords.push(`${own[0]?.tipo} ${chave}`);
-        continue;
-      }
-
-      const current = own.find(({ atual }) => atual);
-      if (!current || chave === cpf) continue;
-      const next = isCompany
-        ? withoutPerson(JSON.parse(current.conteudo), { ...current, cpf, seat: placeholder, at: request.at })
-        : 'named_by_others';
-      if (typeof next === 'string') {
-        kept.push({ record, ground: next });
-        keptKeys.add(chave);
-      } else replaced.push({ kind: 'companies', content: next });
-    }
+    const plan = await planRecords(tx, versions, { ...request, cpf, seat: placeholder });
+    const { kept, keptKeys, replaced, heldRecords } = plan;
 
     // If any record still needs the person, keep their personal record too: it says whether they are alive
     // and legally capable.
     if (kept.length > 0) keptKeys.add(cpf);
     const erased = versions.filter(({ chave }) => !keptKeys.has(chave));
     const { unused, cited, documents } = await planDocuments(tx, cpf, erased, kept.length === 0);
-    if (suppressed && !request.dryRun) await rememberVersions(tx, suppressed, versions, keptKeys);
+    if (suppressed && !request.dryRun) await rememberVersions(tx, suppressed, versions, plan);
     if (request.dryRun || request.isHeld) return { versions: erased.length, kept, documents };
 
     const { at, by, reference } = request;

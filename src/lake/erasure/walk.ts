@@ -1,3 +1,4 @@
+import type { ErasedPerson } from '../../platform/privacy/suppressions.ts';
 import { declaredSource, type SourceLayout } from '../iceberg/governance.ts';
 import { factsOf, type GovernedTable, lineagesOf } from '../policies/decide.ts';
 import { rawSourcesOf, sideTableOf } from '../policies/side-tables.ts';

@@ -318,7 +318,7 @@ describe('erasure and retention', () => {
     await eraseFromMandates(desk.db, gone.cpf, request);
     expect([await mentions(gone.cpf), await mentions('Dora'), await mentions('dora@')]).toEqual([0, 0, 0]);
     expect((await page(cnpjNumber(30))).body).toMatchObject({
-      record: { people: [ana, { name: 'Pessoa apagada' }] },
+      record: { people: [ana] },
       history: [{ isErased: false }, { isErased: true }, { isErased: true }],
     });
     expect((await desk.call('GET', `/v1/mandates/changes/${pending.id}`, { as: author })).body).toMatchObject(

@@ -16,6 +16,10 @@ const isConcurrent = ({ from = '', until = '9' }: Representative, other: Represe
   return [from, days.from ?? ''].every((start) => start <= until && start <= (days.until ?? '9'));
 };
 
+/** Whether an entry has anything that `alsoBoundBy` would add to the same person's entry in another record. */
+export const bindsCopies = (company: Company, entry: Representative): boolean =>
+  Boolean(termOf(company, entry).revokedAt || entry.suspended || entry.upTo || entry.limits?.length);
+
 /** Adds to a grant the revocations, suspensions and ceilings that the same person has in the other record. */
 const alsoBoundBy = (entry: Representative, others: readonly Representative[]): Representative => {
   const binding = others.filter((other) => isConcurrent(entry, other));

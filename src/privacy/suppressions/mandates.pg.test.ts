@@ -12,8 +12,8 @@ beforeAll(async () => {
 });
 afterAll(() => desk.close());
 
-/** Stores a company whose administrators all sign, and erases the former one under the reference `R<n>`. */
-const erasedFrom = async (n: number) => {
+/** Stores a company with two administrators, and erases the former one under the reference `R<n>`. */
+const erasedFrom = async (n: number, administrador: 'all' | number = 'all') => {
   const term = { role: 'administrador', instrument: 'cs', from: '2020-02-01' };
   const person = { cpf: cpfNumber(n), name: `Zilda Fontoura ${n}` };
   const [zilda, regina] = [
@@ -25,7 +25,7 @@ const erasedFrom = async (n: number) => {
     name: 'Tecelagem Ltda',
     instruments: [{ id: 'cs', kind: 'contrato_social', issued: '2020-02-01' }],
     people: [zilda, regina],
-    rules: [{ power: '*', signers: [{ administrador: 'all' }], instrument: 'cs' }],
+    rules: [{ power: '*', signers: [{ administrador }], instrument: 'cs' }],
   };
   const file = { companies: [company], people: [person] };
 
@@ -50,6 +50,33 @@ it('a past day keeps her seat, also after she is removed from the file, and a ne
 
   await desk.apply({ companies: [{ ...company, people: [regina] }] });
   expect(await pastDay()).toMatch(jointly);
+});
+
+it('the current record drops a seat that no rule counts, also from the same file, and a past day keeps it', async () => {
+  const { file, company, regina } = await erasedFrom(4, 2);
+
+  for (const same of [file, { companies: [{ ...company, people: [regina] }] }])
+    expect((await desk.apply(same)).stdout).toContain('0 new, 0 changed, 1 unchanged');
+  const pastDay = await desk.mandates(['show', company.cnpj, '--at', '2024-03-31', '--reading', 'known']);
+  expect(pastDay.stdout).toMatch(/Pessoa apagada.+Regina Leal|Regina Leal.+Pessoa apagada/);
+});
+
+it("a head office's revocation stays while a branch still lists her", async () => {
+  const [her, other] = [
+    { cpf: cpfNumber(5), name: 'Olga Reis', role: 'diretor' },
+    { cpf: cpfNumber(99), name: 'Regina Leal', role: 'diretor' },
+  ];
+  const company = { name: 'Farol Ltda', rules: [{ power: '*', allow: [{ diretor: 1 }] }] };
+  const head = {
+    ...company,
+    cnpj: '11444777000161',
+    people: [{ ...her, revokedAt: '2024-01-01T00:00:00Z' }, other],
+  };
+  const branch = { ...company, cnpj: '11444777000242', people: [her] };
+  await desk.apply({ companies: [head, branch] });
+
+  await desk.run(register, 'erase', her.cpf, '--reference', 'R5');
+  expect(combinationsOf(await desk.orderFor(branch.cnpj))).toEqual(['Regina Leal']);
 });
 
 it('the same file, a spreadsheet and a proposal leave her out, and say so', async () => {
