@@ -1,3 +1,4 @@
+import { Socket } from 'node:net';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { auditSchema, searchAudit } from '../orders/orders.ts';
@@ -70,10 +71,15 @@ const sendPdf = async (
     .send(pdf) as never;
 };
 
+/** Searching a large lake can outlast the server's limit for a silent connection. */
+const searchTimeoutMs = 15 * 60_000;
+
 const addAccessAnswer = (app: App, deps: Deps): void => {
   const answer = async (request: FastifyRequest, reply: FastifyReply) => {
     const caller = { principal: principalOf(request), requestId: request.id, origin: 'api' } as const;
     const asked = parseSubjectRequest(request.body);
+    if (request.socket instanceof Socket) request.socket.setTimeout(searchTimeoutMs);
+
     return { ...asked, report: await subjectReport(deps, caller, asked, whileConnected(reply)) };
   };
 

@@ -179,8 +179,8 @@ const judgeCandidates = async (
     for (const [json, digest] of batch) {
       const verdicts: (Verdict & Pick<Named, 'subjects'>)[] = [];
       for (const { person, subjects, identities } of peopleInRow(screening, shape, watched, String(json))) {
-        const { treatment, suppression } = (await screening.judgeIn(shape.table))(person, identities);
-        verdicts.push({ treatment: feasible(treatment, shape, subjects), suppression, subjects });
+        const verdict = (await screening.judgeIn(shape.table))(person, identities);
+        verdicts.push({ ...verdict, treatment: feasible(verdict.treatment, shape, subjects), subjects });
       }
 
       const deleting = verdicts.find(({ treatment }) => treatment === 'delete');
