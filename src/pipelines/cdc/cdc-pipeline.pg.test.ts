@@ -247,6 +247,16 @@ it('names the remedy for an infinite date', { tags: ['slow'] }, async () => {
   expect(await follow('prazos', { columns: { fim: { type: 'date' } } })).toContain("fim the type 'string'");
 });
 
+it('a run that a widened column stops names its new type', { tags: ['slow'] }, async () => {
+  const columns = { taxa: { type: 'decimal(9,2)' } };
+  await source.run(`CREATE TABLE taxas (id bigint PRIMARY KEY, saldo int, taxa numeric(9,2));
+    CREATE PUBLICATION taxas FOR TABLE taxas; INSERT INTO taxas VALUES (1, 1, 5.12)`);
+  await follow('taxas', { columns });
+
+  await source.run('ALTER TABLE taxas ALTER taxa TYPE numeric(20,4); UPDATE taxas SET taxa = 5.1234');
+  expect(await follow('taxas', { columns })).toMatch(/failed: .*changed columns: taxa numeric\(20,4\)/);
+});
+
 it('a refused login is named, and tried again in case of a rotation', { tags: ['slow'] }, async () => {
   const url = Object.assign(new URL(source.url), { username: 'ninguem' }).href;
 

@@ -6,7 +6,6 @@ import { assertFence } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import type { Screening } from '../../platform/privacy/screening.ts';
 import { messageOf } from '../../shared/errors.ts';
-import { maskText } from '../../shared/mask.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { appendChanges, type StagedChanges, stageChanges } from '../cdc/change-table.ts';
 import { diffSnapshots, guardSnapshot } from '../cdc/snapshot-diff.ts';
@@ -28,13 +27,13 @@ import { qualityChanges, type StagedQuality, stageQuality } from '../quality/qua
 import { blockingResults, type QualityReport } from '../quality/run-checks.ts';
 import { type RunReport, readSilverState, type SilverState } from '../runs.ts';
 import type { PipelineDeps } from '../types.ts';
-import { recordsPerResponse } from './1-type/read-records.ts';
 import { readLines, type SilverDeps } from './2-select/lines.ts';
 import { LateVersionError } from './2-select/order/order-lines.ts';
 import { type MergedSilver, type MergeScope, mergeLines } from './3-merge/merge-lines.ts';
 import { commitSilver, type MergeSilverRequest } from './4-commit/commit.ts';
 import { writeQuarantine } from './4-commit/quarantine.ts';
 import { checkSilver, qualityNotices, quarantineByChecks, requireQuality } from './checks.ts';
+import { budgetNotices } from './quarantine-budget.ts';
 import { ensureSilver, silverTable } from './silver-tables.ts';
 import { clearWorkspace } from './workspace.ts';
 
@@ -255,10 +254,11 @@ export const withProposal = async <T>(
     await deps.failpoint?.('after-typing');
     const ofRows = await quarantineByChecks(deps, pipeline, lines);
     await using merged = await asPipelineError(pipeline, () => mergeLines(deps, pipeline, lines, scope));
-    const budget = await budgetNotices(deps, pipeline, merged);
-    const ofTables = await checkSilver(deps, pipeline, merged);
+
     const latest = scope.sets.at(-1);
     const [partial, notice] = [latest && whyIncomplete(latest), latest?.progress.notice];
+    const budget = await budgetNotices(deps, pipeline, merged, notice);
+    const ofTables = await checkSilver(deps, pipeline, merged);
     const kept = partial ? [`the list may be incomplete, so it removes no rows: ${partial}`] : [];
     return await work({
       merged,
@@ -390,39 +390,6 @@ const lacksPages = async (
     [pipeline.name, waiting.map(({ setId }) => setId), state?.changedTo ?? null],
   );
   return found.rowCount !== 0;
-};
-
-const infiniteDateNotices = async ({ connection }: DuckSession, faults: string): Promise<string[]> => {
-  const rows = await allRows(
-    connection,
-    `SELECT DISTINCT field FROM ${faults} WHERE regexp_full_match(detail, 'expected (date|timestamp|timestamptz), found -?infinity') ORDER BY 1`,
-  );
-  return rows.map(
-    ({ field }) =>
-      `the lake has no infinite dates; to keep those rows, give ${field} the type 'string', or set contract.types to 'evolve'`,
-  );
-};
-
-const budgetNotices = async (
-  { session }: SilverDeps,
-  { name, silver }: Pipeline,
-  { counts, faults }: MergedSilver,
-): Promise<string[]> => {
-  if (counts.quarantined === 0) return [];
-  const budget = silver.budget ?? { share: 0.05 };
-  const maxQuarantined = 'rows' in budget ? budget.rows : Math.floor(budget.share * counts.records);
-  const shown = `${counts.quarantined} of ${plainCount(counts.records, 'row goes', 'rows go')} to quarantine`;
-  const advice = await infiniteDateNotices(session, faults);
-  if (counts.quarantined <= maxQuarantined)
-    return [`${shown}; the budget allows ${maxQuarantined}`, ...advice];
-
-  const [first] = await allRows(
-    session.connection,
-    `SELECT concat_ws(': ', 'record ' || (_registro % ${recordsPerResponse} + 1), '"' || field || '"', detail) AS fault FROM ${faults} ORDER BY _registro LIMIT 1`,
-  );
-  throw new PipelineError(
-    `${name}: ${shown}, and the budget allows ${maxQuarantined}; nothing was committed to silver. Correct the data or the contract, or raise the budget. First: ${[maskText(String(first?.['fault'])), ...advice].join('; ')}`,
-  );
 };
 
 /**

@@ -1,0 +1,47 @@
+import { allRows, type DuckSession } from '../../platform/duckdb/session.ts';
+import { maskText } from '../../shared/mask.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
+import type { Pipeline } from '../definition/declaration.ts';
+import { PipelineError } from '../errors.ts';
+import { recordsPerResponse } from './1-type/read-records.ts';
+import type { SilverDeps } from './2-select/lines.ts';
+import type { MergedSilver } from './3-merge/merge-lines.ts';
+
+const infiniteDateNotices = async ({ connection }: DuckSession, faults: string): Promise<string[]> => {
+  const rows = await allRows(
+    connection,
+    `SELECT DISTINCT field FROM ${faults} WHERE regexp_full_match(detail, 'expected (date|timestamp|timestamptz), found -?infinity') ORDER BY 1`,
+  );
+  return rows.map(
+    ({ field }) =>
+      `the lake has no infinite dates; to keep those rows, give ${field} the type 'string', or set contract.types to 'evolve'`,
+  );
+};
+
+/**
+ * Checks the limit on quarantined rows. `sourceNotice` joins the error, since a change at the source may be its cause.
+ * @throws PipelineError
+ */
+export const budgetNotices = async (
+  { session }: SilverDeps,
+  { name, silver }: Pipeline,
+  { counts, faults }: MergedSilver,
+  sourceNotice: string | undefined,
+): Promise<string[]> => {
+  if (counts.quarantined === 0) return [];
+  const budget = silver.budget ?? { share: 0.05 };
+  const maxQuarantined = 'rows' in budget ? budget.rows : Math.floor(budget.share * counts.records);
+  const shown = `${counts.quarantined} of ${plainCount(counts.records, 'row goes', 'rows go')} to quarantine`;
+  const advice = await infiniteDateNotices(session, faults);
+  if (counts.quarantined <= maxQuarantined)
+    return [`${shown}; the budget allows ${maxQuarantined}`, ...advice];
+
+  const [first] = await allRows(
+    session.connection,
+    `SELECT concat_ws(': ', 'record ' || (_registro % ${recordsPerResponse} + 1), '"' || field || '"', detail) AS fault FROM ${faults} ORDER BY _registro LIMIT 1`,
+  );
+  const causes = [maskText(String(first?.['fault'])), ...advice, ...(sourceNotice ? [sourceNotice] : [])];
+  throw new PipelineError(
+    `${name}: ${shown}, and the budget allows ${maxQuarantined}; nothing was committed to silver. Correct the data or the contract, or raise the budget. First: ${causes.join('; ')}`,
+  );
+};
