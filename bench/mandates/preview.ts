@@ -9,6 +9,7 @@ import { checkout, installRelease } from '../../test/upgrade/releases.ts';
 import { machine } from '../machine.ts';
 import { openDesk } from '../orders/desk.ts';
 import { cpuSecondsOf, measure } from '../processes.ts';
+import { missingGains } from './missing-gains.ts';
 
 // Times the preview of a company with many attorneys beside a released version, and checks that it finds at least the
 // gains and the signing table that the release finds.
@@ -88,6 +89,11 @@ const requireSameAnalysis = (ours: Timed, theirs: Timed): void => {
   if (!theirs.gains.every((name) => ours.gains.includes(name))) throw new Error('a gain is missing');
   if ((ours.signing?.length ?? 0) < (theirs.signing?.length ?? 0))
     throw new Error('a row of the signing table is missing');
+
+  const isReal = (set: string[]): boolean =>
+    ours.basedOn === 0 || set.includes(`Procurador ${attorneys - 1}`);
+  const [missing] = missingGains(ours.acts, theirs.acts, isReal);
+  if (missing) throw new Error(`no row shows the gain of ${missing}`);
 };
 
 const middle = (all: Timed[]): Timed => all.sort((a, b) => a.seconds - b.seconds)[all.length >> 1] as Timed;

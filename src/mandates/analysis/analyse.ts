@@ -77,7 +77,6 @@ export const analyse = async <T extends Task>(
   caller: string,
   task: T,
   given: TaskInput<T>,
-  budgetMs = threadMs,
 ): Promise<TaskResult<T> | null> => {
   const cases = 'before' in given ? [given.input, given.before] : [given.input];
   if (cases.every(isSmall)) {
@@ -86,12 +85,12 @@ export const analyse = async <T extends Task>(
     if (!budget.isSpent()) return result;
   }
 
-  const key = `${budgetMs} ${keyOf(task, given)}`;
+  const key = keyOf(task, given);
   const { signal } = shutdown;
   let entry = results.get(key);
   if (!entry || entry.until < performance.now()) {
     const options = needsNoTimeout(task, cases) ? {} : { timeoutMs };
-    const result = inThread(caller, { task, given, budgetMs }, { ...options, signal });
+    const result = inThread(caller, { task, given, budgetMs: threadMs }, { ...options, signal });
     entry = { until: performance.now() + kept.ms, result };
     results.set(key, entry);
     for (const old of [...results.keys()].slice(0, -kept.results)) results.delete(old);

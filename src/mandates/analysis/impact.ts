@@ -1,15 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { QuorumInput } from '../../quorum/contract.ts';
-import { checkSigners, factsInPlay, namesIn, replayCase } from '../../quorum/quorum.ts';
-import {
-  type ActKind,
-  actsOf,
-  type Budget,
-  mergeAmountRanges,
-  namedPowers,
-  openBudget,
-  withAllFacts,
-} from './acts.ts';
+import { factsInPlay, namesIn, openSignerCheck, replayCase } from '../../quorum/quorum.ts';
+import { type ActKind, actsOf, type Budget, mergeAmountRanges, namedPowers, withAllFacts } from './acts.ts';
 import { assuming, conditionsOf } from './conditions.ts';
 import { openReduction, type Reduced, type ReducedAct } from './reduce.ts';
 
@@ -56,9 +48,6 @@ type Reading = { label: Pick<ImpactRow, 'ifApproved' | 'ifReviewed'>; cases: Quo
 
 const maxListed = 200;
 const sampled = 20;
-
-/** The time that remains once an act has too many combinations, since the result is incomplete in any case. */
-const remainderMs = 2_000;
 
 /**
  * Returns `now` and each later instant at which a validity period starts or ends in either quorum input,
@@ -186,8 +175,13 @@ const compare = ({ cases, standIns }: Reduced, isChanged: (person: string) => bo
   const { before, after, gained, lost, isWhole } = replayed;
   const [sizeBefore, sizeAfter] = [smallestWith(before), smallestWith(after)];
   // A set may only seem to be missing from a list that was cut short.
-  const refusedBy = (input: QuorumInput, valid: string[][], all: string[][]): string[][] =>
-    listed({ all, isSample: true }).filter((set) => valid.length === 0 || !checkSigners(input, set));
+  const refusedBy = (input: QuorumInput, valid: string[][], all: string[][]): string[][] => {
+    const sample = listed({ all, isSample: true });
+    if (sample.length === 0 || valid.length === 0) return sample;
+
+    const suffices = openSignerCheck(input);
+    return sample.filter((set) => !suffices(set));
+  };
 
   return {
     gained: isWhole ? withNewcomers(gained, after, before, () => true) : refusedBy(old, before, gained),
@@ -233,11 +227,10 @@ export const impactOf = (
   const reported = new Map<string, { gained: Set<string>; lost: Set<string> }>();
   const rows: { kind: ActKind; outcome: Omit<ImpactRow, keyof ActKind> }[] = [];
   const tooLarge = new Map<string, { kind: ActKind; outcome: object }>();
-  let remainder: Budget | undefined;
   let stoppedAt: string | null = null;
 
   for (const { kind, label, at, reduced: forAct } of stepsOf(before, after, powers)) {
-    if (!budget.hasTime() || remainder?.hasTime() === false) {
+    if (!budget.hasTime()) {
       stoppedAt = at;
       break;
     }
@@ -248,10 +241,7 @@ export const impactOf = (
     const key = JSON.stringify(kind);
     const known = reported.get(key) ?? { gained: new Set(), lost: new Set() };
     reported.set(key, known);
-    if (!compared.isWhole) {
-      tooLarge.set(key, { kind, outcome: {} });
-      remainder ??= openBudget(remainderMs);
-    }
+    if (!compared.isWhole) tooLarge.set(key, { kind, outcome: {} });
 
     const gained = unreported(compared.gained, reduced, known.gained);
     const lost = unreported(compared.lost, reduced, known.lost);

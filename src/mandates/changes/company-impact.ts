@@ -160,9 +160,6 @@ const namesFor = async (
 
 const dayOf = (instant: string | null): string | null => instant && dayInBrazil(new Date(instant));
 
-/** The time for the signing table of a company whose acts were too many to compare even for today. */
-const briefTableMs = 1_000;
-
 export const companyImpact = async (
   { db, caller = '' }: { db: Db; caller?: string },
   change: Change,
@@ -191,13 +188,7 @@ export const companyImpact = async (
   const impact = compared ?? unknownImpact(input);
   const { acts = [], from = null, mayGain = [] } = impact.omitted ?? {};
 
-  const isTooLarge = isComparable && dayOf(from) === dayInBrazil(at);
-  const table = await analyse(
-    caller,
-    'overview',
-    { input, approvals: next.approvals, ends: [] },
-    isTooLarge ? briefTableMs : undefined,
-  );
+  const table = await analyse(caller, 'overview', { input, approvals: next.approvals, ends: [] });
   const notAnalysed = { acts, from: dayOf(from), mayGain: mayGain.map(nameOf), signing: !table?.isWhole };
 
   return {

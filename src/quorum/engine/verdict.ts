@@ -21,6 +21,7 @@ import {
 import type { SearchResult } from './search/findings.ts';
 import { findNearest } from './search/permissions/nearest.ts';
 import { type Examined, type Ranks, rankPeople, type Search } from './search/permissions/search.ts';
+import { openPlans } from './search/restrictions/plans.ts';
 import { containsCoalition, describeRestrictions } from './search/restrictions/search.ts';
 import { toVersion2 } from './upgrade-input.ts';
 
@@ -90,9 +91,16 @@ export const decideBySearch = (input: QuorumInput, { openSearch, engineVersion }
  * Whether these people may together sign a case's act: its verdict is `quorum`, and they contain a coalition. It
  * checks them directly and lists nothing, so it is exact and cheap for a case of any size and contract version.
  */
-export const checkSigners = (input: QuorumInput, signed: readonly string[]): boolean => {
+export const checkSigners = (input: QuorumInput, signed: readonly string[]): boolean =>
+  openSignerCheck(input)(signed);
+
+/** Prepares `checkSigners` once for many sets of people. */
+export const openSignerCheck = (input: QuorumInput): ((signed: readonly string[]) => boolean) => {
   const standing = assess(toVersion2(input));
-  return barredBy(standing).length === 0 && containsCoalition(standing, signed);
+  if (barredBy(standing).length > 0) return () => false;
+
+  const plans = openPlans(standing, STRICT);
+  return (signed) => containsCoalition(standing, signed, plans);
 };
 
 export type Eligibility = Required<Pick<QuorumOutput, 'people' | 'memberships'>>;

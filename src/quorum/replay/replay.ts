@@ -209,11 +209,12 @@ const summaryOf = ({ signed: _, ...input }: QuorumInput): Summary => {
  */
 const thatDoNotSuffice = (sets: readonly string[][], others: readonly string[][]): string[][] => {
   const known = new Set(others.map((set) => JSON.stringify(set)));
-  return sets.filter(
-    (set) =>
-      !known.has(JSON.stringify(set)) &&
-      !others.some((other) => other.every((person) => set.includes(person))),
-  );
+  const byFirst = Map.groupBy(others, ([first]) => first);
+  const containsOther = (set: string[]): boolean =>
+    set.some((first) => byFirst.get(first)?.some((other) => other.every((person) => set.includes(person))));
+
+  if (known.has('[]')) return [];
+  return sets.filter((set) => !known.has(JSON.stringify(set)) && !containsOther(set));
 };
 
 /** The parts of a case that can affect its combinations. Cases that agree in them have the same combinations. */
