@@ -37,6 +37,8 @@ const open = async (source: string): Promise<() => Promise<number>> => {
     const received = sink.list().length;
     if (!stored || received !== stored)
       throw new Error(`${stored} e-mails were stored, and ${received} arrived`);
+
+    process.stderr.write(`${received} e-mails in ${seconds.toFixed(1)} s\n`);
     return received / seconds;
   };
 };

@@ -206,7 +206,7 @@ export const withLease = async <T>(
 };
 
 /**
- * Like `withLease`, for a lease that the caller has just acquired in one transaction with the work that it protects.
+ * Like `withLease`, for a lease that the caller has just acquired, as in one transaction with the work that it protects.
  */
 export const withAcquiredLease = async <T>(
   {
@@ -214,7 +214,12 @@ export const withAcquiredLease = async <T>(
     fence,
     ttlMs,
     signal: outer,
-  }: Pick<WithLease, 'pool' | 'ttlMs'> & { fence: Fence; signal?: AbortSignal | undefined },
+    release = () => releaseLease(pool, fence),
+  }: Pick<WithLease, 'pool' | 'ttlMs'> & {
+    fence: Fence;
+    signal?: AbortSignal | undefined;
+    release?: () => Promise<unknown>;
+  },
   work: (lease: { fence: Fence; signal: AbortSignal }) => Promise<T>,
 ): Promise<T> => {
   const lost = new AbortController();
@@ -224,7 +229,7 @@ export const withAcquiredLease = async <T>(
   } finally {
     heartbeat.stop();
     // Ignore a failed release, so that it does not hide the work's outcome. The lease expires by itself.
-    await releaseLease(pool, fence).catch(() => false);
+    await release().catch(() => false);
   }
 };
 

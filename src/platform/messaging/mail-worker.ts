@@ -3,7 +3,8 @@ import { messageOf } from '../../shared/errors.ts';
 import { maskEmail, maskText } from '../../shared/mask.ts';
 import type { JobContext, Jobs, Queue } from '../jobs/jobs.ts';
 import type { Log } from '../log.ts';
-import { mailQueue, type SendMail } from './mail.ts';
+import { batched } from '../postgres/coalesce.ts';
+import { type Mail, mailQueue, type SendMail } from './mail.ts';
 import { sendExclusively } from './send-exclusively.ts';
 
 const retentionDays = 90;
@@ -28,7 +29,24 @@ export type MailDeps = {
 
 export const mailFailpoints = ['mail-sent', 'mail-noted'] as const;
 
-type Row = { destinatario: string; assunto: string; corpo: string };
+const readUnsent = batched<Pool, string, Mail | undefined>(async (db, ids) => {
+  const { rows } = await db.query<Omit<Mail, 'document'>>(
+    `SELECT email_id AS id, destinatario AS "to", assunto AS subject, corpo AS text FROM emails
+     WHERE email_id = ANY ($1) AND status_envio <> 'enviado'`,
+    [ids],
+  );
+  return ids.map((id) => rows.find((row) => row.id === id));
+});
+
+const recordSent = batched<Pool, { id: string; at: Date }, void>(async (db, sent) => {
+  await db.query(
+    `UPDATE emails SET status_envio = 'enviado', tentativas = tentativas + 1, ultimo_erro = NULL,
+       enviado_em = ($2::timestamptz[])[array_position($1::text[], email_id)]
+     WHERE email_id = ANY ($1)`,
+    [sent.map(({ id }) => id), sent.map(({ at }) => at)],
+  );
+  return sent.map(() => undefined);
+});
 
 /**
  * Sends one e-mail, unless it is recorded as sent. `sendExclusively` keeps duplicate jobs from both sending.
@@ -41,14 +59,11 @@ export const deliverMail = async (
   { attempt }: Pick<JobContext, 'attempt'>,
 ): Promise<void> => {
   await sendExclusively(db, mailId, async () => {
-    const { rows } = await db.query<Row>(
-      `SELECT destinatario, assunto, corpo FROM emails WHERE email_id = $1 AND status_envio <> 'enviado'`,
-      [mailId],
-    );
-    const [row] = rows;
-    if (!row) return;
+    const mail = await readUnsent(db, mailId);
+    if (!mail) return;
+
     try {
-      await send({ id: mailId, to: row.destinatario, subject: row.assunto, text: row.corpo });
+      await send(mail);
     } catch (error) {
       const status = attempt >= mailQueue.retryLimit ? 'morto' : 'pendente';
       const reason = maskText(messageOf(error));
@@ -59,12 +74,8 @@ export const deliverMail = async (
       throw new Error(`e-mail ${mailId}: the mail server rejected it: ${reason}`);
     }
     await reached?.('mail-sent');
-    await db.query(
-      `UPDATE emails SET status_envio = 'enviado', tentativas = tentativas + 1, ultimo_erro = NULL, enviado_em = $2
-       WHERE email_id = $1`,
-      [mailId, clock()],
-    );
-    log.info({ orderKey, mailId, to: maskEmail(row.destinatario) }, 'e-mail sent');
+    await recordSent(db, { id: mailId, at: clock() });
+    log.info({ orderKey, mailId, to: maskEmail(mail.to) }, 'e-mail sent');
   });
   await reached?.('mail-noted');
 };
@@ -91,9 +102,10 @@ export const workOnMail = async ({
   readonly send: SendMail | undefined;
   readonly connections: number;
 }): Promise<void> => {
-  // Two jobs share a connection: one sends while the other waits for the database.
+  // Four jobs share a connection, and share their statements while it is busy. With more, a silent server's timeouts
+  // would outlast the last job's time limit.
   if (send)
-    await jobs.work(mailQueue, 2 * connections, (job, context) =>
+    await jobs.work(mailQueue, 4 * connections, (job, context) =>
       deliverMail({ ...deps, send }, job, context),
     );
   await jobs.work(retentionQueue, 1, () => pruneMail(deps));

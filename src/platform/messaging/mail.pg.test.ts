@@ -1,8 +1,10 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
+import { acquireLease } from '../ledger/leases.ts';
+import { silentLog } from '../log.ts';
 import { transaction } from '../postgres/pool.ts';
-import { storeMails } from './mail.ts';
-import { pruneMail } from './mail-worker.ts';
+import { type Mail, storeMails } from './mail.ts';
+import { deliverMail, pruneMail } from './mail-worker.ts';
 
 let database: TestDatabase;
 beforeAll(async () => {
@@ -25,4 +27,28 @@ it('stores each e-mail once, and deletes it after 90 days', async () => {
   await pruneMail({ db: database.pool, clock: () => new Date('2026-04-02T12:00Z') });
   const { rows } = await database.pool.query('SELECT email_id, corpo FROM emails');
   expect(rows).toEqual([{ email_id: 'b', corpo: 'Olá, "Ana"\n' }]);
+});
+
+it('concurrent jobs send each e-mail once, and take over only an expired lease', async ({
+  onTestFinished,
+}) => {
+  const db = database.pool;
+  onTestFinished(async () => void (await db.query('DELETE FROM emails')));
+  const ids = ['twice', 'twice', 'refused', 'abandoned', 'held'];
+  await store(ids, '2026-01-01T12:00Z');
+  await acquireLease(db, { name: 'message/abandoned', holder: 'killed', ttlMs: 0 });
+  await acquireLease(db, { name: 'message/held', holder: 'running', ttlMs: 3_600_000 });
+
+  const attempted: string[] = [];
+  const send = async ({ id }: Mail): Promise<void> => {
+    attempted.push(id);
+    if (id === 'refused') throw new Error('451');
+  };
+  const deps = { db, send, log: silentLog(), clock: () => new Date() };
+  await Promise.allSettled(ids.map((mailId) => deliverMail(deps, { mailId }, { attempt: 0 })));
+
+  expect(attempted.sort()).toEqual(['abandoned', 'refused', 'twice']);
+  const sent = await db.query('SELECT email_id AS id FROM emails WHERE enviado_em IS NOT NULL ORDER BY 1');
+  expect(sent.rows).toEqual([{ id: 'abandoned' }, { id: 'twice' }]);
+  expect((await db.query('SELECT holder FROM leases')).rows).toEqual([{ holder: 'running' }]);
 });
