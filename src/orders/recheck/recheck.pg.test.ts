@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import {
   type ChangingDesk,
@@ -9,14 +10,16 @@ import {
 import { cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { withMandates } from '../../mandates/mandates.ts';
 import { type Partners, PartnerUnavailable } from '../../partners/partners.ts';
+import { postMessage } from '../../platform/messaging/outbox.ts';
 import { openPool, transaction } from '../../platform/postgres/pool.ts';
 import type { Reader } from '../callers.ts';
 import type { CertifyingDeps } from '../dependencies.ts';
 import { noChange, type OrderChange, withEvent } from '../judge/change.ts';
 import type { SigningRow } from '../lifecycle/signing-state.ts';
+import { reportLanes } from '../signing/costly-reports.ts';
 import { reportSignatures } from '../signing/signatures.ts';
 import { readSigning } from '../store/signing.ts';
-import { commitChange } from '../store/write-change.ts';
+import { commitChange, writeChange } from '../store/write-change.ts';
 import type { OrderView } from '../view/view.ts';
 
 const [A, B] = [representative('A', 'diretor'), representative('B', 'diretor')];
@@ -54,31 +57,59 @@ const interruptedBy = (interference: () => Promise<unknown>): Partial<Certifying
   return { partners: { ...partners, powers } };
 };
 
-it('a signature on stored mandates takes at most 8 statements, of which one writes and commits', async ({
-  onTestFinished,
-}) => {
-  const order = await desk.orderFor(cnpj);
-  const db = openPool({ url: desk.databaseUrl, max: 1, min: 1 });
-  onTestFinished(() => db.end());
-  const client = await db.connect();
-  const query = vi.spyOn(client, 'query');
-  client.release();
+/** The desk's worker does not know this webhook, so it sends nothing there. */
+const webhookOf = ({ areaId }: OrderView) => new Map([[areaId, 'https://area.example/hook']]);
 
-  const partners = withMandates({ ...desk.deps, db, config: desk.parts.config }, undefined);
-  // A process looks each area up once.
-  await sign({ db, partners }, await desk.orderFor(cnpj), 'A');
+it.for(['without', 'with'])(
+  'a signature %s a webhook takes at most 8 statements, of which one writes',
+  async (kind, { onTestFinished }) => {
+    const order = await desk.orderFor(cnpj);
+    const areaWebhooks = kind === 'with' ? webhookOf(order) : undefined;
+    const db = openPool({ url: desk.databaseUrl, max: 1, min: 1 });
+    onTestFinished(() => db.end());
+    const client = await db.connect();
+    const query = vi.spyOn(client, 'query');
+    client.release();
 
-  for (const [letter, state] of Object.entries({ A: 'awaiting_signatures', B: 'signed' })) {
-    query.mockClear();
-    expect((await sign({ db, partners }, order, letter)).state).toBe(state);
+    const partners = withMandates({ ...desk.deps, db, config: desk.parts.config }, undefined);
+    // A process looks each area up once.
+    await sign({ db, partners }, await desk.orderFor(cnpj), 'A');
 
-    const statements = query.mock.calls.map(([statement]: [string | { text: string }, ...unknown[]]) =>
-      typeof statement === 'string' ? statement : statement.text,
-    );
-    const writes = statements.filter((sql) => /\b(INSERT|UPDATE|DELETE|COMMIT)\b/.test(sql));
-    expect(statements.length).toBeLessThanOrEqual(8);
-    expect(writes).toEqual([expect.not.stringContaining('synchronous_commit')]);
-  }
+    for (const [letter, state] of Object.entries({ A: 'awaiting_signatures', B: 'signed' })) {
+      query.mockClear();
+      expect((await sign({ db, partners, areaWebhooks }, order, letter)).state).toBe(state);
+
+      const statements = query.mock.calls.map(([statement]: [string | { text: string }, ...unknown[]]) =>
+        typeof statement === 'string' ? statement : statement.text,
+      );
+      const writes = statements.filter((sql) => /\b(INSERT|UPDATE|DELETE|COMMIT)\b/.test(sql));
+      expect(statements.length).toBeLessThanOrEqual(8);
+      expect(writes).toEqual([expect.not.stringContaining('synchronous_commit')]);
+    }
+
+    const deliveries = 'SELECT FROM todas_entregas JOIN mensagens USING (mensagem_id) WHERE envelope_id = $1';
+    expect((await desk.db.query(deliveries, [order.orderKey])).rowCount).toBe(areaWebhooks ? 2 : 0);
+  },
+);
+
+it("one client's concurrent signatures all count once, and do not wait for its locked order", async () => {
+  const laneOf = ({ orderKey }: OrderView): number =>
+    crc32(`/v1/orders/${orderKey}/signatures`) % reportLanes.all;
+  const signTwice = (order: OrderView) => Promise.all(['A', 'B'].map((letter) => desk.sign(order, letter)));
+  const locked = await desk.orderFor(cnpj);
+  const others = await Promise.all(Array.from({ length: 6 }, () => desk.orderFor(cnpj)));
+  const free = others.filter((order) => laneOf(order) !== laneOf(locked));
+
+  const { waiting } = await transaction(desk.db, async (tx) => {
+    await readSigning(tx, locked.orderKey, { lock: true });
+    const started = signTwice(locked);
+    await Promise.all(free.map(signTwice));
+    return { waiting: started };
+  });
+  await waiting;
+
+  for (const order of [locked, ...free])
+    expect(await desk.messagesOf(order)).toEqual(['quorum_decided', 'partially_signed', 'signed']);
 });
 
 it('a revocation that commits during a check keeps the signature from completing the order', async () => {
@@ -149,6 +180,35 @@ const withdrawalOf = async ({ orderKey }: OrderView, mandateVersions = {}): Prom
     { author: 'test', requestId: 'req_test', at: new Date() },
   );
 };
+
+it('a change enqueues the same deliveries and jobs as any other message, in sequence', async () => {
+  const order = await desk.orderFor(cnpj);
+  const { orderKey, areaId } = order;
+  const deps = { ...desk.deps, areaWebhooks: webhookOf(order), sqsUrl: 'https://sqs.example/queue' };
+  const message = { type: 'envelope.withdrawn', body: '{}', at: new Date() } as const;
+  const change = {
+    ...(await withdrawalOf(order)),
+    messages: ['msg_c', 'msg_b'].map((id) => ({ ...message, id })),
+  };
+
+  const { rows } = await transaction(desk.db, async (tx) => {
+    await tx.query('SAVEPOINT unsent');
+    await writeChange(deps, tx, change);
+    await postMessage(deps, tx, { ...message, id: 'msg_a', orderKey, areaId, callbackUrl: null });
+
+    const found = await tx.query(
+      `SELECT canal, array_agg(mensagem_id ORDER BY created_on) AS ids
+       FROM pgboss.job j JOIN todas_entregas ON data = jsonb_build_object('messageId', mensagem_id, 'channel', canal)
+       WHERE starts_with(singleton_key, $1)
+       GROUP BY canal, destino, to_jsonb(j) - ARRAY['id', 'data', 'created_on'] ORDER BY canal`,
+      [orderKey],
+    );
+    await tx.query('ROLLBACK TO unsent');
+    return found;
+  });
+
+  expect(rows).toEqual(['area', 'sqs'].map((canal) => ({ canal, ids: ['msg_c', 'msg_b', 'msg_a'] })));
+});
 
 it('a batch writes one of two changes of the same revision, and none that was judged from an older mandate', async () => {
   const [twice, outdated] = await Promise.all([desk.orderFor(cnpj), desk.orderFor(cnpj)]);

@@ -1,3 +1,4 @@
+import { deliveryRows, planDeliveriesSql, type Subscribers } from '../../platform/messaging/outbox.ts';
 import { type Db, preparing } from '../../platform/postgres/pool.ts';
 import { version } from '../../platform/version.ts';
 import type { OrderChange } from '../judge/change.ts';
@@ -89,7 +90,11 @@ const headSql = `
   )`;
 
 /** One kind of rows of a change. `sql` reads them under the part's name, with `key`, `area_id` and `position` added. */
-type Part = { rowsOf: (change: OrderChange) => readonly object[]; fields: string; sql: string };
+type Part = {
+  rowsOf: (change: OrderChange, subscribers: Subscribers) => readonly object[];
+  fields: string;
+  sql: string;
+};
 
 const parts: Record<string, Part> = {
   entries: {
@@ -112,6 +117,17 @@ const parts: Record<string, Part> = {
       INSERT INTO mensagens (mensagem_id, area_id, envelope_id, tipo, corpo, data_criacao)
       SELECT id, area_id, key, type, body, at FROM messages ORDER BY position
     )`,
+  },
+
+  deliveries: {
+    rowsOf: ({ order: { orderKey, areaId, request }, messages }, subscribers) => {
+      const address = { orderKey, areaId, callbackUrl: request.callbackUrl ?? null };
+      return messages
+        .flatMap(({ id }) => deliveryRows(subscribers, { ...address, messageId: id }))
+        .map((delivery) => ({ delivery }));
+    },
+    fields: 'delivery jsonb',
+    sql: planDeliveriesSql('deliveries'),
   },
 
   signatures: {
@@ -214,6 +230,7 @@ const parts: Record<string, Part> = {
 
 /** Runs the statement, with only the parts that have rows. Returns for each change whether it was written. */
 export const runChangeStatement = async (
+  subscribers: Subscribers,
   db: Db,
   changes: readonly OrderChange[],
   lockTimeout: string | null,
@@ -223,7 +240,7 @@ export const runChangeStatement = async (
 
   for (const [name, { rowsOf, fields, sql }] of Object.entries(parts)) {
     const rows = changes.flatMap((change, n) =>
-      rowsOf(change).map((row, position) => ({ ...row, n, position })),
+      rowsOf(change, subscribers).map((row, position) => ({ ...row, n, position })),
     );
     if (rows.length === 0) continue;
 

@@ -1,6 +1,6 @@
 import pg from 'pg';
 import type { Jobs } from '../../platform/jobs/jobs.ts';
-import { planDeliveries, type Subscribers, targetsOf } from '../../platform/messaging/outbox.ts';
+import type { Subscribers } from '../../platform/messaging/outbox.ts';
 import { batched } from '../../platform/postgres/coalesce.ts';
 import { preparing, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { Charge } from '../decide/limit-charges.ts';
@@ -17,11 +17,10 @@ export type LifecycleDeps = WriteDeps & { clock: () => Date };
 
 type Step = (tx: Tx) => Promise<void>;
 
-/** Returns the writes that few changes need, or that go through the job queue. They follow the main statement. */
-const furtherSteps = (deps: WriteDeps, change: OrderChange): Step[] => {
+/** Returns the writes that few changes need. They follow the main statement. */
+const furtherSteps = (change: OrderChange): Step[] => {
   const {
     order,
-    messages,
     effects,
     refusal,
     contacts = [],
@@ -30,7 +29,7 @@ const furtherSteps = (deps: WriteDeps, change: OrderChange): Step[] => {
     queued,
     recheckAt,
   } = change;
-  const { orderKey, areaId } = order;
+  const { orderKey } = order;
   const steps: Step[] = [];
 
   if (refusal) steps.push((tx) => insertRefusal(tx, orderKey, refusal));
@@ -44,11 +43,6 @@ const furtherSteps = (deps: WriteDeps, change: OrderChange): Step[] => {
   if (queued?.outcome === 'retry') steps.push((tx) => retryRecheck(tx, { orderKey, ...queued }));
   if (recheckAt) steps.push((tx) => scheduleRecheck(tx, orderKey, recheckAt));
 
-  const address = { orderKey, areaId, callbackUrl: order.request.callbackUrl ?? null };
-  if (targetsOf(deps, address).length > 0)
-    for (const { id } of messages)
-      steps.push((tx) => planDeliveries(deps, tx, { ...address, messageId: id }));
-
   return steps;
 };
 
@@ -58,10 +52,10 @@ const writeAll = async (
   changes: readonly OrderChange[],
   lockTimeout: string | null,
 ): Promise<boolean[]> => {
-  const results = await runChangeStatement(tx, changes, lockTimeout);
+  const results = await runChangeStatement(deps, tx, changes, lockTimeout);
   const written = changes.filter((_, index) => results[index]);
 
-  for (const step of written.flatMap((change) => furtherSteps(deps, change))) await step(preparing(tx));
+  for (const step of written.flatMap(furtherSteps)) await step(preparing(tx));
 
   const jobs = written.flatMap(({ notifications }) => notifications);
   if (jobs.length > 0) await deps.jobs.enqueueAll(tx, notificationQueue, jobs);
@@ -83,11 +77,11 @@ const lockNotAvailable = '55P03';
 
 const commitInBatch = batched((deps: WriteDeps & { db: pg.Pool }, changes: readonly OrderChange[]) => {
   const isOneStatement = changes.every(
-    (change) => change.notifications.length === 0 && furtherSteps(deps, change).length === 0,
+    (change) => change.notifications.length === 0 && furtherSteps(change).length === 0,
   );
 
   return isOneStatement
-    ? runChangeStatement(deps.db, changes, sharedLockTimeout)
+    ? runChangeStatement(deps, deps.db, changes, sharedLockTimeout)
     : transaction(deps.db, (tx) => writeAll(deps, tx, changes, sharedLockTimeout));
 });
 

@@ -1,7 +1,8 @@
 import type { Config } from '../config.ts';
 import { connectionsOf } from '../connections/connections.ts';
+import { enqueueSql } from '../jobs/enqueue-sql.ts';
 import type { Jobs, Queue } from '../jobs/jobs.ts';
-import { byArea, type Db, type Tx } from '../postgres/pool.ts';
+import { byArea, type Db, preparing, type Tx } from '../postgres/pool.ts';
 
 /** Where a delivery goes: to an order's or report's `callbackUrl`, to the area's webhook, or to SQS. */
 export type Channel = 'webhook' | 'area' | 'sqs';
@@ -67,26 +68,42 @@ export const targetsOf = (
   return targets;
 };
 
-/**
- * Enqueues a stored message's webhook and SQS deliveries, in the transaction that stored it. Clients that
- * poll need no delivery.
- */
-export const planDeliveries = async (deps: OutboxDeps, tx: Tx, deliveries: Deliveries): Promise<void> => {
-  const { messageId, orderKey, areaId } = deliveries;
+/** Returns a message's deliveries. Clients that poll need none. */
+export const deliveryRows = (
+  subscribers: Subscribers,
+  { messageId, orderKey, areaId, callbackUrl }: Deliveries,
+): (PlannedDelivery & { group: string })[] =>
+  targetsOf(subscribers, { areaId, callbackUrl }).map(([channel, target]) => {
+    const delivery = { messageId, channel, target, key: `${orderKey}:${channel}`, areaId };
+    return { ...delivery, group: groupOf(delivery) };
+  });
 
-  for (const [channel, target] of targetsOf(deps, deliveries)) {
-    await tx.query(
+/** Enqueues a stored message's webhook and SQS deliveries, in the transaction that stored it. */
+export const planDeliveries = async (deps: OutboxDeps, tx: Tx, deliveries: Deliveries): Promise<void> => {
+  for (const delivery of deliveryRows(deps, deliveries)) {
+    const { messageId, channel, target } = delivery;
+    await preparing(tx).query(
       `INSERT INTO ${deliveryTables[channel]} (mensagem_id, canal, destino) VALUES ($1, $2, $3)`,
       [messageId, channel, target],
     );
-    await enqueueDelivery(deps.jobs, tx, {
-      messageId,
-      channel,
-      target,
-      key: `${orderKey}:${channel}`,
-      areaId,
-    });
+    await enqueueDelivery(deps.jobs, tx, delivery);
   }
+};
+
+/**
+ * `planDeliveries` as common table expressions, for the statement that stores the messages.
+ * @param rows a relation with one of the `deliveryRows` as `delivery` (jsonb), and its `position`
+ */
+export const planDeliveriesSql = (rows: string): string => {
+  const inserts = Object.entries(deliveryTables).map(
+    ([channel, table]) => `${channel}_deliveries AS (
+      INSERT INTO ${table} (mensagem_id, canal, destino)
+      SELECT delivery->>'messageId', '${channel}', delivery->>'target' FROM ${rows} WHERE delivery->>'channel' = '${channel}')`,
+  );
+  const jobs = `SELECT jsonb_build_object('messageId', delivery->'messageId', 'channel', delivery->'channel'),
+    delivery->>'key', delivery->>'group', position FROM ${rows}`;
+
+  return `${inserts.join(', ')}, delivery_jobs AS (${enqueueSql(deliveryQueue, jobs)})`;
 };
 
 type PlannedDelivery = {
@@ -98,16 +115,18 @@ type PlannedDelivery = {
   areaId: string | null;
 };
 
+/** All SQS deliveries share one concurrency group, since a single queue receives the messages of every area. */
+const groupOf = ({ channel, target, areaId }: PlannedDelivery): string =>
+  channel === 'sqs' ? 'sqs' : (areaId ?? new URL(target).host);
+
 /** Enqueues the job for a pending delivery. */
 export const enqueueDelivery = (
   jobs: Pick<Jobs, 'enqueue'>,
   tx: Tx,
-  { messageId, channel, target, key, areaId }: PlannedDelivery,
+  delivery: PlannedDelivery,
 ): Promise<void> => {
-  // All SQS deliveries share one concurrency group, since a single SQS queue receives the messages of every
-  // bank department.
-  const group = channel === 'sqs' ? 'sqs' : (areaId ?? new URL(target).host);
-  return jobs.enqueue(tx, deliveryQueue, { messageId, channel }, { key, group });
+  const { messageId, channel, key } = delivery;
+  return jobs.enqueue(tx, deliveryQueue, { messageId, channel }, { key, group: groupOf(delivery) });
 };
 
 /**
