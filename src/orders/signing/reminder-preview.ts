@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { App } from '../../platform/http/app.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
-import { previewMessages } from '../assembly/notification.ts';
+import { previewMessages } from '../assembly/notice-messages.ts';
 import { readerOf } from '../callers.ts';
 import type { DecidingDeps } from '../dependencies.ts';
 import { getOrder } from '../view/find-orders.ts';
