@@ -1,17 +1,20 @@
+import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parentPort, workerData } from 'node:worker_threads';
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { Agent, request } from 'undici';
 import { largeCase } from '../../test/quorum/large-case.ts';
 import { largeOrder } from '../../test/quorum/large-order.ts';
 import { newRandom } from '../../test/quorum/random.ts';
 import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
-import type { Greedy } from './fairness.ts';
+import type { Greedy, Responses } from './fairness.ts';
 
 // The greedy client of `bench/orders/fairness.ts`. It has its own thread, so that building its request bodies does
 // not delay the client whose latency is measured.
 
-const { url, token, staffToken, attack, orderKey, simpleOrder } = workerData as Greedy;
-const dispatcher = new Agent({ headersTimeout: 0, bodyTimeout: 0 });
+const { url, token, staffToken, attack, orderKey, simpleOrder, firstIndex } = workerData as Greedy;
+/** A request counts as unanswered after this long. It may wait behind all of its client's other requests. */
+const patienceMs = 180_000;
+const dispatcher = new Agent({ headersTimeout: patienceMs, bodyTimeout: patienceMs });
 let isStopped = false;
 
 const call = async (method: 'GET' | 'POST', path: string, body?: string): Promise<number> => {
@@ -96,23 +99,31 @@ const attacks: Record<string, { connections: number; ask: (index: number) => Pro
   },
 };
 
-const statuses: Record<string, number> = {};
+const responses: Responses = { statuses: {}, slowestMs: 0 };
 const { connections = 0, ask = async () => 0 } = attacks[attack] ?? {};
-let index = 0;
-parentPort?.once('message', () => {
+let index = firstIndex;
+
+const askOnce = async (): Promise<void> => {
+  const started = performance.now();
+  const status = await ask(index++).catch(() => 'no answer');
+  responses.statuses[status] = (responses.statuses[status] ?? 0) + 1;
+  responses.slowestMs = Math.max(responses.slowestMs, Math.round(performance.now() - started));
+
+  // The per-minute rate limit was reached: pause briefly, then retry.
+  if (status === 429) await sleep(1_000);
+};
+
+const stopped = once(parentPort as MessagePort, 'message').then(() => {
   isStopped = true;
-  parentPort?.postMessage(statuses);
 });
 // The API starts its threads on first use, which on a busy machine can take as long as the measurement.
-await Promise.all(Array.from({ length: Math.min(connections, 2) }, () => ask(index++).catch(() => {})));
+if (firstIndex === 0) await Promise.all(Array.from({ length: Math.min(connections, 2) }, askOnce));
 parentPort?.postMessage('ready');
-await Promise.all(
-  Array.from({ length: connections }, async () => {
-    while (!isStopped) {
-      const status = await ask(index++).catch(() => 'no answer');
-      if (!isStopped) statuses[status] = (statuses[status] ?? 0) + 1;
-      // The per-minute rate limit was reached: pause briefly, then retry.
-      if (status === 429) await sleep(1_000);
-    }
+
+await Promise.all([
+  stopped,
+  ...Array.from({ length: connections }, async () => {
+    while (!isStopped) await askOnce();
   }),
-);
+]);
+parentPort?.postMessage(responses);

@@ -120,7 +120,12 @@ export type Greedy = {
   attack: string;
   orderKey: string;
   simpleOrder: string;
+  /** A repeated load starts above 0, so that its requests are new. It needs no warm-up. */
+  firstIndex: number;
 };
+
+/** The number of the greedy client's requests by status, and its longest wait. */
+export type Responses = { statuses: Record<string, number>; slowestMs: number };
 
 const attacks = [
   'nothing',
@@ -138,11 +143,42 @@ const attacks = [
   'company analyses',
 ];
 
-const measure = async (attack: string, orderKey: string, whileLoaded?: () => Promise<void>) => {
+/** Starts a load. The returned function sends no further request, and waits for the responses to those under way. */
+const startLoad = async (
+  attack: string,
+  orderKey: string,
+  firstIndex = 0,
+): Promise<() => Promise<Responses>> => {
   const simpleOrder = JSON.stringify(order('CRD01', { callbackUrl }));
-  const workerData: Greedy = { url, token: greedyToken, staffToken, attack, orderKey, simpleOrder };
+  const workerData: Greedy = {
+    url,
+    token: greedyToken,
+    staffToken,
+    attack,
+    orderKey,
+    simpleOrder,
+    firstIndex,
+  };
   const thread = new Worker(new URL('./fairness-greedy.ts', import.meta.url), { workerData });
   await once(thread, 'message');
+
+  return async () => {
+    thread.postMessage('stop');
+    const [responses] = (await once(thread, 'message')) as [Responses];
+    await thread.terminate();
+    return responses;
+  };
+};
+
+/** Whether every request got a result or a refusal. */
+const isAnswered = ({ statuses }: Responses): boolean =>
+  Object.keys(statuses).every((status) => Number(status) < 500 || status === '503');
+
+const responsesText = ({ statuses, slowestMs }: Responses): string =>
+  `greedy ${JSON.stringify(statuses)}, slowest ${slowestMs} ms`;
+
+const measure = async (attack: string, orderKey: string) => {
+  const endLoad = await startLoad(attack, orderKey);
   const end = performance.now() + Number(values.seconds) * 1_000;
   const gets: number[] = [];
   const orders: Promise<{ orderKey: string; askedAt: number }>[] = [];
@@ -156,19 +192,13 @@ const measure = async (attack: string, orderKey: string, whileLoaded?: () => Pro
     await sleep(Math.max(0, 100 - (performance.now() - before)));
   }
   const decided = await decisionTimes(await Promise.all(orders));
-  thread.postMessage('stop');
-  const [statuses] = (await once(thread, 'message')) as [Record<string, number>];
-  await whileLoaded?.();
-  await thread.terminate();
+
   return {
     get: Math.round(quantile(gets, 0.99)),
     order: Math.round(quantile(decided, 0.99)),
     samples: gets.length,
-    greedy: statuses,
-    // The measurement is valid only if the greedy client got a response, which shows that the API processed
-    // its requests.
-    isLoaded: attack === 'nothing' || Object.keys(statuses).some((status) => status !== 'no answer'),
     load: loadavg()[0] ?? 0,
+    greedy: await endLoad(),
   };
 };
 
@@ -179,27 +209,32 @@ for (let count = 0; count < 50; count++)
   await untilDecided(modest, keyOf(await modest('POST', '/v1/orders', order('CRD02'))));
 
 const results: Record<string, Awaited<ReturnType<typeof measure>>> = {};
-let stopMs = 0;
-const stopApi = async (): Promise<void> => {
-  const started = performance.now();
-  await api.stop();
-  stopMs = Math.round(performance.now() - started);
+const report = (isFast: boolean, responses: Responses, figures: string): void => {
+  const speed = isFast ? 'kept ' : 'MISSED';
+  if (!isAnswered(responses)) process.exitCode = 1;
+  process.stderr.write(
+    `${isAnswered(responses) ? speed : 'NO RESPONSE'} ${figures}, ${responsesText(responses)}\n`,
+  );
 };
 
 const chosen = attacks.filter((name) => values.only?.includes(name) ?? true);
 for (const name of chosen) {
-  const found = await measure(name, largeKey, name === chosen.at(-1) ? stopApi : undefined);
+  const found = await measure(name, largeKey);
   results[name] = found;
-  const isFast = found.get < promised.get && found.order < promised.order;
-  const verdict = !isFast ? 'MISSED' : found.isLoaded ? 'kept ' : 'NO RESPONSE (raise --seconds)';
-  if (!found.isLoaded) process.exitCode = 1;
-  process.stderr.write(
-    `${verdict} ${name.padEnd(24)} GET p99 ${found.get} ms, order p99 ${found.order} ms (${found.samples} each), load ${found.load.toFixed(1)}, greedy ${JSON.stringify(found.greedy)}\n`,
+  report(
+    found.get < promised.get && found.order < promised.order,
+    found.greedy,
+    `${name.padEnd(24)} GET p99 ${found.get} ms, order p99 ${found.order} ms (${found.samples} each), load ${found.load.toFixed(1)}`,
   );
 }
-process.stderr.write(
-  `${stopMs < promised.stop ? 'kept ' : 'MISSED'} the API stopped in ${stopMs} ms under the last load\n`,
-);
+
+const endLoad = await startLoad(chosen.at(-1) ?? 'nothing', largeKey, 500);
+await sleep(2_000);
+const [interrupted, stopping] = [endLoad(), performance.now()];
+await api.stop();
+const stopMs = Math.round(performance.now() - stopping);
+report(stopMs < promised.stop, await interrupted, `the API stopped in ${stopMs} ms under the last load`);
+
 process.stdout.write(
   values.json ? `${JSON.stringify({ machine: machine(), promised, results, stopMs })}\n` : `${machine()}\n`,
 );
