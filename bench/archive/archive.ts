@@ -12,6 +12,7 @@ import type { ArchiveDeps } from '../../src/archive/run/dependencies.ts';
 import { archiveOrders, defaultLimits } from '../../src/archive/run/run.ts';
 import { jdbcCatalog } from '../../src/lake/catalog/jdbc.ts';
 import { openLake } from '../../src/lake/iceberg/tables.ts';
+import { orderStore } from '../../src/orders/store/archived.ts';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { migrate } from '../../src/platform/postgres/migrations.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
@@ -92,6 +93,7 @@ try {
     limits: defaultLimits,
     removeDelayMs: 0,
     isLogCopied: async () => true,
+    orderStore,
     segments: 1,
   };
   const run = async (

@@ -6,8 +6,9 @@ export {
   hasUnreadTable,
   openCurrentOrders,
 } from './current-orders.ts';
-export { type ArchivedOrderDeps, readWholeOrders } from './desk/read.ts';
-export { recallOrder } from './desk/recall.ts';
+export { decisionTables, movedTables, type OrderStore } from './desk/copy.ts';
+export { type ArchivedOrderDeps, readWholeOrders, storedRowsSql } from './desk/read.ts';
+export { recallCopy } from './desk/recall.ts';
 export { parseAge } from './eligibility.ts';
 export { copyPurger } from './erasure/copies.ts';
 export { hasRemainingData, otherCopiesText } from './erasure/outcome.ts';

@@ -66,12 +66,12 @@ Exit codes: 0 success, 1 the run failed, a batch failed verification or another 
       },
     };
     addAdopt(archive, context);
-    addRun(archive, context);
+    addRun(archive, context, ports);
     addProofs(archive, context);
     addMaintenance(archive, context, ports);
   };
 
-const addRun = (archive: Command, context: CliContext): void => {
+const addRun = (archive: Command, context: CliContext, ports: ArchivePorts): void => {
   const selecting = (command: Command): Command =>
     command
       .option('--older-than <age>', 'age since the last update: 6mo, 1y, 90d (default: ARCHIVE_OLDER_THAN)')
@@ -95,7 +95,7 @@ const addRun = (archive: Command, context: CliContext): void => {
     )
     .option('--compact', 'then compact the partitions that have many small files')
     .option('--check', 'exit with 1 if the ledger still has holes')
-    .action(async (options) => (await load()).runCommand(context, options));
+    .action(async (options) => (await load()).runCommand(context, options, ports.orderStore));
 };
 
 const days = integerOption(1, 99_999);
@@ -156,7 +156,7 @@ const addMaintenance = (archive: Command, context: CliContext, ports: ArchivePor
     .option('--keep-days <days>', 'days before restored orders can be archived again', positiveOption, 90)
     .option('--dry-run', 'show what would be restored')
     .option(...jsonOption)
-    .action(async (options) => (await admin()).restoreCommand(context, options));
+    .action(async (options) => (await admin()).restoreCommand(context, options, ports.orderStore));
   archive
     .command('compact')
     .description('compact the small files of each month and area; receipts stay valid')

@@ -3,6 +3,7 @@ import { type OrdersStandIn, startOrdersTable } from '../../sandbox/orders-table
 import { order } from '../../test/archive/test-archive.ts';
 import { runCommand } from '../../test/services/builders/command-line.ts';
 import { type Desk, openDesk } from '../../test/services/builders/desk.ts';
+import { orderStore } from '../orders/store/archived.ts';
 import { scheduledRuns } from '../platform/jobs/run-kinds.ts';
 import { listRuns } from '../platform/jobs/runs.ts';
 import { plan } from '../platform/ledger/ledger.ts';
@@ -47,10 +48,14 @@ describe('the archive schedule', () => {
 describe('a scheduled run', () => {
   const env = () => ({ LASTRO_HOME: desk.home, AWS_ENDPOINT_URL_DYNAMODB: standIn.url });
   const run = (table: string, area?: string) =>
-    runCommand(registerWith({ issuedReports: async () => [] }), archiveRun.command({ table, area }), {
-      pool: desk.db,
-      env: env(),
-    });
+    runCommand(
+      registerWith({ orderStore, issuedReports: async () => [] }),
+      archiveRun.command({ table, area }),
+      {
+        pool: desk.db,
+        env: env(),
+      },
+    );
 
   it('a scheduled archive run archives due orders, and stores its options so that it can be retried', async () => {
     const { stdout } = await run('ordens');

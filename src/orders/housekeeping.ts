@@ -1,5 +1,4 @@
 import type { Pool } from 'pg';
-import { recallOrder } from '../archive/archive.ts';
 import type { Partners } from '../partners/partners.ts';
 import type { Jobs, Queue } from '../platform/jobs/jobs.ts';
 import { awaitsReconciliation } from '../platform/journal/state.ts';
@@ -16,6 +15,7 @@ import { retryOrders } from './assembly/assembly.ts';
 import type { OrderHead } from './judge/change.ts';
 import { notificationQueue } from './lifecycle/notification-queue.ts';
 import { dueOrders, expiredAmongSql, type RetentionTarget, refreshSourcePeriods } from './retention.ts';
+import { recallOrder } from './store/archived.ts';
 import { announceOutdated, expireOverdue } from './store/deadlines.ts';
 import { deleteExpiredEvidence, removeOrders } from './store/expired.ts';
 import type { OrderAttempt } from './store/orders.ts';

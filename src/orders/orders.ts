@@ -27,6 +27,7 @@ export { type OrderOutcome, reasonWords } from './rows/row.ts';
 export { signedDocumentRoutes } from './signed-document/routes.ts';
 export { paperRoutes } from './signing/papers.ts';
 export { openOrdersOf } from './store/affected-orders.ts';
+export { orderStore } from './store/archived.ts';
 export type { LifecycleDeps } from './store/write-change.ts';
 export { auditRoutes } from './view/audit-routes.ts';
 export { type AuditPage, searchAudit } from './view/audit-search.ts';

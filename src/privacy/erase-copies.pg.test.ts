@@ -6,6 +6,7 @@ import { order } from '../../test/archive/test-archive.ts';
 import { runCommand } from '../../test/services/builders/command-line.ts';
 import { type Desk, openDesk, orderOf } from '../../test/services/builders/desk.ts';
 import { registerWith } from '../archive/cli.ts';
+import { orderStore } from '../orders/store/archived.ts';
 import { register } from './cli.ts';
 import { registerHold } from './privacy.ts';
 
@@ -108,7 +109,7 @@ describe('lastro erase for orders in PostgreSQL', () => {
 describe('lastro erase for archived orders', () => {
   const archive = async (item) => {
     await dynamo.load([item]);
-    await run(registerWith({ issuedReports: async () => [] }), ['archive', 'run']);
+    await run(registerWith({ orderStore, issuedReports: async () => [] }), ['archive', 'run']);
   };
 
   it('`lastro erase` lists an archived order that is also still in DynamoDB, and exits with 1', async () => {

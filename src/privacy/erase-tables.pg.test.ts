@@ -13,6 +13,7 @@ import { order } from '../../test/archive/test-archive.ts';
 import { runCommand } from '../../test/services/builders/command-line.ts';
 import { type Desk, openDesk } from '../../test/services/builders/desk.ts';
 import { registerWith } from '../archive/cli.ts';
+import { orderStore } from '../orders/store/archived.ts';
 import { register } from './cli.ts';
 import { registerHold } from './privacy.ts';
 
@@ -73,7 +74,7 @@ const run = async (commands: typeof register, args: string[], more: NodeJS.Proce
 
 const erase = (cpf: string, env = {}) => run(register, ['erase', cpf, '--reference', 'LGPD-1'], env);
 const archive = (args: string[], env = mapped) =>
-  run(registerWith({ issuedReports: async () => [] }), ['archive', ...args], env);
+  run(registerWith({ orderStore, issuedReports: async () => [] }), ['archive', ...args], env);
 
 const archiveDocument = async (id: string, cpf: string): Promise<void> => {
   const signer = { name: 'João Pedro Sampaio', email: `${id}@example.com` };

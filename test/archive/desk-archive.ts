@@ -5,6 +5,7 @@ import type { ArchiveDeps, ArchiveRequest } from '../../src/archive/run/dependen
 import { archiveOrders, defaultLimits } from '../../src/archive/run/run.ts';
 import { jdbcCatalog } from '../../src/lake/catalog/jdbc.ts';
 import { openLake } from '../../src/lake/iceberg/tables.ts';
+import { orderStore } from '../../src/orders/store/archived.ts';
 import { openJournal } from '../../src/platform/journal/journal.ts';
 import type { Desk } from '../services/builders/desk.ts';
 import { memoryOrders } from './memory-orders.ts';
@@ -26,6 +27,7 @@ export const archiveDesk = async (
     limits: defaultLimits,
     removeDelayMs: 0,
     isLogCopied: async () => true,
+    orderStore,
     segments: 1,
     ...changed,
   };

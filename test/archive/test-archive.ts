@@ -13,6 +13,7 @@ import { archivedOrdersTable } from '../../src/archive/table/schema.ts';
 import { jdbcCatalog } from '../../src/lake/catalog/jdbc.ts';
 import type { Lake } from '../../src/lake/iceberg/table.ts';
 import { findTable, openLake, tableFiles } from '../../src/lake/iceberg/tables.ts';
+import { orderStore } from '../../src/orders/store/archived.ts';
 import { loadSigningKeys } from '../../src/platform/security/signing-keys.ts';
 import { openDirectoryStore } from '../../src/platform/store/directory.ts';
 import type { Store } from '../../src/platform/store/store.ts';
@@ -50,6 +51,7 @@ export const openTestArchive = async (
     limits: defaultLimits,
     removeDelayMs: 0,
     isLogCopied: async () => true,
+    orderStore,
     segments: 4,
   };
   return {

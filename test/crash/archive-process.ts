@@ -9,6 +9,7 @@ import type { Failpoint } from '../../src/archive/run/dependencies.ts';
 import { archiveOrders, defaultLimits } from '../../src/archive/run/run.ts';
 import { jdbcCatalog } from '../../src/lake/catalog/jdbc.ts';
 import { openLake } from '../../src/lake/iceberg/tables.ts';
+import { orderStore } from '../../src/orders/store/archived.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
 import { loadSigningKeys } from '../../src/platform/security/signing-keys.ts';
 import { openDirectoryStore } from '../../src/platform/store/directory.ts';
@@ -69,6 +70,7 @@ await archiveOrders(
     limits: { ...defaultLimits, chunkOrders: 4, batchOrders: 2 },
     removeDelayMs: 0,
     isLogCopied: async () => true,
+    orderStore,
     // With a single DynamoDB scan segment, the archiver reads the next four orders while it is still
     // archiving the previous ones. Only then does it reach the `ahead-select` failpoint.
     segments: dieAt === 'ahead-select' ? 1 : 2,

@@ -9,6 +9,7 @@ import type { Failpoint } from '../../src/archive/run/dependencies.ts';
 import { archiveOrders } from '../../src/archive/run/run.ts';
 import { exportDeskChanges } from '../../src/insights/export/export-desk.ts';
 import { checkTables, findTable, openFileCache } from '../../src/lake/lake.ts';
+import { orderStore } from '../../src/orders/store/archived.ts';
 import { publicJwks } from '../../src/platform/security/signing-keys.ts';
 import { archivedRows, order } from '../archive/test-archive.ts';
 import { orderOf } from '../services/builders/desk.ts';
@@ -174,7 +175,7 @@ export const steps: Record<string, readonly [number, Step]> = {
         if (point === killAt) throw new Error('killed');
       };
       const run = withArchive(world.site.context(), (deps) =>
-        archiveOrders({ ...deps, failpoint }, deps.request),
+        archiveOrders({ ...deps, orderStore, failpoint }, deps.request),
       );
       await expect(run).rejects.toThrow('killed');
     },

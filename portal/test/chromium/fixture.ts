@@ -8,6 +8,7 @@ import { expect, type TestContext } from 'vitest';
 import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-table.ts';
 import { registerWith } from '../../../src/archive/cli.ts';
 import { archiveRun } from '../../../src/archive/jobs.ts';
+import { orderStore } from '../../../src/orders/store/archived.ts';
 import { parseConfig } from '../../../src/platform/config.ts';
 import { order as oldOrder } from '../../../test/archive/test-archive.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
@@ -70,10 +71,14 @@ export const openFixture = async (): Promise<void> => {
     },
   });
   await table.load([oldOrder('ord_antiga', { area_id: { S: 'CRD01' } })]);
-  await runCommand(registerWith({ issuedReports: async () => [] }), archiveRun.command({ table: 'ordens' }), {
-    pool: desk.db,
-    env: { LASTRO_HOME: desk.home, AWS_ENDPOINT_URL_DYNAMODB: table.url },
-  });
+  await runCommand(
+    registerWith({ orderStore, issuedReports: async () => [] }),
+    archiveRun.command({ table: 'ordens' }),
+    {
+      pool: desk.db,
+      env: { LASTRO_HOME: desk.home, AWS_ENDPOINT_URL_DYNAMODB: table.url },
+    },
+  );
   browser = await openChromium();
   cookies = new Map();
 };

@@ -13,6 +13,7 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-table.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
+import { orderStore } from '../../orders/store/archived.ts';
 import { registerWith } from '../cli.ts';
 
 type Wire = NonNullable<PutItemCommandInput['Item']>;
@@ -80,7 +81,7 @@ afterAll(async () => {
 
 const run = (args: string[], env: NodeJS.ProcessEnv = {}) => {
   const settings = { LASTRO_HOME: folder, AWS_ENDPOINT_URL_DYNAMODB: standIn.url, ...env };
-  const register = registerWith({ issuedReports: async () => [] });
+  const register = registerWith({ orderStore, issuedReports: async () => [] });
   return runCommand(register, ['archive', ...args], { pool: database.pool, env: settings });
 };
 const lastro = async (...args) => (await run(...args)).stdout;

@@ -13,6 +13,7 @@ import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-ta
 import { lia, requester, rui } from '../../../test/archive/table-shapes.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { type Desk, openDesk } from '../../../test/services/builders/desk.ts';
+import { orderStore } from '../../orders/store/archived.ts';
 import { register as reportCommands } from '../../reports/cli.ts';
 import { registerWith } from '../cli.ts';
 
@@ -81,10 +82,14 @@ afterAll(async () => {
 });
 
 const lastro = (args: string[], env: NodeJS.ProcessEnv = {}) =>
-  runCommand(args[0] === 'report' ? reportCommands : registerWith({ issuedReports: async () => [] }), args, {
-    pool: desk.db,
-    env: { LASTRO_HOME: desk.home, AWS_ENDPOINT_URL_DYNAMODB: standIn.url, ...env },
-  });
+  runCommand(
+    args[0] === 'report' ? reportCommands : registerWith({ orderStore, issuedReports: async () => [] }),
+    args,
+    {
+      pool: desk.db,
+      env: { LASTRO_HOME: desk.home, AWS_ENDPOINT_URL_DYNAMODB: standIn.url, ...env },
+    },
+  );
 
 const report = async (args: string[], env?: NodeJS.ProcessEnv) => {
   const out = join(folder, 'report.json');

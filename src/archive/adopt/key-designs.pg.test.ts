@@ -14,6 +14,7 @@ import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { prepareRollback } from '../../entry/downgrade.ts';
 import { openConfiguredLake } from '../../lake/lake.ts';
+import { orderStore } from '../../orders/store/archived.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { registerWith } from '../cli.ts';
 import { openCurrentOrders } from '../current-orders.ts';
@@ -142,7 +143,7 @@ const adopted = async (table: string, { keys, itemsOf, others = [] }: Design) =>
     LASTRO_ORDERS_MAPPING: file,
   };
   const archive = (...args: string[]) =>
-    runCommand(registerWith({ issuedReports: async () => [] }), ['archive', ...args], {
+    runCommand(registerWith({ orderStore, issuedReports: async () => [] }), ['archive', ...args], {
       pool: database.pool,
       env,
     });

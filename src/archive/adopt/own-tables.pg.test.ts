@@ -17,6 +17,7 @@ import { archivedRows } from '../../../test/archive/test-archive.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { openConfiguredLake, openFileCache } from '../../lake/lake.ts';
+import { orderStore } from '../../orders/store/archived.ts';
 import { parseConfig } from '../../platform/config.ts';
 import type { ProduceDeps } from '../../reports/contract.ts';
 import { reportKinds } from '../../reports/kinds/kinds.ts';
@@ -72,7 +73,7 @@ const createTable = async (TableName: string, { keys, item }: TableShape, orders
 };
 
 const lastro = (table: string, args: string[], mapping?: string) =>
-  runCommand(registerWith({ issuedReports: async () => [] }), ['archive', ...args], {
+  runCommand(registerWith({ orderStore, issuedReports: async () => [] }), ['archive', ...args], {
     pool: database.pool,
     env: {
       LASTRO_HOME: folder,

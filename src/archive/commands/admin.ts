@@ -14,7 +14,7 @@ import { messageOf } from '../../shared/errors.ts';
 import { maskJsonText } from '../../shared/mask.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { withArchive } from '../dependencies.ts';
-import { deskSource } from '../desk/copy.ts';
+import { deskSource, type OrderStore } from '../desk/copy.ts';
 import type { Item } from '../dynamodb/item.ts';
 import { parseAge, parseMonth } from '../eligibility.ts';
 import { changedText, findChangedOrder } from '../erasure/changed-orders.ts';
@@ -168,9 +168,13 @@ const leftOutText = (table: string, count: number): string =>
     : `${plainCount(count, 'order')} archived from table ${table} were left out; --from-table ${table} restores them\n`;
 
 /** Implements `lastro archive restore`. */
-export const restoreCommand = (context: CliContext, options: RestoreOptions): Promise<void> =>
+export const restoreCommand = (
+  context: CliContext,
+  options: RestoreOptions,
+  orderStore: OrderStore,
+): Promise<void> =>
   withArchive(context, async (archive) => {
-    if (options.desk) return restoreDesk(context, archive, { ...options, by: operator() });
+    if (options.desk) return restoreDesk(context, { ...archive, orderStore }, { ...options, by: operator() });
     const { order, area, month, fromTable, keepDays } = options;
     if (!order && area === undefined && month === undefined)
       throw new ExpectedError('expected --order, --area or --month to select the orders to restore');

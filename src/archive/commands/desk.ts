@@ -1,6 +1,7 @@
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { OpenedArchive } from '../dependencies.ts';
+import type { OrderStore } from '../desk/copy.ts';
 import { loadCopies } from '../desk/read.ts';
 import { restoreDeskOrders } from '../desk/restore.ts';
 import { parseMonth } from '../eligibility.ts';
@@ -19,12 +20,12 @@ type DeskRestoreOptions = {
 /** Implements `lastro archive restore --desk`. */
 export const restoreDesk = async (
   context: CliContext,
-  { pool, lake, clock }: OpenedArchive,
+  { pool, lake, clock, orderStore }: OpenedArchive & { orderStore: OrderStore },
   { order, area, month, json, ...options }: DeskRestoreOptions,
 ): Promise<void> => {
   const request = { ...options, orderIds: order, areaId: area, signal: context.signal };
   const restored = restoreDeskOrders(
-    { db: pool, store: lake.store, clock },
+    { db: pool, store: lake.store, clock, orderStore },
     { ...request, month: month === undefined ? undefined : parseMonth(month) },
   );
 

@@ -4,6 +4,7 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type OpenedArchive, withArchive } from '../dependencies.ts';
+import type { OrderStore } from '../desk/copy.ts';
 import { copyPurger } from '../erasure/copies.ts';
 import { type Erased, erase } from '../erasure/erase.ts';
 import type { Subject } from '../erasure/find-subject.ts';
@@ -168,6 +169,7 @@ export const lifecycleCommand = (context: CliContext, options: LifecycleOptions)
 
 /** The functions that the archive needs from other Lastro modules. */
 export type ArchivePorts = {
+  readonly orderStore: OrderStore;
   /** Ids of issued reports that may hold any of these orders. */
   readonly issuedReports: (
     db: Pool,

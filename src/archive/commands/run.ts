@@ -2,6 +2,7 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { lacksOrdersTable, type OpenedArchive, withArchive } from '../dependencies.ts';
+import type { OrderStore } from '../desk/copy.ts';
 import { parseAge } from '../eligibility.ts';
 import type { ArchiveInput } from '../jobs.ts';
 import type { Counts } from '../journal/runs.ts';
@@ -77,7 +78,11 @@ export type RunOptions = SelectOptions & {
 };
 
 /** Implements `lastro archive run`. */
-export const runCommand = async (context: CliContext, options: RunOptions): Promise<void> => {
+export const runCommand = async (
+  context: CliContext,
+  options: RunOptions,
+  orderStore: OrderStore,
+): Promise<void> => {
   if (options.dryRun) return planCommand(context, options);
   await withArchive(context, async (archive) => {
     const { olderThan, area, removeAfter, scan, compact, check } = options;
@@ -89,6 +94,7 @@ export const runCommand = async (context: CliContext, options: RunOptions): Prom
       const { runId, counts } = await archiveOrders(
         {
           ...archive,
+          orderStore,
           report: progress,
           ...(removeAfter === undefined ? {} : { removeDelayMs: removeAfter * 3_600_000 }),
         },

@@ -12,13 +12,13 @@ import { combinationsOf } from '../../../test/services/builders/mandates.ts';
 import { codeOf } from '../../orders/document/confirmation.ts';
 import { removeExpired } from '../../orders/housekeeping.ts';
 import { ordersOfPerson } from '../../orders/orders.ts';
+import { recallOrder } from '../../orders/store/archived.ts';
 import type { OrderView } from '../../orders/view/view.ts';
 import { findHoles } from '../../platform/ledger/queries.ts';
 import { ordersOf } from '../../privacy/access/held-rows.ts';
 import { parseAge } from '../eligibility.ts';
 import { type DeskFailpoint, deskFailpoints } from '../run/dependencies.ts';
 import { copiesKey } from './copy.ts';
-import { recallOrder } from './recall.ts';
 
 let desk: ChangingDesk;
 beforeAll(async () => {

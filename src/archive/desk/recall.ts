@@ -1,20 +1,9 @@
 import { transaction } from '../../platform/postgres/pool.ts';
 import { moveReceipts } from '../journal/receipts.ts';
-import { decisionTables, movedTables } from './copy.ts';
-import { type ArchivedOrderDeps, bodiesJson, loadCopies, storedRowsSql } from './read.ts';
+import type { OrderStore } from './copy.ts';
+import { type ArchivedOrderDeps, bodiesJson, loadCopies } from './read.ts';
 
-const decisionsSql = Object.entries(decisionTables).map(
-  ([table, key]) => `recalled_${table} AS (
-    UPDATE ${table} t SET entrada = s.entrada, saida = s.saida, certificado = s.certificado FROM stored_${table} s
-    WHERE t.envelope_id = s.envelope_id AND ${key.map((column) => `t.${column} = s.${column}`).join(' AND ')})`,
-);
-
-const movedSql = movedTables.map(
-  (table) =>
-    `recalled_${table} AS (INSERT INTO ${table} SELECT * FROM stored_${table} ON CONFLICT DO NOTHING)`,
-);
-
-const recallSql = `WITH ${storedRowsSql('$1')}, ${[...decisionsSql, ...movedSql].join(', ')} SELECT`;
+export type RecallDeps = ArchivedOrderDeps & { readonly orderStore: OrderStore };
 
 /**
  * Brings an archived order's body back into the database, and deletes the key of its copy. A later run archives the
@@ -22,7 +11,7 @@ const recallSql = `WITH ${storedRowsSql('$1')}, ${[...decisionsSql, ...movedSql]
  * @returns false if the order was not archived
  * @throws ExpectedError if its archive file is missing or damaged
  */
-export const recallOrder = async (deps: ArchivedOrderDeps, orderKey: string): Promise<boolean> => {
+export const recallCopy = async (deps: RecallDeps, orderKey: string): Promise<boolean> => {
   // Read the file first, so that the order is not locked while the object store answers.
   const [loaded] = await loadCopies(deps.db, deps.store, [orderKey]);
   if (!loaded) return false;
@@ -36,11 +25,11 @@ export const recallOrder = async (deps: ArchivedOrderDeps, orderKey: string): Pr
     );
     if (rowCount === 0) return false;
 
-    await tx.query(recallSql, [bodiesJson([loaded])]);
+    await deps.orderStore.restoreBodies(tx, bodiesJson([loaded]));
     await moveReceipts(tx, batchId, [{ position, outcome: 'changed' }], ['removed']);
     return true;
   });
 
   // Somebody else has recalled the order meanwhile, and a run may have archived it again.
-  return isRecalled || recallOrder(deps, orderKey);
+  return isRecalled || recallCopy(deps, orderKey);
 };

@@ -5,26 +5,13 @@ import { receiptsOf } from '../journal/receipts.ts';
 import type { ArchiveRun } from '../journal/runs.ts';
 import type { ArchiveDeps } from '../run/dependencies.ts';
 import { requireStatement, VerificationError } from '../run/verify.ts';
-import { type CopyLocation, copySql, decisionTables, locationsSql, movedTables } from './copy.ts';
+import { type CopyLocation, copySql, locationsSql, type OrderStore } from './copy.ts';
 import { isIdleSql } from './due.ts';
 import { verifyCopies } from './write.ts';
 
-/**
- * What stays of a decision, for the statements that read many orders. Period limits need the act's power and who had
- * such a limit (`orders/assembly/period-limits.ts`). The view `order_states` needs `stableUntil`, and lists need the
- * combinations that can sign an open order.
- */
-const remainderSql = `certificado = NULL,
-  entrada = jsonb_strip_nulls(jsonb_build_object(
-    'at', entrada::json->>'at', 'act', jsonb_build_object('power', entrada::json->'act'->>'power'),
-    'limited', CASE WHEN strpos(entrada, 'period_limit') > 0 THEN
-      jsonb_path_query_array(entrada::jsonb, 'lax $.** ? (@.reservations[*].kind == "period_limit")') END))::text,
-  saida = jsonb_strip_nulls(jsonb_build_object('stableUntil', saida::json->>'stableUntil',
-    'coalitions', (SELECT jsonb_build_object('minimal', saida::json->'coalitions'->'minimal') FROM order_states e
-      WHERE e.envelope_id = d.envelope_id AND e.is_open)))::text`;
-
 /** Removes the bodies of the orders that still equal their verified copies. */
 const removeUnchanged = async (
+  orderStore: OrderStore,
   tx: Tx,
   batchId: string,
   copies: readonly CopyLocation[],
@@ -44,15 +31,9 @@ const removeUnchanged = async (
     [batchId, locked.rows.map(({ id }) => id), at],
   );
 
-  const unchanged = [rows.map(({ id }) => id)];
-  for (const table of movedTables)
-    await tx.query(`DELETE FROM ${table} WHERE envelope_id = ANY ($1)`, unchanged);
-  for (const table of Object.keys(decisionTables))
-    await tx.query(`UPDATE ${table} d SET ${remainderSql} WHERE envelope_id = ANY ($1)`, unchanged);
-  // A recheck that has already read one of these orders starts again, and then recalls it.
-  await tx.query(
-    'UPDATE envelopes SET conferencias = conferencias + 1 WHERE envelope_id = ANY ($1)',
-    unchanged,
+  await orderStore.removeBodies(
+    tx,
+    rows.map(({ id }) => id),
   );
 };
 
@@ -83,7 +64,7 @@ const recordOutcomes = async (tx: Tx, batchId: string): Promise<Removed> => {
  * @throws VerificationError, after leaving all of the batch's orders whole
  */
 export const removeDeskBatch = async (
-  { pool, lake, keys, clock, failpoint }: ArchiveDeps,
+  { pool, orderStore, lake, keys, clock, failpoint }: ArchiveDeps,
   { fence }: ArchiveRun,
   batch: Batch,
 ): Promise<Removed> => {
@@ -92,7 +73,7 @@ export const removeDeskBatch = async (
     transaction(pool, async (tx) => {
       // Runs for different DynamoDB tables hold different leases, and may both have found this batch.
       await tx.query('SELECT FROM archive_batches WHERE batch_id = $1 FOR NO KEY UPDATE', [batchId]);
-      await removeUnchanged(tx, batchId, verified, clock());
+      await removeUnchanged(orderStore, tx, batchId, verified, clock());
 
       const outcomes = await recordOutcomes(tx, batchId);
       await finishBatch(tx, fence, batchId);

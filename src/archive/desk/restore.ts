@@ -1,6 +1,5 @@
 import { recordAudit } from '../../platform/security/audit.ts';
-import type { ArchivedOrderDeps } from './read.ts';
-import { recallOrder } from './recall.ts';
+import { type RecallDeps, recallCopy } from './recall.ts';
 
 export type DeskRestoreRequest = {
   readonly orderIds?: readonly string[] | undefined;
@@ -17,7 +16,7 @@ type Selected = { orderKey: string; batchId: string; areaId: string };
 
 /** Brings archived desk orders back into the database, where they stay for `keepDays`. Yields the key of each. */
 export async function* restoreDeskOrders(
-  deps: ArchivedOrderDeps & { readonly clock: () => Date },
+  deps: RecallDeps & { readonly clock: () => Date },
   { orderIds, areaId, month, by, keepDays, dryRun, signal }: DeskRestoreRequest,
 ): AsyncGenerator<string> {
   const { db, clock } = deps;
@@ -42,7 +41,7 @@ export async function* restoreDeskOrders(
            ON CONFLICT (ordem_id) DO UPDATE SET batch_id = $2, restored_at = $3, restored_by = $4, keep_until = excluded.keep_until`,
           [orderKey, batchId, at, by, keepDays],
         );
-        await recallOrder(deps, orderKey);
+        await recallCopy(deps, orderKey);
         await recordAudit(db, { at, by, action: 'archive.restore', resource: orderKey, areaId });
       }
       yield orderKey;

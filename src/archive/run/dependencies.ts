@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import type { Lake } from '../../lake/lake.ts';
 import type { Journal } from '../../platform/journal/journal.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
+import type { OrderStore } from '../desk/copy.ts';
 import type { OrdersTable } from '../dynamodb/orders-table.ts';
 import type { Age } from '../eligibility.ts';
 import type { TableMapping } from '../mapping/mapping.ts';
@@ -67,6 +68,7 @@ export type Limits = {
 
 export type ArchiveDeps = {
   readonly pool: Pool;
+  readonly orderStore: OrderStore;
   readonly lake: Lake;
   readonly table: OrdersTable;
   /** The mapping by which `table` reads its items. */

@@ -2,8 +2,14 @@ import { registerWith } from '../../archive/cli.ts';
 import type { RegisterCommands } from '../../platform/cli/context.ts';
 import { registerAreaHold } from '../../privacy/privacy.ts';
 
-/** The reports module, which finds the issued reports that may contain given orders, is loaded on first use. */
+const loadOrderStore = async () => (await import('../../orders/orders.ts')).orderStore;
+
+/** The orders and reports modules are loaded on first use. */
 const registerArchive = registerWith({
+  orderStore: {
+    removeBodies: async (tx, orderKeys) => (await loadOrderStore()).removeBodies(tx, orderKeys),
+    restoreBodies: async (tx, bodies) => (await loadOrderStore()).restoreBodies(tx, bodies),
+  },
   issuedReports: async (db, orders) =>
     (await import('../../reports/reports.ts')).reportsThatMayContain(db, orders),
 });

@@ -1,4 +1,3 @@
-import { recallOrder } from '../../archive/archive.ts';
 import type { Log } from '../../platform/log.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { version } from '../../platform/version.ts';
@@ -8,6 +7,7 @@ import { replayDecision } from '../recheck/earlier-release.ts';
 import type { RecheckDeps } from '../recheck/recheck.ts';
 import { type RehearsalDeps, rehearseRecheck } from '../recheck/rehearsal.ts';
 import { markOrder } from '../store/affected-orders.ts';
+import { recallOrder } from '../store/archived.ts';
 import { confirmDecision } from '../store/decisions.ts';
 import { loadSnapshot } from '../store/load-snapshot.ts';
 

@@ -1,4 +1,3 @@
-import { recallOrder } from '../../archive/archive.ts';
 import { readPendingChanges } from '../../mandates/mandates.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import type { Store } from '../../platform/store/store.ts';
@@ -13,6 +12,7 @@ import { needsReplay, type Replay, sameDecision } from '../judge/upgrade-review.
 import { type Cause, causes } from '../lifecycle/recheck-rules.ts';
 import { isOutdated, isOverdue, type SigningRow } from '../lifecycle/signing-state.ts';
 import { partnerUnavailableProblem, unconfirmedProblem } from '../problems.ts';
+import { recallOrder } from '../store/archived.ts';
 import { expireOverdue } from '../store/deadlines.ts';
 import { lockLimits } from '../store/limits.ts';
 import { loadSnapshot } from '../store/load-snapshot.ts';

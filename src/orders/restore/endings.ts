@@ -1,6 +1,5 @@
 import type { Pool } from 'pg';
 import { z } from 'zod';
-import { recallOrder } from '../../archive/archive.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { Store } from '../../platform/store/store.ts';
@@ -8,6 +7,7 @@ import { newId } from '../../shared/ids.ts';
 import { actingIn } from '../decide/limit-charges.ts';
 import { withdrawalCauses } from '../lifecycle/signing-state.ts';
 import type { OrderEvent } from '../lifecycle/transitions.ts';
+import { recallOrder } from '../store/archived.ts';
 import { loadOfferedInputs } from '../store/decisions.ts';
 import { reinsertSignatures } from '../store/signatures.ts';
 import { readSigning } from '../store/signing.ts';

@@ -1,4 +1,3 @@
-import { recallOrder } from '../../archive/archive.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { actorOf, type Reader } from '../callers.ts';
 import { checkEarlierDecision } from '../changes/upgrade.ts';
@@ -9,6 +8,7 @@ import { assertAwaiting, assertNotHeld } from '../lifecycle/signing-state.ts';
 import { conflict } from '../problems.ts';
 import { recheckOrder } from '../recheck/recheck.ts';
 import { markAffectedOrders } from '../store/affected-orders.ts';
+import { recallOrder } from '../store/archived.ts';
 import { readSigning } from '../store/signing.ts';
 import { recordEvent } from '../store/timeline.ts';
 import { getOrder } from '../view/find-orders.ts';

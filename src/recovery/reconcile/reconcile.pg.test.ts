@@ -22,6 +22,7 @@ import { withArchive } from '../../archive/dependencies.ts';
 import { archiveOrders } from '../../archive/run/run.ts';
 import { checkRecovery } from '../../entry/recovery/diagnose.ts';
 import { removeExpired } from '../../orders/housekeeping.ts';
+import { orderStore } from '../../orders/store/archived.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { DatabaseBehindError } from '../../platform/journal/state.ts';
 import { silentLog } from '../../platform/log.ts';
@@ -130,7 +131,9 @@ describe('restore to before an archive run', () => {
     const failpoint = (point: string): void => {
       if (point === 'after-commit') throw new Error('killed');
     };
-    const run = withArchive(site.context(), (deps) => archiveOrders({ ...deps, failpoint }, deps.request));
+    const run = withArchive(site.context(), (deps) =>
+      archiveOrders({ ...deps, orderStore, failpoint }, deps.request),
+    );
     await expect(run).rejects.toThrow('killed');
     await site.lastro('archive', 'hold', 'OTHER', '--reason', 'publishes the journal');
     await restore();

@@ -8,6 +8,7 @@ import { archiveOrders } from '../../archive/run/run.ts';
 import { rootsFolder } from '../../archive/run/verify.ts';
 import { archivedOrdersTable } from '../../archive/table/schema.ts';
 import { commit, loadTable } from '../../lake/lake.ts';
+import { orderStore } from '../../orders/store/archived.ts';
 
 let site: Installation;
 let snapshots: Snapshots;
@@ -29,7 +30,9 @@ const killRunAfterCommit = async (): Promise<void> => {
   const failpoint = (point: string): void => {
     if (point === 'after-commit') throw new Error('killed');
   };
-  const run = withArchive(site.context(), (deps) => archiveOrders({ ...deps, failpoint }, deps.request));
+  const run = withArchive(site.context(), (deps) =>
+    archiveOrders({ ...deps, orderStore, failpoint }, deps.request),
+  );
   await expect(run).rejects.toThrow('killed');
 };
 
