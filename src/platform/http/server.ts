@@ -13,6 +13,7 @@ import { yieldAfter } from '../event-loop.ts';
 import type { App } from './app.ts';
 import type { Principal, Scope } from './auth.ts';
 import { checkBySchema, refuseConnection } from './errors.ts';
+import { acceptConnectionsFirst } from './hooks/accept-first.ts';
 import { type GuardDeps, guardRoutes } from './hooks/guard.ts';
 import { type HealthDeps, serveHealth } from './hooks/health.ts';
 import { readJsonBody, threadBodyBytes } from './hooks/json-body.ts';
@@ -154,6 +155,7 @@ export const openHttp = async (deps: HttpDeps): Promise<App> => {
   traceRequests(app);
   // Registered before any hook that rejects requests, so that error responses get the security headers too.
   await app.register(helmet, { contentSecurityPolicy: false });
+  app.addHook('onRequest', acceptConnectionsFirst(app.server));
   await guardRoutes(app, deps);
   refuseUnsupported(app);
   endUnusedConnections(app);
