@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import Fastify, { type FastifyReply, type FastifyRequest } from 'fastify';
 import { expect, it } from 'vitest';
 import { openClientSerializer } from './rate-limits.ts';
 
@@ -71,4 +71,23 @@ it('runs one request per lane, and never two to the same URL', async () => {
 
   const { request, reply } = requestOf('a');
   await expect(takeTurn(request, reply, 4)).rejects.toMatchObject({ type: 'rate-limited' });
+});
+
+it('at the idle timeout, refuses a queued request and still answers the running one', async () => {
+  const takeTurn = openClientSerializer();
+  const refused = Promise.withResolvers<string>();
+  await using app = Fastify({ forceCloseConnections: true });
+  app.get('/', async (request, reply) => {
+    request.socket.setTimeout(10);
+    await takeTurn(request, reply).finally(() => request.socket.setTimeout(0));
+    request.socket.emit('timeout');
+    return refused.promise;
+  });
+  const url = await app.listen({ host: '127.0.0.1', port: 0 });
+
+  const texts = [1, 2].map(async () => (await fetch(url)).text());
+
+  expect(await Promise.race(texts)).toContain('was not started');
+  refused.resolve('answered');
+  expect(await Promise.all(texts)).toContain('answered');
 });

@@ -143,7 +143,8 @@ const maxWaiting = 100;
  * Handles a client's requests that block the event loop for long (a large body, a whole order) one at a time, so that
  * other clients wait for at most one of them. A route that mostly waits for the database can have several `lanes`,
  * which run in parallel. Requests to the same URL share a lane.
- * @throws Problem `rate-limited` if too many of the client's requests are waiting
+ * @throws Problem `rate-limited` if too many of the client's requests are waiting, or this one waits until its
+ * connection's idle timeout
  */
 export const openClientSerializer = (): ((
   request: FastifyRequest,
@@ -151,7 +152,8 @@ export const openClientSerializer = (): ((
   lanes?: number,
 ) => Promise<void>) => {
   const clients = new Map<string, { last: Promise<void>[]; waiting: number }>();
-  return async ({ principal, ip, url }, { raw }, lanes = 1) => {
+  return async (request, { raw }, lanes = 1) => {
+    const { principal, ip, url } = request;
     const client = principal ? callerKey(principal) : ip;
     const line = clients.get(client) ?? { last: [], waiting: 0 };
     if (line.waiting >= maxWaiting)
@@ -176,7 +178,20 @@ export const openClientSerializer = (): ((
       if (line.waiting === 0) clients.delete(client);
     });
 
-    await before;
+    // Without a listener, Node closes an idle connection even if it is the server that keeps the client waiting.
+    const overdue = new Promise<'overdue'>((resolve) =>
+      raw.on('timeout', () => {
+        if (raw.headersSent || !request.raw.complete) raw.destroy();
+        resolve('overdue');
+      }),
+    );
+    if ((await Promise.race([before, overdue])) === 'overdue')
+      throw new Problem(
+        'rate-limited',
+        "This request was not started, because the client's earlier large requests are still running. Try again in 10 s.",
+        { headers: { 'retry-after': '10' } },
+      );
+
     // Skip the work for a disconnected client, so that queued requests run sooner.
     if (raw.closed)
       throw new Problem('rate-limited', 'The client disconnected while its request was queued.');

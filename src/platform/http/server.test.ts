@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { Agent, get } from 'node:http';
 import { connect } from 'node:net';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { lines, open, useSampleHttp } from '../../../test/services/builders/sample-http.ts';
 import { endConnections } from './server.ts';
 
@@ -155,6 +155,21 @@ describe('the HTTP server', () => {
     await ending.close();
     await cut;
   }, 30_000);
+
+  it('ends the connection of a request that was running when the server closed', async () => {
+    const ending = await open();
+    let closed: Promise<void> | undefined;
+    ending.get('/slow', { config: { access: 'probe' } }, async () => {
+      closed = ending.close();
+      await vi.waitUntil(() => !ending.server.listening, 60_000);
+      return 'done';
+    });
+
+    const response = await fetch(`${await ending.listen({ host: '127.0.0.1', port: 0 })}/slow`);
+
+    expect([response.headers.get('connection'), await response.text()]).toEqual(['close', 'done']);
+    await closed;
+  });
 
   it('times out a readiness check that hangs', async () => {
     const waiting = await open({ ready: () => new Promise(() => {}) });

@@ -183,6 +183,11 @@ const endUnusedConnections = (app: App): void => {
   app.addHook('preClose', async () => {
     for (const socket of unused) socket.destroy();
   });
+  // Node would also wait for the keep-alive connection of a request that was running when the server closed.
+  app.addHook('onSend', (_request, { raw }, _payload, done) => {
+    if (!app.server.listening) raw.shouldKeepAlive = false;
+    done();
+  });
 };
 
 /** Refuses requests without a Host header, and compressed bodies, which no route can read. */
