@@ -54,7 +54,11 @@ const companyOf = (random: Random, spelling: 'signers' | 'allow'): Company => {
       ? { power: loan, require: officers(), delegable: random.chance(0.7) }
       : { power: loan, signers: officers(), prevails: true };
   const rules: MandateRule[] = [
-    { power: '*', [spelling]: [...officers(), { procurador: 1 }] },
+    {
+      power: '*',
+      [spelling]: [...officers(), ...random.some([{ procurador: 1 }], 0.5)],
+      ...(spelling === 'allow' && { delegable: random.chance(0.5) }),
+    },
     {
       power: loan,
       instrument: 'p',
@@ -68,12 +72,14 @@ const companyOf = (random: Random, spelling: 'signers' | 'allow'): Company => {
   const people = [
     ...[...'ABC'].map((name) => director(name, { ...termOf(random), weight: random.pick([10, 30, 60]) })),
     ...[...'PQ'].map((name) => attorney(name, 'p', termOf(random))),
+    attorney('R', 'r', termOf(random)),
   ];
   const grantedBy = [...random.pick(['A', 'AB', 'ABC'])].map(cpfOf);
   return company(
     people,
     rules,
     paper('p', { issued: '2021-01-01', powers: [loan], grantedBy, grantorsConfirmed: random.chance(0.2) }),
+    paper('r', { issued: '2021-01-01', powers: [loan], grantedBy }),
   );
 };
 
@@ -115,7 +121,7 @@ it.each(['signers', 'allow'] as const)(
       const record = companyOf(newRandom(seed), spelling);
       const before = signersOf([record]);
 
-      for (const name of 'ABCPQ') {
+      for (const name of 'ABCPQR') {
         const [cpf, seat] = [cpfOf(name), 'apagada-0a1b2c3d'];
         const current = withoutPerson(record, {
           cpf,
@@ -146,3 +152,19 @@ it.each(['signers', 'allow'] as const)(
     expect(signedJointly).toBeGreaterThan(0);
   },
 );
+
+it.each<MandateRule>([
+  { power: '*', allow: [{ administrador: 'all' }] },
+  { power: '*', signers: [{ administrador: 'majority' }] },
+  { power: '*', template: 'todos-em-conjunto' },
+  { power: '*', template: 'maioria-dos-administradores' },
+])("under %j an administrator's seat stays, and an attorney's does not", (rule) => {
+  const seat = 'apagada-0a1b2c3d';
+  const others = [...'AB'].map((name) => director(name, { role: 'administrador' }));
+  const peopleAfter = (role: string) => {
+    const erased = director('C', { cpf: seat, role, until: '2022-12-31' });
+    return withoutSpareSeat(company([...others, erased], [rule]), seat)?.people;
+  };
+
+  expect([peopleAfter('administrador'), peopleAfter('procurador')]).toEqual([undefined, others]);
+});

@@ -1,17 +1,37 @@
 /** Programs expect a CPF in each entry of a current record, so an erased person's seat stays there only if it matters. */
 import { isDeepStrictEqual } from 'node:util';
+import type { Rule } from '../quorum/contract.ts';
+import { namesIn } from '../quorum/quorum.ts';
 import { companyIssues } from './model/check-company.ts';
-import { compile } from './model/compile.ts';
+import { type Compiled, compile } from './model/compile.ts';
 import { countsWholeRole } from './model/papers/holders.ts';
 import type { Company } from './model/schema.ts';
 
 /** What a record tells the quorum engine about everybody but the seat. */
-const meaningForOthers = (company: Company, seat: string): object => {
-  const { groups, rules, restrictions } = compile(company);
+const meaningForOthers = ({ groups, rules, restrictions }: Compiled, seat: string): object => {
   const members = groups.flatMap(({ members, ...group }) =>
     members.filter(({ person }) => person !== seat).map((member) => ({ group, member })),
   );
-  return { members, rules, restrictions };
+
+  // A permission under a power of attorney needs one of its holders, so it admits nobody else if the seat held it alone.
+  const held = new Set(members.flatMap(({ group }) => group.under ?? []));
+  const isSeatsOwn = ({ under, coverage, alternatives }: Rule): boolean =>
+    under !== undefined && !held.has(under) && coverage === 'complete' && alternatives !== undefined;
+  return { members, rules: rules.filter((rule) => !isSeatsOwn(rule)), restrictions };
+};
+
+/** Whether a rule with `all`, `majority` or a share names one of the seat's roles. */
+const isCounted = ({ groups, stated, explicit, rolesOf }: Compiled, seat: string): boolean => {
+  const withRoles = (ids: readonly string[]): string[] => [...ids, ...ids.flatMap((id) => rolesOf(id))];
+  const seated = groups.filter(({ members }) => members.some(({ person }) => person === seat));
+  const own = withRoles(seated.flatMap(({ id, partOf = [] }) => [id, ...partOf]));
+
+  const counting = [...stated, ...explicit].filter(({ written }) => countsWholeRole(written));
+  const named = namesIn(
+    counting.map(({ rule }) => rule),
+    ['group'],
+  );
+  return withRoles(named).some((id) => own.includes(id));
 };
 
 /**
@@ -22,11 +42,10 @@ export const withoutSpareSeat = (company: Company, seat: string): Company | unde
   const rest = { ...company, people: company.people?.filter(({ cpf }) => cpf !== seat) };
   const isCited = JSON.stringify(rest).includes(`"${seat}"`);
   const hasShares = company.people?.some(({ cpf, weight }) => cpf === seat && weight !== undefined);
-  const mayBeCounted = hasShares || company.rules?.some(countsWholeRole);
-  if (isCited || mayBeCounted) return undefined;
-
   const areValid = [company, rest].every((record) => companyIssues(record).length === 0);
-  return areValid && isDeepStrictEqual(meaningForOthers(company, seat), meaningForOthers(rest, seat))
-    ? rest
-    : undefined;
+  if (isCited || hasShares || !areValid) return undefined;
+
+  const [before, after] = [compile(company), compile(rest)];
+  const meansTheSame = isDeepStrictEqual(meaningForOthers(before, seat), meaningForOthers(after, seat));
+  return meansTheSame && !isCounted(before, seat) ? rest : undefined;
 };

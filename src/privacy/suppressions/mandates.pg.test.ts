@@ -61,6 +61,30 @@ it('the current record drops a seat that no rule counts, also from the same file
   expect(pastDay.stdout).toMatch(/Pessoa apagada.+Regina Leal|Regina Leal.+Pessoa apagada/);
 });
 
+it('the current record drops the only holder of an expired procuração, and a past day keeps the seat', async () => {
+  const officers = [97, 98].map((n) => ({
+    cpf: cpfNumber(n),
+    name: `Helena Prado ${n}`,
+    role: 'administrador',
+  }));
+  const him = { cpf: cpfNumber(6), name: 'Tiago Nunes', role: 'procurador', instrument: 'p1' };
+  const grant = { issued: '2024-06-01', until: '2025-05-31', grantedBy: officers.map(({ cpf }) => cpf) };
+  const company = {
+    cnpj: '11222333000181',
+    name: 'Farol Ltda',
+    instruments: [{ id: 'p1', kind: 'procuracao', powers: ['open_account'], ...grant }],
+    people: [...officers, him],
+    rules: [{ power: '*', allow: [{ administrador: 2 }], delegable: true }],
+  };
+  await desk.apply({ companies: [company] });
+  await desk.run(register, 'erase', him.cpf, '--reference', 'R6');
+
+  for (const same of [company, { ...company, people: officers }])
+    expect((await desk.apply({ companies: [same] })).stdout).toContain('0 new, 0 changed, 1 unchanged');
+  const pastDay = await desk.mandates(['show', company.cnpj, '--at', '2024-07-01', '--reading', 'known']);
+  expect(pastDay.stdout).toContain('Pessoa apagada');
+});
+
 it("a head office's revocation stays while a branch still lists her", async () => {
   const [her, other] = [
     { cpf: cpfNumber(5), name: 'Olga Reis', role: 'diretor' },
