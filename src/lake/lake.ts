@@ -30,6 +30,7 @@ export { resolveTable } from './engines/table-names.ts';
 export { isoTimestamp } from './engines/values.ts';
 export type { LakeErasure, LakeRemainder } from './erasure/contract.ts';
 export { eraseFromLake } from './erasure/erase-lake.ts';
+export { readLakeInventory } from './erasure/inventory.ts';
 export { findOwnValues, type OwnValue } from './erasure/own-values.ts';
 export { declaredCpfs, findInLake, withLakeDeps } from './erasure/people.ts';
 export { screenEvents, screenRejectedEvents, screenResponse } from './erasure/returns/raw.ts';
@@ -145,7 +146,7 @@ export {
   rowGroupRows,
   writeDataFiles,
 } from './parquet/writer.ts';
-export { cpfColumns, undeclaredColumns } from './policies/cpf-columns.ts';
+export { cpfColumns } from './policies/cpf-columns.ts';
 export { grantedTables } from './policies/data-access.ts';
 export { type GovernedTable, governedTables, policyOfTable } from './policies/decide.ts';
 export { exposedByRollback } from './policies/downgrade.ts';

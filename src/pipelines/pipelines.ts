@@ -3,6 +3,7 @@ export type { Pipeline, PipelineDeclaration } from './definition/declaration.ts'
 export { definePipeline, pipelineKit, secret } from './definition/define.ts';
 export { loadPipelines } from './definition/registry.ts';
 export { goldTable } from './gold/gold.ts';
+export { impersonalTables } from './impersonal-tables.ts';
 export { type PipelineHealth, pipelineHealth } from './monitoring/health.ts';
 export { missingAddressOf } from './sandbox-sources.ts';
 export { probeKinesisStream, workOnStreams } from './streams/work.ts';

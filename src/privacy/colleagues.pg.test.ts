@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { dotted, type ErasureDesk, openErasureDesk } from '../../test/erasure/erasure-desk.ts';
 import { cpfNumber } from '../../test/services/builders/document-numbers.ts';
 import type { SavedQuery } from '../client/openapi.ts';
+import { receiptDocument } from './receipt/document.ts';
 
 /** A subscription needs a mail server, though nothing is sent. */
 const mailServer = createServer((socket) => socket.destroy());
@@ -64,6 +65,7 @@ it('an erasure replaces the name and address of her lake rows, lists what is unc
     'cpf:delete,nome,email,sobrenome',
   );
   await desk.loadCsv('banco.contas', 'cod_cliente,saldo\n1,10\n');
+  await desk.loadCsv('banco.campanha', `documento,n\n${dotted(cpfNumber(5))},1\n`);
   const as = await desk.token('CRD01', 'lake:read');
   const queryOn = (name: string, email: string) => ({
     name: `Caso ${name}`,
@@ -74,7 +76,7 @@ it('an erasure replaces the name and address of her lake rows, lists what is unc
 
   const output = await desk.lastro('erase', her, '--reference', 'L2');
   expect(output).toContain(`check: query ${id}`);
-  expect(output).toMatch(/not searched: .* banco\.contas.*--personal cpf:delete/);
+  expect(output).toMatch(/not searched: .* in banco\.contas\. .*--personal cpf:delete/);
   expect((await desk.call('GET', `/v1/queries/${id}`, { as })).body).toMatchObject(
     queryOn('Pessoa apagada', 'apagado@example.invalid'),
   );
@@ -82,6 +84,27 @@ it('an erasure replaces the name and address of her lake rows, lists what is unc
   const officer = { as: await desk.token('*', 'privacy:read') };
   const { outcomes } = (await desk.call<{ outcomes: object[] }>('GET', '/v1/privacy/requests', officer)).body;
   expect(outcomes[0]).toMatchObject({ reference: 'L2', isComplete: true, erased: { lakeRows: 2 } });
+});
+
+it("a held person's receipt lists the saved query that the hold kept", async () => {
+  const her = cpfNumber(6);
+  const body = { name: 'Caso', sql: `SELECT '${her}'` };
+  await desk.call('POST', '/v1/queries', { as: await desk.token('CRD01', 'lake:read'), body });
+  const keptRows = async () => {
+    await desk.lastro('erase', her, '--reference', 'L3');
+    const receipt = JSON.parse(await desk.lastro('report', 'erasure', 'L3'));
+    return receiptDocument(receipt, her, desk.parts.config).sections[1]?.rows;
+  };
+
+  await desk.lastro('hold', her, '--reason', 'Processo 1');
+  expect(await keptRows()).toContainEqual([
+    'Consultas salvas e painéis: texto que cita você',
+    expect.stringContaining('art. 7º, VI'),
+    'Fim da guarda legal',
+  ]);
+
+  await desk.lastro('hold', her, '--release');
+  expect(await keptRows()).toEqual([]);
 });
 
 it("`access withdraw` lists what a leaver owns, and `access owned` removes it and nobody else's", async () => {

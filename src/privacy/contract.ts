@@ -40,7 +40,7 @@ export type DatabaseErasure = ErasureRequest &
   };
 
 export type LakeErasureRequest = Pick<ErasureRequest, 'cpf' | 'at' | 'dryRun'> &
-  Pick<Search, 'db' | 'config' | 'lake'> &
+  Installation &
   RowHolds & {
     readonly personIds?: readonly string[];
     readonly keepsSnapshots?: boolean;
@@ -55,10 +55,17 @@ export type StageInputs = {
     Omit<Search, 'archivedRows'> & { readonly inLake: LakeErasure };
 };
 
+/** What the earlier places have returned, as far as a later one depends on it. */
+export type Earlier = { readonly lake?: readonly { readonly table: string }[] };
+
+export type Installation = Pick<Search, 'db' | 'config' | 'lake'>;
+
 /** A place that holds personal data. */
 export type Place<Input> = {
+  /** Returns where it has anybody's data, as members of the inventory. Omitted if the catalogue describes the place. */
+  readonly list?: (installation: Installation, earlier: Earlier) => Promise<object>;
   /** Returns what the place holds on a person, as members of the answer to an access request. */
-  readonly find: (search: Search) => Promise<object>;
+  readonly find: (search: Search, earlier: Earlier) => Promise<object>;
   /** Erases the person, or in a dry run only says what would be erased. Idempotent. */
   readonly erase: (input: Input) => Promise<unknown>;
 };

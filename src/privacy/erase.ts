@@ -111,7 +111,7 @@ export const erasePerson = async (
   const byHold = keptByHolds(inForce, kept, general);
 
   if (!dryRun) {
-    const [holdIds, outcome] = [byHold.map(({ id }) => id), outcomeOf(result, kept)];
+    const [holdIds, outcome] = [byHold.map(({ id }) => id), outcomeOf(result, kept, isHeld)];
     const run = { reference, personIds: subject.personIds, erasedBy: by, erasedAt: at, holdIds, outcome };
     await transaction(db, (tx) => storeReceipt(tx, run));
     // A worker may have refreshed a copy before the receipt was stored.

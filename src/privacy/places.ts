@@ -1,6 +1,6 @@
 import { copyPurger, eraseArchived, loadOrderDetails } from '../archive/archive.ts';
 import { searchMembers } from '../consorcio/consorcio.ts';
-import { eraseFromLake, findInLake, withLakeDeps } from '../lake/lake.ts';
+import { eraseFromLake, findInLake, readLakeInventory, withLakeDeps } from '../lake/lake.ts';
 import { eraseFromMandates, mandatesOfPerson } from '../mandates/mandates.ts';
 import {
   eraseOrders,
@@ -9,9 +9,10 @@ import {
   filesOfPerson,
   rememberFiles,
 } from '../orders/orders.ts';
+import { readCatalogue } from '../platform/privacy/catalogue.ts';
 import { type Redactions, redactMentions } from '../platform/privacy/redact.ts';
 import { searchDatabase, searchStore } from '../platform/privacy/search.ts';
-import { eraseFromPublications } from '../publish/publish.ts';
+import { eraseFromPublications, publicationsOf } from '../publish/publish.ts';
 import {
   blankReportsOnPerson,
   expireQueryResults,
@@ -21,7 +22,7 @@ import {
   reportsThatMayContain,
 } from '../reports/reports.ts';
 import { creditDecisions, issuedReports, ordersOf } from './access/held-rows.ts';
-import type { Place, StageInputs } from './contract.ts';
+import type { Earlier, Installation, Place, StageInputs } from './contract.ts';
 import { eraseMail, listMail } from './mail.ts';
 
 type PlaceIn<Stage extends keyof StageInputs> = Place<StageInputs[Stage]>;
@@ -120,19 +121,34 @@ const mandates = {
 } satisfies PlaceIn<'database'>;
 
 const lake = {
+  list: async ({ config, db: pool, lake }) => {
+    const tables = await withLakeDeps({ config, pool, lake }, readLakeInventory);
+    const personal = tables.filter(({ isPersonal }) => isPersonal);
+
+    return { lake: personal.map(({ name, policy, undeclared }) => ({ table: name, policy, undeclared })) };
+  },
   find: async ({ config, db: pool, lake, cpf, personIds }) => ({
     lake: await withLakeDeps({ config, pool, lake }, (deps) => findInLake(deps, cpf, personIds)),
   }),
   erase: async ({ config, db, lake, ...request }) => {
-    const tables = await withLakeDeps({ config, pool: db, lake }, (deps) => eraseFromLake(deps, request));
+    const erased = await withLakeDeps({ config, pool: db, lake }, (deps) => eraseFromLake(deps, request));
+    // On demand, since the API also loads this file.
+    const impersonal = await (await import('../pipelines/pipelines.ts')).impersonalTables();
+    const tables = { ...erased, unlinked: erased.unlinked.filter((table) => !impersonal.includes(table)) };
 
     return { tables, queryResults: await expireQueryResults({ db, lake }, tables, request) };
   },
 } satisfies PlaceIn<'lake'>;
 
+const copiesOfTables = async (installation: Installation, { lake = [] }: Earlier) => {
+  const tables = lake.map(({ table }) => table);
+  return { publications: await publicationsOf(installation, tables) };
+};
+
 /** Copies of lake tables in other databases. `lake` finds their rows; erasing makes their refresh due. */
 const publications = {
-  find: async () => ({}),
+  list: copiesOfTables,
+  find: copiesOfTables,
   erase: ({ personIds: [personId = ''], orders, inLake, dryRun, ...deps }) => {
     const hasErasedOrders = orders.some(({ kept }) => kept === null);
     return eraseFromPublications(deps, { personId, inLake, hasErasedOrders, dryRun });
@@ -169,6 +185,7 @@ const store = {
  * returns the columns that still mention the person.
  */
 const columns = {
+  list: async () => ({ activities: readCatalogue() }),
   find: async ({ db, config, personIds, ...person }) => ({
     creditDecisions: await creditDecisions(db, personIds),
     database: [
@@ -187,7 +204,7 @@ const columns = {
 
 /**
  * Every place that holds personal data, in the order of erasure. An erasure, its dry run, its replay after a
- * restore and the answer to an access request all go through this list.
+ * restore, the answer to an access request, the record of processing and `doctor` all go through this list.
  *
  * To add one, give it `find` and `erase` (see `Place`), and name it in its stage. If `isHeld` is set it erases nothing;
  * `platform/privacy/holds.ts` has the conditions for holds on orders and companies.

@@ -169,6 +169,6 @@ Exit codes: 0 success, 1 a shorter period needs --confirm, 2 invalid usage.`,
 export const findAudited: typeof import('./access/answer.ts').findAudited = async (...args) =>
   (await import('./access/answer.ts')).findAudited(...args);
 
-/** Lists the lake tables and publications that have personal data. */
-export const readInventory: typeof import('./inventory.ts').readInventory = async (deps) =>
-  (await import('./inventory.ts')).readInventory(deps);
+/** Lists the places that have personal data. */
+export const readInventory: typeof import('./stages.ts').readInventory = async (deps) =>
+  (await import('./stages.ts')).readInventory(deps);

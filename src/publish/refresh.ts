@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { undeclaredColumns, withLakeDeps } from '../lake/lake.ts';
+import { readLakeInventory, withLakeDeps } from '../lake/lake.ts';
 import { ExpectedError } from '../platform/cli/errors.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { requireCurrentDatabase } from '../platform/journal/state.ts';
@@ -43,11 +43,10 @@ const undeclaredNotices = (
 ): Promise<string[]> =>
   withLakeDeps({ config, pool, lake }, async (deps) => {
     const notices: string[] = [];
-    for (const table of tables) {
-      const columns = await undeclaredColumns(deps, table);
-      if (columns.length > 0)
+    for (const { name, undeclared } of await readLakeInventory(deps, tables)) {
+      if (undeclared.length > 0)
         notices.push(
-          `${table.name}: the CPFs in ${columns.join(', ')} are not declared personal, so the copy has them in clear, with any names and addresses beside them; declare those columns (docs/reference/access-policies.md) and refresh`,
+          `${name}: the CPFs in ${undeclared.join(', ')} are not declared personal, so the copy has them in clear, with any names and addresses beside them; declare those columns (docs/reference/access-policies.md) and refresh`,
         );
     }
     return notices;

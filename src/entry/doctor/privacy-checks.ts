@@ -26,9 +26,9 @@ export const checkPersonalData = (config: Config): Promise<Finding> =>
     if (typeof inventory === 'string')
       return warn(`not checked: ${inventory}`, 'Make the lake readable, then run `lastro doctor` again.');
 
-    const columns = inventory.tables.flatMap(({ name, undeclared }) => {
-      const isPublished = inventory.publications.some(({ tables }) => tables.includes(name));
-      return undeclared.map((column) => `${name}.${column}${isPublished ? ' (published)' : ''}`);
+    const columns = inventory.lake.flatMap(({ table, undeclared }) => {
+      const isPublished = inventory.publications.some(({ tables }) => tables.includes(table));
+      return undeclared.map((column) => `${table}.${column}${isPublished ? ' (published)' : ''}`);
     });
     if (columns.length === 0) return ok('no undeclared column of the lake looks like CPFs');
 

@@ -41,6 +41,6 @@ export type LakeErasure = {
   readonly inSnapshots: readonly string[];
   /** The tables that the desk's next export erases. */
   readonly exported: readonly string[];
-  /** Tables that lack the CPF and do not declare whose rows they are. They may know the person by a code. */
+  /** Tables that have no column of CPFs and do not declare whose rows they are. They may know the person by a code. */
   readonly unlinked: readonly string[];
 };

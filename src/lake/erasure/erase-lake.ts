@@ -1,9 +1,9 @@
 import { readErasedPeople, readErasureTimes } from '../../platform/privacy/suppressions.ts';
-import { governedTables } from '../policies/decide.ts';
 import { isOrderList } from '../policies/order-list.ts';
 import { builtInTables } from '../policies/policies.ts';
 import type { LakeDeps, LakeErasure, LakeRemainder, LakeRequest } from './contract.ts';
 import { findInDropped } from './dropped.ts';
+import { type InventoryTable, readLakeInventory } from './inventory.ts';
 import { findPersonIds } from './person-ids.ts';
 import { visitTable } from './visit.ts';
 import { type Done, silversOf, type Walk } from './walk.ts';
@@ -26,8 +26,12 @@ const silversWithoutCpf = async (walk: Walk, bronze: string): Promise<LakeRemain
  * Erases a person from the tables that have erasure settings, and from their history, quarantine, change,
  * bronze and SQL model tables. Searches all other tables, dropped ones too, for the CPF. Safe to repeat.
  */
-export const eraseFromLake = async (deps: LakeDeps, request: LakeRequest): Promise<LakeErasure> => {
-  const tables = new Map((await governedTables(deps.lake, deps.policies)).map((each) => [each.name, each]));
+export const eraseFromLake = async (
+  deps: LakeDeps,
+  request: LakeRequest,
+  inventory?: readonly InventoryTable[],
+): Promise<LakeErasure> => {
+  const tables = new Map((inventory ?? (await readLakeInventory(deps))).map((each) => [each.name, each]));
   const person = request.dryRun ? undefined : (await readErasedPeople(deps.lake.erasures)).find(request.cpf);
   const erasedAtIn = await readErasureTimes(deps.lake.erasures, request.cpf);
   const orderLists = tables.values().filter(({ table }) => isOrderList(table.metadata.properties));

@@ -16,6 +16,7 @@ import { statedProcessing } from '../policies/table-policy.ts';
 import { scanPlan } from '../scan.ts';
 import type { LakeDeps } from './contract.ts';
 import { eraseFromLake } from './erase-lake.ts';
+import { readLakeInventory } from './inventory.ts';
 import { anyOf, filesWith, holderSql, inGroups, textSql } from './mentions.ts';
 import { declaredSubjects } from './rules.ts';
 
@@ -113,13 +114,14 @@ export const findInLake = async (
   personIds: readonly string[] = [],
 ): Promise<LakeHolding[]> => {
   const request = { cpf, personIds, at: deps.lake.clock(), heldAreas: [], dryRun: true };
-  const { erased, remaining, expiring, inSnapshots } = await eraseFromLake(deps, request);
+  const inventory = await readLakeInventory(deps);
+  const { erased, remaining, expiring, inSnapshots } = await eraseFromLake(deps, request, inventory);
   const found = Map.groupBy(
     [...erased, ...remaining.filter(({ ground }) => ground !== 'dropped')],
     ({ table }) => table,
   );
   const holdings: LakeHolding[] = [];
-  for (const governed of await governedTables(deps.lake, deps.policies)) {
+  for (const governed of inventory) {
     const parts = found.get(governed.name) ?? [];
     if (parts.length === 0 && ![...expiring, ...inSnapshots].includes(governed.name)) continue;
     holdings.push({

@@ -8,6 +8,7 @@ import { sideTableOf } from '../policies/side-tables.ts';
 import type { LakeRemainder } from './contract.ts';
 import { combined, eraseTable, isInEarlierSnapshots, pinsOf, type TableOutcome } from './erase-table.ts';
 import { erasedVersionsSql } from './history.ts';
+import type { InventoryTable } from './inventory.ts';
 import { type Plan, planOf } from './plan.ts';
 import { erasedSlice } from './responses.ts';
 import { rememberTable } from './returns/remember.ts';
@@ -93,7 +94,7 @@ const remainingIn = async (
 };
 
 /** Erases the person from one table, after its sources, and says what stays. */
-export const visitTable = async (walk: Walk, governed: GovernedTable): Promise<Done> => {
+export const visitTable = async (walk: Walk, governed: InventoryTable): Promise<Done> => {
   const { deps, request, tables, visited, person } = walk;
   const {
     name,
@@ -140,6 +141,6 @@ export const visitTable = async (walk: Walk, governed: GovernedTable): Promise<D
     remaining: await remainingIn(walk, governed, plan, { ...outcome, left }),
     isExpiring,
     isInSnapshots,
-    isUnlinked: isUnlisted && !isSide && sources.length === 0,
+    isUnlinked: isUnlisted && !governed.hasCpfs && !isSide && sources.length === 0,
   };
 };

@@ -24,23 +24,22 @@ export const cpfColumns = async (
 };
 
 /**
- * Returns a table's columns that look like CPFs and are not declared personal. It samples the stored rows, so the
+ * Returns a table's columns that look like CPFs. It samples the stored rows, so the
  * answer does not depend on which command, release or engine wrote them.
  */
-export const undeclaredColumns = async (
+export const storedCpfColumns = async (
   deps: ScanDeps & { readonly session: DuckSession },
   { name, table, policy }: GovernedTable,
 ): Promise<string[]> => {
   if (policy.isRaw || (await builtInTables()).has(name)) return [];
 
   const plan = await planFiles(deps.lake, table);
-  const columns = plan.schema.fields.filter((field) => !policy.personal.has(field.name.toLowerCase()));
   const byAge = plan.files.toSorted((one, next) => one.file.sequenceNumber - next.file.sequenceNumber);
 
   const found = new Set<string>();
   for (const file of new Set([...byAge.slice(0, 1), ...byAge.slice(-1)])) {
     using rows = await scanPlan(deps, { ...plan, files: [file] });
-    for (const column of await cpfColumns(deps.session, rows.relation, columns)) found.add(column);
+    for (const column of await cpfColumns(deps.session, rows.relation, plan.schema.fields)) found.add(column);
   }
   return [...found];
 };

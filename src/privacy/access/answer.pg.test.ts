@@ -1,6 +1,8 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { readdir } from 'node:fs/promises';
+import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { cpfOf } from '../../../sandbox/documents.ts';
 import { auditRows } from '../../../test/services/builders/audit.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
@@ -219,4 +221,18 @@ describe('the subject access report (LGPD, art. 18)', () => {
     expect(answer).toMatchObject({ status: 500, body: { type: '/problems/internal' } });
     expect(answer.text).not.toContain(person);
   });
+});
+
+it('the connection may stay silent for 15 minutes during a search, and for one minute otherwise', async () => {
+  const limits: (number | undefined)[] = [];
+  const recordLimit = (message: unknown): void => {
+    const { url, socket } = (message as { request: IncomingMessage }).request;
+    if (url === '/v1/reports/subject') limits.push(socket.timeout);
+  };
+  subscribe('http.server.response.finish', recordLimit);
+  onTestFinished(() => void unsubscribe('http.server.response.finish', recordLimit));
+
+  await asked({ document: cpfOf(123_450_099), purpose });
+  await asked({ purpose });
+  expect(limits).toEqual([15 * 60_000, 60_000]);
 });

@@ -10,7 +10,6 @@ import { Problem } from '../../platform/http/problem.ts';
 import { openJournal } from '../../platform/journal/journal.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
-import { publicationsOf } from '../../publish/publish.ts';
 import { type Caller, purposeSchema, type ReportMaker, type ReportRequest } from '../../reports/reports.ts';
 import { maskText } from '../../shared/mask.ts';
 import { detailOf } from '../../shared/schema-violations.ts';
@@ -96,7 +95,7 @@ export const subjectReport = async (
   const { config, db } = deps;
   return withOpened(openConfiguredLake({ config, pool: db }), async ({ lake }) => {
     const person = await lookUpPerson(openJournal(config, db, lake.store), { cpf, at });
-    const holdings = await findPerson({
+    const { publications, ...holdings } = await findPerson({
       ...(await withLakeAliases({ config, db, lake }, person)),
       db,
       config,
@@ -105,7 +104,6 @@ export const subjectReport = async (
     });
     const resources = await auditedResources(db, person, holdings.archive.orders as ArchivedOrder[]);
     const tables = holdings.lake.map(({ table }) => table);
-    const publications = await publicationsOf({ config, db, lake }, tables);
     const database = withPeriodsInForce(holdings.database, config);
 
     const about = { subject, purpose, generatedAt: at.toISOString() };

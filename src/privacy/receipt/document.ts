@@ -42,7 +42,10 @@ const groundWords: Record<KeptRecord['ground'], [ground: string, until: string]>
   pending: ['A eliminação depende de providência do controlador', 'Pendente'],
 };
 
-const keptSection = ({ kept, activities, remaining, isComplete }: Receipt, config: Config): Section => {
+const keptSection = (
+  { kept, activities, heldTexts = [], remaining, isComplete }: Receipt,
+  config: Config,
+): Section => {
   const records = kept.map(({ place, id, ground, until }) => {
     const [why, end] = groundWords[ground];
     // A hold or an open order may outlast the retention period.
@@ -53,8 +56,12 @@ const keptSection = ({ kept, activities, remaining, isComplete }: Receipt, confi
     const { name, ground, retention } = activityInPortuguese(activity, config);
     return [`${name}: menção a você`, ground, retention];
   });
+  const texts = heldTexts.map((activity) => [
+    `${activityInPortuguese(activity, config).name}: texto que cita você`,
+    ...groundWords.legal_hold,
+  ]);
   const hasFiles = remaining.some((place) => place.startsWith('store '));
-  const hasOthers = !isComplete && records.length + mentions.length === 0;
+  const hasOthers = !isComplete && records.length + texts.length + mentions.length === 0;
 
   return {
     title: 'O que foi mantido',
@@ -65,6 +72,7 @@ const keptSection = ({ kept, activities, remaining, isComplete }: Receipt, confi
     ],
     rows: [
       ...records,
+      ...texts,
       ...mentions,
       ...(hasFiles || hasOthers
         ? [[hasFiles ? 'Arquivos que citam você' : 'Outros registros que citam você', ...groundWords.pending]]

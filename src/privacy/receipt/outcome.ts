@@ -1,4 +1,5 @@
 import type { Hold } from '../../platform/privacy/holds.ts';
+import type { DatabaseFinding } from '../../platform/privacy/search.ts';
 import { documentsPlace } from '../leftovers.ts';
 import type { ErasureResult } from '../result.ts';
 
@@ -27,6 +28,8 @@ export type Outcome = {
   readonly expiring: readonly string[];
   /** The processing activities that have data of the person which no erasure removes. */
   readonly activities: readonly string[];
+  /** The activities whose free text, such as a saved query, a legal hold kept. Older receipts lack it. */
+  readonly heldTexts?: readonly string[];
 };
 
 const keptByLaw = (
@@ -59,6 +62,13 @@ const archiveRecords = ({ archive }: ErasureResult): KeptRecord[] => {
   ];
 };
 
+const isFreeText = ({ treatment }: DatabaseFinding): boolean =>
+  treatment === 'redacted' || treatment === 'deleted';
+
+const activitiesOf = (findings: readonly DatabaseFinding[]): string[] => [
+  ...new Set(findings.map(({ activity }) => activity)),
+];
+
 /**
  * Returns the ids of the holds that keep all of a person's mandates, files and free text: those on the person, and the
  * broad ones if any such data remains.
@@ -67,7 +77,7 @@ export const generalHolds = (holds: readonly Hold[], result: ErasureResult, cpf:
   const hasSuchData =
     result.mandates.kept.length > 0 ||
     result.remaining.some(({ place }) => place === documentsPlace) ||
-    result.database.some(({ treatment }) => treatment === 'redacted' || treatment === 'deleted');
+    result.database.some(isFreeText);
 
   return holds
     .filter(({ kind, subject, isBroad }) => (isBroad ? hasSuchData : kind === 'person' && subject === cpf))
@@ -127,7 +137,7 @@ export const keptByHolds = (
     return kept.length > 0 || general.includes(id) ? [{ id, kind, reason, since, kept }] : [];
   });
 
-export const outcomeOf = (result: ErasureResult, kept: readonly KeptRecord[]): Outcome => {
+export const outcomeOf = (result: ErasureResult, kept: readonly KeptRecord[], isHeld: boolean): Outcome => {
   const { desk, archive, mandates, mail, reports, lake, database } = result;
   // A folder's name may have the CPF.
   const placesOf = (locations: readonly { place: string }[]): string[] => [
@@ -147,8 +157,7 @@ export const outcomeOf = (result: ErasureResult, kept: readonly KeptRecord[]): O
     kept,
     remaining: placesOf(result.remaining),
     expiring: placesOf(result.expiring),
-    activities: [
-      ...new Set(database.filter(({ treatment }) => treatment === 'kept').map(({ activity }) => activity)),
-    ],
+    activities: activitiesOf(database.filter(({ treatment }) => treatment === 'kept')),
+    heldTexts: isHeld ? activitiesOf(database.filter(isFreeText)) : [],
   };
 };

@@ -1,11 +1,11 @@
 import type { Pool } from 'pg';
 import { configuredPolicies, type PersonalColumn, statedProcessing } from '../../lake/lake.ts';
 import type { Config } from '../../platform/config.ts';
-import { readCatalogue, treatments } from '../../platform/privacy/catalogue.ts';
+import { treatments } from '../../platform/privacy/catalogue.ts';
 import { readRetention } from '../../platform/privacy/retention.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import { type Inventory, readInventory } from '../inventory.ts';
 import { allRecipients, publicationRecipients } from '../recipients.ts';
+import { type Inventory, readInventory } from '../stages.ts';
 import { withPeriods } from '../wording.ts';
 
 type Deps = { readonly config: Config; readonly db: Pool };
@@ -15,8 +15,8 @@ const usesConsorcio = async ({ config, db }: Deps): Promise<boolean> =>
   config.CONSORCIO_URL !== undefined ||
   (await db.query("SELECT FROM pg_namespace WHERE nspname = 'consorcio'")).rowCount === 1;
 
-const activitiesOf = (config: Config, hasConsorcio: boolean) =>
-  readCatalogue()
+const activitiesOf = ({ activities }: Inventory, config: Config, hasConsorcio: boolean) =>
+  activities
     .filter(({ name }) => name !== 'consorcio' || hasConsorcio)
     .map(({ tables, external, store, pt: _, ...activity }) => ({
       ...activity,
@@ -42,10 +42,10 @@ const columnOf = (column: string, { shown, erase, retain, ground }: PersonalColu
   ground: ground ?? null,
 });
 
-const lakeTablesOf = async ({ config, db }: Deps, { tables, publications }: Inventory) => {
+const lakeTablesOf = async ({ config, db }: Deps, { lake, publications }: Inventory) => {
   const policies = await configuredPolicies(config, db);
 
-  return tables.map(({ name, policy, undeclared }) => ({
+  return lake.map(({ table: name, policy, undeclared }) => ({
     table: name,
     about: policy.closed ?? policy.about,
     readers: typeof policy.readers === 'string' ? policy.readers : policy.readers.areas.join(', '),
@@ -64,7 +64,7 @@ export const readProcessingRecord = async (deps: Deps) => {
 
   return {
     controller: config.BANK_NAME,
-    activities: activitiesOf(config, await usesConsorcio(deps)),
+    activities: activitiesOf(inventory, config, await usesConsorcio(deps)),
     areas: await readRetention(db),
     recipients: [...(await allRecipients(db, config)), ...publicationRecipients(inventory.publications)],
     lake: await lakeTablesOf(deps, inventory),

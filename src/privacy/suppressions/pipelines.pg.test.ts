@@ -127,6 +127,24 @@ it('a changed list brings her into no layer and fails no count, until the suppre
   expect(await silver()).toEqual(['1,Zilda,11', '2,Regina,21', '3,Nova,1']);
 });
 
+it('a failing reference check names the erased rows, and only a table that may be about people is listed as unsearched', async () => {
+  const accounts = pipelineOf({
+    name: 'contas',
+    personal: {},
+    silver: { columns: { id: columns.id, saldo: columns.saldo }, key: ['id'] },
+    checks: [{ kind: 'reference', column: 'id', table: 'silver.clientes', to: 'id' }],
+  });
+  await run(pipelineOf());
+  await run(pipelineOf({ name: 'brasilapi_bancos', personal: {}, silver: accounts.silver }));
+  expect(await run(accounts)).not.toContain('erasures left out');
+
+  const { stdout } = await site.attempt('erase', zilda, '--reference', 'R1', '--json');
+  expect(JSON.parse(stdout).lake.unlinked).toEqual(['silver.contas']);
+
+  raiseBalances();
+  expect(await run(accounts)).toContain('(erasures left out 1 row of silver.clientes, which must stay out)');
+});
+
 it('neither an unchanged list nor a rollback brings her back', async () => {
   const pipeline = pipelineOf();
   await run(pipeline);
@@ -203,7 +221,11 @@ it.each([
       personal: { cpf: { erase, retain: { from: 'fim', days: 30 } }, nome: 'hidden' },
     });
     await run(pipeline);
-    await site.erase(zilda, 'R1');
+    const { stdout } = await site.attempt('erase', zilda, '--reference', 'R1', '--json');
+    for (const table of ['silver.clientes', 'bronze.clientes'])
+      expect(JSON.parse(stdout).lake.remaining).toContainEqual(
+        expect.objectContaining({ table, ground: 'retention', until: '2999-01-31' }),
+      );
 
     raiseBalances();
     for (const rebuild of [false, true]) {
