@@ -39,6 +39,9 @@ beforeEach(async () => {
   fixture = await pipelineFixture(site.pool(), {
     lake: opened.lake,
     api: ({ url }) => {
+      if (String(url).endsWith('/contas'))
+        return jsonResponse({ itens: served.map(({ id, saldo }) => ({ id, saldo })) });
+
       const own = served.filter(({ cpf }) => String(url).includes(cpf)).map(({ cpf, ...rest }) => rest);
       return jsonResponse({ itens: own.length > 0 ? own : served });
     },
@@ -128,14 +131,18 @@ it('a changed list brings her into no layer and fails no count, until the suppre
 });
 
 it('a failing reference check names the erased rows, and only a table that may be about people is listed as unsearched', async () => {
-  const accounts = pipelineOf({
-    name: 'contas',
+  const withoutCpfs: Partial<Pipeline> = {
+    source: { ...api, path: '/contas' },
     personal: {},
     silver: { columns: { id: columns.id, saldo: columns.saldo }, key: ['id'] },
+  };
+  const accounts = pipelineOf({
+    ...withoutCpfs,
+    name: 'contas',
     checks: [{ kind: 'reference', column: 'id', table: 'silver.clientes', to: 'id' }],
   });
   await run(pipelineOf());
-  await run(pipelineOf({ name: 'brasilapi_bancos', personal: {}, silver: accounts.silver }));
+  await run(pipelineOf({ ...withoutCpfs, name: 'brasilapi_bancos' }));
   expect(await run(accounts)).not.toContain('erasures left out');
 
   const { stdout } = await site.attempt('erase', zilda, '--reference', 'R1', '--json');
