@@ -96,6 +96,13 @@
   people: *withAttorney
   rules: [*noGuarantees, { power: grant_power_of_attorney, forbid: true, from: 2026-06-10 }]
   expected: { loan: A|P }
+- papers: The by-laws list their acts, and say nothing of naming attorneys. P signs with an administrator.
+  instruments: [{ id: p, kind: procuracao, issued: 2026-06-01, grantedBy: [A], powers: [sign_credit_contract] }]
+  people: *withAttorney
+  rules:
+    - { power: sign_credit_contract, allow: [{ administrador: 1, procurador: 1 }] }
+    - { instrument: p, power: "*", require: [{ procurador: 1, administrador: 1 }] }
+  expected: { loan: A+P }
 - papers: The grantor is not in the record.
   instruments: [{ id: p, kind: procuracao, issued: 2026-06-01, grantedBy: [Z], powers: [sign_credit_contract] }]
   people: [{ cpf: A, role: administrador, upTo: "100000.00" }, *P]

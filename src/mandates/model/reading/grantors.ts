@@ -116,10 +116,16 @@ export const suffice = (
 export const byLawsOf = (reading: {
   permissions: Rule[];
   restrictions: Restriction[];
-}): { rules: Rule[]; restrictions: Restriction[] } => ({
-  rules: reading.permissions.filter(({ under }) => under === undefined),
-  restrictions: reading.restrictions.filter(({ kind }) => kind === 'special_clause'),
-});
+}): { rules: Rule[]; restrictions: Restriction[] } => {
+  const restrictions = reading.restrictions.filter(({ kind }) => kind === 'special_clause');
+
+  // The rule that meets a procuração's `require` may have no `under`, and is still no part of the by-laws.
+  const ofClauses = new Set(restrictions.flatMap(({ metBy = [] }) => metBy.map(({ rule }) => rule)));
+  const rules = reading.permissions.filter(
+    ({ id, under, onlyLimits }) => under === undefined && (!onlyLimits || ofClauses.has(id)),
+  );
+  return { rules, restrictions };
+};
 
 /**
  * Whether the record shows that those who granted a power of attorney could not grant any.
