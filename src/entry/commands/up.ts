@@ -58,6 +58,7 @@ export const register: RegisterCommands = (program, context) => {
 Runs until Ctrl-C, SIGINT or SIGTERM; then waits for running requests and jobs and stops all its processes.
 Data is kept in the home folder between starts.
 The sandbox starts if none of DATABASE_URL, OBJECT_STORE, OIDC_ISSUER and PARTNERS_URL is set.
+Its port is LASTRO_SANDBOX_PORT.
 
 Examples:
   lastro up
