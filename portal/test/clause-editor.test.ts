@@ -1,10 +1,12 @@
-import { expect, it } from 'vitest';
-import type { MandateCompany } from '../../src/client/openapi.ts';
+import { describe, expect, it } from 'vitest';
+import type { MandateCompany, MandateRule } from '../../src/client/openapi.ts';
+import { mandateTemplates } from '../../src/mandates/changes/templates.ts';
 import { addEntry, formOf, recordOf, withRow } from '../src/pages/companies/editor/company-form.ts';
 import { sourceIndexOf, withConversion } from '../src/pages/companies/editor/conversion.ts';
 import { withCurrentRules } from '../src/pages/companies/editor/earlier-drafts.ts';
 import { openQuestions } from '../src/pages/companies/editor/open-questions.ts';
 import { type Row, rowsIn, type Values, withValue } from '../src/pages/companies/editor/rows.ts';
+import { ruleWords } from '../src/pages/companies/words/rules.ts';
 
 const attorney = { cpf: '90000030163', name: 'Ana', role: 'procurador' };
 const rule = { power: '*', signers: [{ procurador: 1 }] };
@@ -34,25 +36,95 @@ it('a conversion is not applied over another version of a rule or person that it
     expect(withConversion(formOf({ ...stored, ...change }), stored, converted)).toBeUndefined();
 });
 
-it('a draft of 0.6.0 keeps its rules, and asks what a typed list of signers does', () => {
+describe('a draft of 0.6.0', () => {
   const row = (id: number, values: Values): Row => ({ id, values, opened: [], edited: ['power'] });
   const signers = [row(1, { roles: [row(1, { count: '1', role: 'procurador' })] })];
-  const form = withCurrentRules(
-    withValue(formOf(stored), 'rules', [
-      { ...row(1, { kind: 'signers', power: ['open_account'], signers }), stored: rule },
-      row(2, { kind: 'forbid', power: ['sign_guarantee'], unless: ['ata'] }),
-      row(3, { kind: 'signers', power: ['*'], signers }),
-    ]),
-  );
-  const record = recordOf(form);
-  expect(openQuestions(record, form, { powers: [] })).toMatchObject([
-    { pointer: '/records/companies/0/rules/2/kind' },
-  ]);
+  const general = { kind: 'signers', power: ['*'], signers, instrument: 'cs' };
+  const powers = ['sign_guarantee', 'sell_real_estate'].map((value) => ({ value, name: value }));
+  const installation = { powers, templates: mandateTemplates() };
 
-  const answered = withValue(rowsIn(form.values, 'rules')[2] as Row, 'kind', 'require');
-  expect(recordOf(withRow(form, 'rules', 3, answered)).rules).toEqual([
-    { ...rule, power: 'open_account' },
-    { power: 'sign_guarantee', forbid: true, unless: ['ata'] },
-    { power: '*', require: rule.signers },
-  ]);
+  const open = (typed: Values[], answers: Values = { guarantees: 'allowed', realEstate: 'allowed' }) => {
+    const paper = row(1, { id: 'cs', kind: 'contrato_social', ...answers });
+    const rows = typed.map((values, index) => row(index + 1, values));
+    const draft = withValue(withValue(formOf(stored), 'instruments', [paper]), 'rules', rows);
+
+    // The page converts at each render, and first before the templates have loaded.
+    const form = [{ powers, templates: [] }, installation, installation].reduce(withCurrentRules, draft);
+    const record = recordOf(form);
+    const questions = openQuestions(record, form, installation).map(
+      ({ pointer }) => pointer.split('/rules/')[1],
+    );
+    return { ...record, form, questions };
+  };
+
+  it('keeps its signers, prohibitions and templates, without the fields that its form hid', () => {
+    const parameters = {
+      'with/administradores': 'diretor',
+      'with/excecoes': ['sign_guarantee'],
+      'with/outro': '2',
+    };
+    const { rules: opened, questions } = open([
+      { kind: 'signers', power: ['open_account'], signers, needs: ['ata'], upTo: '1.000', prevails: 'true' },
+      { kind: 'forbid', power: ['sign_guarantee'], unless: ['ata'], signers },
+      { kind: 'isoladamente-exceto', power: ['*'], signers, upTo: '5', ...parameters },
+    ]);
+
+    expect(questions).toEqual([]);
+    expect(opened).toEqual([
+      { ...rule, power: 'open_account', needs: ['ata'], upTo: '1000.00', prevails: true },
+      { power: 'sign_guarantee', forbid: true, unless: ['ata'] },
+      {
+        power: '*',
+        template: 'isoladamente-exceto',
+        with: { administradores: 'diretor', excecoes: ['sign_guarantee'] },
+      },
+    ]);
+  });
+
+  it.each<[Values, object]>([
+    [{ guarantees: 'forbidden' }, { forbid: true }],
+    [{ guarantees: 'silent' }, { forbid: true, unless: ['autorização dos sócios'] }],
+    [
+      { guarantees: 'authorised', guaranteesBy: 'do conselho' },
+      { forbid: true, unless: ['autorização do conselho'] },
+    ],
+    [{ guarantees: 'together' }, { require: [{ procurador: 'all' }] }],
+    [
+      { guarantees: 'silent', kind: 'procuracao' },
+      { forbid: true, binds: 'holders' },
+    ],
+  ])('turns the answer %j into one clause', (answers, clause) => {
+    expect(open([general], answers).rules?.slice(1)).toEqual([
+      { power: 'sign_guarantee', instrument: 'cs', ...clause },
+    ]);
+  });
+
+  it('keeps the long wording of an authorisation', () => {
+    const realEstateBy = `de ${'muitos '.repeat(20)}sócios`;
+
+    expect(open([general], { realEstate: 'authorised', realEstateBy })).toMatchObject({
+      rules: [rule, { power: 'sell_real_estate', unless: ['cs realEstate'] }],
+      facts: { 'cs realEstate': `autorização ${realEstateBy}` },
+    });
+  });
+
+  it('still asks what was left unanswered, and shows what was typed', () => {
+    const blank = {
+      ...general,
+      power: [''],
+      signers: [row(1, { roles: [row(1, { count: '1', role: '' })] })],
+    };
+    const special = { ...general, power: ['open_account'], needs: ['ata'] };
+    const { form, questions } = open([general, special, blank], { guarantees: 'authorised' });
+    const [, asked, unfinished] = rowsIn(form.values, 'rules') as [Row, Row, Row];
+
+    expect(questions).toEqual(['1/kind', '2/kind', '2/power', '3/unless', 'realEstate-1']);
+    expect(ruleWords(unfinished.stored as MandateRule, {})).not.toMatch(/undefined|NaN/);
+    expect(recordOf(withRow(form, 'rules', 2, withValue(asked, 'kind', 'require'))).rules?.[1]).toEqual({
+      power: 'open_account',
+      instrument: 'cs',
+      require: rule.signers,
+      needs: ['ata'],
+    });
+  });
 });

@@ -28,7 +28,10 @@ beforeEach(() => transaction(desk.db, (tx) => allowRollback(tx, '0.3.0')));
  * changed since. `npm run test:upgrade` runs the real release.
  */
 const releaseStarts = async (release = '0.3.0'): Promise<boolean> =>
-  migrate(desk.db, (await readMigrations()).slice(0, { '0.3.0': 34, '0.4.0': 55 }[release])).then(
+  migrate(
+    desk.db,
+    (await readMigrations()).slice(0, { '0.3.0': 34, '0.4.0': 55, '0.6.0': 84 }[release]),
+  ).then(
     () => true,
     (error: Error) => {
       expect(error.message).toContain('run `lastro schema allow-rollback`');
@@ -252,4 +255,24 @@ describe('data that blocks a rollback to release 0.3.0', () => {
     await prepare({ LAKE_POLICIES: file });
     expect(await releaseStarts()).toBe(true);
   });
+});
+
+it('keeps 0.6.0 from starting while a draft has a clause that its form would misread', async () => {
+  const as = await desk.token('*', 'mandates:write');
+  const save = (values: object) =>
+    desk.call('PUT', '/v1/mandates/drafts/empresa-nova', {
+      as,
+      body: { title: 'Nova empresa', page: '/portal/empresas/nova', content: { rules: [{ values }] } },
+    });
+
+  await save({ kind: 'forbid' });
+  expect(await releaseStarts('0.6.0')).toBe(true);
+
+  await save({ kind: 'require', delegable: '', text: '\0' });
+  expect(await releaseStarts('0.6.0')).toBe(false);
+  await expect(prepareRollback(configOf(), desk.db, '0.6.0')).rejects.toThrow('draft:empresa-nova');
+
+  await desk.call('DELETE', '/v1/mandates/drafts/empresa-nova', { as });
+  await prepareRollback(configOf(), desk.db, '0.6.0');
+  expect(await releaseStarts('0.6.0')).toBe(true);
 });

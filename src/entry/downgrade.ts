@@ -256,6 +256,11 @@ const addedAfterSixthRelease: Restriction[] = [
       WHERE situacao = 'pending' AND has_allow_or_require(registros)`,
   },
   {
+    what: 'Drafts with clauses, which its portal would misread',
+    advice: 'Have them sent or discarded, or run `lastro access owned SUBJECT --remove draft:NAME`',
+    sql: "SELECT owner || ' draft:' || name AS name FROM mandate_drafts WHERE has_drafted_clause(content)",
+  },
+  {
     what: 'Open orders of companies that have had allow or require, whose signatures are checked against past versions',
     advice: 'Complete or withdraw them',
     sql: `${openOrders} AND EXISTS (SELECT FROM evidencias p, versoes_mandato v

@@ -1,5 +1,6 @@
 import { Button } from '@mantine/core';
 import { type KeyboardEvent, useContext, useEffect, useRef, useState } from 'react';
+import type { MandateRule } from '../../../../../src/client/openapi.ts';
 import { clauseWords } from '../../../../../src/shared/wording/mandates.ts';
 import { fieldId, Violations } from '../../../parts/field.tsx';
 import { findAll } from '../../../parts/paper/text.ts';
@@ -13,7 +14,7 @@ import { isGrant } from './entry-fields.ts';
 import { missingIn, required } from './open-questions.ts';
 import { MoreFields, RowErrors, RowFields } from './row-box.tsx';
 import { type Row, textIn } from './rows.ts';
-import { detailFields, isInferred } from './rule-fields.ts';
+import { detailFields, kindOf } from './rule-fields.ts';
 import { TitleQuestion } from './title-question.tsx';
 import type { Editor } from './use-editor.ts';
 
@@ -97,8 +98,10 @@ export const EntryCard = ({ onClose, ...props }: EntryProps & { onClose: () => v
           <MoreFields {...own} of={tables[list].one} />
         </div>
         {rule?.text && !rule.review && <blockquote className={styles.quotation}>{rule.text}</blockquote>}
-        {rule && isInferred(row) && (
-          <p className="soft">Hoje: {ruleWords({ ...rule, text: undefined }, names)}</p>
+        {rule && row.stored && kindOf(row.stored) === 'inferred' && (
+          <p className="soft">
+            Como foi lançada: {ruleWords({ ...(row.stored as MandateRule), text: undefined }, names)}
+          </p>
         )}
         <RowErrors place={place} />
         {rule && <ClauseSentence {...own} isOfGrant={isGrant(instrument?.values ?? {})} />}

@@ -9,7 +9,7 @@ import { amount } from '../../../format.ts';
 import { freeInstrumentId, recordPointer } from './company-form.ts';
 import { instrumentFields, noActOption, personFields, role } from './entry-fields.ts';
 import { doubtsIn, grantorsQuestion, isDoubt, termQuestion } from './grant-doubts.ts';
-import { required } from './open-questions.ts';
+import { grantSubjects, required } from './open-questions.ts';
 import { carriedRules } from './revocation.ts';
 import {
   blankFields,
@@ -40,18 +40,7 @@ export type GrantForm = {
 
 export const usesAllow = ({ rules = [] }: MandateCompany): boolean => rules.some(({ allow }) => allow);
 
-/** The acts that an attorney's general powers do not include (Código Civil, art. 661). */
-const reservedActs = [
-  'sign_guarantee',
-  'sell_real_estate',
-  'encumber_real_estate',
-  'sign_credit_contract',
-  'issue_credit_note',
-  'issue_cheque',
-  'close_fx_contract',
-  'release_collateral',
-  'grant_power_of_attorney',
-];
+const reservedActs = Object.values(grantSubjects).flat();
 
 const everyOpenAct = {
   value: '*',

@@ -35,8 +35,15 @@ const subjects = {
   realEstate: ['sell_real_estate', 'encumber_real_estate'],
 };
 
-/** Who authorises those acts if the by-laws are silent. */
-const authorisations: Readonly<Record<string, string>> = {
+/** The acts that an attorney's general powers do not include (Código Civil, art. 661). */
+export const grantSubjects = {
+  ...subjects,
+  loans: ['sign_credit_contract', 'issue_credit_note'],
+  otherActs: ['issue_cheque', 'close_fx_contract', 'release_collateral', 'grant_power_of_attorney'],
+};
+
+/** Who authorises guarantees and real estate if the by-laws are silent. */
+export const authorisations: Readonly<Record<string, string>> = {
   contrato_social: 'autorização dos sócios',
   estatuto: 'autorização do conselho ou da assembleia',
 };
@@ -62,10 +69,12 @@ export const unmentionedActs = (
   return rowsIn(form.values, 'instruments').flatMap((instrument) => {
     const { stored, values } = instrument;
     const own = rules.filter((rule) => rule.instrument === values.id);
-    const general = own.filter(({ allow, power }) => allow && power === '*');
+    const general = own.filter(
+      ({ allow, signers, template, power }) => (allow ?? signers ?? template) && power === '*',
+    );
     if (stored || !(textIn(values, 'kind') in authorisations)) return [];
 
-    const mentioned = [...own, ...lasting].flatMap(({ power }) => power);
+    const mentioned = [...own, ...lasting].flatMap((rule) => [rule.power, rule.with?.excecoes].flat());
     const isOpen = (act: string): boolean =>
       powers.some(({ value }) => value === act) &&
       general.some(({ exceptPowers }) => !exceptPowers?.includes(act)) &&

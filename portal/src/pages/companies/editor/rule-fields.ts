@@ -207,6 +207,10 @@ const forbids = is('approval', 'forbid');
 const mayForbid = ({ kind, review }: Values): boolean => kind === 'review' && review === 'mayForbid';
 const mayBeWaived = (values: Values): boolean => values.kind === 'require' || mayForbid(values);
 
+/** A rule that becomes a `require` keeps its condition in sight, and the API says where to put it. */
+const hasCondition = (values: Values): boolean =>
+  is('allow', inferred)(values) || (values.kind === 'require' && textsIn(values, 'needs').some(Boolean));
+
 /** The fields that make up the clause's sentence. */
 export const sentenceFields = {
   kind: {
@@ -276,7 +280,7 @@ export const sentenceFields = {
     required: true,
     when: (values) => values.kind === 'approval' || (mayBeWaived(values) && Boolean(values.isWaivable)),
   },
-  needs: rare({ ...facts('needs', 'Só em caso de'), when: is('allow', inferred) }),
+  needs: rare({ ...facts('needs', 'Só em caso de'), when: hasCondition }),
 } satisfies Record<string, Field>;
 
 /** The fields under the sentence. */

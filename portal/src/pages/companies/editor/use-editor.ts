@@ -1,10 +1,10 @@
 import { useEffect, useState } from 'react';
 import type { MandateCompany, MandateConversion } from '../../../../../src/client/openapi.ts';
 import { useApiQuery } from '../../../parts/api-query.ts';
-import { useClauseNames } from '../clause-names.ts';
 import { lineKey } from '../proposal/entry-key.ts';
 import type { Proposal } from '../proposal/use-proposal.ts';
 import { namesWith } from '../words/phrases.ts';
+import { templateNames } from '../words/rules.ts';
 import { addEntry, choicesOf, type EntryList, type List, recordOf } from './company-form.ts';
 import { withConversion } from './conversion.ts';
 import { withCurrentRules } from './earlier-drafts.ts';
@@ -40,6 +40,7 @@ type Options<Form> = {
 const useConversion = <Form extends CompanyDraft>(
   { view, form, change }: Proposal<Form>,
   isWanted: boolean,
+  current: (company: Row) => Row,
   onConverted: Options<Form>['onConverted'] = (same) => same,
 ) => {
   const when = isWanted && view !== undefined && !form.converted;
@@ -54,7 +55,7 @@ const useConversion = <Form extends CompanyDraft>(
     { record, basedOn, isNeeded, differences, unconverted }: MandateConversion,
   ): Form => {
     // The conversion replaces the rules' rows, so their dates are moved again afterwards.
-    const typed = withMovedDates(withCurrentRules(draft.company), () => false).company;
+    const typed = withMovedDates(current(draft.company), () => false).company;
     const company =
       record && isNeeded && basedOn === view?.version && withConversion(typed, view.record, record);
     if (!company) return { ...draft, converted: { isApplied: false, affected: [], unconverted: [] } };
@@ -80,19 +81,23 @@ export const useEditor = <Form extends CompanyDraft>(
   proposal: Proposal<Form>,
   { line, isCorrected = () => false, onConverted }: Options<Form>,
 ) => {
+  const offered = useOffered(proposal.documents);
+  const templates = useApiQuery('GET /v1/mandates/templates').data?.items ?? [];
+  const current = (company: Row): Row => withCurrentRules(company, { ...offered, templates });
+
   const [opened, setOpened] = useState<readonly string[]>(line ? [line] : []);
-  const { company: form, isRedated } = withMovedDates(withCurrentRules(proposal.form.company), isCorrected);
+  const { company: form, isRedated } = withMovedDates(current(proposal.form.company), isCorrected);
   const onChange = (company: Row): void => proposal.change((draft) => ({ ...draft, company }));
 
   const rules = rowsIn(form.values, 'rules');
   const editsRule = rules.some(({ id }) => opened.includes(lineKey('rules', id)));
-  const conversion = useConversion(proposal, editsRule && rules.some(isInferred), onConverted);
+  const conversion = useConversion(proposal, editsRule && rules.some(isInferred), current, onConverted);
 
   const record = recordOf(form);
-  const choices = choicesOf(record, useOffered(proposal.documents));
+  const choices = choicesOf(record, offered);
   const options = [...choices.powers, ...choices.channels, ...choices.facts, ...choices.documents];
   const labels = Object.fromEntries(options.map(({ value, name }) => [value, name]));
-  const names = namesWith({ ...useClauseNames(), ...proposal.view?.names, ...labels }, record);
+  const names = namesWith({ ...templateNames(templates), ...proposal.view?.names, ...labels }, record);
 
   /** Stores a form that has a new last row in a list, and opens that row. */
   const openLast = (next: Row, list: List): void => {
