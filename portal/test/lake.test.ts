@@ -1,18 +1,22 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { openDuckDbEngine } from '../../src/lake/engines/duckdb.ts';
+import type { QueryError } from '../../src/lake/engines/engine.ts';
+import { violation } from '../../src/shared/wording/violations/violations.ts';
 import { cellText, readersWords } from '../src/pages/lake/cells.ts';
 import { chartOf, guessChart, unitText, withUnit } from '../src/pages/lake/chart.ts';
 import { exampleQuery } from '../src/pages/lake/example-query.ts';
 import { errorRange, sqlErrorWords } from '../src/pages/lake/sql-errors.ts';
 import { sqlHint } from '../src/pages/lake/sql-hints.ts';
 
+const received = ({ message, mistake }: QueryError) => ({ message, ...mistake });
+
 const failureOf = async (query: string) => {
   const sql = `WITH t AS (SELECT 1 AS a, 'x' AS b)\n${query}`;
   const engine = openDuckDbEngine({ open: () => Promise.reject(new Error('expected no table')) });
   return {
     sql,
-    detail: await Array.fromAsync(engine.query(sql)).then(String, (error: Error) => error.message),
+    failure: await Array.fromAsync(engine.query(sql)).then(() => ({ message: '' }), received),
   };
 };
 
@@ -31,10 +35,10 @@ it.each([
   ['FROM t WHERE b > 1', 'tipos diferentes', '>'],
   ["SELECT CAST('31/01/2026' AS DATE)", 'não foi lido como data', 'CAST'],
 ])("translates DuckDB's error %#, and finds its place", async (query, title, word) => {
-  const { sql, detail } = await failureOf(query);
-  const range = errorRange(sql, detail);
+  const { sql, failure } = await failureOf(query);
+  const range = errorRange(sql, failure);
 
-  expect(sqlErrorWords(detail)?.title).toContain(title);
+  expect(sqlErrorWords(failure)?.title).toContain(title);
   expect(sql.slice(range?.from, range?.to)).toBe(word);
 });
 
@@ -50,22 +54,27 @@ it.each([
   ['SELECT dateadd(day, 1, a) FROM t', 'INTERVAL'],
   ['SELECT sysdate FROM t', 'current_date'],
 ])('says how to correct %s', async (query, hint) => {
-  const { sql, detail } = await failureOf(query);
+  const { sql, failure } = await failureOf(query);
 
-  expect(sqlHint(sql, detail)).toContain(hint);
+  expect(sqlHint(sql, failure)).toContain(hint);
 });
 
-it('asks for the values of a PIVOT', async () => {
-  const { detail } = await failureOf('PIVOT t ON b USING sum(a)');
+it.each([
+  ['PIVOT t ON b USING sum(a)', 'Liste os valores do PIVOT'],
+  ['FROM t; SELECT 2', 'uma consulta de cada vez'],
+  ['DELETE FROM t', 'só são lidos'],
+  ["FROM read_csv('x.csv')", '“read_csv” não é permitida'],
+])("translates Lastro's refusal of %s by its code", async (query, title) => {
+  const { failure } = await failureOf(query);
 
-  expect(sqlErrorWords(detail)?.title).toContain('Liste os valores do PIVOT');
+  expect(sqlErrorWords({ ...failure, message: 'reworded' })?.title).toContain(title);
 });
 
 it("suggests one of the reader's tables", () => {
-  const detail = 'table an.contrato not found; `lastro tables` lists the tables';
+  const failure = violation('table_unknown', { name: 'an.contrato', similar: [] });
 
-  expect(sqlHint('FROM an.contrato', detail, ['an.clientes', 'an.contratos'])).toContain('“an.contratos”');
-  expect(sqlHint('FROM an.contrato', detail, ['gold.ordens'])).toBeUndefined();
+  expect(sqlHint('FROM an.contrato', failure, ['an.clientes', 'an.contratos'])).toContain('“an.contratos”');
+  expect(sqlHint('FROM an.contrato', failure, ['gold.ordens'])).toBeUndefined();
 });
 
 it("tells an area's table from one whose rows are divided by area", () => {

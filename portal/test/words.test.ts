@@ -8,6 +8,7 @@ import { checkStandards } from '../../src/orders/request/standards.ts';
 import { areaSchema } from '../../src/partners/parameters.ts';
 import { problemTypes } from '../../src/platform/http/problem.ts';
 import { readBySchema } from '../../src/platform/http/violations.ts';
+import { checkInput } from '../../src/quorum/quorum.ts';
 import { parseReportRequest, reportKinds } from '../../src/reports/reports.ts';
 import { failsWith } from '../../src/shared/schema-violations.ts';
 import { translateViolation } from '../../src/shared/wording/violations/violations.ts';
@@ -135,6 +136,35 @@ describe('validation messages', () => {
       { code: 'mixed_spellings', params: { rule: 0 } },
       { code: 'require_with_needs' },
     ]);
+  });
+
+  it.each([
+    [{}, 'signers_required'],
+    [{ requires: [{ group: 'g', min: 0 }] }, 'too_small'],
+    [{ requires: [{ group: 'g', min: 1, by: 'weight' }] }, 'weights_required'],
+    [{ mandatory: ['ana', 'ana'] }, 'repeated'],
+    [{ mandatory: ['rui'] }, 'person_not_listed'],
+    [{ mandatory: ['ana'], excludesRequester: true }, 'requester_required'],
+  ])("gives a code to the engine's refusal of %j", (alternative, code) => {
+    const input = {
+      version: 2,
+      at: '2026-01-01T00:00:00Z',
+      act: { power: 'any', amountCents: null, channel: 'any' },
+      requiresChannelAccess: false,
+      people: [{ id: 'ana' }],
+      groups: [{ id: 'g', members: [{ person: 'ana' }] }],
+      rules: [
+        {
+          id: 'r',
+          version: 1,
+          coverage: 'complete',
+          power: '*',
+          alternatives: [{ id: 'a', ...alternative }],
+        },
+      ],
+    };
+
+    expect(checkInput(input)).toMatchObject([{ code }]);
   });
 
   it('quotes an unknown validation error inside a generic message', () => {

@@ -28,7 +28,7 @@ export const httpApiPage = async (): Promise<string> => {
 export const errorsPage = (): string =>
   page(
     'Error types',
-    'Errors are `application/problem+json` (RFC 9457). Branch on the last segment of `type`, which is stable; `title` and `detail` may be reworded. `violations` lists invalid fields by JSON Pointer, each with an English `message`. A mistake that a person can make in a form also has a stable `code`, such as `too_long`, and its values in `params`, such as `{"max":64}`; `src/shared/wording/violations` lists them. Later versions may add types, so fall back on the status.',
+    'Errors are `application/problem+json` (RFC 9457). Branch on the last segment of `type`, which is stable; `title` and `detail` may be reworded. `violations` lists invalid fields by JSON Pointer, each with an English `message`. A mistake that a person can make in a form also has a stable `code`, such as `too_long`, and its values in `params`, such as `{"max":64}`; `src/shared/wording/violations` lists them. An invalid query has those two fields itself if Lastro, and not the engine, found the mistake. Later versions may add types, so fall back on the status.',
     [
       table(
         ['Status', 'Type', 'Meaning'],

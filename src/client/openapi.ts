@@ -3165,6 +3165,7 @@ export type CompanySigners = {
     combinations: string[][];
   }[];
   isWhole: boolean;
+  sources: string[];
   isOpenAmount: boolean;
   powers: { key: string; name: string }[];
 };
@@ -3991,6 +3992,8 @@ export type Report = {
   failure: {
     reason: 'not_allowed' | 'too_large' | 'time_limit' | 'interrupted' | 'technical' | 'query_invalid';
     message: string;
+    code?: string;
+    params?: Record<string, unknown>;
     table?: string;
   } | null;
   rows: number | null;

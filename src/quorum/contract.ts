@@ -1,4 +1,6 @@
 import { z } from 'zod';
+import { failsWith } from '../shared/schema-violations.ts';
+import type { PlainCode } from '../shared/wording/violations/violations.ts';
 import { isDocumentNumber } from './input/document-number.ts';
 import { compareInstants, parseInstant } from './input/instant.ts';
 
@@ -27,11 +29,14 @@ const validity = { from: instant.nullable().optional(), to: instant.nullable().o
  */
 const scope = { powers: names, channels: names, products: names };
 
+/** The error of a check that a form can fail. */
+const coded = (code: PlainCode, message: string) => failsWith({ code, message }).error;
+
 /**
  * Options for a cross-field check. It runs even if the object has other errors, because all violations are
  * reported at once, so it must accept fields of any type.
  */
-const expected = (error: string, ...path: string[]) => ({
+const expected = (error: string | z.core.$ZodErrorMap, ...path: string[]) => ({
   error,
   path,
   when: ({ value }: { value: unknown }) => typeof value === 'object' && value !== null,
@@ -44,7 +49,7 @@ const isBefore = (one: unknown, other: unknown): boolean => {
   return !start || !end || compareInstants(start, end) < 0;
 };
 const isOrdered = ({ from, to }: { from?: unknown; to?: unknown }): boolean => isBefore(from, to);
-const afterFrom = expected('an instant after "from"', 'to');
+const afterFrom = expected(coded('end_before_start', 'an instant after "from"'), 'to');
 
 const isEmpty = (list: unknown): boolean => !Array.isArray(list) || list.length === 0;
 
@@ -93,7 +98,7 @@ const newInputSchema = (version: 1 | 2 | 3) => {
   const requirement = z.strictObject({
     group: id,
     min: z.union([z.int().min(1), z.literal('all'), z.literal('majority')], {
-      error: 'an integer >= 1, "all" or "majority"',
+      error: coded('signer_count', 'an integer >= 1, "all" or "majority"'),
     }),
     by: second(z.enum(['heads', 'weight'])),
     /** Whether only the holders of the rule's power of attorney (`under`) can fill it. */
@@ -114,7 +119,7 @@ const newInputSchema = (version: 1 | 2 | 3) => {
     })
     .refine(
       ({ requires = [], mandatory = [] }) => [requires, mandatory].flat().length > 0,
-      expected('"requires" or "mandatory"'),
+      expected(coded('signers_required', '"requires" or "mandatory"')),
     );
 
   const kinds = `"value_limit"${version >= 2 ? ' or "period_limit"' : ''} or "validity" or "suspended" or "other"`;
@@ -181,7 +186,7 @@ const newInputSchema = (version: 1 | 2 | 3) => {
     )
     .refine(
       ({ to, extension }) => isBefore(to, extension?.to),
-      expected('an instant after the end of the term', 'extension', 'to'),
+      expected(coded('extension_before_term_end', 'an instant after the end of the term'), 'extension', 'to'),
     );
 
   /** The acts to which a rule or restriction applies. */
@@ -200,7 +205,7 @@ const newInputSchema = (version: 1 | 2 | 3) => {
     band: z
       .strictObject({ minCents: cents.nullable().optional(), maxCents: cents.nullable().optional() })
       .refine(({ minCents, maxCents }) => minCents == null || maxCents == null || minCents < maxCents, {
-        error: 'minCents < maxCents',
+        error: coded('amount_range', 'minCents < maxCents'),
       })
       .optional(),
   };

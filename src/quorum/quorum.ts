@@ -38,7 +38,7 @@ export {
   parseGroupId,
 } from './ids.ts';
 export { isDocumentNumber } from './input/document-number.ts';
-export { parseInput } from './input/parse.ts';
+export { checkInput, parseInput } from './input/parse.ts';
 export { joinCombinations } from './join-combinations.ts';
 export { actClassesOf } from './lint/acts.ts';
 export { lintRules } from './lint/lint.ts';

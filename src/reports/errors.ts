@@ -1,4 +1,5 @@
 import { ExpectedError } from '../platform/cli/errors.ts';
+import type { ViolationCode } from '../shared/wording/violations/violations.ts';
 
 /**
  * The requester may not have this report. The message names the missing right and reveals nothing about the
@@ -15,10 +16,12 @@ export class ReportDeniedError extends ExpectedError {
 export class ReportQueryError extends ExpectedError {
   /** The table that the requester may not read, if that is the cause. */
   readonly table: string | undefined;
+  readonly mistake: ViolationCode | undefined;
 
-  constructor(message: string, table?: string) {
+  constructor(message: string, table?: string, mistake?: ViolationCode) {
     super(message, 1);
     this.name = 'ReportQueryError';
     this.table = table;
+    this.mistake = mistake;
   }
 }

@@ -12,7 +12,7 @@
     retention: Arquivos por REPORT_KEEP_HOURS, pedidos por 1 ano, agendamentos até o fim ou a exclusão
   tables:
     relatorios:
-      redacted: finalidade pedido visao avisar nome_arquivo mensagem_falha
+      redacted: finalidade pedido visao avisar nome_arquivo mensagem_falha erro_consulta
       busy: status_relatorio = 'em_andamento'
       kept: cliente_id solicitante
       plain: relatorio_id origem impressao_digital status_relatorio motivo_falha repetido_por hash_sha256 tipo_conteudo objeto

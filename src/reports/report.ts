@@ -78,7 +78,8 @@ export const reportColumns = `relatorio_id AS id, cliente_id AS "clientId", soli
   finalidade AS purpose, pedido AS request, visao AS viewer, avisar AS notify, ${statusSql} AS status,
   CASE WHEN motivo_falha IS NOT NULL
     THEN json_strip_nulls(json_build_object(
-      'reason', motivo_falha, 'message', coalesce(mensagem_falha, ''), 'table', tabela_negada)) END AS failure,
+      'reason', motivo_falha, 'message', coalesce(mensagem_falha, ''), 'table', tabela_negada,
+      'code', erro_consulta->'code', 'params', erro_consulta->'params')) END AS failure,
   execucao::float8 AS execution, tentativas AS attempts, repetido_por AS "retriedBy",
   CASE WHEN linhas IS NOT NULL THEN json_build_object('rows', linhas, 'expectedRows', linhas)
     WHEN status_relatorio = 'em_andamento' THEN (

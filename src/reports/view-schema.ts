@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { noticesSchema } from '../lake/lake.ts';
 import { resolvedQuerySchema } from '../queries/queries.ts';
+import { violationCodeShape } from '../shared/schema-violations.ts';
 
 // Response schemas of the report routes.
 
@@ -114,6 +115,7 @@ export const reportSchema = z
           'query_invalid',
         ]),
         message: z.string(),
+        ...violationCodeShape,
         table: z
           .string()
           .optional()

@@ -1,4 +1,4 @@
-import { translateViolation } from '../../../src/shared/wording/violations/violations.ts';
+import { translateViolation, type ViolationCode } from '../../../src/shared/wording/violations/violations.ts';
 
 /** A mistake in a form: the field's JSON pointer in the request, and what to tell the user, in Portuguese. */
 export type Violation = { readonly pointer: string; readonly text: string };
@@ -11,7 +11,7 @@ export const violationOf = (received: FieldViolation): Violation => ({
   text: translateViolation(received),
 });
 
-type ProblemFields = {
+type ProblemFields = ViolationCode & {
   type: string;
   status: number;
   title: string;
@@ -39,6 +39,8 @@ export class ApiProblem extends Error {
   readonly reason: string | undefined;
   readonly otherOrder: string | null | undefined;
   readonly table: string | undefined;
+  readonly code: ViolationCode['code'];
+  readonly params: ViolationCode['params'];
   readonly violations: readonly Violation[];
   readonly requestId: string | undefined;
   readonly retryAfter: number | undefined;
@@ -51,6 +53,8 @@ export class ApiProblem extends Error {
     reason,
     otherOrder,
     table,
+    code,
+    params,
     violations,
     requestId,
     retryAfter,
@@ -63,6 +67,8 @@ export class ApiProblem extends Error {
     this.reason = reason;
     this.otherOrder = otherOrder;
     this.table = table;
+    this.code = code;
+    this.params = params;
     this.violations = violations ?? [];
     this.requestId = requestId;
     this.retryAfter = retryAfter;
@@ -95,6 +101,8 @@ export const problemOf = async (response: Response): Promise<ApiProblem> => {
     reason: textIn(body.reason),
     otherOrder: body.otherOrder === null ? null : textIn(body.otherOrder),
     table: textIn(body.table),
+    code: textIn(body.code),
+    params: Object(body.params),
     violations: Array.isArray(body.violations)
       ? body.violations.filter(isViolation).map(violationOf)
       : undefined,

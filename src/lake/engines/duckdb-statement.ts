@@ -3,6 +3,7 @@ import { parse as parseJson, stringify as stringifyJson } from 'lossless-json';
 import { withPivotLists } from '../../platform/duckdb/pivot.ts';
 import { quoteText } from '../../platform/duckdb/session.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { type CodedViolation, violation } from '../../shared/wording/violations/violations.ts';
 import { typedDate } from '../../shared/written/date.ts';
 import { instantAt } from '../../shared/zones.ts';
 import { QueryError } from './engine.ts';
@@ -95,7 +96,7 @@ export const parseStatement = async (
   let pivot: ReturnType<typeof withPivotLists>;
   const tree = await serialize(connection, sql).catch((error: unknown) => {
     // The text that runs then differs from the one that is checked, so this is only for the terminal's user.
-    pivot = localFiles && messageOf(error) === unlistedPivot ? withPivotLists(sql) : undefined;
+    pivot = localFiles && messageOf(error) === unlistedPivot.message ? withPivotLists(sql) : undefined;
     return pivot ? serialize(connection, pivot.sql) : Promise.reject(error);
   });
 
@@ -141,10 +142,9 @@ const valueFor = ({ identifier }: Node, named: readonly NamedValue[]): NamedValu
   );
 };
 
-const unlistedPivot =
-  'this PIVOT needs its values listed, as in PIVOT t ON ano IN (2025, 2026) USING sum(valor)';
+const unlistedPivot = violation('pivot_values_required');
 
-const notAQuery = (sql: string): string => {
+const notAQuery = (sql: string): CodedViolation => {
   const verb = /^\s*([a-z]+)/im.exec(sql)?.[1]?.toLowerCase() ?? '';
   const advice = new Map([
     [
@@ -159,7 +159,8 @@ const notAQuery = (sql: string): string => {
   ]).get(verb);
   if (!advice && /\bpivot\b/i.test(sql)) return unlistedPivot;
 
-  return `expected a query (SELECT, WITH, VALUES, DESCRIBE or SUMMARIZE), found another statement; the lake is read-only here${advice ? `. ${advice}` : ''}`;
+  const refusal = violation('not_a_query');
+  return advice ? { ...refusal, message: `${refusal.message}. ${advice}` } : refusal;
 };
 
 /**
@@ -195,7 +196,7 @@ const serialize = async (connection: DuckDBConnection, sql: string): Promise<Nod
     throw new QueryError(`${text(tree.error_message)}${position(tree.position, sql)}`);
   }
   const count = Array.isArray(tree.statements) ? tree.statements.length : 0;
-  if (count !== 1) throw new QueryError(`expected one statement, found ${count}`);
+  if (count !== 1) throw new QueryError(violation('statement_count', { found: count }));
   return tree;
 };
 
@@ -260,16 +261,18 @@ const toTravel = (clause: Node, timeZone: string): TimeTravel => {
 
 const checkFunction = (node: Node): void => {
   const name = lower(node.function_name);
-  if (deniedFunctions.has(name)) throw new QueryError(`the function ${name} is not allowed in lake queries`);
+  if (deniedFunctions.has(name)) throw new QueryError(violation('function_not_allowed', { name }));
 };
 
 const checkTableFunction = (node: Node, localFiles: boolean): void => {
   const name = isNode(node.function) ? lower(node.function.function_name) : '';
   if (tableFunctions.has(name) || (localFiles && fileFunctions.has(name))) return;
-  throw new QueryError(
-    `the table function ${name || '(unnamed)'} is not allowed: queries can read only lake tables ` +
+  throw new QueryError({
+    ...violation('function_not_allowed', { name }),
+    message:
+      `the table function ${name || '(unnamed)'} is not allowed: queries can read only lake tables ` +
       `(besides ${[...tableFunctions].join(', ')})`,
-  );
+  });
 };
 
 /**

@@ -1,6 +1,7 @@
 import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Store } from '../../platform/store/store.ts';
 import type { QueryNotice } from '../../shared/wording/query-notices.ts';
+import type { CodedViolation, ViolationCode } from '../../shared/wording/violations/violations.ts';
 import type { Guard } from './guard.ts';
 import type { NamedValue } from './named-values.ts';
 
@@ -126,15 +127,19 @@ export class QueryError extends ExpectedError {
   readonly fault: 'query' | 'engine';
   /** The table that the reader may not read, if that is the cause. */
   readonly table: string | undefined;
+  /** The `code` and `params` of a mistake that Lastro itself found in the SQL. */
+  readonly mistake: ViolationCode | undefined;
 
   constructor(
-    message: string,
+    reason: string | CodedViolation,
     { cause, fault = 'query', table }: { cause?: unknown; fault?: 'query' | 'engine'; table?: string } = {},
   ) {
+    const { message, ...mistake } = typeof reason === 'string' ? { message: reason } : reason;
     super(message, fault === 'query' ? 2 : 1, cause === undefined ? {} : { cause });
     this.name = 'QueryError';
     this.fault = fault;
     this.table = table;
+    this.mistake = 'code' in mistake ? mistake : undefined;
   }
 }
 

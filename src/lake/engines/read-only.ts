@@ -26,7 +26,8 @@ export const readOnly = (sql: string, { guard }: Pick<QueryOptions, 'guard'> = {
   }
   const word = /^[a-z]+/i.exec(rest)?.[0].toUpperCase() ?? '';
   if (readers.has(word)) return text;
-  throw new QueryError(
-    `expected a query (${[...readers].join(', ')}), found ${word === '' ? 'none' : word}; the lake is read-only here`,
-  );
+  throw new QueryError({
+    code: 'not_a_query',
+    message: `expected a query (${[...readers].join(', ')}), found ${word === '' ? 'none' : word}; the lake is read-only here`,
+  });
 };

@@ -1,3 +1,4 @@
+import { violation } from '../../shared/wording/violations/violations.ts';
 import { lower } from './duckdb-statement.ts';
 import { QueryError } from './engine.ts';
 
@@ -17,9 +18,8 @@ export const resolveTable = (
   const [found] = matches;
   if (found !== undefined && matches.length === 1) return found;
   if (matches.length > 1) {
-    throw new QueryError(`table ${asked} is ambiguous: use one of ${matches.join(', ')}`);
+    throw new QueryError(violation('table_ambiguous', { name: asked, matches }));
   }
-  const near = names.filter((full) => lower(full).endsWith(`.${lower(table)}`)).slice(0, 3);
-  const hint = near.length > 0 ? `did you mean ${near.join(', ')}?` : '`lastro tables` lists the tables';
-  throw new QueryError(`table ${asked} not found; ${hint}`);
+  const similar = names.filter((full) => lower(full).endsWith(`.${lower(table)}`)).slice(0, 3);
+  throw new QueryError(violation('table_unknown', { name: asked, similar }));
 };

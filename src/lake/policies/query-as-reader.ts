@@ -94,7 +94,7 @@ const problemOf = (error: unknown): unknown => {
   if (error instanceof QueryTimeoutError) return new Problem('too-much-work', error.message);
   if (!(error instanceof QueryError)) return error;
   if (error.fault === 'query')
-    return new Problem('query-invalid', error.message, { members: { table: error.table } });
+    return new Problem('query-invalid', error.message, { members: { table: error.table, ...error.mistake } });
   return /^out of memory/i.test(error.message)
     ? new Problem('too-much-work', 'The query exceeded the memory limit. Add filters or use fewer groups.')
     : error;

@@ -1,4 +1,4 @@
-import { parseInput } from '../../quorum/quorum.ts';
+import { checkInput } from '../../quorum/quorum.ts';
 import { isCompoundOf, roleId } from '../../shared/wording/roles.ts';
 import { type ViolationDetail, violation } from '../../shared/wording/violations/violations.ts';
 import { centsOf } from './fields.ts';
@@ -325,13 +325,9 @@ const checkSigners = (
 
 const compiledIssues = (company: Company): RecordViolation[] => {
   const mandate = mandateOf({ content: company, version: 1 });
-  const parsed = parseInput(caseOf(mandate, '2000-01-01T00:00:00Z', openIds()));
-  const refused = (parsed.ok ? [] : parsed.violations).map(({ pointer, message }): RecordViolation => {
-    const path = originAt(mandate, pointer);
-    return pointer.endsWith('/counting')
-      ? { path, code: 'counting_with_company', message }
-      : { path, message };
-  });
+  const refused = checkInput(caseOf(mandate, '2000-01-01T00:00:00Z', openIds())).map(
+    ({ pointer, ...detail }): RecordViolation => ({ path: originAt(mandate, pointer), ...detail }),
+  );
   const facts = mandate.facts.map(({ id }) => id).filter((id) => !isQuestion(id));
   // Skip this check for a company without rules: its approvals may be meant for the rules of a partner
   // system.

@@ -2,7 +2,7 @@ import { type CompanyPowers, type Representative, withPersonIds } from '../../pa
 import { yieldAfter } from '../../platform/event-loop.ts';
 import type { FieldViolation } from '../../platform/http/problem.ts';
 import type { Fact, Reservation } from '../../quorum/contract.ts';
-import { namesIn, parseInput } from '../../quorum/quorum.ts';
+import { checkInput, namesIn } from '../../quorum/quorum.ts';
 import { isCnpj } from '../../shared/cpf-cnpj.ts';
 import type { Act, PartialRequest } from './request.ts';
 
@@ -121,7 +121,7 @@ const violationsOf = async (
     })),
     ...(await yieldAfter(() => withPersonIds(powers, idOf))),
   };
-  const parsed = await yieldAfter(() => parseInput(input));
+  const violations = await yieldAfter(() => checkInput(input));
   const people = entry.people ?? [];
   const strangers = people.flatMap(({ id }, index) =>
     representatives.some(({ document }) => document === id) &&
@@ -134,11 +134,11 @@ const violationsOf = async (
           },
         ],
   );
-  const refused = (parsed.ok ? [] : parsed.violations).flatMap(({ pointer, message }): FieldViolation[] => {
+  const refused = violations.flatMap(({ pointer, ...detail }): FieldViolation[] => {
     const [, index, rest] = /^\/people\/(\d+)(\/reservations.*)$/.exec(pointer) ?? [];
-    if (rest === undefined) return /^\/(groups|rules|facts)/.test(pointer) ? [{ pointer, message }] : [];
+    if (rest === undefined) return /^\/(groups|rules|facts)/.test(pointer) ? [{ pointer, ...detail }] : [];
     const { document } = representatives[Number(index)] ?? {};
-    return [{ pointer: `/people/${people.findIndex(({ id }) => id === document)}${rest}`, message }];
+    return [{ pointer: `/people/${people.findIndex(({ id }) => id === document)}${rest}`, ...detail }];
   });
   return [...strangers, ...refused];
 };

@@ -1,6 +1,6 @@
 import type { FieldViolation } from '../../platform/http/problem.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
-import { parseInput } from '../../quorum/quorum.ts';
+import { checkInput } from '../../quorum/quorum.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { violation } from '../../shared/wording/violations/violations.ts';
 import { aboutFact, aboutRule, aboutTerm, hashOf } from '../decide/review/about.ts';
@@ -205,15 +205,13 @@ const unreadable = (
     input,
     bound.filter((settlement) => settlement.party === party),
   );
-  const parsed = parseInput(settled);
-  if (parsed.ok) return [];
-  return parsed.violations.map(({ pointer, message }) => {
+  return checkInput(settled).map(({ pointer, ...detail }) => {
     const [, place, rest = ''] = /^\/rules\/(\d+)(\/.*)?$/.exec(pointer) ?? [];
     const rule = place === undefined ? undefined : settled.rules[Number(place)];
     const index = bound.findIndex(
       (settlement) =>
         settlement.kind === 'rule' && settlement.party === party && settlement.rule === rule?.id,
     );
-    return { pointer: index < 0 ? '/settlements' : `/settlements/${index}${rest}`, message };
+    return { pointer: index < 0 ? '/settlements' : `/settlements/${index}${rest}`, ...detail };
   });
 };

@@ -87,7 +87,7 @@ export const presentationPtBr = {
       approval: (people: readonly string[]) =>
         `Aprovação exigida${people.length > 0 ? ` de ${all(people)}` : ''}`,
       special_clause: (people: readonly string[]) =>
-        `Cláusula especial${people.length > 0 ? ` para ${all(people)}` : ''}`,
+        `Exigência${people.length > 0 ? ` para ${all(people)}` : ''}`,
       clause_in_words: (_people: readonly string[]) => 'Cláusula em texto',
       granted_acts: (people: readonly string[]) => `Limite da procuração de ${all(people)}`,
     },

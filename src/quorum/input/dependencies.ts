@@ -41,7 +41,12 @@ export const checkRestrictions = (
   }
   for (const { value, index } of recordsOf(input.restrictions)) {
     if (typeof value.for === 'string' && !companies.includes(value.for))
-      refuse(`/restrictions/${index}/for`, 'the id of a company among people', show(value.for));
+      refuse(
+        `/restrictions/${index}/for`,
+        'the id of a company among people',
+        show(value.for),
+        'company_not_listed',
+      );
     for (const way of recordsOf(value.metBy))
       check(way.value.needs, 'facts', `/restrictions/${index}/metBy/${way.index}/needs`);
   }
@@ -75,7 +80,12 @@ const checkFacts = ({ rules, refuse }: Context, facts: ReadonlySet<string>): voi
       if (typeof fact !== 'string') return;
       const isKnown = facts.has(fact);
       if (!isKnown || seen.has(fact))
-        refuse(`${pointer}/${i}`, 'the id of one of facts', isKnown ? `${show(fact)} again` : show(fact));
+        refuse(
+          `${pointer}/${i}`,
+          'the id of one of facts',
+          isKnown ? `${show(fact)} again` : show(fact),
+          isKnown ? 'repeated' : undefined,
+        );
       seen.add(fact);
     });
   };
@@ -108,9 +118,15 @@ const checkGrants = ({ input, refuse }: Context): void => {
   }
   const circular = endless(sources);
   for (const { key, source, pointer } of places) {
-    if (!sources.has(source)) refuse(pointer, 'the group and the person of a membership', source);
+    if (!sources.has(source))
+      refuse(pointer, 'the group and the person of a membership', source, 'person_not_listed');
     else if (circular.has(key))
-      refuse(pointer, 'grants that do not depend on themselves', 'a circle or more than 100 in a row');
+      refuse(
+        pointer,
+        'grants that do not depend on themselves',
+        'a circle or more than 100 in a row',
+        'delegator_cycle',
+      );
   }
 };
 
@@ -126,7 +142,7 @@ const checkWeights = ({ input, rules, refuse }: Context): void => {
         const { by, group } = requirement.value;
         if (by !== 'weight' || !unweighted.has(group)) continue;
         const place = `${pointer}/requires/${requirement.index}/by`;
-        refuse(place, `a weight for every member of group ${show(group)}`, 'one without');
+        refuse(place, `a weight for every member of group ${show(group)}`, 'one without', 'weights_required');
       }
     }
   }
@@ -136,13 +152,19 @@ const checkCompanies = (context: Context): void => {
   const { input, rules, companies, refuse } = context;
   const refuseCompanies = (named: unknown, pointer: string): void =>
     asList(named).forEach((one, i) => {
-      if (companies.has(one)) refuse(`${pointer}/${i}`, 'a natural person', `company ${show(one)}`);
+      if (companies.has(one))
+        refuse(`${pointer}/${i}`, 'a natural person', `company ${show(one)}`, 'individual_required');
     });
   refuseCompanies(input.signed, '/signed');
   for (const rule of rules) {
     const { value, index } = rule;
     if (typeof value.for === 'string' && !companies.has(value.for))
-      refuse(`/rules/${index}/for`, 'the id of a company among people', show(value.for));
+      refuse(
+        `/rules/${index}/for`,
+        'the id of a company among people',
+        show(value.for),
+        'company_not_listed',
+      );
     for (const alternative of alternativesOf(rule)) {
       const { counting, mandatory, mandatoryCounts, notTogether } = alternative.value;
       if (mandatoryCounts === true) refuseCompanies(mandatory, `${alternative.pointer}/mandatory`);
@@ -150,7 +172,12 @@ const checkCompanies = (context: Context): void => {
         refuseCompanies(pair, `${alternative.pointer}/notTogether/${i}`);
       });
       if (counting === 'cumulative' && companies.size > 0)
-        refuse(`${alternative.pointer}/counting`, '"distinct" in a case with a company', '"cumulative"');
+        refuse(
+          `${alternative.pointer}/counting`,
+          '"distinct" in a case with a company',
+          '"cumulative"',
+          'counting_with_company',
+        );
     }
   }
   checkCircles(context);
@@ -185,7 +212,7 @@ const checkCircles = ({ input, rules, companies, refuse }: Context): void => {
   for (const { value, index } of rules) {
     if (typeof value.for !== 'string' || !circular.has(value.for)) continue;
     const found = `a circle through ${show(value.for)}`;
-    refuse(`/rules/${index}/for`, 'companies that do not represent one another', found);
+    refuse(`/rules/${index}/for`, 'companies that do not represent one another', found, 'represents_itself');
   }
 };
 

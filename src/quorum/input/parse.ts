@@ -1,10 +1,21 @@
 import { readJsonText } from '../../shared/json-text.ts';
+import type { ViolationDetail } from '../../shared/wording/violations/violations.ts';
 import type { QuorumInput, Violation } from '../contract.ts';
 import { checkReferences } from './references.ts';
 import { checkShape } from './shape.ts';
 import { checkValues } from './values.ts';
 
 export type ParsedInput = { ok: true; input: QuorumInput } | { ok: false; violations: Violation[] };
+
+/** Returns the violations of a quorum input, with a code for each mistake that a form can make. */
+export const checkInput = (value: unknown): (Violation & ViolationDetail)[] => {
+  const violations: (Violation & ViolationDetail)[] = [];
+  if (!checkValues(value, violations)) return violations;
+
+  checkShape(value, violations);
+  checkReferences(value, violations);
+  return violations;
+};
 
 /**
  * Parses and validates a quorum input, from JSON text or from an already parsed value (in which duplicate
@@ -21,9 +32,8 @@ export const parseInput = (source: unknown): ParsedInput => {
     value = read.value;
     violations.push(...read.violations);
   }
-  if (!checkValues(value, violations)) return { ok: false, violations };
-  checkShape(value, violations);
-  checkReferences(value, violations);
+  for (const { pointer, message } of checkInput(value)) violations.push({ pointer, message });
+
   // Every field has just been validated, so the cast to QuorumInput is safe.
   return violations.length === 0 ? { ok: true, input: value as QuorumInput } : { ok: false, violations };
 };

@@ -12,8 +12,8 @@ import { asList, asRecord, type Fields, type Refuse, show } from './values.ts';
 export const checkReferences = (value: unknown, violations: Violation[]): void => {
   const input = asRecord(value);
   if (!input) return;
-  const refuse: Refuse = (pointer, expected, found) => {
-    violations.push({ pointer, message: `expected ${expected}, found ${found}` });
+  const refuse: Refuse = (pointer, expected, found, code) => {
+    violations.push({ pointer, message: `expected ${expected}, found ${found}`, ...(code && { code }) });
   };
   const people = collectIds(input.people, '/people', refuse);
   const groups = collectIds(input.groups, '/groups', refuse);
@@ -55,7 +55,7 @@ const collectIds = (items: unknown, pointer: string, refuse: Refuse): Set<string
   asList(items).forEach((item, i) => {
     const id = asRecord(item)?.id;
     if (typeof id !== 'string') return;
-    if (ids.has(id)) refuse(`${pointer}/${i}/id`, 'a new id', `${show(id)} again`);
+    if (ids.has(id)) refuse(`${pointer}/${i}/id`, 'a new id', `${show(id)} again`, 'repeated');
     ids.add(id);
   });
   return ids;
@@ -64,7 +64,7 @@ const collectIds = (items: unknown, pointer: string, refuse: Refuse): Set<string
 const refuseRepeats = (items: unknown, pointer: string, refuse: Refuse): void => {
   const seen = new Set<unknown>();
   asList(items).forEach((item, i) => {
-    if (seen.has(item)) refuse(`${pointer}/${i}`, 'no repeats', `${show(item)} again`);
+    if (seen.has(item)) refuse(`${pointer}/${i}`, 'no repeats', `${show(item)} again`, 'repeated');
     seen.add(item);
   });
 };
@@ -74,7 +74,7 @@ const isKnown = (person: unknown, { people }: References): boolean =>
 
 const checkPerson = (person: unknown, pointer: string, references: References): void => {
   if (typeof person !== 'string' || references.people.has(person)) return;
-  references.refuse(pointer, 'the id of one of people', show(person));
+  references.refuse(pointer, 'the id of one of people', show(person), 'person_not_listed');
 };
 
 const checkPeople = (people: readonly unknown[], pointer: string, references: References): void => {
@@ -89,7 +89,12 @@ const checkAlternative = (value: unknown, pointer: string, references: Reference
   asList(alternative.requires).forEach((requirement, i) => {
     const group = asRecord(requirement)?.group;
     if (typeof group !== 'string' || references.groups.has(group)) return;
-    references.refuse(`${pointer}/requires/${i}/group`, 'the id of one of groups', show(group));
+    references.refuse(
+      `${pointer}/requires/${i}/group`,
+      'the id of one of groups',
+      show(group),
+      'role_required',
+    );
   });
   refuseRepeats(alternative.mandatory, `${pointer}/mandatory`, references.refuse);
   checkPeople(asList(alternative.mandatory), `${pointer}/mandatory`, references);
@@ -102,7 +107,12 @@ const checkAlternative = (value: unknown, pointer: string, references: Reference
     checkPeople(pair, `${pointer}/notTogether/${i}`, references);
   }
   if (alternative.excludesRequester === true && !references.hasRequester)
-    references.refuse(`${pointer}/excludesRequester`, 'a requester in the input for true', 'none');
+    references.refuse(
+      `${pointer}/excludesRequester`,
+      'a requester in the input for true',
+      'none',
+      'requester_required',
+    );
 };
 
 const checkMembers = (members: readonly unknown[], pointer: string, references: References): void => {
@@ -124,7 +134,12 @@ const checkMembers = (members: readonly unknown[], pointer: string, references: 
     spansByPerson.set(person, others);
     if (!span || addSpan(others, span)) return;
     const found = `another of ${show(person)} at the same time`;
-    references.refuse(`${pointer}/${index}`, 'memberships of one person that do not overlap', found);
+    references.refuse(
+      `${pointer}/${index}`,
+      'memberships of one person that do not overlap',
+      found,
+      'terms_overlap',
+    );
   });
 };
 

@@ -1,6 +1,7 @@
 import type { z } from 'zod';
 import { expectedBy } from '../../shared/expected.ts';
 import { formatPointer, valueAt } from '../../shared/json-pointer.ts';
+import { detailOf, withCode } from '../../shared/schema-violations.ts';
 import { quorumInputSchema, type Violation, version1InputSchema, version2InputSchema } from '../contract.ts';
 import { asRecord, show } from './values.ts';
 
@@ -30,7 +31,7 @@ export const checkShape = (value: unknown, violations: Violation[]): void => {
     // An earlier check of the whole input has already reported numbers beyond 2^53 - 1.
     if (typeof found === 'number' && Math.abs(found) > Number.MAX_SAFE_INTEGER) continue;
     const message = `expected ${issue.message}, found ${show(found)}`;
-    violations.push({ pointer: formatPointer(issue.path), message });
+    violations.push({ pointer: formatPointer(issue.path), ...detailOf(issue), message });
   }
 };
 
@@ -40,7 +41,9 @@ export const checkShape = (value: unknown, violations: Violation[]): void => {
  */
 const issuesOf = (schema: z.ZodType, value: unknown): z.core.$ZodIssue[] | undefined => {
   try {
-    return schema.safeParse(value, { error: expectedBy }).error?.issues ?? [];
+    return (
+      schema.safeParse(value, { error: (issue) => withCode(issue, expectedBy(issue)) }).error?.issues ?? []
+    );
   } catch (error) {
     if (error instanceof RangeError) return undefined;
     throw error;

@@ -1,5 +1,6 @@
 import { formatPointer } from '../../shared/json-pointer.ts';
 import { MAX_DEPTH } from '../../shared/json-text.ts';
+import type { PlainCode } from '../../shared/wording/violations/violations.ts';
 import type { Violation } from '../contract.ts';
 import { isDocumentNumber } from './document-number.ts';
 
@@ -56,8 +57,8 @@ export const asRecord = (value: unknown): Fields | undefined =>
 /** Returns the value if it is an array, otherwise an empty one; the shape check reports the wrong type. */
 export const asList = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
-/** Reports a violation: where, what was expected there, and what was found. */
-export type Refuse = (pointer: string, expected: string, found: string) => void;
+/** Reports a violation: where, what was expected there, and what was found. A mistake that a form can make has a code. */
+export type Refuse = (pointer: string, expected: string, found: string, code?: PlainCode) => void;
 
 /** Formats a value briefly for an error message. Never prints a CPF or CNPJ, since messages are logged. */
 export const show = (value: unknown): string => {

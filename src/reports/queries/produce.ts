@@ -93,8 +93,15 @@ const write = ({ format, options }: ReportRequest, sheets: readonly Sheet[]): Pr
 /** Makes an error that is the query's own a final failure. Other errors are retried. */
 const failureOf = (name: string, error: unknown): unknown => {
   if (!(error instanceof QueryError)) return error;
-  if (error.fault === 'query')
-    return new ReportQueryError(maskText(`${name}: ${error.message}`).slice(0, 2_000), error.table);
+  if (error.fault === 'query') {
+    const message = maskText(`${name}: ${error.message}`).slice(0, 2_000);
+    // The params repeat parts of the message, so they are stored only if nothing of it was masked or cut.
+    return new ReportQueryError(
+      message,
+      error.table,
+      message.endsWith(error.message) ? error.mistake : undefined,
+    );
+  }
 
   return /^out of memory/i.test(error.message)
     ? new ReportTooLargeError(`${name} exceeded the memory limit. Add filters or use fewer groups.`)

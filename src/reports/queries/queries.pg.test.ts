@@ -208,6 +208,17 @@ describe("a query's report", () => {
     });
   });
 
+  it('has the code of a mistake in its SQL, unless the params would hold a CPF', async () => {
+    const failureOf = async (table: string) =>
+      (await produce(tokens.colleague, { sql: `FROM loja."${table}"` })).failure;
+
+    expect(await failureOf('nada')).toMatchObject({ code: 'table_unknown', params: { name: 'loja.nada' } });
+    expect(await failureOf('900.000.301-63')).toEqual({
+      reason: 'query_invalid',
+      message: expect.stringContaining('***'),
+    });
+  });
+
   it('raises no alert for a mistake in its SQL', async () => {
     const { reportId, failure } = await produce(tokens.colleague, { sql: 'SELECT nada FROM loja.metas' });
     const metrics = new Registry();

@@ -308,7 +308,7 @@ const finalFailure = (report: Report, error: unknown): ReportFailure | null => {
   if (error instanceof FinalFailure) return error.failure;
   if (error instanceof ReportDeniedError) return { reason: 'not_allowed', message: error.message };
   if (error instanceof ReportQueryError)
-    return { reason: 'query_invalid', message: error.message, table: error.table };
+    return { reason: 'query_invalid', message: error.message, table: error.table, ...error.mistake };
   if (error instanceof ReportTooLargeError) return { reason: 'too_large', message: error.message };
   if (report.attempts < maxAttempts) return null;
   return {

@@ -24,7 +24,7 @@ export type Ending =
 const endSql = `
   UPDATE relatorios SET status_relatorio = $3, motivo_falha = $4, mensagem_falha = $5, objeto = $6, linhas = $7,
     bytes = $8, hash_sha256 = $9, tipo_conteudo = $10, snapshot_id = $11,
-    expira_em = $12, terminado_em = $13, cobertura = $14, leituras = $15, tabela_negada = $16
+    expira_em = $12, terminado_em = $13, cobertura = $14, leituras = $15, tabela_negada = $16, erro_consulta = $17
   WHERE relatorio_id = $1 AND execucao = $2 AND status_relatorio IN ('na_fila', 'em_andamento') RETURNING ${reportColumns}`;
 
 /**
@@ -57,6 +57,7 @@ export const endReport = async (
     file ? JSON.stringify(file.coverage) : null,
     file?.reads ? JSON.stringify(file.reads) : null,
     failure?.table ?? null,
+    failure?.code ? JSON.stringify({ code: failure.code, params: failure.params }) : null,
   ]);
   const [report] = rows;
   if (!report) return null;

@@ -79,7 +79,7 @@ const useRun = ({ sql, parameters, timeZone }: EditedQuery) => {
     problem,
     answer,
     sent,
-    error: problem && sent === sql ? errorRange(sql, problem.detail) : undefined,
+    error: problem && sent === sql ? errorRange(sql, problem) : undefined,
   };
 };
 

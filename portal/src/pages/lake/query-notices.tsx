@@ -21,7 +21,7 @@ type ProblemProps = { problem: ApiProblem; sql?: string; tables?: readonly strin
 export const QueryProblem = ({ problem, sql = '', tables, retry }: ProblemProps) => {
   if (problem.table) return <ClosedTable table={problem.table} />;
 
-  const words = sqlErrorWords(problem.detail);
+  const words = sqlErrorWords(problem);
   if (!words)
     return (
       <ProblemNotice problem={problem} retry={retry}>
@@ -29,7 +29,7 @@ export const QueryProblem = ({ problem, sql = '', tables, retry }: ProblemProps)
       </ProblemNotice>
     );
 
-  const hint = sqlHint(sql, problem.detail, tables);
+  const hint = sqlHint(sql, problem, tables);
   return (
     <Notice tone="bad" title={words.title}>
       {hint && <p>{hint}</p>}

@@ -1,4 +1,10 @@
-/** The usual errors of a query, in Portuguese. DuckDB gives no codes, so they are recognised by their text. */
+import {
+  isCode,
+  translateViolation,
+  type ViolationCode,
+} from '../../../../src/shared/wording/violations/violations.ts';
+
+/** DuckDB's usual errors, in Portuguese. It gives no codes, so they are recognised by their text. */
 const translations: [pattern: RegExp, words: string][] = [
   [/syntax error at end of input/, 'A consulta está incompleta'],
   [/syntax error at or near "(.*)"/, 'Erro de escrita perto de “$1”'],
@@ -7,8 +13,6 @@ const translations: [pattern: RegExp, words: string][] = [
   [/Column "(.*?)" does not exist on \w+ side of join/, 'A coluna “$1” não está nas duas tabelas da junção'],
   [/Ambiguous reference to column name "(.*?)"/, 'Mais de uma tabela tem a coluna “$1”. Escreva tabela.$1'],
   [/Referenced table "(.*?)" not found/, 'A tabela “$1” não está no FROM'],
-  [/table (\S+) not found/, 'A tabela “$1” não existe'],
-  [/table (\S+) is ambiguous: use one of (.*)/, 'Há mais de uma tabela “$1”: $2'],
   [/column "?(.*?)"? must appear in the GROUP BY/, 'Falta agrupar por “$1”. Acrescente GROUP BY ALL'],
   [/WHERE clause cannot contain aggregates/, 'Somas e contagens são filtradas com HAVING, e não com WHERE'],
   [/Function with name (\S+) does not exist/, 'A função “$1” não existe'],
@@ -25,13 +29,6 @@ const translations: [pattern: RegExp, words: string][] = [
     /Could not convert string ['"](.*?)['"] to/,
     'Não foi possível converter o texto “$1”. TRY_CAST o deixa sem valor',
   ],
-  [
-    /PIVOT needs its values listed/,
-    'Liste os valores do PIVOT, como em PIVOT t ON ano IN (2025, 2026) USING sum(valor)',
-  ],
-  [/expected one statement/, 'Execute uma consulta de cada vez'],
-  [/the lake is read-only here/, 'Aqui os dados só são lidos. Comece com SELECT ou WITH'],
-  [/function (\S+) is not allowed/, 'A função “$1” não é permitida aqui'],
 ];
 
 export type SqlErrorWords = {
@@ -41,13 +38,24 @@ export type SqlErrorWords = {
   readonly suggestion: string | undefined;
 };
 
-export const sqlErrorWords = (detail: string): SqlErrorWords | undefined => {
-  const [, candidate, table] =
-    /(?:Candidate bindings:|Did you mean)[: ]*"(.*?)"|did you mean (.*)\?/.exec(detail) ?? [];
+/** Why a query failed. The mistakes that Lastro itself finds have a code. */
+export type SqlFailure = { readonly message: string } & ViolationCode;
 
+export const sqlErrorWords = (failure: SqlFailure): SqlErrorWords | undefined => {
+  const { message, code = '', params = {} } = failure;
+  if (isCode(code)) {
+    const { name, similar }: { name?: string; similar?: string[] } = params;
+    return {
+      title: translateViolation(failure),
+      subject: name,
+      suggestion: similar?.join(', ') || undefined,
+    };
+  }
+
+  const [, suggestion] = /(?:Candidate bindings:|Did you mean)[: ]*"(.*?)"/.exec(message) ?? [];
   for (const [pattern, words] of translations) {
-    const [found, subject] = pattern.exec(detail) ?? [];
-    if (found) return { title: found.replace(pattern, words), subject, suggestion: candidate ?? table };
+    const [found, subject] = pattern.exec(message) ?? [];
+    if (found) return { title: found.replace(pattern, words), subject, suggestion };
   }
   return undefined;
 };
@@ -72,9 +80,9 @@ const statedOffset = (sql: string, detail: string): number | undefined => {
 export type Range = { readonly from: number; readonly to: number };
 
 /** Returns the word of a query that an error points to, or its last word if the query ended too soon. */
-export const errorRange = (sql: string, detail: string): Range | undefined => {
-  const subject = sqlErrorWords(detail)?.subject;
-  const offset = statedOffset(sql, detail) ?? (subject ? sql.indexOf(subject) : -1);
+export const errorRange = (sql: string, failure: SqlFailure): Range | undefined => {
+  const subject = sqlErrorWords(failure)?.subject;
+  const offset = statedOffset(sql, failure.message) ?? (subject ? sql.indexOf(subject) : -1);
   if (offset < 0) return undefined;
 
   const words = [...sql.matchAll(/[\p{L}\d_.$]+|\S/gu)].map(({ index, 0: word }) => ({

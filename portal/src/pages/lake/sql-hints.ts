@@ -1,4 +1,4 @@
-import { errorRange, sqlErrorWords } from './sql-errors.ts';
+import { errorRange, type SqlFailure, sqlErrorWords } from './sql-errors.ts';
 
 /** Marks the place of the error in a query's text. */
 const here = '‸';
@@ -24,20 +24,24 @@ const habits: [pattern: RegExp, hint: string][] = [
 ];
 
 /** Returns a table whose name extends the missing one, or the reverse, as a plural does. */
-const similarTable = (detail: string, tables: readonly string[]): string | undefined => {
-  const missing = /^table (\S+) not found/.exec(detail)?.[1]?.toLowerCase();
+const similarTable = ({ code, params }: SqlFailure, tables: readonly string[]): string | undefined => {
+  const missing = code === 'table_unknown' ? String(params?.name).toLowerCase() : undefined;
   return missing && tables.find((table) => table.includes(missing) || missing.includes(table));
 };
 
 /** Says how to correct a failed query. `tables` are those that the reader may see. */
-export const sqlHint = (sql: string, detail: string, tables: readonly string[] = []): string | undefined => {
-  const at = errorRange(sql, detail)?.from;
+export const sqlHint = (
+  sql: string,
+  failure: SqlFailure,
+  tables: readonly string[] = [],
+): string | undefined => {
+  const at = errorRange(sql, failure)?.from;
   const marked = at === undefined ? '' : sql.slice(0, at) + here + sql.slice(at);
   for (const [pattern, hint] of habits) {
     const [found] = pattern.exec(marked) ?? [];
     if (found) return found.replace(pattern, hint);
   }
 
-  const name = sqlErrorWords(detail)?.suggestion ?? similarTable(detail, tables);
+  const name = sqlErrorWords(failure)?.suggestion ?? similarTable(failure, tables);
   return name && `O nome mais parecido é “${name}”.`;
 };

@@ -114,7 +114,7 @@ const Delivery = ({ placed }: { placed: Report }) => {
         title={isReady ? `Baixado, com ${counted(report.rows ?? 0, 'linha', 'linhas')}` : word}
       >
         {report.failure ? (
-          <pre>{sqlErrorWords(report.failure.message)?.title ?? report.failure.message}</pre>
+          <pre>{sqlErrorWords(report.failure)?.title ?? report.failure.message}</pre>
         ) : (
           <p>
             {isReady ? 'O arquivo também fica em ' : 'Você pode fechar: o arquivo fica em '}

@@ -94,7 +94,7 @@ const Standing = ({ report }: { report: Report }) => {
               'Erro',
               report.request.query &&
                 report.failure &&
-                (sqlErrorWords(report.failure.message)?.title ?? report.failure.message),
+                (sqlErrorWords(report.failure)?.title ?? report.failure.message),
             ],
             ['Finalidade', report.purpose],
             ['Pedido', instantInWords(report.createdAt)],

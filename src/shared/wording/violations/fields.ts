@@ -44,6 +44,7 @@ export const fieldViolations = {
     pt: 'O texto tem caracteres que não podem ser gravados.',
   },
   required: { en: 'required', pt: 'Preencha este campo.' },
+  repeated: { en: 'expected no repeats', pt: 'Há um item repetido. Deixe só um.' },
   invalid: { en: 'expected another value', pt: 'Este valor não é aceito aqui.' },
   number: { en: 'expected a number', pt: 'Escreva só o número, como 1.250,50.' },
   integer: { en: 'expected an integer', pt: 'Escreva um número inteiro.' },

@@ -138,6 +138,19 @@ export const mandateViolations = {
     en: 'expected "distinct" in a case with a company',
     pt: 'Com uma pessoa jurídica entre os representantes, cada pessoa vale por um só cargo.',
   },
+  delegator_cycle: {
+    en: 'expected grants that do not depend on themselves',
+    pt: 'Quem substabelece não pode ter recebido os poderes do próprio substabelecido.',
+  },
+  individual_required: { en: 'expected a natural person', pt: 'Esta condição só vale para pessoas físicas.' },
+  weights_required: {
+    en: 'expected a weight for every member of the group',
+    pt: 'Para contar pelo capital, faltam as quotas de alguém deste cargo.',
+  },
+  requester_required: {
+    en: 'expected a requester',
+    pt: 'A regra exclui quem solicita, e a ordem não diz quem solicitou.',
+  },
   pair_of_people: {
     en: 'expected two different people from this list of people',
     pt: 'Escolha duas pessoas diferentes.',

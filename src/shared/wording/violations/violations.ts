@@ -2,15 +2,22 @@ import type { Language, Template } from './entry.ts';
 import { fieldViolations } from './fields.ts';
 import { mandateViolations } from './mandates.ts';
 import { orderViolations } from './orders.ts';
+import { queryViolations } from './queries.ts';
 import { reportViolations } from './reports.ts';
 
 /** Every violation code, with the API's English and the portal's Portuguese. Clients rely on the codes. */
-const catalogue = { ...fieldViolations, ...orderViolations, ...mandateViolations, ...reportViolations };
+const catalogue = {
+  ...fieldViolations,
+  ...orderViolations,
+  ...mandateViolations,
+  ...reportViolations,
+  ...queryViolations,
+};
 
 type Catalogue = typeof catalogue;
 type Code = keyof Catalogue;
 type Arguments<C extends Code> = Catalogue[C] extends Template<infer Params> ? [params: Params] : [];
-type PlainCode = { [C in Code]: Arguments<C> extends [] ? C : never }[Code];
+export type PlainCode = { [C in Code]: Arguments<C> extends [] ? C : never }[Code];
 type CodeWithParams = { [C in Code]: { code: C; params: Arguments<C>[0] } }[Exclude<Code, PlainCode>];
 
 /** A mistake of a known kind. Its message is the catalogue's, or a more specific one. */
@@ -19,7 +26,10 @@ export type CodedViolation = { message: string } & ({ code: PlainCode } | CodeWi
 /** What is wrong with a value. A mistake that only a program can make needs no code. */
 export type ViolationDetail = CodedViolation | { message: string; code?: undefined };
 
-const isCode = (code: string): code is Code => Object.hasOwn(catalogue, code);
+/** A code with its values, as it is stored or received. */
+export type ViolationCode = { code?: string | undefined; params?: Record<string, unknown> | undefined };
+
+export const isCode = (code: string): code is Code => Object.hasOwn(catalogue, code);
 
 const sentenceOf = (language: Language, code: Code, params: unknown): string => {
   const sentence = catalogue[code][language];
