@@ -43,7 +43,7 @@ try {
     await desk.db.query('DELETE FROM mandate_drafts');
     const page = await browser.newPage({ ...look, storageState });
     await page.goto(form);
-    const input = page.locator('.paper-drop input[type=file]');
+    const input = page.locator('[class*=paperDrop] input[type=file]');
     await input.waitFor({ state: 'attached' });
 
     const start = performance.now();
@@ -53,7 +53,10 @@ try {
       times.push(performance.now() - start);
     };
     // A page gets its text layer once it is drawn.
-    await Promise.all([shown('.paper-text span', firstPage), shown('input[value*="/0001-"]', suggestions)]);
+    await Promise.all([
+      shown('[class*=paperText] span', firstPage),
+      shown('input[value*="/0001-"]', suggestions),
+    ]);
     await page.close();
   }
 

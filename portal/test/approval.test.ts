@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { MandatePreview } from '../../src/client/openapi.ts';
 import { signerLines } from '../src/pages/companies/words/acts.ts';
 import { sortFindings } from '../src/pages/companies/words/findings.ts';
-import { effectNotes } from '../src/pages/companies/words/headline.ts';
+import { effectNotes, titleOf } from '../src/pages/companies/words/headline.ts';
 
 const names = { loan: 'Contratar crédito', aval: 'Prestar aval' };
 
@@ -55,4 +55,14 @@ it('says that programs must change when a record is converted', () => {
 
   expect(notesOn({ signers: [] })).toEqual([expect.stringContaining('arquivos e programas')]);
   expect(notesOn(null)).toEqual([]);
+});
+
+it.each([
+  ['needs_review', 'Um revisor dirá quem assina'],
+  ['nobody', 'Ninguém ganha'],
+])('headlines a new company whose acts have the outcome %s', (outcome, title) => {
+  const unchanged = { gains: [], loses: [], losesCosigner: [], departures: [], acts: [], isWhole: true };
+  const preview = { ...unchanged, comparedWith: 'nothing', signing: [{ outcome }] };
+
+  expect(titleOf(preview as unknown as MandatePreview)).toContain(title);
 });

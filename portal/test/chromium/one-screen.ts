@@ -156,6 +156,50 @@ const conversionTests = (): void => {
   });
 };
 
+const earlierDraftTests = (): void => {
+  it('sends a draft of 0.6.0 with its template and its answers', { tags: ['long'] }, async () => {
+    const row = (values: object) => ({ id: 1, values, opened: [], edited: Object.keys(values) });
+    const company = row({
+      name: 'Olaria Antiga Ltda',
+      cnpj: cnpjNumber(88),
+      instruments: [
+        row({ id: 'cs', kind: 'contrato_social', guarantees: 'forbidden', realEstate: 'silent' }),
+      ],
+      people: [row({ name: 'Alice Prado', cpf: cpfNumber(872), role: 'diretor', instrument: 'cs' })],
+      rules: [
+        row({
+          kind: 'isoladamente-exceto',
+          power: ['*'],
+          instrument: 'cs',
+          'with/administradores': 'diretor',
+          'with/excecoes': ['open_account'],
+        }),
+      ],
+    });
+    const content = {
+      form: { company, version: 0, kind: '' },
+      reason: 'Cadastro inicial.',
+      proof: '',
+      files: {},
+    };
+    await page.route('**/drafts/empresa-nova', (route) => route.fulfill({ json: { content } }), { times: 1 });
+
+    await as('Ana Moreira', '/empresas/nova');
+    await step('Cláusulas');
+    await line(/isoladamente.*administradores: diretor/).waitFor();
+    await step('Conferir');
+    await approve(await send());
+
+    await go(`/empresas/${cnpjNumber(88)}`);
+    for (const text of [
+      /administradores: diretor/,
+      /garantia.*Ninguém assina/,
+      /imóvel.*Autorização dos sócios/,
+    ])
+      await line(text).waitFor();
+  });
+};
+
 export const oneScreenTests = (): void => {
   it('takes a contract to approval with no warning, and shows its company and attorney on one screen', async () => {
     await enterArticles();
@@ -165,6 +209,9 @@ export const oneScreenTests = (): void => {
     await page.getByLabel('Valor', { exact: true }).fill('300.000,00');
     await page.getByText('Sem o valor').waitFor({ state: 'detached' });
     await verdict(/^Caio Menezes Portela, isoladamente; ou dois entre/).waitFor();
+    expect
+      .soft(await page.getByRole('region', { name: 'Resultado' }).locator('p').textContent())
+      .toMatch(/^Cláusula [^·]+ · Procuração de [^·]+$/);
     await line(/^Caio.*mais 43 dias/).waitFor();
     expect.soft(await inaccessible()).toEqual([]);
     await showOnLaptop('portal-company');
@@ -208,5 +255,14 @@ export const oneScreenTests = (): void => {
     expect(await page.getByRole('button', { name: /^Editar/ }).count()).toBe(0);
   });
 
+  it("has no accessibility violations on a company's other tabs", { tags: ['long'] }, async () => {
+    await openWithSigners(87, ceiling);
+    for (const name of ['Documentos', 'Ordens', 'Histórico']) {
+      await tab(name);
+      expect.soft(await inaccessible()).toEqual([]);
+    }
+  });
+
   conversionTests();
+  earlierDraftTests();
 };

@@ -13,6 +13,7 @@ import { readStoredCatalog } from '../store/records.ts';
 import { namesOf, tooSlow } from './company.ts';
 import { momentOf, readRecordsAt } from './reading.ts';
 import { mergedRow, readingSchema } from './schema.ts';
+import { sourcesOf, sourcesSchema } from './signer-sources.ts';
 
 export const signersQuery = z.strictObject({
   power: key,
@@ -27,6 +28,7 @@ export const signersQuery = z.strictObject({
 
 export const signersSchema = mergedRow.pick({ outcome: true, combinations: true, subjectTo: true }).extend({
   isWhole: z.boolean().describe('false: `combinations` is shortened.'),
+  sources: sourcesSchema,
   isOpenAmount: z.boolean().describe('The act has an amount and none was given, so it exceeds every limit.'),
   powers: z
     .array(z.object({ key: z.string(), name: z.string() }))
@@ -40,6 +42,7 @@ export const signersExample: Signers = {
   combinations: [['Helena Prado']],
   subjectTo: [],
   isWhole: true,
+  sources: ['cláusula 6ª'],
   isOpenAmount: false,
   powers: [{ key: 'sign_credit_contract', name: 'Contratar operação de crédito' }],
 };
@@ -73,7 +76,7 @@ export const readSigners = async (
     powers: powers.map((one) => ({ key: one.key, name: one.name })),
   };
   if (records.own.content.active === false)
-    return { ...about, outcome: 'nobody', combinations: [], subjectTo: [], isWhole: true };
+    return { ...about, outcome: 'nobody', combinations: [], subjectTo: [], sources: [], isWhole: true };
 
   const mandate = mandateOf(records.own, records.holdings, records.implied);
   const idOf = openIds();
@@ -84,14 +87,16 @@ export const readSigners = async (
       approvals: source.approvals,
     };
   };
+  const own = actOf(asked.power, mandate);
   const further = keys.slice(1).map((power) => actOf(power, withDebtor(mandate, 'self')));
-  const found = await analyse(caller, 'jointSigners', { ...actOf(asked.power, mandate), further });
+  const found = await analyse(caller, 'jointSigners', { ...own, further });
   if (!found) throw tooSlow();
 
   const { named } = namesOf([mandate], idOf);
   return {
     ...about,
     ...found,
+    sources: [...new Set([own, ...further].flatMap(({ input }) => sourcesOf(mandate, input, found)))],
     combinations: named(found.combinations),
     subjectTo: found.subjectTo.map((one) => ({ ...one, combinations: named(one.combinations) })),
   };

@@ -155,3 +155,26 @@ test('erasure keeps a person whom a require names, and erasing a grantor gives t
   expect((await erase('X')).kept).toEqual([]);
   await expectAnswers(cnpj, { account: 'A+B' });
 });
+
+test('the answer to who signs cites the clauses that apply, and the procuração of an attorney who signs', async () => {
+  const record = company(
+    [director('A'), director('B'), attorney('P', 'p')],
+    [
+      { power: '*', allow: [{ diretor: 1 }], delegable: true, clause: '6ª' },
+      { power: '*', above: '100.00', require: [{ diretor: 2 }], clause: '7ª' },
+      { power: 'sign_guarantee', forbid: true, clause: 'art. 8' },
+    ],
+    paper('p', { issued: '2020-01-01', grantedBy: [cpfOf('A')], powers: ['sign_credit_contract'] }),
+  );
+  const path = `/v1/mandates/companies/${await store(record, 4)}/signers`;
+  const as = await desk.token('*', 'mandates:read');
+  const sources = async (query: string) =>
+    (await desk.call<{ sources: string[] }>('GET', `${path}?power=${query}`, { as })).body.sources;
+
+  expect(await sources('sign_credit_contract&amountCents=1')).toEqual([
+    'cláusula 6ª',
+    'Procuração de 01/01/2020',
+  ]);
+  expect(await sources('sign_credit_contract')).toEqual(['cláusula 6ª', 'cláusula 7ª']);
+  expect(await sources('sign_guarantee')).toEqual(['art. 8']);
+});

@@ -26,7 +26,6 @@ import { CompanyLink, companiesLink } from './links.tsx';
 import { RecordDetails, RecordPreview } from './preview.tsx';
 import { CorrectButton } from './rejected.tsx';
 import { sortFindings } from './words/findings.ts';
-import './companies.css';
 
 const route = getRouteApi('/empresas/alteracoes/$changeId');
 

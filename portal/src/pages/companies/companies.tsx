@@ -17,7 +17,6 @@ import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { CompanyLink, PersonLink, useIsClient } from './links.tsx';
 import { UnstoredCompanies } from './unstored.tsx';
-import './companies.css';
 
 type Found = ResponseOf<'POST /v1/mandates/search'>;
 

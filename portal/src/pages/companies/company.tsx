@@ -1,5 +1,6 @@
 import { getRouteApi, Link } from '@tanstack/react-router';
 import type { CompanyMandate, OrderSummary } from '../../../../src/client/openapi.ts';
+import { money } from '../../../../src/shared/wording/formats.ts';
 import type { Names } from '../../../../src/shared/wording/mandates.ts';
 import { date, day, document, isoDay, shortInstant } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
@@ -28,8 +29,6 @@ import { asStored, readingOf, readings, StatementButton } from './statement.tsx'
 import { Summary } from './summary.tsx';
 import { WhoSigns } from './who-signs.tsx';
 import { namesWith } from './words/phrases.ts';
-import './companies.css';
-import { money } from '../../../../src/shared/wording/formats.ts';
 
 const route = getRouteApi('/empresas/$cnpj');
 

@@ -3,6 +3,7 @@ import { instrumentName, type Names } from '../../../../src/shared/wording/manda
 import { Section } from '../../parts/section.tsx';
 import { Table } from '../../parts/table.tsx';
 import { upperFirst } from '../../words/words.ts';
+import classes from './companies.module.css';
 import { EntryTerm } from './entry-state.tsx';
 import { documentAddress } from './links.tsx';
 import { EditLink, FormLink } from './proposal/links.tsx';
@@ -51,7 +52,7 @@ export const Instruments = ({ view, names }: { view: CompanyMandate; names: Name
               <>
                 <EntryTerm state={view.states.instruments[index]} />
                 {view.states.instruments[index]?.state !== 'revoked' && (
-                  <div className="entry-actions">
+                  <div className={classes.entryActions}>
                     <EditLink
                       cnpj={cnpj}
                       list="instruments"

@@ -13,7 +13,6 @@ import { upperFirst } from '../../words/words.ts';
 import { useDownload } from './download.ts';
 import { EntryTerm } from './entry-state.tsx';
 import { CompanyLink, companiesLink } from './links.tsx';
-import './companies.css';
 
 const CompanyPowers = ({ cnpj, name, isClosed, terms, acts, isWhole }: PersonPowers['companies'][number]) => (
   <Section title={name} aside={<CompanyLink cnpj={cnpj} name={document(cnpj)} />}>

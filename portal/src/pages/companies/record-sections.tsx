@@ -8,6 +8,7 @@ import { useChange } from '../../parts/action.ts';
 import { Confirm } from '../../parts/confirm.tsx';
 import { Section } from '../../parts/section.tsx';
 import { useDesk } from '../../session/session.tsx';
+import classes from './companies.module.css';
 import { EntryLines } from './entry-state.tsx';
 import { approvalWords } from './words/entries.ts';
 
@@ -33,7 +34,7 @@ export const Approvals = ({ view: { record, states, keptAnswers }, names }: Prop
   if (approvals.length + keptAnswers.length === 0) return null;
   return (
     <Section title="Aprovações registradas">
-      <ul className="lines mandate-lines spread">
+      <ul className={`lines mandate-lines ${classes.spread}`}>
         <EntryLines words={approvals} states={states.approvals} />
         {keptAnswers.map(({ id, text, outcome, power, until, maxCents, contractId, reviewer }) => (
           <li key={id}>

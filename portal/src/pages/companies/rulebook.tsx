@@ -1,6 +1,7 @@
 import type { CompanyMandate } from '../../../../src/client/openapi.ts';
 import { and } from '../../../../src/shared/wording/mandates.ts';
 import { Section } from '../../parts/section.tsx';
+import classes from './companies.module.css';
 
 type Lists = NonNullable<CompanyMandate['rulebook']>;
 
@@ -20,7 +21,7 @@ export const Rulebook = ({ view: { rulebook } }: { view: Pick<CompanyMandate, 'r
   rulebook && (
     <Section title="Como o cadastro é lido">
       {lists.map(({ key, title, about, empty }) => (
-        <section key={key} className="rulebook" aria-label={title}>
+        <section key={key} className={classes.rulebook} aria-label={title}>
           <h3>
             {title} <span className="faint">{rulebook[key].length > 0 ? about : empty}</span>
           </h3>

@@ -15,7 +15,6 @@ import { useDesk } from '../../session/session.tsx';
 import { companiesLink } from './links.tsx';
 import { RecordDetails, RecordPreview } from './preview.tsx';
 import { type Choices, choicesQuery, Questions, Remarks, type Sheet } from './sheet-remarks.tsx';
-import './companies.css';
 
 /** Reads a spreadsheet of representatives into a proposed change. */
 export const SheetPage = () => {

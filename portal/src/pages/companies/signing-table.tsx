@@ -11,6 +11,7 @@ import { count } from '../../format.ts';
 import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { upperFirst } from '../../words/words.ts';
+import classes from './companies.module.css';
 import { combinationLines } from './words/combinations.ts';
 
 /** Lists signer combinations, any one of which is sufficient. */
@@ -68,7 +69,7 @@ export const SigningTable = ({ signing, names }: { signing: readonly MergedSigni
     label="Quem assina"
     items={signing.toSorted((one, other) => Number(one.powers !== null) - Number(other.powers !== null))}
     keyOf={({ powers, channels, products, amount }) => JSON.stringify([powers, channels, products, amount])}
-    className="mandate signing stacked"
+    className={`mandate ${classes.signing} stacked`}
     empty="Ninguém assina por esta empresa."
     columns={[
       { name: 'Ato', of: (row) => rowActWords(row, signing, names, 'Regra geral') },

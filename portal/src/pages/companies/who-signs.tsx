@@ -4,6 +4,7 @@ import { getRouteApi, Link } from '@tanstack/react-router';
 import { useEffect, useState } from 'react';
 import type { CompanyMandate, CompanySigners } from '../../../../src/client/openapi.ts';
 import { conditionWords, given, outcomeWords, sentence } from '../../../../src/shared/wording/mandates.ts';
+import { withFullStop } from '../../../../src/shared/written/sentence.ts';
 import { centsOf, isoDay } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { MoneyField, SelectField, TextField } from '../../parts/field.tsx';
@@ -23,8 +24,9 @@ const [loan, creditNote, mortgage] = ['sign_credit_contract', 'issue_credit_note
 /** More ways to sign than this are listed under the headline. */
 const maxInHeadline = 3;
 
-const Headline = ({ outcome, combinations, isWhole, isOpenAmount }: CompanySigners) => {
+const Headline = ({ outcome, combinations, isWhole, isOpenAmount, sources }: CompanySigners) => {
   const detail = given([
+    sources.length > 0 && withFullStop(sentence(sources, ' · ')),
     isOpenAmount && 'Sem o valor, vale a regra dos valores mais altos.',
     !isWhole && 'Há outras combinações.',
   ]).join(' ');

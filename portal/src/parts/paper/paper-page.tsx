@@ -1,6 +1,7 @@
 import { useElementSize, useIntersection, useMergedRef } from '@mantine/hooks';
 import { type CSSProperties, useEffect, useRef, useState } from 'react';
 import type { PageText } from './pages.ts';
+import styles from './paper.module.css';
 import type { Span } from './text.ts';
 import { loadPdfJs, type Opened } from './use-paper.ts';
 
@@ -66,7 +67,7 @@ const rangesOf = ({ starts }: PageText, elements: readonly HTMLElement[], { star
     return [range];
   });
 
-/** Tints passages with a highlight of paper.css. Returns a function that removes the tint. */
+/** Tints passages with a highlight of paper.module.css. Returns a function that removes the tint. */
 const tint = (name: string, ranges: readonly Range[]): (() => void) => {
   if (!('highlights' in CSS)) return () => {};
 
@@ -138,9 +139,9 @@ export const PaperPage = ({ opened, number, name, text, marks, target }: Props) 
     '--total-scale-factor': size ? width / size.width : 1,
   } as CSSProperties;
   return (
-    <div ref={ref} className="paper-page" style={style}>
+    <div ref={ref} className={styles.paperPage} style={style}>
       {isShown && <canvas ref={canvas} role="img" aria-label={`${name}, página ${number}`} />}
-      {isShown && <div ref={layer} className="paper-text" />}
+      {isShown && <div ref={layer} className={styles.paperText} />}
     </div>
   );
 };

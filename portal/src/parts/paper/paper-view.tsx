@@ -4,10 +4,10 @@ import { type KeyboardEvent, useMemo, useState } from 'react';
 import { counted } from '../../format.ts';
 import { Waiting } from '../waiting.tsx';
 import { maxPages, type Reading } from './pages.ts';
+import styles from './paper.module.css';
 import { PaperPage } from './paper-page.tsx';
 import { findAll, type Span } from './text.ts';
 import type { Paper } from './use-paper.ts';
-import './paper.css';
 
 const Search = ({ reading, reveal }: { reading: Reading; reveal: Paper['reveal'] }) => {
   const [{ wanted, matches, at }, setSearch] = useState({ wanted: '', matches: [] as Span[], at: 0 });
@@ -65,8 +65,8 @@ export const PaperView = ({ paper }: { paper: Paper }) => {
   const remark = remarkOn(paper);
   const pages = typeof opened === 'object' && 'pdf' in opened ? opened.pdf.numPages : 1;
   return (
-    <div key={source.key} className="paper-view">
-      <div className="paper-tools">
+    <div key={source.key} className={styles.paperView}>
+      <div className={styles.paperTools}>
         <a href={source.address} download className="cut">
           {source.name}
         </a>
@@ -79,7 +79,7 @@ export const PaperView = ({ paper }: { paper: Paper }) => {
       {remark && <p className="soft">{remark}</p>}
       {typeof opened === 'object' && (
         <section
-          className={isZoomed ? 'paper zoomed' : 'paper'}
+          className={isZoomed ? `${styles.paper} ${styles.zoomed}` : styles.paper}
           // biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls has to be reachable
           tabIndex={0}
           aria-label="Páginas do documento"

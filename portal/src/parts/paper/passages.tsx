@@ -3,13 +3,19 @@ import { type ReactNode, useState } from 'react';
 import { clauseWords } from '../../../../src/shared/wording/mandates.ts';
 import { count } from '../../format.ts';
 import { upperFirst } from '../../words/words.ts';
+import styles from './paper.module.css';
 import { type Sentence, signingFirst, topicNames } from './sentences.ts';
 import type { Span } from './text.ts';
 import type { Paper } from './use-paper.ts';
 
 /** A value or sentence of the paper. A click shows where it stands. */
 export const Passage = ({ paper, at, children }: { paper: Paper; at: Span; children: ReactNode }) => (
-  <button type="button" className="passage" title="Mostrar no documento" onClick={() => paper.reveal(at)}>
+  <button
+    type="button"
+    className={styles.passage}
+    title="Mostrar no documento"
+    onClick={() => paper.reveal(at)}
+  >
     {children}
   </button>
 );

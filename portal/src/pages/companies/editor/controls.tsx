@@ -12,6 +12,7 @@ import {
 } from '../../../parts/field.tsx';
 import type { PaperText } from '../../../parts/paper/text.ts';
 import { StateWord } from '../../../parts/state.tsx';
+import classes from '../companies.module.css';
 import {
   bundleSeparator,
   type Choices,
@@ -111,7 +112,7 @@ const Several = ({
 }) => {
   const shown = values.length > 0 ? values : [''];
   return (
-    <div className="several">
+    <div className={classes.several}>
       {shown.map((value, index) => (
         <Pick
           // biome-ignore lint/suspicious/noArrayIndexKey: the selects are positions, and never move
@@ -159,8 +160,8 @@ export const DocumentField = (field: Omit<Picked, 'options'>) => {
     choose(uploaded);
   }, [uploaded]);
   return (
-    <div className="stack wide">
-      <div className="document-field">
+    <div className={`stack ${classes.wide}`}>
+      <div className={classes.documentField}>
         <Pick {...field} options={choices.documents} empty="Nenhum" onChange={choose} />
         {sending.button}
         {field.value !== '' && (

@@ -5,6 +5,7 @@ import type { Body } from '../../../api/client.ts';
 import { useApiQuery } from '../../../parts/api-query.ts';
 import { Notice } from '../../../parts/notice.tsx';
 import { ProblemNotice } from '../../../parts/problem-notice.tsx';
+import classes from '../companies.module.css';
 import { CompanyLink } from '../links.tsx';
 import { Impact, Remarks } from '../preview.tsx';
 import { SigningTable } from '../signing-table.tsx';
@@ -32,7 +33,7 @@ export const DraftSigning = ({ company, label }: { company: MandateCompany; labe
   if (error && error.type !== 'validation-failed') return <ProblemNotice problem={error} retry={refetch} />;
   if (error || !data) return <p className="soft">Preencha o CNPJ, as pessoas e as cláusulas.</p>;
   return (
-    <section className="draft-signing" aria-label={label}>
+    <section className={classes.draftSigning} aria-label={label}>
       <SigningTable signing={data.mergedSigning} names={data.names} />
       {!data.isWhole && <p className="faint">As regras são extensas demais para listar todos os atos.</p>}
     </section>

@@ -3,6 +3,7 @@ import { isCpf } from '../../../../../src/shared/wording/check-digits.ts';
 import { plainDocument } from '../../../format.ts';
 import { useApiQuery } from '../../../parts/api-query.ts';
 import { StateWord } from '../../../parts/state.tsx';
+import classes from '../companies.module.css';
 import { type Row, textIn, withValue } from './rows.ts';
 
 /** Offers the name that the bank has for a typed CPF, and says where signature requests will go. */
@@ -18,7 +19,7 @@ export const KnownPerson = ({ row, onChange }: { row: Row; onChange: (row: Row) 
   if (typed === name && !usesStoredAddress) return null;
 
   return (
-    <div className="wide known-person" role="status">
+    <div className={`${classes.wide} ${classes.knownPerson}`} role="status">
       {typed !== name && (
         <p>
           <StateWord tone={typed === '' ? 'off' : 'warn'}>Este CPF já está cadastrado como {name}.</StateWord>{' '}

@@ -3,6 +3,7 @@ import { useContext } from 'react';
 import { AddButton, RemoveButton } from '../../../parts/buttons.tsx';
 import { fieldId, Violations } from '../../../parts/field.tsx';
 import { nextId } from '../../../parts/next-id.ts';
+import classes from '../companies.module.css';
 import { Control, useEditing } from './controls.tsx';
 import { isMissingFrom } from './in-paper.ts';
 import { KnownPerson } from './known-person.tsx';
@@ -22,13 +23,13 @@ const wide: readonly Field['control'][] = ['long', 'flag', 'document', 'list'];
 export const RowFields = ({ fields, row, place, onChange }: RowProps) => {
   const { choices, texts, doubted } = useEditing();
   return (
-    <div className="record-fields">
+    <div className={classes.recordFields}>
       {fieldsFor(fields, row).shown.map((field) => {
         const { name, rows, control, isWide } = field;
         const change = (value: Row['values'][string]): void => onChange(edit(row, field, value, choices));
         const pointer = `${place}/${name}`;
         return (
-          <div key={name} className={isWide || wide.includes(control) ? 'wide' : undefined}>
+          <div key={name} className={isWide || wide.includes(control) ? classes.wide : undefined}>
             {rows ? (
               <List {...rows} rows={rowsIn(row.values, name)} place={pointer} onChange={change} />
             ) : (
@@ -109,8 +110,8 @@ export const RowBox = ({
 }) => {
   const id = fieldId(props.place);
   return (
-    <fieldset id={id} className={`record-box ${className}`} aria-labelledby={`${id}-nome`}>
-      <div className="record-head">
+    <fieldset id={id} className={`${classes.recordBox} ${className}`} aria-labelledby={`${id}-nome`}>
+      <div className={classes.recordHead}>
         <strong id={`${id}-nome`}>{title}</strong>
         <small />
         <MoreFields {...props} of={title} />
@@ -130,12 +131,12 @@ const List = ({
   place,
   onChange,
 }: NonNullable<Field['rows']> & { rows: readonly Row[]; place: string; onChange: (rows: Row[]) => void }) => (
-  <div className="record-list">
+  <div className={classes.recordList}>
     {rows.map((row, index) => (
       <RowBox
         key={row.id}
         title={`${one} ${index + 1}`}
-        className="nested"
+        className={classes.nested}
         fields={fields}
         row={row}
         place={`${place}/${index}`}

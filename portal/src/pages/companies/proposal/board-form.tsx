@@ -4,6 +4,7 @@ import type { Violation } from '../../../api/problem.ts';
 import { fieldsOf, SelectField, TextField } from '../../../parts/field.tsx';
 import { Section } from '../../../parts/section.tsx';
 import type { Saved } from '../../../session/saved-drafts.tsx';
+import classes from '../companies.module.css';
 import { Clauses } from '../editor/clauses.tsx';
 import { addInstrument, formOf, recordPointer, withInstrument } from '../editor/company-form.ts';
 import { sourceIndexOf } from '../editor/conversion.ts';
@@ -59,7 +60,7 @@ const Officers = ({ board: { officers, kind }, record, onChange }: Part) => {
 
   return (
     <Section title="Quem está no cargo" aside={reelectAll}>
-      <div className="record-fields">
+      <div className={classes.recordFields}>
         {officers.map(({ index, outcome }, position) => (
           <div key={index}>
             <SelectField
@@ -84,7 +85,7 @@ const Term = ({ board, onChange }: Omit<Part, 'record'>) => {
   const field = fieldsOf(board, onChange, '/board');
   return (
     <Section title="Mandato de quem entra ou é reeleito">
-      <div className="record-fields">
+      <div className={classes.recordFields}>
         <div>
           <TextField
             label="A partir de"

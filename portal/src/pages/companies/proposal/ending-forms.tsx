@@ -10,6 +10,7 @@ import { SelectField, SwitchField, TextField } from '../../../parts/field.tsx';
 import { Notice } from '../../../parts/notice.tsx';
 import type { Saved } from '../../../session/saved-drafts.tsx';
 import { useClauseNames } from '../clause-names.ts';
+import classes from '../companies.module.css';
 import { choicesOf, freeInstrumentId, recordPointer } from '../editor/company-form.ts';
 import { useDraftView } from '../editor/draft-signing.tsx';
 import { instrumentFields, personFields } from '../editor/entry-fields.ts';
@@ -132,7 +133,7 @@ export const RevocationPage = ({ view, list, index, saved, rejected }: Props) =>
       lead={rejected && <RejectionNotice change={rejected} />}
       effects={<Ended view={view} target={target} record={record} />}
     >
-      <div className="stack entry-form">
+      <div className={`stack ${classes.entryForm}`}>
         {posts.length > 1 && (
           <SelectField
             label="O que é revogado"
@@ -233,8 +234,8 @@ export const ReplacementPage = ({ view, index, saved }: Omit<Props, 'list' | 're
         </>
       }
     >
-      <div className="stack entry-form">
-        <div className="record-head">
+      <div className={`stack ${classes.entryForm}`}>
+        <div className={classes.recordHead}>
           <strong>Quem assume</strong>
           <small />
           <MoreFields {...own} of="Quem assume" />

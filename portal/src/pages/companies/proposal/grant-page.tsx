@@ -6,6 +6,7 @@ import { nextId } from '../../../parts/next-id.ts';
 import { Notice } from '../../../parts/notice.tsx';
 import type { Saved } from '../../../session/saved-drafts.tsx';
 import { useClauseNames } from '../clause-names.ts';
+import classes from '../companies.module.css';
 import { choicesOf, recordPointer } from '../editor/company-form.ts';
 import { grantorsNeededIn } from '../editor/grant-doubts.ts';
 import {
@@ -149,7 +150,7 @@ export const GrantPage = ({ view, previous, saved }: Props) => {
       }
       effects={<AddedRules view={view} record={record} />}
     >
-      <div className="stack entry-form">
+      <div className={`stack ${classes.entryForm}`}>
         {holders.map((row, index) => (
           <RowBox
             key={row.id}
@@ -164,7 +165,7 @@ export const GrantPage = ({ view, previous, saved }: Props) => {
         <div>
           <AddButton onClick={() => setHolders([...holders, anotherHolder(form)])}>Outorgado</AddButton>
         </div>
-        <div className="record-head">
+        <div className={classes.recordHead}>
           <strong>O que a procuração diz</strong>
           <small />
           <MoreFields {...paper} of="Procuração" />

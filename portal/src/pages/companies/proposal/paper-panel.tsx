@@ -6,6 +6,7 @@ import { Panel } from '../../../parts/page.tsx';
 import { PaperView } from '../../../parts/paper/paper-view.tsx';
 import { loadPdfJs } from '../../../parts/paper/use-paper.ts';
 import { ProblemNotice } from '../../../parts/problem-notice.tsx';
+import classes from '../companies.module.css';
 import type { Proposal } from './use-proposal.ts';
 import '../../../parts/signed-pdf/signed-pdf.css';
 
@@ -51,7 +52,7 @@ export const PaperPanel = <Form,>({
     <Panel label="Documento" foot={foot}>
       <fieldset
         aria-label="Anexar documento"
-        className={`pdf-drop paper-drop${paper.source ? '' : ' empty'}${isOver ? ' over' : ''}`}
+        className={`pdf-drop ${classes.paperDrop}${paper.source ? '' : ' empty'}${isOver ? ' over' : ''}`}
         onDragOver={hover(true)}
         onDragLeave={hover(false)}
         onDrop={drop}

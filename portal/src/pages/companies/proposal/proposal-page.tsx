@@ -21,7 +21,6 @@ import { CompanyLink, companiesLink } from '../links.tsx';
 import { PaperOffers, PaperSentences, type Takers } from './offers.tsx';
 import { PaperPanel } from './paper-panel.tsx';
 import type { Proposal } from './use-proposal.ts';
-import '../companies.css';
 
 type Props<State> = {
   proposal: Proposal<State>;

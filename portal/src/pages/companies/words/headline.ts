@@ -92,13 +92,15 @@ export const headlineOf = (effects: Effects): string => {
 };
 
 export const titleOf = (preview: MandatePreview): string => {
-  const { acts, isWhole, comparedWith } = preview;
+  const { acts, isWhole, comparedWith, signing = [] } = preview;
   if (headlineOf(preview)) return headlineOf(preview);
   if (acts.length > 0) return 'Mudam as combinações de assinatura';
   if (!isWhole) return 'A comparação ficou incompleta';
-  return comparedWith === 'nothing'
-    ? 'Ninguém ganha poder de assinar com este cadastro'
-    : 'Quem pode assinar não muda';
+  if (comparedWith !== 'nothing') return 'Quem pode assinar não muda';
+
+  return signing.some(({ outcome }) => outcome === 'needs_review')
+    ? 'Um revisor dirá quem assina, a cada ordem'
+    : 'Ninguém ganha poder de assinar com este cadastro';
 };
 
 /** The effects of a change that its headline does not name. */
