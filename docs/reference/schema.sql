@@ -958,6 +958,7 @@ CREATE TABLE mandate_drafts (
   redacted_at timestamp with time zone,
   PRIMARY KEY (owner, name)
 );
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_drafts AFTER INSERT OR UPDATE OF content ON mandate_drafts DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_drafted_clause(new.content)) EXECUTE FUNCTION forbid_rollback_before('85');
 
 CREATE TABLE mandate_subscriptions (
   client_id text NOT NULL,
@@ -1545,6 +1546,7 @@ CREATE TABLE relatorios (
   nome_arquivo text,
   leituras jsonb,
   tabela_negada text,
+  erro_consulta jsonb,
   PRIMARY KEY (relatorio_id),
   CHECK ((status_relatorio = 'falha'::text) = (motivo_falha IS NOT NULL)),
   CHECK (status_relatorio <> 'concluido'::text OR objeto IS NOT NULL AND hash_sha256 IS NOT NULL AND bytes IS NOT NULL AND expira_em IS NOT NULL AND linhas IS NOT NULL AND cobertura IS NOT NULL),
@@ -2450,6 +2452,14 @@ CREATE OR REPLACE FUNCTION public.has_confirmed_readings(records text)
  IMMUTABLE
 AS $function$
   SELECT records ~ '"confirmedReadings": ?\['
+$function$;
+
+CREATE OR REPLACE FUNCTION public.has_drafted_clause(content text)
+ RETURNS boolean
+ LANGUAGE sql
+ IMMUTABLE
+AS $function$
+  SELECT content ~ '"delegable":' AND content ~ '"kind": ?"(allow|require|approval|forbid|review)"'
 $function$;
 
 CREATE OR REPLACE FUNCTION public.has_model_field_after_0_5(declaration text)

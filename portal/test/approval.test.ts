@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { MandatePreview } from '../../src/client/openapi.ts';
 import { signerLines } from '../src/pages/companies/words/acts.ts';
 import { sortFindings } from '../src/pages/companies/words/findings.ts';
-import { effectNotes, titleOf } from '../src/pages/companies/words/headline.ts';
+import { effectNotes, headlineOf, titleOf } from '../src/pages/companies/words/headline.ts';
 
 const names = { loan: 'Contratar crédito', aval: 'Prestar aval' };
 
@@ -65,4 +65,24 @@ it.each([
   const preview = { ...unchanged, comparedWith: 'nothing', signing: [{ outcome }] };
 
   expect(titleOf(preview as unknown as MandatePreview)).toContain(title);
+});
+
+it('says who signs only after a review', () => {
+  const row = {
+    power: null,
+    channel: null,
+    product: null,
+    amount: null,
+    from: null,
+    ifApproved: false,
+    lost: [],
+  };
+  const acts = [
+    { ...row, gained: [['Ana']] },
+    { ...row, ifReviewed: true, gained: [['Ana', 'Rui']] },
+  ];
+
+  expect(headlineOf({ acts, gains: ['Ana', 'Rui'], loses: [], losesCosigner: [], departures: [] })).toBe(
+    'Ana ganha poder de assinar; Rui ganha poder de assinar só com revisão',
+  );
 });

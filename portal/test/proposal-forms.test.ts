@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { CompanyMandate, MandateCompany, MandatePreview } from '../../src/client/openapi.ts';
+import { checkEntry } from '../../src/mandates/model/check.ts';
 import type { Company } from '../../src/mandates/model/schema.ts';
 import { statesOf } from '../../src/mandates/view/ends.ts';
+import { decideUnhashed } from '../../src/quorum/quorum.ts';
+import { orderOf } from '../../test/mandates/clauses/cases.ts';
+import { director, inputFor } from '../../test/mandates/records.ts';
 import { ana, bia, caio, company, person } from '../../test/services/builders/sample-company.ts';
 import { entriesToRevoke, personRevoked } from '../src/pages/companies/editor/revocation.ts';
 import { type Board, boardOf, withBoard } from '../src/pages/companies/proposal/board.ts';
@@ -104,6 +108,29 @@ describe('a new board', () => {
     expect(statesAfter(record, '2028-06-01')).toEqual(['expired', 'revoked', 'expired', 'expired']);
     expect(record.people?.at(-1)).toMatchObject({ name: ana.name, upTo: '900.00' });
   });
+
+  it.each(['2026-06-01', '2026-06-10'])(
+    'a managing partner who leaves the office on %s can stay a partner',
+    (issued) => {
+      const before = {
+        ...stored,
+        instruments: [{ id: 'new', kind: 'contrato_social', issued }],
+        people: ['A', 'B'].map((name) => director(name, { role: 'sócio-administrador', weight: 50 })),
+        rules: [
+          { power: '*', allow: [{ administrador: 1 }] },
+          { power: 'sign_guarantee', require: [{ sócio: { weight: 'majority' } }] },
+        ],
+      } as MandateCompany;
+      const board = boardOf(viewOf(stored), 'alteracao', now);
+      const after = withBoard(before, { ...board, officers: [{ index: 1, outcome: 'staysPartner' }] });
+      const { entry, issues } = checkEntry('companies', JSON.parse(JSON.stringify(after)));
+      const signers = (act: string) =>
+        decideUnhashed(inputFor(entry?.content as Company, orderOf(act))).coalitions.minimal;
+
+      expect(issues).toEqual([]);
+      expect([signers('loan'), signers('aval')]).toEqual([[['A']], [['A', 'B']]]);
+    },
+  );
 
   it('an amendment ends the rules that it replaces on the day before', () => {
     const record = answered('alteracao', { rules: [{ index: 0, ends: true }] });

@@ -5,7 +5,7 @@ import { date } from '../../src/format.ts';
 import { furnitureArticles, inDays, minutesWithChair } from '../sample-papers.ts';
 import { approve } from './companies.ts';
 import { addClause, box, chooseSeveral, edit, fillClause, giveRole, line, step, tab } from './editor.ts';
-import { as, button, go, inaccessible, newPaper, page, showOnLaptop, verdict } from './fixture.ts';
+import { as, button, go, inaccessible, link, newPaper, page, showOnLaptop, verdict } from './fixture.ts';
 import { attach, countTypedFields, send } from './papers.ts';
 import { store } from './today.ts';
 
@@ -200,6 +200,54 @@ const earlierDraftTests = (): void => {
   });
 };
 
+const laterPaperTests = (): void => {
+  it('warns of a revoked attorney and asks who renews, and whether a partner stays', {
+    tags: ['long'],
+  }, async () => {
+    const [cnpj, partner, attorney] = [cnpjNumber(89), cpfNumber(875), cpfNumber(876)];
+    await store({
+      cnpj,
+      name: 'Granja Sol Ltda',
+      instruments: [
+        { id: 'p', kind: 'procuracao', powers: ['open_account'], revokedAt: `${inDays(-2)}T12:00:00-03:00` },
+      ],
+      people: [
+        { name: 'Davi Rocha', cpf: partner, role: 'sócio-administrador' },
+        { name: 'Solange Dias', cpf: attorney, role: 'procurador', instrument: 'p' },
+      ],
+      rules: [{ power: 'sign_credit_contract', allow: [{ administrador: 1, procurador: 1 }] }],
+    });
+    await as('Ana Moreira', `/empresas/${cnpj}`);
+    await newPaper('Procuração');
+    await box('Outorgado 1').getByLabel('Nome').fill('Solange Dias');
+    await box('Outorgado 1').getByLabel('CPF').fill(attorney);
+    await page.getByLabel('Data do documento').fill(date(inDays(-30)));
+    await page.getByLabel('Vale até').fill(date(inDays(43)));
+    await page.getByRole('switch', { name: 'Sem limite de valor' }).click();
+    await chooseSeveral('Poderes outorgados', ['sign_credit_contract']);
+    await page.getByLabel('Como assinam').selectOption('withOfficer');
+    await page.getByLabel('Junto com').selectOption('administrador');
+    await chooseSeveral('Quem outorgou', ['Davi Rocha']);
+    await page.getByText('teve os poderes revogados').waitFor();
+    expect.soft(await inaccessible()).toEqual([]);
+    await approve(await send());
+
+    await as('Ana Moreira', `/empresas/${cnpj}`);
+    await verdict('Davi Rocha e Solange Dias').waitFor();
+    await tab('Documentos');
+    await link(`Renovar Procuração de ${date(inDays(-30))}`).click();
+    await button('Enviar para aprovação').click();
+    await expect.poll(() => page.getByLabel('Quem outorgou').getAttribute('aria-invalid')).toBe('true');
+
+    await go(`/empresas/${cnpj}`);
+    await newPaper('Alteração contratual');
+    await page.getByLabel('Davi Rocha').selectOption('Segue só como sócio');
+    await page.getByLabel('Data do documento').fill(date(inDays(0)));
+    await verdict(/Davi Rocha.*perde/).waitFor();
+    expect.soft(await inaccessible()).toEqual([]);
+  });
+};
+
 export const oneScreenTests = (): void => {
   it('takes a contract to approval with no warning, and shows its company and attorney on one screen', async () => {
     await enterArticles();
@@ -248,6 +296,7 @@ export const oneScreenTests = (): void => {
     await as('Ana Moreira', '/empresas/nova');
     await attach('ata-mesa.pdf', minutesWithChair);
     await expect.poll(() => page.getByLabel('Data do documento').inputValue()).toBe('03/03/2026');
+    expect(await page.getByLabel('Razão social').inputValue()).toBe('ASSOCIAÇÃO RECANTO DOS IPÊS');
     await step('Pessoas');
 
     for (const name of ['Danilo Freire Matos', 'Sônia Vidal Campos'])
@@ -265,4 +314,5 @@ export const oneScreenTests = (): void => {
 
   conversionTests();
   earlierDraftTests();
+  laterPaperTests();
 };

@@ -16,6 +16,25 @@ const waysOf = ({ combinations, subjectTo }: JointSigners): SigningRow['subjectT
   ...subjectTo,
 ];
 
+type Way = SigningRow['subjectTo'][number];
+
+/** Removes the combinations that another way gives with fewer people or conditions, or that an earlier way repeats. */
+const withoutRedundantSets = (way: Way, position: number, ways: readonly Way[]): Way => {
+  const demandsOf = ({ conditions }: Way, set: string[]): Set<string> =>
+    new Set([...conditions.map(conditionKey), ...set]);
+  const isRedundant = (own: Set<string>): boolean =>
+    ways.some(
+      (other, index) =>
+        index !== position &&
+        other.combinations.some((set) => {
+          const demands = demandsOf(other, set);
+          return demands.isSubsetOf(own) && (demands.size < own.size || index < position);
+        }),
+    );
+
+  return { ...way, combinations: way.combinations.filter((set) => !isRedundant(demandsOf(way, set))) };
+};
+
 const join = (one: JointSigners, other: JointSigners): JointSigners => {
   const { minimal, total, totalExact } = joinCombinations([one.combinations, other.combinations]);
   const isNew = (set: string[]): boolean => !minimal.some((known) => known.every((id) => set.includes(id)));
@@ -28,6 +47,7 @@ const join = (one: JointSigners, other: JointSigners): JointSigners => {
       ],
       combinations: joinCombinations(ways.map((way) => way.combinations)).minimal.filter(isNew),
     }))
+    .map(withoutRedundantSets)
     .filter(({ combinations }) => combinations.length > 0);
   return {
     outcome:

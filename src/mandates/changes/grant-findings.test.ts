@@ -99,3 +99,26 @@ it.each<[object[], string[]]>([
 it('takes the acts in "powers" as named', async () => {
   expect(await codesOf(null, companyWith({ ...general, powers }, { power: '*' }))).toEqual([]);
 });
+
+const document = `sha256:${'a'.repeat(64)}`;
+
+it.each<[object, string[]]>([
+  [{ issued: '2026-02-28' }, ['grant_revoked']],
+  [{ issued: '2026-03-01', document }, ['grant_revoked']],
+  [{ issued: '2026-03-01' }, []],
+])('compares a further procuração %j with the revocation of its holder', async (paper, codes) => {
+  const before = companyWith({ document, revokedAt: '2026-03-01T00:00:00-03:00' });
+  const { instruments = [], people = [] } = companyWith({
+    until: '2027-01-10',
+    grantedBy: [ana, bia],
+    ...paper,
+  });
+  const after = {
+    ...before,
+    instruments: before.instruments?.concat(instruments.map((one) => ({ ...one, id: 'q' }))),
+    people: [...people, { cpf: rita, name: 'Rita', role: 'procurador', instrument: 'q' }],
+  };
+
+  expect(await codesOf(before, after)).toEqual(codes);
+  expect(await codesOf(after, after)).toEqual([]);
+});

@@ -4,9 +4,9 @@ import { analyse } from '../analysis/analyse.ts';
 import type { Grant } from '../analysis/grantors.ts';
 import { fieldOf } from '../file/read.ts';
 import { chainOf, isPowerOfAttorney, termOf } from '../model/instruments.ts';
-import { hasPermittingRules, isPermitting } from '../model/papers/attorneys.ts';
+import { citesPowerOfAttorney, hasPermittingRules, isPermitting } from '../model/papers/attorneys.ts';
 import { uncoveredIn } from '../model/papers/uncovered.ts';
-import type { Company } from '../model/schema.ts';
+import { type Company, documentOf } from '../model/schema.ts';
 import { notFullyChecked } from './findings.ts';
 import type { Preview } from './schema.ts';
 
@@ -26,6 +26,8 @@ const advice = {
   grant_general:
     'gives with "*" acts that general terms do not confer (Código Civil, art. 661); unless the paper names them, add to "exceptPowers": ',
   grant_open_ended: 'has no end date; check that the by-laws allow that, or add "until"',
+  grant_revoked:
+    'predates the revocation of a holder\'s powers, and gives them powers again; add "revokedAt" if that revocation covers it',
   grantors_missing: 'does not say who granted it; add "grantedBy" to have that checked',
   grantors_insufficient: 'was granted by people who, by the rules on record, may not grant one on their own',
 };
@@ -35,6 +37,27 @@ const isOpenEnded = (company: Company, { id }: Instrument): boolean =>
 
 const isUnbounded = (company: Company, { id }: Instrument): boolean =>
   chainOf(company, id).every((one) => !one.powers && !hasPermittingRules(company, one.id));
+
+/** Whether a holder's power of attorney was revoked after this paper's date, or was entered from the same file and revoked. */
+const predatesRevocation = (
+  before: Company,
+  after: Company,
+  { id, issued, document }: Instrument,
+): boolean => {
+  const holders = (after.people ?? [])
+    .filter((entry) => entry.instrument === id && !entry.revokedAt)
+    .map(documentOf);
+
+  return (before.people ?? []).some((entry) => {
+    if (!holders.includes(documentOf(entry)) || !citesPowerOfAttorney(before, entry)) return false;
+
+    const { revokedAt } = termOf(before, entry);
+    if (!revokedAt) return false;
+
+    const isSameFile = document !== undefined && chainOf(before, entry.instrument)[0]?.document === document;
+    return isSameFile || (issued !== undefined && Date.parse(endOfDay(issued)) <= Date.parse(revokedAt));
+  });
+};
 
 const hasGeneralRule = ({ rules = [] }: Company, { id }: Instrument): boolean =>
   rules.some((rule) => rule.instrument === id && rule.power === '*' && isPermitting(rule));
@@ -104,6 +127,7 @@ export const grantFindings = async (
     // Nothing depends on the term or the grantors of a paper that grants no act.
     if (paper.powers?.length === 0) continue;
 
+    if (before && !old && predatesRevocation(before, after, paper)) warn('grant_revoked');
     if (isOpenEnded(after, paper) && !(before && old && isOpenEnded(before, old))) warn('grant_open_ended');
 
     // The engine counts the signatures of people, so it cannot check a company that is named as a grantor.

@@ -61,9 +61,14 @@ const effectOnDecision = (before: OrderDecision, after: OrderDecision): Effect |
     sum(coalitionsOf(decision).map(({ minimal }) => minimal[0]?.length ?? 0));
   if (fewest(after) !== fewest(before))
     return fewest(after) < fewest(before) ? 'fewer_signers' : 'more_signers';
-  return JSON.stringify(coalitionsOf(before)) === JSON.stringify(coalitionsOf(after))
-    ? null
-    : 'other_signers';
+
+  const uncertainOf = ({ parties }: OrderDecision): string[][] =>
+    parties.map(({ output }) =>
+      output.people.flatMap(({ id, status }) => (status === 'uncertain' ? id : [])),
+    );
+  const signersOf = (decision: OrderDecision): string =>
+    JSON.stringify([coalitionsOf(decision), uncertainOf(decision)]);
+  return signersOf(before) === signersOf(after) ? null : 'other_signers';
 };
 
 /** Returns undefined if the order cannot be examined now. */

@@ -40,9 +40,9 @@ export const presentationEnglish: PresentationWording = {
   validUntil: (when) => `The decision is valid until ${when}.`,
 
   rule: {
-    sentence: (alternatives, more) =>
+    sentence: (alternatives, more, followsRequirement) =>
       withFullStop(
-        `The rule requires ${alternatives.join('; or ')}${more > 0 ? `; or ${more} more ${more === 1 ? 'alternative' : 'alternatives'}` : ''}`,
+        `${followsRequirement ? 'The same people count for the general rule, which' : 'The rule'} requires ${alternatives.join('; or ')}${more > 0 ? `; or ${more} more ${more === 1 ? 'alternative' : 'alternatives'}` : ''}`,
       ),
     ofCompany: (company, alternatives) =>
       withFullStop(`For ${company} it requires ${alternatives.join('; or ')}`),

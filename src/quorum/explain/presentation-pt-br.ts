@@ -53,9 +53,9 @@ export const presentationPtBr = {
   validUntil: (when: string) => `A decisão vale até ${when}.`,
 
   rule: {
-    sentence: (alternatives: readonly string[], more: number) =>
+    sentence: (alternatives: readonly string[], more: number, followsRequirement = false) =>
       withFullStop(
-        `A regra pede ${alternatives.join('; ou ')}${more > 0 ? `; ou mais ${more} ${more === 1 ? 'alternativa' : 'alternativas'}` : ''}`,
+        `${followsRequirement ? 'As mesmas pessoas contam para a regra geral, que' : 'A regra'} pede ${alternatives.join('; ou ')}${more > 0 ? `; ou mais ${more} ${more === 1 ? 'alternativa' : 'alternativas'}` : ''}`,
       ),
     ofCompany: (company: string, alternatives: readonly string[]) =>
       withFullStop(`Por ${company}, pede ${alternatives.join('; ou ')}`),

@@ -213,12 +213,22 @@ export const ruleSentence = (scene: Scene): string | null => {
     .filter(({ restriction }) => (restriction.under ?? restriction.for) === undefined)
     .map(({ restriction }) => demandsOf(scene, restriction.id))
     .flatMap((demands) => (demands.length > 0 ? say.rule.special(demands) : []));
-  return [
-    say.rule.sentence(own.slice(0, maxAlternatives), own.length - maxAlternatives),
-    ...special,
-    ...requirements,
-    ...companies,
-  ].join(' ');
+
+  // A requirement on everybody usually says how many sign, so it comes before the permission.
+  const bindsEverybody = inPlay.restrictions
+    .filter(
+      (active) => isRequirement(active) && (active.restriction.under ?? active.restriction.for) === undefined,
+    )
+    .some((active) => requirementSentence(scene, active).length > 0);
+  const permission = say.rule.sentence(
+    own.slice(0, maxAlternatives),
+    own.length - maxAlternatives,
+    bindsEverybody,
+  );
+  const sentences = bindsEverybody
+    ? [...requirements, permission, ...special]
+    : [permission, ...special, ...requirements];
+  return [...sentences, ...companies].join(' ');
 };
 
 const demandOf = (naming: Naming, rule: CountedRule): string => {

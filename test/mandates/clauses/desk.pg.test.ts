@@ -99,6 +99,7 @@ test("a partner's consent is explained, and completes the order", async () => {
   const demand = /exige, entre os signatários, tod[oa]s .*?sócio.*?salvo \S+ autorização dos sócios/;
   expect(order.parties[0]?.explanation).toMatch(demand);
   expect(order.parties[0]?.presentation?.rule).not.toContain('isoladamente');
+  expect(order.parties[0]?.presentation?.rule).toMatch(/^Uma cláusula exige.*regra geral, que pede/);
   if (hasPoppler)
     expect(
       pagesOf(await pdfOf(desk, order.orderKey, await desk.own()))
@@ -177,4 +178,21 @@ test('the answer to who signs cites the clauses that apply, and the procuração
   ]);
   expect(await sources('sign_credit_contract')).toEqual(['cláusula 6ª', 'cláusula 7ª']);
   expect(await sources('sign_guarantee')).toEqual(['art. 8']);
+});
+
+test('the answer for a secured loan lists no combination that needs more than another', async () => {
+  const record = company(
+    ['A', 'B'].map((name) => director(name)),
+    [
+      { power: '*', allow: [{ mandatory: [cpfOf('A')] }] },
+      { power: '*', allow: [{ mandatory: [cpfOf('B')] }], needs: ['ausência'] },
+      { power: '*', forbid: true, unless: ['ata'] },
+    ],
+  );
+  const path = `/v1/mandates/companies/${await store(record, 5)}/signers?power=sign_credit_contract&collateral=real_estate`;
+  const { body } = await desk.call('GET', path, { as: await desk.token('*', 'mandates:read') });
+
+  expect(body).toMatchObject({
+    subjectTo: [{ combinations: [[director('A').name]] }, { combinations: [[director('B').name]] }],
+  });
 });

@@ -33,7 +33,9 @@ export const AffectedOrders = ({ change }: { change: MandateChange }) => {
   const { total = 0, items = [], isWhole = true } = affectedOrders ?? {};
   if (total === 0 && isWhole)
     return (
-      openOrders.total > 0 && <p className="soft">Nas ordens abertas, não muda quem pode assinar hoje.</p>
+      openOrders.total > 0 && (
+        <p className="soft">Nas ordens abertas, não muda quem pode assinar hoje sem revisão.</p>
+      )
     );
 
   const nameOf = ({ requester, contractId, power, amountCents }: Order): string =>

@@ -94,7 +94,13 @@ const Change = ({ change, reload }: Props) => {
           </RecordPreview>
         ))}
         <AffectedOrders change={change} />
-        {status === 'pending' && <Decision change={change} reload={reload} />}
+        {status === 'pending' && (
+          <Decision
+            change={change}
+            reload={reload}
+            isComparing={papers.isLoading || papers.paper.isLoading}
+          />
+        )}
         <div>
           <PaperComparison change={change} {...papers} />
           {records.map((preview) => (
@@ -171,7 +177,8 @@ const Standing = ({ change, isOwn }: { change: MandateChange; isOwn: boolean }) 
   );
 };
 
-const Decision = ({ change, reload }: Props) => {
+/** Approval waits while the change is compared with its paper, which may add warnings. */
+const Decision = ({ change, reload, isComparing }: Props & { isComparing: boolean }) => {
   const { call, may, person } = useDesk();
   const { id: changeId, digest, author, owner } = change;
   const [note, setNote] = useState<string>();
@@ -211,13 +218,14 @@ const Decision = ({ change, reload }: Props) => {
       )}
       <div className="actions">
         {!isContributor && may('mandates:approve') && !change.isOutdated && (
-          <Button onClick={() => void approve.run()} loading={approve.busy}>
+          <Button onClick={() => void approve.run()} loading={approve.busy} disabled={isComparing}>
             Aprovar alteração
           </Button>
         )}
         <Button variant="default" onClick={() => setNote('')}>
           {closing}
         </Button>
+        {isComparing && <StateWord tone="run">Conferindo com o documento</StateWord>}
         {warnings.length > 0 && (
           <StateWord tone="warn">{counted(warnings.length, 'aviso', 'avisos')} nesta página</StateWord>
         )}

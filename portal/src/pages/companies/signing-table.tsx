@@ -65,16 +65,23 @@ const Signers = ({ outcome, combinations, total, subjectTo }: MergedSigningRow) 
 
 /** The table of signer combinations by act and amount, with the general rule first. */
 export const SigningTable = ({ signing, names }: { signing: readonly MergedSigningRow[]; names: Names }) => (
-  <Table
-    label="Quem assina"
-    items={signing.toSorted((one, other) => Number(one.powers !== null) - Number(other.powers !== null))}
-    keyOf={({ powers, channels, products, amount }) => JSON.stringify([powers, channels, products, amount])}
-    className={`mandate ${classes.signing} stacked`}
-    empty="Ninguém assina por esta empresa."
-    columns={[
-      { name: 'Ato', of: (row) => rowActWords(row, signing, names, 'Regra geral') },
-      { name: 'Valor', of: (row) => `${amountWords(row)}${row.orWithoutAmount ? ', ou sem valor' : ''}` },
-      { name: 'Quem assina', of: (row) => <Signers {...row} /> },
-    ]}
-  />
+  <>
+    <Table
+      label="Quem assina"
+      items={signing.toSorted((one, other) => Number(one.powers !== null) - Number(other.powers !== null))}
+      keyOf={({ powers, channels, products, amount }) => JSON.stringify([powers, channels, products, amount])}
+      className={`mandate ${classes.signing} stacked`}
+      empty="Ninguém assina por esta empresa."
+      columns={[
+        { name: 'Ato', of: (row) => rowActWords(row, signing, names, 'Regra geral') },
+        { name: 'Valor', of: (row) => `${amountWords(row)}${row.orWithoutAmount ? ', ou sem valor' : ''}` },
+        { name: 'Quem assina', of: (row) => <Signers {...row} /> },
+      ]}
+    />
+    {signing.some(({ amount, orWithoutAmount }) => amount === null || orWithoutAmount) && (
+      <small>
+        “Sem valor” é um ato como abrir conta. Um empréstimo de valor em aberto fica acima de todo limite.
+      </small>
+    )}
+  </>
 );

@@ -44,6 +44,9 @@ const legalForm = /(?<=\s)(?:LTDA|Ltda|EIRELI|S\.\s?A|S\/A)\b(?:(?<=S\.\s?A)\.)?
 const afterName =
   /[\s,–-]+(CNPJ|NIRE|CEP)\b.*|\s*\n\s*(CAP[IÍ]TULO|T[IÍ]TULO|ESTATUTO|ATA|Art|Artigo)(?!\p{L}).*/isu;
 
+/** The running text under a name in capitals. */
+const afterHeading = /(?<=^\P{Ll}+)\s*\n[^\n]*\p{Ll}.*/su;
+
 /** An association has no legal form in its name, so its first article or the heading gives it. */
 const associationName = ({ text }: PaperText): Found | undefined => {
   const head = text.slice(0, 2_500);
@@ -59,7 +62,7 @@ const associationName = ({ text }: PaperText): Found | undefined => {
     const [start, end] = new RegExp(pattern, 'du').exec(head)?.indices?.[1] ?? [];
     if (start === undefined) continue;
 
-    const own = head.slice(start, end).replace(afterName, '');
+    const own = head.slice(start, end).replace(afterName, '').replace(afterHeading, '');
     return { start, end: start + own.length, value: oneLine(own) };
   }
   return undefined;

@@ -56,6 +56,8 @@ export type Paper = {
   /** Why the paper has no text, if that is known. */
   readonly unread: Unread['status'] | undefined;
   readonly reading: Reading | undefined;
+  /** Whether it is still being opened or read. */
+  readonly isLoading: boolean;
   /** The passage that the user asked to see. */
   readonly target: Span | undefined;
   readonly reveal: (span: Span | undefined) => void;
@@ -97,6 +99,7 @@ export const usePaper = (source: PaperSource | undefined): Paper => {
     opened,
     unread: reading?.status === 'read' ? undefined : reading?.status,
     reading: reading?.status === 'read' ? reading : undefined,
+    isLoading: source !== undefined && opened !== 'failed' && !reading,
     target,
     // A copy, so that asking for the same passage again scrolls to it again.
     reveal: (span) => setTarget(span && { start: span.start, end: span.end }),

@@ -108,7 +108,7 @@ const signingFields = (previous: MandateInstrument | undefined): Field[] => [
     name: 'condition',
     label: 'Só vale para uma conta, um imóvel, um contrato ou sob outra condição? Escreva qual',
     control: 'long',
-    hint: 'Quando um outorgado assina, a ordem vai para um revisor, que lê este texto.',
+    hint: 'Quando um outorgado assina, a ordem vai para um revisor, que lê este texto. Se a condição ou o valor máximo é só de alguns atos ou outorgados, lance a procuração uma vez para cada grupo.',
     write: () => ({}),
   },
   {
@@ -182,7 +182,7 @@ export const paperFields = ({
   }),
   ...signingFields(previous).map(ifGranting),
   ...thresholds.map(thresholdField).map(ifGranting),
-  instrumentField('grantedBy'),
+  instrumentField('grantedBy', { required: previous?.grantedBy !== undefined }),
   // With `signers`, only this answer lets an attorney without a ceiling meet a clause on large amounts.
   instrumentField('grantorsConfirmed', { isRare: ({ isUnlimited }) => onlyLimits || !isUnlimited }),
   ifGranting(grantorsQuestion(grantorsNeeded)),

@@ -46,6 +46,7 @@ export const grantSubjects = {
 export const authorisations: Readonly<Record<string, string>> = {
   contrato_social: 'autorização dos sócios',
   estatuto: 'autorização do conselho ou da assembleia',
+  ata: 'autorização dos sócios ou da assembleia',
 };
 
 /** `name` is the value of the instrument's row that says `allowed` once the clerk has confirmed the acts. */

@@ -1,5 +1,6 @@
 import { Button, Checkbox } from '@mantine/core';
 import type { CompanyMandate, MandateCompany } from '../../../../../src/client/openapi.ts';
+import { isCompoundOf } from '../../../../../src/shared/wording/roles.ts';
 import type { Violation } from '../../../api/problem.ts';
 import { fieldsOf, SelectField, TextField } from '../../../parts/field.tsx';
 import { Section } from '../../../parts/section.tsx';
@@ -24,6 +25,15 @@ import { useProposal } from './use-proposal.ts';
 
 const titles = { ata: 'Ata de eleição', alteracao: 'Alteração contratual' };
 const outcomes = { stays: 'Fica como está', reelected: 'Tem novo mandato', leaves: 'Sai do cargo' };
+
+const managingPartnerOutcomes = {
+  ...outcomes,
+  leaves: 'Sai do cargo e da sociedade',
+  staysPartner: 'Segue só como sócio',
+};
+
+const outcomesFor = (role = '') =>
+  optionsOf(isCompoundOf(role, 'sócio') ? managingPartnerOutcomes : outcomes);
 
 /** The form's title says the paper's kind, so that field is offered only on request. */
 const paperFields = instrumentFields.map((field) => {
@@ -68,7 +78,7 @@ const Officers = ({ board: { officers, kind }, record, onChange }: Part) => {
               pointer={`/board/${index}`}
               required
               {...(outcome === '' && { empty: 'Escolha' })}
-              options={optionsOf(outcomes)}
+              options={outcomesFor(record.people?.[index]?.role)}
               value={outcome}
               onChange={(chosen) =>
                 onChange({ officers: officers.with(position, { index, outcome: chosen as Outcome }) })

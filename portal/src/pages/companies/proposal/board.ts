@@ -9,7 +9,7 @@ import { revoked } from '../editor/revocation.ts';
 
 /** What an *ata de eleição* or an *alteração contratual* does to those in office, and to the rules in force. */
 
-export type Outcome = '' | 'stays' | 'reelected' | 'leaves';
+export type Outcome = '' | 'stays' | 'reelected' | 'leaves' | 'staysPartner';
 
 export type Board = {
   readonly kind: 'ata' | 'alteracao';
@@ -85,8 +85,10 @@ export const withBoard = (record: MandateCompany, board: Board): MandateCompany 
       board.afterTerm && { afterTerm: board.afterTerm as MandateRepresentative['afterTerm'] }),
   };
   const outcomeOf = (index: number) => board.officers.find((officer) => officer.index === index)?.outcome;
-  const reelected = people.flatMap((entry, index) => {
+  const continuing = people.flatMap((entry, index): MandateRepresentative[] => {
     const { until, afterTerm, afterTermUntil, revokedAt, clause, text, document, ...kept } = entry;
+    if (outcomeOf(index) === 'staysPartner')
+      return [{ ...kept, role: 'sócio', title: undefined, from, instrument: paper.id }];
     return outcomeOf(index) === 'reelected' ? [{ ...kept, ...term, instrument: paper.id }] : [];
   });
   const listed = people.map((entry, index) => {
@@ -98,7 +100,7 @@ export const withBoard = (record: MandateCompany, board: Board): MandateCompany 
   const next = {
     ...record,
     instruments: instruments.with(-1, { from, ...paper, ...(board.kind === 'alteracao' && { title }) }),
-    people: [...listed, ...reelected],
+    people: [...listed, ...continuing],
     rules: rules.map((rule, index) => {
       const ends = board.rules.some((answer) => answer.index === index && answer.ends);
       return ends && !(rule.until && rule.until < last) ? { ...rule, until: last } : rule;
@@ -106,6 +108,8 @@ export const withBoard = (record: MandateCompany, board: Board): MandateCompany 
   };
 
   const handover = from === isoDay(new Date(board.openedAt)) ? board.openedAt : (startOfDay(from) as string);
-  const indexes = board.officers.filter(({ outcome }) => outcome === 'leaves').map(({ index }) => index);
+  const indexes = board.officers
+    .filter(({ outcome }) => outcome === 'leaves' || outcome === 'staysPartner')
+    .map(({ index }) => index);
   return revoked(next, { list: 'people', indexes }, handover);
 };

@@ -111,8 +111,7 @@ export const useProposal = <Form>({ saved, view, title, initial, companyOf }: Op
 
   // A typed value may come from any of the papers that were opened.
   const readings = useRef(new Map<string, Reading | undefined>()).current;
-  if (paper.source && (paper.reading || paper.unread || paper.opened === 'failed'))
-    readings.set(paper.source.key, paper.reading);
+  if (paper.source && !paper.isLoading) readings.set(paper.source.key, paper.reading);
 
   const isMistaken = (reference: string): boolean => {
     const reading = readings.get(reference);

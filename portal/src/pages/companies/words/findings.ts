@@ -60,6 +60,8 @@ const warnings: Names = {
     'A procuração admite valores que as regras dela não cobrem, e nesses os outorgados não assinam. Corrija o valor na regra ou na procuração.',
   older_rule_remains:
     'Uma regra anterior ainda permite assinar com menos pessoas do que esta alteração. Se a alteração a substitui, indique isso ou encerre a regra.',
+  grant_revoked:
+    'Um outorgado teve os poderes revogados depois desta procuração, e volta a assinar por ela. Se a revogação a alcança, peça uma nova procuração.',
   grantors_missing: 'Não consta quem outorgou a procuração. Confira no documento se podia outorgá-la.',
   grantors_insufficient:
     'Pelas regras do cadastro, quem outorgou a procuração não basta para outorgá-la. Os outorgados só assinam com revisão. Inclua os outorgantes que faltam ou peça outra procuração.',

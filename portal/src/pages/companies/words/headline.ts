@@ -19,6 +19,12 @@ const deferredTo = ({ acts }: Effects, name: string, side: 'gained' | 'lost'): s
   return days.includes(null) ? null : (days.toSorted()[0] ?? null);
 };
 
+/** Whether a reviewer must confirm every combination that a person gains. */
+const needsReview = ({ acts }: Effects, name: string): boolean => {
+  const own = acts.filter(({ gained }) => gained.some((set) => set.includes(name)));
+  return own.length > 0 && own.every(({ ifReviewed }) => ifReviewed);
+};
+
 const keptWords = (keeps: Effects['departures'][number]['keeps']): string =>
   `como ${and.format([...new Set(keeps.map(({ role, until }) => (until ? `${role} até ${date(until)}` : role)))])}`;
 
@@ -51,7 +57,8 @@ const becomesJoint = (effects: Effects, name: string): boolean => {
 const raisedLimit = ({ acts }: Effects, name: string): string | undefined => {
   const own = acts.filter(({ gained }) => gained.some((set) => set.includes(name)));
   const isRaise = own.every(
-    ({ amount, from, gained }) => amount?.from && !from && gained.some((set) => set.join() === name),
+    ({ amount, from, gained, ifReviewed }) =>
+      amount?.from && !from && !ifReviewed && gained.some((set) => set.join() === name),
   );
   const [amounts, others] = new Set(isRaise ? own.map(amountWords) : []);
   return others ? undefined : amounts;
@@ -62,7 +69,7 @@ export const headlineOf = (effects: Effects): string => {
   const losers = loses.filter((name) => !losesCosigner.includes(name));
   const gainWords = (name: string): string => {
     const later = deferredTo(effects, name, 'gained');
-    return later ? ` a partir de ${date(later)}` : '';
+    return `${needsReview(effects, name) ? ' só com revisão' : ''}${later ? ` a partir de ${date(later)}` : ''}`;
   };
 
   const undated = losers.filter((name) => lossWords(effects, name) === '');
