@@ -28,7 +28,7 @@ const withoutRedundantSets = (way: Way, position: number, ways: readonly Way[]):
         index !== position &&
         other.combinations.some((set) => {
           const demands = demandsOf(other, set);
-          return demands.isSubsetOf(own) && (demands.size < own.size || index < position);
+          return [...demands].every((one) => own.has(one)) && (demands.size < own.size || index < position);
         }),
     );
 

@@ -346,6 +346,16 @@ describe('a correction', () => {
     expect((await desk.read(signed)).contradicted).toBe(true);
   });
 
+  it('a revocation concerns an order that the attorney could sign only after a review', async () => {
+    const [terms, entry] = [{ issued: daysAgo(50) }, { reservations: ['Somente crédito rural'] }];
+    const company = await newAttorney(terms, entry);
+    const { orderKey } = await desk.orderFor(company.cnpj);
+
+    const revokedAt = new Date(Date.now() - 60_000).toISOString();
+    const change = await propose(withAttorney(company, { ...terms, revokedAt }, entry), false);
+    expect(change.affectedOrders?.items).toMatchObject([{ orderKey, effect: 'other_signers' }]);
+  });
+
   it('the same edit as a new fact changes nothing for earlier signatures', async () => {
     const company = await newAttorney({ issued: daysAgo(50), upTo: '1.00' });
     const order = await desk.sign(await desk.orderFor(company.cnpj), 'P');

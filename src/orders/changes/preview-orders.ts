@@ -5,8 +5,10 @@ import {
   readChangedSince,
   withRepresented,
 } from '../../mandates/mandates.ts';
+import type { QuorumInput } from '../../quorum/contract.ts';
 import { sum } from '../../shared/sum.ts';
-import type { OrderDecision } from '../model.ts';
+import { usableMembers } from '../decide/review/relevance.ts';
+import type { OrderDecision, PartyDecision } from '../model.ts';
 import { type Rehearsal, type RehearsalDeps, rehearseRecheck } from '../recheck/rehearsal.ts';
 import { involvesSql, previewedOrderSql } from '../store/affected-orders.ts';
 
@@ -52,6 +54,18 @@ const effectOnSignatures = ({ signing, signatures, check }: Rehearsal): Effect |
   return changed.some(({ rejection }) => rejection !== null) ? 'signature_counts' : 'signature_lost';
 };
 
+/** Returns the people who may sign only if a reviewer confirms it. */
+const uncertainSigners = ({ input: json, output }: PartyDecision): string[] => {
+  const input = JSON.parse(json) as QuorumInput;
+  const possible = usableMembers(input, output, ['eligible', 'uncertain']);
+  const certain = usableMembers(input, output, ['eligible']);
+
+  const ids = input.groups.flatMap(({ id }) =>
+    possible(id).filter((person) => !certain(id).includes(person)),
+  );
+  return [...new Set(ids)].sort();
+};
+
 const effectOnDecision = (before: OrderDecision, after: OrderDecision): Effect | null => {
   if (after.verdict !== 'quorum') return before.verdict === 'quorum' ? 'quorum_lost' : null;
   if (before.verdict !== 'quorum') return 'quorum_gained';
@@ -62,12 +76,8 @@ const effectOnDecision = (before: OrderDecision, after: OrderDecision): Effect |
   if (fewest(after) !== fewest(before))
     return fewest(after) < fewest(before) ? 'fewer_signers' : 'more_signers';
 
-  const uncertainOf = ({ parties }: OrderDecision): string[][] =>
-    parties.map(({ output }) =>
-      output.people.flatMap(({ id, status }) => (status === 'uncertain' ? id : [])),
-    );
   const signersOf = (decision: OrderDecision): string =>
-    JSON.stringify([coalitionsOf(decision), uncertainOf(decision)]);
+    JSON.stringify([coalitionsOf(decision), decision.parties.map(uncertainSigners)]);
   return signersOf(before) === signersOf(after) ? null : 'other_signers';
 };
 
