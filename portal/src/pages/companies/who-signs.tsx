@@ -4,7 +4,6 @@ import { getRouteApi, Link } from '@tanstack/react-router';
 import { useEffect, useState } from 'react';
 import type { CompanyMandate, CompanySigners } from '../../../../src/client/openapi.ts';
 import { conditionWords, given, outcomeWords, sentence } from '../../../../src/shared/wording/mandates.ts';
-import { withFullStop } from '../../../../src/shared/written/sentence.ts';
 import { centsOf, isoDay } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { MoneyField, SelectField, TextField } from '../../parts/field.tsx';
@@ -26,7 +25,7 @@ const maxInHeadline = 3;
 
 const Headline = ({ outcome, combinations, isWhole, isOpenAmount, sources }: CompanySigners) => {
   const detail = given([
-    sources.length > 0 && withFullStop(sentence(sources, ' · ')),
+    sources.length > 0 && `${sentence(sources, ' · ')}.`,
     isOpenAmount && 'Sem o valor, vale a regra dos valores mais altos.',
     !isWhole && 'Há outras combinações.',
   ]).join(' ');

@@ -2,8 +2,7 @@ import type { Language, Template } from './entry.ts';
 import { fieldViolations } from './fields.ts';
 import { mandateViolations } from './mandates.ts';
 import { orderViolations } from './orders.ts';
-import { queryViolations } from './queries.ts';
-import { reportViolations } from './reports.ts';
+import { queryViolations, reportViolations } from './reports.ts';
 
 /** Every violation code, with the API's English and the portal's Portuguese. Clients rely on the codes. */
 const catalogue = {
