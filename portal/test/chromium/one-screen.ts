@@ -4,7 +4,18 @@ import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-
 import { date } from '../../src/format.ts';
 import { furnitureArticles, inDays, minutesWithChair } from '../sample-papers.ts';
 import { approve } from './companies.ts';
-import { addClause, box, chooseSeveral, edit, fillClause, giveRole, line, step, tab } from './editor.ts';
+import {
+  actOn,
+  addClause,
+  box,
+  chooseSeveral,
+  edit,
+  fillClause,
+  giveRole,
+  line,
+  step,
+  tab,
+} from './editor.ts';
 import { as, button, go, inaccessible, link, newPaper, page, showOnLaptop, verdict } from './fixture.ts';
 import { attach, countTypedFields, send } from './papers.ts';
 import { store } from './today.ts';
@@ -238,6 +249,11 @@ const laterPaperTests = (): void => {
     await link(`Renovar Procuração de ${date(inDays(-30))}`).click();
     await button('Enviar para aprovação').click();
     await expect.poll(() => page.getByLabel('Quem outorgou').getAttribute('aria-invalid')).toBe('true');
+
+    await go(`/empresas/${cnpj}`);
+    await actOn('Davi Rocha', 'Revogar');
+    await page.getByText('O lugar de Davi Rocha entre os sócios').waitFor();
+    expect.soft(await inaccessible()).toEqual([]);
 
     await go(`/empresas/${cnpj}`);
     await newPaper('Alteração contratual');

@@ -5,6 +5,7 @@ import type {
   MandateRepresentative,
 } from '../../../../../src/client/openapi.ts';
 import { instrumentName } from '../../../../../src/shared/wording/mandates.ts';
+import { isCompoundOf } from '../../../../../src/shared/wording/roles.ts';
 import { isoDay, startOfDay } from '../../../format.ts';
 import { SelectField, SwitchField, TextField } from '../../../parts/field.tsx';
 import { Notice } from '../../../parts/notice.tsx';
@@ -52,7 +53,16 @@ const Ended = ({
   const names = namesWith({ ...view.names, ...useClauseNames() }, view.record);
   const { data } = useDraftView(record);
   const { instruments, people, rules, approvals } = endedWith(view, target, data?.states ?? view.states);
+  const managingPartners = (view.record.people ?? []).filter(
+    ({ role }, index) =>
+      target.list === 'people' && target.indexes.includes(index) && isCompoundOf(role, 'sócio'),
+  );
+
   const lines = new Set([
+    ...managingPartners.map(
+      ({ name }) =>
+        `O lugar de ${name} entre os sócios. Se continua na sociedade, registre uma alteração contratual em “Novo documento”.`,
+    ),
     ...instruments.map(instrumentName),
     ...people.map(({ name, role }) => `Os poderes de ${name} (${role})`),
     ...rules.map((rule) => ruleWords(rule, names)),
