@@ -77,6 +77,7 @@ const install = async (version: 'current' | '0.6.0', erased: readonly number[]) 
 
   const config = parseConfig(env);
   const { lake, close } = await openConfiguredLake({ config, pool });
+  const started = performance.now();
   await withLakeDeps({ config, pool, lake }, async (deps) => {
     for (const id of erased) {
       const request = { cpf: cpfAt(id), at: new Date() };
@@ -85,6 +86,9 @@ const install = async (version: 'current' | '0.6.0', erased: readonly number[]) 
     }
   });
   await close();
+  process.stderr.write(
+    `${erased.length} erasures took ${Math.round((performance.now() - started) / 1000)} s\n`,
+  );
   return site;
 };
 

@@ -33,8 +33,9 @@ export { eraseFromLake } from './erasure/erase-lake.ts';
 export { readLakeInventory } from './erasure/inventory.ts';
 export { findOwnValues, type OwnValue } from './erasure/own-values.ts';
 export { declaredCpfs, findInLake, withLakeDeps } from './erasure/people.ts';
+export { screenPartialRows } from './erasure/returns/partial-rows.ts';
 export { screenEvents, screenRejectedEvents, screenResponse } from './erasure/returns/raw.ts';
-export { screenRows } from './erasure/returns/rows.ts';
+export { type ScreenedRows, screenRows } from './erasure/returns/rows.ts';
 export { type FileCache, openFileCache } from './file-cache.ts';
 export { heldCopyText, listHeldCopies } from './holds/holds.ts';
 export { noticesSchema, parametersSchema, timeZoneSchema } from './http-schema.ts';
@@ -45,6 +46,8 @@ export {
   declaredPersonal,
   declaredReaders,
   erasedProperty,
+  heldGround,
+  heldNamespace,
   keyProperty,
   logFields,
   ownerProperty,

@@ -9,6 +9,7 @@ import {
   replacesProperties,
   requireTransactions,
   scan,
+  setProperties,
   streamDataFiles,
   type Table,
   TableConflictError,
@@ -43,7 +44,7 @@ import { checkRejects, quarantineChange, rejectsOf } from './writing/quarantine.
 import { applyReaders, narrowReaders, readersText } from './writing/readers.ts';
 import type { Part } from './writing/relations.ts';
 import { planColumns, retypedRows, type SchemaPlan } from './writing/retype.ts';
-import { type Schema, zoneIn } from './writing/schema.ts';
+import { findColumn, type Schema, zoneIn } from './writing/schema.ts';
 import { dropIfNeverWritten, findTarget, prepareTable } from './writing/target.ts';
 import { checkTotals } from './writing/totals.ts';
 
@@ -275,9 +276,27 @@ const writeAndCommit = async (work: Work, selection: Selection, run: LeasedRun):
   return committed;
 };
 
+const declareKey = async (
+  { deps: { lake }, request: { table }, target, notices }: Work,
+  names: readonly string[],
+): Promise<void> => {
+  const missing = names.filter((name) => !findColumn(target.columns, name));
+  if (missing.length > 0) {
+    notices.push(`the key was not stored: ${table} has no column ${missing.join(', ')}`);
+    return;
+  }
+
+  const key = names.map((name) => findColumn(target.columns, name)?.name);
+  const { properties } = (await loadTable(lake, table)).metadata;
+  if (properties[keyProperty] === JSON.stringify(key)) return;
+
+  await setProperties(lake, table, { [keyProperty]: JSON.stringify(key) });
+  notices.push(`declared ${key.join(', ')} the key of ${table} for later erasures; its rows are unchanged`);
+};
+
 /**
  * Finishes a load whose files were all loaded before. It writes no rows, but still sets the table's read
- * permissions and personal-data columns.
+ * permissions, key and personal-data columns.
  */
 const loadNothing = async (work: Work, selection: Selection, run: LeasedRun): Promise<LoadSummary> => {
   const { deps, request, notices } = work;
@@ -286,6 +305,7 @@ const loadNothing = async (work: Work, selection: Selection, run: LeasedRun): Pr
     await addPersonal(deps.lake, await loadTable(deps.lake, request.table), request.personal);
     notices.push(`declared ${Object.keys(request.personal).join(', ')} personal in ${request.table}`);
   }
+  if (request.key) await declareKey(work, request.key);
   if (request.readers && (await applyReaders(deps, request, run.fence)))
     notices.push(`changed the readers of ${request.table} to ${readersText(request.readers)}`);
   return { ...summaryOf(work, selection, undefined, []), runId: run.runId, updated: 0 };

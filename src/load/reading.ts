@@ -293,13 +293,16 @@ export const zoneOf = ({ request }: Work, { recipe, schema }: Reading, name: str
  */
 export async function* readParts(work: Work, reading: Reading): AsyncGenerator<Part> {
   const withoutOverlap = openOverlapFilter(work);
+  const upserted: Part[] = [];
 
   for (const { input, recipe } of reading.inputs) {
     const part = await partOf(work, input, reading.schema, {
       ...readingOptions(work, recipe, input.file, 'reading'),
       zoneOf: (name) => zoneOf(work, reading, name),
     });
-    yield await withoutOverlap(await withoutErased(work, reading.schema, part));
+    const screened = await withoutErased(work, reading.schema, part, upserted);
+    if (work.request.key) upserted.push(screened);
+    yield await withoutOverlap(screened);
   }
 }
 

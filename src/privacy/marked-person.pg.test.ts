@@ -253,6 +253,9 @@ describe('erasing a person whose data is in every subsystem', () => {
     expect(body.lake.find(({ table }) => table === 'credito.clientes')?.records).toMatchObject([
       { renda: '10' },
     ]);
+    expect(body.lake.find(({ table }) => table === 'gold.rendas')?.records).toEqual([
+      { id: expect.any(String), titular: expect.any(String), renda: expect.any(String) },
+    ]);
     expect(JSON.stringify(body)).not.toContain(osvaldo);
   });
 

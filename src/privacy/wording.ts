@@ -1,4 +1,4 @@
-import type { PersonalColumn } from '../lake/lake.ts';
+import { heldGround, heldNamespace, type PersonalColumn } from '../lake/lake.ts';
 import type { Config } from '../platform/config.ts';
 import { type Activity, readCatalogue } from '../platform/privacy/catalogue.ts';
 import type { DatabaseFinding } from '../platform/privacy/search.ts';
@@ -31,7 +31,13 @@ export const activityInPortuguese = (name: string, config: Config): ActivityWord
 type Declared = { readonly [Key in 'ground' | 'retain']?: PersonalColumn[Key] | null };
 
 /** The legal grounds and the retention period that a lake table's personal columns declare, in Portuguese. */
-export const declaredWords = (columns: readonly Declared[]): { grounds: string[]; period: string } => {
+export const declaredWords = (
+  table: string,
+  columns: readonly Declared[],
+): { grounds: string[]; period: string } => {
+  if (table.startsWith(`${heldNamespace}.`))
+    return { grounds: [heldGround], period: 'Até o fim da guarda legal' };
+
   // The period only delays an erasure: nothing removes a row when it ends.
   const periods = columns.flatMap(({ retain }) =>
     retain ? [`No mínimo ${quantity(retain.days, 'dia')} após ${retain.from}`] : [],

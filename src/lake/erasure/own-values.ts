@@ -21,7 +21,7 @@ const valuesIn = async (deps: LakeDeps, governed: GovernedTable, cpf: string): P
   const columns = fields.filter(({ name, type }) => type === 'string' && own.includes(name.toLowerCase()));
   if (columns.length === 0) return [];
 
-  const records = await recordsOf(deps, governed, cpf);
+  const records = await recordsOf(deps, governed, subjects, cpf);
   const found = columns.flatMap(({ name: column }) => {
     const texts = records.map((record) => record[column]).filter(isAlias);
     const distinct = new Set(texts.map((text) => text.trim().toLowerCase()));

@@ -9,7 +9,8 @@ import { currentSchema } from '../iceberg/metadata.ts';
 import { planFiles } from '../iceberg/scan/scan.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { openSession } from '../limits.ts';
-import { type GovernedTable, governedTables } from '../policies/decide.ts';
+import { originOf } from '../lineage/lineage.ts';
+import { factsOf, type GovernedTable, governedTables, lineagesOf } from '../policies/decide.ts';
 import { configuredPolicies } from '../policies/policies.ts';
 import { sideTableOf } from '../policies/side-tables.ts';
 import { statedProcessing } from '../policies/table-policy.ts';
@@ -18,7 +19,7 @@ import type { LakeDeps } from './contract.ts';
 import { eraseFromLake } from './erase-lake.ts';
 import { readLakeInventory } from './inventory.ts';
 import { anyOf, filesWith, holderSql, inGroups, textSql } from './mentions.ts';
-import { declaredSubjects } from './rules.ts';
+import { declaredSubjects, type Subject } from './rules.ts';
 
 /** Runs `work` with the dependencies of an erasure or a search for a person, and closes them afterwards. */
 export const withLakeDeps = async <T>(
@@ -82,10 +83,43 @@ const indirectGrounds: readonly unknown[] = ['rebuild', 'source', 'scored'];
 
 const maxRecords = 1_000;
 
-/** Returns the person's rows in a table that declares whose rows they are, without other people's columns. */
-export const recordsOf = async (deps: LakeDeps, { table, policy }: GovernedTable, cpf: string) => {
+/**
+ * Returns the columns that say whose a table's rows are: those that it declares, or else its copies of its sources'.
+ * A copy owns no other personal column, since a join or an aggregate may have filled that from somebody else's row.
+ */
+const subjectsOf = (
+  deps: LakeDeps,
+  { name, table, policy }: GovernedTable,
+  tables: readonly GovernedTable[],
+): Subject[] => {
+  const declared = declaredSubjects(policy, currentSchema(table.metadata));
+  const [lineage] = lineagesOf(deps.policies, name, factsOf(table));
+  if (declared.length > 0 || !lineage) return declared;
+
+  const others = tables.filter((each) => each.name !== name);
+  const sources = others.filter((each) => lineage.tables.includes(each.name));
+  const origins = sources.flatMap((source) =>
+    subjectsOf(deps, source, others).map((subject) => ({
+      subject,
+      origin: originOf(source.name, subject.column),
+    })),
+  );
+
+  return lineage.columns.flatMap((each) => {
+    const column = each.name.toLowerCase();
+    const copied = origins.find(({ origin }) => each.copies.includes(origin));
+    return copied ? [{ ...copied.subject, column, own: [column] }] : [];
+  });
+};
+
+/** Returns the rows in which one of `subjects` is the person, without other people's columns. */
+export const recordsOf = async (
+  deps: LakeDeps,
+  { table, policy }: GovernedTable,
+  subjects: readonly Subject[],
+  cpf: string,
+) => {
   const plan = await planFiles(deps.lake, table);
-  const subjects = declaredSubjects(policy, plan.schema);
   const records: Record<string, unknown>[] = [];
   for (const { column, own, member } of subjects) {
     const { fields } = plan.schema;
@@ -99,6 +133,8 @@ export const recordsOf = async (deps: LakeDeps, { table, policy }: GovernedTable
     const isOwn = (name: string): boolean =>
       own.includes(name) || (subjects.length === 1 && !policy.personal.has(name));
     const shown = fields.filter(({ name }) => isOwn(name.toLowerCase()));
+    if (shown.length === 0) continue;
+
     const list = shown.map(({ name }) => `${quoteName(name)}::VARCHAR AS ${quoteName(name)}`);
     using rows = await scanPlan(deps, { ...plan, files: await filesWith(deps, plan, condition) });
     const sql = `SELECT ${list.join(', ')} FROM (FROM ${rows.relation} WHERE ${condition} LIMIT ${maxRecords})`;
@@ -128,7 +164,7 @@ export const findInLake = async (
       table: governed.name,
       columns: [...new Set(parts.flatMap(({ columns }) => columns))],
       rows: parts.reduce((sum, part) => sum + ('ref' in part && part.ref ? 0 : part.rows), 0),
-      records: await recordsOf(deps, governed, cpf),
+      records: await recordsOf(deps, governed, subjectsOf(deps, governed, inventory), cpf),
       personal: Object.fromEntries(governed.policy.personal),
       purposes: governed.policy.purposes.map((purpose) => deps.policies.purposes[purpose] ?? purpose),
       stated: statedProcessing(deps.policies, governed.name, governed.policy),

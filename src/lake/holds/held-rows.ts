@@ -12,6 +12,7 @@ import { declaredSubjects, rowHoldSql } from '../erasure/rules.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
 import {
   descriptionProperty,
+  heldGround,
   heldNamespace,
   heldSourceProperty,
   personalProperty,
@@ -58,6 +59,8 @@ const ensureCopy = (
     ...policy.personal,
     ...masks.map(([column, shown]) => [column, { shown }] as const),
   ]);
+  for (const [column, declared] of personal) personal.set(column, { ...declared, ground: heldGround });
+
   const columns = withoutIds(schema.fields);
   const properties = {
     [descriptionProperty]: `Linhas sob guarda legal que saíram de ${name}`,

@@ -142,6 +142,9 @@ export const keyProperty = 'lastro.key';
 /** The namespace of the copies of rows that left their table under a legal hold. */
 export const heldNamespace = 'guarda_legal';
 
+/** The legal ground of the rows in `heldNamespace`, whatever their table declared. */
+export const heldGround = 'Exercício regular de direitos em processo (LGPD, art. 7º, VI)';
+
 /** Property of such a copy: its source's readers and area column as JSON, which say whose area's hold covers a row. */
 export const heldSourceProperty = 'lastro.held-source';
 

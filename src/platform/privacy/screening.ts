@@ -28,7 +28,7 @@ type Request = Pick<Suppression, 'id' | 'reference'>;
 /** What the erasure did with a record; `new` if it never saw it. */
 export type Verdict = {
   readonly treatment: Treatment | 'new';
-  readonly suppression: Suppression;
+  readonly suppression: Request;
   /** The erasure had to keep every record that it found. */
   readonly isDeferred?: boolean;
 };

@@ -37,6 +37,8 @@ export type Suppression = {
   readonly reference: string;
   /** Hashes a text together with the person's CPF, so that it can never match somebody else's record. */
   readonly hashOf: (text: string) => string;
+  /** Hashes a row's key without the CPF, as `personIdSql` does. */
+  readonly keyHashOf: (text: string) => string;
 };
 
 /** An erased person, with their suppressions, the newest first. */
@@ -159,6 +161,7 @@ const openLookup = (rows: readonly Row[], keys: readonly string[]): ErasedPeople
         id,
         reference,
         hashOf,
+        keyHashOf: idOf,
       }));
     });
     const [newest, ...older] = own.sort((one, other) => one.rank - other.rank);
@@ -170,6 +173,8 @@ const openLookup = (rows: readonly Row[], keys: readonly string[]): ErasedPeople
 export type ErasedRecord = {
   readonly treatment: Treatment;
   readonly identities: Identities;
+  /** The texts by which it is recognised if it arrives without the CPF. */
+  readonly keys?: readonly string[];
   /** An earlier version of a row, which does not count as a row of its table. */
   readonly isVersion?: boolean;
 };
@@ -177,7 +182,7 @@ export type ErasedRecord = {
 /** Remembers what an erasure is about to do with a person's records in one place. Safe to repeat. */
 export const rememberRecords = async (
   db: Db,
-  { suppressions: [{ id, hashOf }] }: ErasedPerson,
+  { suppressions: [{ id, hashOf, keyHashOf }] }: ErasedPerson,
   place: string,
   records: readonly ErasedRecord[],
 ): Promise<void> => {
@@ -185,7 +190,11 @@ export const rememberRecords = async (
   for (const treatment of ['delete', 'anonymise', 'keep'] satisfies Treatment[]) {
     const alike = records.filter((record) => record.treatment === treatment);
     const identities = new Set(alike.flatMap((record) => record.identities));
-    const hashes = [...identities].map((identity) => hashOf(`${place} ${identity}`)).sort();
+    const keyHashes = new Set(alike.flatMap(({ keys = [] }) => keys.map(keyHashOf)));
+    const hashes = [
+      ...identities.values().map((identity) => hashOf(`${place} ${identity}`)),
+      ...keyHashes,
+    ].sort();
     if (hashes.length === 0) continue;
 
     const count = alike.filter(({ isVersion }) => !isVersion).length;
@@ -196,6 +205,23 @@ export const rememberRecords = async (
       [hash('sha256', `${id} ${treatment} ${hashes}`), id, place, treatment, count, hashes],
     );
   }
+};
+
+export type ErasedKey = {
+  readonly hash: string;
+  readonly treatment: Treatment;
+  readonly suppression: Pick<Suppression, 'id' | 'reference'>;
+};
+
+/** Returns the keys of a table's erased rows by their `keyHashOf`, each with its latest erasure. */
+export const readErasedKeys = async (db: Db, table: string): Promise<Map<string, ErasedKey>> => {
+  const { rows } = await db.query<ErasedKey>(
+    `SELECT hash, treatment, json_build_object('id', suppression_id, 'reference', reference) AS suppression
+     FROM erased_records JOIN suppressions USING (suppression_id), unnest(hashes) hash
+     WHERE place = $1 AND ended_at IS NULL AND starts_with(hash, 'pes_') ORDER BY remembered_at`,
+    [table],
+  );
+  return new Map(rows.map((row) => [row.hash, row]));
 };
 
 /**

@@ -36,7 +36,8 @@ export type SubjectDeps = {
 const notes = [
   'archive.orders mask the documents of other people; archive.participantMetadata and participantEvents contain only entries of this person.',
   'issuedReports lists the reports that name the person. Reports on a whole area may include the person without naming them; their files are deleted after the retention period, and the requester and purpose stay in the audit trail.',
-  'database, store and lake list every place in which `lastro erase` finds the person. lake[].records has up to 1,000 rows of the tables that declare whose rows they are; elsewhere the rows are only counted, because they may be about someone else.',
+  'database, store and lake list every place in which `lastro erase` finds the person. lake[].records has up to 1,000 rows of the tables that declare whose rows they are, and of SQL models that copy such a CPF column; elsewhere the rows are only counted, because they may be about someone else.',
+  'lake[].purposes are those for which unmasked access may be granted: by default, all. lake[].stated.purposes are those declared for the table.',
   'Not searched: the content of uploaded documents, backups, and names without a CPF in the lake.',
   `Not searched: lake rows that have only a code of the person, such as a customer or account number. ${unlinkedRowsAdvice}.`,
   'DynamoDB is not searched: neither orders that were never archived, nor copies of archived or erased ones.',

@@ -276,7 +276,7 @@ const purposesSection = (
       return [name, purpose, ground, retention];
     }),
     ...banksTables(lake).map(({ table, personal, stated: { purposes, source } }) => {
-      const { grounds, period } = declaredWords(Object.values(personal));
+      const { grounds, period } = declaredWords(table, Object.values(personal));
       return [
         `Tabela ${table}. Origem: ${source || 'não declarada'}`,
         purposes.length > 0 ? `Consulta permitida para: ${purposes.join('; ')}` : 'Não declarada',

@@ -8,6 +8,7 @@ import { commitTable } from '../../lake/iceberg/commit.ts';
 import { loadTable, openConfiguredLake } from '../../lake/lake.ts';
 import { allRows, openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
 import { readHolds } from '../../platform/privacy/holds.ts';
+import { declaredWords } from '../wording.ts';
 
 let desk: ErasureDesk;
 beforeAll(async () => {
@@ -38,6 +39,10 @@ const heldNotes = async (cpf: string): Promise<unknown[]> => {
   const copies = (await desk.subjectReport(cpf)).lake.filter(({ table }) =>
     table.startsWith('guarda_legal.'),
   );
+  for (const { table, personal } of copies) {
+    expect(personal['cpf']?.ground).toContain('art. 7º, VI');
+    expect(declaredWords(table, Object.values(personal)).period).toBe('Até o fim da guarda legal');
+  }
   return copies.flatMap(({ records }) => records.map(({ nota }) => nota)).sort();
 };
 

@@ -33,7 +33,7 @@ const lakeRow = ({
   undeclared,
   publications,
 }: ProcessingRecord['lake'][number]): string[] => {
-  const { grounds, period } = declaredWords(columns);
+  const { grounds, period } = declaredWords(table, columns);
   const data = [
     ...columns.map(({ column }) => column),
     ...undeclared.map((column) => `${column} (CPFs não declarados)`),

@@ -55,6 +55,10 @@ it('a table without a key leaves out the same row however it arrives, and announ
   expect(large).toContain(stored);
   expect(await names('t.a')).toEqual(['Nova', 'Regina']);
 
+  const texts = [`Pix para ${dotted(zilda)}.`, `${regina} ${zilda}`, `Pix para ${regina}`];
+  const mentions = texts.map((text) => `5,${regina},${text},1`);
+  expect(await site.load('t.a', [header, ...mentions])).toContain('2 records of people who were erased (R1)');
+
   expect(await site.load('t.masked', customers, '--personal', 'cpf')).toContain(stored);
   expect(await site.load('t.undeclared', customers)).toContain(stored);
   expect((await site.attempt('sql', sql, '--into', 't.saved')).stdout).toContain(stored);
@@ -97,6 +101,30 @@ it("a key identifies the erased row, but never somebody else's, nor a customer w
   expect(await site.lines('FROM t.shared')).toEqual([`1,${regina},`]);
 });
 
+it('an update without the CPF column is treated as the erased row was, until its key has an owner again', async () => {
+  const update = ['id,nome', '1,Nova', '2,Regina'];
+  await site.load('t.deleted', customers, ...deletes, '--key', 'id');
+  await site.load('t.anonymised', customers, '--personal', 'cpf:anonymise,nome', '--key', 'id');
+  await site.erase(zilda, 'R1');
+
+  expect(await site.load('t.deleted', update, '--key', 'id')).toContain(leftOut);
+  expect(await names('t.deleted')).toEqual(['Regina']);
+  expect(await site.load('t.anonymised', update, '--key', 'id')).toContain('1 record anonymised');
+  expect(await names('t.anonymised')).toEqual(['', 'Regina']);
+  expect(await site.returns('R1')).toEqual(['t.anonymised anonymised', 't.deleted left_out']);
+
+  const files = [
+    await site.file('1.csv', `${header}\n1,${regina},Reused,10`),
+    await site.file('2.csv', 'id,nome\n1,Outra'),
+  ];
+  for (const table of ['t.deleted', 't.anonymised']) {
+    await site.lastro('load', ...files, '--table', table, '--key', 'id', '--evolve');
+    expect(await names(table)).toEqual(['Outra', 'Regina']);
+    expect(await site.load(table, update, '--key', 'id')).not.toContain('erased');
+    expect(await names(table)).toEqual(['Nova', 'Regina']);
+  }
+});
+
 it('a consolidation leaves out an event that is delivered again, also after a rollback', async () => {
   const personal = { document: { shown: 'hidden', erase: 'delete', field: 'cpf' } };
   const policies = { purposes: {}, tables: { 'app.eventos': { about: '', personal }, '*': { about: '' } } };
@@ -125,7 +153,7 @@ it('a consolidation leaves out an event that is delivered again, also after a ro
 });
 
 it('a suppression, its returns and its end survive a restore and a rotation of the key', async () => {
-  await site.load('t.a', customers, ...deletes);
+  await site.load('t.a', customers, ...deletes, '--key', 'id');
   const restores = [await site.snapshots.take(), await site.snapshots.take()];
   const restore = async (): Promise<void> => {
     await restores.pop()?.();
@@ -145,6 +173,7 @@ it('a suppression, its returns and its end survive a restore and a rotation of t
   await site.attempt('secrets', 'accept', 'PERSON_ID_KEY');
   await restore();
   expect(await site.load('t.a', later)).toContain(leftOut);
+  expect(await site.load('t.a', ['id,nome', '7,Zilda'], '--key', 'id')).toContain(leftOut);
   expect(await names('t.a')).toEqual(['Regina']);
   await expect(prepareRollback(parseConfig(site.env), site.pool(), '0.6.0')).rejects.toThrow(
     'kept from coming back: R1',
@@ -213,7 +242,15 @@ it("neither a loaded file nor a rollback brings her back, and the notice's remed
   expect(await names('t.a')).toEqual(['Regina']);
 
   expect(await site.load('t.a', extract(2), '--replace')).toContain('a key other than the CPF');
-  await site.load('t.a', extract(2), '--key', 'cpf,nome');
+  const again = await site.lastro(
+    'load',
+    join(site.folder, 'input.csv'),
+    '--table',
+    't.a',
+    '--key',
+    'cpf,nome',
+  );
+  expect(again).toMatchObject({ rows: 0, notices: [expect.stringContaining('cpf, nome the key')] });
   await site.erase(zilda, 'R1');
   expect(await site.load('t.a', extract(3), '--replace')).toContain(leftOut);
 });

@@ -132,6 +132,9 @@ export const identitiesOf = (
   return hasKey ? [byContent, JSON.stringify(['key', roles.toSorted(), sorted(rest)])] : [byContent];
 };
 
+/** Precedes a row's key in the text by which it is recognised if it arrives without the subject's column. */
+export const keyPrefix = ({ table }: RecordShape, { column }: Subject): string => `key ${table} ${column} `;
+
 /** The columns that the erasure of another person in the same row may have emptied already. */
 export const othersColumns = ({ subjects }: RecordShape, roles: readonly string[]): string[] =>
   subjects.flatMap(({ column, erase, own }) => (erase === 'anonymise' && !roles.includes(column) ? own : []));

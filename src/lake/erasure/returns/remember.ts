@@ -17,9 +17,9 @@ import { scanPlan } from '../../scan.ts';
 import type { ErasureDeps, TableRule } from '../erase-table.ts';
 import { filesWith, rowMentionSql } from '../mentions.ts';
 import { responsesIn } from '../responses.ts';
-import { type Planned, type RecordShape, shapeOf } from './identity.ts';
+import { keyPrefix, type Planned, type RecordShape, shapeOf } from './identity.ts';
 import { eventShapes, peopleInEvent, visitResponse } from './raw.ts';
-import { peopleInRow, rowSql, watchedIn } from './rows.ts';
+import { keySql, peopleInRow, rowSql, watchedIn } from './rows.ts';
 
 type Search = Pick<ErasedPeople, 'namedIn'> & {
   readonly deps: ErasureDeps & { readonly policies: Policies };
@@ -57,9 +57,20 @@ async function* inRows(search: Search, shape: RecordShape): AsyncGenerator<Erase
   // What became of an earlier version says nothing about the current row with its key.
   const isVersion = shape.table !== search.governed.name;
   const known = isVersion ? { ...shape, key: [] } : shape;
-  for await (const [json, treatment] of treatedRows(search, rowSql(shape, watched)))
-    for (const { identities } of peopleInRow(search, known, watched, json))
-      yield { treatment, identities, isVersion };
+  const select = `to_json([${rowSql(shape, watched)}, ${keySql(known)}])::VARCHAR`;
+
+  for await (const [json, treatment] of treatedRows(search, select)) {
+    const [row, key]: [string, string] = JSON.parse(json);
+    const hasKey = known.key.length > 0 && !JSON.parse(key).includes(null);
+
+    for (const { identities, subjects } of peopleInRow(search, known, watched, row)) {
+      const erasing = subjects.filter(
+        ({ erase, column }) => erase === treatment && !known.key.includes(column),
+      );
+      const keys = hasKey ? erasing.map((subject) => keyPrefix(shape, subject) + key) : [];
+      yield { treatment, identities, keys, isVersion };
+    }
+  }
 }
 
 async function* inEvents(search: Search): AsyncGenerator<ErasedRecord> {

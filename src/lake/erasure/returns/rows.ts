@@ -72,6 +72,15 @@ export const watchedIn = (
 export const rowSql = ({ columns }: RecordShape, watched: readonly Watched[]): string =>
   `to_json([[${columns.map(valueSql)}], [${watched.map(({ text }) => text)}]])::VARCHAR`;
 
+/** SQL for a row's key as a text, whatever the order of its columns. */
+export const keySql = ({ columns, key }: Pick<RecordShape, 'columns' | 'key'>): string => {
+  const parts = key.toSorted().flatMap((name) => {
+    const column = columns.find((each) => each.name.toLowerCase() === name);
+    return [quoteText(name), column ? valueSql(column) : 'NULL'];
+  });
+  return `to_json([${parts}])::VARCHAR`;
+};
+
 type Named = { readonly person: ErasedPerson; readonly subjects: Subject[]; readonly identities: Identities };
 
 /** Returns the erased people whom a row names, each with the row's identities. */
@@ -102,7 +111,7 @@ export const peopleInRow = (
 };
 
 /** One literal binds far faster than thousands. */
-const listSql = (values: Iterable<string | number>, type: string): string =>
+export const listSql = (values: Iterable<string | number>, type: string): string =>
   `(SELECT TRY_CAST(unnest(string_split(${quoteText([...values].join())}, ',')) AS ${type}))`;
 
 /** SQL for the number that a text spells, if it is a CPF in one of its usual forms. */
@@ -110,20 +119,32 @@ const numberSql = ({ text }: Watched): string => `CASE WHEN ${text} >= ':' THEN 
   WHEN strlen(${text}) = 14 THEN TRY_CAST(replace(replace(${text}, '.', ''), '-', '') AS BIGINT)
   ELSE TRY_CAST(${text} AS BIGINT) END`;
 
+const cpfDigits = '(?:\\d{3}[ ./-]?){3}\\d{2}';
+
+/** SQL for the first number among a text's words that is spelt like a CPF. */
+const mentionedSql = ({ text }: Watched): string =>
+  `TRY_CAST(translate(regexp_extract(${text}, '(?:^|\\D)(?:000)?(${cpfDigits})(?:\\D|$)', 1), ' ./-', '') AS BIGINT)`;
+
 /** SQL for the list of such numbers in a column. */
 const numbersSql = (column: Watched): string =>
   column.isDocument
     ? `list_transform(regexp_extract_all(${column.text}, '\\d{3}\\.\\d{3}\\.\\d{3}-\\d{2}|\\d{9,}'),
         lambda __text: TRY_CAST(translate(__text, '.-', '') AS BIGINT))`
-    : `[${numberSql(column)}]`;
+    : `[coalesce(${numberSql(column)}, ${mentionedSql(column)})]`;
 
 /** The bucket of a text that may have a CPF in an unusual form or among other words. It is always examined. */
 const unusual = -1;
 
 const bucketSql = (column: Watched): string => {
   const bucket = `${numberSql(column)} % ${bucketCount}`;
-  const mayHaveCpf = `regexp_matches(${column.text}, '\\d{8}|(\\d{3}[ ./-]?){3}\\d{2}')`;
-  return column.subject ? `coalesce(${bucket}, CASE WHEN ${mayHaveCpf} THEN ${unusual} END)` : bucket;
+  const has = (pattern: string): string => `regexp_matches(${column.text}, '${pattern}')`;
+  if (column.subject)
+    return `coalesce(${bucket}, CASE WHEN ${has(`\\d{8}|${cpfDigits}`)} THEN ${unusual} END)`;
+
+  // Every row of a free text may name somebody, so only a text with several CPFs is always examined.
+  const ofMention = `CASE WHEN ${has(`(?s)${cpfDigits}\\D.*${cpfDigits}`)} THEN ${unusual}
+    ELSE ${mentionedSql(column)} % ${bucketCount} END`;
+  return `coalesce(${bucket}, CASE WHEN ${has(cpfDigits)} THEN ${ofMention} END)`;
 };
 
 const inBucketsSql = (column: Watched, buckets: readonly number[]): string =>
@@ -152,7 +173,7 @@ const unindexedBuckets = async (
 };
 
 /** Without its key, an anonymised row could not replace the stored one. Without a declaration, it is unknown what to empty. */
-const feasible = (
+export const feasible = (
   treatment: Verdict['treatment'],
   { key }: RecordShape,
   subjects: readonly Subject[],
@@ -163,7 +184,7 @@ const feasible = (
 };
 
 /** The digests of the rows to leave out, and of those to anonymise, by whose columns to empty. */
-type Judged = { readonly deleted: string[]; readonly anonymised: Map<Subject, string[]> };
+export type Judged = { readonly deleted: string[]; readonly anonymised: Map<Subject, string[]> };
 
 const judgeCandidates = async (
   connection: DuckDBConnection,
@@ -202,6 +223,37 @@ export type ScreenedRows = {
   readonly suppressed?: string;
 };
 
+/** `candidates`: a table of the session with the rows that were judged. `digest`: SQL for a row's digest. */
+type Examined = Pick<RecordShape, 'columns'> & Readonly<Record<'relation' | 'candidates' | 'digest', string>>;
+
+export const applyJudged = async (
+  connection: DuckDBConnection,
+  { deleted, anonymised }: Judged,
+  { relation, columns, candidates, digest }: Examined,
+): Promise<ScreenedRows> => {
+  const changed = [deleted, ...anonymised.values()].flat();
+  if (changed.length === 0) {
+    await connection.run(`DROP TABLE ${candidates}`);
+    return { rows: relation, leftOut: 0 };
+  }
+
+  const digested = (rows: string): string => `(SELECT *, ${digest} AS __digest FROM ${rows})`;
+  const isAmong = (digests: readonly string[]): string => `(__digest IN ${listSql(digests, 'VARCHAR')})`;
+  const replacements = columns.flatMap((column) => {
+    const digests = [...anonymised].flatMap(([{ own }, rows]) =>
+      own.includes(column.name.toLowerCase()) ? rows : [],
+    );
+    return digests.length > 0 ? anonymisingSql(column, isAmong(digests)) : [];
+  });
+  const replace = replacements.length > 0 ? `REPLACE (${replacements.join(', ')})` : '';
+
+  return {
+    rows: `(SELECT * EXCLUDE (__digest) ${replace} FROM ${digested(relation)} WHERE NOT ${isAmong(deleted)})`,
+    leftOut: deleted.length,
+    suppressed: `(SELECT *, ${isAmong(deleted)} AS __left_out FROM ${digested(candidates)} WHERE ${isAmong(changed)})`,
+  };
+};
+
 /**
  * Leaves out or anonymises the rows of a relation that were erased from `table`, and counts the other rows of erased
  * people. It reads the relation once more, but only if somebody was erased and a column holds CPFs.
@@ -234,31 +286,7 @@ export const screenRows = async (
   const candidates = quoteName(`candidates_${randomUUID()}`);
   await connection.run(`CREATE TABLE ${candidates} AS FROM ${relation} WHERE ${isCandidate}`);
 
-  const { deleted, anonymised } = await judgeCandidates(connection, screening, {
-    shape,
-    watched,
-    candidates,
-  });
-  const changed = [deleted, ...anonymised.values()].flat();
-  if (changed.length === 0) {
-    await connection.run(`DROP TABLE ${candidates}`);
-    return unchanged;
-  }
-
-  const digested = (rows: string): string =>
-    `(SELECT *, CASE WHEN ${isCandidate} THEN md5(${rowSql(shape, watched)}) ELSE '-' END AS __digest FROM ${rows})`;
-  const isAmong = (digests: readonly string[]): string => `(__digest IN ${listSql(digests, 'VARCHAR')})`;
-  const replacements = shape.columns.flatMap((column) => {
-    const digests = [...anonymised].flatMap(([{ own }, rows]) =>
-      own.includes(column.name.toLowerCase()) ? rows : [],
-    );
-    return digests.length > 0 ? anonymisingSql(column, isAmong(digests)) : [];
-  });
-  const replace = replacements.length > 0 ? `REPLACE (${replacements.join(', ')})` : '';
-
-  return {
-    rows: `(SELECT * EXCLUDE (__digest) ${replace} FROM ${digested(relation)} WHERE NOT ${isAmong(deleted)})`,
-    leftOut: deleted.length,
-    suppressed: `(SELECT *, ${isAmong(deleted)} AS __left_out FROM ${digested(candidates)} WHERE ${isAmong(changed)})`,
-  };
+  const judged = await judgeCandidates(connection, screening, { shape, watched, candidates });
+  const digest = `CASE WHEN ${isCandidate} THEN md5(${rowSql(shape, watched)}) ELSE '-' END`;
+  return applyJudged(connection, judged, { relation, columns: shape.columns, candidates, digest });
 };
