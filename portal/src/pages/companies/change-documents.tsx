@@ -9,6 +9,7 @@ import { unquoted } from '../../parts/paper/sentences.ts';
 import { findAll } from '../../parts/paper/text.ts';
 import { type Paper, usePaper } from '../../parts/paper/use-paper.ts';
 import { StateWord } from '../../parts/state.tsx';
+import { unbroken } from '../../parts/unbroken.tsx';
 import { absentValues, citedBy, entriesFor } from './change-papers.ts';
 import { Collapsed } from './change-parts.tsx';
 import { useClauseNames } from './clause-names.ts';
@@ -79,11 +80,11 @@ const Quotation = ({ paper, text }: { paper: Paper; text: string | undefined }) 
   const [span] = paper.reading ? findAll(paper.reading.text, text) : [];
   return span ? (
     <Passage paper={paper} at={span}>
-      “{text}”
+      “{unbroken(text)}”
     </Passage>
   ) : (
     <>
-      <p>“{text}”</p>
+      <p>“{unbroken(text)}”</p>
       <StateWord tone="warn">Não consta assim do documento</StateWord>
     </>
   );

@@ -1,6 +1,7 @@
 import type { OrderParty } from '../../../../src/client/openapi.ts';
 import { Section } from '../../parts/section.tsx';
 import { Table } from '../../parts/table.tsx';
+import { unbroken } from '../../parts/unbroken.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { partyName } from '../../words/words.ts';
 import { documentAddress } from '../companies/links.tsx';
@@ -14,7 +15,7 @@ const Source = ({ company, citation }: { company: string; citation: Ground['cita
   return (
     <div>
       {citation.source && <div>{citation.source}</div>}
-      {citation.text && <div className="soft">“{citation.text}”</div>}
+      {citation.text && <div className="soft">“{unbroken(citation.text)}”</div>}
       {citation.documents.map(({ sha256, name }) => (
         <div key={sha256}>
           {mayRead && name ? (
