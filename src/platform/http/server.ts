@@ -18,6 +18,7 @@ import { type GuardDeps, guardRoutes } from './hooks/guard.ts';
 import { type HealthDeps, serveHealth } from './hooks/health.ts';
 import { readJsonBody, threadBodyBytes } from './hooks/json-body.ts';
 import { explainProblems, handleErrors, sendProblem } from './hooks/problem-responses.ts';
+import { takeTurns } from './hooks/take-turns.ts';
 import { observeRequests, traceRequests } from './hooks/telemetry.ts';
 import { describeApi } from './openapi.ts';
 import { Problem } from './problem.ts';
@@ -157,6 +158,7 @@ export const openHttp = async (deps: HttpDeps): Promise<App> => {
   await app.register(helmet, { contentSecurityPolicy: false });
   app.addHook('onRequest', acceptConnectionsFirst(app.server));
   await guardRoutes(app, deps);
+  app.addHook('onRequest', takeTurns());
   refuseUnsupported(app);
   endUnusedConnections(app);
   observeRequests(app, deps);
