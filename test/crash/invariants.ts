@@ -33,8 +33,8 @@ export type Ends = { verdict: string; failureReason: string | null };
 
 /**
  * Asserts the invariants of orders after any crashes: each is decided exactly once and has one result
- * message, its parties and participants are stored once, nobody is notified twice, and the verdict is the
- * same as without a crash.
+ * message, its parties, further acts and participants are stored once, nobody is notified twice, and the
+ * verdict is the same as without a crash.
  */
 export const expectFinalizedOnce = async (
   db: pg.Pool,
@@ -56,7 +56,7 @@ export const expectFinalizedOnce = async (
        (SELECT count(*)::int FROM eventos_envelope v
         WHERE v.envelope_id = e.envelope_id AND v.tipo_evento = 'decided') AS decided,
        (SELECT count(*)::int FROM partes p WHERE p.envelope_id = e.envelope_id) AS parties,
-       1 + jsonb_array_length(e.pedido->'guarantors') AS asked
+       1 + jsonb_array_length(e.pedido->'guarantors') + coalesce(jsonb_array_length(e.pedido->'furtherActs'), 0) AS asked
      FROM envelopes e`,
   );
   expect(rows).toHaveLength(expected.size);
