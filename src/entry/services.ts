@@ -115,6 +115,8 @@ export const openParts = async (
   const db = openPool({
     url: databaseUrl,
     max: budget.main,
+    // A new connection plans each prepared statement five times, which would slow every burst after a short pause.
+    idleSeconds: 60,
     name: `lastro-${service}`,
     // Requests must not wait long for a locked row. Workers get more time, because their statements do more
     // work.

@@ -96,6 +96,8 @@ type Part = {
   sql: string;
 };
 
+const isSameSignatureSql = '(a.envelope_id, a.pessoa_id, a.assinada_em) = (s.key, s.person, s."signedAt")';
+
 const parts: Record<string, Part> = {
   entries: {
     rowsOf: ({ entries }) => entries,
@@ -130,6 +132,7 @@ const parts: Record<string, Part> = {
     sql: planDeliveriesSql('deliveries'),
   },
 
+  // A stored signature rarely changes. `EXISTS` then skips the update, whose plan may scan a table that was small.
   signatures: {
     rowsOf: ({ signatures }) => signatures,
     fields: `person text, document text, name text, "signedAt" timestamptz, "signedOn" date, "reportedAt" timestamptz,
@@ -137,10 +140,13 @@ const parts: Record<string, Part> = {
     sql: `added AS (
       INSERT INTO assinaturas (envelope_id, ${Object.values(signatureColumns).join(', ')})
       SELECT key, "${Object.keys(signatureColumns).join('", "')}" FROM signatures WHERE "isNew"
+    ), differing AS MATERIALIZED (
+      SELECT * FROM signatures s WHERE (
+        SELECT (a.motivo_recusa, a.nome, a.partes) IS DISTINCT FROM (s.rejection, s.name, s.parties)
+        FROM assinaturas a WHERE ${isSameSignatureSql})
     ), judged AS (
-      UPDATE assinaturas a SET motivo_recusa = s.rejection, nome = s.name, partes = s.parties FROM signatures s
-      WHERE (a.envelope_id, a.pessoa_id, a.assinada_em) = (s.key, s.person, s."signedAt") AND a.envelope_id = ${among('signatures')}
-        AND (a.motivo_recusa, a.nome, a.partes) IS DISTINCT FROM (s.rejection, s.name, s.parties)
+      UPDATE assinaturas a SET motivo_recusa = s.rejection, nome = s.name, partes = s.parties FROM differing s
+      WHERE EXISTS (SELECT FROM differing) AND ${isSameSignatureSql} AND a.envelope_id = ${among('differing')}
     )`,
   },
 

@@ -78,6 +78,8 @@ export type PoolOptions = ConnectionLimits & {
   max?: number;
   /** Idle connections that stay open. */
   min?: number;
+  /** How long the other idle connections stay open. Default: 10. */
+  idleSeconds?: number;
   name?: string;
 };
 
@@ -87,8 +89,21 @@ const addresses = new WeakMap<pg.Pool, string>();
  * Opens a pool. An idle client's error (a restarted server) is swallowed: the next query gets a new client. No wait is
  * unlimited: see `connectionOptions`.
  */
-export const openPool = ({ url, max = 10, min = 0, name = 'lastro', ...limits }: PoolOptions): pg.Pool => {
-  const pool = new pg.Pool({ ...connectionOptions(url, limits), max, min, application_name: name });
+export const openPool = ({
+  url,
+  max = 10,
+  min = 0,
+  idleSeconds = 10,
+  name = 'lastro',
+  ...limits
+}: PoolOptions): pg.Pool => {
+  const pool = new pg.Pool({
+    ...connectionOptions(url, limits),
+    max,
+    min,
+    idleTimeoutMillis: idleSeconds * 1_000,
+    application_name: name,
+  });
   pool.on('error', () => {});
   // A fatal server error can arrive together with the previous response, before the client's next user has
   // added a listener. An unhandled `error` event would crash the process.
