@@ -287,6 +287,9 @@ export const screenRows = async (
   await connection.run(`CREATE TABLE ${candidates} AS FROM ${relation} WHERE ${isCandidate}`);
 
   const judged = await judgeCandidates(connection, screening, { shape, watched, candidates });
-  const digest = `CASE WHEN ${isCandidate} THEN md5(${rowSql(shape, watched)}) ELSE '-' END`;
+
+  // The write finds the candidates again by a hash, which costs less than a second search of their texts.
+  const texts = `hash(${watched.map(({ text }) => text)})`;
+  const digest = `CASE WHEN ${texts} IN (SELECT ${texts} FROM ${candidates}) THEN md5(${rowSql(shape, watched)}) ELSE '-' END`;
   return applyJudged(connection, judged, { relation, columns: shape.columns, candidates, digest });
 };
