@@ -62,8 +62,9 @@ type CompileOptions = GroupOptions & { version: number; implied?: readonly Impli
 const standalone: CompileOptions = { version: 0, prefix: '', limitsPerson: () => false };
 
 const tooFewGrantors = 'Pelas regras cadastradas, quem outorgou a procuração não bastava para outorgá-la.';
+const forbiddenGrant = 'Pelas regras cadastradas, era vedado outorgar procurações na data desta.';
 
-/** Returns whether an entry's power of attorney was granted against the by-laws. A sub-delegate depends on that entry. */
+/** Returns why an entry's power of attorney was against the by-laws, if it was. A sub-delegate depends on that entry. */
 const openGrantorCheck = (
   company: Company,
   reading: Reading,
@@ -73,17 +74,18 @@ const openGrantorCheck = (
   const byLaws = byLawsOf(reading);
   // Records in the `signers` spelling keep their released answers.
   const prohibitions = hasAllow(company) ? reading.prohibitions : [];
-  const isDoubtful = (instrument: Instrument): boolean =>
-    wasForbidden(instrument, prohibitions) ||
-    (instrument.grantedBy !== undefined && wereTooFew(officers(), instrument, byLaws, everybody));
-  const doubtful = new Set(
-    company.instruments?.filter((one) => one.kind === 'procuracao' && isDoubtful(one)),
-  );
 
-  return ({ entry }: Seated): boolean =>
+  const doubts = new Map<Instrument, string>();
+  for (const one of company.instruments?.filter(({ kind }) => kind === 'procuracao') ?? []) {
+    if (wasForbidden(one, prohibitions)) doubts.set(one, forbiddenGrant);
+    else if (one.grantedBy && wereTooFew(officers(), one, byLaws, everybody)) doubts.set(one, tooFewGrantors);
+  }
+
+  return ({ entry }: Seated): string | undefined =>
     chainOf(company, entry.instrument)
       .slice(0, entry.delegatedBy && !isTransfer(company, entry) ? 1 : undefined)
-      .some((instrument) => doubtful.has(instrument));
+      .map((instrument) => doubts.get(instrument))
+      .find(Boolean);
 };
 
 type Compilation = {
@@ -123,7 +125,7 @@ const engineGroups = (
   { company, roles, implied }: Compilation,
   groups: readonly SplitGroup[],
   reading: Reading,
-  hadTooFewGrantors: (member: Seated) => boolean,
+  doubtAbout: (member: Seated) => string | undefined,
 ): Group[] => {
   const sourceOf = ({ id }: Rule) => company.rules?.[Number(reading.paths.get(id)?.[1])];
   const permissions = reading.permissions.filter((rule) => isEverInForce(rule) && !sourceOf(rule)?.require);
@@ -131,7 +133,8 @@ const engineGroups = (
 
   const membershipOf = (seated: Seated): Membership => {
     const { entry, ...member } = seated;
-    const doubts = hadTooFewGrantors(seated) ? [{ kind: 'other' as const, text: tooFewGrantors }] : [];
+    const text = doubtAbout(seated);
+    const doubts = text ? [{ kind: 'other' as const, text }] : [];
     const reservations = withImpliedActs([...(member.reservations ?? []), ...doubts], implied);
 
     // An `allow` counts an attorney's sub-delegate exactly where it counts that attorney.
@@ -199,13 +202,13 @@ export const compile = (record: Company, options: CompileOptions = standalone): 
   const rules = [...reading.permissions, ...reading.prohibitions].sort((a, b) => rankOf(a) - rankOf(b));
   const restrictions = [...reading.restrictions, ...reading.limits];
 
-  const hadTooFewGrantors = openGrantorCheck(company, reading, officers, groups);
+  const doubtAbout = openGrantorCheck(company, reading, officers, groups);
   const positionOf = ({ entry }: Seated): number =>
     (company.people ?? []).indexOf(impliedGrants.get(entry) ?? entry);
   const seats = new Map(groups.flatMap(({ id, seat, partOf }) => (partOf ? [[id, [seat]]] : [])));
 
   return {
-    groups: engineGroups(compilation, groups, reading, hadTooFewGrantors),
+    groups: engineGroups(compilation, groups, reading, doubtAbout),
     groupNames: groups.map(({ id, name }) => [id, name]),
     headOfficeGroups: groups.flatMap(({ id, members }) =>
       members.some(({ entry }) => isOfHeadOffice(entry)) ? id : [],

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { failsWith } from '../../shared/schema-violations.ts';
-import { signingHosts, signingUrl } from '../../shared/signing-url.ts';
 import { type ViolationDetail, violation } from '../../shared/wording/violations/violations.ts';
+import { areaSchema } from './area-schema.ts';
 import {
   amount,
   cnpj,
@@ -284,62 +284,6 @@ const personSchema = z
     documents: z.array(documentReference).max(200).optional(),
   })
   .meta({ title: 'MandatePerson' });
-
-const days = z.int().min(1).max(36_500);
-
-const areaSchema = z
-  .strictObject({
-    id: key,
-    name,
-    acronym: text(20).optional(),
-    costCenter: text(40).optional(),
-    active: z.boolean().optional(),
-    product: key.optional(),
-    platforms: keys.optional(),
-    signatureMethods: keys.optional(),
-    powers: keys.optional(),
-    declaredPowers: keys.optional().describe('Powers for which the order itself declares who signs.'),
-    guarantorPower: key
-      .optional()
-      .describe('The power that a guarantor company needs. Default: `sign_guarantee`.'),
-    securesOwnDebt: z
-      .boolean()
-      .optional()
-      .describe("An order for a mortgage secures the requester's own debt, unless it says otherwise."),
-    requesters: z
-      .array(z.enum(['company', 'person']))
-      .min(1)
-      .optional(),
-    amountRequired: z.boolean().optional(),
-    minAmount: amount.optional(),
-    maxAmount: amount.optional(),
-    minGuarantors: z.int().min(0).max(100).optional(),
-    maxGuarantors: z.int().min(0).max(100).optional(),
-    decisionDeadlineDays: days.optional(),
-    signingDeadlineDays: days.optional(),
-    maxSigningDeadlineDays: days
-      .optional()
-      .describe("The limit of an order's own or extended deadline. Default: `signingDeadlineDays`."),
-    awaitPendingChanges: z
-      .boolean()
-      .optional()
-      .describe(
-        "A signature is `unconfirmed` while a proposed change would take its signer's power. Default: false.",
-      ),
-    draftRetentionDays: days.optional(),
-    evidenceRetentionDays: days.optional(),
-    signingUrl: signingUrl
-      .optional()
-      .describe('Where signers sign. `{orderKey}` and `{contractId}` are filled in.'),
-    signingHosts: signingHosts
-      .min(1)
-      .optional()
-      .describe("Other hosts that an order's `signingUrl` may name."),
-    callbacks: z.boolean().optional(),
-    notify: z.boolean().optional(),
-    refusalEmail: email.optional(),
-  })
-  .meta({ title: 'MandateArea' });
 
 /** The schema of each kind of record, by the section of the file that lists it. */
 export const sections = {

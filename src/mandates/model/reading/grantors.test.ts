@@ -111,3 +111,20 @@ describe('"vedado substabelecer"', () => {
     expect(signers(record)).toBe('A P S');
   });
 });
+
+it('tells the reviewer that a procuração was forbidden, not that its grantors were too few', () => {
+  const record = company(
+    [director('A'), attorney('P', 'p')],
+    [
+      { power: '*', allow: [{ diretor: 1 }], delegable: true },
+      { power: 'grant_power_of_attorney', forbid: true },
+    ],
+    paper('p', { issued: '2026-06-01', grantedBy: [cpfOf('A')], powers: [power] }),
+  );
+
+  const members = inputFor(record, { power }).groups.flatMap((group) => group.members);
+  const doubts = members.flatMap(({ reservations = [] }) =>
+    reservations.filter(({ kind }) => kind === 'other'),
+  );
+  expect([...new Set(doubts.map(({ text }) => text))]).toEqual([expect.stringContaining('era vedado')]);
+});
