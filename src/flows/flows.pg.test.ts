@@ -68,7 +68,7 @@ beforeAll(async () => {
   await load('c.csv', 'id,n\n1,Nuno Teles\n', 'app.closed', '--type', 'n=long', '--readers', 'admin');
   await mkdir(join(desk.home, 'inbox'));
   await writeFile(join(desk.home, 'inbox/a.json'), '{"a":1}\n');
-  await lastro('consolidate', join(desk.home, 'inbox'), '--table', 'app.events', '--max-memory-mb', '4000');
+  await lastro('consolidate', join(desk.home, 'inbox'), '--table', 'app.events');
   await runPipeline();
 });
 afterAll(() => desk.close());

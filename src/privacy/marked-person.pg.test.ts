@@ -119,7 +119,7 @@ const fillLake = async (): Promise<void> => {
     'eventos/a.jsonl',
     `{"cpf":"${zuleica}"}\n{"cpf":"${osvaldo}"}\n{"cpf":"${zuleica}" broken}\n`,
   );
-  // The memory limit applies to this whole process, which has already run other test files.
+  // The memory limit applies to this whole process, which also runs the desk.
   await desk.run(
     consolidate,
     'consolidate',

@@ -47,9 +47,6 @@ describe('user-edited files', () => {
       'd.ev',
       '--domains',
       fixture('dominio/modelos'),
-      // The memory limit applies to this whole process, which has already run other test files.
-      '--max-memory-mb',
-      '4000',
     );
     expect(await t.rows('SELECT concluidas FROM d.resumo')).toEqual([[2]]);
   });

@@ -288,12 +288,12 @@ describe('query execution', () => {
     expect(limited.reduce((sum, batch) => sum + batch.rows.length, 0)).toBe(3_000);
     expect(limited.at(-1)?.truncated).toBe(true);
     expect((await Array.fromAsync(engine.query('SELECT 1', { maxRows: 1 }))).at(-1)?.truncated).toBe(false);
-    const before = process.memoryUsage.rss();
+    const before = process.memoryUsage().rss;
     let count = 0;
     for await (const batch of engine.query("SELECT i, repeat('x', 3000) AS name FROM range(100000) t(i)"))
       count += batch.rows.length;
     expect(count).toBe(100_000);
-    expect(process.memoryUsage.rss() - before).toBeLessThan(250e6);
+    expect(process.memoryUsage().rss - before).toBeLessThan(250e6);
   });
 
   it('exports the same values to files as it returns in rows', async () => {

@@ -140,7 +140,7 @@ it('a consolidation leaves out an event that is delivered again, also after a ro
   await site.lastro('quarantine', 'replay', '--table', 'app.eventos');
   expect(await site.lines('SELECT document FROM app.eventos')).toEqual([`{"cpf":"${regina}"}`]);
   const undeclared = await site.attempt('consolidate', join(site.folder, 'in'), '--table', 'app.outros');
-  expect(undeclared.stderr).toContain(`app.outros: ${stored}`);
+  expect(undeclared.stderr, undeclared.error).toContain(`app.outros: ${stored}`);
 
   await site.file('in/2.jsonl', events);
   const again = await consolidate();

@@ -51,7 +51,7 @@ beforeAll(async () => {
 
   await mkdir(join(home, 'inbox'));
   await writeFile(join(home, 'inbox/a.json'), '{"a":1}\n{"a":1,"a":2}\n');
-  await lastro('consolidate', join(home, 'inbox'), '--table', 'app.events', '--max-memory-mb', '4000');
+  await lastro('consolidate', join(home, 'inbox'), '--table', 'app.events');
   await writePipeline(1, 10);
   await lastro('pipeline', 'run', 'rates');
   await writeFile(join(home, 'a.csv'), 'id,n\n1,2\n2,x\u001b[2J\n3,4\n');
