@@ -3,7 +3,7 @@
  * erasure found. Writers consult it through `screening.ts`.
  */
 
-import { createHmac, hash } from 'node:crypto';
+import { createHmac, createSecretKey, hash, type KeyObject } from 'node:crypto';
 import { cpfCandidates, cpfPattern } from '../../shared/cpf-mentions.ts';
 import { newId } from '../../shared/ids.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
@@ -55,10 +55,12 @@ export const bucketCount = 999_983;
 
 export const bucketOf = (cpf: string): number => Number(cpf) % bucketCount;
 
-const hmac = (key: string, text: string): Buffer =>
-  createHmac('sha256', Buffer.from(key, 'hex')).update(text).digest();
+/** Parsing a key takes longer than an HMAC, so callers do it once. */
+const parseKey = (key: string): KeyObject => createSecretKey(key, 'hex');
 
-const maskOf = (key: string, personId = ''): bigint =>
+const hmac = (key: KeyObject, text: string): Buffer => createHmac('sha256', key).update(text).digest();
+
+const maskOf = (key: KeyObject, personId = ''): bigint =>
   hmac(key, `bucket ${personId}`).readBigInt64BE() >> 11n;
 
 /** Begins the id of a suppression that was read from the journal. Its person's id is under the journal's key. */
@@ -80,7 +82,7 @@ export const startSuppression = async (
 ): Promise<void> => {
   const idOf = personIdsFromKeys(key, personIdKeys());
   const ids = [idOf(cpf), ...(idOf.others?.(cpf) ?? [])];
-  const masked = BigInt(bucketOf(cpf)) ^ maskOf(key, ids[0]);
+  const masked = BigInt(bucketOf(cpf)) ^ maskOf(parseKey(key), ids[0]);
 
   await db.query(
     `WITH indexed AS (
@@ -119,6 +121,7 @@ export const readErasedPeople = async (deps: SuppressionDeps | undefined): Promi
   const hasJournalled = rows.some(({ id, masked }) => masked === null && id.startsWith(journalledPrefix));
   const keys = hasJournalled ? withJournalKeys(known) : known;
 
+  const parsedKeys = keys.map(parseKey);
   const buckets = new Set<number>();
   const unreadable: Row[] = [];
   for (const row of rows) {
@@ -126,7 +129,7 @@ export const readErasedPeople = async (deps: SuppressionDeps | undefined): Promi
     if (masked === null) continue;
 
     // Another key gives a number far outside the range of buckets.
-    const unmasked = keys.map((key) => Number(BigInt(masked) ^ maskOf(key, personId)));
+    const unmasked = parsedKeys.map((key) => Number(BigInt(masked) ^ maskOf(key, personId)));
     const bucket = unmasked.find((each) => each >= 0 && each < bucketCount);
     if (bucket === undefined) unreadable.push(row);
     else buckets.add(bucket);
@@ -148,7 +151,7 @@ export const readErasedPeople = async (deps: SuppressionDeps | undefined): Promi
 /** Returns a function that finds a CPF's suppressions under any key. It returns the same object for the same person. */
 const openLookup = (rows: readonly Row[], keys: readonly string[]): ErasedPeople['find'] => {
   const byPersonId = Map.groupBy(rows.entries(), ([, { personId }]) => personId);
-  const hashers = keys.map((key) => ({ key, idOf: personIds(Buffer.from(key, 'hex')) }));
+  const hashers = keys.map((key) => ({ key: parseKey(key), idOf: personIds(Buffer.from(key, 'hex')) }));
   const people = new Map<string, ErasedPerson>();
 
   return (cpf) => {
