@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { messageOf } from '../../src/shared/errors.ts';
 import { startPlainS3 } from '../services/servers/s3.ts';
@@ -20,6 +21,17 @@ const place = async (lastro: Lastro, body: object): Promise<string> => {
   const response = await lastro.http('POST', '/v1/orders', { body });
   assert.equal(response.status, 201, JSON.stringify(response.body));
   return response.body.orderKey;
+};
+
+/** Sends requests to an API during `work`, because one that is idle for ten seconds holds no database connection. */
+const whileConnected = async <T>(lastro: Lastro, work: () => Promise<T>): Promise<T> => {
+  await lastro.http('GET', '/v1/orders');
+
+  const result = work();
+  const ended = result.then(() => true);
+  while (!(await Promise.race([ended, sleep(1_000, false)]))) await lastro.http('GET', '/v1/orders');
+
+  return result;
 };
 
 const waitingFor = (lastro: Lastro, key: string, reason: string) =>
@@ -260,11 +272,10 @@ export const upgradeUnfinishedWork = async (version: Version, folder: string): P
     await check('a start asks for the upgrade', async () =>
       assert.match((await current.run('tables')).stderr, /lastro schema upgrade/),
     );
-    // Make a request so that the old API holds a database connection; when idle, it may hold none.
-    await old.http('GET', '/v1/orders');
-    await check('the upgrade waits for old processes', async () =>
-      assert.match((await current.run('schema', 'upgrade')).stderr, /still connected/),
-    );
+    await check('the upgrade waits for old processes', async () => {
+      const { stderr } = await whileConnected(old, () => current.run('schema', 'upgrade'));
+      assert.match(stderr, /still connected/);
+    });
   }
   await work.stopApi();
   await current.text('schema', 'upgrade');
