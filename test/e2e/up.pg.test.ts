@@ -140,6 +140,7 @@ describe('npm start', () => {
     expect((await processesNaming(home)).join('\n')).toMatch(/postgres/);
     expect(await sandboxes()).toEqual([]);
 
+    const restartedAt = new Date();
     const second = await begin();
     expect(second.stderr()).toContain('PostgreSQL joined');
 
@@ -150,14 +151,20 @@ describe('npm start', () => {
     await visit.close();
     expect((await fetch(`${second.addresses.api}/readyz`)).status).toBe(200);
     const stay = await openCommandPostgres(config, process.stderr);
+    await using staying = new AsyncDisposableStack();
+    staying.defer(stay.close);
     await second.place(20);
     // The terminal sends SIGINT to the whole process group and npm forwards it again, so Lastro must treat
     // the two signals as one.
     expect(await second.kill('SIGINT', 'group')).toBe(0);
     expect(second.stderr()).toContain('lastro: stopped');
-    const inHand = await stay.pool.query("SELECT name FROM pgboss.job WHERE state = 'active'");
+    // The killed instance may have left a scheduled job active, which no order waits for and which expires later.
+    const inHand = await stay.pool.query(
+      "SELECT name FROM pgboss.job WHERE state = 'active' AND started_on >= $1",
+      [restartedAt],
+    );
     expect(inHand.rows).toEqual([]);
-    await stay.close();
+    await staying.disposeAsync();
     expect(await processesNaming(home)).toEqual([]);
   });
 
