@@ -11,7 +11,7 @@ import {
 import { replaysAgree } from '../../test/crash/pipeline-replay.ts';
 import { truncatesAgree } from '../../test/crash/pipeline-truncates.ts';
 
-// All 200 seeds take several minutes. LASTRO_CRASH_SEEDS=0-99 runs a subset.
+// All 200 seeds take ten minutes or more. LASTRO_CRASH_SEEDS=0-99 runs a subset.
 const [first = 0, last = 199] = (process.env['LASTRO_CRASH_SEEDS'] ?? '')
   .split('-')
   .filter(Boolean)
