@@ -1,10 +1,13 @@
 // @module-tag slow
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { eventually } from '../../../test/services/builders/desk.ts';
-import { cnpjNumber } from '../../../test/services/builders/document-numbers.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { type MandatesDesk, openMandatesDesk } from '../../../test/services/builders/mandates.ts';
 import { company } from '../../../test/services/builders/sample-company.ts';
 import type { OrderView } from '../../orders/view/view.ts';
+import type { Call, Partners } from '../../partners/partners.ts';
+import { withMandates } from '../mandates.ts';
+import { guardUnconfirmed } from './guard.ts';
 import { recheckOrdersOf } from './unconfirmed.ts';
 
 let desk: MandatesDesk;
@@ -13,14 +16,35 @@ beforeAll(async () => {
 });
 afterAll(() => desk.close());
 
-const markUnconfirmed = (kind: string, key: string) =>
-  desk.db.query("INSERT INTO unconfirmed_mandates VALUES ($1, $2, 'lost', now())", [kind, key]);
+const markUnconfirmed = (kind: string, key: string, lostHash = 'lost') =>
+  desk.db.query('INSERT INTO unconfirmed_mandates VALUES ($1, $2, $3, now())', [kind, key, lostHash]);
 
 const expectTrueCause = ({ presentation: { headline, details } }: Pick<OrderView, 'presentation'>): void => {
   expect(headline).toBe('Um cadastro desta ordem precisa ser confirmado após uma restauração');
   expect(details.join(' ')).toContain('lastro mandates unconfirmed');
   expect(details.join(' ')).not.toMatch(/sozinha|fazer nada/);
 };
+
+it('a lost death that is entered again during a read is not missed', async () => {
+  const person = { cpf: cpfNumber(77), name: 'Helena Prado' };
+  const enterDeath = () => desk.apply({ people: [{ ...person, deceased: true }] });
+  const source = withMandates(desk.parts, undefined);
+  const ask = async (partners: Partners) =>
+    (await partners.civilRecords([person.cpf], { requestId: 'req_test' } as Call)).value;
+
+  await enterDeath();
+  const { rows } = await desk.db.query('SELECT hash_sha256 FROM mandatos WHERE chave = $1', [person.cpf]);
+  await desk.apply({ people: [person] });
+  await markUnconfirmed('people', person.cpf, rows[0].hash_sha256);
+
+  const civilRecords = vi.fn(source.civilRecords).mockImplementationOnce(async (...query) => {
+    const outdated = await source.civilRecords(...query);
+    await enterDeath();
+    return outdated;
+  });
+
+  expect(await ask(guardUnconfirmed(desk.db, { ...source, civilRecords }))).toMatchObject([{ alive: false }]);
+});
 
 it('an order that waits for an unconfirmed mandate gives that cause and the next step', async () => {
   const cnpj = cnpjNumber(1);

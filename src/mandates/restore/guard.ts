@@ -7,7 +7,7 @@ import {
 } from '../../partners/partners.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { headOfficeOf, isCnpj } from '../../shared/cpf-cnpj.ts';
-import { isAnyUnconfirmed } from './unconfirmed.ts';
+import { readWithConfirmation } from './unconfirmed.ts';
 
 /**
  * How long a process caches the finding that no record awaits confirmation after a restore. The cache saves a
@@ -44,14 +44,23 @@ export const guardUnconfirmed = <Source extends Partners>(db: Db, source: Source
     partner: PartnerName,
     call: Call,
     asked: readonly string[],
-    answering: Promise<PartnerResult<T>>,
+    ask: () => Promise<PartnerResult<T>>,
   ): Promise<PartnerResult<T>> => {
-    const answer = await answering;
     // Recorded partner responses are also read to display past decisions, and those reads must not be
     // blocked.
-    if ((call.recorded && call.account?.flow !== 'assembly') || !(await anyExists())) return answer;
-    const keys = [...asked, ...documentsIn(answer.raw)].flatMap(withHeadOffice);
-    if (!(await isAnyUnconfirmed(db, keys))) return answer;
+    if (call.recorded && call.account?.flow !== 'assembly') return ask();
+
+    if (!(await anyExists())) {
+      const answer = await ask();
+      if (!(await anyExists())) return answer;
+    }
+
+    const { value, isUnconfirmed } = await readWithConfirmation(db, async () => {
+      const answer = await ask();
+      return { value: answer, keys: [...asked, ...documentsIn(answer.raw)].flatMap(withHeadOffice) };
+    });
+    if (!isUnconfirmed) return value;
+
     throw new RecordUnconfirmed(
       partner,
       'rejected',
@@ -59,10 +68,11 @@ export const guardUnconfirmed = <Source extends Partners>(db: Db, source: Source
     );
   };
   const checked: Pick<Partners, 'parameters' | 'powers' | 'civilRecords'> = {
-    parameters: (areaId, call) => guarded('parameters', call, [areaId], source.parameters(areaId, call)),
-    powers: (input, call) => guarded('powers', call, [input.company], source.powers(input, call)),
+    parameters: (areaId, call) =>
+      guarded('parameters', call, [areaId], () => source.parameters(areaId, call)),
+    powers: (input, call) => guarded('powers', call, [input.company], () => source.powers(input, call)),
     civilRecords: (documents, call) =>
-      guarded('people', call, documents, source.civilRecords(documents, call)),
+      guarded('people', call, documents, () => source.civilRecords(documents, call)),
   };
   return { ...source, ...checked };
 };

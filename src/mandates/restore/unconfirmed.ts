@@ -30,12 +30,33 @@ type RecordKey = Pick<Unconfirmed, 'kind' | 'key'>;
 export const isSubject = ({ kind, key }: RecordKey): boolean => kind === 'people' && key.length === 64;
 
 /** Whether a restore undid the latest change to one of these areas, companies or people. */
-export const isAnyUnconfirmed = async (db: Db, keys: readonly string[]): Promise<boolean> => {
+const isAnyUnconfirmed = async (db: Db, keys: readonly string[]): Promise<boolean> => {
   const { rowCount } = await db.query(
     'SELECT FROM unconfirmed_mandates WHERE chave IN (SELECT unnest(with_subjects($1))) LIMIT 1',
     [keys],
   );
   return rowCount === 1;
+};
+
+const countUnconfirmed = async (db: Db): Promise<number> =>
+  (await db.query<{ count: number }>('SELECT count(*)::int FROM unconfirmed_mandates')).rows[0]?.count ?? 0;
+
+/**
+ * Runs `read`, and says whether its result depends on an unconfirmed record. It reads again if any record was released
+ * meanwhile, because the result may then lack the very change that released it.
+ * @param read returns its result, and the keys of the areas, companies and people that it depends on
+ */
+export const readWithConfirmation = async <Value>(
+  db: Db,
+  read: () => Promise<{ value: Value; keys: readonly string[] }>,
+): Promise<{ value: Value; isUnconfirmed: boolean }> => {
+  for (;;) {
+    const before = await countUnconfirmed(db);
+    const { value, keys } = await read();
+
+    const isUnconfirmed = await isAnyUnconfirmed(db, keys);
+    if (isUnconfirmed || (await countUnconfirmed(db)) === before) return { value, isUnconfirmed };
+  }
 };
 
 const journalField = (record: RecordKey): string => {

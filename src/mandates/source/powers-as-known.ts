@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import type { CompanyPowers, PersonContact } from '../../partners/partners.ts';
 import { awaitsReconciliation } from '../../platform/journal/state.ts';
 import { headOfficeOf } from '../../shared/cpf-cnpj.ts';
-import { isAnyUnconfirmed } from '../restore/unconfirmed.ts';
+import { readWithConfirmation } from '../restore/unconfirmed.ts';
 import { readCompanyAsKnown } from '../store/as-known.ts';
 import { readContacts } from './people.ts';
 import { catalogInForce, storedPowers } from './stored-partners.ts';
@@ -23,14 +23,24 @@ export type KnownPowers = {
   isUnconfirmed: boolean;
 };
 
+type Question = { company: string; power: string; at: Date };
+
 /**
  * Returns who could sign for a stored company at an instant, taking later corrections into account. Null if
  * the company is not stored.
  */
-export const readPowersAsKnown = async (
+export const readPowersAsKnown = async (db: Pool, question: Question): Promise<KnownPowers | null> => {
+  const wasUnreconciled = await awaitsReconciliation(db);
+  const { value, isUnconfirmed } = await readWithConfirmation(db, () => readPowersAndKeys(db, question));
+  const isUnreconciled = wasUnreconciled || (await awaitsReconciliation(db));
+
+  return value && { ...value, isUnconfirmed: isUnreconciled || isUnconfirmed };
+};
+
+const readPowersAndKeys = async (
   db: Pool,
-  { company, power, at }: { company: string; power: string; at: Date },
-): Promise<KnownPowers | null> => {
+  { company, power, at }: Question,
+): Promise<{ value: Omit<KnownPowers, 'isUnconfirmed'> | null; keys: string[] }> => {
   const keys = new Set([company, headOfficeOf(company)]);
   let isBeforeRecord = false;
   const read = async (cnpj: string) => {
@@ -40,14 +50,11 @@ export const readPowersAsKnown = async (
     return found;
   };
   const answer = await storedPowers({ db, clock: () => at }, { company, power }, read);
-  if (!answer) return null;
+  if (!answer) return { value: null, keys: [] };
+
   const documents = answer.value.representatives.flatMap((one) => (one.company ? [] : [one.document]));
-  return {
-    powers: answer.value,
-    contacts: await readContacts(db, { documents, companies: [company] }, at),
-    isBeforeRecord,
-    isUnconfirmed: (await awaitsReconciliation(db)) || (await isAnyUnconfirmed(db, [...keys, ...documents])),
-  };
+  const contacts = await readContacts(db, { documents, companies: [company] }, at);
+  return { value: { powers: answer.value, contacts, isBeforeRecord }, keys: [...keys, ...documents] };
 };
 
 /**

@@ -10,7 +10,7 @@ import { violation } from '../../shared/wording/violations/violations.ts';
 import { type DocumentSigner, tablePages } from '../../signed-pdf/signed-pdf.ts';
 import { noCompany } from '../changes/access.ts';
 import { documentOf } from '../model/schema.ts';
-import { isAnyUnconfirmed } from '../restore/unconfirmed.ts';
+import { readWithConfirmation } from '../restore/unconfirmed.ts';
 import { overviewOf, readKeyNames } from '../view/company.ts';
 import { type Moment, momentOf, type Records, readRecordsAt } from '../view/reading.ts';
 import type { Reading } from '../view/schema.ts';
@@ -31,21 +31,29 @@ const readGoverningRecords = async (db: Pool, cnpj: string, moment: Moment): Pro
   (await readRecordsAt(db, cnpj, moment)) ??
   (headOfficeOf(cnpj) === cnpj ? null : readRecordsAt(db, headOfficeOf(cnpj), moment));
 
-/**
- * Fails if a restore undid the last change to a record that the statement of powers depends on, or removed
- * such a record altogether.
- */
-const requireConfirmed = async (db: Pool, cnpj: string, { own, holdings }: Records): Promise<void> => {
-  const keys = [own, ...holdings.values()].flatMap(({ content }) => [
+const keysOf = ({ own, holdings }: Records): string[] =>
+  [own, ...holdings.values()].flatMap(({ content }) => [
     content.cnpj,
     headOfficeOf(content.cnpj),
     ...(content.people ?? []).map(documentOf),
   ]);
-  if (await isAnyUnconfirmed(db, [cnpj, ...keys]))
-    throw new Problem(
-      'conflict',
-      'A restore undid a change to this mandate. Enter the change again or confirm the record; see `lastro mandates unconfirmed`.',
-    );
+
+/**
+ * Reads the records that a statement of powers depends on. Fails if a restore undid the last change to one of them, or
+ * removed one altogether.
+ */
+const readConfirmedRecords = async (db: Pool, cnpj: string, moment: Moment): Promise<Records> => {
+  const { value, isUnconfirmed } = await readWithConfirmation(db, async () => {
+    const records = await readGoverningRecords(db, cnpj, moment);
+    if (!records) throw noCompany();
+    return { value: records, keys: [cnpj, ...keysOf(records)] };
+  });
+  if (!isUnconfirmed) return value;
+
+  throw new Problem(
+    'conflict',
+    'A restore undid a change to this mandate. Enter the change again or confirm the record; see `lastro mandates unconfirmed`.',
+  );
 };
 
 /**
@@ -123,9 +131,7 @@ export const issueStatement = async (
       violations: [{ pointer: '/day', ...violation('date_in_future') }],
     });
   const moment = momentOf(now, day, reading);
-  const records = await readGoverningRecords(db, cnpj, moment);
-  if (!records) throw noCompany();
-  await requireConfirmed(db, cnpj, records);
+  const records = await readConfirmedRecords(db, cnpj, moment);
   const statement = statementOf({
     cnpj,
     records,
