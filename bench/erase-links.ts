@@ -24,8 +24,9 @@ import { openPool } from '../src/platform/postgres/pool.ts';
 import { newSecrets } from '../src/platform/security/installation-secrets.ts';
 import { machine } from './machine.ts';
 
-// Compares `lastro erase` in two banks with the same customers, contracts and payments. In one, every table has the
-// CPF. In the other, payments link to contracts, and contracts to customers. Each customer has a payment in every file.
+// Compares the speed of `lastro erase` on two layouts of the same data. In one, every table has a CPF column. In the
+// other, a payment's CPF is found through its contract and that contract's customer. Each customer has a payment in
+// every data file.
 
 const { values } = parseArgs({
   options: {

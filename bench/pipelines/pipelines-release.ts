@@ -14,8 +14,9 @@ type Options = Pick<GrowthOptions, 'env' | 'scratch'> & {
 const daysPerRun = 5;
 
 /**
- * Times increments of 1,000 rows in this checkout and in a release by turns, each with its own database and table.
- * @throws Error if their tables differ afterwards
+ * Times incremental loads of 1,000 rows, alternating between this checkout and a release. Each version has its own
+ * database and table.
+ * @throws Error if the two tables differ afterwards
  */
 export const incrementsBesideRelease = async ({
   rows,

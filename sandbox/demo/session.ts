@@ -6,7 +6,7 @@ export type Session = <Body>(method: string, path: string, body?: object) => Pro
 
 class SignInFailed extends ExpectedError {}
 
-/** The API waits only a few seconds for the issuer, so on a very busy machine a sign-in can time out. */
+/** Sign-ins are retried, because on a busy machine the API's request to the sandbox's token issuer can time out. */
 const signInRetries: RetryPolicy = {
   attempts: 8,
   isTransient: (error) => error instanceof SignInFailed,
@@ -38,7 +38,7 @@ export const signIn = async (api: string, person: string): Promise<Session> => {
     const next = response.headers.get('location');
     if (next === null) return url;
 
-    // A failed sign-in is no HTTP error: it redirects to the portal, with its outcome in `entrada`.
+    // A failed sign-in returns no HTTP error. It redirects to the portal, with the reason in the parameter `entrada`.
     const { href, searchParams } = new URL(next, url);
     if (searchParams.has('entrada'))
       throw new SignInFailed(

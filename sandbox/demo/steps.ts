@@ -94,7 +94,7 @@ export const applyCreditDashboard = async (demo: Demo): Promise<string> => {
   return 'credito';
 };
 
-/** Builds the example SQL file over the sample portfolio, whose alert fires. Returns the command's output. */
+/** Runs the example transform on the sample credit data, which triggers its alert. Returns the command's output. */
 export const runCreditTransform = (demo: Demo): Promise<string> => withCreditExample(demo, 'transform run');
 
 export const monitorCreditModel = (demo: Demo): Promise<string> =>

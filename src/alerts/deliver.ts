@@ -35,9 +35,9 @@ const withRunbookUrl = (alert: Alert, template: string | undefined): Alert => {
 };
 
 /**
- * Sends a message with the current state of its alerts. If they have resolved since the message was planned, as during
- * retries, it reports them as resolved; a channel that reports no resolutions, such as the phone, sends nothing.
- * @throws Error if the provider did not accept it
+ * Sends a message with the current state of its alerts, which may have resolved while the message waited for a retry.
+ * If all have resolved, a channel that does not report resolutions, such as the phone, sends nothing.
+ * @throws Error if the provider did not accept the message
  */
 export const sendMessage = async (
   deps: SendDeps,

@@ -56,7 +56,7 @@ const failing: Read = async () => [{ labels: { partner: 'powers' }, value: 5 }];
 const healthy: Read = async () => [];
 const unreadable: Read = () => Promise.reject(new Error('timeout'));
 
-/** Starts the alerts of a simulated process. Without `read`, it does not have the rule's metric. */
+/** Starts alert evaluation in a simulated process. The process exports the tested metric only if `read` is given. */
 const start = (service: string, read?: Read, changes: Partial<WatchDeps> = {}): Watch => {
   const deps = { ...depsOf(service), ...changes };
   const gauge = { name: 'lastro_partner_consecutive_rejections', help: 'Test.', labelNames: ['partner'] };

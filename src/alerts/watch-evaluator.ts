@@ -109,8 +109,8 @@ export const saveOutcome = async (
 };
 
 /**
- * Without the database, adds an evaluation's results to the in-memory backlog and tries to send each
- * unsent message.
+ * Notifies people when the database cannot be used. Adds an evaluation's results to the in-memory backlog, and tries to
+ * send each unsent message.
  */
 export const notifyDirectly = async (
   deps: SendDeps & Pick<EvaluatorDeps, 'log'>,

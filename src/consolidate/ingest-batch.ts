@@ -155,8 +155,8 @@ const attempt = async (
 };
 
 /**
- * Tells the user how to delete the outdated rows of overwritten files. Lastro cannot delete all rows of a file's old
- * version: a document that is in both versions is not inserted again, so its old row is the only copy.
+ * Tells the user how to delete outdated rows after a source file is overwritten. Deleting every row of the old file
+ * automatically would lose data, because documents that did not change are not inserted again from the new file.
  */
 const keptRowsText = ({ table }: TableRun, keys: readonly string[]): string =>
   `The earlier rows of ${keys.slice(0, 5).join(', ')}${keys.length > 5 ? ', …' : ''} stay. If this is a correction, find the outdated rows by their object_key and document, and remove them with lastro table delete ${table} --where "object_key = 'FILE' AND document = 'OLD TEXT'"`;

@@ -32,7 +32,7 @@ export const adviceFor = async (error: unknown): Promise<string | undefined> => 
   if (/^28...$/.test(code))
     return "Check the role, its password and the server's pg_hba.conf; see docs/runbooks/database-away.md.";
 
-  // Imported only now, because commands without a database do not load its driver.
+  // Import lazily, so that commands that need no database do not load the PostgreSQL driver at start-up.
   const { isDatabaseUnavailable } = await import('../platform/postgres/connection.ts');
   return isDatabaseUnavailable(error)
     ? 'The database is unavailable; see docs/runbooks/database-away.md.'

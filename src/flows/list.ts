@@ -60,7 +60,10 @@ const knownFlows = async (
   return [...ran.flat(), ...streams];
 };
 
-/** A transform's description, and its firing alerts as failing checks. Null if both its file and its table are gone. */
+/**
+ * Returns a transform's description, and lists its firing alerts in `failingChecks`. Returns null if both its SQL file
+ * and its table have been removed.
+ */
 const transformFacts = async ({ db, lake }: ListDeps, flow: FlowKey): Promise<Partial<Facts> | null> => {
   const table = await findTarget(lake, flow);
   const isRemoved = (await knownFiles(db)).some((file) => file.table === flow.name && file.isRemoved);

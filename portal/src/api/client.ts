@@ -35,7 +35,7 @@ const addressOf = (template: string, path: Record<string, string>, query: unknow
   return parameters.length === 0 ? address : `${address}?${new URLSearchParams(parameters)}`;
 };
 
-/** The POST form of each search. A search text may be a CPF, and load balancers log URLs. */
+/** Maps each GET search to its POST equivalent, which keeps a searched CPF out of the URLs that load balancers log. */
 const searchesByPost: Partial<Record<Operation, Operation>> = {
   'GET /v1/orders': 'POST /v1/orders/search',
   'GET /v1/search': 'POST /v1/search',

@@ -12,6 +12,6 @@ export const Start = () => {
   if (first?.to === '/relatorios' && may('lake:read')) return <Navigate to="/paineis" replace />;
   if (first) return <Navigate to={first.to} replace />;
 
-  // A customer's menu may still be empty, because Empresas is added only after their company has been found.
+  // A customer's menu lacks Empresas until their company has been found, so an empty menu need not mean no access.
   return may('mandates:read') ? <Navigate to="/empresas" replace /> : <Denied />;
 };

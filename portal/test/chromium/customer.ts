@@ -15,7 +15,10 @@ const answersTo = (probes: readonly Probe[]) =>
     return answers;
   }, probes);
 
-/** Returns a request for each route that reads, searches or names an order, with `ids` in its path. */
+/**
+ * Returns a request for each GET route under `/v1` except the event stream, and for each POST route that is a search or
+ * takes an order key. `ids` fills in the path parameters.
+ */
 const everyRoute = async (ids: Record<string, string>): Promise<Probe[]> => {
   const { body: api } = await desk.call<{ paths: Record<string, object> }>('GET', '/openapi.json');
   const routes = Object.entries(api.paths).filter(

@@ -50,7 +50,7 @@ const open = async (name: string): Promise<void> => {
   await heading(name).waitFor();
 };
 
-/** Moves down one item. Poll it, because a menu that has just opened may not handle keys yet. */
+/** Presses ArrowDown and returns the focused item. Callers must retry, because a newly opened menu may ignore keys. */
 const nextMenuItem = async (): Promise<string> => {
   await page.keyboard.press('ArrowDown');
   return focused();

@@ -17,7 +17,7 @@ export const pageTests = (): void => {
   it('has no accessibility violations on the pages that no other test opens', {
     tags: ['long'],
   }, async () => {
-    // Not the start page, whose redirect could replace the first navigation below.
+    // Sign in at /ordens, because the start page redirects, and that redirect could override the first `go` below.
     await as('Renata Prado', '/ordens');
     const found: Record<string, string[]> = {};
     for (const [path, text] of pages) {

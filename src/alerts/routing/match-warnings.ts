@@ -28,7 +28,7 @@ const matchWarnings = (names: readonly string[], match: Match): string[] => {
   return Object.entries(match).flatMap(([label, values]) => {
     const known = knownValues.get(label);
     if (!known) {
-      // Prometheus calls the name `alertname`.
+      // Prometheus users may write `alertname` for the label that Lastro calls `name`.
       const meant = label === 'alertname' ? 'name' : nearest(label, [...knownValues.keys()]);
       return meant ? [`${label} is not a known label; did you mean ${meant}?`] : [];
     }
@@ -76,7 +76,7 @@ const unroutedWarnings = (rules: readonly Rule[], { routes }: Routes): string[] 
 /** Returns warnings about the matchers of a routes file that no rule can match, and about unrouted critical alerts. */
 export const routeWarnings = (rules: readonly Rule[], routes: Routes): string[] => {
   const warningsAt = (place: string, match: Match): string[] => {
-    // Without rules, all alerts come from an Alertmanager, so any name may be right.
+    // If Lastro has no rules, all alerts come from an Alertmanager. Their names are unknown here, so accept any name.
     const names = rules.length > 0 ? rules.map(({ name }) => name) : [match['name'] ?? []].flat();
     return matchWarnings(names, match).map((warning) => `${place}: ${warning}`);
   };

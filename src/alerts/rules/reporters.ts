@@ -14,8 +14,9 @@ type Evaluation = {
 };
 
 /**
- * Returns the `found` alerts with their `reporters` set. An alert that was firing `before` is also kept, until one of
- * its reporters sends fresh metrics that no longer raise it, or its rule is removed.
+ * Returns the `found` alerts, each with its `reporters`: the services whose metrics raise it. Also keeps a firing alert
+ * from `before` while none of its reporters has fresh metrics, because the problem may still exist. Alerts whose rule
+ * has been removed are dropped.
  */
 export const keepUnanswered = (
   evaluation: Evaluation,
@@ -53,7 +54,10 @@ const keepOfOneName = (
   return [...active, ...unanswered];
 };
 
-/** Evaluates the rules on each service's metrics alone, and returns a look-up of an alert's reporters by its key. */
+/**
+ * Finds which services raise each alert, by evaluating the rules on one service's metrics at a time. Returns a function
+ * from an alert's key to those services.
+ */
 const findReporters = ({ rules, moment }: Evaluation, metrics: readonly string[]) => {
   const raisedBy = (service: string | null): ReadonlySet<string> => {
     const series = (name: string) =>
@@ -72,7 +76,8 @@ const findReporters = ({ rules, moment }: Evaluation, metrics: readonly string[]
   const raisedWithoutData = raisedBy(null);
 
   return (key: string, earlier: readonly string[] | undefined): readonly string[] => {
-    // An alert about missing data, such as WorkerGone, needs no reporter: only new data can end it.
+    // An alert such as WorkerGone fires when metrics are missing, so missing metrics cannot resolve it by mistake. It
+    // therefore does not have to wait for any service to report.
     if (raisedWithoutData.has(key)) return [];
 
     const reporters = services.filter((service) => raised.get(service)?.has(key));

@@ -4,8 +4,8 @@ import type { Reading } from './history.ts';
 export const silentMs = 20_000;
 
 /**
- * How long alerts wait for a process that has stopped reporting, before relying on its service's other processes alone.
- * After a database restart, for example, the workers report again one by one.
+ * How long a process that has stopped reporting metrics keeps its service's alerts from resolving. After a database
+ * restart, for example, a healthy worker may report again before the worker that has the problem.
  */
 const graceMs = 30_000;
 
@@ -19,8 +19,8 @@ type Process = Omit<Reading, 'samples' | 'instance'> & { missedAtMs?: number };
 export const openFreshness = () => {
   const processes = new Map<string, Process>();
   /**
-   * The time of the latest reading from any process that `expire` removed. Stored readings are loaded repeatedly, so
-   * `add` ignores an unknown process's readings up to this time; they would bring a removed process back.
+   * The time of the newest reading from any process that `expire` removed. The same stored readings are loaded
+   * repeatedly, so without this cut-off an old reading would make `add` track a removed process again.
    */
   let forgottenUntilMs = Number.NEGATIVE_INFINITY;
 

@@ -45,8 +45,8 @@ const openMeter = (cap: number, now: () => number, sleep: (ms: number) => Promis
 };
 
 /**
- * Sends one request, which returns the capacity units that it consumed, and `isPartial` if DynamoDB throttled a part
- * of it. Attempts are counted from 1.
+ * Runs `request`, passing it the attempt number, from 1. In its result, `units` is the capacity consumed, and
+ * `isPartial` means that DynamoDB throttled part of the request.
  */
 type Send = <Result extends { readonly units: number; readonly isPartial?: boolean }>(
   request: (attempt: number) => Promise<Result>,

@@ -2,13 +2,14 @@
 const nextNumber = String.raw`((?:"(?:[^"\\]|\\.)*"|[^"\d-])*)(-?\d[\d.eE+-]*)`;
 
 /**
- * Defines `connect_decimal(text, scale)` in a DuckDB session. Kafka Connect's JSON converter writes a decimal as Base64
- * of its unscaled value, in big-endian two's complement. The point is inserted as text, since DuckDB divides in
- * floating point.
+ * Defines two DuckDB macros that read decimals without floating-point rounding.
  *
- * Also defines `json_decimal(document, path[, scale])`, for a number, Base64 or Debezium's `{ scale, value }`. It takes
- * the whole document, because DuckDB rounds a number to a double when it extracts it. The document's numbers are
- * therefore put in quotes first; a 0 is appended, so that the text after the last of them is matched too.
+ * `connect_decimal(text, scale)` decodes Kafka Connect's format: Base64 of the unscaled value, in big-endian two's
+ * complement. It inserts the decimal point as text, because DuckDB divides in floating point.
+ *
+ * `json_decimal(document, path[, scale])` reads a number, Base64 or Debezium's `{ scale, value }`. DuckDB extracts JSON
+ * numbers as doubles, so the macro first quotes every number in the document: `1.10` becomes `"1.10"`. It wraps the
+ * document as `[document,0]`, because `nextNumber` can skip a string only if a number follows it.
  */
 export const connectDecimalMacro = `
 CREATE OR REPLACE TEMP MACRO connect_unscaled(digits) AS CASE

@@ -54,9 +54,9 @@ const incrementalOf = async (
   if (joined.length > 0 && domain.refresh === undefined) return undefined;
   if (!(await isByIngestionDay(deps, eventsTable, domain))) return undefined;
 
-  // A consolidation's commit marks only its changed days as stale in the models that use `grouping`. That is wrong for
-  // a domain that joins a second consolidated table, since one day of that table may affect any day of the domain. No
-  // commit uses the grouping 'all days', so with it every change recomputes the whole domain.
+  // If the domain joins a second consolidated table, a change to one day of that table may affect every day of the
+  // domain. The grouping 'all days' forces a full recompute: a commit marks individual days as stale only in models
+  // with the same grouping as the commit, and no commit uses 'all days'.
   const sources = (await sourceTables(deps, { reads: joined })) ?? [];
   const tables = await Array.fromAsync(sources, (name) => findTable(deps.lake, name));
   const readsOtherEvents = tables.some(
@@ -128,7 +128,7 @@ export const checkedSources = async (
       );
 
     const sources = await sourceTables(deps, { reads: [name] });
-    // Trino may have tables that the lake does not.
+    // Accept an unknown table in Trino SQL, because Trino may read tables outside the lake.
     if (!sources && domain.dialect !== 'trino')
       throw new ModelError(model, `table ${name} not found; see \`lastro tables\``);
 

@@ -109,7 +109,7 @@ export const refreshDomains = async (
 /**
  * Rebuilds a domain without the events that `run` ingested on `day`, for a rollback. Commit the returned `changes`
  * together with the deletion of those events, and call `record` in that transaction.
- * @returns undefined for a domain that reads other tables. That commit may change them, so refresh it afterwards.
+ * @returns undefined if the domain reads other tables, which the rollback may change. Refresh such a domain afterwards.
  */
 export const buildWithout = async (deps: DomainDeps, run: DomainRun, domain: Domain, day: string) => {
   const node = await domainNode(deps, run.table, domain, run.runId);

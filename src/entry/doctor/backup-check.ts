@@ -39,7 +39,7 @@ const backupFinding = async (db: Db): Promise<Finding> => {
 /** Checks that orders wait for `lastro backup`, and that the role could lift that wait. */
 export const checkBackup = (config: Config): Promise<Finding> => checkWriter(config, backupFinding);
 
-/** Checks that no settings of an earlier restore would keep a new standby of this server from starting. */
+/** Warns if a restore left a recovery target in PostgreSQL's settings. A new standby would copy it and not start. */
 export const checkServerSettings = (config: Config): Promise<Finding> =>
   checkStoredData(config, async (db) => {
     const resets = await leftoverRecoveryResets(db);

@@ -72,7 +72,7 @@ const checkDrill = async (db: Db): Promise<Finding> => {
     : ok(found);
 };
 
-/** Checks that some process can run the scheduled base backups and drills of a bank's own server. */
+/** Checks that some process can run the scheduled base backups and restore drills of an external PostgreSQL server. */
 const checkSchedules = async (config: Config, db: Db): Promise<Finding> => {
   const { BACKUP_SCHEDULE: backups, DRILL_SCHEDULE: drills } = config;
   const found = `base backups ${backups}, drills ${drills}`;
@@ -90,7 +90,10 @@ const checkSchedules = async (config: Config, db: Db): Promise<Finding> => {
   );
 };
 
-/** The checks of the backup store, the last drill and their schedules. The store is tried even without a database. */
+/**
+ * Returns the checks of the backup store, the last restore drill, and the backup and drill schedules. The store check
+ * runs even if the database is unreachable.
+ */
 export const backupStoreChecks = (config: Config): Checks => {
   const summary = openOnce(
     async () =>

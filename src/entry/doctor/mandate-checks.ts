@@ -3,7 +3,7 @@ import type { Config } from '../../platform/config.ts';
 import { type Finding, ok, warn } from './finding.ts';
 import { checkStoredData } from './stored-data.ts';
 
-/** Codes that only repeat a `two_readings` warning under its earlier name. */
+/** Legacy aliases of the warning code `two_readings`. They duplicate that warning, so they need no description. */
 type Alias = 'rule_without_effect' | 'rule_bypassed' | 'needs_binds';
 
 const descriptions: Record<Exclude<Warning['code'], Alias>, string> = {

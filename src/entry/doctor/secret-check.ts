@@ -17,7 +17,8 @@ export const checkSecrets = (config: Config): Promise<Finding> => {
       await verifySecret(config, db, name).catch((error: unknown) => {
         if (!(error instanceof ExpectedError)) throw error;
 
-        // An operator's or a backup machine may use a shared database without having its secrets.
+        // With an external database, a missing secret is not a failure: this may be an operator's machine or a backup
+        // host, which does not need the secrets of the API and workers.
         const mayLack = config.DATABASE_URL !== undefined && !hasSecret(config, name);
         (mayLack ? absent : refusals).push(error.message);
       });

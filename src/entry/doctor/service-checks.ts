@@ -17,7 +17,7 @@ export const checkAlerts = (config: Config): Promise<Finding> =>
     );
   });
 
-/** Warns if an API accepts orders that no worker decides. */
+/** Warns if an API is running without a worker, because orders are then accepted but not decided. */
 export const checkProcesses = (config: Config): Promise<Finding> =>
   checkStoredData(config, async (db) => {
     const { api, worker } = await connectedProcesses(db);

@@ -11,7 +11,7 @@ type Check = (pool: Pool) => Promise<Finding>;
 
 const runAgain = 'See the checks `database` and `schema`, then run `lastro doctor` again.';
 
-/** Runs `check` on a database of any release, or `checkNew` if the installation has no tables yet. */
+/** Runs `check` whatever the database's schema version. Runs `checkNew` instead if there are no tables yet. */
 export const checkAnySchema = async (
   config: Config,
   check: Check,

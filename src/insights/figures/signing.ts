@@ -42,8 +42,8 @@ const totalOf = async (db: Db, period: Period): Promise<Amounts> => {
 };
 
 /**
- * Whether the business areas already used Lastro when the period began, judged by any order in its first third.
- * Checking only the first day would give a false negative if that day is on a weekend.
+ * Whether the business areas already used Lastro when the period began. Any order in the first third of the period
+ * counts as use, because the first day alone may fall on a weekend and have no orders.
  */
 const wasInUse = async (db: Db, period: Period): Promise<boolean> => {
   const { from, to, areas } = firstThirdOf(period);

@@ -21,7 +21,7 @@ export const openCommandLake = (context: CliContext): CommandLake => {
   const config = context.config();
   const opened = new AsyncDisposableStack();
   const lake = openOnce(async () => {
-    // A query over files needs no lake, and starts faster without its modules.
+    // Import the lake's modules lazily, so that a query that reads only files starts faster.
     const { openConfiguredLake } = await import('../open-lake.ts');
     const found = await openConfiguredLake({ config, pool: await context.postgres() });
     opened.defer(found.close);

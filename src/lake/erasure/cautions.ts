@@ -1,4 +1,4 @@
-/** Finds the effects of an erasure that follow the tables' declarations, but may not be what the bank meant. */
+/** Finds erasure results that suggest incomplete table settings, such as erased payments of a retained contract. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { fieldsOf, ownSubjects } from '../links/graph.ts';
@@ -6,7 +6,7 @@ import type { GovernedTable } from '../policies/decide.ts';
 import type { LakeErasure } from './contract.ts';
 import { isLink, type Link, parseTarget, unassignedColumns } from './subjects.ts';
 
-/** Whether `link` leads to `parent`, but does not declare the same retention period. */
+/** Whether `link` references the table `parent` without declaring any of that table's retention periods. */
 const lacksPeriodOf = (link: Link, parent: GovernedTable): boolean =>
   parseTarget(link.target).table === parent.name &&
   !ownSubjects(parent).some(({ retain }) => retain && isDeepStrictEqual(retain, link.retain));

@@ -33,8 +33,8 @@ export type LakeRequest = ErasureRequest &
      */
     readonly ownNames?: readonly string[];
     /**
-     * Returns SQL that reads the date in `column` from a row that a load quarantined. Such a row is only a list of
-     * cells, so the SQL falls back to the expression `otherwise` if the column's position in the file is unknown.
+     * Returns SQL that reads the date in `column` from a row that a file load rejected. Such a row is stored as a list
+     * of cells without column names. If the column's position in that list is unknown, the SQL uses `otherwise`.
      */
     readonly quarantinedDateSql?: (table: Table, column: string, otherwise: string) => Promise<string>;
     /**
@@ -85,9 +85,15 @@ export type LakeErasure = {
   readonly unlinked: readonly string[];
   readonly unsearched: readonly UnsearchedTable[];
   readonly sharedCodes: readonly SharedCode[];
-  /** The personal columns that anonymised rows still have, because their table does not say whose they are. */
+  /**
+   * Columns of personal data that were left in anonymised rows, because the table's settings do not say which person in
+   * the row (payer or payee, for example) they describe.
+   */
   readonly unassigned?: readonly { table: string; columns: readonly string[] }[];
-  /** Tables that lose rows although they link to one that retains rows, as payments do to a retained contract. */
+  /**
+   * Tables that had rows erased although their parent table, `retainedIn`, retains the person's rows. For example,
+   * payments were erased while their contract is still in its retention period.
+   */
   readonly linkedToRetained?: readonly { table: string; retainedIn: string }[];
   /** The rows that are retained on a legal ground which their table declares. They need no further action. */
   readonly kept: readonly { table: string; rows: number; ground: string }[];

@@ -59,8 +59,8 @@ const walkTables = async (
     return visited.get(name);
   };
 
-  // The cache key includes the snapshot, because a search of stored API responses matches them by a digest of their
-  // content, which changes when the erasure edits them.
+  // Cache each search per table snapshot. A search identifies stored API responses by a hash of their content, so it
+  // stops matching once the erasure has edited them.
   const searches = new Map<string, RowSearch>();
   const codeSearchIn = async (name: string): Promise<RowSearch> => {
     const governed = start.tables.get(name);
@@ -120,8 +120,8 @@ const storeNames = async (
 };
 
 /**
- * Deletes the readable copies of the person's codes, and keeps their hashes. It does nothing while a bronze
- * table still has responses to erase, because those can only be found with the readable codes.
+ * Deletes the plain-text codes (such as customer numbers) that were saved for this erasure, and keeps their hashes.
+ * Does nothing while a bronze table has API responses left to erase, because finding those needs the plain text.
  */
 const closeCodes = async ({ deps, request, visited }: Walk): Promise<void> => {
   const isInBronze = [...visited].some(

@@ -29,7 +29,7 @@ export const mentionSql = (field: Field, cpf: string): string => {
   return `CASE WHEN ${maybe.join(' OR ')} THEN regexp_matches(${textSql(field)}, ${quoteText(cpfPattern(cpf))}) ELSE false END`;
 };
 
-/** Returns SQL for a list of numbers that includes every CPF which `mentionSql` would find in these columns. */
+/** Returns SQL that lists the numbers in these columns that may be CPFs. It misses none that `mentionSql` matches. */
 export const candidatesSql = (fields: readonly Field[]): string => {
   const texts = fields.filter((field) => !isNumber(field)).map(textSql);
   const numbers = fields.filter(isNumber).map(({ name }) => `TRY_CAST(${quoteName(name)} AS BIGINT)`);

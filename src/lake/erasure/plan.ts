@@ -107,9 +107,9 @@ const sidePlan = async (
 };
 
 /**
- * Returns the identifying columns (codes or JSON parties) that a SQL model copied from its sources, for erasing the
- * model's rows. Returns none while a source still has rows of the person, such as retained contracts, because the
- * model's rows may derive from those rows.
+ * Returns the columns by which a person's rows can be erased from a SQL model: codes, such as customer numbers, and
+ * JSON documents that the model copied from its sources. Returns none while a source still has rows of the person, such
+ * as retained contracts, because the model's rows may derive from those rows.
  */
 const erasableCopies = async (walk: Walk, governed: GovernedTable): Promise<CopiedSubject[]> => {
   const copies = copiedSubjects(walk, governed).filter(needsExactCopy);
@@ -149,8 +149,8 @@ const modelPlan = async (walk: Walk, governed: GovernedTable): Promise<Plan> => 
 };
 
 /**
- * Decides how to erase a table: by its own declarations, or by those of its sources.
- * @param hasCode a SQL condition for its rows that have one of the person's codes
+ * Decides how to erase a person from a table, using its own erasure settings or those of its source tables.
+ * @param hasCode a SQL condition that matches rows with one of the person's codes, such as a customer number
  */
 export const planOf = async (walk: Walk, governed: GovernedTable, hasCode: string): Promise<Plan> => {
   const { name, table, policy } = governed;

@@ -31,8 +31,8 @@ export const rawValuesSql = (
 };
 
 /**
- * Returns a SQL condition, never null, that is true if the raw row is about somebody else: an identifying field has a
- * document number or code, and no field that declares `erase` matches `person`.
+ * Returns a SQL condition, never null, that is true if a raw row belongs to somebody other than `person`. Such a row
+ * has a CPF, CNPJ or code in an identifying field, and none of its erasable identifying fields matches `person`.
  */
 export const isOthersSql = (
   raw: RawKind | undefined,

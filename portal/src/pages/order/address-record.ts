@@ -12,9 +12,9 @@ export type AddressRecord = {
 };
 
 /**
- * Finds the stored record that supplies a signer's e-mail address, so that the user can correct it. Like the
- * server, it tries the party or its head office, then the person's own record, then another company, such as a
- * holding. There is no record if the order or a partner system gave the address.
+ * Finds the stored record that supplies a signer's e-mail address, so that the user can correct it. The search order is
+ * the server's: the company being signed for or its head office, the signer's own record, then any other company that
+ * lists the signer. There is no record if the address came with the order or from a partner system.
  */
 export const useAddressRecord = (order: Order, party: OrderParty, cpf: string) => {
   const isDeclared = order.presentation.signersDeclared && party.type === 'company';

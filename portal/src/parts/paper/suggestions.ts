@@ -124,8 +124,8 @@ const termOf = (terms: readonly Term[], kind: PaperKind | undefined): Term | und
 };
 
 /**
- * Returns the distinct terms of office to offer for a person. If the document ties every term to somebody, and some to
- * this person, only this person's terms are returned. Otherwise all of the document's terms are.
+ * Returns the distinct terms of office that may be this person's. By default, these are all terms in the document. If
+ * each term is written beside somebody's name, a person with terms of their own gets only those.
  */
 export const termsFor = ({ terms, people }: Suggestions, cpf: string): Term[] => {
   const own = people.find((person) => person.cpf.value === cpf)?.terms ?? [];

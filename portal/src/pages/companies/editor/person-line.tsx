@@ -8,8 +8,8 @@ import { TermOffer } from './term-offer.tsx';
 import { TitleQuestion } from './title-question.tsx';
 
 /**
- * The fields on a person's collapsed row: whether their role also counts as another role, and the term and e-mail
- * address of a newly added person.
+ * Shows the inputs that stay visible when a person's row is collapsed. They ask whether a role such as `presidente`
+ * also counts as `diretor`, and for a new person's term of office and e-mail address.
  */
 export const PersonQuestions = ({ editor, row }: EntryProps) => {
   const onChange = (changed: Row): void => editor.onChange(withRow(editor.form, 'people', row.id, changed));

@@ -40,7 +40,8 @@ export const doubtfulRole = (
   const role = textIn(values, 'role');
   if (textIn(values, 'title') !== '') return undefined;
 
-  // The clerk enters people before rules. While there is no rule, assume that rules will name the people's roles.
+  // Collect the roles that the signing rules name. The clerk enters people first, so if there are no rules yet, use the
+  // people's roles instead.
   const counted =
     rules.length === 0
       ? people.map((person) => person.role ?? '')
