@@ -37,13 +37,14 @@ const withoutOthers = (
   theirs: readonly Subject[],
   isOnlyTheirs: boolean,
 ): Row => {
-  // Before release 0.8.0, a load could not list a person's columns, so `anonymise` on a CPF alone says too little.
+  // Whether the columns of the person in `subject` are known, so that the rest of the row is not about them. A CPF
+  // column must list them in `with`: a table loaded before release 0.8.0 may have such columns without listing them.
   const isSeparable = (subject: Subject): boolean =>
     subject.erase === 'anonymise' &&
     (needsExactCopy(subject) || personal.get(subject.column)?.with !== undefined);
 
-  // In a row about several people, even a non-personal column may describe somebody else. Show such columns only if the
-  // whole row belongs to this person, or if the others' erasure would leave them in place, as a transfer's amount.
+  // Decides whether to show the columns that are not declared personal, since they too may describe somebody else. Show
+  // them if the row belongs to this person, or if erasing the other people would leave them (a transfer's amount).
   const ownsRow =
     subjects.every((subject) => theirs.includes(subject) || isSeparable(subject)) ||
     (subjects.some(needsExactCopy) &&

@@ -44,8 +44,8 @@ export const predatesErasure = async (
 };
 
 /**
- * If all of the person's rows in the source tables are retained on a legal ground, applies the first such ground to the
- * person's rows in the derived table (`left`).
+ * Lets a derived table's remaining rows (`left`) inherit the legal ground for keeping them from its source tables. This
+ * applies only if all of the person's remaining source rows have such a ground, and uses the first one.
  */
 export const withKeptGround = (
   sources: readonly { readonly left: readonly Left[] }[],

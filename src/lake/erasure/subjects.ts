@@ -115,7 +115,8 @@ export const declaredSubjects = (
     // If several columns identify people, as in a row about two people, the other personal columns belong to
     // none of them unless the declaration lists them in `with`.
     const others = along ?? (identifying.length === 1 ? present.map((each) => each.name) : []);
-    // A silver row's hash is everybody's, because it would let a reader guess the values that were emptied.
+    // Anonymising any person in a silver row also empties the row's hash. Otherwise, a reader could recover the erased
+    // values by hashing guesses until one matches.
     const hash = personal.has(rowHash) && !others.includes(rowHash) ? [rowHash] : [];
     const own = [name, ...others, ...hash].map((each) => each.toLowerCase());
     const link = { target: targetOf(via, name), isNumeric: isNumeric(declared) };
@@ -129,8 +130,8 @@ export const declaredSubjects = (
 };
 
 /**
- * Returns the personal columns that anonymising could leave behind, because the row is about several people and no
- * `with` says whose they are. In a transfer, `nome_pagador` is such a column until the payer's column lists it.
+ * Returns the personal columns that anonymising could miss in a table with several people per row, because they are
+ * assigned to nobody. For example, `nome_pagador` is unassigned until `cpf_pagador` lists it in its `with` setting.
  */
 export const unassignedColumns = (
   { personal }: Pick<TablePolicy, 'personal'>,

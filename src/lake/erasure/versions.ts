@@ -167,8 +167,8 @@ const tracesInResponses = async (search: Search, bronze: Table): Promise<Trace[]
       editResponse(response.body, source.records, (record) => {
         for (const [at, subject] of subjects.entries()) {
           const read = readRecord(search, subject, record, response);
-          // Row keys are collected to find versions of a record that lack the person's CPF or code. If that value comes
-          // from a request parameter, every version has it, so the key is not needed.
+          // Collect the record's key, to find other versions of the record that lack the person's CPF or code. That is
+          // unnecessary if the CPF or code comes from a request parameter, because every version then has it.
           const isFromRequest = source.slices?.[subject.column] !== undefined;
           if (!read || isFromRequest || !isPerson(subject, read.document)) continue;
           const { values = [], last = 0 } = traces[at]?.get(read.key) ?? {};

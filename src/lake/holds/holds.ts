@@ -45,8 +45,9 @@ const isDerived = async ({
 };
 
 /**
- * The version of the search for rows under a legal hold. It is part of `rulesHash`, so a search that another version
- * finished is repeated. Release 0.7.0 misses some CPFs, and may still run during an upgrade or after a rollback.
+ * The version of the algorithm that finds rows under a legal hold. It is part of `rulesHash`, so that a search done by
+ * another version is repeated instead of trusted. For example, release 0.7.0 misses some CPFs, and may run during an
+ * upgrade or after a rollback.
  */
 const searchVersion = 2;
 

@@ -54,9 +54,9 @@ export type HeldCopy = { readonly table: string; readonly rows: number; readonly
 
 export type LakeHolds = SnapshotGuard & {
   /**
-   * Copies the rows under a legal hold that exist only in a table's earlier snapshots or, with `isDropped`, in any
-   * snapshot. Also records who owned the removed rows' codes. Call it before discarding snapshots. Safe to kill and to
-   * repeat.
+   * Saves what discarding a table's old snapshots would lose: removed rows that are under a legal hold, and who owned
+   * the codes (such as customer numbers) in removed rows. With `isDropped`, the current rows count as removed too. Call
+   * it before discarding snapshots. Safe to interrupt and to repeat.
    */
   readonly keep: (table: string, options?: { isDropped?: boolean }) => Promise<HeldCopy[]>;
   /** Deletes the copied rows whose holds were lifted. */

@@ -40,9 +40,9 @@ export const failingRowsTable = 'qualidade.linhas_reprovadas';
 /** A column of the original table, to be extracted from raw copies of that table's rows. */
 export type SourceField = {
   readonly name: string;
-  /** Its path in the source's records, such as `cliente.cpf`. */
+  /** The column's path in the source's records, such as `cliente.cpf`. */
   readonly path: string;
-  /** The names of all columns of its table, in order. */
+  /** The names of all columns of the original table, in order. */
   readonly among: readonly string[];
 };
 

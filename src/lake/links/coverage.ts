@@ -115,8 +115,9 @@ const stageKnownCodes = async (deps: SearchDeps, graph: LinkGraph, person: Sough
 };
 
 /**
- * For the quarantine of a table that identifies people only by codes, returns a SQL condition for the rows with a known
- * code. Other quarantines need no check, because a CPF is found anywhere in a row's text.
+ * Returns a SQL condition for the quarantined rows whose owner can be found by a code, such as a customer number.
+ * Returns undefined unless the original table identifies people only by codes: a search finds a CPF anywhere in a
+ * quarantined row's text, so other quarantines count as fully searched.
  */
 const quarantineCheck = (
   graph: LinkGraph,
@@ -146,8 +147,8 @@ export const findUnsearched = async (
 ): Promise<UnsearchedTable[]> => {
   await stageKnownCodes(deps, graph, person);
 
-  // Links are suggested to the columns in which the person has codes, such as `core.clientes.cod_cliente`. If the
-  // person's rows were already erased, only `erased_codes` still lists those columns.
+  // Collect the columns in which the person has codes, such as `core.clientes.cod_cliente`, to suggest `via` links to
+  // them. Read `erased_codes` too, because an earlier erasure may have removed the person's rows.
   const { rows: remembered } = await deps.pool.query<{ target: string }>(
     'SELECT DISTINCT target FROM erased_codes WHERE suppression_id = ANY ($1) ORDER BY 1',
     [await suppressionIdsOf(deps.lake.erasures, person.cpf)],

@@ -87,8 +87,9 @@ const problemsOf = (graph: LinkGraph, table: Declaring): string[] => {
     return problem ? [`cannot link ${column} to ${subject.target}: ${problem}`] : [];
   });
 
-  // Two cases only get a notice. Earlier releases accept a table without links. And once every anonymised person has
-  // a `with`, the remaining columns may be a third person's.
+  // A personal column that no `with` assigns to a person is an error only if an `anonymise` column lacks `with`;
+  // otherwise it may describe a third person. Tables without `via` links are exempt, since earlier releases accept
+  // them.
   const lacksWith = table.subjects.some(
     ({ erase, parts, column }) => erase === 'anonymise' && !parts && !table.personal.get(column)?.with,
   );

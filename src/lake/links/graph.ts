@@ -1,6 +1,7 @@
 /**
- * The links between the lake's tables. A *link* is a column of codes that declares `via`. Its *target* is the column
- * that issues those codes, in a table that says whose they are: by a CPF, or by another link.
+ * The links between the lake's tables. A *link* is a column of codes that declares `via`, such as a contract's
+ * `cod_cliente`. Its *target* is the column it refers to, such as `core.clientes.cod_cliente`. The target's table
+ * identifies each code's owner, by a CPF or by another link.
  */
 
 import { keyOf } from '../erasure/returns/identity.ts';
@@ -101,7 +102,8 @@ export const copiedSubjects = (
 
   return lineage.columns.flatMap(({ name: field, copies }) => {
     const copied = origins.filter(({ origin }) => copies.includes(origin));
-    // A UNION may put customers' and suppliers' codes into one column.
+    // A column inherits a link only if all its source columns refer to the same target. A UNION may mix customer and
+    // supplier numbers in one column, where `7` could be either.
     const isUnmixed = (target: string): boolean =>
       copies.every((copy) =>
         copied.some(({ origin, subject }) => origin === copy && subject.target === target),
@@ -180,7 +182,7 @@ const keyColumnOf = (governed: GovernedTable): string | undefined => {
     .map(({ name }) => name.toLowerCase())
     .filter((name) => name !== rawColumns.responses.id && !subjects.some(({ column }) => column === name));
   const key = keyOf(governed.table).join().toLowerCase();
-  // If the key is itself a link, other tables can link to the same target.
+  // If the key declares `via`, its codes come from another table, and other tables should refer to that one instead.
   if (subjects.some((subject) => isLink(subject) && subject.column === key)) return undefined;
 
   return others.find((name) => name === key) ?? others.find((name) => codeName.test(name));

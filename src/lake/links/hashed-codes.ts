@@ -66,8 +66,8 @@ export const formerCodeSearch = (
   suppressionIds: readonly string[] = [],
 ): FormerCodeSearch => {
   const { erasures } = deps.lake;
-  // Hashes of the person's codes whose plain values are in no table. They are still useful: a removed contract's number
-  // is stored with the hash of its customer number, so that hash is enough to find it.
+  // Hashes of the person's codes that could not be recovered from any table. Later calls use them to find dependent
+  // codes: for example, a removed contract's number is recorded under the hash of its customer number.
   const vanished: { hash: string; ownership: Ownership }[] = [];
 
   return async (target, known, found = []) => {

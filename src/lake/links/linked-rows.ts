@@ -90,7 +90,8 @@ const linkedResponsesSql = async (
   const codes = links.flatMap(({ target }) => codesIn(person, target));
   if (codes.length === 0) return 'false';
 
-  // Pre-filter by each code's first alphanumeric run, since JSON may escape other characters. Only matches are parsed.
+  // To avoid parsing every response, first search the raw text for each code's first run of letters and digits (`AB`
+  // for `AB/12`). The whole code might not match, because JSON may escape its other characters.
   const { id, slice, body } = rawColumns.responses;
   const content = `(${slice} || ${body}::VARCHAR)`;
   const mayHaveCode = `regexp_matches(${content}, '${codes.map((code) => /[A-Za-z0-9]+/.exec(code)?.[0] ?? '').join('|')}')`;
@@ -117,7 +118,7 @@ const linkedResponsesSql = async (
 /** Builds a SQL condition on the rows of one of a table's snapshots. */
 export type RowSearch = (plan: Pick<ScanPlan, 'schema'>) => string;
 
-/** Returns a builder of the SQL condition for a table's rows with a code that belongs to the person alone. */
+/** Builds a search for a table's rows that have one of the person's codes. Codes shared with others are ignored. */
 export const searchByCodes = async (
   deps: SearchDeps,
   graph: LinkGraph,

@@ -1,7 +1,7 @@
 /**
- * Guards tables whose links or parties are declared in the policy file. A command that runs without `LAKE_POLICIES`
- * does not see those declarations, so it would store an erased person's events and miss them in a search. An erasure
- * therefore marks such tables, and those commands stop.
+ * Stops a command from using a table without the policy file (`LAKE_POLICIES`) that declares its `via` or `parties`.
+ * Without that file, the command would not recognise an erased person's rows, and could store them again or miss them
+ * in a search. Each erasure sets a property on the tables that need the file.
  */
 
 import { ExpectedError } from '../../platform/cli/errors.ts';
@@ -20,7 +20,7 @@ const isMarked = ({ metadata }: Table): boolean => metadata.properties[needsFile
 
 const isFromFile = ({ builtIn }: Policies): boolean => builtIn !== undefined;
 
-/** Marks the tables whose links or parties the policy file declares or adds settings to, and unmarks the others. */
+/** Sets `lastro.needs-policy-file` to whether the policy file configures a table's `via` or `parties` columns. */
 export const markPolicyFileTables = async (
   { lake, policies }: { lake: Lake; policies: Policies },
   tables: readonly GovernedTable[],

@@ -14,8 +14,8 @@ import { resolveHeldCodes } from './held-codes.ts';
 import { queryPlans, targetCodeSql } from './scans.ts';
 
 /**
- * Returns a SQL condition for the rows that link another table's rows to a person, such as a customer's row while a
- * contract still has its `cod_cliente`.
+ * Returns a SQL condition for the rows that are needed to tell who owns another table's rows. For example, a customer's
+ * row maps `cod_cliente` to a CPF, so it is needed while any contract has that `cod_cliente`.
  */
 const linkingSql = async (deps: LakeDeps, graph: LinkGraph, governed: GovernedTable): Promise<string> => {
   const conditions: string[] = [];

@@ -24,8 +24,8 @@ import { planPresent, planPresentAndPast, queryPlans, type SearchDeps, targetCod
 export type CodeDeps = SearchDeps & { readonly pool: Db };
 
 /**
- * If a person has more values than this in a key column, they are probably transaction ids. They then count as the
- * person's codes only if a `via` refers to the column.
+ * The most codes that one person may have in a key column that no `via` refers to. Above this limit the values are
+ * probably transaction ids, not customer numbers, and the column is ignored.
  */
 const maxUndeclaredCodes = 100;
 
@@ -75,8 +75,8 @@ const ownershipOf = (present: Claims, wasOthers: boolean, remembered: Ownership 
 };
 
 /**
- * Marks a person's shared codes as `own`, because searches match only `own` codes. A search can then follow a joint
- * account's number to a loan on that account. The loan's number is still classified as `shared`.
+ * Returns a copy of the person with shared codes relabelled `own`, because searches match only `own` codes. This lets a
+ * search follow a joint account's number to a loan on that account.
  */
 const withSharedCodes = ({ cpf, codes }: SoughtPerson): SoughtPerson => ({
   cpf,

@@ -59,7 +59,8 @@ export const parseCondition = async (
   plan: ScanPlan,
   where: string,
 ): Promise<RowCondition> => {
-  // Only a single expression parses both with and without parentheses: `a) OR (b` and `a LIMIT 1` do not.
+  // Parse the text both with and without parentheses, to prove that it is a single expression. `a) OR (b` fails without
+  // them, and `a LIMIT 1` fails with them.
   const sql = `(${where}\n)`;
   await parse(session, where);
   const { tree, tables } = await parse(session, sql);
@@ -79,7 +80,7 @@ export const parseCondition = async (
       `the table has no column ${unknown}; its columns are ${columns}. Text goes in single quotes`,
     );
   });
-  // DuckDB would accept `--where valor`, and delete every row whose amount is not zero.
+  // Require a boolean. DuckDB casts numbers to booleans, so `--where valor` would delete every row with `valor <> 0`.
   if (described.length !== 1 || described[0]?.['column_type'] !== 'BOOLEAN')
     throw invalid(`expected a condition that is true or false, ${example}`);
 

@@ -36,8 +36,8 @@ export const deletionAfter = async (
 };
 
 /**
- * Returns the run ids of a table's earlier deletions that removed only rows outside the condition. The check compares
- * the snapshots before and after each deletion, so a deletion is omitted if either has expired or has an older schema.
+ * Returns the run ids of a table's earlier deletions that removed no row matching the condition. Omits a deletion that
+ * cannot be checked, because the snapshot before or after it has expired or has an older schema.
  */
 export const deletionsOutside = async (
   deps: RewriteDeps & { readonly pool: Db },
@@ -68,8 +68,8 @@ export const deletionsOutside = async (
 };
 
 /**
- * Records that a run replaced rows of a table or read a file again. The table's earlier deletions can then no longer be
- * undone, because their rows may be outdated or present again.
+ * Records that a run replaced rows of a table or reloaded a file. This prevents undoing the table's earlier deletions,
+ * which could restore outdated or duplicate rows.
  * @param unrelated the deletions that concern other rows, and so can still be undone
  */
 export const markSuperseding = async (

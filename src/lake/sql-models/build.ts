@@ -48,7 +48,7 @@ export type Build = {
   readonly changes: readonly Change[];
   /** The number of rows computed. */
   readonly rows: number;
-  /** The values of the partitions that differ from the stored ones, if the two were compared. */
+  /** The partitions whose computed rows differ from their stored rows. Absent if the build made no comparison. */
   readonly differing?: readonly (string | null)[] | undefined;
   readonly partitions?: PartitionReport;
 };

@@ -38,8 +38,8 @@ export const mayHaveCpfSql = (column: Watched, buckets: readonly number[]): stri
     : `${bucketSql(column)} IN ${listSql([unusual, ...buckets], 'BIGINT')}`;
 
 /**
- * Returns the buckets (CPF % `bucketCount`) of the `unindexed` people who appear in `relation`. An earlier release
- * erased them and stored a hash of the CPF but no bucket, so every distinct CPF must be hashed to find them.
+ * Returns the buckets (CPF % `bucketCount`) of the `unindexed` people who appear in `relation`. These people were
+ * erased by a release that stored only a hash of the CPF, so finding them means hashing every CPF in `relation`.
  */
 const unindexedBuckets = async (
   connection: DuckDBConnection,

@@ -118,8 +118,8 @@ export const shapeOf = (
   if (table && sideTableOf(name, properties)?.kind === 'raw') {
     const raw = rawKindOf(table);
     const content = raw && screenedQuarantines.includes(raw) ? rawLayouts[raw].content : [];
-    // `keep`: a quarantined row that mentions a CPF somewhere in its text may belong to somebody else, so it is stored
-    // even if new rows of that CPF's owner are blocked.
+    // A quarantined row may mention an erased person's CPF and still belong to somebody else. `erase: 'keep'` prevents
+    // such a row from being dropped when the erased person's new data is blocked.
     const subjects = content.map((column): Subject => ({ column, erase: 'keep', own: [], field: column }));
     return { ...common, subjects, personal: [], key: [], content, isQuarantine: true };
   }
@@ -141,8 +141,8 @@ export const shapeOf = (
 };
 
 /**
- * Looks a table up by name, and returns the shape of its records. For a load's quarantine, such as
- * `core.clientes_quarantine`, `original` is the shape of `core.clientes`.
+ * Loads a table by name and returns its `RecordShape`: its columns, its key and the columns that identify people. For a
+ * load's quarantine, such as `core.clientes_quarantine`, the result's `original` describes `core.clientes`.
  */
 export const readShape = async (
   lake: Lake,

@@ -44,8 +44,8 @@ const contentOf = (record: unknown): Values =>
   );
 
 /**
- * Returns the erased people whom a record identifies, each with the record's fingerprints.
- * @param shapes the tables built from the record. Two records match by key only if their keys match in every table.
+ * Returns the erased people whom a record identifies, each with fingerprints of the record's content and key.
+ * @param shapes the tables built from the record. The key fingerprint combines the key columns of all of them.
  */
 const holdersOf = (
   people: People,
@@ -123,8 +123,8 @@ export const visitResponse = (
 };
 
 /**
- * Returns the shapes of the tables that declare which event fields identify a person: the stream's bronze table if it
- * has such declarations, or else the silver tables built from the stream.
+ * Returns the table descriptions that say which fields of a stream's events identify a person. Uses the stream's bronze
+ * table if it declares such fields, and otherwise the silver tables built from the stream.
  */
 export const eventShapes = async (lake: Lake, policies: Policies, bronze: string): Promise<RecordShape[]> => {
   const own = shapeOf(policies, bronze, await findTable(lake, bronze));
@@ -151,8 +151,8 @@ export const eventRecord = ({ key, document }: RawEvent): unknown => ({
 });
 
 /**
- * Returns the erased people whom an event names. If a CPF appears only outside the declared fields, a repeat of the
- * event is recognised by its content, and not by its key.
+ * Returns the erased people in an event, each with fingerprints that recognise the event if it is sent again. For a
+ * person who is only mentioned, say by a CPF in free text, there is a content fingerprint but no key fingerprint.
  */
 export const peopleInEvent = (
   people: People,

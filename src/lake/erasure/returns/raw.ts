@@ -56,8 +56,8 @@ type RawResponse = Pick<Response, 'body' | 'slice' | 'address'>;
 
 /**
  * Returns whether any code in a batch of records, such as a customer number, belongs to an erased person.
- * @param read must call `peopleAt(collector, ...)` on the records' values, which collects the codes to look up. It is
- * not called if no erased person has a code in the linked columns.
+ * @param read supplies the batch's codes, by calling `peopleAt(collector, ...)` on each value. It is skipped if there
+ * are no erased codes to compare them with.
  */
 const lookUpCodes = async (
   people: CodeOwners,
@@ -79,8 +79,9 @@ const lookUpCodes = async (
 };
 
 /**
- * Finds a retention period or legal hold that may require storing a raw record although its person is blocked. A raw
- * record has no parsed date or department, so any possible match counts; the write to silver makes the exact check.
+ * Finds a retention period or legal hold that may require storing a raw record, although the erased person's new data
+ * is blocked. The record's date and department are not parsed yet, so this check errs towards storing it. The exact
+ * check runs when the record is written to the silver table.
  */
 const mayHaveToStay =
   (holds: RowHolds, shapes: readonly RecordShape[], record: unknown): WhyKept =>

@@ -68,8 +68,8 @@ async function* treatedRows(search: Search, select: string): AsyncGenerator<[str
 }
 
 /**
- * Builds the entry by which an erased record is recognised later. A record gets one entry for the person's CPF and one
- * for each of their codes, so only the first (`at` is 0) counts as an erased row.
+ * Builds the entry that recognises an erased record if it arrives again. One record can have several entries: for the
+ * person's CPF and for each of their codes. All but the first set `isVersion`, so that the record is counted once.
  */
 const recordOf = (treatment: Treatment, { person, identities }: Holder, at: number): ErasedRecord => ({
   treatment,

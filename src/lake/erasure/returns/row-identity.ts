@@ -40,8 +40,8 @@ const valueSql = (column: ShapeColumn): string => {
 };
 
 /**
- * Returns the cells that identify a person in a load's rejected row. Such a row cannot be anonymised, so blocking a
- * person filters it out only if their column declares `erase: delete`.
+ * Returns the cells that identify a person in a row that a load rejected. A rejected row can be dropped but not
+ * anonymised, so every `erase` setting other than `delete` is treated as `keep`.
  */
 const declaredCells = ({ original, content: [name = ''] }: RecordShape): Watched[] =>
   original?.subjects.flatMap((subject) =>
@@ -122,13 +122,13 @@ export const peopleInRow = (
 
     const whole = valuesOf(shape.content.filter((name) => !bare.includes(name)));
     const content = whole.filter(([name]) => !others.includes(name));
-    // A customer who comes back has the same CPF, so a CPF in the key does not prove that this is the erased row, and
-    // `identitiesOf` drops `cpfRoles` from the key. That customer gets a new code, so a code stays in the key.
+    // Leave CPF columns out of the key fingerprint: an erased customer who opens a new account has the same CPF, and
+    // their new row must not be mistaken for the erased one. A customer number can stay, because they get a new one.
     const cpfRoles = subjects.some(isLink) ? [] : roles;
     const identities = [
       ...identitiesOf(cpfRoles, { content, key: valuesOf(shape.key) }),
-      // Also fingerprint the row with other people's columns, such as a guarantor's. The stored fingerprint includes
-      // those columns if they were declared `anonymise` only after the erasure.
+      // `content` omits other people's `anonymise` columns, such as a guarantor's name. An erasure that ran before
+      // those columns were declared included them in its fingerprint, so compute that variant too.
       ...(others.length > 0 ? identitiesOf(cpfRoles, { content: whole, key: [] }) : []),
     ];
     if (!subjects.some(({ parts }) => parts)) return { person, subjects, identities };

@@ -16,9 +16,9 @@ import { cellsOf, peopleInRow, rowSql, type Watched, watchedIn } from './row-ide
 import { countVerdicts, holdsAgainstBlocks, judgeRecord, type WhyKept } from './verdicts.ts';
 
 /**
- * Whether a row that an erasure deleted may be stored anonymised when it arrives again. True if the person appears only
- * in `via` columns or JSON parties that declare `anonymise`, and their data can be emptied. If a plain CPF column
- * identifies the person, the row is still dropped, for compatibility with release 0.7.0.
+ * Whether a row that an erasure deleted may be stored anonymised if it arrives again, because the table's setting has
+ * since changed to `erase: anonymise`. This applies only to people identified by a code (`via`) or by a JSON document's
+ * `parties`. A row matched by a plain CPF column is dropped, for compatibility with release 0.7.0.
  */
 const isRedeclared = ({ columns }: RecordShape, subjects: readonly Subject[]): boolean => {
   const fixed = columns.filter(({ required, type }) => required && type !== 'string');

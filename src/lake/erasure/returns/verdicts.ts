@@ -16,7 +16,7 @@ import type { Holder } from './identity.ts';
  */
 export type WhyKept = (subject: Subject) => string | undefined;
 
-/** What to do with a record, for one erased person in it. `isNew`: no active suppression covers this record. */
+/** What to do with a record, for one erased person in it. `isNew`: no erasure still in force covers this record. */
 export type PersonVerdict = Verdict & Omit<Holder, 'identities'> & { readonly isNew: boolean };
 
 /**
@@ -40,9 +40,9 @@ const asDeclared = (
 };
 
 /**
- * Overrides a verdict with the table's current `erase` settings in two cases. (1) The record is new and the person is
- * blocked. (2) The record was erased, its suppression was ended, and the person was erased again. The first erasure's
- * decision is not reused, because the suppression may have been ended to correct a wrong setting.
+ * Applies the table's current `erase` settings to a new record of a person whose new data is blocked. Also applies them
+ * to an erased record if the person was erased a second time, after filtering for the first erasure was ended: the
+ * second erasure may be meant to correct a wrong setting, so the first one's decision is not reused.
  */
 const revised = (
   verdict: Verdict,
