@@ -80,7 +80,10 @@ export const fileHistory = async (
   return { loaded, replaced };
 };
 
-/** Returns the files that count as loaded, oldest first. A file still counts after its rows are deleted. */
+/**
+ * Returns the table's loaded files that were neither replaced nor rolled back, oldest first. Deleting a file's rows
+ * from the table does not remove the file from this list.
+ */
 export const loadedFiles = async (db: Db, table: Table): Promise<LoadedFile[]> =>
   (await fileHistory(db, table)).loaded;
 

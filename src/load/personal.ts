@@ -47,7 +47,10 @@ const linkOf = (word: string | undefined): Partial<PersonalColumn> => {
   return { via };
 };
 
-/** Parses `with=nome+email`: the other columns of the person whom a column identifies. */
+/**
+ * Parses `with=nome+email`. On a column that identifies a person, such as a CPF, this option lists the row's other
+ * columns that describe the same person.
+ */
 const ownColumnsOf = (word: string | undefined): Partial<PersonalColumn> => {
   const names = word?.slice('with='.length);
   if (names === undefined) return {};
@@ -142,8 +145,8 @@ export const withPersonalColumns = async (
 };
 
 /**
- * Adds a notice for each `via` link (a column's reference to a table of people) that the load removes or replaces.
- * For a new link, warns that earlier erasures did not follow it and must be repeated.
+ * Adds a notice for each `via` link (a column's reference to a table of people) that the load removes or replaces. For
+ * a new link, warns that people who were erased before the link existed must be erased again.
  */
 export const noteLinkChanges = ({ request, target, screening, notices }: Work, before: Table): void => {
   const known = new Map(declaredPersonal(before.metadata.properties));

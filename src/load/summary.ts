@@ -54,7 +54,7 @@ export type LoadSummary = {
   readonly runId: string | null;
   readonly table: string;
   readonly mode: 'append' | 'replace' | 'upsert' | 'replace-by';
-  /** Under `--replace-by`: each value that was read, with its number of files and its old and new number of rows. */
+  /** The file and row counts for each value of the `--replace-by` columns that was loaded, such as each day. */
   readonly replaced?: readonly ReplacedValue[];
   /** Rows written, including the `updated` ones. */
   readonly rows: number;

@@ -40,7 +40,8 @@ export const impersonalColumns = async (
   );
   if (lineage.unknown !== undefined) return [];
 
-  // The query's result gets the policy that it would inherit if it were a table.
+  // Describe the query's result as a table, so that `loadPolicy` works out which of its columns inherit personal data
+  // from the source tables.
   const schema: Schema = {
     type: 'struct',
     'schema-id': 0,

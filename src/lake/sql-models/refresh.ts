@@ -34,7 +34,10 @@ type RefreshRequest = CommitRequest &
     readonly inCommit?: (tx: Tx, refreshed: Refreshed) => Promise<void>;
   };
 
-/** Adds to a build's report why all partitions were computed, and how many had been wrong and are now corrected. */
+/**
+ * Returns a build's partition report with two additions, where they apply. `computedAll` says why the whole table was
+ * recomputed. `corrected` counts the partitions that changed although their source rows did not.
+ */
 const reportOf = (model: SqlModel, stale: Staleness, build: Build): PartitionReport | undefined => {
   const { partitions, differing = [] } = build;
   if (!partitions || model.incremental?.of === undefined) return partitions;
@@ -87,7 +90,10 @@ export type ModelRun = Pick<TrackRun, 'kind' | 'subject' | 'input'> & {
    * run, or undefined to skip the run.
    */
   readonly prepare: () => Promise<TrackRun['details']>;
-  /** Does the run's work. Must call `refresh` once; `inCommit` runs in the transaction that commits the new rows. */
+  /**
+   * Wraps the refresh in the caller's own steps, and must call `refresh` once. The `inCommit` callback that it passes
+   * runs in the transaction that commits the new rows.
+   */
   readonly work: (
     run: LeasedRun,
     refresh: (inCommit: (tx: Tx, counts: object) => Promise<void>) => Promise<Refreshed>,

@@ -16,7 +16,10 @@ export type ModelDeps = RewriteDeps & {
   readonly queryEngine?: (() => Promise<LakeEngine>) | undefined;
   /** Receives the reason why a model does not run on the configured engine. */
   readonly notice?: ((message: string) => void) | undefined;
-  /** For `lastro transform plan`: maps a table's name to the DuckDB relation with its planned rows, to read instead. */
+  /**
+   * Maps a table's name to a DuckDB relation that queries read in place of the table. `lastro transform plan` uses this
+   * to run a model on the uncommitted results of the models before it.
+   */
   readonly previews?: ReadonlyMap<string, string>;
 };
 

@@ -1,4 +1,7 @@
-/** Makes the lake's tables readable in a job's DuckDB session, as views that last until `held` is disposed of. */
+/**
+ * Creates views of the lake's tables in a job's DuckDB session. The views last until the caller disposes of the
+ * `AsyncDisposableStack` that it passed as `held`.
+ */
 import { quoteName } from '../../platform/duckdb/session.ts';
 import {
   lower,

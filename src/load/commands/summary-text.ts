@@ -58,7 +58,7 @@ const replacedTable = ({ replaced = [] }: LoadSummary): string =>
         })),
       );
 
-/** Says what became of the table's earlier rows. */
+/** Returns the phrase that says how a load affected existing rows, such as ", replacing 120 rows". */
 const effectText = ({ mode, updated, replaced = [] }: LoadSummary): string => {
   if (mode === 'replace') return ', replacing its rows';
   if (updated) return `, ${updated.toLocaleString('en-US')} of them updates`;

@@ -14,7 +14,10 @@ const wasLastLoadedWithKey = async ({ deps, target }: Work): Promise<boolean> =>
   return run?.details['key'] !== undefined || run?.details['mode'] === 'upsert';
 };
 
-/** Warns if an append repeats keys of a table that was last loaded with `--key`. Loads do not remember that option. */
+/**
+ * Warns if an append creates duplicate keys in a table that was last loaded with `--key`. The option must be given on
+ * every load, so the user may have forgotten it.
+ */
 export const noteDuplicateKeys = async (work: Work, parts: readonly Part[]): Promise<void> => {
   const { deps, request, target, session, runId, notices } = work;
   if (modeOf(request) !== 'append' || !(await wasLastLoadedWithKey(work))) return;

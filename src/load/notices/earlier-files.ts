@@ -98,7 +98,8 @@ export const earlierFileNotices = async (
   if (request.key) return [];
 
   if (replacement) {
-    // When replacing by `source_file`, a corrected file in another folder has a new path and replaces nothing, so warn.
+    // `--replace-by source_file` matches files by path. A correction saved in another folder is therefore appended
+    // instead of replacing the original, so warn about new files that are named like a loaded one.
     const isByFile = replacement.columns.some((name) => columnIn(recipe, name)?.from === 'file');
     const added = replacement.groups.flatMap((group) => (group.loaded.length === 0 ? group.files : []));
     return isByFile ? sameNameNotices(deps, target.loaded, added) : [];

@@ -28,8 +28,9 @@ export const fileValues = (recipe: Recipe, file: Pick<SourceFile, 'name' | 'orig
   );
 
 /**
- * Returns a loaded file's values. Those missing from its record (release 0.7.0 loaded it, or the column was renamed)
- * are derived from its path. `constants` are used only if the file's fingerprint shows that it was loaded with them.
+ * Returns the column values shared by all rows of a loaded file, such as the date in its name. A value that the load
+ * journal lacks, for example after a column rename, is derived again from the file's path or from `constants`.
+ * `constants` are used only if the file's fingerprint shows that it was loaded with the same ones.
  */
 export const loadedValues = (
   recipe: Recipe,
@@ -41,7 +42,7 @@ export const loadedValues = (
     try {
       return originOf(from, { constants }, file.name, null);
     } catch (error) {
-      // The file was loaded under another name pattern, or a constant is not given.
+      // The values cannot be derived: the file's name does not match the current pattern, or a constant is missing.
       if (error instanceof ExpectedError) return [];
       throw error;
     }

@@ -25,16 +25,19 @@ export type OldRows = {
   readonly condition: RowCondition;
   /** The number of rows that the table has for each group, in the groups' order. */
   readonly counts: readonly number[];
-  /** The run ids of the deletions that are known to have removed no row of these groups. */
+  /**
+   * The run ids of earlier deletions that are known to have removed no row matching `condition`. Replacing the matching
+   * rows does not prevent undoing these deletions.
+   */
   readonly unrelatedDeletions?: readonly string[];
 };
 
 type Value = string | null;
 
 /**
- * Returns the values of `column` that identify a group's rows in the table. There is one, except for `source_file`,
- * which holds paths as typed: one file may be both `in/a.csv` and `../in/a.csv`. The spelling comes from the load
- * journal, or else from those of `storedPaths` that match the end of the file's absolute path.
+ * Returns the values to look for in `column` to find the rows of a group of files. Only `source_file` can have several,
+ * because it stores paths as the user typed them: one file may be both `in/a.csv` and `../in/a.csv`.
+ * @param storedPaths the column's distinct paths, searched for files whose typed path the load journal lacks
  */
 const spellingsOf = (
   { values, loaded }: FileGroup,

@@ -12,8 +12,8 @@ import { contentIndex, type Repeated } from '../sources/repeated.ts';
 import type { Work } from '../work.ts';
 
 /**
- * Whether `path` is in a folder, or matches a glob, that the request loads. If such a file is replaced, it has changed
- * or been deleted. A replaced file elsewhere may still exist unchanged: the user chose to load other files instead.
+ * Whether `path` is in a folder, or matches a glob, that the request loads. For example, `in/a.csv` is in the listing
+ * when the user loads `in/` or `in/*.csv`, but not when the user loads only `in/a_v2.csv`.
  */
 export const isInListing = ({ from }: LoadRequest, path: string): boolean =>
   !('url' in from) && from.some((source) => isListedBy(source, path));
@@ -24,7 +24,10 @@ const inDoubt = (file: SourceFile, content: string): ExpectedError =>
     1,
   );
 
-/** Returns a function that finds the input's new version of a loaded file, also if their folder was moved. */
+/**
+ * Returns a lookup that finds a loaded file's corrected version in `files`: a file with the same base name and
+ * partition, but different content. Full paths are not compared, because the folder may have moved.
+ */
 const correctionsAmong = (files: readonly SourceFile[]) => {
   const byName = Map.groupBy(files, ({ name }) => basename(name));
 
@@ -36,9 +39,9 @@ const correctionsAmong = (files: readonly SourceFile[]) => {
 };
 
 /**
- * Skips files whose content the user replaced earlier, unless they are named explicitly with `--force`. A loaded file
- * that was overwritten is never skipped, even if it was reverted to older content.
- * @throws ExpectedError with `--replace-by` for any other outdated file, which may or may not be a leftover
+ * Skips files that would undo a correction, such as `a.csv` after the user replaced its rows by loading `a_v2.csv`. A
+ * file is not skipped if the user names it with `--force`, or if it overwrote a currently loaded file.
+ * @throws ExpectedError with `--replace-by`, if a file has outdated content and the user's intent is unclear
  */
 export const withoutOutdated = <File extends SourceFile>(
   { request, target, notices }: Work,

@@ -20,7 +20,7 @@ export type FileGroup<File = SourceFile> = {
   readonly loaded: readonly LoadedFile[];
 };
 
-/** The columns of `--replace-by`, and the groups whose rows the load replaces. */
+/** The columns given to `--replace-by`, and the groups of files (such as one per day) whose rows are replaced. */
 export type Replacement = {
   readonly columns: readonly string[];
   readonly groups: readonly FileGroup[];

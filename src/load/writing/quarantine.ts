@@ -60,7 +60,10 @@ export const rejectsOf = async ({ connection }: DuckSession, part: Part): Promis
   return { count: Number(found?.['count']), first: (found?.['first'] ?? []) as Reject[] };
 };
 
-/** The reason `value` also covers errors that changing the column's type would not fix, so check the message too. */
+/**
+ * Whether a row was rejected because a value does not fit its column's type. Other errors also have `reason: 'value'`,
+ * so the message is checked too.
+ */
 const hasWrongType = ({ reason, message }: Reject): boolean =>
   reason === 'value' && message.includes(': expected ');
 

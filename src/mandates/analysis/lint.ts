@@ -14,7 +14,7 @@ const harmless = ['band_overlap', 'person_in_no_group'];
 
 export const vacancies = ['empty_group', 'group_too_small', 'unsatisfiable_alternative'];
 
-/** Whether every alternative of a permission needs an attorney, and the record has never listed one. */
+/** Whether a rule can be met only with an attorney's signature, while the company's record lists no attorney. */
 export const awaitsFirstAttorney = (
   { groups }: Pick<QuorumInput, 'groups'>,
   { alternatives, under, onlyLimits }: Rule,

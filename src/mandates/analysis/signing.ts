@@ -21,8 +21,8 @@ export type SigningRow = ActKind & {
 };
 
 /**
- * Whether nobody can sign any act in the signing table, even with an approval or a review. At least one row must have
- * the outcome `nobody`.
+ * Whether a company is left without signers: at least one act has the outcome `nobody`, and no act can be signed, even
+ * with an approval or a review.
  */
 export const hasNoSigners = (
   rows: readonly { outcome: SigningRow['outcome']; subjectTo: readonly unknown[] }[],

@@ -126,7 +126,7 @@ const personFindings = (before: Person, after: Person, now: Date): Finding[] => 
   ];
 };
 
-/** A change can raise these warnings only if the old or the new record has one of these fields. */
+/** `keptPowerFindings` can warn only if the old or the new record has one of these fields. */
 export const keptPowerFields = ['revokedAt', 'withoutReserve', 'afterTerm', 'deceased', 'capacity'];
 
 /** @param before the stored content that the entry replaces */

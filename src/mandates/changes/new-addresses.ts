@@ -10,7 +10,8 @@ export type InviteAgain = (
 ) => Promise<void>;
 
 /**
- * Returns the CPFs of the people to whom a proposed record gives a new address. Call it before the record is stored.
+ * Returns the CPFs of the people whose contact address (e-mail, or else phone) the proposed record changes. It compares
+ * with the stored record, so call it before storing the proposed one.
  */
 export const peopleWithNewAddress = async (tx: Tx, proposed: Entry): Promise<string[]> => {
   if (proposed.kind !== 'people' && proposed.kind !== 'companies') return [];

@@ -9,7 +9,10 @@ const changedSql = `
   FROM staged s JOIN mandatos m USING (tipo, chave) JOIN versoes_mandato v USING (tipo, chave, versao)
   WHERE m.hash_sha256 <> s.hash_sha256 AND tipo IN ('companies', 'people')`;
 
-/** Returns the warnings of `keptPowerFindings` for every staged record, since only the first few get a preview. */
+/**
+ * Warns about imported records that keep or restore signing powers, for example by removing a revocation. This checks
+ * the whole file, because the preview covers only its first few records.
+ */
 export const stagedKeptPowers = async (db: Db, now: Date): Promise<FileIssue[]> => {
   const { rows: candidates } = await db.query<{ key: string }>(
     `SELECT chave AS key ${changedSql} AND v.conteudo || s.conteudo ~ $1 ORDER BY linha`,

@@ -8,8 +8,8 @@ import { countsWholeRole } from '../model/papers/holders.ts';
 import type { Company } from '../model/schema.ts';
 
 /**
- * Returns a compiled record without the erased person's placeholder (`seat`). If the result is the same before and
- * after the placeholder's entries are deleted, deleting them changes nobody else's powers.
+ * Returns the signing powers of everybody except an erased person, whose placeholder id in the record is `seat`.
+ * Comparing this result with and without that person's entries shows whether deleting them affects anybody else.
  */
 const meaningForOthers = ({ groups, rules, restrictions }: Compiled, seat: string): object => {
   const members = groups.flatMap(({ members, ...group }) =>

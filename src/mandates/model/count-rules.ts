@@ -68,7 +68,10 @@ const partnerDoubtsOf = (roles: Roles, named: readonly string[], prefix: string)
 export const rolesNamedBy = (roles: Roles, rules: readonly ExpandedRule[]): string[] =>
   namesIn(rules.map(({ rule }) => rule).filter(isEverInForce), ['group']).flatMap(roles.rolesOf);
 
-/** Returns, for each group of partners that a rule counts, the periods in which departed partners still count. */
+/**
+ * Looks up, for a rule and a group of partners, the periods in which a former partner's shares are unassigned. In those
+ * periods, the former partner still counts towards "all" or a "majority" of the partners.
+ */
 const openVacancies = (roles: Roles, rules: readonly ExpandedRule[], totals: readonly StatedCapital[]) => {
   const known = new Map<string, Vacancy[]>();
 

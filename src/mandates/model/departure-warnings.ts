@@ -32,8 +32,8 @@ export const fewerSigners = (record: Versioned, now: Date): Confirmable[] => {
   const company = entriesInForce(record);
   if (!company.rules?.some(countsWholeRole)) return [];
 
-  // Returns the warning's path in this record, or undefined if the rule and the people who left are all inherited from
-  // the head office.
+  // Returns the field to attach the warning to: the rule, or else the entry of a person who left. Returns undefined if
+  // this record has neither, because it inherits both from the head office.
   const ownPathOf = ({ path, departed }: LoweredCount): Path | undefined => {
     if (record.content.rules?.[Number(path[1])]) return path;
     const entry = departed.find((one) => !isOfHeadOffice(one));

@@ -10,8 +10,9 @@ import { confirmationOf } from './warning.ts';
 import { headsNeeded, isOfHeads, poolOf, requirementsOf } from './whole-pools.ts';
 
 /**
- * "All" and "majority" of officers count those in office, so a departure can lower the number who must sign: if two of
- * three directors' terms end, the third is a majority. This module finds those periods. It changes no decision.
+ * Finds the periods in which fewer people must sign because somebody left office. For example, if two of three
+ * directors leave, the third alone is "a majority of the directors". The periods are only reported; they do not affect
+ * whether an order's signatures are accepted.
  */
 
 /** A rule's requirement that "all" or a "majority" of the people in a role sign. */
@@ -54,7 +55,8 @@ const headCountOf = (
 
 export const headCountsOf = (compiled: Compiled): HeadCount[] =>
   [...compiled.stated, ...compiled.explicit].flatMap((source) => {
-    // A rule under a procuração still counts the attorneys who left, so their departure does not lower its number.
+    // Skip requirements on the attorneys named in a power of attorney. There, "all" and "majority" include the
+    // attorneys who left, so a departure does not lower the number of signers.
     const countsHolders = ({ group }: Requirement): boolean =>
       source.rule.under !== undefined &&
       source.made.flatMap(requirementsOf).some((one) => one.group === group && one.holdersOnly);

@@ -153,7 +153,11 @@ const permittedInstead = (company: Company, { rules }: Mandate, power: string): 
   return isPermitted(power) ? undefined : ['sign_credit_contract'].find(isPermitted);
 };
 
-/** Returns what an order's explanation should say about the record, given the rules and restrictions of its act. */
+/**
+ * Returns notes for an order's explanation: the rules that need fewer signers since somebody left (`fewerSigners`), and
+ * the holding companies for which setting `onlyConsents` would change which rules apply (`mayConsent`).
+ * @param items the rules and restrictions that apply to the order's act
+ */
 const notesOf = (
   { parts, rules: all }: Mandate,
   items: readonly (Rule | Restriction)[],
@@ -197,8 +201,8 @@ export const powersFor = (company: Company, mandate: Mandate, power: string): Co
   const rules = mandate.rules.filter((rule) => coversAct(rule, power) || forOtherActs.has(rule.id));
   const listed = new Set(rules.map(({ id }) => id));
   const restrictions = covering.map(({ metBy = [], ...restriction }): Restriction => {
-    // Drop the `metBy` entries whose rules were filtered out above. If that drops them all, keep the first, because an
-    // empty `metBy` would mean that the act is prohibited.
+    // `metBy` lists the ways to satisfy a restriction. Drop those that refer to a rule filtered out above, but keep at
+    // least one, because an empty `metBy` would mean that the act is prohibited.
     const ways = metBy.filter(({ rule }) => rule === undefined || listed.has(rule));
     return { ...restriction, metBy: ways.length > 0 ? ways : metBy.slice(0, 1) };
   });

@@ -48,8 +48,8 @@ export const representativesOf = (
     }),
   );
 
-  // Keep the limits of delegators and of consenting companies' signers on their group membership. Sub-delegation and
-  // `forConsent` do not read limits that are set on the person.
+  // Limits, such as a maximum amount, stay on the group membership of anybody who delegates their powers or signs a
+  // holding company's consent. The code for those two cases would miss limits that are set on the person.
   const limitsPerson = (entry: Representative): boolean => {
     const [only, second] = byDocument.get(documentOf(entry)) ?? [];
     return only !== undefined && !second && !only.isConsent && !delegators.has(documentOf(entry));

@@ -120,8 +120,8 @@ const isMistyped = (one: string, other: string): boolean => {
 };
 
 /**
- * Warns about a role that appears in no rule, if it resembles a role that does or is an attorney's role. Other unused
- * roles are normal. Delegators and mandatory signers need no rule, and a free-text clause may cover any role.
+ * Warns about a person's role that no rule mentions, if that looks like a mistake: the role resembles one in a rule
+ * (`dirteor` for `diretor`), or the person is an attorney who has no other way to use their powers.
  */
 const unnamedRoles = (company: Company): Warning[] => {
   const { people = [], rules = [], name } = company;

@@ -18,7 +18,10 @@ const readCurrent = async ({ db, hindsight }: SourceDeps, cpf: string): Promise<
   return stored && { ...stored, content: asCompany(stored.content) };
 };
 
-/** Reads a person's procurações at a past instant, with the dates and revocations that were entered since. */
+/**
+ * Reads a person's powers of attorney as they were at `at`. Dates and revocations that were recorded later are applied
+ * too, unless `ignoresCorrections` is set.
+ */
 const readPast = async (
   { db, ignoresCorrections }: SourceDeps,
   cpf: string,

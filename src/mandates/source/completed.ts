@@ -53,8 +53,8 @@ export const completed = async <T extends { document: string }>(
 };
 
 /**
- * Overrides the name and contact details in the partner system's data (`theirs`) with the stored values. A company's
- * record says nothing about a person's death, legal capacity or marriage.
+ * Returns the partner system's data (`theirs`) with the stored name and contact details. Death, legal capacity and
+ * marriage are not overridden, because the stored data may come from a company's record, which lacks them.
  */
 const withStoredContact = <T extends PersonContact>({ name, email, phone }: T, theirs: T): T => ({
   ...theirs,
@@ -65,7 +65,10 @@ const withStoredContact = <T extends PersonContact>({ name, email, phone }: T, t
 
 const needsPartner = ({ alive, isGrantor }: PersonContact): boolean => alive === null || isGrantor === true;
 
-/** Merges stored and partner data. For the grantor of a power of attorney, a death or incapacity in either counts. */
+/**
+ * Merges a person's stored data with the partner system's. A person who granted a power of attorney is treated as dead
+ * or legally incapable if either source says so.
+ */
 const mergedContact = <T extends PersonContact>(own: T, theirs: T): T => {
   const contact = withStoredContact(own, theirs);
   if (!own.isGrantor) return contact;

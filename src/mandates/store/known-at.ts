@@ -256,9 +256,9 @@ export const withoutOverlaps = (
 };
 
 /**
- * When one legal document replaces another, a person may have an entry under each. This carries a revocation across:
- * from the new entry to the old one, if the old one was removed from the record; and from the old entry to the new one,
- * if the new one was added later but its term began before the revocation.
+ * Applies a revocation to a person's matching entry under another legal document. Suppose document B replaces A.
+ * Revoking the entry under B also revokes the one under A, if A's entry was removed from the record.
+ * Revoking the entry under A also revokes the one under B, if B's was added later but starts before the revocation.
  */
 const acrossReplacements = (
   record: WithInstruments,

@@ -32,7 +32,10 @@ const readMandate = async (cnpj: string, read: (cnpj: string) => Promise<Version
   return own && own.content.active !== false ? { own, holdings: await readHoldings(own, read) } : null;
 };
 
-/** Says what to enter so that a departed partner's quotas no longer send orders to review. */
+/**
+ * Returns advice on fixing the records whose orders need manual review because a former partner's shares are
+ * unassigned.
+ */
 const remediesFor = (records: readonly Versioned[], now: Date): string[] => {
   const warnings = records.flatMap(({ content }) => companyWarnings(content, now));
   return [...new Set(warnings.flatMap(({ code, message }) => (code === 'quotas_unassigned' ? message : [])))];

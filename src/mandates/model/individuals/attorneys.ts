@@ -38,7 +38,7 @@ export const grantsIn = (entry: Entry): Company | undefined => {
   return entry.kind === 'companies' ? entry.content : undefined;
 };
 
-/** The reverse of `grantsIn`: puts a changed result back into the record that it came from. */
+/** The reverse of `grantsIn`: applies `changed`, an edited copy of `grantsIn(entry)`, to `entry`. */
 export const withGrants = (entry: Entry, changed: Company): Entry => {
   if (entry.kind !== 'people') return { kind: 'companies', content: changed };
 
@@ -49,7 +49,10 @@ export const withGrants = (entry: Entry, changed: Company): Entry => {
 const withReservations = (entry: Representative, texts: readonly string[]): Representative =>
   texts.length > 0 ? { ...entry, reservations: [...(entry.reservations ?? []), ...texts] } : entry;
 
-/** Turns each per-period limit into a per-act limit plus a manual review, since usage is tracked only for companies. */
+/**
+ * Turns an attorney's per-period limit, such as R$ 10,000 a month, into the same limit per act plus a manual review. A
+ * reviewer must check how much was already used, because Lastro keeps such totals only for companies.
+ */
 const withReviewedLimits = (entry: Representative): Representative => {
   const { limits = [] } = entry;
   const texts = limits

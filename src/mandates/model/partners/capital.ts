@@ -4,7 +4,8 @@ import type { Company } from '../schema.ts';
 import { contains, isEmpty, type Office, type Span, spanOf } from '../terms.ts';
 
 /**
- * The total number of shares stated in a legal document. The total outlasts the document's expiry, not its revocation.
+ * The total number of shares stated in a legal document. The total still applies after the document expires, but stops
+ * applying if the document is revoked.
  */
 export type StatedCapital = Span & { shares: number };
 
@@ -51,7 +52,10 @@ export const heldAt = ({ pool, others }: Capital, time: number): number => {
 /** Returns the periods at whose start or end the capital or its holders can change. */
 export const periodsOf = ({ pool, others, totals }: Capital): Span[] => [...pool, ...others, ...totals];
 
-/** Returns the total shares at `time`: the last stated total or, if larger, the peak of owned shares since then. */
+/**
+ * Returns the company's total shares at `time`: the latest total stated in a legal document or, if larger, the most
+ * shares that its owners have held at once since then. A partner's departure therefore does not lower the total.
+ */
 export const capitalAt = (capital: Capital, time: number): number => {
   const { start: since = -Infinity, shares = 0 } =
     capital.totals.findLast((one) => contains(one, time)) ?? {};

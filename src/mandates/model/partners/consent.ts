@@ -49,8 +49,9 @@ export const mayOnlyConsent = (company: Company, compiled: Compiled, cnpj: strin
   mentionsOf(company, compiled, cnpj).some(({ isAsPartner }) => isAsPartner);
 
 /**
- * Returns the id under which a holding company consents, or undefined if it does not consent. The engine allows one
- * rule set per id, so a holding that also signs the act gets a second id: `<cnpj>#consent`.
+ * Returns the id under which a holding company consents to its subsidiary's act, or undefined if it does not. That is
+ * its CNPJ, or `<cnpj>#consent` if it can also sign the act: signing and consenting follow different rules, and the
+ * quorum engine allows only one rule set per id.
  */
 export const consentIdOf = (company: Company, compiled: Compiled, cnpj: string): string | undefined => {
   const entries = entriesOf(company, cnpj);

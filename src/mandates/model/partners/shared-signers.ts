@@ -5,8 +5,8 @@ import type { Roles } from '../groups.ts';
 import { isOfHeads, mapRequirements, requirementsOf } from '../whole-pools.ts';
 
 /**
- * Lets one signature count for several partners. If Odete holds 30% and signs for the holding with the other 70%, she
- * alone is "all partners". A number, as in "two partners", still asks for that many people.
+ * Lets one signature count for several partners. If Odete owns 30% and also represents the company that owns the other
+ * 70%, her signature satisfies "all partners". A fixed count, such as "two partners", still needs two people.
  */
 
 /** Sets `sharesSigners` on requirements for "all", "majority" or a share of the partners, if a partner is a company. */

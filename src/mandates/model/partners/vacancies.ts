@@ -34,9 +34,9 @@ const withoutHandovers = (shareholdings: readonly Office[]): Office[] =>
   });
 
 /**
- * Returns the former partners whose shares may still be unassigned. Records do not say who took whose shares, so this
- * matches by amount: if partners with 30 and 20 shares left and 20 are unassigned, the first was replaced. Without an
- * exact match, all of them are returned, unless no shares are unassigned.
+ * Returns the former partners whose shares may still have no new owner. Transfers are not recorded, so they are
+ * inferred from amounts: if Ana (30 shares) and Rui (20) have left and 20 shares are unassigned, this returns Rui. If
+ * the reassigned amount matches nobody's shares, all former partners are returned.
  */
 const stillUnassigned = (departed: readonly Office[], unassigned: number): Office[] => {
   if (unassigned === 0) return [];
@@ -114,8 +114,8 @@ const alternativesAt = (
 };
 
 /**
- * Splits a rule into periods. While a former partner's shares are unassigned, the rule needs either the full number of
- * signers, or the lower number plus a reviewer's confirmation.
+ * Splits an "all" or "majority" rule into periods, by whether a former partner's shares are unassigned. While they are,
+ * the former partner counts towards the number of signers needed, unless a reviewer agrees to leave them out.
  */
 export const withVacancies = (rule: Rule, partners: Partners): Rule[] => {
   const vacancies = requirementsOf(rule)

@@ -85,8 +85,9 @@ export const areKnown = ({ groups, people }: Officers, grantors: readonly string
 };
 
 /**
- * Whether the signatures of `grantors` satisfy the rules, assuming that every fact has the value `holds`. Former
- * partners with unassigned shares are counted unless `ignoresDeparted` is set.
+ * Whether the signatures of `grantors` satisfy the rules.
+ * `holds` says whether to assume that the conditions in the rules' `needs`, such as a board's approval, are met.
+ * `ignoresDeparted` leaves former partners with unassigned shares out of "all" and "majority".
  */
 export const suffice = (
   officers: Officers,

@@ -8,7 +8,7 @@ import { admits, isCoveredBy, isNarrower, minOf, needsOf, overlaps, type Stated 
 
 /** Three warnings about overlapping `signers` rules, kept as in release 0.6.0 because API clients match their codes. */
 
-/** A rule, with the other rules that cover some of its orders (`rivals`). */
+/** A rule (`own`), and the other rules that apply to some of the same orders (`rivals`). */
 type Overlap = { name: string; compiled: Compiled; own: Stated; rivals: Stated[] };
 
 const restrictionsOf = (
@@ -78,7 +78,7 @@ const aboutNeeds = ({ name, compiled, own, rivals }: Overlap): Warning | undefin
   return { code: 'needs_binds', path: own.path, message };
 };
 
-/** Yields the warnings of each rule in turn, so that a caller can pause between rules, which are compared in pairs. */
+/** Yields one rule's warnings at a time. Comparing every pair of rules can be slow, so this lets the caller pause. */
 export function* supersededWarnings(company: Company, now: Date): Generator<Warning[]> {
   const compiled = compile(company);
   const current = compiled.stated.filter(({ rule }) => rule.alternatives && spanOf(rule).end > now.getTime());
