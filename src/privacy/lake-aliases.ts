@@ -45,8 +45,8 @@ export const withLakeAliases = async (
 };
 
 /**
- * Returns the links between lake tables.
- * @throws ExpectedError if one is broken, so that a search would miss a person's rows
+ * Returns the declared links that tie lake rows to a person through another table, such as by customer number.
+ * @throws ExpectedError if a link is broken, because a search would then miss some of the person's rows
  */
 export const requireLinks = async ({
   config,

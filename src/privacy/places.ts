@@ -120,7 +120,7 @@ const mandates = {
     eraseFromMandates(db, cpf, { suppressed, by, at, reference, dryRun, isHeld, personId }),
 } satisfies PlaceIn<'database'>;
 
-/** The pipelines are imported on demand, since the API also loads this file. */
+/** Imports the pipelines lazily, so that the API, which also imports this file, does not load them at start-up. */
 const loadPipelines = () => import('../pipelines/pipelines.ts');
 
 /** Returns a predicate for whether a table may be about people. It is false for pipelines' tables of public data. */

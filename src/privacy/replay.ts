@@ -39,9 +39,12 @@ const entryShape = z.object({
   heldKeys: z.record(z.string(), z.string()).default({}),
   personHold: z.string().optional(),
   broadHold: z.string().optional(),
-  /** The person's suppressions, from which their codes can be found even if no restored row has the CPF. */
+  /**
+   * The ids of the person's suppressions, which keep erased records from being loaded again. Replay uses them to find
+   * identifiers such as customer numbers, even if no restored row has the person's CPF.
+   */
   suppressionIds: z.array(z.string()).optional(),
-  /** The lake's declarations at the time; see `declarationsOf`. */
+  /** A hash of each lake table's privacy settings at the time of the erasure; see `declarationsOf`. */
   declarations: z.record(z.string(), z.string()).default({}),
   orders: z.array(z.string()),
   /** The orders that stayed. The restore may have lost the reason, such as a longer period in a mandates file. */

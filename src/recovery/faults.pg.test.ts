@@ -50,7 +50,7 @@ it('a restore falls back from a damaged base backup, which a drill, verify and d
   const intact = await readFile(join(root, 'store', key));
   await store.put(key, Buffer.from(intact).fill(7, intact.length >> 1, (intact.length >> 1) + 64));
 
-  // So far, only the damaged backup has the latest commits.
+  // The latest WAL is not stored yet, so falling back to the earlier backup would lose commits.
   await expect(restoreData({ store }, join(root, 'short'))).rejects.toThrow('--incomplete');
 
   await actAndCopy(server, 'after the damaged backup');

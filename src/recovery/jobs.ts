@@ -45,8 +45,8 @@ export const recoverySchedules = ({ BACKUP_SCHEDULE, DRILL_SCHEDULE }: Paces) =>
   ].map(({ kind, pace }) => ({ kind, cron: pace === 'off' ? undefined : crons[pace] }));
 
 /**
- * Schedules base backups and restore drills, and runs them in the worker where possible. For an external server,
- * `lastro backup` runs the remaining jobs, because it has the backup role and the PostgreSQL binaries.
+ * Schedules base backups and restore drills. The worker runs backups if its database role may take them, and drills if
+ * the database is embedded. Otherwise `lastro backup` runs them, since it has the rights and the PostgreSQL binaries.
  */
 export const workOnRecovery = async (
   deps: RunWorkDeps & { readonly config: Paces & Pick<Config, 'DATABASE_URL'> },

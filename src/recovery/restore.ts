@@ -37,7 +37,8 @@ export type RestoredFiles = {
   readonly backup: BaseBackup;
   readonly timeline: number;
   /**
-   * The last commit in the restored WAL, or else the end of the base backup. Replay stops earlier if a time was given.
+   * The time of the last commit in the fetched WAL or, if it has none, the time at which the base backup ended. A
+   * point-in-time restore may stop before this time.
    */
   readonly walEndsAt: Date;
 };

@@ -69,9 +69,9 @@ const recoverySettingNames = Object.keys(recoverySettings({ timeline: 1 }));
 const earlierRecoveryLine = /^(recovery_target|restore_command = 'false'|hot_standby = 'off')/;
 
 /**
- * Makes a restored data folder replay its WAL at the first start. The recovery settings go in a file that the server
- * deletes when it has finished, because a standby that copied them would never start, and Lastro's roles may not reset
- * them.
+ * Makes a restored data folder replay its WAL at the first start. The settings go in a separate file that the server
+ * deletes after recovery. If they stayed, a standby cloned from this server would inherit them and never start, and
+ * Lastro's database roles lack the right to reset them.
  */
 export const writeRecoverySettings = async (data: string, target: RecoveryTarget): Promise<void> => {
   const added = linesOf({

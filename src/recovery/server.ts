@@ -32,7 +32,7 @@ export const readBackupRole = async (db: Db): Promise<{ role: string; mayBackUp:
   return rows[0] ?? { role: '', mayBackUp: false };
 };
 
-/** Opens a pool for a command that inspects the installation. With several regions, it accepts a standby's replica. */
+/** Opens a connection pool for inspection commands. With several regions, it may connect to a read-only replica. */
 export const openInspectionPool = ({ REGION_LEASE }: Config, options: PoolOptions): Pool =>
   openPool({ ...options, acceptsReplica: REGION_LEASE !== undefined });
 

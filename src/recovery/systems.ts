@@ -36,9 +36,9 @@ export const otherSystemText = (other: StoredSystem): string =>
   `remove them with \`lastro backup remove --system ${other.system}\`.`;
 
 /**
- * Returns the base backups of a PostgreSQL system identifier, if they may be removed: the identifier was once this
- * database's, nothing writes under it any more, and the running server has its own backup.
- * @throws ExpectedError otherwise
+ * Returns the base backups of a database cluster that this installation used earlier, such as before a major upgrade.
+ * @throws ExpectedError if removing them is unsafe: `system` was never this installation's, is still in use, or the
+ * running server has no backup of its own
  */
 export const requireFormerSystem = async (
   db: Db,

@@ -18,7 +18,7 @@ import { isDefaultTimeline, listTimelines, type Timeline } from './wal/timelines
 export type BackupVerdict = {
   /** True if the database can be restored to the end of the stored WAL, and nothing stored is damaged. */
   readonly intact: boolean;
-  /** True if a file is proven to be damaged or incomplete. A failure of the store or a gap in the WAL is no proof. */
+  /** True if a backup file is known to be damaged or incomplete. Store errors and gaps in the WAL do not set it. */
   readonly damaged: boolean;
   readonly system: string;
   readonly timeline: number;

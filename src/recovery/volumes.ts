@@ -7,7 +7,7 @@ import { ObjectNotFoundError, type Store } from '../platform/store/store.ts';
 import { codeOf, messageOf } from '../shared/errors.ts';
 import { type BaseBackup, volumeKey } from './base-backup.ts';
 
-/** The store answered, and a volume is missing or has the wrong content. */
+/** A file (volume) of a base backup is missing or corrupt, as opposed to the store being unreachable. */
 export class DamagedBackupError extends ExpectedError {}
 
 const provesDamage = (cause: unknown): boolean =>
@@ -58,8 +58,8 @@ export const unpackBackup = async (store: Store, backup: BaseBackup, data: strin
     messageOf,
   );
 
-  // tar exits at the archive's end marker, without waiting for the end of its input. A closed pipe is therefore no error;
-  // the exit code decides. Reading also continues if tar fails, because only the checksum shows whether damage caused that.
+  // Ignore a closed pipe: tar exits at the archive's end marker, possibly before all input is written. If tar fails
+  // instead, the rest of the backup is still read, so that its checksum shows whether the backup is damaged.
   tar.stdin.on('error', () => {});
   try {
     await readVolumes(store, backup, async (chunk) => {

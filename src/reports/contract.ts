@@ -106,7 +106,7 @@ export type ProducedReport = {
 export type RowsRequest = Pick<ProduceInput, 'request' | 'viewer' | 'withoutDesk'> &
   Pick<ProduceOptions, 'scratch' | 'signal'> & {
     readonly kind: ReportKind;
-    /** The file that the session may write. */
+    /** The path of the output file that the report's DuckDB session is allowed to write. */
     readonly outputPath?: string;
   };
 

@@ -46,14 +46,15 @@ export const cpfCandidates = (text: string): string[] => {
   return [...new Set(matches.map(([, found = '']) => found.replace(/[ ./-]/g, '').padStart(11, '0')))];
 };
 
-/** Returns a PostgreSQL query with the column `cpf`: the candidates in the SQL expression `text`, as eleven digits. */
+/** Returns a PostgreSQL query for the possible CPFs in the SQL expression `text`, as 11 digits in the column `cpf`. */
 export const cpfCandidatesPostgres = (text: string): string =>
   `SELECT lpad(translate(digits[1], ' ./-', ''), 11, '0') AS cpf
    FROM unnest(ARRAY['${wholeNumbers.join("', '")}']) spelling, regexp_matches(${text}, spelling, 'g') digits`;
 
 /**
- * Returns a DuckDB expression: the candidates in the SQL expression `text`, as a list of BIGINT. DuckDB has no
- * look-behind, so it first cuts out each run of digits and separators. Within a run, `\b` marks the ends of a number.
+ * Returns a DuckDB expression that lists the possible CPFs in the SQL expression `text`, as BIGINTs. DuckDB's regexes
+ * have no look-behind to find where a number starts. The expression therefore extracts each sequence of digits and
+ * separators first, and then matches CPFs between `\b` boundaries inside it.
  */
 export const cpfCandidatesDuckDb = (text: string): string => {
   const runs = `regexp_extract_all(${text}, '[0-9]*(?:[0-9]{8}|${elevenDigits})(?:[ ./-]?[0-9])*')`;

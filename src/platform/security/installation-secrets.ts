@@ -62,8 +62,8 @@ const lostFile = (name: SecretName, path: string, loss: string): ExpectedError =
   );
 
 /**
- * Checks that a missing secret may be generated. That needs the embedded database, since with a DATABASE_URL each
- * machine would generate its own. A secret whose fingerprint is in the database (`registered`) is never regenerated.
+ * Throws unless a missing secret may be generated. It may not if DATABASE_URL is set, because each machine would
+ * generate a different value. Nor may it if the secret was in use before (`registered`), because it must be restored.
  */
 const requireGenerable = (config: SecretSettings, name: TextName, registered: boolean): void => {
   const { file, loss } = texts[name];

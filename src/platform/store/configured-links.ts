@@ -3,7 +3,7 @@ import type { Config } from '../config.ts';
 import { installationSecret } from '../security/installation-secrets.ts';
 import type { LinkKeys } from './links.ts';
 
-/** Whether the object store signs its own links, so that `LINK_SECRET` is not used. */
+/** Whether the object store is S3, which presigns its own URLs and so needs no `LINK_SECRET`. */
 export const storeSignsLinks = ({ OBJECT_STORE }: Config): boolean =>
   OBJECT_STORE?.startsWith('s3:') === true;
 

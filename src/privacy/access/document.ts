@@ -188,7 +188,10 @@ const decisionsSection = ({ creditDecisions }: SubjectReport): Section => ({
   ]),
 });
 
-/** Returns the bank's own tables. Excludes raw copies, and tables of orders, which have their own report sections. */
+/**
+ * Returns the lake tables to list as the bank's business data. Internal copies (such as raw or rejected rows) and
+ * tables of orders are left out, because the document lists them separately.
+ */
 const banksTables = (lake: SubjectReport['lake']): SubjectReport['lake'] =>
   lake.filter(({ table, isInternalCopy }) => !isInternalCopy && !/^(gold\.envelopes|ordens\.)/.test(table));
 

@@ -37,7 +37,7 @@ const oneLine = (text: string): string =>
     .join(', ')
     .replaceAll('\t', ' ');
 
-/** Writes `4329.640000` as `4.329,64`, without rounding. A number without a fraction may be a code, and is unchanged. */
+/** Formats `4329.640000` as `4.329,64`, without rounding. Integers are unchanged, since they may be identifiers. */
 const decimalText = (text: string): string => {
   const [whole = '', fraction] = text.split('.');
   if (fraction === undefined) return text;
@@ -51,7 +51,7 @@ const leavesOf = (value: unknown, path: readonly string[]): [string, unknown][] 
     ? Object.entries(value).flatMap(([name, member]) => leavesOf(member, [...path, name]))
     : [[path.join('.'), valueText(value).text]];
 
-/** Returns a JSON document as a list of its values, and any other text as it is. */
+/** Formats a JSON object as `path: value` pairs, such as `cliente.nome: Ana`. Other text is returned unchanged. */
 const documentText = (text: string): string => {
   if (!text.startsWith('{')) return text;
 

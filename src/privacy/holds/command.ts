@@ -179,8 +179,8 @@ export const holdCommand = async (
     const target = await findTarget({ db, lake }, id, options.kind);
     await changeHolds(context, openJournal(config, db, lake.store), target, options);
 
-    // A failure here is only a warning: the legal hold is already active, and its codes (such as customer numbers) are
-    // looked up again whenever a linked table changes.
+    // Look up the identifiers, such as customer numbers, of the person or company under legal hold. A failure is only a
+    // warning: the hold is already active, and the lookup is repeated whenever a linked table changes.
     if (
       options.reason !== undefined &&
       !options.dryRun &&

@@ -40,7 +40,7 @@ const cards = definePipeline({
   gold: [{ name: 'limites', sql: 'SELECT id, cod_cliente, nota, limite FROM silver.cartoes', key: ['id'] }],
 });
 
-/** Returns a function that runs the pipeline on the next day, on which every limit is higher. */
+/** Opens a pipeline of credit cards. Each `run` loads one more day, with every card's limit raised by 1. */
 const openCards = async () => {
   let day = 0;
   const { lake, close } = await openConfiguredLake({ config: parseConfig(bank.env), pool: bank.pool() });

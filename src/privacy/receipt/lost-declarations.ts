@@ -1,6 +1,7 @@
 /**
- * A restore brings back each table's earlier declarations, and erasures are repeated by those. If a link was declared
- * after the restored time, its rows return. The receipt must then no longer call them erased.
+ * Corrects erasure receipts after a restore. A restore also rolls back each table's declarations of which columns
+ * identify a person. A replayed erasure can therefore miss rows that it originally found through a newer declaration,
+ * and its receipt must not claim that those rows are erased.
  */
 
 import { hash } from 'node:crypto';
@@ -8,7 +9,7 @@ import { type LinkGraph, ownSubjects } from '../../lake/lake.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { KeptRecord } from './outcome.ts';
 
-/** For each table, a digest of how it identifies and erases people. Empty if it declares nothing. */
+/** By table name, a hash of the table's settings for finding and erasing a person's rows, or '' if it has none. */
 export type Declarations = Readonly<Record<string, string>>;
 
 export const declarationsOf = ({ tables }: LinkGraph): Declarations =>
@@ -28,8 +29,8 @@ export const declarationsOf = ({ tables }: LinkGraph): Declarations =>
   );
 
 /**
- * Lists a table as pending in an erasure's receipt, and in the person's later receipts, if that erasure changed the
- * table under other declarations than the `restored` ones. Safe to repeat.
+ * Marks a table as pending erasure if the restore changed the privacy settings with which its rows were erased
+ * (`declarations` differs from `restored`). Updates this erasure's receipt and the person's later ones. Idempotent.
  */
 export const reopenReceipts = async (
   db: Db,

@@ -50,13 +50,13 @@ export type Receipt = Outcome & {
   readonly isComplete: boolean;
   /** When the lake began to filter out the person's new rows. Absent unless the person is currently blocked. */
   readonly blockedAt?: string;
-  /** When the person's last suppression ended, allowing erased records to be loaded again. Absent if any is active. */
+  /** When Lastro stopped suppressing (filtering out of loads) the person's erased records. Absent until then. */
   readonly suppressionEndedAt?: string;
 };
 
 /**
- * Returns the records that an erasure run kept, plus the lake tables that stored the person's rows afterwards because
- * of a legal hold or retention period. Such a table is not added if a later erasure cleared it.
+ * Lists the person's data that is kept despite an erasure run. Besides what the run itself kept, this includes lake
+ * tables where a legal hold or retention period made a later load store their rows, unless those were erased since.
  */
 const keptSince = async (
   db: Db,
@@ -189,8 +189,8 @@ export const listOutcomes = async (
 
 export type IncompleteErasure = Pick<ErasureRun, 'reference' | 'erasedAt'> & {
   /**
-   * What happened after the erasure. `returned`: the person was unblocked, or their suppression ended. `new_records`:
-   * new records arrived, so the person may be a customer again.
+   * A sign that the person became a customer again after the erasure. `returned`: Lastro stopped filtering out their
+   * new rows or their erased records. `new_records`: new records about them were stored.
    */
   readonly since: 'returned' | 'new_records' | null;
 };

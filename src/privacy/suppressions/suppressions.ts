@@ -1,4 +1,7 @@
-/** Lets the data protection officer list the records that arrived after an erasure, block a person, or end a suppression. */
+/**
+ * A suppression keeps a person's erased records from being loaded again. This module lets the data protection officer
+ * list the records that arrived after an erasure, block the person's new rows too, or end the suppression.
+ */
 import { z } from 'zod';
 import { Problem } from '../../platform/http/problem.ts';
 import { type Journal, publishJournal } from '../../platform/journal/journal.ts';
@@ -98,7 +101,8 @@ const forgetEnded = async (db: Db): Promise<void> => {
 };
 
 /**
- * Blocks the new lake rows of the person with this active suppression, or unblocks a returning customer. Idempotent.
+ * Sets whether the lake filters out an erased person's new rows too, and not only their erased records. Idempotent.
+ * @param id the id of the person's active suppression
  */
 export const setBlock = async (
   journal: Journal,

@@ -24,7 +24,7 @@ const coSigners = ({ input, rules }: Scene, holder: string) => {
   };
 };
 
-/** Returns for whom a person holds a procuração. `context.grantors` names the grantor of each group of attorneys. */
+/** Returns who gave `attorney` a power of attorney. `context.grantors` maps each group of attorneys to its grantor. */
 const grantorsOf = ({ input }: Scene, attorney: string): string[] => {
   const held = input.groups.filter(({ members }) => members.some(({ person }) => person === attorney));
   const grantors: unknown[] = held.map(({ id }) => Reflect.get(Object(input.context?.grantors), id));

@@ -24,8 +24,8 @@ const notesSchema = z.object({
 });
 
 /**
- * Returns notes for the explanation: where a departure lowered the number of required signers, and where `onlyConsents`
- * could help a holding company that cannot sign.
+ * Returns two kinds of note for a decision's explanation. One says that a rule needs fewer signatures since somebody
+ * left a role. The other suggests marking a holding company that cannot sign as a partner that only gives consent.
  */
 export const recordNotes = ({ input, output, rules, verdict, say, words, person }: Scene): string[] => {
   const notes = input.context?.recordNotes

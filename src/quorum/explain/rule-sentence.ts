@@ -54,7 +54,8 @@ export const isRole = ({ input }: Pick<Scene, 'input'>, group: string): boolean 
 };
 
 const bandText = ({ say, words }: Naming, { band }: Rule): string[] => {
-  // A band is `[min, max)` in cents. Subtract a cent, because legal documents say "above X" and "up to Y".
+  // The rule applies to amounts in `[minCents, maxCents)`, but legal documents say "above X" and "up to Y". Subtract a
+  // cent from both bounds: a `minCents` of 100001 reads "above R$ 1.000,00".
   const min = band?.minCents ? words.money(band.minCents - 1) : null;
   const max = band?.maxCents == null ? null : words.money(band.maxCents - 1);
   return min === null && max === null ? [] : [say.rule.band(min, max)];

@@ -115,7 +115,8 @@ const streamToStore = async (context: CliContext): Promise<void> => {
   const config = context.config();
   const log = openLog({ level: config.LASTRO_LOG_LEVEL, service: 'backup', destination: stderr });
 
-  // The default of AWS_REGION may not be this machine's region, and relying on it could stop the active region's backup.
+  // The backup pauses while another region is active, so it must know its own region. If AWS_REGION is unset, never
+  // pause: the default region may be wrong, and the active region would then go without a backup.
   const isRegionUnknown = config.REGION_LEASE !== undefined && !env['AWS_REGION'];
   if (isRegionUnknown)
     log.warn('AWS_REGION is not set, so this backup keeps writing after a failover; set it as for the API');

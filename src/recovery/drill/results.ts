@@ -59,7 +59,7 @@ const endedRuns = async (db: Db, limit: number): Promise<Run[]> => {
 export const listDrills = async (db: Db, limit: number): Promise<DrillResult[]> =>
   (await endedRuns(db, limit)).map(resultOf);
 
-/** Returns the last drill, unless it restored the backups from before a major upgrade of PostgreSQL. */
+/** Returns the last drill's result. Null if there is none, or if it predates a major PostgreSQL upgrade. */
 export const readLastDrill = async (db: Db): Promise<DrillResult | null> => {
   const [run] = await endedRuns(db, 1);
   if (!run) return null;

@@ -34,7 +34,8 @@ export const runBackupService = async (deps: BackupServiceDeps): Promise<void> =
   const beside = { ...deps, signal: AbortSignal.any([deps.signal, ended.signal]) };
   const tasks = Promise.all([keepReporting(beside, stream), keepSchedules(beside, stream)]);
 
-  // Stop the WAL stream last: recording an interrupted run needs a commit, and commits wait for the stream.
+  // Stop the WAL stream last. An interrupted backup or drill records its result in the database, and that commit blocks
+  // until the stream has stored its WAL.
   const streaming = new AbortController();
   const stopStream = (): void => streaming.abort();
   void tasks.then(stopStream, stopStream);
@@ -75,7 +76,10 @@ const repeat = async (
   }
 };
 
-/** Keeps one connection open, which shows that the service runs, and stores the stream's state when it changes. */
+/**
+ * Saves the WAL stream's state in the database whenever it changes. The connection stays open, because other processes
+ * look for it to tell whether `lastro backup` is running.
+ */
 const keepReporting = async (deps: BackupServiceDeps, stream: Stream): Promise<void> => {
   const { config, store } = deps;
   let probe: Pool | undefined;
@@ -86,7 +90,7 @@ const keepReporting = async (deps: BackupServiceDeps, stream: Stream): Promise<v
     const isReported = state === last.state && performance.now() - last.at < repeatReportMs;
     if (isReported && probe?.totalCount) return;
 
-    // The embedded database may come back on another port.
+    // Look up the URL each time, because the embedded database may restart on another port.
     const url = config.DATABASE_URL ?? (await findEmbeddedPostgres(config.LASTRO_HOME));
     if (url === undefined) return;
     if (!probe || addressOf(probe) !== url) {

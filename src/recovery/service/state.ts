@@ -34,8 +34,9 @@ export const readServiceState = async (db: Db): Promise<ServiceState> => {
 };
 
 /**
- * Records that a promoted replica is not being backed up, which fires `OrdersNotCopied`. Applies only if commits wait
- * for `lastro backup` (`waits`), or if that service ran during the previous region's last active day.
+ * After a failover, records that the new primary is not being backed up, which fires the alert `OrdersNotCopied`. Does
+ * so only if `lastro backup` was in use: either commits are set to wait for it (`waits`), or it ran during the previous
+ * region's last active day.
  */
 export const recordMissingCopy = async (pool: Pool, { waits }: { waits: boolean }): Promise<void> => {
   try {
@@ -49,8 +50,8 @@ export const recordMissingCopy = async (pool: Pool, { waits }: { waits: boolean 
       );
     });
   } catch (error) {
-    // Ignore a missing table or grant, which is expected before a schema upgrade. The caller must still go on to stop
-    // commits from waiting for `lastro backup`.
+    // The table or its grant may be missing before a schema upgrade. Do not throw: the caller has yet to turn off
+    // synchronous replication to `lastro backup`, and commits hang until it does.
     if (!['42P01', '42501'].includes(codeOf(error))) throw error;
   }
 };

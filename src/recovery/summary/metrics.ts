@@ -4,7 +4,7 @@ import type { Config } from '../../platform/config.ts';
 import type { GaugeDeps } from '../../platform/postgres/queried-gauge.ts';
 import { type BackupSummary, readBackupSummary } from './summary.ts';
 
-/** Listing a bucket is slow and billed, so a process does it at most this often, and only when asked. */
+/** How long the backup summary is cached. Building it lists the backup bucket, which is slow and costs money. */
 const refreshMs = 60_000;
 
 /** How long a metrics scrape waits for the backup store to be listed. A slower listing is used by later scrapes. */
@@ -70,7 +70,7 @@ export const watchBackups = (
   const readForScrape = (): Promise<BackupSummary | undefined> =>
     Promise.race([read(), sleep(scrapeWaitMs, latest, { ref: false })]);
 
-  // If the store or the database fails, the last known backup keeps ageing, so that an alert on its age still fires.
+  // If the store or the database fails, report the age of the last backup seen, so that alerts on that age still fire.
   collectedGauge(
     deps,
     { name: 'lastro_backup_age_seconds', help: 'Age of the newest base backup of this database.' },

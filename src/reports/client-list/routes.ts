@@ -83,7 +83,7 @@ const auditPage = async (
 ): Promise<void> => {
   const principal = principalOf(http);
   const entry = { at: clock(), by: principal.subject, action: 'client.list_orders', requestId: http.id };
-  // The client may be a CPF, so the audit trail stores only the request's hash.
+  // The request may identify the client by CPF, so the audit trail stores only the request's hash.
   const detail = {
     purpose: maskText(http.body.purpose),
     unmasked: viewer.unmasked,

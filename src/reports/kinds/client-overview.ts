@@ -25,7 +25,7 @@ export const stateInWords: KindColumn = {
     ELSE CASE if(o.contradita_em IS NULL, ${stateSql}, 'contradicted') ${wordCases.join(' ')} ELSE ${stateSql} END END`,
 };
 
-/** The people who are asked to sign an open order, and have not. The rule may need only some of them. */
+/** The people asked to sign an open order who have not signed yet. The order may not need all their signatures. */
 export const notSignedBy: KindColumn = {
   name: 'nao_assinaram',
   title: 'Ainda não assinaram',

@@ -21,7 +21,7 @@ type SharedQuery = {
   readonly hiddenDefaults?: readonly string[] | undefined;
 };
 
-/** Names each parameter that has no value because the author's default is withheld from this reader. */
+/** Returns a notice for each parameter of a shared query that is empty because its default may be a CPF. */
 export const hiddenDefaultNotices = ({ parameters, hiddenDefaults = [] }: SharedQuery): QueryNotice[] =>
   parameters
     .filter(({ name, value }) => value === null && hiddenDefaults.includes(name))

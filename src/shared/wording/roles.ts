@@ -44,13 +44,13 @@ export const isCompoundOf = (office: string, role: string): boolean => {
 
 const ownerStems = ['sócio', 'quotista', 'cotista', 'acionista'].map(roleStem);
 
-/** Whether a role is that of a company's owners, such as `sócia` or `sócio quotista`, and not an office. */
+/** Whether a role denotes only ownership, such as `sócia` or `sócio quotista`, unlike an office such as `diretor`. */
 export const isOwnerRole = (role: string): boolean =>
   roleStem(role)
     .split(' ')
     .every((word) => ownerStems.includes(word));
 
-/** Whether an entry of a company's record is a partner's: by its role, or because it holds shares. */
+/** Whether a member of a company is a partner: their role says so, or they hold shares (`weight`). */
 export const isPartner = ({ role, weight }: { role: string; weight?: unknown }): boolean =>
   weight !== undefined || isOwnerRole(role) || isCompoundOf(role, 'sócio');
 

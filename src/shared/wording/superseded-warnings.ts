@@ -1,4 +1,7 @@
-/** Warning codes that `two_readings` supersedes. The API still returns them, but they are not displayed. */
+/**
+ * Legacy codes that duplicate the `two_readings` warning (a company's signing rules can be read in two ways). The API
+ * returns them, but they are not displayed.
+ */
 const supersededCodes = ['rule_without_effect', 'rule_bypassed', 'needs_binds'] as const;
 
 export const isSuperseded = ({ code }: { code: string }): boolean =>

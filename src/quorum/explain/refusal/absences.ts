@@ -70,9 +70,7 @@ const personCause = (facts: Facts, holder: Holder, reason: PersonReason): Cause 
     : { code: reason.code };
 };
 
-/**
- * Returns a function that says why somebody cannot sign. It gives undefined if they can, or if a review may let them.
- */
+/** Returns a function that says why a person cannot sign, or undefined if they can sign or only need a review. */
 export const causeFinder = (scene: Scene): ((holder: Holder) => Cause | undefined) => {
   const { input, output, full, party } = scene;
   const isBlocked = ({ status }: { status: string }): boolean => status === 'blocked';
@@ -86,7 +84,8 @@ export const causeFinder = (scene: Scene): ((holder: Holder) => Cause | undefine
     input.groups.filter(({ under }) => under?.some((id) => withoutAct.has(id))).map(({ id }) => id),
   );
 
-  // Blame the order's selection of signers only if the company would have a quorum without that selection.
+  // An order may select its signers. Report "not chosen" or "declined" as a cause only if the company would have a
+  // quorum with all its signers available.
   const chosen = output.verdict === 'quorum' ? party.chosen : undefined;
   const leftOut = new Set(
     input.people.filter(({ id, company }) => !company && chosen?.includes(id) === false).map(({ id }) => id),
@@ -111,7 +110,10 @@ export const causeFinder = (scene: Scene): ((holder: Holder) => Cause | undefine
 export const isByChoice = ({ cause: { code } }: Absence): boolean =>
   code === 'declined' || code === 'not_chosen';
 
-/** Returns an absence's sort key, lowest for the most relevant: current officers, then dates nearest the decision. */
+/**
+ * Returns a sort key that puts the most relevant missing signers first. People who declined or were not chosen lead.
+ * Dated causes rank by distance from the decision: a term that ended yesterday precedes one that ended last year.
+ */
 export const remoteness = ({ input }: Facts, absence: Absence): number => {
   const { cause } = absence;
   if (isByChoice(absence)) return cause.code === 'declined' ? -2 : -1;

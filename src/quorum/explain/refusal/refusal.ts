@@ -59,8 +59,8 @@ const ofShortfall = (scene: Scene, shortfall: Shortfall, remedies: readonly Reme
     : { headline: shortfallSentence(scene, shortfall), details: [cureSentence(scene, shortfall, remedies)] };
 
 /**
- * Explains that no rule covers the act. If `context.permittedAct` shows that the company may borrow but not issue a
- * credit note (CCB), the text says so. Otherwise a CCB with no rules gets a hint that loan rules do not cover CCBs.
+ * Explains that no rule covers the act. For a credit note (CCB), the text may point out that the power to sign loans
+ * does not include issuing credit notes.
  */
 const noRuleDetails = ({ say, input: { act, context, rules } }: Scene): string[] => {
   if (context?.permittedAct === 'sign_credit_contract') return [say.onlyLoans];

@@ -11,14 +11,14 @@ import type { Shortfall } from './shortfall.ts';
 // Builds the sentences that explain missing signers, such as:
 // "A cláusula 9ª exige 1 presidente, e os poderes de Helena Pires foram revogados em 30/12/2026."
 
-/** Word limit of a refusal's first sentence. A prefix that names a guarantor and an act may bring the total to 35. */
+/** Word limit of a refusal's first sentence, excluding any prefix that names a guarantor and an act (35 with it). */
 const maxWords = 28;
 
 /** A rule or a restriction. */
 export type Cited = Pick<Rule, 'id' | 'for' | 'under' | 'band'>;
 
 const clauseOf = ({ input, party }: Scene, id: string): string | undefined => {
-  // A `require` rule's clause is stored under the id of the restriction that the rule satisfies.
+  // If the rule states how to meet a restriction, its legal clause is stored under that restriction's id.
   const restriction = input.restrictions?.find(({ metBy }) => metBy?.[0]?.rule === id);
   const recorded = [id, restriction?.id ?? id].map(
     (key): unknown => Object(input.context?.sources)[key]?.clause,
@@ -27,7 +27,7 @@ const clauseOf = ({ input, party }: Scene, id: string): string | undefined => {
   return [party.clauses?.[id], ...recorded].find((clause) => typeof clause === 'string');
 };
 
-/** Names where a rule is stated: its clause if the record cites one, or else `unnumbered`. */
+/** Names a rule's source, such as "a cláusula 9ª". `unnumbered` is the fallback text if no clause is recorded. */
 export const sourceWords = (scene: Scene, rule: Cited, unnumbered = scene.say.refusal.rule): string => {
   const { refusal } = scene.say;
   const clause = clauseOf(scene, rule.id);
@@ -80,7 +80,7 @@ const causeWords = (
   return count > named.length ? [...phrases, refusal.moreMissing(count - named.length)] : phrases;
 };
 
-/** Returns the most detailed sentence about a shortfall that is short enough to read at a glance. */
+/** Says what a rule requires and who is missing, dropping details to fit in `maxWords`. */
 export const shortfallSentence = (scene: Scene, shortfall: Shortfall): string => {
   const { refusal } = scene.say;
   const source = sourceWords(scene, shortfall.rule);
@@ -99,8 +99,8 @@ export const shortfallSentence = (scene: Scene, shortfall: Shortfall): string =>
 };
 
 /**
- * Says how to resolve missing signers. Prefers an engine remedy that covers the `absent` people, and falls back to
- * general advice, such as appointing somebody.
+ * Says what to do about missing signers. Prefers the one of `remedies` that would let all the `absent` people sign.
+ * With no remedies, gives general advice, such as appointing somebody.
  */
 export const cureSentence = (
   { say: { refusal } }: Scene,

@@ -13,7 +13,7 @@ import type { Cause } from './cause.ts';
 // Finds the rule that comes closest to being met in a refused case, and who is missing from it. The engine has already
 // given the verdict: the counting here only chooses what to say first.
 
-/** What one alternative of a rule lacks. */
+/** The signers and approvals missing from one way to satisfy a rule (an alternative), such as "2 directors". */
 export type Shortfall = {
   rule: CountedRule;
   /** The part of the alternative that is not met. */
@@ -72,7 +72,8 @@ const tallyOf = (
   const weightOf = (some: readonly Candidate[]): number => sum(some.map(({ weight }) => weight));
   const available = candidates.filter(({ cause }) => !cause);
 
-  // "All" and "a majority" count those in office, so a former officer is listed as missing only if nobody is left.
+  // "All directors" or "a majority of directors" refers to those currently in office. A former director is therefore
+  // reported as missing only if no director is in office.
   const inOffice = candidates.filter(({ cause }) => !(cause && 'at' in cause));
   const counted = typeof min === 'number' || by === 'weight' || inOffice.length === 0 ? candidates : inOffice;
   const total = weightOf(counted);
@@ -122,7 +123,7 @@ const shortfallOf = (context: Context, rule: CountedRule, alternative: CountedAl
     return { rule, demand, refused, ...joinTallies(context, unmet) };
   }
 
-  // Each role has enough people, but somebody who holds two of the roles signs only once.
+  // Each role has enough people on its own. The total may still fall short, since a person with two roles signs once.
   const all = joinTallies(context, [...byName, ...byRole]);
   const count = Math.max(0, fewestSigners(alternative) - all.available.length);
   return { rule, demand: alternative, refused, ...all, count };
@@ -131,8 +132,8 @@ const shortfallOf = (context: Context, rule: CountedRule, alternative: CountedAl
 const isUnmet = ({ count, refused }: Shortfall): boolean => count + refused.length > 0;
 
 /**
- * Returns the shortfall closest to being met. In order, it prefers: missing signers who are all known people, signers
- * who only declined or were not selected, the fewest missing signers and approvals, and the lowest `remoteness`.
+ * Picks the unmet rule alternative that looks easiest to fix. For example, one whose signer merely declined beats one
+ * that needs a vacant office filled. `distance` lists the criteria in order of priority; lower is better.
  */
 const nearestOf = (context: Context, shortfalls: readonly Shortfall[]): Shortfall | undefined => {
   const distance = ({ count, absent, refused }: Shortfall): number[] => [
@@ -166,8 +167,8 @@ const shortfallsOf = (context: Context, rules: readonly CountedRule[]): Shortfal
     .map(({ rule, alternative }) => shortfallOf(context, rule, alternative));
 
 /**
- * Returns what is missing from the unmet alternative of `rules` that is closest to being met. It does not check that
- * the rules apply to the order's act.
+ * Finds the unmet signing option in `rules` that is easiest to fix, and returns the signers and approvals it lacks.
+ * Does not check that the rules apply to the order's act.
  */
 export const shortfallAmong = (scene: Scene, rules: readonly CountedRule[]): Shortfall | undefined => {
   const context = { ...scene, causeOf: causeFinder(scene) };

@@ -84,8 +84,8 @@ const seatsToTry = (assigning: Assigning, slots: readonly Slot[], taken: TakenSe
 };
 
 /**
- * Returns on whose behalf the members of `slot` sign (see `Capacity`). If `company` is given, the result is for the
- * people who sign for that member company.
+ * Returns on whose behalf a person signs when they count for the signer requirement `slot`.
+ * @param company the company that the person represents in that requirement; omitted if they count in their own name
  */
 const capacityIn = (slot: Slot, company?: string): Capacity => {
   const { capacity = IN_PERSON, sharesSigners } = slot;
@@ -93,8 +93,8 @@ const capacityIn = (slot: Slot, company?: string): Capacity => {
 };
 
 /**
- * Once `company` is chosen as a signer for `slot`, adds the company's own signer requirements to the plan `next`.
- * Returns one plan for each of the company's permissions.
+ * A company chosen as a signer needs people to sign for it. Returns one copy of the plan `next` for each way in which
+ * `company` may sign, extended with the signers that it then requires, such as two of its directors.
  */
 const withSignersOf = (plans: Plans, slot: Slot, company: string, next: Plan): Plan[] => {
   const capacity = capacityIn(slot, company);

@@ -40,8 +40,8 @@ export type Slot = {
   /** Whether one person may count for several members of this requirement, such as herself and her holding company. */
   readonly sharesSigners?: boolean | undefined;
   /**
-   * On whose behalf this requirement's signers sign. The search sets it when they represent a company that was chosen
-   * for an enclosing requirement with `sharesSigners`.
+   * On whose behalf this requirement's signers sign, such as a holding company that is a partner. Set only if an
+   * enclosing requirement has `sharesSigners`, to tell a signature for the holding from one in the person's own name.
    */
   readonly capacity?: Capacity;
 };

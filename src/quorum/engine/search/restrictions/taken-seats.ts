@@ -4,12 +4,15 @@
  */
 
 /**
- * On whose behalf a person signs, such as for a holding company. Lists the enclosing signer requirements (slots) that
- * have `sharesSigners`, outermost first, each with the company that the person represents there.
+ * On whose behalf a person signs. For example, `[{ slot: twoPartners, company: 'holding' }]` means "for the holding, as
+ * one of two required partners". Has one entry per enclosing requirement with `sharesSigners`, outermost first.
  */
 export type Capacity = readonly { readonly slot: object; readonly company: string | undefined }[];
 
-/** Whether two signatures are on behalf of different members of one requirement, so that one person may give both. */
+/**
+ * Whether one person may give both signatures because they count for different members of the same requirement. For
+ * example, under "two partners", Ana signs once as a partner and once for a holding company that is another partner.
+ */
 const areSeparate = (one: Capacity, other: Capacity): boolean => {
   const fork = one.findIndex(
     ({ slot, company }, depth) => slot !== other[depth]?.slot || company !== other[depth]?.company,
@@ -18,8 +21,8 @@ const areSeparate = (one: Capacity, other: Capacity): boolean => {
 };
 
 /**
- * Maps each assigned signer, and each person whose delegated powers a signer uses (see `Seat.occupies`), to the
- * capacities in which they already count.
+ * The people already counted, each with a list of on whose behalf they sign. When a signer uses delegated powers, the
+ * person who delegated them is recorded too (see `Seat.occupies`).
  */
 export type TakenSeats = Map<string, Capacity[]>;
 
