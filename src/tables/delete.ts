@@ -63,7 +63,8 @@ const conditionLabel = ({ schema }: ScanPlan, where: string): string => {
 };
 
 /**
- * Deletes the rows of a loaded or consolidated table that meet a condition. A mistake in the request starts no run.
+ * Deletes the rows that match a condition, from a table written by a load or a consolidation. The request is validated
+ * first, so an invalid one is not recorded as a failed run.
  * @throws ExpectedError for another kind of table, an invalid condition, or one that matches every row without `force`
  */
 export const deleteWhere = async (deps: LakeDeps, request: DeleteRequest): Promise<Deleted> => {

@@ -26,9 +26,9 @@ export type Deletion = {
   readonly table: string;
   /** Whether a user's condition or a retention period selected the rows. Stored as the run's `source`. */
   readonly source: 'condition' | 'retention';
-  /** Completes "deleted 3 rows …" in the run's log and in the report after a restore. */
+  /** Says which rows are deleted, such as `where uf = 'SP'`. Shown in the run's log and in a restore's report. */
   readonly description: string;
-  /** Completes "deleted 3 rows …" in `lastro runs`. It must not quote values, which may be personal data. */
+  /** Like `description`, but without values, which may be personal: `by a condition on uf`. For `lastro runs`. */
   readonly label: string;
   /** Loads the tables, each with the condition for the rows to delete. Called again after a commit conflict. */
   readonly targets: () => Promise<readonly DeletionTarget[]>;

@@ -116,8 +116,8 @@ const dropUnderLease = async (deps: DropDeps, request: DropRequest, fence: Fence
 };
 
 /**
- * Drops a user's table, its quarantine and its writer's state. Erased records stay suppressed in a new table of the
- * same name. Files are deleted only after the recovery window, because a restored catalog may refer to them.
+ * Drops a user's table, its rejected rows and state such as its list of loaded files. Privacy erasures still apply to a
+ * new table of this name. Data files stay until the recovery window ends, because a restored backup may need them.
  * @throws ExpectedError if the table is built in, still written or read by a SQL model, or the drop is unconfirmed
  */
 export const dropUserTable = async (deps: DropDeps, request: DropRequest): Promise<Dropped> => {

@@ -4,7 +4,10 @@ import { type Backlog, bodiesOf, entriesOf, upsertRows } from '../platform/journ
 import type { Undone } from '../platform/journal/undone.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 
-/** A deletion's condition may hold personal data. The `desk.` prefix makes the recovery journal expire the entry. */
+/**
+ * A deletion's condition may hold personal data, so its journal entry should not be kept forever. The recovery journal
+ * expires only entries whose kind starts with `desk.`, hence the prefix.
+ */
 const entryKind = 'desk.table-changed';
 
 const entryShape = z.object({ table: z.string(), text: z.string() });

@@ -28,9 +28,9 @@ const finishedDeletion = z.object({
 });
 
 /**
- * Lists, newest first, the runs that may conflict with undoing `deletion`: loads that replaced related rows, other
- * deletions, and consolidations that were rolled back or re-read a file. `undo` refuses if their number has changed
- * since the deletion. Snapshots cannot reveal these conflicts, because reloading a deleted day looks like any append.
+ * Lists, newest first, the runs that may make it unsafe to undo `deletion`. For example, if a load has replaced the
+ * deleted day, restoring the old rows would duplicate that day. This reads the run history because, in the table's
+ * snapshots, such a load looks like any other append. Runs from before the deletion are listed too.
  */
 export const overrulingRuns = async (db: Db, table: string, deletion: string): Promise<OverrulingRun[]> => {
   const { rows } = await db.query<OverrulingRun>(

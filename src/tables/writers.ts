@@ -14,8 +14,8 @@ import {
 import { ExpectedError } from '../platform/cli/errors.ts';
 
 /**
- * The feature that writes a table. `of` names the source table for `domain`, the pipeline for `pipeline`, and the
- * original table for `quarantine`.
+ * The feature that writes a table. `of` says what the table belongs to: for a `domain` (a SQL model over consolidated
+ * events), the events table; for a `pipeline`, its name; for a `quarantine`, the table whose rejected rows it holds.
  */
 export type Writer =
   | { readonly kind: 'load' | 'consolidation' | 'saved' | 'gold' | 'transform' | 'other' }
@@ -90,7 +90,7 @@ export const requireDeletable = async (lake: Lake, name: string): Promise<Table>
   );
 };
 
-/** Returns the table with the rows that a table's loads or consolidations rejected, if there is one. */
+/** Returns `NAME_quarantine`, which holds the rows that loads or consolidations rejected, if that table exists. */
 export const findQuarantine = async (lake: Lake, name: string): Promise<Table | undefined> => {
   const table = await findTable(lake, name + quarantineSuffix);
   return table && writerOf(table).kind === 'quarantine' ? table : undefined;

@@ -1,5 +1,6 @@
 /**
- * Decides which columns of an alert query's result are safe to show in a notification, and which form the alert's key.
+ * Decides which columns of an alert query's result are safe to show in a notification, and which ones split the result
+ * into separate alerts (for example, one alert for each `uf`).
  */
 import { cpfColumns, impersonalColumns, lower, type ModelDeps, ModelError } from '../lake/lake.ts';
 import { allRows } from '../platform/duckdb/session.ts';
@@ -55,7 +56,8 @@ export const alertColumns = async (
   if (missing.length > 0)
     throw new ModelError({ label: place }, `expected the column ${missing.join(', ')} in the alert's SELECT`);
 
-  // `transform plan` queries previews of tables. Without lineage to tell which columns are personal, show none.
+  // `transform plan` runs alerts on temporary previews of tables. Their columns cannot be traced to the source columns,
+  // so any of them may hold personal data. Show none.
   if (deps.previews) return { shown: [], key: [] };
 
   const safe = await safeColumns(deps, sql, columns);

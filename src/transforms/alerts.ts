@@ -12,8 +12,8 @@ import { type FiringAlert, firingAlerts } from './store.ts';
 const maxShownRows = 3;
 const maxValueLength = 60;
 /**
- * The maximum number of keys that get their own alert, since each adds a metric series and sends a notification. The
- * rows of all further keys share one alert.
+ * An alert query fires one alert for each key, such as `uf = SP`, up to this limit; the remaining keys share one alert.
+ * The limit exists because each alert adds a metric series and sends a notification.
  */
 export const maxKeys = 30;
 export const otherKeys = 'outros';
@@ -33,8 +33,8 @@ const isAmong = (sql: string, texts: readonly string[]): string =>
   `list_contains([${texts.map(quoteText).join(', ')}]::VARCHAR[], ${sql})`;
 
 /**
- * Groups `alert_rows` by key. Keys that are already `firing` come first, so that `maxKeys` cannot cut one off and make
- * its alert appear resolved.
+ * Groups the alert query's rows by key, such as `uf = SP`. If there are more than `maxKeys` keys, those already
+ * `firing` have priority, because leaving one out would wrongly report its alert as resolved.
  */
 const rowsByKey = async (
   { session: { connection } }: ModelDeps,

@@ -35,8 +35,9 @@ const load = async (file: string): Promise<string> =>
 const consolidate = (domains = 'domains'): Promise<string> =>
   lastro('consolidate', at('inbox'), '--table', 'kc.eventos', '--domains', at(domains));
 
-// The chain: loja.vendas → file loja.copia → gold.soma → file loja.dobro → domain kc.com_extras → file loja.fim.
-// The domain kc.com_extras also reads the domain kc.extras, which follows it in the alphabet.
+// Each table feeds the next: loja.vendas → loja.copia (transform) → gold.soma → loja.dobro (transform) → kc.com_extras
+// (a consolidation's SQL model) → loja.fim (transform). kc.com_extras also reads kc.extras, so refreshing those two in
+// alphabetical order would be wrong.
 beforeAll(async () => {
   desk = await openDesk({ worker: false });
   await writeFiles(at(''), {

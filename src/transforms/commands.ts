@@ -54,7 +54,8 @@ export const runCommand = async (
     const lines = [...tables.filter(isWorthShowing).map(outcomeText), ...(await workerHint(deps))];
 
     await writeOutput(context, json, { tables }, lines.join('\n') || noFiles);
-    // A worker records the exit code as the requested table's outcome, so ignore other tables' failures.
+    // A worker runs this command for one table, and takes a non-zero exit code to mean that this table failed. Failures
+    // of related tables must therefore not affect the exit code.
     requireSuccess(isWorker ? tables.filter(({ isRequested }) => isRequested) : tables);
   });
 };

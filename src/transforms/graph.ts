@@ -89,8 +89,8 @@ const nodeOf = async (names: Names, file: TransformFile, taken: string | undefin
   const { table, path } = file;
   const faulty = { table, path, model: { table, reads: [] }, references: [] };
   if (taken !== undefined) {
-    // Another writer owns this table. Identify the invalid file by its path instead of the table's name, or the models
-    // that read the table would depend on this file and be blocked by its error.
+    // The file names a table that something else, such as a load, writes. Put the file in the graph under its path, not
+    // the table's name, so that its error does not block the models that read the real table.
     const fault = `${path}:1: cannot write to ${table}: ${taken}. Rename the file`;
     return { ...faulty, model: { table: path, reads: [] }, fault };
   }
@@ -120,8 +120,8 @@ export const transformGraph = async (deps: GraphDeps): Promise<GraphNode[]> => {
     nodeOf(names, file, await whyTaken(deps, file.table, tables, reserved)),
   );
 
-  // Domains' SQL files are not in this folder, so their dependencies come from the model registry, which has the
-  // sources of each model's last refresh. Registered transforms are skipped, because their files were just read.
+  // A dependency may pass through a model defined outside this folder, such as a consolidation's SQL model. The model
+  // registry says which tables those read. Its entries for transforms are ignored, because the files are more recent.
   const formerFiles = new Set((await knownFiles(pool)).map(({ table }) => table));
   const others = (await registeredModels(pool)).filter(({ table }) => !formerFiles.has(table));
   const goldNodes = gold.filter((each) => !nodes.some(({ model }) => model.table === each.model.table));

@@ -47,7 +47,7 @@ type DueDeps = Pick<RunWorkDeps, 'db'> & {
   readonly openLake: () => Promise<ConfiguredLake>;
 };
 
-/** Reads the folder again, retires the removed files, and queues a run for each due table. Returns those tables. */
+/** Records added and removed SQL files, and queues a run for each table that needs a refresh. Returns those tables. */
 export const enqueueDueTransforms = async ({
   db,
   jobs,

@@ -28,7 +28,7 @@ export type AlertQuery = NamedQuery & {
    * empty, the table's key is used.
    */
   readonly label: readonly string[];
-  /** The text columns of `-- show:`, which the message includes. */
+  /** The columns listed in `-- show:`. Notifications omit text columns that are neither here nor in `label`. */
   readonly show: readonly string[];
 };
 

@@ -10,11 +10,11 @@ export type TablePlan = {
   readonly table: string;
   readonly isRequested: boolean;
   readonly state: 'current' | 'stale' | 'waiting' | 'failed';
-  /** Why a run would compute the table, or what it waits for. */
+  /** Why the table needs a refresh, or which of its source tables are missing. */
   readonly reason?: string;
   /**
-   * How the table's rows would change. Absent for a Trino model with a stale source, because the preview of that
-   * source's new rows exists only in DuckDB.
+   * How the table's rows would change. Absent if the model runs on Trino and a source must be refreshed first: the plan
+   * computes that source's new rows in DuckDB, where Trino cannot read them.
    */
   readonly change?: Preview;
   /** The alerts that would fire. */

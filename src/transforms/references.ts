@@ -67,8 +67,8 @@ const tablesOf = (references: readonly Reference[]): string[] => [
 ];
 
 /**
- * Resolves the tables that a transform's query, tests and alerts read. If the query or an alert reads the current time,
- * `every` defaults to `day`.
+ * Resolves the tables that a transform's query, tests and alerts read. If the query or an alert uses the current time,
+ * the result can change without new data, so the refresh interval (`every`) defaults to `day`.
  * @throws LineError
  */
 export const resolveReferences = async (
@@ -87,7 +87,7 @@ export const resolveReferences = async (
     return { ...test, references, reads: tablesOf(references), label: `${model.label}:${test.line}` };
   });
 
-  // Alerts run after the commit, so one that names the file's own table forms no cycle.
+  // An alert may read the transform's own table. That is not a dependency, because alerts run after the table is built.
   const ofAlerts = alerts.flatMap((each) => each.references).filter(({ table }) => table !== model.table);
   const references = [...query.references, ...tests.flatMap((each) => each.references), ...ofAlerts];
   const hasClock = [query, ...alerts].some((each) => each.hasClock);

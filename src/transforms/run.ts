@@ -98,8 +98,8 @@ const refreshFile = async (
   if (failure && isUnmarked) return { state: 'current', rows: 0, error: failure };
   if (failure) throw new ExpectedError(failure, 1);
 
-  // A commit to a source marks the model as stale. Mark it here if it is stale for another reason: a new day or hour
-  // has begun, or its last run was interrupted.
+  // Writing to a source table sets this table's stale flag, but the start of a new day or hour, or an interrupted run,
+  // does not. Set the flag in those cases, so that the refresh below is not skipped.
   if (isUnmarked && (await whyStale(deps, transform))) await markModel(deps.pool, table);
 
   let error: string | undefined;
@@ -123,7 +123,10 @@ const refreshFile = async (
   return { ...outcome, error };
 };
 
-/** Records a failed run for a file that was not even tried, so that `lastro runs` and the portal show why. */
+/**
+ * Records a failed run for a transform that could not start, for example because its file is invalid, so that `lastro
+ * runs` and the portal show the error.
+ */
 const recordRefusal = async (deps: TransformDeps, node: FileNode, error: Error): Promise<void> => {
   const { table, model } = node;
   const details = await attemptOf(deps, node);

@@ -24,7 +24,8 @@ export const latestRun = async (db: Db, table: string, state?: Run['state']): Pr
   (await listRuns(db, { kinds: [transformOwner], subject: table, state, limit: 1 }))[0];
 
 /**
- * Formats `at` as a day or an hour in the transform's time zone, such as `2026-12-30T09`. Empty if `every` is not set.
+ * Returns the day (`2026-12-30`) or hour (`2026-12-30T09`) that contains `at`, in the time zone of a transform that is
+ * refreshed daily or hourly. Returns an empty string for other transforms.
  */
 const periodAt = ({ every, model }: Transform, at: Date): string =>
   every

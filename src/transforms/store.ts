@@ -6,12 +6,12 @@ import type { Db, Tx } from '../platform/postgres/pool.ts';
 import { loadTransforms, type TransformFile } from './folder.ts';
 import type { Severity } from './parse-file.ts';
 
-/** A file that a run or a worker has seen. */
+/** A transform's SQL file, as recorded in PostgreSQL by a command or a worker that read its folder. */
 export type KnownFile = {
   readonly table: string;
   readonly folder: string;
   readonly path: string;
-  /** Whether the file is in the workers' folder. */
+  /** Whether the file is in the folder that workers read, so that its table is refreshed automatically. */
   readonly isScheduled: boolean;
   readonly isRemoved: boolean;
 };
@@ -32,8 +32,8 @@ export type FolderView = {
 };
 
 /**
- * Whether a known file has been removed. Being absent from this process's folder does not show that, because a
- * command may use another folder than the workers, or run on another machine.
+ * Whether a recorded SQL file has been deleted. A file missing from this process's folder may still exist: a user may
+ * run a command in a local checkout, while the workers read another folder or run on another machine.
  */
 export const isGone = (known: KnownFile, { files, isWorker }: FolderView): boolean => {
   if (files.some(({ table }) => table === known.table)) return false;
@@ -92,7 +92,7 @@ export const transformFileOf = async (
 /** An alert whose query returned rows. `values` is a sample of the first rows, as text for the notification. */
 export type FiringAlert = {
   readonly name: string;
-  /** The values that these rows share, such as `uf = SP`. Empty if no column tells the rows apart. */
+  /** Distinguishes the alerts of one query, as in `uf = SP`. Empty if the query fires one alert for all its rows. */
   readonly key: string;
   readonly severity: Severity;
   readonly rows: number;

@@ -8,8 +8,8 @@ export const decidable = sandboxCases().flatMap(({ request, expect: ends }) =>
 );
 
 /**
- * A callback URL that no host has. An order with a callback queues follow-up jobs, so storing its outcome
- * needs a multi-statement transaction.
+ * A callback URL whose host does not exist. Deciding an order with a callback also queues jobs, so these orders let the
+ * crash tests cover outcomes that are stored in a multi-statement transaction.
  */
 export const callbackUrl = 'https://cliente.example/hook';
 

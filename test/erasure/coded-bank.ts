@@ -6,7 +6,10 @@ import { openReturnsSite } from './returns-site.ts';
 
 export const [zilda, regina] = ['82640193740', '61520487371'];
 
-/** Zilda has the codes 770077 and 880088. Regina's contract has an amount, and her payment a note, that look like Zilda's codes. */
+/**
+ * Zilda has the customer codes 770077 and 880088. Regina's rows hold decoys that erasing Zilda must not match: a
+ * contract amount of 770077, and a payment note equal to Zilda's contract number ZIL1.
+ */
 export const fullFiles = {
   clientes: ['cod_cliente,cpf,nome', `770077,${zilda},Zilda`, `880088,${zilda},Zilda`, `2,${regina},Regina`],
   contratos: [
@@ -27,7 +30,7 @@ export const declarations = {
 type Name = keyof typeof fullFiles;
 const names = Object.keys(fullFiles) as Name[];
 
-/** An installation for a bank whose contracts have a customer code, and whose payments only a contract's number. */
+/** Opens an installation whose rows identify people indirectly: payment → contract number → customer code → CPF. */
 export const openCodedBank = async () => {
   const site = await openReturnsSite();
   let batches = 0;
@@ -38,7 +41,7 @@ export const openCodedBank = async () => {
       for (const name of only.length > 0 ? only : names)
         await site.load(`core.${name}`, fullFiles[name], ...declarations[name]);
     },
-    /** Replaces a table with its full file and some more lines, and returns the notices. */
+    /** Replaces a table's rows with `fullFiles[name]` plus the CSV lines in `more`. Returns the load's notices. */
     reload: (name: Name, more: string[] = [], ...flags: string[]): Promise<string> =>
       site.load(`core.${name}`, [...fullFiles[name], ...more], '--replace', ...flags),
     payments: async (): Promise<string> => (await site.lines('SELECT id FROM core.pagamentos')).join(),

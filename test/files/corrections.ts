@@ -17,7 +17,7 @@ export const deliveries = fc.array(delivery, { minLength: 5, maxLength: 7 });
 
 type Deliveries = typeof deliveries extends fc.Arbitrary<infer Value> ? Value : never;
 
-/** Ends the load's database session inside its commit, after it has changed the table, as a kill of its process does. */
+/** Simulates a crash in the middle of a load's commit, by ending its database session after it changes the table. */
 const killInCommit = async ({ database: { pool } }: Loading, load: () => Promise<unknown>): Promise<void> => {
   const holder = await pool.connect();
   await holder.query('BEGIN; LOCK loaded_files IN SHARE MODE');
@@ -40,7 +40,7 @@ const killInCommit = async ({ database: { pool } }: Loading, load: () => Promise
   holder.release();
 };
 
-/** Formats rows of a day and an amount, so that those of different readers can be compared. */
+/** Formats `[day, amount]` rows as sorted strings, so that results compare equal whatever numeric type they use. */
 export const comparable = (rows: readonly (readonly unknown[])[]): string[] =>
   rows.map(([day, amount]) => `${day} ${Number(amount)}`).sort();
 
@@ -56,8 +56,8 @@ export const playDeliveries = async (t: Loading, steps: Deliveries) => {
   const delivered = new Set<string>();
   let hasRepeatedContent = false;
 
-  // A load may refuse content that was delivered twice, in case a file is outdated. Here every file in the folder is
-  // valid, so retry with `--force`.
+  // When two deliveries have the same content, the load may suspect that one is an outdated copy, and refuse it. This
+  // test leaves no outdated files in the folder, so retry with `--force`.
   const load = () =>
     t.load(folder, table, '--replace-by', 'dt').catch((error: unknown) => {
       if (!hasRepeatedContent || !String(error).includes('is outdated, remove it')) throw error;

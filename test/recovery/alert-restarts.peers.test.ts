@@ -37,7 +37,7 @@ it.skipIf(ownPostgresMissing)(
     const before = await server.query(alertsSql);
 
     for (let restart = 0; restart < 20; restart++) {
-      // Every other restart is a crash, which empties the unlogged table of readings.
+      // Every other restart is a crash, after which PostgreSQL empties the unlogged table `metric_readings`.
       await server.stop(restart % 2 === 0 ? 'fast' : 'immediate');
       await sleep(restart % 3 === 0 ? 16_000 : 1_000);
       await server.start();

@@ -29,7 +29,7 @@ const openRegion = async (
 
 type Region = Awaited<ReturnType<typeof openRegion>>;
 
-/** Keeps placing orders in every region that is added, whether or not it is the active one. */
+/** Places orders continuously in each region passed to `add`, active or not, and records the accepted ones. */
 const openTraffic = (site: OwnInstallation) => {
   const accepted: { region: Region; key: string; sentAt: number; answeredAt: number }[] = [];
   const loops: Promise<void>[] = [];

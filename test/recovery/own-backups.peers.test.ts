@@ -1,5 +1,6 @@
-// One installation's life, in order: its first backups, drills, a restore, and a major upgrade of PostgreSQL.
-// If only one version is installed, pg_upgrade keeps that version, and still changes the system identifier.
+// These tests share one installation and run in order: backups, restore drills, a restore, and a PostgreSQL upgrade. If
+// only one PostgreSQL version is installed, pg_upgrade runs from that version to itself. The cluster still gets a new
+// system identifier, as in a major upgrade.
 import { appendFile, glob, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';

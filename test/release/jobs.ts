@@ -15,7 +15,7 @@ export type Job = {
 type Group = {
   name: string;
   files: string[];
-  /** The number of jobs that share the files' cases; see `shardOf`. */
+  /** The number of jobs among which the test cases of these files are divided; see `shardOf`. */
   shards?: number;
   /** Runs one file at a time, because its tests have time limits or start large servers. */
   isSerial?: boolean;

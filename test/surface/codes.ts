@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { compareEntries, importFrom, type SurfacePart } from './part.ts';
 
 /**
- * Captures source text that may hold a code: the value or union type after `code:` or `SomeCode =`, or the first
- * argument of `warning(`.
+ * Finds where the source declares error and warning codes. Captures the text after `code:`, `SomeCode =` or `warning(`.
  */
 const codePositions = /(?:\bcode:|\b\w+Code =|\bwarning\()([^,;)}]*)/g;
 

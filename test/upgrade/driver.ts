@@ -27,7 +27,7 @@ export const newSite = async (folder: string): Promise<Site> => {
   // Inherit none of the caller's settings, so that no real database, bucket or partner is ever reached.
   const env = {
     PATH: process.env.PATH ?? '',
-    // Without a shared cache, each installation would compile its releases again.
+    // Share Node's compile cache, so that each test installation does not compile the same source files again.
     NODE_COMPILE_CACHE: join(import.meta.dirname, '../../node_modules/.cache/node'),
     LASTRO_HOME: join(folder, 'home'),
     LASTRO_PORT: String(api),

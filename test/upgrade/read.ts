@@ -180,7 +180,7 @@ export const readHome = async (lastro: Lastro, filled: Filled, expected?: Reads)
 /** Paths of human-readable text, which a release may reword. */
 const wording = /\/(explanation|impediments\/\d+|steps\/\d+\/text|presentation\/(headline|rule))$/;
 
-/** Whether a list of sentences was reworded. It may get longer or shorter, but must not become empty. */
+/** Whether `found` is a non-empty `presentation.details` list. Releases may change its wording and its length. */
 const isRewordedList = (path: string, found: unknown): boolean =>
   path.endsWith('/presentation/details') &&
   Array.isArray(found) &&

@@ -54,8 +54,9 @@ const answerOf = ({ output: { verdict, coalitions } }: Decision) => ({
 });
 
 /**
- * Names the intended fix that explains why the sets of valid signers differ between the releases, if any. A newly valid
- * set is accepted only if it includes a partner who is also in the record of a holding company that is a partner.
+ * Names the deliberate fix that explains why two releases accept different signers, or returns undefined if none does.
+ * `quotas without a holder`: a partner with shares left, and this checkout is stricter. `two capacities`: a person may
+ * sign both as a partner and for a holding company that is also a partner.
  */
 const correctionFor = (
   { own, holdings }: Party,

@@ -13,7 +13,7 @@ export type Script = {
   readonly firstDay?: (lastro: Lastro) => Promise<unknown>;
   readonly secondDay: (lastro: Lastro, kept: unknown) => Promise<unknown>;
   readonly result: unknown;
-  /** The expected result when both days run on this checkout, if a documented fix makes it differ from `result`. */
+  /** The expected result on a new installation, with no upgrade, if a documented fix makes it differ from `result`. */
   readonly resultIfNew?: unknown;
   /** The release that broke this script of its predecessor. It does not run there. */
   readonly brokenIn?: Version;

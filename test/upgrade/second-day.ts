@@ -128,8 +128,8 @@ const scriptsIn =
 
 export const upgradeScripts = scriptsIn('upgraded');
 
-/** Runs both days on this checkout, since a new installation has other defaults than an upgraded one. */
+/** Runs the scripts on this checkout alone, because a new installation's defaults differ from an upgraded one's. */
 export const newInstallationScripts = scriptsIn('new');
 
-/** Control run: runs both days on the old release, to confirm that the expected results match its behaviour. */
+/** Runs the scripts on the old release alone, to confirm that the expected results match its behaviour. */
 export const controlScripts = scriptsIn('control');

@@ -65,7 +65,7 @@ const targetOf = (
   };
 };
 
-/** Returns SQL for the date that a quarantined row would have had in a column of its table, or null if it is unknown. */
+/** Returns SQL that reads the date `column` of `table` from a quarantined row. The SQL gives NULL if it is unknown. */
 const dateInQuarantine = async (deps: LakeDeps, table: Table, column: string): Promise<string> => {
   if (writerOf(table).kind === 'load') return quarantinedDateSql(deps, table, column);
   return column === 'ingested_at' ? `${rawColumns.consolidateQuarantine.arrivedAt}::DATE` : 'NULL::DATE';

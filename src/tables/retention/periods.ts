@@ -88,7 +88,10 @@ export const savePeriod = async (tx: Tx, table: Table, { months, column }: Table
   );
 };
 
-/** Removes a table's retention period. The row stays as a tombstone, so the removal is replayed after a restore. */
+/**
+ * Removes a table's retention period. Sets `months` to NULL instead of deleting the row, so that the recovery journal
+ * can reapply the removal after a restore from backup.
+ */
 export const endPeriod = async (tx: Tx, name: string): Promise<void> => {
   await tx.query(
     'UPDATE table_retention SET months = NULL, changed_at = clock_timestamp() WHERE table_name = $1',

@@ -42,8 +42,8 @@ const covers = (rule: MandateRule, order: Order): boolean => {
 const has = ({ role, title }: Representative, name: string) => [title, ...role.split('-')].includes(name);
 
 /**
- * Returns the shares `held` on `day`, and the `capital`: the last total stated in a legal document or, if larger, the
- * most shares held at once since that document.
+ * Returns the shares that partners hold on `day` (`held`), and the company's total shares (`capital`). The total comes
+ * from the latest legal document that states one, and is raised if the partners have together held more since then.
  */
 const capitalOn = (
   { people = [], instruments = [] }: Company,
@@ -76,7 +76,8 @@ const fillerOf = (company: Company, grantOf: (entry: Representative) => Represen
     if (!mandatory.every((cpf) => present.some((entry) => entry.cpf === cpf))) return false;
     if (!role || !count) return true;
 
-    // A former partner counts towards "all" or "majority" while some shares are unassigned. A former officer does not.
+    // While some shares have no recorded holder, former partners stay in the head count for "all" or "majority", so a
+    // departure does not lower the number of signers needed. Former officers are not counted.
     const { capital, held } = capitalOn(company, day);
     const stillCounts = ({ until = day }: Representative) =>
       role === 'sócio' && until < day && held < capital;
@@ -178,7 +179,8 @@ export const signs = (
         paper.issued ?? '',
       );
     const open = alternativesOf(rule).filter(({ needs }) => hold(needs, order) && hold(rule.needs, order));
-    // No rule of the holding company names the power `consent`, so asking for it selects only the rules for all acts.
+    // A holding company that only consents to the act is judged by its general rules, not by those for this power.
+    // Asking for the power `consent`, which no rule names, selects only those general rules.
     const consents = rule.require && people.some(({ onlyConsents }) => onlyConsents);
     const pens = holding ? pensOf(holding, consents ? { ...order, power: 'consent' } : order, names) : [];
     const isLifted = rule.unless !== undefined && hold(rule.unless, order);

@@ -44,7 +44,10 @@ test('companies with holdings and departures have the signers that brute force f
 
 const monthBefore = '2026-05-01T15:00:00.000Z';
 
-/** Previews the change that records the departures, and says whether it shows new sets of signers at a future date. */
+/**
+ * Whether the change preview, a month before people leave the company, shows that new sets of people will be able to
+ * sign from a future date.
+ */
 const previewsGain = ({ head, holding }: Group): boolean => {
   const people = head.people.flatMap(({ until: _, ...entry }) => (entry.from ? [] : entry));
   const idOf = openIds();
@@ -65,7 +68,8 @@ test('law 12: if a date passes and a smaller set can then sign, the preview or t
     );
     if (!isSmaller) continue;
 
-    // Expect a warning. For a capital reduction, which a user records on purpose, showing it in the preview is enough.
+    // Fewer people can sign after the departures, so users must be warned in advance. If a user recorded a capital
+    // reduction, the effect is deliberate, and it is enough that the change preview shows it.
     const isWarned = fewerSigners({ content: group.head, version: 1 }, new Date(monthBefore)).some(
       ({ day }) => day === nextDay,
     );

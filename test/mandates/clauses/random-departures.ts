@@ -5,8 +5,8 @@ import { company, director } from '../records.ts';
 import type { Group } from './random-company.ts';
 
 /**
- * Seeded companies whose people come and go between 31 May and 1 June. A to D are partners or officers, N may succeed
- * one of them, and the holding is directed by H and by A or I.
+ * Generates random companies whose people join or leave between 31 May and 1 June. People are named by letters: A to D
+ * are partners or officers, and N is a possible successor. The holding company's directors are H and either A or I.
  */
 
 export const [lastDay, nextDay] = ['2026-05-31', '2026-06-01'];

@@ -3,7 +3,7 @@ import type { QuorumInput } from '../../../src/quorum/contract.ts';
 import { newRandom } from '../../quorum/random.ts';
 import { company, director, paper } from '../records.ts';
 
-// Builds a company that can sign an order, and then takes the quorum away by one known cause.
+// Builds a company that can sign an order, then introduces one known fault that makes the order be refused.
 
 export const order = { power: 'sign_credit_contract', reais: 80_000 };
 
@@ -56,7 +56,7 @@ const shapes: Shape[] = [
 type Fault = {
   /** The real cause of the refusal. The placeholders NAME and ROLE stand for person A's name and role. */
   cause: string;
-  /** What the first sentence must contain. */
+  /** What the first sentence of the refusal's explanation must contain. */
   mentions: string[];
   suits?: (shape: Shape) => boolean;
   entry?: Partial<Representative>;
@@ -182,7 +182,7 @@ export const randomRefusal = (seed: number) => {
   );
   const clause = random.pick(['7ª', '9ª', '12ª, § 1º', 'art. 23']);
 
-  // D left the same office years ago, and E has no power. Neither is the cause.
+  // Decoys that the explanation must not blame: D left person A's role years ago, and E has no power to sign.
   const bystanders = random.some(
     [director('D', { role, until: '2019-12-31' }), director('E', { role: 'conselheiro' })],
     0.5,

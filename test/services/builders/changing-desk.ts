@@ -85,7 +85,7 @@ export const openChangingDesk = async (env: Record<string, string | undefined> =
       }));
       return (await post(order, 'signatures', { signatures })).body;
     },
-    /** Gives every open question about a fact or a reservation the same answer, as a reviewer. */
+    /** Acts as a reviewer, and answers each of the order's open review questions with `outcome`. */
     answerAll: async (order: OrderView, outcome: string): Promise<void> => {
       const reviewer = await desk.token('*', 'orders:review orders:read');
       const { body } = await desk.call<Questions>('GET', `/v1/orders/${order.orderKey}/review`, {

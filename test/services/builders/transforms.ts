@@ -12,7 +12,7 @@ export const writeFiles = async (folder: string, files: Readonly<Record<string, 
   }
 };
 
-/** Opens a new folder of SQL files over a fixture's lake. */
+/** Writes `files` to a new transforms folder, and returns helpers that run them against the fixture's lake. */
 export const openTransforms = async (
   fixture: Pick<PipelineFixture, 'deps'>,
   files: Readonly<Record<string, string>>,

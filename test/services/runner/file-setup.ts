@@ -1,4 +1,4 @@
-/** Runs before each test file, so that its result depends on the seed alone, and not on the time of day. */
+/** Runs before each test file to make it repeatable: fixes the random seed, and avoids running across midnight. */
 import fc from 'fast-check';
 import { avoidMidnight } from './midnight.ts';
 

@@ -1,4 +1,4 @@
-// A bank's own PostgreSQL, in Debian's layout: the configuration is outside the data folder.
+// Runs an external PostgreSQL server, as a bank would. As on Debian, its configuration is outside the data folder.
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -74,7 +74,7 @@ export const ownPostgres = async (folder: string, bin = installed ?? '') => {
       await program('initdb', '-D', data, '-U', 'postgres', '-E', 'UTF8', '--locale=C', '--no-sync', '-k');
       for (const name of ['postgresql.conf', 'pg_hba.conf', 'pg_ident.conf']) await rm(join(data, name));
     },
-    /** Creates the roles and the database with the script that ships. */
+    /** Creates the roles and the database with deploy/postgres/roles.sql. */
     createRoles: async (): Promise<void> => {
       await writeFile(join(folder, 'roles.sql'), await deployed('roles.sql'));
       await program('psql', `host=${folder} port=${port} user=postgres`, '-vON_ERROR_STOP=1', '-froles.sql');

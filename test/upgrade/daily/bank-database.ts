@@ -4,7 +4,10 @@ import pg from 'pg';
 import { startEmbeddedPostgres } from '../../../src/platform/postgres/embedded.ts';
 import { put, type Site } from '../driver.ts';
 
-/** Starts a PostgreSQL server of the bank's own. `connect` makes it an installation's source `ERP_URL` and its target `bi`. */
+/**
+ * Starts a PostgreSQL server that stands in for a bank's database. `connect` configures a Lastro installation to read
+ * from it through `ERP_URL`, and to write to it through the connection `bi`.
+ */
 export const openBankDatabase = async (folder: string, stack: AsyncDisposableStack) => {
   const home = join(folder, 'bank-database');
   mkdirSync(home, { recursive: true });

@@ -17,7 +17,10 @@ export const daily = (
   result: { before, after },
 });
 
-/** Marks a daily script whose result a later release corrected. A new installation gives `result` on both days. */
+/**
+ * Marks a script for which the old release gave a wrong result. On a new installation, where the old release never
+ * runs, both runs of the script are expected to give `result`.
+ */
 export const corrected = (script: Script, result: unknown = script.result.after): Script => ({
   ...script,
   resultIfNew: { before: result, after: result },

@@ -1,4 +1,4 @@
-// A day with the commands, fields and routes that release 0.7.0 added, written from its manual.
+// Upgrade-test steps that use the commands, fields and routes added in release 0.7.0, as its manual describes them.
 import { cpfNumber } from '../../../services/builders/document-numbers.ts';
 import { until } from '../../driver.ts';
 import { hilda, osmar } from '../companies.ts';

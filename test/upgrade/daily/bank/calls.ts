@@ -74,7 +74,7 @@ const openBank = (lastro: Lastro, day: Day) => ({
   admin: openCaller(lastro, callers.admin),
   cli: (line: string, ...more: string[]) => lastro.json(...words(line), ...more),
   write: (path: string, content: unknown) => put(lastro.site, path, content),
-  /** Computes a value on the first day, and returns that same value on the second. */
+  /** Computes and saves a value on day 1 (before the upgrade), and returns the saved value on day 2 (after it). */
   fromFirstDay: async (name: string, compute: () => unknown) => {
     if (day === 1) put(lastro.site, `kept/${name}.json`, [await compute()]);
     return JSON.parse(read(lastro, `kept/${name}.json`))[0];
@@ -83,7 +83,7 @@ const openBank = (lastro: Lastro, day: Day) => ({
 
 export type Bank = ReturnType<typeof openBank>;
 
-/** A step of the daily run, with its result on the first day and, if it differs, on the second. */
+/** Defines a step that runs before and after the upgrade. `first` and `second` are the expected results. */
 export const step = (
   run: (bank: Bank) => Promise<unknown>,
   first: unknown,
