@@ -162,9 +162,9 @@ export type CompanyPowers = {
    * stored mandates.
    */
   grantors?: Record<string, string>;
-  /** What a stored mandate adds to an order's explanation. It changes no decision. */
+  /** Details from a stored mandate that are shown in an order's explanation. They do not affect the decision. */
   notes?: {
-    /** The periods in which a departure lowers the number of signers that `rules` require from `role`. */
+    /** The periods in which `rules` require fewer signers from `role`, because somebody has left that role. */
     fewerSigners: {
       rules: string[];
       role: string;
@@ -173,7 +173,10 @@ export type CompanyPowers = {
       from: string | null;
       to: string | null;
     }[];
-    /** The holding companies to which different rules would apply if `onlyConsents` were set. */
+    /**
+     * The CNPJs of holding companies that are judged by their rules for this specific act. Setting `onlyConsents` in
+     * the mandate would apply their general rules (`*`) instead.
+     */
     mayConsent: string[];
   };
   /** Set, with `restrictions`, if a stored mandate needs that version of the quorum contract. */
@@ -239,7 +242,7 @@ export type ApprovalSource = {
   storesPeople?: boolean;
 };
 
-/** `spouseOf` is the CPF of the order's party, if the grantor only consents as that party's spouse. */
+/** Asks who may sign for `grantor`. If the grantor only gives spousal consent, `spouseOf` is their spouse's CPF. */
 export type AttorneyQuestion = { grantor: string; power: string; spouseOf?: string };
 
 export type CompanyName = { document: string; name: string };
@@ -253,7 +256,10 @@ export type PersonContact = {
   alive: boolean | null;
   /** Set if the person's stored record states their death. A death reported only by a partner system needs review. */
   isDeathStored?: true;
-  /** Set if a living person's stored record lists a power of attorney. The partner system is then queried as well. */
+  /**
+   * Set if Lastro's own record shows a living person who has granted a power of attorney. The partner system is then
+   * queried too, in case it knows of their death or incapacity.
+   */
   isGrantor?: true;
   /**
    * The instant from which the person has full civil capacity. null if they lack it; absent if no restriction

@@ -18,8 +18,8 @@ const outdatedGauges = new WeakSet<object>();
 export const isOutdated = (gauge: object): boolean => outdatedGauges.has(gauge);
 
 /**
- * Registers a gauge that calls `read` on each scrape. If `read` throws or returns undefined, the gauge keeps its last
- * values and counts as outdated, so that no alert on it resolves.
+ * Registers a gauge that calls `read` on each scrape. If `read` throws or returns undefined, the gauge is marked as
+ * outdated but keeps its last values, so that a failed read does not clear a firing alert.
  */
 export const collectedGauge = (
   { metrics, log }: { readonly metrics: Metrics; readonly log: Log },

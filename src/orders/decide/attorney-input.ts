@@ -89,8 +89,8 @@ export const withAttorneys = (
   const holders = new Map(representatives.map((holder) => [idOf(holder.document), holder]));
   const added = [...holders].filter(([id]) => !input.people.some((person) => person.id === id));
   const answers = facts.settlements.filter((settlement) => settlement.party === party.index);
-  // An attorney may also sign this order in their own name. If their only group were the attorneys', the engine would
-  // apply the power of attorney's limits to that signature too. So add them to a second group that has no limits.
+  // A person may sign one order both as an attorney and in their own name. Put such people in a second group that has
+  // no limits, or the engine would apply the power of attorney's limits to their own signature too.
   const inPerson = {
     id: 'in-person',
     members: input.people.flatMap(({ id }) => (holders.has(id) ? { person: id } : [])),

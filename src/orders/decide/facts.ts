@@ -43,7 +43,7 @@ export type PartyPowers = Pick<CompanyPowers, 'representatives' | 'groups' | 'ru
     version?: 2 | 3;
   };
 
-/** Who may sign under a procuração for a natural person who is a party (`own`), and for their consenting spouse. */
+/** The attorneys who may sign for an individual (`own`), and those who may consent for the individual's `spouse`. */
 export type PartyAttorneys = Record<'own' | 'spouse', CompanyPowers | null>;
 
 export type PartyFacts = {

@@ -139,7 +139,10 @@ export const consentingSpouse = (act: PartyAct, recorded: NonNullable<CivilRecor
   return person && consentTo(act, person, records).spouse.needed[0];
 };
 
-/** Builds a person's quorum input. If `namesSpouse` is false, the caller must add the spousal consent requirement. */
+/**
+ * Builds a person's quorum input. If their spouse must consent, the rules list the spouse as a required signer. With
+ * `namesSpouse: false` the rules omit the spouse, and the caller must require the consent separately.
+ */
 const inputByRecords = (
   facts: InputFacts,
   records: CivilRecords,

@@ -36,8 +36,8 @@ export type InputFacts = {
 };
 
 /**
- * Sends a representative whom a partner reports as dead to review, because the report may be wrong or about
- * someone else. A death in the person's stored record blocks them instead.
+ * The caveat for a representative whom a partner system reports as dead. It requires a review, because the report may
+ * be wrong. A death in Lastro's own record of the person blocks them instead.
  */
 const deceased: Reservation = { kind: 'other', text: 'Consta como pessoa falecida no sistema de pessoas.' };
 
@@ -151,7 +151,7 @@ export const companyInput = (
   return reuseAnswers(reviewed, approvals, facts);
 };
 
-/** Returns what only the decision's explanation needs, such as whether a term ended by a revocation or by a death. */
+/** Returns details that explain a decision but do not affect it, such as which representatives have died. */
 export const notesOf = (
   { representatives, notes }: Pick<PartyPowers, 'representatives' | 'notes'>,
   contacts: OrderFacts['contacts'],

@@ -4,8 +4,8 @@ import { notificationQueue } from '../lifecycle/notification-queue.ts';
 import { readOrdersAwaiting } from '../store/invitations.ts';
 
 /**
- * Returns the function with which an approved change of address queues new invitations. Each job first brings its order
- * up to date, and sends nothing if the person has signed or declined meanwhile, or the order is on hold.
+ * Returns a function that queues new invitations to sign after a change to a person's address is approved. The queued
+ * job rechecks the order, and sends nothing if the person has since signed or declined, or the order is on hold.
  */
 export const inviteAgainWith =
   ({ jobs }: Pick<OrdersDeps, 'jobs'>): InviteAgain =>

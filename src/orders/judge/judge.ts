@@ -222,8 +222,8 @@ const redecide = async (
     recheck,
   );
 
-  // Check the signatures again under the new decision. A rejected signature may count if the decision adds its signer
-  // or reserves part of their per-period limit. A completed order may be charged to another signer's limit.
+  // The new decision can change the result of the signature check. For example, a rejected signer may have become
+  // eligible, or a completed order's amount may have to count against a different signer's monthly limit.
   const mayDiffer = check?.completedAt || check?.rejections.some((reason) => reason !== null);
   if (!mayDiffer) return { change, check };
   return { change, check: await checkSignatures(deps, afterRedecision(recheck, reservations)) };

@@ -22,7 +22,7 @@ export type NoticeSubject = Pick<OpenOrder, 'orderKey' | 'request' | 'terms'> & 
 
 const oneLine = (text: string): string => text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]+/gu, ' ');
 
-/** An invitation says only who signs with whom. The rules, and why others cannot sign, are for the bank. */
+/** Returns an invitation's lines on who signs with whom. Omits what only bank staff should see, such as the rules. */
 const signingLines = ({ presentation }: PresentedParty, to: string): string[] => {
   const { headline, combinations, combinationsTotal, validity } = presentation;
   const own = combinations.filter(({ people }) => people.includes(to)).slice(0, maxCombinations);

@@ -60,7 +60,7 @@ export const recheckOrder = async (
 
 /**
  * Makes one attempt of `recheckOrder` on a loaded order.
- * @param pending newly reported signatures, which are written with their result, or before it if a source is slow
+ * @param pending unsaved signatures; stored with the check's result, or earlier if fetching signing powers is slow
  * @returns `stale`, without writing `pending`, if the order must be loaded again
  */
 export const recheckSnapshot = async (

@@ -9,7 +9,7 @@ import { type WriteDeps, writeChange } from '../store/write-change.ts';
 // A reported signature is normally written together with the result of its check. If a source of powers is slow, the
 // signature is committed first, so that it is safe if the process dies or the caller stops waiting.
 
-/** How long a reported signature may exist only in memory while the sources answer. */
+/** How long to wait for the sources of signing powers before storing a reported signature unchecked. */
 const promptMs = 500;
 
 /** Whether the sources answer within `promptMs`. A failure counts as no answer. */
@@ -42,8 +42,8 @@ export const storeUnconfirmed = (
     const stored = isWritten && (await readSigning(tx, signing.orderKey));
     if (!stored) return null;
 
-    // Finishing this check deletes the queued recheck only if its timestamp equals `markedAt`. If signing powers
-    // changed meanwhile, return the old timestamp, so that the recheck for that change stays queued.
+    // When this check finishes, it deletes the queued recheck whose timestamp is `markedAt`. If signing powers changed
+    // meanwhile, that recheck is still needed, so return the old timestamp, which will not match.
     const { markedAt } = stored.isChanged ? signing : stored;
     return { ...signing, revision: stored.revision, markedAt };
   });

@@ -3,8 +3,8 @@ import { callerKey } from '../../platform/http/auth.ts';
 import type { Caller } from '../callers.ts';
 import type { OrderSnapshot } from '../judge/snapshot.ts';
 
-// Limits concurrent signature reports per client, such as a signing platform. Ordinary reports share SQL statements, so
-// their limit is high. Costly reports tie up a connection, the archive or the event loop, so their limit is low.
+// How many requests that report signatures one API client may run at once. Most are cheap, as their SQL is batched.
+// Costly ones, such as those for a large or archived order, have a much lower limit.
 
 export const reportLanes = { all: 64, costly: 4 };
 

@@ -273,10 +273,9 @@ export const reportSignatures = async (
 const deadlineMarginMs = 60_000;
 
 /**
- * Whether to commit reported signatures before checking them, instead of together with the result. Storing them first
- * keeps an order near its deadline from expiring during the check, and keeps them from being lost while the archive is
- * read. A paper signature (`signedOn`) is also stored first: it may correct a stored signature, and that requires the
- * order's lock.
+ * Whether to commit reported signatures before checking them, instead of together with the result. This is needed if
+ * the order could expire during the check, if it is archived (a crash while reading the archive would lose them), or if
+ * a signature is on paper (it may correct a stored one, which requires the order's lock).
  */
 const mustStoreFirst = ({ evidence, signing }: OrderSnapshot, { signatures }: Report, now: Date): boolean => {
   const mayExpire =

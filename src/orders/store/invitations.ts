@@ -53,7 +53,7 @@ export type UnreachedOrder = {
   people: { name: string | null; status: InvitationRow['status'] }[];
 };
 
-/** SQL for the people of party `t` who have signed, or who are asked to sign and are not among `unreached.ids`. */
+/** SQL for the ids of party `t`'s signers, except those still waiting for an invitation (`unreached.ids`). */
 const reachedSql = `to_jsonb(ARRAY(SELECT q.pessoa_id FROM participantes q
   WHERE (q.envelope_id, q.parte) = (t.envelope_id, t.parte) AND q.signatario AND q.pessoa_id <> ALL (unreached.ids)))`;
 
@@ -65,9 +65,7 @@ const isBlockedSql = `(t.conferencia->>'sufficient')::boolean IS NOT TRUE
       coalesce(t.conferencia::jsonb->'completions', '[]') || (t.saida::jsonb->'coalitions'->'minimal')) AS signers
     WHERE signers <@ ${reachedSql})`;
 
-/**
- * Only this many of the newest open orders are examined, since orders stay open if their signatures are never reported.
- */
+/** Limits the search to the newest open orders. Open orders can pile up if nobody reports their signatures. */
 const maxExamined = 10_000;
 
 /**
@@ -100,7 +98,8 @@ export const readUnreachedOrders = async (
 };
 
 /**
- * Returns the orders that involve one of the `records` and wait for one of these CPFs to sign, with those people's ids.
+ * Returns the orders that wait for a signature from one of `cpfs`, with those signers' ids.
+ * @param records CPFs or CNPJs; only orders that involve one of them are searched
  */
 export const readOrdersAwaiting = async (
   db: Db,

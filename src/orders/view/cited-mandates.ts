@@ -22,7 +22,8 @@ export const citingEvidenceSql = `to_json(ARRAY(
   FROM evidencias p WHERE p.envelope_id = e.envelope_id AND ${isFromStoredPowersSql}))`;
 
 /**
- * Returns the mandate records that a stored decision cites, from the evidence whose hash is in the party's certificate.
+ * Returns the mandate records that a party's stored decision was based on. `evidence` may hold several responses to the
+ * same query, so the hashes in the party's certificate identify the one that the decision used.
  */
 export const certifiedCitations = (
   { document, certificate }: StoredParty,
@@ -34,7 +35,7 @@ export const certifiedCitations = (
   return own.find(({ sha256 }) => certified.some(({ hash }) => hash === `sha256:${sha256}`))?.citations ?? [];
 };
 
-/** Like `certifiedCitations`, for a simulation, whose responses are not stored. */
+/** Returns the mandate records that a simulated decision was based on, from its in-memory `evidence`. */
 export const simulatedCitations = (
   { document }: StoredParty,
   evidence: readonly EvidenceItem[],

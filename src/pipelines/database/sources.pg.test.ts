@@ -329,7 +329,7 @@ it('pages through repeated keys without WITH TIES, if the server is PostgreSQL 1
   await t.postgres.run('CREATE VIEW repetidos AS SELECT n / 3 AS k FROM generate_series(0, 3) n');
 
   await withPostgres(t.postgres.directUrl, async (db) => {
-    // This function hides the server's own, so that the server reports version 12.
+    // Shadow the built-in `current_setting`, so that the server appears to be version 12.
     await db.query(
       `BEGIN; SET LOCAL search_path = public, pg_catalog;
        CREATE FUNCTION current_setting(text) RETURNS text RETURN '120000'`,

@@ -13,8 +13,8 @@ const textJson = (template: string, values: TemplateValues): string | undefined 
 };
 
 /**
- * Fills a template as JSON. Returns undefined for a string whose placeholder has no value yet, and for an array or
- * object that has only such strings.
+ * Fills a template and returns it as JSON. Until there is a cursor, strings that use `{cursor}` are omitted
+ * (undefined), as is any array or object that this leaves empty.
  */
 const valueJson = (template: unknown, values: TemplateValues): string | undefined => {
   if (typeof template === 'string') return textJson(template, values);

@@ -407,9 +407,9 @@ export type Gold = {
   /** Columns that identify a row, used to compare two versions of the table row by row. */
   readonly key: readonly string[];
   /**
-   * Partitions the table by the result's `column`, and writes only the partitions that differ. `of` is that column's
-   * SQL expression: `em::DATE` for `SELECT em::DATE AS dia`. If the SQL only filters and groups this pipeline's silver
-   * table, only the partitions of the changed rows are computed; otherwise all are.
+   * Partitions the table by `column`, and rewrites only the partitions that changed. For `SELECT em::DATE AS dia`, use
+   * `{ column: 'dia', of: 'em::DATE' }`. If the SQL only filters and groups this pipeline's silver table, partitions
+   * with no changed silver rows are not recomputed either.
    */
   readonly incremental?: { readonly column: string; readonly of: string };
   /** SELECTs over `result` (the new rows) that must return no row; otherwise the table stays as it was. */

@@ -63,8 +63,8 @@ const normalizeColumn = ({ from, ...column }: SilverColumnInput): SilverColumn =
 };
 
 /**
- * Moves an object `body` to `jsonBody`, and splits a `from` list into `from` and `fallbackFrom`, because consumers
- * expect a string `body` and a single `from`. Declarations that use neither form keep their values and hashes.
+ * Converts a user's input to the internal form: an object `body` moves to `jsonBody`, and `from: ['a', 'b']` becomes
+ * `from: 'a', fallbackFrom: ['b']`. Other values stay as written, so hashes computed from them are unaffected.
  */
 export const normalizeInput = (input: PipelineInput): PipelineDeclaration => {
   const { source, silver } = input;

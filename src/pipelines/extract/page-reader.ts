@@ -62,7 +62,7 @@ export type ReaderDeps = {
   readonly send: Transport;
   readonly clock: () => Date;
   readonly env: NodeJS.ProcessEnv;
-  /** Holds what a custom source keeps open between its pages. */
+  /** Collects the clean-up functions for resources that a custom source reuses across pages, such as a connection. */
   readonly scope?: AsyncDisposableStack;
   readonly sleep?: (ms: number, signal: AbortSignal) => Promise<void>;
 };

@@ -94,8 +94,8 @@ export const refreshGold = async (
     rebuild,
     isRedefined: (built) => !built.startsWith(goldQueryHash(gold)),
     prepare: async () => {
-      // Workers do not retry a model that failed in a user's command until its pipeline's next scheduled run. Check
-      // while holding the lease, because such a command may have failed just before this process acquired it.
+      // If this model failed when a user ran it, workers skip it until its pipeline's next scheduled run. Check this
+      // while holding the lease, because the user's run may have failed just before this process acquired the lease.
       if (await isLeftToUser(deps, { name, owner, model })) return undefined;
       return { codeHash: model.hash, file: deps.fileOf?.(owner) };
     },

@@ -8,7 +8,7 @@ export type DateWindows = {
   /** The query parameters that change with each date window, mapped to their placeholders. */
   readonly query: Readonly<Record<string, string>>;
   readonly cadence: Cadence | undefined;
-  /** The parameters, or the path, whose dates stay as they were written. */
+  /** The parts of the URL (query parameters or the path) with a date that stays the same in every run. */
   readonly fixed: readonly string[];
 };
 
@@ -78,8 +78,8 @@ const windowsOf = (dates: readonly DateParameter[]): Omit<DateWindows, 'fixed'> 
 
   const query = { [start.name]: `{from:${start.format}}` };
   const cadence = { every: 'day', from: start.day, lookback: 3 } as const;
-  // A URL with only a start date already covers every later day. Advancing that date would miss updates to older
-  // records, unless the parameter filters by the time of the update.
+  // With no end date, advance the start date only if it filters by update time, like `updated_since`. Advancing a
+  // filter like `created_since` would miss later changes to older records.
   if (!end) return hasWord(start.words, changeWords) ? { query, cadence } : undefined;
   if (subjectOf(start) !== subjectOf(end)) return undefined;
 

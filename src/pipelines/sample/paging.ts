@@ -108,7 +108,7 @@ const byHeader = (sample: Sample): Paging[] =>
   Object.keys(sample.headers)
     .filter((name) => cursorHeaders.test(name) && !name.includes('prev'))
     .flatMap((name) => {
-      // `x-next-page-token` is sent back as `page_token`.
+      // Guess the cursor's query parameter from the header's name: `x-next-page-token` suggests `page_token`.
       const stem = name.replace(/^.*next-?|^x-/, '').replaceAll('-', '_');
       return unique(stem, 'cursor', 'after', 'pageToken', 'continuationToken').map(
         (param): Paging => ({

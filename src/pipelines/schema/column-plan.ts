@@ -15,7 +15,7 @@ export type ColumnTarget = {
   readonly read: ReadValue;
   readonly json: SilverColumn['json'];
   readonly isRequired: boolean;
-  /** The column's text for all records of the current response, if it is filled from the request. */
+  /** For a column filled from a request parameter: the value that all records of the current response share. */
   constant: string | null;
 };
 

@@ -143,7 +143,7 @@ export const writeEvents = async (
     }
   }
 
-  // `screenEvents` may edit a document to remove an erased person, so documents are added to the rows only after it.
+  // Screen the events before building their rows, because screening may remove an erased person from a `document`.
   const screened = await screenEvents({ lake, screening }, eventTable(stream), taken);
   const files: { table: string; file: DataFile }[] = [];
   for (const [table, columns, kept] of [

@@ -12,7 +12,7 @@ import { testDatabase } from '../../../test/services/servers/postgres.ts';
 
 const program = fileURLToPath(new URL('../../../test/crash/stream-process.ts', import.meta.url));
 
-/** One consumer is killed for each seed, which sets the pause before the kill. */
+/** Each random seed kills one consumer, and determines how long the test waits before killing it. */
 const seeds = shardOfSeeds(200);
 const readers = seeds.length;
 

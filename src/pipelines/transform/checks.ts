@@ -78,7 +78,8 @@ const erasureNotesOf = async (
 
   for (const check of checks) {
     const tables = await tablesOf(deps, { checks: [check] });
-    // A SQL check may read gold. Gold is built from silver, so rows missing from silver affect that check too.
+    // Rows that an erasure keeps out of silver are missing from gold too, so report them even if the SQL reads only
+    // gold.
     if (check.kind === 'sql') tables.add(silver);
 
     const missing: string[] = [];

@@ -23,7 +23,10 @@ export const describeLostField = ({ column, fields }: LostField): string =>
   `field "${fields[0]}" is missing from the newest records, so their ${column} is null; ` +
   `if it was renamed, declare from: ['NEW_NAME', ${fields.map((field) => `'${field}'`).join(', ')}]`;
 
-/** Returns the lost fields recorded by the latest merge, except for columns whose `from` has been changed since. */
+/**
+ * Returns the fields that the source had stopped sending as of the latest merge. Skips a column if the user has since
+ * changed its `from`, for example to follow a renamed field.
+ */
 export const readLostFields = async (db: Db, { name, silver }: Pipeline): Promise<LostField[]> => {
   const { rows } = await db.query<{ lost: LostField[] }>(
     `SELECT progress -> 'lostFields' AS lost FROM pipeline_sets
@@ -35,7 +38,10 @@ export const readLostFields = async (db: Db, { name, silver }: Pipeline): Promis
   );
 };
 
-/** Stores the lost fields on the capture set's row, so that rolling back the set's merge also reverts the list. */
+/**
+ * Stores the fields that the source stopped sending. They go on the `pipeline_sets` row of the data being merged, so
+ * that rolling back this merge restores the previous list.
+ */
 export const storeLostFields = async (
   db: Db,
   { setId }: CaptureSet,

@@ -435,8 +435,8 @@ const changedGroups = async (
   for (const { owner, reads, gold, model } of merged.rebuild ? [] : graph) {
     if (!gold.incremental || owner !== pipeline.name || reads.join() !== silverTable(pipeline.name)) continue;
 
-    // An aggregate `incremental.of`, such as `max(dia)`, cannot be computed from the changed rows alone. GROUP BY makes
-    // DuckDB reject it. The table is then left out of `changed`, so it is recomputed in full.
+    // GROUP BY makes this query fail on purpose if `incremental.of` is an aggregate, such as `max(dia)`, which the
+    // changed rows alone cannot determine. The gold table is then left out of `changed`, and is recomputed in full.
     const groups = `SELECT CAST((${gold.incremental.of}) AS VARCHAR) AS g FROM ${await merged.versions()} GROUP BY 1 LIMIT ${maxGroups + 1}`;
     const rows = await inTimeZone(session.connection, gold.zone, () =>
       allRows(session.connection, groups),

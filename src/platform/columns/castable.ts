@@ -2,8 +2,8 @@ import { plainDatePattern } from './read-date.ts';
 import { type ColumnRule, decimalDigits, isTemporal } from './rule.ts';
 
 /**
- * Regular expressions for JSON values that DuckDB can cast directly, with the same result as `ruleReader`. `string`
- * matches the text between the quotes, read as one character per UTF-8 byte.
+ * Regular expressions for the JSON values that need no parsing by `ruleReader`, because a DuckDB cast gives the same
+ * result. `string` is matched against the bytes between the quotes, decoded as Latin-1.
  */
 export type CastablePatterns = Partial<Record<'string' | 'number' | 'boolean', string>>;
 

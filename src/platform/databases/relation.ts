@@ -42,7 +42,8 @@ export type SourceColumn = {
   /** Converts the text of a value to JSON: a boolean, a time in ISO 8601, bytes as `\x00ff`, or else the text. */
   readonly recordValue: (text: string) => string | boolean | null;
   /**
-   * The kind of conversion that `recordValue` performs, so that `JsonPage` can apply it to bytes. `text` means none.
+   * Names the conversion in `recordValue`, so that `JsonPage` can do the same on raw bytes without calling it. `text`
+   * means that the value is unchanged.
    */
   readonly recordForm: 'text' | 'boolean' | 'date' | 'timestamp' | 'timestamptz';
 };

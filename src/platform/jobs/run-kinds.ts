@@ -284,8 +284,8 @@ const runOnce = async <Input extends object>(
   if (!kind.assists) await recordFailure(db, attempt, reason);
   await reportOutcome(incidents, incidentOf(kind, subject), { docs: kind.docs, error: reason });
 
-  // The queue need not retry a manually requested retry or a `staysDue` job. If the failed run was recorded, that
-  // record raises the alert, so the job can end normally. Otherwise throw, so that the failure is not lost.
+  // The queue should not retry a job that a user requested, or one that workers will find again (`staysDue`). Such a
+  // job ends normally if its failed run was recorded, since that raises an alert. Otherwise, throw to report it.
   if ((isRequested(job) || kind.staysDue) && (await hasFailedRun(db, jobId)))
     return log.warn({ ...about, reason }, 'run failed');
   throw code === 2 || isRequested(job) ? new PermanentJobError(reason) : new Error(reason);

@@ -1,6 +1,6 @@
-// Reconciliation always marks the database as behind the object store, which blocks deletions. If the database is in
-// fact up to date, as after a clean failover, an advisory lock suppresses the alert for that mark. The lock is released
-// if the command fails or dies.
+// As a precaution, reconciliation marks the database as missing changes that the object store has ("behind"). The mark
+// blocks deletions and raises an alert. If nothing is missing, as after a clean failover, the command silences the
+// alert by holding an advisory lock, which is released if the command fails or dies.
 
 import type { Pool } from 'pg';
 import { addressOf, openPool } from '../postgres/pool.ts';
@@ -10,8 +10,8 @@ import { isBehind, markBehind } from './state.ts';
 const [lockClass, lockId] = [5_278, 108];
 
 /**
- * Selects `value` = 1 if the database is marked as behind the object store. While `markReconciling` holds its advisory
- * lock, the value stays 0 for the first 15 minutes of the mark.
+ * SQL for the alert that the database is behind the object store: `value` is 1 to alert, otherwise 0. The advisory lock
+ * that `markReconciling` holds delays the alert by up to 15 minutes.
  */
 export const behindAlarmSql = `
   SELECT (behind_since IS NOT NULL AND (behind_since < now() - interval '15 minutes' OR NOT EXISTS (
@@ -21,8 +21,8 @@ export const behindAlarmSql = `
   FROM recovery_state`;
 
 /**
- * Marks the database as behind. If it is actually up to date, the mark raises no alert until the returned object is
- * disposed of.
+ * Marks the database as behind the object store, which blocks deletions during reconciliation. If the database is in
+ * fact up to date, also silences the resulting alert until the returned object is disposed of, for at most 15 minutes.
  */
 export const markReconciling = async (stores: {
   readonly db: Pool;

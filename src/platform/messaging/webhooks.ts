@@ -47,14 +47,14 @@ export type WebhookPolicy = {
 type PolicyConfig = SandboxConfig &
   Pick<Config, 'WEBHOOK_ALLOW_PRIVATE' | 'WEBHOOK_ALLOWED_NETWORKS' | 'LASTRO_CONNECTIONS' | 'DATABASE_URL'>;
 
-/** Returns the operator's receivers and, on an installation that runs with the sandbox, the sandbox's own. */
+/** Returns the configured webhook receivers, plus the sandbox's receiver if this installation uses the sandbox. */
 const receiversOf = (config: PolicyConfig): WebhookReceiver[] => {
   const listed = Object.values(connectionsOf(config).webhooks);
   const url = `${sandboxOrigin(config)}/sandbox/webhooks`;
   if (connectionFor(listed, new URL(url))) return listed;
 
-  // `lastro up` sets the sandbox's addresses only for itself. A command in another terminal does not have them, so
-  // default settings also count as using the sandbox.
+  // `lastro up` configures the sandbox only in its own process, so `usesSandbox` is false for a command run in another
+  // terminal. Assume that the sandbox is in use if neither a database nor an OIDC issuer is configured.
   const hasDefaults = !config.DATABASE_URL && !config.OIDC_ISSUER;
   return usesSandbox(config) || hasDefaults ? [...listed, { url }] : listed;
 };

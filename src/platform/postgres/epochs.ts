@@ -75,8 +75,8 @@ const reasonFor = ({ servidor, newest, next }: State, server: string | null): st
 };
 
 /**
- * SQL for the server's timeline. A promoted replica can take minutes to write its first checkpoint, and until then
- * only its recovery data has the new timeline. Aurora does not promote in that way, and restricts such functions.
+ * SQL for the server's WAL timeline id. After a replica is promoted, `pg_control_checkpoint()` can show the old id for
+ * minutes, so `pg_control_recovery()` is read too. That call is skipped on Aurora, which restricts such functions.
  */
 export const timelineSql = `greatest(
   (SELECT timeline_id FROM pg_control_checkpoint()),

@@ -7,8 +7,8 @@ import type { Db } from '../postgres/pool.ts';
 import { personIds } from './person-ids.ts';
 
 /**
- * Used instead of a table name for these hashes in `erased_records`. It cannot collide with a lake table's name, which
- * always has a dot.
+ * The value of `erased_records.place` for hashes of people's names. It cannot be mistaken for a lake table's name,
+ * which always contains a dot.
  */
 export const namesPlace = 'names';
 

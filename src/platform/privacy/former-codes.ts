@@ -1,7 +1,7 @@
 /**
- * Remembers who owned a code, such as a customer number, after the row that linked them has left the lake (an extract
- * may drop a former customer but keep their contracts). Codes and owners are stored as the same kind of keyed hash, so
- * a chain such as CPF → customer number → contract number can be followed from the hashes alone.
+ * Remembers who owned a code, such as a customer number, after the row that linked the two has left the lake. For
+ * example, a source may drop a former customer but keep their contracts, which an erasure must still find. Codes and
+ * owners are stored as keyed hashes that can be followed in a chain: CPF → customer number → contract number.
  */
 
 import type { Db } from '../postgres/pool.ts';
@@ -9,8 +9,8 @@ import { codeHash, type Hasher, hashersOf, maskedCode, unmaskedBucket } from './
 import type { SuppressionDeps } from './suppressions.ts';
 
 /**
- * The owner of a code. With `target`, the owner is a code in that column, as a customer number owns a contract number.
- * Without `target`, `code` is a CPF or a CNPJ root, formatted like a legal hold's key.
+ * The owner of a code. For a person or company, `code` is their CPF or CNPJ root, formatted like a legal hold's key.
+ * The owner can also be another code, as a customer number owns a contract number; `target` is then the owner's column.
  */
 export type CodeOwner = { readonly target?: string | undefined; readonly code: string };
 
@@ -42,7 +42,8 @@ export const storeFormerCodes = async (
 };
 
 /**
- * Returns the hashes of these owners' former codes in the column `target`, and the codes' buckets (see `codeBucket`).
+ * Looks up the codes, such as customer numbers, that these owners once had in the column `target`. Returns the codes'
+ * keyed hashes, and their MD5 prefixes (`buckets`) for use as a cheap first filter.
  */
 export const readFormerCodes = async (
   deps: SuppressionDeps,

@@ -16,8 +16,8 @@ export type PersonCode = { readonly target: string; readonly code: string; reado
 const bucketDigits = 5;
 
 /**
- * A cheap first filter, like that for CPFs: a code's bucket is the start of its MD5. The slower keyed hash is
- * computed only if an erased code has the same bucket.
+ * Returns a code's bucket: the start of its MD5. When looking for erased people's codes, comparing buckets rules out
+ * most values without computing the slower keyed hash.
  */
 const codeBucket = (code: string): number => Number.parseInt(hash('md5', code).slice(0, bucketDigits), 16);
 
@@ -44,7 +44,8 @@ export const maskedCode = (hasher: Hasher, target: string, code: string): Masked
 };
 
 /**
- * Recovers a stored code's bucket. Returns undefined if `hasher` has the wrong key, which puts the result out of range.
+ * Recovers the MD5 prefix (`codeBucket`) that `maskedCode` hid. Returns undefined if `hasher` has a different key,
+ * which shows as a number too large to be such a prefix.
  */
 export const unmaskedBucket = (hasher: Hasher, stored: MaskedCode): number | undefined => {
   const bucket = Number(BigInt(stored.masked) ^ maskOf(hasher, stored.hash));
@@ -78,7 +79,10 @@ export const rememberCodes = async (
   );
 };
 
-/** Returns a copy of the suppression whose `hashOf` mixes in a code instead of the CPF, for records without a CPF. */
+/**
+ * Adapts a suppression to records that identify the person by a code, such as a customer number, and have no CPF. The
+ * returned `hashOf` hashes a text together with that code instead of the CPF.
+ */
 export const boundToCode = (
   suppression: Omit<Suppression, 'hashOf'>,
   { target, code }: Omit<PersonCode, 'ownership'>,

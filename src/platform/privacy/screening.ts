@@ -37,17 +37,17 @@ export type Verdict = {
   readonly suppression: Request;
   /** The erasure had to keep every record that it found. */
   readonly isDeferred?: boolean;
-  /** Why a record that would be left out or anonymised must be stored: a legal hold's id, or `byRetention`. */
+  /** Set if an erased person's record must be stored intact: the id of the legal hold, or `byRetention`. */
   readonly deferredBy?: string | undefined;
-  /** The record was erased under a suppression that has ended, but a newer erasure of the same person is in force. */
+  /** The erasure that found this record has ceased to apply, but a newer erasure of the same person is in force. */
   readonly isErasedAgain?: boolean;
-  /** No erasure saw this record. It is left out or anonymised only because `--block` covers the person's new rows. */
+  /** The record is new, and is left out or anonymised only because the person was erased with `--block`. */
   readonly isByBlock?: boolean;
-  /** The record was erased, and is stored again because its suppression has ended. */
+  /** The record was erased, but is stored again because that erasure has ceased to apply to writes. */
   readonly isAfterEnd?: boolean;
   /**
-   * Set for a new record of an unblocked person. `old_code`: the record uses a code, such as a customer number, from
-   * before the person's erasure.
+   * Set for a new record of an erased person who became a customer again (`suppression --unblock`). The value is
+   * `old_code` if the record uses a code, such as a customer number, from before the erasure.
    */
   readonly afterUnblock?: 'unblocked' | 'old_code' | undefined;
   /** The record was already counted for another erased person. */
@@ -64,7 +64,10 @@ export type Screening = ErasedPeople & {
   readonly withEnded: () => Promise<ErasedPeople>;
   /** Notes who owns an erased person's code, such as a customer number. The note is stored when `record` is called. */
   readonly noteCode: (suppression: Suppression, code: PersonCode) => void;
-  /** Notes that a blocked person has a new code in the column `target`. Rows with it may already be stored elsewhere. */
+  /**
+   * Adds a warning that a person erased with `--block` has a new code, such as a customer number, in the column
+   * `target`. Other tables may have stored rows with that code before it was known to be theirs.
+   */
   readonly noteBlockedCode: (suppression: Suppression, target: string) => void;
   /** Reads what the erasures did in a place. */
   readonly judgeIn: (place: string) => Promise<Judge>;
@@ -113,7 +116,7 @@ const readJudge = async (db: Db | undefined, place: string): Promise<Judge> => {
           : { treatment, suppression: suppressions[0], isErasedAgain: true };
       }
 
-    // No erasure saw this record, and all the person's suppressions have ended, so store it without a notice.
+    // The record is new and none of the person's erasures is still in force. `keep` stores it without a warning.
     if (suppressions[0].hasEnded) return { treatment: 'keep', suppression: suppressions[0] };
     return {
       treatment: 'new',

@@ -41,7 +41,7 @@ export type Suppression = {
    * while the person is under a legal hold.
    */
   readonly isBlocked: boolean;
-  /** The id of the legal hold on the person that suspends their block, if any. */
+  /** The id of the legal hold, if any, that requires storing the person's new rows despite `--block`. */
   readonly blockSuspendedBy?: string | null;
   /** Whether the person was recorded as a returning customer (`suppression --unblock`) after their last erasure. */
   readonly isUnblocked: boolean;
@@ -129,8 +129,8 @@ export type ErasedPeople = {
   /** The ids of the suppressions that were read. */
   readonly ids: readonly string[];
   /**
-   * Whether writers must read the legal holds, which can require storing a row that would be filtered out. True if any
-   * of the suppressions that were read blocks a person's new rows, or has ended.
+   * Whether a write to the lake must check legal holds, since a hold can require storing a row that would be dropped.
+   * True if any suppression in `ids` has `isBlocked` or `hasEnded` set.
    */
   readonly needsHolds: boolean;
   readonly buckets: ReadonlySet<number>;
@@ -166,8 +166,8 @@ export const suppressionIdsOf = async (deps: SuppressionDeps | undefined, cpf: s
 type Row = Omit<Suppression, 'hashOf' | 'keyHashOf'> & { personId: string; masked: string | null };
 
 /**
- * Reads the running suppressions, and the ended ones of the same people.
- * @param options `withEnded` includes all ended suppressions, so that a load can report that it stores erased records again
+ * Reads the people who have a suppression (a stored erasure request) in force, with their ended suppressions too.
+ * @param options `withEnded` adds people with only ended ones, so that a load can report storing their records again
  */
 export const readErasedPeople = async (
   deps: SuppressionDeps | undefined,
@@ -251,7 +251,7 @@ const openLookup = (rows: readonly Row[], keys: readonly string[]): ErasedPeople
 export type ErasedRecord = {
   readonly treatment: Treatment;
   readonly identities: Identities;
-  /** The hash function to use instead of the suppression's, for a record that has one of the person's codes. */
+  /** Replaces `Suppression.hashOf` for a record that identifies the person by a code, such as a customer number. */
   readonly hashOf?: Suppression['hashOf'];
   /** The texts by which it is recognised if it arrives without the CPF. */
   readonly keys?: readonly string[];

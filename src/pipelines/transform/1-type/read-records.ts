@@ -18,7 +18,7 @@ import type { StagedValues } from './staged-values.ts';
  */
 export const recordsPerResponse = 2 ** 28;
 
-/** Limits on learning and trying record shapes, which is wasted work if a source's records vary widely. */
+/** Limits on the fast path that learns a regex per record layout (`RecordShape`). It wastes time if layouts vary. */
 const maxShapes = 8;
 const maxShapeAttempts = 64;
 const toleratedMisses = 16;
@@ -37,7 +37,7 @@ const rawResponse = (buffer: Buffer, latin1 = buffer.toString('latin1')): RawRes
   latin1,
 });
 
-/** Validates the records of a batch's responses against the contract, and stages their values. */
+/** Validates a batch's records against the pipeline's contract, and writes their values to staging files. */
 export class RecordReader {
   readonly shapes: RecordShape[] = [];
   readonly #pipeline: Pipeline;
@@ -83,7 +83,10 @@ export class RecordReader {
     else this.#scan(text, list);
   }
 
-  /** Stages records, decoding a chunk at a time, until a record matches no known shape. Returns the remaining bytes. */
+  /**
+   * Writes records to the output until one matches none of `this.shapes`, and returns the unread bytes. Decodes a chunk
+   * at a time, to avoid one large string.
+   */
   #stageKnownRecords(records: Buffer): Buffer {
     for (let rest = records; ; ) {
       const raw = rawResponse(rest.subarray(0, textWindowBytes));
@@ -95,7 +98,7 @@ export class RecordReader {
     }
   }
 
-  /** Stages the record at `start` and returns its end offset, or -1 if it matches no known shape. */
+  /** Writes the record at `start` to the output. Returns its end offset, or -1 if none of `this.shapes` matches. */
   #stageByShape(raw: RawResponse, start: number): number {
     for (const shape of this.shapes) {
       const end = shape.stage(raw, start, this.#output.rows, this.#response, this.#position);
@@ -114,7 +117,7 @@ export class RecordReader {
     for (let start = skipComma(latin1, first); latin1[start] !== ']'; ) {
       let end = this.#stageByShape(raw, start);
       if (end < 0 && ++misses > toleratedMisses + this.#position / 2) {
-        // Over half of the records so far matched no shape. Scanning the rest in one call is faster than trying each.
+        // Most records so far matched none of the learned regexes, so stop trying them and scan the rest in one call.
         this.#scan(`[${buffer.toString('utf8', start)}`, 0);
         return;
       }
@@ -137,8 +140,8 @@ export class RecordReader {
   }
 
   /**
-   * Validates and stages the records of the JSON array at offset `list`. Returns true if a shape may be learned from
-   * the last record: the scanner read it without the full parser, and it became a row with no fault.
+   * Validates the records of the JSON array at offset `list`, and writes them to the output.
+   * @returns whether the last record can be passed to `#learnShape`: it was a valid row and needed no full JSON parse
    */
   #scan(text: string, list: number): boolean {
     let isCleanRow = false;

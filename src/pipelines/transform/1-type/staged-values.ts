@@ -36,7 +36,7 @@ export class StagedValues {
     this.#isSorted = keyColumn >= 0;
   }
 
-  /** The first and last key, if each row's key is known to be greater than that of the row before it. */
+  /** Returns the first and last key if the rows are known to be in strictly ascending key order. */
   ascendingKeys(): KeyRange | undefined {
     return this.#isSorted ? { first: this.#firstKey, last: this.#lastKey } : undefined;
   }

@@ -27,7 +27,7 @@ export type Typed = Tables<'captures' | 'typed' | 'faults'> & {
   /** For each declared column, the number of records that lack its field. */
   readonly fieldAbsences: ReadonlyMap<string, number>;
   readonly hasNewFields: boolean;
-  /** True if the order of the keys proves that none occurs twice. */
+  /** True if the keys arrived in strictly ascending order, which proves that there are no duplicates. */
   readonly hasDistinctKeys: boolean;
   /** Messages about declared fields that no record has, and about new fields. */
   readonly notices: readonly string[];
@@ -105,7 +105,7 @@ export const typeRecords = async (
   };
 };
 
-/** Whether every record became a row, with a greater key than all rows before it. */
+/** Whether the keys are strictly ascending across all batches, and no record was a deletion or was rejected. */
 const keysAscend = (summaries: readonly BatchSummary[]): boolean =>
   summaries.every(
     ({ counts, ascendingKeys }, at) =>
@@ -115,8 +115,8 @@ const keysAscend = (summaries: readonly BatchSummary[]): boolean =>
   );
 
 /**
- * Converts the batches in order, reusing the results of `typeShared` (`shared`) unless their column names conflict.
- * DuckDB writes each batch while the next one is validated.
+ * Converts the batches to Parquet in order. DuckDB writes each batch while the next one is validated.
+ * @param shared batches already converted in parallel; reused unless their new column names clash with earlier ones
  */
 const typeInOrder = async (
   deps: TypingDeps,

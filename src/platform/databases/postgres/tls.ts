@@ -8,7 +8,7 @@ type Tls = pg.ClientConfig['ssl'];
 
 const unverified = { rejectUnauthorized: false };
 
-/** The driver verifies the server in all of these modes. `psql` does so only in the last two. */
+/** The `sslmode` values for which `pg` verifies the server's certificate. `psql` does so only for the last two. */
 const verifyingModes = ['prefer', 'require', 'verify-ca', 'verify-full'];
 
 /** Returns the TLS settings to try first, and whether to retry without TLS if that attempt fails. */
@@ -88,7 +88,7 @@ export const connectWithTls = async <Client>(
 
     return connect({ ...options, ssl: false }).catch((second: unknown) => {
       if (noTls.test(messageOf(first))) throw second;
-      // If the server takes only TLS, the first error has the real cause, such as a wrong password.
+      // If the server requires TLS, report the TLS attempt's error, which has the real cause, such as a wrong password.
       throw needsTls.test(messageOf(second)) ? withRemedy(first) : second;
     });
   }
