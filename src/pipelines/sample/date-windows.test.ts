@@ -7,6 +7,7 @@ it.each([
   ['startdate=2026-01-05&enddate=2026-01-09&api-version=2024-01-01', '2026-01-05', '{from:date} {to:date}'],
   ['from=01/05/2026&to=01/29/2026', '2026-01-05', '{from:MM/dd/yyyy} {to:MM/dd/yyyy}'],
   ['updated_after=2026-01-05T00:00:00Z', '2026-01-05', '{from:iso}'],
+  ['since=2026-01-05T00:00:00Z', '2026-01-05', '{from:iso}'],
   ['min_id=1704110400&max_id=1704196800', undefined, ''],
 ])('?%s gives windows from %s', (search, from, placeholders) => {
   const { query, cadence, fixed } = dateWindows(`/list?${search}`);
@@ -17,6 +18,7 @@ it.each([
 it.each([
   ['/list?from=01/05/2026&to=02/05/2026', ['from', 'to']],
   ['/list?created_after=2026-01-05&due_before=2026-02-01', ['created_after', 'due_before']],
+  ['/list?created_since=2026-01-05', ['created_since']],
   ['/list?$filter=day gt 2026-01-05', ['$filter']],
   ['/rates/2026-01-05', ['the path']],
 ])('the dates of %s are reported as fixed', (path, fixed) => {

@@ -20,7 +20,7 @@ type DateParameter = WrittenDate & { readonly name: string; readonly words: read
 const startWords = /^(from|start|begin|since|after|min|gte?|ge|oldest|inicial|inicio|ini|desde|de)$/;
 const endWords = /^(to|end|until|before|max|lte?|le|latest|final|fim|ate)$/;
 const inclusiveWords = /^(lte|le|final|fim|ate)$/;
-const changeWords = /^(since|updated?|modified|changed|atualiza\w+|altera\w+)$/;
+const changeWords = /^(updated?|modified|changed|atualiza\w+|altera\w+)$/;
 
 const wordsOf = (name: string): string[] =>
   snakeCase(name.replace(/\W/g, '_'))
@@ -80,7 +80,8 @@ const windowsOf = (dates: readonly DateParameter[]): Omit<DateWindows, 'fixed'> 
   const cadence = { every: 'day', from: start.day, lookback: 3 } as const;
   // With no end date, advance the start date only if it filters by update time, like `updated_since`. Advancing a
   // filter like `created_since` would miss later changes to older records.
-  if (!end) return hasWord(start.words, changeWords) ? { query, cadence } : undefined;
+  const isByUpdateTime = start.name === 'since' || hasWord(start.words, changeWords);
+  if (!end) return isByUpdateTime ? { query, cadence } : undefined;
   if (subjectOf(start) !== subjectOf(end)) return undefined;
 
   // If the end date may be exclusive, request up to the next day. Reading a day twice is harmless.
