@@ -31,6 +31,7 @@ const crashGroups: Group[] = [
   { name: 'recovery', files: ['{src,test}/recovery/**'] },
   { name: 'mandates', files: ['{src,test}/mandates/**'] },
   { name: 'quorum', files: ['src/{quorum,orders,signed-pdf}/**'] },
+  { name: 'pipeline-runs', files: ['src/pipelines/pipelines.crash.*'] },
   { name: 'pipelines', files: ['src/pipelines/**'] },
   { name: 'lake', files: ['src/{lake,load,consolidate}/**'] },
   { name: 'migrate', files: ['src/migrate/**'] },
