@@ -95,14 +95,15 @@ const unlabelledRows = (table: string, { values }: FileGroup): ExpectedError =>
     1,
   );
 
+/** Returns the table's earlier deletions that touched none of the rows being replaced, such as another day's. */
 const unrelatedDeletions = async (
   { deps, session }: Work,
   table: Table,
   groups: readonly FileGroup[],
   condition: RowCondition,
 ): Promise<string[]> => {
-  // If a loaded file's values were not recorded, `condition` may miss that file's rows. Any earlier deletion could then
-  // have removed rows of these groups, so none is reported as unrelated.
+  // `condition` selects rows by their `--replace-by` values, such as the day. If an earlier load did not record a
+  // file's day, the condition may miss that file's rows, so no deletion can be ruled out.
   const isExact = groups.every(({ values, loaded }) =>
     loaded.every((file) => Object.keys(values).every((name) => file.values?.[name] !== undefined)),
   );

@@ -1,5 +1,5 @@
-// Prevents a load from silently restoring rows that were corrected. A file is *outdated* if a load has replaced its
-// content or is about to, such as an original left beside its correction, or a copy named `mov_28 (1).csv`.
+// Prevents a load from silently restoring rows that were corrected. A file is *outdated* if its content is a version
+// that a correction supersedes. For example, after `mov_28.csv` is corrected, a leftover copy of the original is outdated.
 
 import { basename } from 'node:path';
 import { ExpectedError } from '../../platform/cli/errors.ts';

@@ -104,8 +104,9 @@ export const completedPeople = <T extends PersonContact>(
 ): Promise<PartnerResult<T[]>> => completed(asked, askRest, { isOpen: needsPartner, merge: mergedContact });
 
 /**
- * Like `completedPeople`, but also fetches the record of a spouse who granted a power of attorney. If any of the people
- * is a grantor, there is no fallback to stored data when the partner system is down.
+ * Completes stored civil records from the partner system. It also asks about everybody in `asked.stored` who has granted
+ * a power of attorney, such as a guarantor's spouse, because the grantor's death would end that power. For the same
+ * reason, a request with a grantor fails if the partner system is down, instead of using the stored records alone.
  */
 export const completedCivilRecords = (
   asked: Asked<CivilRecord>,

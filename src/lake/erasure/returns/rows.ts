@@ -16,9 +16,11 @@ import { cellsOf, peopleInRow, rowSql, type Watched, watchedIn } from './row-ide
 import { countVerdicts, holdsAgainstBlocks, judgeRecord, type WhyKept } from './verdicts.ts';
 
 /**
- * Whether a row that an erasure deleted may be stored anonymised if it arrives again, because the table's setting has
- * since changed to `erase: anonymise`. This applies only to people identified by a code (`via`) or by a JSON document's
- * `parties`. A row matched by a plain CPF column is dropped, for compatibility with release 0.7.0.
+ * Whether the table can keep an erased person's incoming row in anonymised form, instead of dropping it. Each column
+ * that identifies the person must declare `erase: anonymise`, and their other columns must accept an empty value.
+ *
+ * Only customer codes and JSON documents qualify (`needsExactCopy`). A row found by a plain CPF column is dropped, as
+ * in release 0.7.0.
  */
 const isRedeclared = ({ columns }: RecordShape, subjects: readonly Subject[]): boolean => {
   const fixed = columns.filter(({ required, type }) => required && type !== 'string');

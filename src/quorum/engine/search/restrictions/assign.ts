@@ -84,7 +84,8 @@ const seatsToTry = (assigning: Assigning, slots: readonly Slot[], taken: TakenSe
 };
 
 /**
- * Returns on whose behalf a person signs when they count for the signer requirement `slot`.
+ * Returns the `Capacity` of a signature that counts for the requirement `slot`. If the requirement lets one person sign
+ * twice (`sharesSigners`), it adds an entry that distinguishes "in her own name" from "for her holding company".
  * @param company the company that the person represents in that requirement; omitted if they count in their own name
  */
 const capacityIn = (slot: Slot, company?: string): Capacity => {

@@ -17,7 +17,7 @@ import type { Capacity } from './taken-seats.ts';
 /** A person or company who can fill a slot, through one membership. */
 export type Seat = {
   readonly person: string;
-  /** The person, then those whose grant they use. Two seats of one assignment have none of these in common. */
+  /** The person, then those whose grant they use. `isTaken` uses them to keep anybody from counting twice. */
   readonly occupies: readonly string[];
   /** The powers of attorney, or the company, whose restrictions the signers must meet for this seat to count. */
   readonly owners: readonly string[];
