@@ -77,7 +77,7 @@ it('a drill passes, and its result reaches the list, the audit trail, status, do
   expect(
     await server.query("SELECT entry::text FROM trilha_auditoria entry WHERE acao = 'recovery.drill'"),
   ).toEqual([expect.stringContaining('renata')]);
-  expect(api.log.find((line) => line.includes('only after their WAL'))).toMatch(/^{"level":"info"/);
+  expect(api.log.find((line) => line.includes('only after their WAL'))).toMatch(/^lastro: orders/);
   expect((await jsonOf('status')).backups).toMatchObject({ problem: null, lastDrill: result });
   expect(await doctor({ DRILL_SCHEDULE: 'weekly' })).toMatchObject({
     'backup store': { status: 'ok', found: expect.stringContaining('restorable from') },
