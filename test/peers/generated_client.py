@@ -5,13 +5,15 @@ import os
 import sys
 import time
 from datetime import datetime, timezone
+from urllib.parse import urljoin
 
 sys.path.insert(0, os.getcwd())
 
 import httpx
 from lastro_client import AuthenticatedClient
+from lastro_client.api.desk import get_decision_document
 from lastro_client.api.messages import list_messages
-from lastro_client.api.orders import create_order, get_order, get_decision_document, report_signatures
+from lastro_client.api.orders import create_order, get_order, report_signatures
 from lastro_client.api.reports import download_report
 from lastro_client.models import NewOrder, SignatureReport
 
@@ -37,7 +39,7 @@ report_id = files.get_httpx_client().post("/v1/reports", json=wanted).json()["re
 while not files.get_httpx_client().get(f"/v1/reports/{report_id}").json()["finishedAt"]:
     time.sleep(0.2)
 link = download_report.sync(report_id, client=files.with_headers({"Accept": "application/json"}))
-assert key.encode() in httpx.get(link.url).content
+assert key.encode() in httpx.get(urljoin(given["filesUrl"], link.url)).content
 
 print(json.dumps({
     "status": order.status,
