@@ -15,7 +15,7 @@ export const exampleDefinition = (
   area: string,
 ): string => `import { defineModel } from 'lastro';
 
-// docs/data/models.md describes every field. Replace the two queries, which generate rows, with queries over your tables.
+// docs/reference/models.md describes every field. Replace the two queries, which generate rows, with queries over your tables.
 export default defineModel({
   name: '${name}',
   about: 'Modelo de exemplo, com propostas geradas',
@@ -67,7 +67,7 @@ export const proposedDefinition = (
   );
   return `import { defineModel } from 'lastro';
 
-// Proposed from the table's columns; docs/data/models.md describes every field. Before production use:
+// Proposed from the table's columns; docs/reference/models.md describes every field. Before production use:
 // - remove variables that were not known on the day of the application;
 // - mark protected attributes with \`protected: true\` (they are compared, never trained on);
 // - write each \`reason\` for customers, and name its real \`source\`.

@@ -18,7 +18,7 @@ export type EvidenceHash = { source: string; hash: string };
 /** One of the decisions that an order with further acts rests on. */
 type CertifiedAct = { party: string; power: string } & Pick<QuorumOutput, 'verdict' | 'inputHash'>;
 
-/** What a certificate states. `docs/desk/quorum-certificate.md` explains each member. */
+/** What a certificate states. `docs/reference/certificates.md` explains each member. */
 export type Certificate = {
   /** 2 if it has `acts`, so that a verifier that would ignore them refuses it. */
   certificateVersion: 1 | 2;
