@@ -1,6 +1,7 @@
 import { mintToken } from '../../../sandbox/token.ts';
 import { register } from '../../../src/mandates/cli.ts';
 import type { OrderView } from '../../../src/orders/view/view.ts';
+import { openPool } from '../../../src/platform/postgres/pool.ts';
 import { type CommandRun, runCommand } from './command-line.ts';
 import { type Desk, isDecided, isWaiting, openDesk } from './desk.ts';
 
@@ -35,8 +36,14 @@ export const openMandatesDesk = async (
 ): Promise<MandatesDesk> => {
   const settings = Object.entries({ PARTNERS_URL: '', ...env }).filter(([, value]) => value !== undefined);
   const desk = await openDesk({ env: Object.fromEntries(settings) as Record<string, string> });
-  const mandates: MandatesDesk['mandates'] = (args, stdin = '') =>
-    runCommand(register, ['mandates', ...args], { pool: desk.db, env: { LASTRO_HOME: desk.home }, stdin });
+  const mandates: MandatesDesk['mandates'] = async (args, stdin = '') => {
+    // Each command has its own pool, as a real one does, and the smallest that the settings allow. On a shared pool,
+    // concurrent commands would each hold one connection and wait for a second.
+    const pool = openPool({ url: desk.databaseUrl, max: 2 });
+    const options = { pool, env: { LASTRO_HOME: desk.home }, stdin };
+
+    return runCommand(register, ['mandates', ...args], options).finally(() => pool.end());
+  };
   const apply: MandatesDesk['apply'] = (file, ...flags) =>
     mandates(['apply', '-', ...flags], typeof file === 'string' ? file : JSON.stringify(file, null, 1));
   const tokens = new Map<string, Promise<string>>();
