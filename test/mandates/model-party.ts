@@ -176,11 +176,12 @@ const statusOf = (scope: Scope, grant: Term, rule?: Rule): number => {
   if (lacksRule(scope.record, grant, act)) return blocked;
   const bars = barsOf(scope.record, grant, act);
   if (bars.includes(false)) return blocked;
+  if (scope.deceased.includes(grant.who)) return blocked;
   if (lacksAccess && act.channel === 'bankline') return blocked;
   const isUncertain = chain.some(
     (one) => one.reservations || (one.afterTerm === 'unconfirmed' && !covers(one)),
   );
-  return isUncertain || bars.includes(undefined) || scope.deceased.includes(grant.who) ? uncertain : eligible;
+  return isUncertain || bars.includes(undefined) ? uncertain : eligible;
 };
 
 /** Evaluates the given rules of a record for the act. */

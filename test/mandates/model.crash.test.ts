@@ -5,7 +5,7 @@ import { rareFeatures } from './coverage.ts';
 import { storyOf } from './generate.ts';
 import { disagreements, seedsFrom } from './trial.ts';
 
-// A batch takes about a minute on an idle machine.
+// A batch takes about two minutes on an idle machine.
 const firstSeeds = [171, ...Array.from({ length: 10 }, (_, n) => 1_000 + n * 100)];
 
 test.each(shardOf(firstSeeds))(

@@ -7,7 +7,7 @@ import { chosenSeeds, disagreements } from './trial.ts';
 
 // Seeds of a few scenarios that together exercise every mandate feature. model.crash.test.ts runs over a
 // thousand. If a change to the generator leaves a feature uncovered here, add a seed that covers it.
-const seeds = [172, 174, 171, 194, 205, 220, 237, 243, 249];
+const seeds = [172, 174, 171, 194, 205, 220, 237, 243, 249, 1046];
 
 test("the desk's order outcomes match a reference implementation in random histories of mandate changes and orders", async () => {
   const desk = await openModelDesk();

@@ -29,7 +29,7 @@ const crashGroups: Group[] = [
   { name: 'orders', files: ['test/crash/{orders,lost-machines,reports}.crash.*'], isSerial: true },
   { name: 'regions', files: ['test/crash/{regions,disasters}*', 'src/alerts/**'], isSerial: true },
   { name: 'recovery', files: ['{src,test}/recovery/**'] },
-  { name: 'mandate-model', files: ['test/mandates/model.crash.*'], shards: 2 },
+  { name: 'mandate-model', files: ['test/mandates/model.crash.*'], shards: 3 },
   { name: 'mandates', files: ['{src,test}/mandates/**'] },
   { name: 'quorum', files: ['src/{quorum,orders,signed-pdf}/**'] },
   { name: 'pipeline-runs', files: ['src/pipelines/pipelines.crash.*'] },
