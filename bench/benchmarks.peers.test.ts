@@ -55,22 +55,27 @@ it.for(shardOf(tinyRuns))('bench/%s runs', async ([script, args], { skip }) => {
   await expectToRun(script, args.split(' ').filter(Boolean));
 });
 
-it('bench/load/load-upgrade.ts runs', () => expectToRun('load/load-upgrade.ts', [installRelease('0.4.0')]));
+/** The benchmarks that need more than arguments, by their test's title. */
+const preparedRuns: Record<string, () => Promise<void>> = {
+  'bench/load/load-upgrade.ts runs': () => expectToRun('load/load-upgrade.ts', [installRelease('0.4.0')]),
 
-it('bench/orders/order-plans.ts runs on the database that the order benchmark leaves', async () => {
-  await using home = await mkdtempDisposable(join(tmpdir(), 'lastro-bench-'));
-  const tiny = '--signed 0 --orders 50 --alone 1 --rate 10 --memory 0 --stored 2000'.split(' ');
+  'bench/orders/order-plans.ts runs on the database that the order benchmark leaves': async () => {
+    await using home = await mkdtempDisposable(join(tmpdir(), 'lastro-bench-'));
+    const tiny = '--signed 0 --orders 50 --alone 1 --rate 10 --memory 0 --stored 2000'.split(' ');
 
-  await expectToRun('orders/orders.ts', [...tiny, '--home', home.path]);
-  await expectToRun('orders/order-plans.ts', ['--home', home.path]);
-});
+    await expectToRun('orders/orders.ts', [...tiny, '--home', home.path]);
+    await expectToRun('orders/order-plans.ts', ['--home', home.path]);
+  },
 
-it('bench/idle.ts runs beside `lastro up`', async () => {
-  await using home = await mkdtempDisposable(join(tmpdir(), 'lastro-bench-'));
-  const up = await npmStart(home.path);
-  try {
-    await expectToRun('idle.ts', ['0.05'], { LASTRO_HOME: home.path });
-  } finally {
-    await up.kill('SIGTERM');
-  }
-});
+  'bench/idle.ts runs beside `lastro up`': async () => {
+    await using home = await mkdtempDisposable(join(tmpdir(), 'lastro-bench-'));
+    const up = await npmStart(home.path);
+    try {
+      await expectToRun('idle.ts', ['0.05'], { LASTRO_HOME: home.path });
+    } finally {
+      await up.kill('SIGTERM');
+    }
+  },
+};
+
+for (const [title, run] of shardOf(Object.entries(preparedRuns))) it(title, run);

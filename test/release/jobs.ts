@@ -25,7 +25,7 @@ type Group = {
 
 const crashGroups: Group[] = [
   { name: 'archive', files: ['src/archive/archive.crash.*'], shards: 2 },
-  { name: 'restores', files: ['test/recovery/restores.crash.*'], shards: 2 },
+  { name: 'restores', files: ['test/recovery/restores.crash.*'], shards: 3 },
   { name: 'orders', files: ['test/crash/{orders,lost-machines,reports}.crash.*'], isSerial: true },
   { name: 'regions', files: ['test/crash/{regions,disasters}*', 'src/alerts/**'], isSerial: true },
   { name: 'recovery', files: ['{src,test}/recovery/**'] },
@@ -49,8 +49,12 @@ const peerGroups: Group[] = [
   },
   { name: 'deploy', files: ['test/deploy/**', 'test/recovery/own-backups.*'], isSerial: true },
   { name: 'failover', files: ['test/recovery/**'], isSerial: true },
-  { name: 'benchmarks', files: ['bench/**'], shards: 2 },
-  { name: 'cluster', files: ['src/lake/cluster/**'], isSerial: true },
+  { name: 'benchmarks', files: ['bench/**'], shards: 4 },
+  {
+    name: 'cluster',
+    files: ['src/lake/cluster/**'],
+    apart: { name: 'athena', title: 'a stand-in of Athena' },
+  },
   {
     name: 'engines',
     files: ['**/{*trino*,engines,views,quality,gold,spark,partitions,replace-by}.peers.*'],
