@@ -162,6 +162,24 @@ tests:
         exp_alerts:
           - exp_labels: { type: application, severity: critical }
             exp_annotations: { summary: '4,762% das requisições falham', runbook: docs/runbooks/requests-fail.md }
+  - name: two slow requests during restarts page nobody, but lasting slowness does
+    interval: 15s
+    input_series:
+      - series: 'lastro_http_request_duration_seconds_bucket{service="api",route="/v1/orders",le="1"}'
+        values: '100+2x101'
+      - series: 'lastro_http_request_duration_seconds_bucket{service="api",route="/v1/orders",le="2.5"}'
+        values: '100+2x20 143+2x3 152+2x35 226+4x40'
+      - series: 'lastro_http_request_duration_seconds_bucket{service="api",route="/v1/orders",le="+Inf"}'
+        values: '100+2x20 143+2x3 152+2x35 226+4x40'
+    alert_rule_test:
+      - { eval_time: 10m30s, alertname: RequestsSlow, exp_alerts: [] }
+      - eval_time: 21m
+        alertname: RequestsSlow
+        exp_alerts:
+          - exp_labels: { type: application, severity: warning, action: scale, service: api }
+            exp_annotations:
+              summary: Uma em cem requisições de ordens leva 2,47s ou mais
+              runbook: docs/runbooks/requests-slow.md
   - name: the last worker stops
     interval: 15s
     input_series:
