@@ -180,6 +180,23 @@ tests:
             exp_annotations:
               summary: Uma em cem requisições de ordens leva 2,47s ou mais
               runbook: docs/runbooks/requests-slow.md
+  - name: a burst of slow requests every four minutes pages, and the alert stays between bursts
+    interval: 15s
+    input_series:
+      - series: 'lastro_http_request_duration_seconds_bucket{service="api",route="/v1/orders",le="1"}'
+        values: '100+2x79'
+      - series: 'lastro_http_request_duration_seconds_bucket{service="api",route="/v1/orders",le="2.5"}'
+        values: '100+2x15 142+2x15 184+2x15 226+2x15 268+2x15'
+      - series: 'lastro_http_request_duration_seconds_bucket{service="api",route="/v1/orders",le="+Inf"}'
+        values: '100+2x15 142+2x15 184+2x15 226+2x15 268+2x15'
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: RequestsSlow
+        exp_alerts:
+          - exp_labels: { type: application, severity: warning, action: scale, service: api }
+            exp_annotations:
+              summary: Uma em cem requisições de ordens leva 2,425s ou mais
+              runbook: docs/runbooks/requests-slow.md
   - name: the last worker stops
     interval: 15s
     input_series:

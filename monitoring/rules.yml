@@ -170,14 +170,17 @@ groups:
         annotations:
           summary: '{{ $value | humanizePercentage | reReplaceAll "[.]" "," }} das requisições falham'
           runbook: docs/runbooks/requests-fail.md
-      # On a quiet desk, one slow request sets the p99 for five minutes. Fast recent requests therefore clear the
-      # condition, or restarting two services in turn would page five minutes later.
+      # On a quiet desk, one slow request sets the p99 for five minutes, so restarting two services in turn would
+      # page. Two fast minutes therefore clear the condition, except when the previous five-minute window was slow too.
       - alert: RequestsSlow
         expr: |
           histogram_quantile(0.99, sum by (service, le) (
             rate(lastro_http_request_duration_seconds_bucket{route=~"/v1/orders.*"}[5m]))) > 1
-          unless histogram_quantile(0.99, sum by (service, le) (
-            rate(lastro_http_request_duration_seconds_bucket{route=~"/v1/orders.*"}[2m]))) <= 1
+          unless (
+            histogram_quantile(0.99, sum by (service, le) (
+              rate(lastro_http_request_duration_seconds_bucket{route=~"/v1/orders.*"}[2m]))) <= 1
+            unless histogram_quantile(0.99, sum by (service, le) (
+              rate(lastro_http_request_duration_seconds_bucket{route=~"/v1/orders.*"}[5m] offset 5m))) > 1)
         for: 5m
         labels: { type: application, severity: warning, action: scale }
         annotations:

@@ -168,8 +168,11 @@ groups:
         expr: |
           histogram_quantile(0.99, sum by (service, le) (
             rate(lastro_http_request_duration_seconds_bucket{route=~"/v1/orders.*"}[5m]))) > 1
-          unless histogram_quantile(0.99, sum by (service, le) (
-            rate(lastro_http_request_duration_seconds_bucket{route=~"/v1/orders.*"}[2m]))) <= 1
+          unless (
+            histogram_quantile(0.99, sum by (service, le) (
+              rate(lastro_http_request_duration_seconds_bucket{route=~"/v1/orders.*"}[2m]))) <= 1
+            unless histogram_quantile(0.99, sum by (service, le) (
+              rate(lastro_http_request_duration_seconds_bucket{route=~"/v1/orders.*"}[5m] offset 5m))) > 1)
         for: 5m
         labels: { type: application, severity: warning, action: scale }
         annotations:
