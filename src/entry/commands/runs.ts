@@ -15,6 +15,9 @@ import {
 import { runRetries } from '../queues.ts';
 import { withJobs } from './operations.ts';
 
+// A deletion cannot be retried, so `runRetries` does not list it.
+const kinds: readonly string[] = [...Object.keys(runRetries), 'delete'];
+
 const states: readonly RunState[] = ['running', 'done', 'failed', 'cancelled', 'rolled_back'];
 
 type ListOptions = { kind?: string; subject?: string; state?: RunState; limit: number; json?: boolean };
@@ -27,7 +30,7 @@ export const register: RegisterCommands = (program, context) => {
   const runs = program
     .command('runs')
     .description('list runs of every kind, newest first')
-    .option('--kind <kind>', `filter by kind: ${Object.keys(runRetries).join(', ')}`)
+    .option('--kind <kind>', `filter by kind: ${kinds.join(', ')}`)
     .option('--subject <name>', 'filter by table or pipeline')
     .option('--state <state>', `filter by state: ${states.join(', ')}`)
     .option('--limit <n>', 'max number of runs to list', integerOption(), 30)
