@@ -8,9 +8,7 @@ import {
   stateWithoutCrashes,
   type World,
 } from '../../test/crash/pipeline-crash.ts';
-import { replaysAgree } from '../../test/crash/pipeline-replay.ts';
-import { truncatesAgree } from '../../test/crash/pipeline-truncates.ts';
-import { shardOfSeeds } from '../../test/services/runner/shard.ts';
+import { shardOf, shardOfSeeds } from '../../test/services/runner/shard.ts';
 
 const seeds = shardOfSeeds(200);
 
@@ -25,7 +23,7 @@ describe('pipeline crash recovery', () => {
     expect(await stateAfterCrashes(seed)).toEqual(calm);
   });
 
-  it.each(failpoints)(
+  it.each(shardOf(failpoints))(
     'a pipeline killed with SIGKILL at the step %s recovers to the same state as an uninterrupted run',
     async (point) => {
       const { world, killed } = await stateAfterKill(point, 1);
@@ -34,7 +32,7 @@ describe('pipeline crash recovery', () => {
     },
   );
 
-  it.each(planFailpoints)(
+  it.each(shardOf(planFailpoints))(
     'leaves nothing behind except a scratch branch when pipeline plan is killed with SIGKILL at %s',
     async (point) => {
       const { world, killed, left } = await killedPlan(point);
@@ -44,13 +42,3 @@ describe('pipeline crash recovery', () => {
     },
   );
 });
-
-describe('input order independence', () => {
-  it('produces the same silver and gold from ordered, repeated, shuffled and overlapping windows', () =>
-    replaysAgree({ full: false, numRuns: 40 }));
-  it('produces the same silver and gold from ordered, repeated and shuffled full snapshots with deletions', () =>
-    replaysAgree({ full: true, numRuns: 40 }));
-});
-
-it("a truncate record in a source's change log deletes all earlier rows from silver", () =>
-  truncatesAgree(40));

@@ -3,7 +3,7 @@ import { describe, it } from 'vitest';
 import { replaysAgree } from '../../test/crash/pipeline-replay.ts';
 
 describe('input order independence', () => {
-  // pipelines.crash.test.ts runs these two property tests with 40 cases each.
+  // input-order.crash.test.ts runs these two property tests with 40 cases each.
   it(
     'produces the same silver and gold from ordered, repeated, shuffled and overlapping windows',
     () => replaysAgree({ full: false, numRuns: 1, maxReadings: 2 }),

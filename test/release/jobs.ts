@@ -24,7 +24,7 @@ type Group = {
 };
 
 const crashGroups: Group[] = [
-  { name: 'archive', files: ['src/archive/archive.crash.*'], shards: 2 },
+  { name: 'archive', files: ['src/archive/archive.crash.*'], shards: 3 },
   { name: 'restores', files: ['test/recovery/restores.crash.*'], shards: 3 },
   { name: 'orders', files: ['test/crash/{orders,lost-machines,reports}.crash.*'], isSerial: true },
   { name: 'regions', files: ['test/crash/{regions,disasters}*', 'src/alerts/**'], isSerial: true },
@@ -32,7 +32,8 @@ const crashGroups: Group[] = [
   { name: 'mandate-model', files: ['test/mandates/model.crash.*'], shards: 3 },
   { name: 'mandates', files: ['{src,test}/mandates/**'] },
   { name: 'quorum', files: ['src/{quorum,orders,signed-pdf}/**'] },
-  { name: 'pipeline-runs', files: ['src/pipelines/pipelines.crash.*'] },
+  { name: 'pipeline-runs', files: ['src/pipelines/pipelines.crash.*'], shards: 2 },
+  { name: 'pipeline-input', files: ['src/pipelines/input-order.crash.*'] },
   { name: 'pipelines', files: ['src/pipelines/**'] },
   { name: 'lake', files: ['src/{lake,load,consolidate}/**'] },
   { name: 'migrate', files: ['src/migrate/**'] },

@@ -4,7 +4,7 @@ import { newTruncated, truncatesAgree } from '../../../test/crash/pipeline-trunc
 import { definePipeline } from '../definition/define.ts';
 
 describe('truncate records', () => {
-  // Tests one randomly generated change log; pipelines.crash.test.ts tests 40.
+  // Tests one randomly generated change log; input-order.crash.test.ts tests 40.
   it('moves all earlier rows to the history on a truncate, in both a merge and a rebuild', () =>
     truncatesAgree(1));
 
