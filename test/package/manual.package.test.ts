@@ -1,10 +1,10 @@
-import { expect, it } from 'vitest';
+import { it } from 'vitest';
 import { processesNaming } from '../services/servers/lastro-process.ts';
 import { examplesOf } from './examples.ts';
 import { guides, tutorial } from './guides.ts';
 import { expectToRun, expectToRunBesideUp, project } from './project.ts';
 
-it('the tutorial runs as typed', async () => {
+it.concurrent('the tutorial runs as typed', async ({ expect }) => {
   const place = await project('tutorial');
   await expectToRun(place, await examplesOf(tutorial));
   await expect.poll(() => processesNaming(place.folder), { timeout: 60_000 }).toEqual([]);
