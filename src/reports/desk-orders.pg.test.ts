@@ -42,6 +42,7 @@ beforeAll(async () => {
 
   signed = await place('signed');
   await notified(desk, signed, 'signature_requested', 3);
+  await desk.tick();
   await sign(signed, ['ana', 'carla']);
   await sign(await place('open'), ['ana']);
   await place('refused', { signers: [cpf('bruno')] });

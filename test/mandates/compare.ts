@@ -2,7 +2,6 @@
  * Runs generated scenarios (stories) on a real order desk, and compares the orders with the reference model
  * after each step.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { openChangingDesk } from '../services/builders/changing-desk.ts';
 import { eventually, isDecided, isWaiting } from '../services/builders/desk.ts';
 import {
@@ -125,10 +124,9 @@ const playerOf = (desk: ModelDesk, names: Names) => {
       const signatures = step.who.map((who) => ({ document: names.documentOf(who), signedAt }));
       await post(`/${keys.get(step.order)}/signatures`, { signatures });
     }
-    // Timestamps have millisecond resolution, so pause to keep them in the order of the steps.
-    await sleep(2);
-    if (!instants.has(step.id)) instants.set(step.id, new Date().toISOString());
-    await sleep(2);
+
+    const end = await desk.instant();
+    if (!instants.has(step.id)) instants.set(step.id, end.toISOString());
   };
   return { store, take, read: (id: number) => desk.order(keys.get(id) ?? '', { as }) };
 };

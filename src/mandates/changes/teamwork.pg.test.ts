@@ -135,6 +135,7 @@ it('a draft is seen only by its author, and erasing a person replaces only them 
   expect(await get('/mandates/drafts/b', colleague)).toEqual({ content: null });
 
   await save(`revogar-${cpfNumber(77)}`, {});
+  await desk.tick();
   const { work } = await redactMentions(
     desk.db,
     { cpf: cpfNumber(77), aliases: [], at: new Date(), dryRun: false },

@@ -2,7 +2,6 @@ import { hash } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { cpfOfPerson } from '../../../sandbox/natural-persons.ts';
 import {
@@ -62,7 +61,7 @@ const granting = (holders: string, power: string, more: object = {}) => ({
 });
 
 const store = async (...people: object[]): Promise<void> => {
-  await sleep(2);
+  await desk.tick();
   await desk.apply({ people });
   await desk.settle();
 };

@@ -40,6 +40,7 @@ test('a rewording keeps the scores and the overruled objections, and still needs
   const { variables } = JSON.parse(await readFile(join(desk.folder, 'r.request.json'), 'utf8'));
   const apply = () => desk.apply('r', { ...variables, renda: 500, atrasos: 5 });
   const { score } = await apply();
+  await desk.tick();
   expect(await desk.text('monitor', 'r')).toMatch(/too little to measure.*1 decision.*30 are needed/s);
 
   await desk.load('c.r', fileOf(100, 2));

@@ -78,7 +78,7 @@ it('rechecks only the orders signed since an edit changes a power', async () => 
   const company = await newCompany();
   const early = await desk.sign(await desk.orderFor(company.cnpj), 'A');
   const open = await desk.orderFor(company.cnpj);
-  const revokedAt = new Date().toISOString();
+  const revokedAt = (await desk.instant()).toISOString();
   const late = await desk.sign(open, 'A');
   const before = [await checksOf(early), await checksOf(late)];
 

@@ -2,7 +2,6 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import {
   type ChangingDesk,
@@ -57,12 +56,10 @@ afterAll(async () => {
 
 const [P, Q] = [{ P: undefined }, { Q: undefined }];
 
-const place = async (): Promise<OrderView> => {
+const place = (): Promise<OrderView> => {
   const cnpj = cnpjNumber(attorneys.size + 1);
   attorneys.set(cnpj, { ...P, ...Q });
-  const order = await desk.orderFor(cnpj);
-  await sleep(2);
-  return order;
+  return desk.orderFor(cnpj);
 };
 const serve = ({ requester }: OrderView, people: Record<string, string | undefined> | null): void =>
   void attorneys.set(requester.document, people);
@@ -78,7 +75,6 @@ it("an order is decided again after a partner's change event, and a later signat
   serve(order, Q);
   await announce(order);
   expect(combinationsOf(await desk.read(order))).toEqual(['Q']);
-  await sleep(2);
   expect(reasonsOf(await desk.sign(order, 'P'))).toEqual(['no_power']);
 });
 

@@ -310,7 +310,7 @@ describe('open orders after a mandate change', () => {
     };
     await desk.post(await desk.orderFor(cnpj), 'review', review, as);
     const [early, late] = [await desk.orderFor(cnpj), await desk.orderFor(cnpj)];
-    const signedAt = new Date();
+    const signedAt = await desk.instant();
     const { rows } = await desk.db.query('SELECT resposta_id FROM respostas_revisao WHERE parte = $1', [
       cnpj,
     ]);

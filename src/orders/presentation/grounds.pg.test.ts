@@ -1,5 +1,4 @@
 // @module-tag slow
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   type ChangingDesk,
@@ -145,8 +144,7 @@ describe('a revoked legal instrument', () => {
   it("a legal instrument's revocation is shown to the approver, updates open orders, and ends the signing power at the exact time of revocation", async () => {
     const company = await attorney('P');
     const [early, late] = [await desk.orderFor(company.cnpj), await desk.orderFor(company.cnpj)];
-    await sleep(5);
-    const at = new Date();
+    const at = await desk.instant();
     const { body: change } = await propose(revoked(company, at));
     expect(change.openOrders).toMatchObject({ total: 2 });
     expect(change.records).toMatchObject([

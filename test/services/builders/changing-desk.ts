@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { followChanges } from '../../../src/orders/changes/follow.ts';
 import type { OrderView } from '../../../src/orders/view/view.ts';
 import { openDecisions } from '../../../src/quorum/quorum.ts';
@@ -59,14 +58,21 @@ export const openChangingDesk = async (env: Record<string, string | undefined> =
       return rowCount === 0 || undefined;
     });
   const store = async (...records: object[]): Promise<void> => {
-    // Timestamps have millisecond precision, so wait to keep the scenario's steps in timestamp order.
-    await sleep(2);
+    await desk.tick();
     await desk.apply({ companies: records });
     await settle();
+  };
+  /** Returns an instant that is after every earlier step and before every later one, by both clocks. */
+  const instant = async (): Promise<Date> => {
+    await desk.tick();
+    const now = new Date();
+    await desk.tick();
+    return now;
   };
   return {
     ...desk,
     deps,
+    instant,
     post,
     settle,
     store,
@@ -78,11 +84,9 @@ export const openChangingDesk = async (env: Record<string, string | undefined> =
       return record;
     },
     read: ({ orderKey }: OrderView) => desk.order(orderKey, { as }),
-    sign: async (order: OrderView, letters: string, at = new Date()) => {
-      const signatures = [...letters].map((one) => ({
-        document: cpfOfLetter(one),
-        signedAt: at.toISOString(),
-      }));
+    sign: async (order: OrderView, letters: string, at?: Date) => {
+      const signedAt = (at ?? (await instant())).toISOString();
+      const signatures = [...letters].map((one) => ({ document: cpfOfLetter(one), signedAt }));
       return (await post(order, 'signatures', { signatures })).body;
     },
     /** Acts as a reviewer, and answers each of the order's open review questions with `outcome`. */

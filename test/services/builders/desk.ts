@@ -53,6 +53,11 @@ export type Desk = {
   ) => Promise<OrderView>;
   /** Places an order and waits until it is completed or failed. */
   readonly decide: (request: object, options?: CallOptions) => Promise<OrderView>;
+  /**
+   * Waits until any new timestamp is later than all earlier ones. Tests and partner responses use the host's clock, and
+   * the desk uses its estimate of the database's clock, which can differ by tens of milliseconds.
+   */
+  readonly tick: () => Promise<void>;
   readonly startWorker: () => Promise<void>;
   readonly close: () => Promise<void>;
 };
@@ -141,6 +146,12 @@ export const openDesk = async ({
       tokens.set(`${area} ${scope}`, found);
       return found;
     }),
+    tick: async () => {
+      const readClocks = (): number[] => [Date.now(), parts.clock().getTime()];
+      const latest = Math.max(...readClocks());
+
+      while (Math.min(...readClocks()) <= latest) await sleep(1);
+    },
     startWorker: async () => {
       kept.defer(await work());
     },
