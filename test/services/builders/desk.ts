@@ -149,6 +149,8 @@ export const openDesk = async ({
     tick: async () => {
       const readClocks = (): number[] => [Date.now(), parts.clock().getTime()];
       const latest = Math.max(...readClocks());
+      if (latest - Math.min(...readClocks()) > 5_000)
+        throw new Error("expected the host's and the database's clocks to agree within five seconds");
 
       while (Math.min(...readClocks()) <= latest) await sleep(1);
     },
