@@ -1,3 +1,4 @@
+import { dayInBrazil } from '../src/shared/brazil-time.ts';
 import type { Person } from './company.ts';
 import { cpfOf } from './documents.ts';
 import { mailbox } from './names.ts';
@@ -23,9 +24,9 @@ export const usualStatus: CivilStatus = {
   estado_civil: 'solteira',
 };
 
-/** Returns a 1 January birth date, so that the person has this age throughout the current year. */
-const aged = (years: number): { data_nascimento: string } => ({
-  data_nascimento: `${new Date().getUTCFullYear() - years}-01-01`,
+/** Returns a 1 January birth date, so that the person has this age throughout the current year in São Paulo. */
+export const aged = (years: number): { data_nascimento: string } => ({
+  data_nascimento: `${Number(dayInBrazil(new Date()).slice(0, 4)) - years}-01-01`,
 });
 
 // The first key, `somebody`, is the default person in sample orders. CPFs start at 990.000.201, so that they
