@@ -15,8 +15,13 @@ it('the image keeps the entry point, importable files and monitoring folder of r
   };
   const node = (...args: string[]): string =>
     execFileSync(process.execPath, args, { cwd: app, encoding: 'utf8' }).trim();
-  const { modules } = JSON.parse(readFileSync(join(checkout, 'surface/0.4.0/types.json'), 'utf8'));
-  const paths = Object.keys(modules).filter((name) => name.startsWith('src/'));
+  const paths = [
+    'src/models/definition/define.ts',
+    'src/pipelines/declaration.ts',
+    'src/pipelines/define.ts',
+    'src/pipelines/definition/declaration.ts',
+    'src/pipelines/definition/define.ts',
+  ];
   put('package.json', '{ "type": "module" }');
   put('dist/monitoring/rules.yml', 'groups: []');
   put('dist/src/entry/lastro.js', 'console.log(process.argv.slice(2).join(" "))');

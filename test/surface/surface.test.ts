@@ -1,11 +1,7 @@
 import { expect, it } from 'vitest';
 import { isCrashSuite } from '../services/runner/times.ts';
 import { jsonOutput } from './json-output.ts';
-import { checkout, generate, parts, readSurfaceFile, releases } from './surface.ts';
-
-/** Accepted breaking changes from earlier releases, each with its reason. */
-const exceptions = readSurfaceFile('exceptions.json') as { reason: string; breaks: string[] }[];
-const accepted = new Set(exceptions.flatMap(({ breaks }) => breaks));
+import { checkout, findBreaks, generate, parts, readSurfaceFile } from './surface.ts';
 
 // Generating the description of the public interface takes half a minute, and `npm run check` already
 // verifies that `surface/current/` is up to date.
@@ -32,18 +28,6 @@ it('the recorded public interface (json-output.json) describes the output fields
 it.each(parts)(
   'the public interface described in $file keeps everything that earlier releases offered',
   async (part) => {
-    const live = await liveOf(part);
-    const baselines = releases().flatMap((release) => {
-      const released = readSurfaceFile(release, part.file);
-      return released === undefined ? [] : [{ release, released }];
-    });
-    expect(baselines).not.toEqual([]);
-    const breaks = baselines.flatMap(({ release, released }) =>
-      part
-        .breaks(released, live)
-        .filter((line) => !accepted.has(line))
-        .map((line) => `${line} (since ${release})`),
-    );
-    expect(breaks, 'see surface/README.md').toEqual([]);
+    expect(findBreaks(part, await liveOf(part)), 'see surface/README.md').toEqual([]);
   },
 );

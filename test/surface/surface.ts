@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { codes } from './codes.ts';
 import { commands } from './commands.ts';
@@ -26,10 +26,6 @@ export const parts: SurfacePart<unknown>[] = [
   exportedTypes,
 ];
 
-/** Returns the released versions whose public interface is recorded in `surface/`. */
-export const releases = (): string[] =>
-  readdirSync(surfaceFolder).filter((name) => /^\d+\.\d+\.\d+$/.test(name));
-
 /** Generates the JSON text of one file that describes the public interface, from the code at `root`. */
 export const generate = async (part: SurfacePart<unknown>, root: string): Promise<string> =>
   `${JSON.stringify(await part.read(root), null, 1)}\n`;
@@ -38,4 +34,16 @@ export const generate = async (part: SurfacePart<unknown>, root: string): Promis
 export const readSurfaceFile = (...path: string[]): unknown => {
   const file = join(surfaceFolder, ...path);
   return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
+};
+
+/** Lists what `live` has removed or narrowed since the latest release, apart from the accepted exceptions. */
+export const findBreaks = (part: SurfacePart<unknown>, live: unknown): string[] => {
+  const released = readSurfaceFile('released', part.file);
+  if (released === undefined) {
+    throw new Error(`surface/released/${part.file} is missing`);
+  }
+
+  const exceptions = readSurfaceFile('exceptions.json') as { reason: string; breaks: string[] }[];
+  const accepted = new Set(exceptions.flatMap(({ breaks }) => breaks));
+  return part.breaks(released, live).filter((line) => !accepted.has(line));
 };
