@@ -16,6 +16,7 @@ import { addedAfterFourthRelease } from './restrictions/after-0-4.ts';
 import { addedAfterFifthRelease } from './restrictions/after-0-5.ts';
 import { addedAfterSixthRelease } from './restrictions/after-0-6.ts';
 import { addedAfterSeventhRelease } from './restrictions/after-0-7.ts';
+import { addedAfterEighthRelease } from './restrictions/after-0-8.ts';
 import type { Restriction } from './restrictions/restriction.ts';
 
 /** Only release 0.6.0 ignores these: earlier ones respect them. */
@@ -37,6 +38,7 @@ const ignoredBy: Record<RollbackTarget, Restriction[]> = {
   '0.5.0': addedAfterFifthRelease,
   '0.6.0': addedAfterSixthRelease,
   '0.7.0': addedAfterSeventhRelease,
+  '0.8.0': addedAfterEighthRelease,
 };
 
 const maxNamed = 20;

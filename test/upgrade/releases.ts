@@ -14,6 +14,7 @@ export const releases = {
   '0.5.0': 'fa866f8e83bb00bede9d1504d4ec124c3caf365b',
   '0.6.0': '9de05b1bca825ba2b2127367befffd2256386f67',
   '0.7.0': 'a0090e8a60e5b8aec904bdc5bf73dad679d24ad0',
+  '0.8.0': '2ced3fe451379e54c6e30965c8099a608615928d',
 } as const;
 
 export type Version = keyof typeof releases;

@@ -10,6 +10,7 @@ const guards = {
   '0.5.0': { number: 74, name: '0074_rollback_guard_0_5.sql' },
   '0.6.0': { number: 85, name: '0085_rollback_guard_0_6.sql' },
   '0.7.0': { number: 100, name: '0100_rollback_guard_0_7.sql' },
+  '0.8.0': { number: 109, name: '0109_rollback_guard_0_8.sql' },
 };
 
 export type RollbackTarget = keyof typeof guards;

@@ -34,6 +34,7 @@ const releaseEndingAt: Record<number, string> = {
   73: '0.5.0',
   84: '0.6.0',
   99: '0.7.0',
+  108: '0.8.0',
 };
 
 /**
