@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { decodeJwt } from 'jose';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { ExpectedError } from '../src/platform/cli/errors.ts';
+import { ExpectedError } from '../src/platform/errors.ts';
 import { runCommand } from '../test/services/builders/command-line.ts';
 import { sandboxCases } from './cases.ts';
 import { register as registerSandbox } from './cli.ts';

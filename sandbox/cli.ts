@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { type CliContext, type RegisterCommands, write, writeOutput } from '../src/platform/cli/context.ts';
-import { ExpectedError } from '../src/platform/cli/errors.ts';
 import { alwaysJsonOption, jsonOption } from '../src/platform/cli/json-option.ts';
 import { integerOption } from '../src/platform/cli/numbers.ts';
+import { ExpectedError } from '../src/platform/errors.ts';
 import { plainCount } from '../src/shared/wording/counted.ts';
 import { registerArchivedOrders } from './archived-orders-command.ts';
 import type { Calls } from './calls.ts';

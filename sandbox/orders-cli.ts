@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import type { Command } from 'commander';
 import { type CliContext, writeOutput } from '../src/platform/cli/context.ts';
-import { ExpectedError } from '../src/platform/cli/errors.ts';
 import { integerOption } from '../src/platform/cli/numbers.ts';
+import { ExpectedError } from '../src/platform/errors.ts';
 import { messageOf } from '../src/shared/errors.ts';
 import { plainCount } from '../src/shared/wording/counted.ts';
 import { sandboxOrder } from './orders.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createRemoteJWKSet, jwtVerify } from 'jose';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { ExpectedError } from '../src/platform/cli/errors.ts';
+import { ExpectedError } from '../src/platform/errors.ts';
 import { sandboxCases, undeterminedCases } from './cases.ts';
 import { areaScopes, staffScopes } from './clients.ts';
 import { type Sandbox, startSandbox } from './sandbox.ts';

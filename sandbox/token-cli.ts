@@ -1,5 +1,5 @@
 import { type CliContext, type RegisterCommands, write } from '../src/platform/cli/context.ts';
-import { ExpectedError } from '../src/platform/cli/errors.ts';
+import { ExpectedError } from '../src/platform/errors.ts';
 import { sandboxClients } from './clients.ts';
 import { sandboxAddress } from './sandbox-address.ts';
 import { mintToken } from './token.ts';

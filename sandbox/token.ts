@@ -1,4 +1,4 @@
-import { ExpectedError } from '../src/platform/cli/errors.ts';
+import { ExpectedError } from '../src/platform/errors.ts';
 import { clientsOfArea, type SandboxClient, sandboxClients } from './clients.ts';
 import {
   documentsParameter,

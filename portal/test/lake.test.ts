@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { openDuckDbEngine } from '../../src/lake/engines/duckdb.ts';
-import type { QueryError } from '../../src/lake/engines/engine.ts';
+import type { QueryError } from '../../src/lake/query/engine.ts';
 import { violation } from '../../src/shared/wording/violations/violations.ts';
 import { cellText, readersWords } from '../src/pages/lake/cells.ts';
 import { chartOf, guessChart, unitText, withUnit } from '../src/pages/lake/chart.ts';

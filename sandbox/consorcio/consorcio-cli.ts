@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { type CliContext, write, writeOutput } from '../../src/platform/cli/context.ts';
-import { ExpectedError } from '../../src/platform/cli/errors.ts';
 import { integerOption } from '../../src/platform/cli/numbers.ts';
+import { ExpectedError } from '../../src/platform/errors.ts';
 import { plainCount } from '../../src/shared/wording/counted.ts';
 import { emulateSqlServer } from '../sqlserver/sqlserver-cli.ts';
 import type { DatabaseSize } from './rows.ts';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { type Command, Option } from 'commander';
 import { type CliContext, write, writeOutput } from '../../src/platform/cli/context.ts';
-import { ExpectedError } from '../../src/platform/cli/errors.ts';
 import { integerOption } from '../../src/platform/cli/numbers.ts';
+import { ExpectedError } from '../../src/platform/errors.ts';
 import { copyExamples } from './run-command.ts';
 
 const parts = ['orders', 'reports', 'companies', 'data', 'migration', 'models'] as const;

@@ -1,7 +1,7 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ExpectedError } from '../../src/platform/cli/errors.ts';
 import { registerFile } from '../../src/platform/cli/registered-files.ts';
+import { ExpectedError } from '../../src/platform/errors.ts';
 import { random } from '../random.ts';
 import { type Demo, lastro } from './run-command.ts';
 

@@ -5,7 +5,7 @@ import { PassThrough } from 'node:stream';
 import { openCliContext } from '../../src/entry/commands/context.ts';
 import { up } from '../../src/entry/up.ts';
 import { readPolicies } from '../../src/lake/policies/policies.ts';
-import { homeMode } from '../../src/platform/cli/home-dir.ts';
+import { homeMode } from '../../src/platform/home-dir.ts';
 import type { DemoPorts } from './ports.ts';
 import { copyExamples, type Demo } from './run-command.ts';
 

@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import type { Pool } from 'pg';
 import type { CliContext } from '../../src/platform/cli/context.ts';
-import { ExpectedError } from '../../src/platform/cli/errors.ts';
+import { ExpectedError } from '../../src/platform/errors.ts';
 
 /** A running installation that receives sample data. `examples` is the folder that `copyExamples` returned. */
 export type Demo = { context: CliContext; db: Pool; api: string; days: number; examples: string };

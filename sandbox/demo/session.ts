@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../src/platform/cli/errors.ts';
+import { ExpectedError } from '../../src/platform/errors.ts';
 import { type RetryPolicy, retry } from '../../src/platform/retry.ts';
 
 /** Calls the API as a signed-in person. @throws ExpectedError for an error response */

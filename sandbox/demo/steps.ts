@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { openParts } from '../../src/entry/services.ts';
-import { ExpectedError } from '../../src/platform/cli/errors.ts';
+import { ExpectedError } from '../../src/platform/errors.ts';
 import { addressOf } from '../../src/platform/postgres/pool.ts';
 import { demoPerson } from '../demo-people.ts';
 import { sandboxAddress } from '../sandbox-address.ts';

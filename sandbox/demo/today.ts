@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OrderView } from '../../src/orders/view/view.ts';
-import { ExpectedError } from '../../src/platform/cli/errors.ts';
+import { ExpectedError } from '../../src/platform/errors.ts';
 import { sandboxCases, undeterminedCases } from '../cases.ts';
 import { demoPerson } from '../demo-people.ts';
 import type { Session } from './session.ts';

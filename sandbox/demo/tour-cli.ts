@@ -1,6 +1,6 @@
 import type { RegisterCommands } from '../../src/platform/cli/context.ts';
-import { ExpectedError } from '../../src/platform/cli/errors.ts';
 import { jsonOption } from '../../src/platform/cli/json-option.ts';
+import { ExpectedError } from '../../src/platform/errors.ts';
 import type { TourOptions } from './tour-command.ts';
 
 const help = `

@@ -1,6 +1,6 @@
 import { type CliContext, withOpened, writeOutput } from '../platform/cli/context.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import { table } from '../platform/cli/table.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { Problem } from '../platform/http/problem.ts';
 import { runOrigin } from '../platform/jobs/runs.ts';
 import { openSenders } from '../platform/messaging/senders.ts';

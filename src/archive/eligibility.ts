@@ -1,4 +1,4 @@
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { type Item, textOf } from './dynamodb/item.ts';
 import { instantOf } from './table/row-codec.ts';
 

@@ -1,5 +1,5 @@
 import type { Lake } from '../lake/lake.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { deskSource } from './desk/copy.ts';
 import { changedText, findChangedOrder } from './erasure/changed-orders.ts';

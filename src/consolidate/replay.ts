@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { commit, type DataFile, loadTable, openSession, requireTransactions } from '../lake/lake.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import type { DuckSession } from '../platform/duckdb/session.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { runLeaseFor } from '../platform/jobs/run-lease.ts';
 import { type LeasedRun, trackRun } from '../platform/jobs/runs.ts';
 import { type Fence, withLease } from '../platform/ledger/leases.ts';

@@ -1,6 +1,6 @@
 import { commit, openSession, type Predicate, requireTransactions } from '../lake/lake.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import type { DuckSession } from '../platform/duckdb/session.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { runLeaseFor } from '../platform/jobs/run-lease.ts';
 import { findRun, type Run } from '../platform/jobs/runs.ts';
 import { type Fence, withLease } from '../platform/ledger/leases.ts';

@@ -1,8 +1,8 @@
 import { mkdir, mkdtempDisposable } from 'node:fs/promises';
 import { join } from 'node:path';
 import { openSession } from '../lake/lake.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import type { DuckSession } from '../platform/duckdb/session.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { addTask, type Task, workOnTasks } from '../platform/jobs/run-tasks.ts';
 import { type BatchDeps, type BatchTools, ingestBatch } from './ingest-batch.ts';
 import type { Limits } from './limits.ts';

@@ -22,12 +22,12 @@ import {
   signedDocumentRoutes,
 } from '../orders/orders.ts';
 import { liveRoutes } from '../platform/http/live.ts';
+import { liveRuns } from '../platform/http/live-runs.ts';
 import { objectRoutes } from '../platform/http/objects.ts';
 import { type PortalSettings, portalRoutes } from '../platform/http/portal.ts';
 import { endConnections, openHttp } from '../platform/http/server.ts';
 import { openIssuerClient } from '../platform/http/session/issuer.ts';
 import { sessionAuthorization, sessionRoutes } from '../platform/http/session/session.ts';
-import { liveRuns } from '../platform/jobs/live-runs.ts';
 import { deliveryRoutes } from '../platform/messaging/http.ts';
 import { reportRunning } from '../platform/metrics.ts';
 import { addressOf } from '../platform/postgres/pool.ts';

@@ -1,6 +1,6 @@
 import { Command, CommanderError } from 'commander';
-import { ExpectedError, expectedError } from '../platform/cli/errors.ts';
-import { findHome, ignoreInGit, isDedicated } from '../platform/cli/home-dir.ts';
+import { ExpectedError, expectedError } from '../platform/errors.ts';
+import { findHome, ignoreInGit, isDedicated } from '../platform/home-dir.ts';
 import { useProxy } from '../platform/proxy.ts';
 import { ObjectNotFoundError } from '../platform/store/store.ts';
 import { version } from '../platform/version.ts';

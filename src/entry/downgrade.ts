@@ -1,9 +1,9 @@
 import type { Pool } from 'pg';
 import { configuredPolicies, exposedByRollback, listHeldCopies, openConfiguredLake } from '../lake/lake.ts';
 import { withholdingPipelines } from '../pipelines/pipelines.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import { localUser } from '../platform/cli/local-user.ts';
 import type { Config } from '../platform/config.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import {
   allowRollback,

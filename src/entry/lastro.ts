@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { enableCompileCache } from 'node:module';
 import { join } from 'node:path';
-import { findHome } from '../platform/cli/home-dir.ts';
+import { findHome } from '../platform/home-dir.ts';
 import { serveCommands, warmArgument } from '../platform/jobs/warm-process.ts';
 
 /**

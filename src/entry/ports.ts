@@ -1,5 +1,5 @@
 import { createServer } from 'node:net';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import type { App } from '../platform/http/app.ts';
 import type { UpRecord } from './home-lock.ts';
 

@@ -17,9 +17,9 @@ import { workFolder } from '../platform/cli/temp-dir.ts';
 import type { Config } from '../platform/config.ts';
 import { type ConnectionBudget, connectionBudget } from '../platform/connection-budget.ts';
 import { type Authenticate, openAuthentication } from '../platform/http/auth.ts';
+import { type Identity, readIdentity } from '../platform/http/identity-file.ts';
 import type { RateLimits } from '../platform/http/rate-limits.ts';
 import { watchWithdrawals } from '../platform/http/withdrawals.ts';
-import { type Identity, readIdentity } from '../platform/identity/identity-file.ts';
 import type { Jobs } from '../platform/jobs/jobs.ts';
 import { openJobs } from '../platform/jobs/open-jobs.ts';
 import { type Log, openLog } from '../platform/log.ts';
@@ -35,13 +35,13 @@ import { openPool } from '../platform/postgres/pool.ts';
 import { personIdsFromKeys } from '../platform/privacy/person-ids.ts';
 import { publicUrl } from '../platform/public-url.ts';
 import { requireSetting } from '../platform/real-systems.ts';
+import { openConfiguredLinks } from '../platform/security/configured-links.ts';
 import {
   installationKeys,
   installationSecret,
   knownPersonIdKeys,
 } from '../platform/security/installation-secrets.ts';
 import type { SigningKeys } from '../platform/security/signing-keys.ts';
-import { openConfiguredLinks } from '../platform/store/configured-links.ts';
 import { openConfiguredStore } from '../platform/store/configured-store.ts';
 import type { LinkKeys } from '../platform/store/links.ts';
 import type { OpenedStore } from '../platform/store/store.ts';

@@ -1,11 +1,11 @@
 import type { Writable } from 'node:stream';
-import { ExpectedError } from '../platform/cli/errors.ts';
-import { makeHome } from '../platform/cli/home-dir.ts';
 import { processName } from '../platform/cli/temp-dir.ts';
 import type { Config } from '../platform/config.ts';
+import { ExpectedError } from '../platform/errors.ts';
+import { makeHome } from '../platform/home-dir.ts';
 import { requireSetting, usesSandbox } from '../platform/real-systems.ts';
 import { enterRegion } from '../recovery/recovery.ts';
-import { openCommandPostgres } from './commands/postgres.ts';
+import { openCommandPostgres } from './command-postgres.ts';
 import { lockHome, readUpRecord, removeUpRecord, type UpRecord, writeUpRecord } from './home-lock.ts';
 import { describePortError, listenError, servesPort } from './ports.ts';
 import { type SandboxProcess, startSandboxProcess } from './sandbox-process.ts';

@@ -1,5 +1,5 @@
-import { ExpectedError } from '../platform/cli/errors.ts';
 import { titleKey } from '../platform/columns/names.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { nounFor } from '../shared/wording/counted.ts';
 import type { Column, ColumnOptions } from './tables/columns.ts';
 import type { SkipReason } from './tables/layout.ts';

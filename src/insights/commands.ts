@@ -11,9 +11,9 @@ import {
   requireTransactions,
 } from '../lake/lake.ts';
 import { type CliContext, withOpened, writeOutput } from '../platform/cli/context.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import { localUser } from '../platform/cli/local-user.ts';
 import { workFolder } from '../platform/cli/temp-dir.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { type Tx, transaction } from '../platform/postgres/pool.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import { exportDeskChanges } from './export/export-desk.ts';

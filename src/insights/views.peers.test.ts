@@ -4,7 +4,6 @@ import { type TestLake, testLake } from '../../test/services/builders/lake.ts';
 import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
 import { startTrinoServer, type TrinoServer } from '../../test/services/servers/trino-server.ts';
 import { openDuckDbEngine } from '../lake/engines/duckdb.ts';
-import type { LakeEngine, QueryOptions, SqlValue } from '../lake/engines/engine.ts';
 import { openTrinoEngine } from '../lake/engines/trino.ts';
 import { openFileCache } from '../lake/file-cache.ts';
 import { parseTableName } from '../lake/iceberg/catalog.ts';
@@ -13,6 +12,8 @@ import { loadTable } from '../lake/iceberg/tables.ts';
 import { trinoRules } from '../lake/policies/engine-rules.ts';
 import { guardTables } from '../lake/policies/guard-tables.ts';
 import { readPolicies } from '../lake/policies/policies.ts';
+import type { LakeEngine, QueryOptions } from '../lake/query/engine.ts';
+import type { SqlValue } from '../lake/result-rows.ts';
 import { lakeTables } from './export/tables.ts';
 import { deskViews } from './views.ts';
 

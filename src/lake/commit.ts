@@ -21,8 +21,8 @@ import {
   tableFiles,
 } from './iceberg/tables.ts';
 import type { RewriteDeps } from './maintenance/compact.ts';
-import { deleteRows } from './removal/remove-rows.ts';
-import { type ChangedGroups, markStale } from './sql-models/staleness.ts';
+import { deleteRows } from './maintenance/remove-rows.ts';
+import { type ChangedGroups, markStale } from './model-registry/staleness.ts';
 
 /** The lake, and the database whose transaction a commit runs in. */
 export type CommitDeps = { readonly lake: Lake; readonly pool: Pool };

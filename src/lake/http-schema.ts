@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { isTimeZone } from '../shared/zones.ts';
-import { parameterTypes, valueError } from './engines/named-values.ts';
+import { parameterTypes, valueError } from './query/named-values.ts';
 
 const count = z.number().int();
 

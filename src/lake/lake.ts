@@ -8,46 +8,18 @@
 
 export { jdbcCatalog } from './catalog/jdbc.ts';
 export { declareViews, tablesOfView } from './catalog/views.ts';
-export { alteredColumns, type Cluster } from './cluster/cluster.ts';
+export { alteredColumns } from './cluster/altered-columns.ts';
 export { newWorkPrefix, openWork } from './cluster/work-tables.ts';
 export { withFileReader } from './commands/sql-files.ts';
 export { type Change, type CommitDeps, commit } from './commit.ts';
 export { declareDescriptions } from './descriptions.ts';
 export { confineToFiles } from './engines/duckdb-confinement.ts';
-export { isNode, lower, type Node, parseStatement, text } from './engines/duckdb-statement.ts';
 export { rowsOf, typeName } from './engines/duckdb-values.ts';
-export {
-  type Batch,
-  type Column,
-  type LakeEngine,
-  QueryError,
-  type Scratch,
-  type SqlValue,
-} from './engines/engine.ts';
-export { type NamedValue, valueError } from './engines/named-values.ts';
 export { openEngine, openRemoteEngine } from './engines/open-engine.ts';
-export { resolveLakeTable, resolveTable } from './engines/table-names.ts';
-export { isoTimestamp } from './engines/values.ts';
-export type {
-  CaptureIndex,
-  LakeDeps,
-  LakeErasure,
-  LakeRemainder,
-  UnsearchedTable,
-} from './erasure/contract.ts';
-export { eraseFromLake } from './erasure/erase-lake.ts';
-export { readLakeInventory } from './erasure/inventory.ts';
-export { countRows } from './erasure/mentions.ts';
-export { findOwnValues, type OwnValue } from './erasure/own-values.ts';
-export { declaredCpfs, searchLake, withLakeDeps } from './erasure/people.ts';
-export { screenPartialRows } from './erasure/returns/partial-rows.ts';
-export { screenEvents, screenRejectedEvents, screenResponse } from './erasure/returns/raw.ts';
-export { type ScreenedRows, screenRows } from './erasure/returns/rows.ts';
-export { unassignedColumns, unassignedText } from './erasure/subjects.ts';
 export { type FileCache, openFileCache } from './file-cache.ts';
-export { heldCopyText, listHeldCopies } from './holds/holds.ts';
 export { noticesSchema, parametersSchema, timeZoneSchema } from './http-schema.ts';
 export { formatTableName, isTableName, type LakeView, parseTableName } from './iceberg/catalog.ts';
+export type { Cluster } from './iceberg/cluster.ts';
 export { rowsIn } from './iceberg/deletes.ts';
 export {
   areaIdPattern,
@@ -82,6 +54,7 @@ export {
   defaultSpec,
   rolledBackSnapshots,
 } from './iceberg/metadata.ts';
+export type { Policies } from './iceberg/policy-schema.ts';
 export type { ExpireOptions } from './iceberg/retention.ts';
 export { decodeValue } from './iceberg/scan/bounds.ts';
 export { type Condition, type Predicate, predicateSql } from './iceberg/scan/predicate.ts';
@@ -128,19 +101,14 @@ export {
 } from './iceberg/tables.ts';
 export { daysOf, type Literal, microsOf, parseValue } from './iceberg/values.ts';
 export { rawColumns, rawLayouts } from './layouts/layouts.ts';
+export { exportedOrderTables, isOrderList, orderListOwner, orderListTable } from './layouts/order-list.ts';
+export { owningPipeline } from './layouts/owning-pipeline.ts';
 export { type EntryFilter, type Quarantine, selectQuarantined } from './layouts/quarantine-entries.ts';
 export { type QuarantineKind, quarantineKinds } from './layouts/quarantine-kinds.ts';
 export { rawKindOf } from './layouts/side-tables.ts';
 export { openSession } from './limits.ts';
 export { originOf, savedResultOwner } from './lineage/lineage.ts';
 export { completeLineage, hasLineage, traceColumns } from './lineage/model-lineage.ts';
-export { checkNewLinks, requireSoundLinks } from './links/declarations.ts';
-export { type LinkGraph, ownSubjects, readLinkGraph } from './links/graph.ts';
-export { refreshHeldCodes } from './links/held-codes.ts';
-export { requirePolicyFile } from './links/policy-file.ts';
-export { findPossibleLinks, linkOption } from './links/proposals.ts';
-export { protectedRowsSql } from './links/protected-rows.ts';
-export { resolveCodes } from './links/resolve.ts';
 export { createBranch, createTag, dropBranch, dropExpiredBranches } from './maintenance/branches.ts';
 export { checkTable, checkTables } from './maintenance/check-table.ts';
 export {
@@ -158,9 +126,34 @@ export {
   restartRecoveryWindow,
 } from './maintenance/expired-files.ts';
 export { autoCompactionProperty } from './maintenance/maintain.ts';
+export { countRows } from './maintenance/matching-files.ts';
+export { removedRowsProperty, sampleRows, stageRemoval, type TextRow } from './maintenance/remove-rows.ts';
+export {
+  type Dialect,
+  dialects,
+  type Groups,
+  ModelError,
+  type SqlModel,
+  subquery,
+  transformOwner,
+} from './model-registry/model.ts';
+export {
+  builtHashes,
+  type ChangedGroups,
+  clearGroups,
+  dependentModels,
+  forgetModel,
+  markModel,
+  maxGroups,
+  modelsReading,
+  readStaleness,
+  recordBuild,
+  registeredModels,
+  registerModel,
+  staleModels,
+} from './model-registry/staleness.ts';
 export { type ConfiguredLake, openConfiguredLake } from './open-lake.ts';
 export { removeOrderList } from './order-list-name.ts';
-export { claimTable, declarePersonal, ensureTable, findTableToWrite, owningPipeline } from './ownership.ts';
 export { readWrittenRows } from './parquet/row-reader.ts';
 export { type RowValue, writeRows } from './parquet/row-writer.ts';
 export { stagedColumns, stageJson } from './parquet/stage-json.ts';
@@ -178,13 +171,10 @@ export { type GovernedTable, governedTables, policyOfTable } from './policies/de
 export { exposedByRollback } from './policies/downgrade.ts';
 export { replayEndedAccess } from './policies/ended-access.ts';
 export { guardTables } from './policies/guard-tables.ts';
-export { type KeptRead, mayHaveRead, mayRepeatRead, noteReads } from './policies/kept-reads.ts';
 export { distinctNotices } from './policies/mask-notices.ts';
-export { exportedOrderTables, isOrderList, orderListOwner, orderListTable } from './policies/order-list.ts';
 export { recordPersonalRead } from './policies/personal-reads.ts';
-export { builtInTables, configuredPolicies, type Policies, readPolicies } from './policies/policies.ts';
+export { builtInTables, configuredPolicies, readPolicies } from './policies/policies.ts';
 export { pseudonymColumns, pseudonymKey } from './policies/pseudonyms.ts';
-export { reviewConfiguredPolicies } from './policies/review.ts';
 export {
   hasMasks,
   mayRead,
@@ -193,7 +183,33 @@ export {
   ownPolicy,
   statedProcessing,
 } from './policies/table-policy.ts';
-export { conditionError, parseCondition, type RowCondition } from './removal/condition.ts';
+export { reviewConfiguredPolicies } from './policy-review.ts';
+export type {
+  CaptureIndex,
+  LakeDeps,
+  LakeErasure,
+  LakeRemainder,
+  UnsearchedTable,
+} from './privacy/erasure/contract.ts';
+export { eraseFromLake } from './privacy/erasure/erase-lake.ts';
+export { readLakeInventory } from './privacy/erasure/inventory.ts';
+export { findOwnValues, type OwnValue } from './privacy/erasure/own-values.ts';
+export { declaredCpfs, searchLake, withLakeDeps } from './privacy/erasure/people.ts';
+export { screenPartialRows } from './privacy/erasure/returns/partial-rows.ts';
+export { screenEvents, screenRejectedEvents, screenResponse } from './privacy/erasure/returns/raw.ts';
+export { type ScreenedRows, screenRows } from './privacy/erasure/returns/rows.ts';
+export { unassignedColumns, unassignedText } from './privacy/erasure/subjects.ts';
+export { heldCopyText, listHeldCopies } from './privacy/holds/holds.ts';
+export { type KeptRead, mayHaveRead, mayRepeatRead, noteReads } from './privacy/kept-reads.ts';
+export { checkNewLinks, requireSoundLinks } from './privacy/links/declarations.ts';
+export { type LinkGraph, ownSubjects, readLinkGraph } from './privacy/links/graph.ts';
+export { refreshHeldCodes } from './privacy/links/held-codes.ts';
+export { requirePolicyFile } from './privacy/links/policy-file.ts';
+export { findPossibleLinks, linkOption } from './privacy/links/proposals.ts';
+export { protectedRowsSql } from './privacy/links/protected-rows.ts';
+export { resolveCodes } from './privacy/links/resolve.ts';
+export { claimTable, declarePersonal, ensureTable, findTableToWrite } from './privacy/ownership.ts';
+export { conditionError, parseCondition, type RowCondition } from './privacy/removal/condition.ts';
 export {
   deletionAfter,
   deletionKind,
@@ -201,9 +217,14 @@ export {
   heldCopyNotices,
   markSuperseding,
   readAgainText,
-} from './removal/deletions.ts';
-export { heldRejectsSql } from './removal/held-rejects.ts';
-export { removedRowsProperty, sampleRows, stageRemoval, type TextRow } from './removal/remove-rows.ts';
+} from './privacy/removal/deletions.ts';
+export { heldRejectsSql } from './privacy/removal/held-rejects.ts';
+export { isNode, lower, type Node, parseStatement, text } from './query/duckdb-statement.ts';
+export { type LakeEngine, QueryError, type Scratch } from './query/engine.ts';
+export { type NamedValue, valueError } from './query/named-values.ts';
+export { resolveLakeTable, resolveTable } from './query/table-names.ts';
+export { isoTimestamp } from './query/values.ts';
+export type { Batch, Column, SqlValue } from './result-rows.ts';
 export { type ResultStyle, resultFile } from './results/result-file.ts';
 export { stageResult } from './results/staged-result.ts';
 export { scan, scanPlan } from './scan.ts';
@@ -217,15 +238,6 @@ export { onBothEngines } from './sql-models/choose-engine.ts';
 export { readsClock } from './sql-models/clock.ts';
 export { changedColumns } from './sql-models/columns.ts';
 export { describeCycle, downstream, inDependencyOrder, upstream } from './sql-models/graph.ts';
-export {
-  type Dialect,
-  dialects,
-  type Groups,
-  ModelError,
-  type SqlModel,
-  subquery,
-  transformOwner,
-} from './sql-models/model.ts';
 export { inLakeTypes, isDuckDbError } from './sql-models/on-duckdb.ts';
 export { describePartitions, type PartitionReport } from './sql-models/partitions.ts';
 export { compareEngines, type Preview, previewModel } from './sql-models/preview.ts';
@@ -242,21 +254,6 @@ export {
   type SqlFile,
   splitSqlFile,
 } from './sql-models/sql-file.ts';
-export {
-  builtHashes,
-  type ChangedGroups,
-  clearGroups,
-  dependentModels,
-  forgetModel,
-  markModel,
-  maxGroups,
-  modelsReading,
-  readStaleness,
-  recordBuild,
-  registeredModels,
-  registerModel,
-  staleModels,
-} from './sql-models/staleness.ts';
 export { narrowUndoneReaders } from './undone-readers.ts';
 export { isCopyOnWrite } from './upsert/replace-rows.ts';
 export { openUpsert, type Upsert } from './upsert/upsert.ts';

@@ -1,16 +1,16 @@
 import type { z } from 'zod';
 import { foldText } from '../shared/wording/accents.ts';
 import { tablesOfView } from './catalog/views.ts';
-import type { Column } from './engines/engine.ts';
 import type { tablePageSchema } from './http-schema.ts';
 import type { LakeView } from './iceberg/catalog.ts';
 import { currentSchema, currentSnapshot } from './iceberg/metadata.ts';
+import type { Policies } from './iceberg/policy-schema.ts';
 import type { Lake } from './iceberg/table.ts';
 import { findTable } from './iceberg/tables.ts';
 import { governedTables, policyOfTable } from './policies/decide.ts';
-import type { Policies } from './policies/policies.ts';
 import { pseudonymColumns, pseudonymName } from './policies/pseudonyms.ts';
 import { mayRead, protectionOf, type TablePolicy } from './policies/table-policy.ts';
+import type { Column } from './result-rows.ts';
 import { describeTable } from './table-description.ts';
 
 /** A table or view as shown in the lake's listing. */

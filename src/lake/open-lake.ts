@@ -19,8 +19,8 @@ import { isAnyProtected } from './policies/downgrade.ts';
 import { configuredPolicies } from './policies/policies.ts';
 
 /** These modules are imported on demand, because they load the lake's write path, which a query does not need. */
-const loadHolds = () => import('./holds/holds.ts');
-const loadLinks = () => import('./links/removed-links.ts');
+const loadHolds = () => import('./privacy/holds/holds.ts');
+const loadLinks = () => import('./privacy/links/removed-links.ts');
 const loadOrderList = () => import('./order-list-name.ts');
 
 export type ConfiguredLake = {

@@ -3,15 +3,15 @@
 // publication reads it.
 
 import type { Pool } from 'pg';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import { localUser } from '../platform/cli/local-user.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { type Db, transaction } from '../platform/postgres/pool.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import type { Lake } from './iceberg/table.ts';
 import { dropTable, findTable } from './iceberg/tables.ts';
+import { isOrderList, orderListTable } from './layouts/order-list.ts';
 import { purgeDroppedTable } from './maintenance/expire.ts';
-import { isOrderList, orderListTable } from './policies/order-list.ts';
-import { modelsReading } from './sql-models/staleness.ts';
+import { modelsReading } from './model-registry/staleness.ts';
 
 /** @throws ExpectedError if `lastro orders-table open` was run, or a SQL model or a publication reads gold.ordens */
 export const requireUnusedOrderList = async (db: Db): Promise<void> => {

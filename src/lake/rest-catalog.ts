@@ -6,12 +6,12 @@ import { Problem, problemTypes } from '../platform/http/problem.ts';
 import { principalOf, type Routes } from '../platform/http/server.ts';
 import { isLakeTable, isTableName, parseTableName, type TableName } from './iceberg/catalog.ts';
 import { currentSchema, formatMetadata } from './iceberg/metadata.ts';
+import type { Policies } from './iceberg/policy-schema.ts';
 import type { Lake, Table } from './iceberg/table.ts';
 import { findTable } from './iceberg/tables.ts';
 import { grantedTables } from './policies/data-access.ts';
 import { governedTables, policyOfTable } from './policies/decide.ts';
 import { recordPersonalRead } from './policies/personal-reads.ts';
-import type { Policies } from './policies/policies.ts';
 import { auditedColumns, hasMasks, mayRead, type TablePolicy } from './policies/table-policy.ts';
 
 export type RestCatalogDeps = {

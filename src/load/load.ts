@@ -6,8 +6,8 @@ import {
   scan,
   setProperties,
 } from '../lake/lake.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import { allRows } from '../platform/duckdb/session.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { openScreening } from '../platform/privacy/screening.ts';
 import { loadKind } from './journal.ts';

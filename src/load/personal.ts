@@ -19,8 +19,8 @@ import {
   unassignedColumns,
   unassignedText,
 } from '../lake/lake.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import { quoteText } from '../platform/duckdb/session.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import type { LoadRequest } from './request.ts';
 import type { Work } from './work.ts';
 import { findColumn } from './writing/schema.ts';

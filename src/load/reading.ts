@@ -1,7 +1,7 @@
 import { requireOneTable, type StageRowsOptions } from '../files/files.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import { uuidNotices } from '../platform/columns/glue-notice.ts';
 import { allRows, type DuckSession } from '../platform/duckdb/session.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { FileError } from '../platform/io/file-error.ts';
 import { earlierFileNotices, readAgainNotices } from './notices/earlier-files.ts';
 import { followRecipe, readableType } from './recipe/follow.ts';

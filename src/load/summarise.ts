@@ -1,4 +1,4 @@
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { sum } from '../shared/sum.ts';
 import type { Reading, Selection } from './reading.ts';
 import { type FileSummary, type LoadSummary, modeOf } from './summary.ts';

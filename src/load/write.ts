@@ -13,7 +13,7 @@ import {
   type Table,
   TableConflictError,
 } from '../lake/lake.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import type { LeasedRun } from '../platform/jobs/runs.ts';
 import { messageOf } from '../shared/errors.ts';
 import { sum } from '../shared/sum.ts';

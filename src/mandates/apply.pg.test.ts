@@ -9,7 +9,7 @@ import {
   openMandatesDesk,
   pdfOf,
 } from '../../test/services/builders/mandates.ts';
-import type { ExpectedError } from '../platform/cli/errors.ts';
+import type { ExpectedError } from '../platform/errors.ts';
 
 let desk: MandatesDesk;
 beforeAll(async () => {

@@ -1,7 +1,7 @@
 import { readFile, stat } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import type { Pool } from 'pg';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { unreadable } from '../platform/io/source.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
 import { missingKeyNotices, openScreening } from '../platform/privacy/screening.ts';

@@ -1,11 +1,11 @@
 import type { Pool } from 'pg';
 import type { Partners } from '../partners/partners.ts';
 import type { Jobs, Queue } from '../platform/jobs/jobs.ts';
+import { ensureEpoch } from '../platform/journal/epochs.ts';
 import { awaitsReconciliation } from '../platform/journal/state.ts';
 import type { Log } from '../platform/log.ts';
 import { settleStrandedDeliveries } from '../platform/messaging/stranded.ts';
 import { batch, removeBatches } from '../platform/postgres/batches.ts';
-import { ensureEpoch } from '../platform/postgres/epochs.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { guardLengthenedOrders } from '../platform/privacy/retention.ts';
 import { type SealDeps, sealAudit } from '../platform/security/audit.ts';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { maskText } from '../shared/mask.ts';
 
 /**

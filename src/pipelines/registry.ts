@@ -5,8 +5,8 @@ import {
   loadDeclared,
   loadOtherFiles,
 } from '../platform/cli/declared-files.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import { registeredFiles } from '../platform/cli/registered-files.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { withoutDrafts } from '../platform/jobs/runs.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import type { Pipeline } from './definition/declaration.ts';

@@ -8,7 +8,7 @@ import {
   type SchemaChange,
   type Table,
 } from '../lake/lake.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { findRun } from '../platform/jobs/runs.ts';
 import type { Fence } from '../platform/ledger/leases.ts';
 import * as ledger from '../platform/ledger/ledger.ts';

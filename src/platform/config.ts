@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { mayHaveThousands, thousandsSeparatorMessage } from '../shared/written/number.ts';
-import { ExpectedError } from './cli/errors.ts';
-import { findHome } from './cli/home-dir.ts';
-import { connectionsTopic } from './connections/settings.ts';
+import { ExpectedError } from './errors.ts';
+import { findHome } from './home-dir.ts';
 import { alertsTopic } from './settings/alerts.ts';
 import { archiveTopic } from './settings/archive.ts';
 import { compatibilityTopic } from './settings/compatibility.ts';
+import { connectionsTopic } from './settings/connections.ts';
 import { databaseTopic } from './settings/database.ts';
 import { documentsTopic } from './settings/documents.ts';
 import { httpTopic } from './settings/http.ts';

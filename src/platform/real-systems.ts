@@ -1,6 +1,6 @@
-import { ExpectedError } from './cli/errors.ts';
 import type { Config } from './config.ts';
 import { connectionsOf } from './connections/connections.ts';
+import { ExpectedError } from './errors.ts';
 
 const realSystems = ['DATABASE_URL', 'OBJECT_STORE', 'OIDC_ISSUER', 'PARTNERS_URL'] as const;
 

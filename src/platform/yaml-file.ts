@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { z } from 'zod';
 import { messageOf } from '../shared/errors.ts';
-import { ExpectedError } from './cli/errors.ts';
+import { ExpectedError } from './errors.ts';
 import { decodeText } from './io/text-file.ts';
 import { isOverflow, withinYamlDepth, YamlTooDeepError } from './yaml-nesting.ts';
 

@@ -1,9 +1,9 @@
 import { hasRemainingData } from '../archive/archive.ts';
 import { openConfiguredLake } from '../lake/lake.ts';
 import { type CliContext, type RegisterCommands, withOpened, writeOutput } from '../platform/cli/context.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { localUser } from '../platform/cli/local-user.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { isCpf } from '../shared/wording/check-digits.ts';
 import { plainDocument } from '../shared/written/document.ts';
 import { erasePerson } from './erase.ts';

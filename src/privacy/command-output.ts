@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { type CliContext, writeOutput } from '../platform/cli/context.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { installationKeys } from '../platform/security/installation-secrets.ts';
 import type { SigningKeys } from '../platform/security/signing-keys.ts';
 import { writeOut } from '../reports/reports.ts';

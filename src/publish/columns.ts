@@ -8,8 +8,8 @@ import {
   parseTableName,
   traceColumns,
 } from '../lake/lake.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import { openDuckDb, quoteName } from '../platform/duckdb/session.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import type { Plan, PlannedTable } from './plan.ts';
 
 export type TargetColumn = {

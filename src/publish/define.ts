@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { areaIdPattern, isTableName } from '../lake/lake.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { recordCallers } from '../platform/identity/known-callers.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { recordAudit } from '../platform/security/audit.ts';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { type Backlog, bodiesOf, upsertRows } from '../platform/journal/replay.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
 

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { readLakeInventory, withLakeDeps } from '../lake/lake.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { requireCurrentDatabase } from '../platform/journal/state.ts';
 import { assertFence } from '../platform/ledger/leases.ts';

@@ -2,7 +2,7 @@
 // reader's snapshot keeps the old rows. TRUNCATE would block readers, and show an older snapshot an empty table.
 
 import { DatabaseError, escapeIdentifier, escapeLiteral } from 'pg';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import type { TargetColumn } from './columns.ts';
 import { lockExclusively, tryToDrop } from './locks.ts';
 import { qualified, register, type Target } from './target.ts';

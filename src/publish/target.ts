@@ -2,10 +2,10 @@
 // what each holds. It changes in the same transaction as they do.
 
 import { DatabaseError, escapeIdentifier, escapeLiteral } from 'pg';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import type { Config } from '../platform/config.ts';
 import { connectionsOf } from '../platform/connections/connections.ts';
 import { secretValue } from '../platform/connections/secrets.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { openPool, type Tx, transaction } from '../platform/postgres/pool.ts';
 import { databaseAddress } from '../shared/database-url.ts';
 import { messageOf } from '../shared/errors.ts';

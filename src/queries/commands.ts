@@ -1,6 +1,6 @@
 import { type CliContext, writeOutput } from '../platform/cli/context.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import { localUser } from '../platform/cli/local-user.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { Problem } from '../platform/http/problem.ts';
 import { readTextFile } from '../platform/io/text-file.ts';
 import { type Db, transaction } from '../platform/postgres/pool.ts';

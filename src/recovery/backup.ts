@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import type { Config } from '../platform/config.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { type RunOrigin, runUnderLease } from '../platform/jobs/runs.ts';
 import { awaitsReconciliation } from '../platform/journal/state.ts';
 import { parseLsn } from '../platform/postgres/lsn.ts';

@@ -2,7 +2,7 @@ import { addAbortSignal, Readable } from 'node:stream';
 import { createZstdCompress } from 'node:zlib';
 import type { Pool } from 'pg';
 import { z } from 'zod';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { parseLsn } from '../platform/postgres/lsn.ts';
 import { type Wire, withReplication } from '../platform/postgres/replication-protocol.ts';
 import { ObjectNotFoundError, readText, type Store } from '../platform/store/store.ts';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import type { BaseBackup } from './base-backup.ts';
 import { type BackupChain, segmentsAfter } from './restore-plan.ts';
 import { readWalAfter } from './verify.ts';

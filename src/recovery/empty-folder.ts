@@ -1,7 +1,7 @@
 import { chmod, mkdir, mkdtemp, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { ExpectedError } from '../platform/cli/errors.ts';
-import { homeMode } from '../platform/cli/home-dir.ts';
+import { ExpectedError } from '../platform/errors.ts';
+import { homeMode } from '../platform/home-dir.ts';
 import { messageOf } from '../shared/errors.ts';
 
 /** PostgreSQL refuses to start on a folder without this file. */

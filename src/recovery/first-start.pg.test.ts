@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 import { runCommandLine } from '../../test/recovery/installation.ts';
 import { testDatabase } from '../../test/services/servers/postgres.ts';
 import { copyTemplateCluster } from '../../test/services/servers/template-cluster.ts';
-import { openCommandPostgres } from '../entry/commands/postgres.ts';
+import { openCommandPostgres } from '../entry/command-postgres.ts';
 import { checkRecovery } from '../entry/recovery/diagnose.ts';
 import { parseConfig } from '../platform/config.ts';
 import { openDirectoryStore } from '../platform/store/directory.ts';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { parseLsn } from '../platform/postgres/lsn.ts';
 import type { Store } from '../platform/store/store.ts';
 import { type BaseBackup, leadsTo, listBaseBackups } from './base-backup.ts';

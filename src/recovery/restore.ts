@@ -1,8 +1,8 @@
 import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ExpectedError } from '../platform/cli/errors.ts';
-import { makeHome } from '../platform/cli/home-dir.ts';
 import { mapSettled } from '../platform/concurrency.ts';
+import { ExpectedError } from '../platform/errors.ts';
+import { makeHome } from '../platform/home-dir.ts';
 import { makeDatabaseFolder } from '../platform/postgres/embedded-cluster.ts';
 import { parseLsn } from '../platform/postgres/lsn.ts';
 import type { Db } from '../platform/postgres/pool.ts';

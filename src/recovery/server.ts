@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import type { Config } from '../platform/config.ts';
+import { timelineSql } from '../platform/journal/epochs.ts';
 import { findEmbeddedPostgres } from '../platform/postgres/embedded.ts';
-import { timelineSql } from '../platform/postgres/epochs.ts';
 import { type Db, openPool, type PoolOptions } from '../platform/postgres/pool.ts';
 
 /** Identifies a running PostgreSQL server, to match it with its backups. */

@@ -1,8 +1,8 @@
 // A major PostgreSQL upgrade changes the database's system identifier, so backups start again in a new folder. Backups
 // under the old identifier never expire automatically, because they could belong to another installation.
 
-import { ExpectedError } from '../platform/cli/errors.ts';
 import { mapSettled } from '../platform/concurrency.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import type { Store } from '../platform/store/store.ts';
 import { plainCount } from '../shared/wording/counted.ts';

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { pipeline } from 'node:stream/promises';
 import { createZstdDecompress } from 'node:zlib';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { ObjectNotFoundError, type Store } from '../platform/store/store.ts';
 import { codeOf, messageOf } from '../shared/errors.ts';
 import { type BaseBackup, volumeKey } from './base-backup.ts';

@@ -1,7 +1,7 @@
 import { type CliContext, withOpened } from '../platform/cli/context.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import { localUser } from '../platform/cli/local-user.ts';
 import { workFolder } from '../platform/cli/temp-dir.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { Problem } from '../platform/http/problem.ts';
 import { openCommandJobs } from '../platform/jobs/command-jobs.ts';
 import type { Jobs } from '../platform/jobs/jobs.ts';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import type { ViolationCode } from '../shared/wording/violations/violations.ts';
 
 /**

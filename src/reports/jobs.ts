@@ -1,4 +1,4 @@
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import type { Jobs, Queue } from '../platform/jobs/jobs.ts';
 import type { RetryRun } from '../platform/jobs/run-kinds.ts';
 import { transaction } from '../platform/postgres/pool.ts';

@@ -1,5 +1,5 @@
-import { ExpectedError } from '../platform/cli/errors.ts';
 import type { Config } from '../platform/config.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import type { RunInThread } from '../platform/fair-threads.ts';
 import { Problem } from '../platform/http/problem.ts';
 import { codeOf } from '../shared/errors.ts';

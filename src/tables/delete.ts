@@ -9,7 +9,7 @@ import {
   sampleRows,
   type TextRow,
 } from '../lake/lake.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { type Followers, followersOf } from '../publish/publish.ts';
 import { maskText } from '../shared/mask.ts';
 import { runDeletion } from './deletion-run.ts';

@@ -3,8 +3,8 @@ import { forgetConsolidation, isScheduled } from '../consolidate/consolidate.ts'
 import { forgetModel, formatTableName, type Table } from '../lake/lake.ts';
 import { forgetLoadedFiles } from '../load/load.ts';
 import { goldTable, loadPipelines } from '../pipelines/pipelines.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import type { Config } from '../platform/config.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { runLease } from '../platform/jobs/run-lease.ts';
 import type { Tx } from '../platform/postgres/pool.ts';
 import { transformFileOf } from '../transforms/transforms.ts';

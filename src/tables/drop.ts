@@ -13,8 +13,8 @@ import {
   requireTransactions,
   type Table,
 } from '../lake/lake.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
 import type { Config } from '../platform/config.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { runLeaseTtlMs } from '../platform/jobs/run-lease.ts';
 import { type Fence, holderName, withLease } from '../platform/ledger/leases.ts';
 import { counted } from '../shared/wording/counted.ts';

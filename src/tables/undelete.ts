@@ -9,7 +9,7 @@ import {
   type Table,
   TableConflictError,
 } from '../lake/lake.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { runLeaseFor } from '../platform/jobs/run-lease.ts';
 import { findRun } from '../platform/jobs/runs.ts';
 import { type Fence, withLease } from '../platform/ledger/leases.ts';

@@ -11,7 +11,7 @@ import {
   type Table,
   transformOwner,
 } from '../lake/lake.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 
 /**
  * The feature that writes a table. `of` says what the table belongs to: for a `domain` (a SQL model over consolidated

@@ -1,7 +1,7 @@
 import { openSession } from '../lake/lake.ts';
 import { openCommandDeps } from '../pipelines/pipelines.ts';
 import { type CliContext, withOpened, writeOutput } from '../platform/cli/context.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { runOrigin } from '../platform/jobs/runs.ts';
 import { planTransforms, type TablePlan } from './plan.ts';
 import { runTransforms, type TableOutcome, type TransformDeps } from './run.ts';

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { readTextFile } from '../platform/io/text-file.ts';
 import { codeOf, messageOf } from '../shared/errors.ts';
 import { LineError, parseTransform, type Transform } from './parse-file.ts';

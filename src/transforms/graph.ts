@@ -16,7 +16,7 @@ import {
   upstream,
 } from '../lake/lake.ts';
 import { type GoldNode, goldGraph, type Pipeline, silverTable } from '../pipelines/pipelines.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { faultAt, loadTransforms, type TransformFile } from './folder.ts';
 import { LineError, type Transform } from './parse-file.ts';
 import { type Names, type Reference, resolveReferences } from './references.ts';

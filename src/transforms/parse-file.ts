@@ -9,7 +9,7 @@ import {
   splitSqlFile,
   transformOwner,
 } from '../lake/lake.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { isTimeZone } from '../shared/zones.ts';
 
 const severities = ['critical', 'warning', 'info'] as const;

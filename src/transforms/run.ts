@@ -9,7 +9,7 @@ import {
   transformOwner,
 } from '../lake/lake.ts';
 import { refreshGold } from '../pipelines/pipelines.ts';
-import { ExpectedError } from '../platform/cli/errors.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { endRun, type LeasedRun, recordCounts, runUnderLease } from '../platform/jobs/runs.ts';
 import { assertFence } from '../platform/ledger/leases.ts';
 import { transaction } from '../platform/postgres/pool.ts';

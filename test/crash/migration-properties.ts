@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { ExpectedError } from '../../src/platform/cli/errors.ts';
+import { ExpectedError } from '../../src/platform/errors.ts';
 import { type CutoverFixture, withCutover } from '../services/builders/cutover.ts';
 import { withMigration } from '../services/builders/sqlserver.ts';
 import { type Random, random } from './dying.ts';

@@ -8,7 +8,7 @@ import type pg from 'pg';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { sandboxCases } from '../../sandbox/cases.ts';
 import { mintToken } from '../../sandbox/token.ts';
-import { openCommandPostgres } from '../../src/entry/commands/postgres.ts';
+import { openCommandPostgres } from '../../src/entry/command-postgres.ts';
 import { register } from '../../src/entry/commands/up.ts';
 import { type Addresses, up } from '../../src/entry/up.ts';
 import { parseConfig } from '../../src/platform/config.ts';

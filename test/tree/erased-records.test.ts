@@ -25,10 +25,10 @@ const screenedBy: Record<string, string[]> = {
 const exempt: Record<string, string[]> = {
   'implements the writing': ['lake/parquet/', 'mandates/store/usual-powers.ts'],
   'rewrites stored rows': [
-    'lake/erasure/erase-table.ts',
-    'lake/holds/held-rows.ts',
+    'lake/privacy/erasure/erase-table.ts',
+    'lake/privacy/holds/held-rows.ts',
     'lake/maintenance/compact.ts',
-    'lake/removal/remove-rows.ts',
+    'lake/maintenance/remove-rows.ts',
     'load/changes/alter.ts',
     'load/changes/undo.ts',
     'load/writing/changes.ts',

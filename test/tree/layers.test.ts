@@ -40,6 +40,26 @@ const pipelines = [
   ...['plan.ts', 'rollback.ts', 'lineage', 'dependencies.ts', 'commands'],
 ];
 
+const lake = [
+  ...['result-rows.ts', 'iceberg', 'descriptions.ts', 'limits.ts'],
+  ...['file-cache.ts', 'scan.ts', 'parquet', 'layouts'],
+  ...['query', 'http-schema.ts', 'model-registry', 'lineage', 'undone-readers.ts', 'policies'],
+  ...['engines', 'results'],
+  ...['catalog', 'cluster', 'maintenance', 'commit.ts', 'upsert'],
+  ...['privacy', 'sql-models'],
+  ...['table-description.ts', 'listing.ts', 'order-list-name.ts', 'open-lake.ts', 'jobs.ts', 'commands'],
+];
+
+const platform = [
+  ...['errors.ts', 'concurrency.ts', 'retry.ts', 'version.ts', 'sync-folder.ts', 'home-dir.ts'],
+  ...['networks.ts', 'proxy.ts', 'setting-schemas.ts', 'settings', 'config.ts', 'connection-budget.ts'],
+  ...['log.ts', 'metrics.ts', 'telemetry.ts', 'public-url.ts', 'cli'],
+  ...['duckdb', 'io', 'yaml-nesting.ts', 'yaml-file.ts', 'avro', 'columns'],
+  ...['egress.ts', 'periodic-refresh.ts', 'store', 'postgres', 'databases', 'connections', 'kafka'],
+  ...['ledger', 'jobs', 'security', 'identity', 'journal', 'privacy'],
+  ...['event-loop.ts', 'sandbox.ts', 'http', 'messaging'],
+];
+
 const engine = ['rule-scope.ts', 'people.ts', 'prepare.ts', 'rules.ts', 'eligibility', 'search'];
 
 const productFiles = (await readTree(['src'])).filter((file) => isTypeScript(file) && !isTest(file.path));
@@ -64,6 +84,8 @@ const layerViolations = (files: readonly SourceFile[], root: string, layers: rea
 it.each([
   ['src/orders/', [...pure, ...store, ...reading, ...useCases]],
   ['src/quorum/engine/', engine],
+  ['src/lake/', lake],
+  ['src/platform/', platform],
   ['src/mandates/', mandates],
   ['src/pipelines/', pipelines],
   [

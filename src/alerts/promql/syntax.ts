@@ -1,5 +1,5 @@
 import type { SyntaxNode } from '@lezer/common';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 
 /** The source text of an expression, for reading syntax nodes and reporting errors in them. */
 export type Source = {

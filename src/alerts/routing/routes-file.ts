@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { WebhookPolicy } from '../../platform/messaging/webhooks.ts';
 import { parseYaml } from '../../platform/yaml-file.ts';
 import { messageOf } from '../../shared/errors.ts';

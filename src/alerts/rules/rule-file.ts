@@ -1,6 +1,6 @@
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { ExpectedError, expectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError, expectedError } from '../../platform/errors.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
 import { withinYamlDepth } from '../../platform/yaml-nesting.ts';
 import { messageOf } from '../../shared/errors.ts';

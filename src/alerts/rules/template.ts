@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Labels, Sample } from '../promql/values.ts';
 
 /** Renders an alert's text from the labels and numeric value of one sample that the rule's query returned. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isOutdated } from '../../platform/collected-gauge.ts';
 import type { Metrics } from '../../platform/metrics.ts';
+import { isOutdated } from '../../platform/postgres/collected-gauge.ts';
 import type { Lookbacks } from '../promql/query.ts';
 import type { Reading } from './history.ts';
 

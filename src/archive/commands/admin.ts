@@ -1,7 +1,7 @@
 import { findTable } from '../../lake/lake.ts';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
 import { DatabaseBehindError, isBehind } from '../../platform/journal/state.ts';

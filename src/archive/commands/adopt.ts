@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type Adoption, assessMapping } from '../adopt/assess.ts';

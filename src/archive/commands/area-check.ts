@@ -1,5 +1,5 @@
 import type { Lake } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { readDocument } from '../../shared/written/document.ts';
 import { findChangedOrder } from '../erasure/changed-orders.ts';

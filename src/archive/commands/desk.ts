@@ -1,5 +1,5 @@
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { OpenedArchive } from '../dependencies.ts';
 import type { OrderStore } from '../desk/copy.ts';
 import { loadCopies } from '../desk/read.ts';

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { findTable, keyOf } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type OpenedArchive, withArchive } from '../dependencies.ts';
 import type { OrderStore } from '../desk/copy.ts';

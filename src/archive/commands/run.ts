@@ -1,5 +1,5 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { lacksOrdersTable, type OpenedArchive, withArchive } from '../dependencies.ts';
 import type { OrderStore } from '../desk/copy.ts';

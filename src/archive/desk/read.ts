@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { type Db, type PreparedStatement, transaction } from '../../platform/postgres/pool.ts';
 import { ObjectNotFoundError, type Store } from '../../platform/store/store.ts';
 import {

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { type Attributes, type AttributeValue, type Item, storedItem } from './item.ts';
 
 /** Table metadata for planning and selection. The counts are DynamoDB's own, and up to six hours old. */

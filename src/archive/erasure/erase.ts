@@ -7,7 +7,7 @@ import {
   type ScanFile,
   type Table,
 } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { addJournalEntry, type Journal, subjectHasher } from '../../platform/journal/journal.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
 import type { Item } from '../dynamodb/item.ts';
 

@@ -11,8 +11,8 @@ import {
   openFileCache,
   requireTransactions,
 } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { type DuckSession, openDuckDb } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { runLeaseFor } from '../../platform/jobs/run-lease.ts';
 import { requireCurrentDatabase } from '../../platform/journal/state.ts';
 import { withLease } from '../../platform/ledger/leases.ts';

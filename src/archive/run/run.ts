@@ -1,9 +1,9 @@
 import { mkdir, mkdtempDisposable } from 'node:fs/promises';
 import { join } from 'node:path';
 import { declareViews, ensureTable, requireTransactions } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { openSerialQueue } from '../../platform/concurrency.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { type LeasedRun, runUnderLease } from '../../platform/jobs/runs.ts';
 import { publishJournal } from '../../platform/journal/journal.ts';
 import { transaction } from '../../platform/postgres/pool.ts';

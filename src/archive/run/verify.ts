@@ -1,5 +1,5 @@
 import { type Lake, loadTable } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { type PublicJwks, publicJwks, type SigningKeys } from '../../platform/security/signing-keys.ts';
 import { ObjectExistsError, readText, type Store } from '../../platform/store/store.ts';

@@ -8,7 +8,7 @@ import {
   S3Client,
   S3ServiceException,
 } from '@aws-sdk/client-s3';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { awsRequests } from '../../platform/proxy.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 

@@ -1,7 +1,7 @@
 import { parquetReadObjects } from 'hyparquet';
 import { compressors } from 'hyparquet-compressors';
 import { currentSchema, type LiveFile, type ScanFile, type Table } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Store } from '../../platform/store/store.ts';
 import type { ArchivedRow } from './parquet-reader.ts';
 import { bufferOf, rowsOfFile } from './reader.ts';

@@ -1,5 +1,5 @@
 import type { CliContext } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { defaultLimits, type Limits } from '../limits.ts';
 import { openSource, s3Options } from '../listing/source.ts';
 import { openReaders } from '../reading/pool.ts';

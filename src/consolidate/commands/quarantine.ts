@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { findTable } from '../../lake/lake.ts';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type CommandDeps, withDeps } from '../dependencies.ts';
 import { replayQuarantine } from '../replay.ts';

@@ -1,5 +1,5 @@
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { listRuns, type Run } from '../../platform/jobs/runs.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { withDeps } from '../dependencies.ts';

@@ -1,6 +1,6 @@
 import { parseTableName } from '../../lake/lake.ts';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { openCommandJobs } from '../../platform/jobs/command-jobs.ts';
 import type { Jobs } from '../../platform/jobs/jobs.ts';
 import { scheduledRuns, scheduleRun, unscheduleRun } from '../../platform/jobs/run-kinds.ts';

@@ -10,7 +10,7 @@ import {
   type Readers,
   splitSqlFile,
 } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
 import { messageOf } from '../../shared/errors.ts';
 

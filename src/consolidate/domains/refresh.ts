@@ -12,8 +12,8 @@ import {
   refreshModel,
   registerModel,
 } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type Feedback, queueFeedback } from '../feedback/queue.ts';

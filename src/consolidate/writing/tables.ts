@@ -1,6 +1,6 @@
 import type { PartitionBy, TableDefinition } from '../../lake/lake.ts';
 import { rawColumns } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 
 /**
  * Columns of an events table, in order. The document is stored verbatim as JSON text; its fields get types

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { addressOf } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';

@@ -1,6 +1,6 @@
 import type pg from 'pg';
 import { openSqlServer } from '../../migrate/migrate.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { openPool } from '../../platform/postgres/pool.ts';
 import { codeOf } from '../../shared/errors.ts';

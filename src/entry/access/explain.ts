@@ -1,11 +1,11 @@
 import { text } from 'node:stream/consumers';
 import type { Command } from 'commander';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { openVerifier, principalFrom, scopes } from '../../platform/http/auth.ts';
+import { readIdentity } from '../../platform/http/identity-file.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { appliesTo, readWithdrawals, withoutWithdrawn } from '../../platform/http/withdrawals.ts';
-import { readIdentity } from '../../platform/identity/identity-file.ts';
 import { requireSetting, usesSandbox } from '../../platform/real-systems.ts';
 import { readUpRecord } from '../home-lock.ts';
 import { explainTable } from './explain-table.ts';

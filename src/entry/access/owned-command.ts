@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { printableTable } from '../../platform/cli/table.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { everyClient, subjectsNamed, wasSeen } from '../../platform/identity/known-callers.ts';
 import { runOrigin } from '../../platform/jobs/runs.ts';
 import { publishOrWarn } from '../../platform/journal/watch.ts';

@@ -1,7 +1,7 @@
 import { type CliContext, type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { table } from '../../platform/cli/table.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { readWithdrawals, type Withdrawal } from '../../platform/http/withdrawals.ts';
 import {
   leakSteps,

@@ -110,7 +110,7 @@ export const openCliContext = (proc: NodeJS.Process): OpenCliContext => {
     signal: abort.signal,
     config: () => readConfig(),
     postgres: async () => {
-      opened ??= import('./postgres.ts').then(({ openCommandPostgres }) => {
+      opened ??= import('../command-postgres.ts').then(({ openCommandPostgres }) => {
         const config = readConfig();
         const mustExist = !mayCreateDatabase(command, config);
         return openCommandPostgres(config, proc.stderr, undefined, { mustExist });

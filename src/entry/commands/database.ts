@@ -6,12 +6,12 @@ import {
 } from '../../platform/cli/context.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
+import { ensureEpoch } from '../../platform/journal/epochs.ts';
 import { isBehind } from '../../platform/journal/state.ts';
-import { ensureEpoch } from '../../platform/postgres/epochs.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import { resetRecoverySettings } from '../../recovery/recovery.ts';
-import { openCommandPostgres } from './postgres.ts';
+import { openCommandPostgres } from '../command-postgres.ts';
 
 type Options = { reason: string; acceptLoss?: boolean; json?: boolean };
 

@@ -1,5 +1,5 @@
 import { type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { type Diagnosis, diagnose, diagnoseConfigFolder, groups } from './diagnose.ts';
 
 /** Formats the findings for a terminal, by group, with advice under each warning and failure. */

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import type { CliContext, RegisterCommands } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
-import { loadSandboxCommands } from './sandbox.ts';
+import { ExpectedError } from '../../platform/errors.ts';
+import { loadSandboxCommands } from '../sandbox-commands.ts';
 
 type CommandGroup = {
   about: string;

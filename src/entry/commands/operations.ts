@@ -4,10 +4,10 @@ import {
   withOpened,
   writeOutput,
 } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { integerOption } from '../../platform/cli/numbers.ts';
 import { table } from '../../platform/cli/table.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { openCommandJobs } from '../../platform/jobs/command-jobs.ts';
 import type { Jobs } from '../../platform/jobs/jobs.ts';
 import { checkAudit } from '../../platform/security/audit-check.ts';

@@ -1,8 +1,8 @@
 import { type CliContext, type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { integerOption } from '../../platform/cli/numbers.ts';
 import { table } from '../../platform/cli/table.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import {
   cancelRun,
   findRun,

@@ -9,9 +9,9 @@ import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 import { testDatabase } from '../../../test/services/servers/postgres.ts';
 import { parseConfig } from '../../platform/config.ts';
-import { ensureEpoch } from '../../platform/postgres/epochs.ts';
+import { ensureEpoch } from '../../platform/journal/epochs.ts';
 import { openPool, transaction } from '../../platform/postgres/pool.ts';
-import { openCommandPostgres } from './postgres.ts';
+import { openCommandPostgres } from '../command-postgres.ts';
 import { register } from './schema.ts';
 
 it('decides orders with a role that cannot alter tables, after another role has upgraded the schema', async () => {

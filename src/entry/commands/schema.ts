@@ -12,8 +12,8 @@ import { schemaOfTables } from '../../platform/postgres/table-schema.ts';
 import { type RollbackTarget, rollbackTargets } from '../../platform/postgres/upgrade/rollback-guard.ts';
 import { upgradeDatabase } from '../../platform/postgres/upgrade/upgrade.ts';
 import { grantWalRights, liftUnsupervisedWait } from '../../recovery/recovery.ts';
+import { openCommandPostgres } from '../command-postgres.ts';
 import { allQueues } from '../queues.ts';
-import { openCommandPostgres } from './postgres.ts';
 
 type UpgradeOptions = { grantTo?: string; copy: boolean; json?: boolean };
 

@@ -2,11 +2,11 @@ import { once } from 'node:events';
 import { type CliContext, type RegisterCommands, write } from '../../platform/cli/context.ts';
 import { enterRegion } from '../../recovery/recovery.ts';
 import { startApi } from '../api.ts';
+import { openCommandPostgres } from '../command-postgres.ts';
 import { openStandby, serveStandby } from '../recovery/standby.ts';
 import { openParts, type Parts } from '../services.ts';
 import { startWorker } from '../worker.ts';
 import { serveWorkerHealth } from '../worker-http.ts';
-import { openCommandPostgres } from './postgres.ts';
 import { startShutdownTimeout } from './shutdown-timeout.ts';
 
 type Running = {

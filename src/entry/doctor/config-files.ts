@@ -10,7 +10,7 @@ import { type BrokenFile, formatBrokenFile } from '../../platform/cli/declared-f
 import type { Config } from '../../platform/config.ts';
 import { readAuthorities } from '../../platform/connections/authorities.ts';
 import { connectionsOf } from '../../platform/connections/connections.ts';
-import { readIdentity } from '../../platform/identity/identity-file.ts';
+import { readIdentity } from '../../platform/http/identity-file.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
 import { webhookPolicy } from '../../platform/messaging/webhooks.ts';
 import { requireSetting } from '../../platform/real-systems.ts';

@@ -1,8 +1,8 @@
 import type { Config } from '../../platform/config.ts';
 import { networkCause } from '../../platform/connections/errors.ts';
 import type { TrustedIssuer } from '../../platform/http/auth.ts';
+import { type Identity, readIdentity } from '../../platform/http/identity-file.ts';
 import { openIssuerClient } from '../../platform/http/session/issuer.ts';
-import { type Identity, readIdentity } from '../../platform/identity/identity-file.ts';
 import { discoverIssuer } from '../../platform/identity/issuer-keys.ts';
 import { publicUrl } from '../../platform/public-url.ts';
 import { messageOf } from '../../shared/errors.ts';

@@ -1,8 +1,8 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Config } from '../../platform/config.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { storeSignsLinks } from '../../platform/security/configured-links.ts';
 import { hasSecret, secretNames, verifySecret } from '../../platform/security/installation-secrets.ts';
-import { storeSignsLinks } from '../../platform/store/configured-links.ts';
 import { type Finding, fail, ok, warn } from './finding.ts';
 import { checkAnySchema } from './stored-data.ts';
 

@@ -1,10 +1,10 @@
 import { mkdir, mkdtemp, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { makeHome } from '../../platform/cli/home-dir.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
 import { mapSettled } from '../../platform/concurrency.ts';
 import { type Config, parseConfig } from '../../platform/config.ts';
 import { readAuthorities } from '../../platform/connections/authorities.ts';
+import { makeHome } from '../../platform/home-dir.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { codeOf, messageOf } from '../../shared/errors.ts';

@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import { access, constants, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Config } from '../../platform/config.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { decodeText } from '../../platform/io/text-file.ts';
 import { editDistance } from '../../shared/edit-distance.ts';
 import { codeOf, messageOf } from '../../shared/errors.ts';

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type CliContext, type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { isProcessRunning, processExists } from '../../platform/cli/temp-dir.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { findEmbeddedPostgres, startEmbeddedPostgres } from '../../platform/postgres/embedded.ts';
 import { hasEmbeddedDatabase } from '../../recovery/recovery.ts';
 import { messageOf } from '../../shared/errors.ts';

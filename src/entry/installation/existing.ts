@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
-import { ExpectedError } from '../../platform/cli/errors.ts';
-import { isHome } from '../../platform/cli/home-dir.ts';
 import type { Config } from '../../platform/config.ts';
+import { ExpectedError } from '../../platform/errors.ts';
+import { isHome } from '../../platform/home-dir.ts';
 
 /**
  * The commands that may create a database, because they import data or prepare an import. Any other command

@@ -9,11 +9,11 @@ import {
 } from '../../mandates/mandates.ts';
 import { type ForecastOrder, forecastUpgrade, type UpgradeEffect } from '../../orders/orders.ts';
 import { type CliContext, write } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { openPool } from '../../platform/postgres/pool.ts';
 import { version } from '../../platform/version.ts';
 import { startOfDay } from '../../shared/local-days.ts';
-import { openCommandPostgres } from '../commands/postgres.ts';
+import { openCommandPostgres } from '../command-postgres.ts';
 import { withRehearsal } from './rehearsal.ts';
 
 export type CheckUpgradeOptions = { installed?: string; signedSince?: string; json?: boolean };

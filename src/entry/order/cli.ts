@@ -1,9 +1,9 @@
 import { type Command, Option } from 'commander';
 import { ApiError, type Client } from '../../client/client.ts';
 import { type CliContext, type RegisterCommands, write, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { integerOption } from '../../platform/cli/numbers.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { startOfDay } from '../../shared/local-days.ts';
 import { plainDocument } from '../../shared/written/document.ts';
 import { type ConnectOptions, withApi } from './connect.ts';

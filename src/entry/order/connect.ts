@@ -1,9 +1,9 @@
 import { ApiError, type Client, createClient } from '../../client/client.ts';
 import type { CliContext } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
-import { loadSandboxCommands } from '../commands/sandbox.ts';
 import { findUp } from '../installation/running.ts';
+import { loadSandboxCommands } from '../sandbox-commands.ts';
 
 export type ConnectOptions = { url?: string; token?: string; language: string };
 

@@ -1,8 +1,8 @@
 import { openSources } from '../../mandates/mandates.ts';
 import type { RehearsalDeps } from '../../orders/orders.ts';
 import { type CliContext, withOpened } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Config } from '../../platform/config.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { type PersonIds, personIdsFromKeys } from '../../platform/privacy/person-ids.ts';
 import { usesSandbox } from '../../platform/real-systems.ts';
 import { knownPersonIdKeys } from '../../platform/security/installation-secrets.ts';

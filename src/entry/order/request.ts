@@ -3,7 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { InvalidArgumentError } from 'commander';
 import type { CallOptions } from '../../client/client.ts';
 import { type CliContext, write } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { readJsonBody } from '../../platform/http/hooks/json-body.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';

@@ -1,6 +1,6 @@
 import type { Authority } from '../../orders/orders.ts';
 import { type CliContext, type RegisterCommands, write, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import {
   type CheckedSignature,
   hierarchyOf,

@@ -1,6 +1,6 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { codeOf } from '../../shared/errors.ts';
 import { pdfLimits } from '../../signed-pdf/signed-pdf.ts';
 

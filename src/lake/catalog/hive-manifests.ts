@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { formatTableName, type TableName } from '../iceberg/catalog.ts';
 import type { LiveFile, PartitionValue } from '../iceberg/manifests/data-file.ts';
 import { type PartitionColumn, partitionColumns } from '../iceberg/manifests/schemas.ts';

@@ -2,13 +2,14 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
 import { type FileCache, openFileCache } from '../file-cache.ts';
+import type { Cluster } from '../iceberg/cluster.ts';
 import type { ColumnType } from '../iceberg/schema/schema.ts';
 import { append, createTable, loadTable, tableFiles } from '../iceberg/tables.ts';
 import { compactTable } from '../maintenance/compact.ts';
+import type { SqlModel } from '../model-registry/model.ts';
 import { writeDataFiles } from '../parquet/writer.ts';
 import { runModel } from '../sql-models/choose-engine.ts';
-import type { SqlModel } from '../sql-models/model.ts';
-import { alteredColumns, type Cluster } from './cluster.ts';
+import { alteredColumns } from './altered-columns.ts';
 
 let fixture: LakeFixture;
 let files: FileCache;

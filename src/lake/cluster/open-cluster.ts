@@ -1,10 +1,10 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Config } from '../../platform/config.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { CatalogMirror } from '../catalog/mirror.ts';
-import type { LakeEngine } from '../engines/engine.ts';
 import { openRemoteEngine } from '../engines/open-engine.ts';
 import { type Catalog, parseTableName } from '../iceberg/catalog.ts';
-import type { Cluster } from './cluster.ts';
+import type { Cluster } from '../iceberg/cluster.ts';
+import type { LakeEngine } from '../query/engine.ts';
 
 type Catalogs = {
   readonly jdbc: Catalog;

@@ -1,9 +1,9 @@
 import { randomBytes, randomUUID } from 'node:crypto';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { mapSettled } from '../../platform/concurrency.ts';
 import { type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
-import type { SqlValue } from '../engines/engine.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { formatTableName, type TableName, workNamespace } from '../iceberg/catalog.ts';
+import type { Cluster } from '../iceberg/cluster.ts';
 import { writeMetadata } from '../iceberg/commit.ts';
 import { keyOf } from '../iceberg/io.ts';
 import type { DataFile, LiveFile } from '../iceberg/manifests/data-file.ts';
@@ -12,7 +12,7 @@ import { newTableMetadata } from '../iceberg/schema/table-definition.ts';
 import type { Lake, Table, TableDefinition } from '../iceberg/table.ts';
 import { append, loadTable, tableFiles } from '../iceberg/tables.ts';
 import { writeDataFiles } from '../parquet/writer.ts';
-import type { Cluster } from './cluster.ts';
+import type { SqlValue } from '../result-rows.ts';
 import { partitionKeysSql, quoteTable } from './trino-sql.ts';
 
 /**

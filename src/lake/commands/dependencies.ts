@@ -1,11 +1,11 @@
 import type { CliContext } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { openOnce } from '../../platform/concurrency.ts';
 import type { Config } from '../../platform/config.ts';
-import type { LakeEngine } from '../engines/engine.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { openEngine } from '../engines/open-engine.ts';
 import type { Lake, Table } from '../iceberg/table.ts';
 import { findTable } from '../iceberg/tables.ts';
+import type { LakeEngine } from '../query/engine.ts';
 
 /**
  * The lake and SQL engine of a CLI command. Each is opened on first use, and closed when the `await using`

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { integerOption } from '../../platform/cli/numbers.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { listLeases } from '../../platform/ledger/leases.ts';
 import {
   type Interval,
@@ -21,7 +21,7 @@ import {
 import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { typedInstant } from '../../shared/written/date.ts';
-import type { Batch, SqlValue } from '../engines/engine.ts';
+import type { Batch, SqlValue } from '../result-rows.ts';
 import { batchOf, writers } from './sql-output.ts';
 
 type Options = {

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { integerOption } from '../../platform/cli/numbers.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
 import { openOnce } from '../../platform/concurrency.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { runUnderLease } from '../../platform/jobs/runs.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { hiveLocation, hiveStatements, setHiveManifests } from '../catalog/hive-manifests.ts';
@@ -13,13 +13,13 @@ import { openFileCache } from '../file-cache.ts';
 import { ownerProperty } from '../iceberg/governance.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { maintenanceInput, maintenanceRun } from '../jobs.ts';
+import { owningPipeline } from '../layouts/owning-pipeline.ts';
 import { openSession } from '../limits.ts';
 import { compactTable, type RewriteDeps } from '../maintenance/compact.ts';
 import { expireSnapshots, removeOrphans } from '../maintenance/expire.ts';
 import { maintainTables } from '../maintenance/maintain.ts';
 import { relocateTable } from '../maintenance/relocate.ts';
-import { owningPipeline } from '../ownership.ts';
-import { transformOwner } from '../sql-models/model.ts';
+import { transformOwner } from '../model-registry/model.ts';
 import { openCommandLake, withTable } from './dependencies.ts';
 import { rollBackTable } from './rollback.ts';
 

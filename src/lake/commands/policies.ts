@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import { type CliContext, write } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { alwaysJsonOption } from '../../platform/cli/json-option.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { factsOf, governedTables } from '../policies/decide.ts';
 import { lakeFormationFilters, trinoRules } from '../policies/engine-rules.ts';
 import { configuredPolicies } from '../policies/policies.ts';

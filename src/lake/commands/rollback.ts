@@ -1,5 +1,5 @@
 import type { CliContext } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { commit } from '../commit.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import { restoredColumns } from '../iceberg/schema/restore-columns.ts';

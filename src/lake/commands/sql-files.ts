@@ -11,8 +11,8 @@ import {
   parseStatement,
   text,
   visit,
-} from '../engines/duckdb-statement.ts';
-import { type LakeEngine, QueryError, type QueryOptions, querySignal } from '../engines/engine.ts';
+} from '../query/duckdb-statement.ts';
+import { type LakeEngine, QueryError, type QueryOptions, querySignal } from '../query/engine.ts';
 
 export type FileReading = {
   readonly workFolder: () => Promise<string>;

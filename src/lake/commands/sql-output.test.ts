@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Batch, SqlValue } from '../engines/engine.ts';
+import type { Batch, SqlValue } from '../result-rows.ts';
 import { type Written, writeCsv, writeJson, writeTable } from './sql-output.ts';
 
 const columns = [

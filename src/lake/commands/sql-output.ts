@@ -1,5 +1,5 @@
 import { csvHeader, csvRow } from '../engines/csv.ts';
-import type { Batch, Column, SqlValue } from '../engines/engine.ts';
+import type { Batch, Column, SqlValue } from '../result-rows.ts';
 
 /** Writes text, and applies backpressure if the reader is slow. */
 export type Sink = (text: string) => Promise<void>;

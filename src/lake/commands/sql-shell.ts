@@ -3,14 +3,14 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { type CliContext, write } from '../../platform/cli/context.ts';
-import { expectedError } from '../../platform/cli/errors.ts';
+import { expectedError } from '../../platform/errors.ts';
 import { maskText } from '../../shared/mask.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import type { LakeEngine, QueryOptions } from '../engines/engine.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { listTables, loadTable } from '../iceberg/tables.ts';
+import type { LakeEngine, QueryOptions } from '../query/engine.ts';
 import { type TextFormat, writers } from './sql-output.ts';
 
 const help = `A query ends with a semicolon and can span several lines. Ctrl-C cancels it; Ctrl-D exits.

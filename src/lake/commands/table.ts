@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { type CliContext, write } from '../../platform/cli/context.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import type { SqlValue } from '../engines/engine.ts';
+import type { SqlValue } from '../result-rows.ts';
 import { describeTable, type TableDescription } from '../table-description.ts';
 import { withTable } from './dependencies.ts';
 import { addMaintenanceCommands } from './maintenance.ts';

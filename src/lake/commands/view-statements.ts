@@ -1,9 +1,9 @@
 import { quoteName } from '../../platform/duckdb/session.ts';
 import { tablesOfView } from '../catalog/views.ts';
-import type { LakeEngine } from '../engines/engine.ts';
 import type { LakeView } from '../iceberg/catalog.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { findTable } from '../iceberg/tables.ts';
+import type { LakeEngine } from '../query/engine.ts';
 
 type Deps = { readonly lake: Lake; readonly engine: LakeEngine; readonly notice: (text: string) => void };
 

@@ -8,8 +8,8 @@ import { openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
 import type { StoredObject } from '../../platform/store/store.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { keyOf } from '../iceberg/io.ts';
-import { QueryError, type Scratch } from './engine.ts';
-import { textLiteral } from './trino-types.ts';
+import { QueryError, type Scratch } from '../query/engine.ts';
+import { textLiteral } from '../query/trino-types.ts';
 
 const downloadsAtOnce = 4;
 

@@ -4,8 +4,9 @@ import {
   type AthenaStandIn,
   startAthenaStandIn,
 } from '../../../test/services/servers/athena.ts';
+import { type LakeEngine, QueryError, type QueryOptions, QueryTimeoutError } from '../query/engine.ts';
+import type { Batch } from '../result-rows.ts';
 import { openAthenaEngine } from './athena.ts';
-import { type Batch, type LakeEngine, QueryError, type QueryOptions, QueryTimeoutError } from './engine.ts';
 
 const closers: (() => Promise<void>)[] = [];
 afterEach(async () => {

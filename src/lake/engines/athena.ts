@@ -10,9 +10,7 @@ import {
   StopQueryExecutionCommand,
 } from '@aws-sdk/client-athena';
 import { awsRequests } from '../../platform/proxy.ts';
-import { clearScratch, collectUnloaded, scratchUrl, unloadSql } from './athena-unload.ts';
 import {
-  type Batch,
   type CopyOptions,
   type CopyTarget,
   type LakeEngine,
@@ -20,12 +18,13 @@ import {
   QueryError,
   type QueryOptions,
   querySignal,
-  type SqlValue,
-} from './engine.ts';
+} from '../query/engine.ts';
+import { readOnly } from '../query/read-only.ts';
+import { textLiteral, trinoTimestamp } from '../query/trino-types.ts';
+import { exactDouble, exactInteger } from '../query/values.ts';
+import type { Batch, SqlValue } from '../result-rows.ts';
+import { clearScratch, collectUnloaded, scratchUrl, unloadSql } from './athena-unload.ts';
 import { copyBatches } from './export-file.ts';
-import { readOnly } from './read-only.ts';
-import { textLiteral, trinoTimestamp } from './trino-types.ts';
-import { exactDouble, exactInteger } from './values.ts';
 
 export type AthenaOptions = {
   /** AWS SDK client configuration: region, endpoint and credentials. */

@@ -1,4 +1,4 @@
-import type { Column, SqlValue } from './engine.ts';
+import type { Column, SqlValue } from '../result-rows.ts';
 
 /**
  * Formats an RFC 4180 field, quoted if it has a quote, a comma, a line break, or leading or trailing

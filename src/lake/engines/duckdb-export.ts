@@ -9,8 +9,8 @@ import {
   DuckDBTypeId,
 } from '@duckdb/node-api';
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import type { CopyTarget } from '../query/engine.ts';
 import { memberName } from './duckdb-values.ts';
-import type { CopyTarget } from './engine.ts';
 
 /**
  * Returns a SELECT that formats a relation's columns as `SqlValue` specifies, for CSV and NDJSON exports.

@@ -21,8 +21,8 @@ import {
   DuckDBUnionValue,
   type DuckDBValue,
 } from '@duckdb/node-api';
-import type { SqlValue } from './engine.ts';
-import { exactDouble, exactInteger, isoTimestamp } from './values.ts';
+import { exactDouble, exactInteger, isoTimestamp } from '../query/values.ts';
+import type { SqlValue } from '../result-rows.ts';
 
 const names: Partial<Record<DuckDBTypeId, string>> = {
   [DuckDBTypeId.BOOLEAN]: 'boolean',

@@ -6,8 +6,8 @@ import type { Lake, Table } from '../iceberg/table.ts';
 import { listTables, loadTable } from '../iceberg/tables.ts';
 import { factsFinder, factsOf } from '../policies/decide.ts';
 import type { QuerySource } from '../policies/mask-notices.ts';
-import { columnsNamed, columnsRead } from './duckdb-columns.ts';
-import { findFilters, toPredicate } from './duckdb-filters.ts';
+import { columnsNamed, columnsRead } from '../query/duckdb-columns.ts';
+import { findFilters, toPredicate } from '../query/duckdb-filters.ts';
 import {
   lower,
   type Node,
@@ -16,10 +16,10 @@ import {
   type TableReference,
   type TimeTravel,
   toSql,
-} from './duckdb-statement.ts';
-import { QueryError } from './engine.ts';
-import { type Guard, guardedSql, type TableAccess } from './guard.ts';
-import { resolveLakeTable } from './table-names.ts';
+} from '../query/duckdb-statement.ts';
+import { QueryError } from '../query/engine.ts';
+import { type Guard, guardedSql, type TableAccess } from '../query/guard.ts';
+import { resolveLakeTable } from '../query/table-names.ts';
 
 /**
  * A DuckDB view created for one query. It represents either a table, restricted to what the caller may see,

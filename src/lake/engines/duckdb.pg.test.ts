@@ -7,15 +7,9 @@ import { type TestLake, testLake } from '../../../test/services/builders/lake.ts
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { openFileCache } from '../file-cache.ts';
 import { changeSchema, loadTable } from '../iceberg/tables.ts';
+import { type LakeEngine, QueryError, type QueryOptions, QueryTimeoutError } from '../query/engine.ts';
+import type { Batch, SqlValue } from '../result-rows.ts';
 import { openDuckDbEngine } from './duckdb.ts';
-import {
-  type Batch,
-  type LakeEngine,
-  QueryError,
-  type QueryOptions,
-  QueryTimeoutError,
-  type SqlValue,
-} from './engine.ts';
 
 let database: TestDatabase;
 let test: TestLake;

@@ -16,9 +16,9 @@ import { scanLocations } from '../iceberg/scan/scan.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { listTables } from '../iceberg/tables.ts';
 import type { QuerySource } from '../policies/mask-notices.ts';
-import { type Node, parseStatement, toSql } from './duckdb-statement.ts';
+import { type Node, parseStatement, toSql } from '../query/duckdb-statement.ts';
+import { type LakeEngine, QueryError, type QueryOptions, querySignal } from '../query/engine.ts';
 import { planViews, viewSql } from './duckdb-views.ts';
-import { type LakeEngine, QueryError, type QueryOptions, querySignal } from './engine.ts';
 import { copyInChildProcess, runInChildProcess } from './isolation/run-in-process.ts';
 import { copyPreparedQuery, type PreparedQuery, runPreparedQuery } from './isolation/run-query.ts';
 

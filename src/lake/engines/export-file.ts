@@ -3,9 +3,10 @@ import { rename, rm, stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { openDuckDb, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import type { CopyTarget } from '../query/engine.ts';
+import { parseTrinoType } from '../query/trino-types.ts';
+import type { Batch, Column } from '../result-rows.ts';
 import { csvHeader, csvRow } from './csv.ts';
-import type { Batch, Column, CopyTarget } from './engine.ts';
-import { parseTrinoType } from './trino-types.ts';
 
 /**
  * Writes an engine's batches to a file, for engines that have no COPY of their own. Text formats are written as the

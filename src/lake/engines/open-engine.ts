@@ -1,12 +1,12 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
 import { openOnce } from '../../platform/concurrency.ts';
 import type { Config } from '../../platform/config.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { openFileCache } from '../file-cache.ts';
 import type { Lake } from '../iceberg/table.ts';
-import type { LakeEngine } from './engine.ts';
+import type { LakeEngine } from '../query/engine.ts';
 
 /**
  * Opens Trino or Athena from the settings, loading only that engine's client. It does not connect before the

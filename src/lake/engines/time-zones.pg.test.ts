@@ -4,10 +4,11 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type TestLake, testLake } from '../../../test/services/builders/lake.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { openFileCache } from '../file-cache.ts';
+import type { LakeEngine, QueryOptions } from '../query/engine.ts';
+import type { NamedValue } from '../query/named-values.ts';
+import type { SqlValue } from '../result-rows.ts';
 import { openAthenaEngine } from './athena.ts';
 import { openDuckDbEngine } from './duckdb.ts';
-import type { LakeEngine, QueryOptions, SqlValue } from './engine.ts';
-import type { NamedValue } from './named-values.ts';
 
 let database: TestDatabase;
 let test: TestLake;

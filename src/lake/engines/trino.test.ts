@@ -4,9 +4,10 @@ import {
   type TrinoResult,
   type TrinoStandIn,
 } from '../../../test/services/servers/trino.ts';
-import { type Batch, type LakeEngine, QueryError, type QueryOptions, QueryTimeoutError } from './engine.ts';
+import { type LakeEngine, QueryError, type QueryOptions, QueryTimeoutError } from '../query/engine.ts';
+import { parseTrinoType, trinoTimestamp } from '../query/trino-types.ts';
+import type { Batch } from '../result-rows.ts';
 import { openTrinoEngine } from './trino.ts';
-import { parseTrinoType, trinoTimestamp } from './trino-types.ts';
 
 const closers: (() => Promise<void>)[] = [];
 afterEach(async () => {

@@ -1,21 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent, request } from 'undici';
 import { z } from 'zod';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { retryAfterMs } from '../../platform/connections/retry-after.ts';
 import { openEgress } from '../../platform/egress.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
-import {
-  type Batch,
-  type LakeEngine,
-  limitRows,
-  QueryError,
-  type QueryOptions,
-  querySignal,
-} from './engine.ts';
+import { type LakeEngine, limitRows, QueryError, type QueryOptions, querySignal } from '../query/engine.ts';
+import { readOnly } from '../query/read-only.ts';
+import { fromTrino, parseExact, parseTrinoType, type TrinoType, textLiteral } from '../query/trino-types.ts';
+import type { Batch } from '../result-rows.ts';
 import { copyBatches } from './export-file.ts';
-import { readOnly } from './read-only.ts';
-import { fromTrino, parseExact, parseTrinoType, type TrinoType, textLiteral } from './trino-types.ts';
 
 export type TrinoOptions = {
   /** Coordinator URL, such as `https://trino.bank.example:8443`. */

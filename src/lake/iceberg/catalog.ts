@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 
 /** `kconnect.events` is namespace `kconnect`, table `events`; the namespace may itself have dots. */

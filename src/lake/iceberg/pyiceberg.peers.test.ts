@@ -5,7 +5,7 @@ import { openFileCache } from '../file-cache.ts';
 import { createBranch, dropBranch } from '../maintenance/branches.ts';
 import { compactTable } from '../maintenance/compact.ts';
 import { expireSnapshots } from '../maintenance/expire.ts';
-import { deleteRows } from '../removal/remove-rows.ts';
+import { deleteRows } from '../maintenance/remove-rows.ts';
 import { planFiles } from './scan/scan.ts';
 import type { TableDefinition } from './table.ts';
 import { changeSchema, createTable, loadTable } from './tables.ts';

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
 import { openFileCache } from '../file-cache.ts';
 import { compactTable } from '../maintenance/compact.ts';
-import { deleteRows } from '../removal/remove-rows.ts';
+import { deleteRows } from '../maintenance/remove-rows.ts';
 import { changeSchema, createTable, loadTable, tableFiles } from './tables.ts';
 
 // Cross-checks with two independent readers: icebird (metadata, manifests, data files) and hyparquet (data

@@ -4,7 +4,7 @@ import { openSpark, type Spark } from '../../../test/services/servers/spark.ts';
 import { openFileCache } from '../file-cache.ts';
 import { compactTable } from '../maintenance/compact.ts';
 import { expireSnapshots, removeOrphans } from '../maintenance/expire.ts';
-import { deleteRows } from '../removal/remove-rows.ts';
+import { deleteRows } from '../maintenance/remove-rows.ts';
 import { planFiles } from './scan/scan.ts';
 import { changeSchema, createTable, loadTable } from './tables.ts';
 

@@ -2,14 +2,14 @@ import type { DuckOptions } from '../../platform/duckdb/session.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import type { SuppressionDeps } from '../../platform/privacy/suppressions.ts';
 import type { Store } from '../../platform/store/store.ts';
-import type { Cluster } from '../cluster/cluster.ts';
-import type { Policies } from '../policies/policies.ts';
 import type { Catalog, TableName } from './catalog.ts';
+import type { Cluster } from './cluster.ts';
 import type { SnapshotGuard } from './commit.ts';
 import type { Readers } from './governance.ts';
 import type { DataFile, LiveFile } from './manifests/data-file.ts';
 import type { TableMetadata } from './metadata.ts';
 import type { Transform } from './partitions/transforms.ts';
+import type { Policies } from './policy-schema.ts';
 import type { RecoveryWindow } from './retention.ts';
 import type { Column } from './schema/schema.ts';
 

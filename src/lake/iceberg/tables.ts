@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { mapSettled } from '../../platform/concurrency.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { plainCount } from '../../shared/wording/counted.ts';

@@ -1,8 +1,8 @@
 // Finds the columns by which a query joins, groups, filters or counts distinct values. Showing and sorting a column
 // do not count. Only notices depend on this, not access decisions.
 
-import { columnsNamed, receiverOf } from '../engines/duckdb-columns.ts';
-import { constantOf, isNode, lower, type Node, text, visit } from '../engines/duckdb-statement.ts';
+import { columnsNamed, receiverOf } from '../query/duckdb-columns.ts';
+import { constantOf, isNode, lower, type Node, text, visit } from '../query/duckdb-statement.ts';
 import { allOrigins, candidates, names, nodes, type Scope, UntraceableError } from './expressions.ts';
 import type { Flow, Origin } from './lineage.ts';
 

@@ -1,5 +1,5 @@
-import { receiverOf } from '../engines/duckdb-columns.ts';
-import { isNode, lower, type Node } from '../engines/duckdb-statement.ts';
+import { receiverOf } from '../query/duckdb-columns.ts';
+import { isNode, lower, type Node } from '../query/duckdb-statement.ts';
 import type { Flow, Origin } from './lineage.ts';
 import type { Read } from './table-reads.ts';
 

@@ -1,7 +1,7 @@
 // Access decisions depend on this analysis, so it is conservative: an unknown construct makes the whole query
 // untraceable, and an ambiguous name counts as all of its possible meanings.
 
-import { isNode, lower, type Node, text } from '../engines/duckdb-statement.ts';
+import { isNode, lower, type Node, text } from '../query/duckdb-statement.ts';
 import {
   allOrigins,
   type Field,

@@ -14,10 +14,10 @@ import {
   tableFiles,
 } from '../iceberg/tables.ts';
 import { writeDataFiles } from '../parquet/writer.ts';
-import { deleteRows } from '../removal/remove-rows.ts';
 import { createBranch, createTag, dropBranch, dropExpiredBranches } from './branches.ts';
 import { compactTable } from './compact.ts';
 import { expireSnapshots, removeOrphans } from './expire.ts';
+import { deleteRows } from './remove-rows.ts';
 
 let desk: LakeFixture;
 beforeAll(async () => {

@@ -1,14 +1,13 @@
 import type { Pool } from 'pg';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { assertFence, type Fence } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { retry } from '../../platform/retry.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import { alteredColumns } from '../cluster/cluster.ts';
+import { alteredColumns } from '../cluster/altered-columns.ts';
 import { hasPartitionKeys } from '../cluster/trino-sql.ts';
 import { openWork, type Work } from '../cluster/work-tables.ts';
-import { textLiteral } from '../engines/trino-types.ts';
 import type { FileCache } from '../file-cache.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
 import { rowsIn } from '../iceberg/deletes.ts';
@@ -19,6 +18,7 @@ import { TableConflictError } from '../iceberg/snapshots.ts';
 import type { CommitOptions, Committed, Lake, Replacement, Table } from '../iceberg/table.ts';
 import { loadTable, replaceFiles } from '../iceberg/tables.ts';
 import { targetFileBytes, type WriteOptions, type WriterDeps, writeDataFiles } from '../parquet/writer.ts';
+import { textLiteral } from '../query/trino-types.ts';
 
 export type RewriteDeps = WriterDeps & { readonly lake: Lake; readonly files: FileCache };
 

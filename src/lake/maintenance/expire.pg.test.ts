@@ -7,9 +7,9 @@ import { commitTable } from '../iceberg/commit.ts';
 import { keyOf, writeLocation } from '../iceberg/io.ts';
 import { append, createTable, dropTable, loadTable, tableFiles } from '../iceberg/tables.ts';
 import { writeDataFiles } from '../parquet/writer.ts';
-import { deleteRows } from '../removal/remove-rows.ts';
 import { compactTable } from './compact.ts';
 import { expireSnapshots, purgeDroppedTable, removeOrphans } from './expire.ts';
+import { deleteRows } from './remove-rows.ts';
 
 let desk: LakeFixture;
 beforeAll(async () => {

@@ -3,11 +3,11 @@ import { sweepWorkTables } from '../cluster/work-tables.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { listTables, loadTable } from '../iceberg/tables.ts';
-import { owningPipeline } from '../ownership.ts';
-import { hasRemovedRows } from '../removal/remove-rows.ts';
+import { owningPipeline } from '../layouts/owning-pipeline.ts';
 import { compactTable, type RewriteDeps } from './compact.ts';
 import { expireSnapshots, removeOrphans } from './expire.ts';
 import { removeDroppedFiles, requireCurrentCatalog } from './expired-files.ts';
+import { hasRemovedRows } from './remove-rows.ts';
 
 const hour = 3_600_000;
 

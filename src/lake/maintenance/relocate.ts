@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { newId } from '../../shared/ids.ts';
 import { formatTableName, parseTableName } from '../iceberg/catalog.ts';
 import { commitTable } from '../iceberg/commit.ts';

@@ -4,17 +4,17 @@ import type { Principal } from '../../platform/http/auth.ts';
 import { requireEveryArea, requirePerson } from '../../platform/http/auth.ts';
 import { isForEveryArea } from '../../platform/http/every-area.ts';
 import { Problem } from '../../platform/http/problem.ts';
-import { requireSecondPerson } from '../../platform/identity/same-person.ts';
+import { requireSecondPerson } from '../../platform/http/same-person.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { newId } from '../../shared/ids.ts';
 import { maskText } from '../../shared/mask.ts';
 import type { accessRequestSchema, accessSchema } from '../http-schema.ts';
 import { isTableName } from '../iceberg/catalog.ts';
+import type { Policies } from '../iceberg/policy-schema.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { findTable } from '../iceberg/tables.ts';
 import { policyOfTable } from './decide.ts';
-import type { Policies } from './policies.ts';
 import { ownPolicy } from './table-policy.ts';
 
 /** A time-limited request to see a table's personal columns unmasked. */

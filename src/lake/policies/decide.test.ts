@@ -1,8 +1,9 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { ownerProperty, personalProperty, readersProperty, type TableFacts } from '../iceberg/governance.ts';
+import type { Policies, PolicyEntry } from '../iceberg/policy-schema.ts';
 import { lineageProperty } from '../lineage/lineage.ts';
 import { decidePolicy } from './decide.ts';
-import { type Policies, type PolicyEntry, readPolicies } from './policies.ts';
+import { readPolicies } from './policies.ts';
 import { protectionOf } from './table-policy.ts';
 
 let builtIn: Policies;

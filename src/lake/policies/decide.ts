@@ -7,6 +7,7 @@ import {
   type TableFacts,
 } from '../iceberg/governance.ts';
 import { currentSchema, currentSnapshot } from '../iceberg/metadata.ts';
+import type { Policies } from '../iceberg/policy-schema.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
 import type { Lake, Table } from '../iceberg/table.ts';
 import { findTable, listTables } from '../iceberg/tables.ts';
@@ -20,7 +21,6 @@ import {
   recordedLineages,
   unknownLineage,
 } from '../lineage/lineage.ts';
-import type { Policies } from './policies.ts';
 import {
   hasMasks,
   mergePersonal,

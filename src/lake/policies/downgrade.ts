@@ -1,8 +1,9 @@
 import { declaredReaders } from '../iceberg/governance.ts';
+import type { Policies } from '../iceberg/policy-schema.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { findTable } from '../iceberg/tables.ts';
 import { type GovernedTable, governedTables, policyOfTable } from './decide.ts';
-import { entriesOf, type Policies } from './policies.ts';
+import { entriesOf } from './policies.ts';
 import { hasMasks, ownPolicy, restrictsRows } from './table-policy.ts';
 
 /** Whether a model that reads these tables may inherit a mask or a row filter. */

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { readersProperty } from '../iceberg/governance.ts';
+import type { Policies } from '../iceberg/policy-schema.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
 import { type GovernedTable, lakeFormationFilters, trinoRules } from './engine-rules.ts';
-import { type Policies, readPolicies } from './policies.ts';
+import { readPolicies } from './policies.ts';
 
 const schema = (...names: string[]): Schema => ({
   type: 'struct',

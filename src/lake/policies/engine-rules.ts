@@ -1,12 +1,13 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { columnMaskRules } from '../../platform/duckdb/mask-sql.ts';
-import { textLiteral } from '../engines/trino-types.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { TableName } from '../iceberg/catalog.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
 import type { TableProperties } from '../iceberg/governance.ts';
+import type { Policies } from '../iceberg/policy-schema.ts';
 import type { Field, Schema } from '../iceberg/schema/schema.ts';
+import { textLiteral } from '../query/trino-types.ts';
 import { decidePolicy } from './decide.ts';
-import { missingColumnsMessage, type Policies } from './policies.ts';
+import { missingColumnsMessage } from './policies.ts';
 import { personalColumns, type TablePolicy } from './table-policy.ts';
 
 /** A table with its columns as they are now. */

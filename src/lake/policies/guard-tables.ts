@@ -1,12 +1,13 @@
 import { columnMaskSql } from '../../platform/duckdb/mask-sql.ts';
 import { quoteName } from '../../platform/duckdb/session.ts';
 import type { Principal } from '../../platform/http/auth.ts';
-import { QueryError } from '../engines/engine.ts';
-import type { Guard, TableAccess, TableRead } from '../engines/guard.ts';
+import type { Policies } from '../iceberg/policy-schema.ts';
 import { duckType } from '../iceberg/schema/duckdb-types.ts';
 import type { Field } from '../iceberg/schema/schema.ts';
+import { QueryError } from '../query/engine.ts';
+import type { Guard, TableAccess, TableRead } from '../query/guard.ts';
 import { loadPolicy } from './decide.ts';
-import { missingColumnsMessage, type Policies } from './policies.ts';
+import { missingColumnsMessage } from './policies.ts';
 import { keyVariable, pseudonymArea, pseudonymColumns, pseudonymKey, pseudonymSql } from './pseudonyms.ts';
 import { auditedColumns, mayRead, personalColumns, type TablePolicy } from './table-policy.ts';
 

@@ -2,10 +2,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import type { Policies } from '../iceberg/policy-schema.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
 import { lakeFormationFilters, trinoRules } from './engine-rules.ts';
 import { guardTables } from './guard-tables.ts';
-import { type Policies, readPolicies } from './policies.ts';
+import { readPolicies } from './policies.ts';
 
 const schema: Schema = {
   type: 'struct',

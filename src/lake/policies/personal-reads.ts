@@ -2,9 +2,9 @@ import { localUser } from '../../platform/cli/local-user.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { maskText } from '../../shared/mask.ts';
-import type { Guard } from '../engines/guard.ts';
+import type { Policies } from '../iceberg/policy-schema.ts';
+import type { Guard } from '../query/guard.ts';
 import { guardTables, type PersonalRead } from './guard-tables.ts';
-import type { Policies } from './policies.ts';
 
 type Trail = { readonly db: Db; readonly clock: () => Date };
 

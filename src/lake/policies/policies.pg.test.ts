@@ -8,13 +8,14 @@ import { Problem } from '../../platform/http/problem.ts';
 import { declareViews } from '../catalog/views.ts';
 import { declareDescriptions } from '../descriptions.ts';
 import { openDuckDbEngine } from '../engines/duckdb.ts';
-import type { LakeEngine } from '../engines/engine.ts';
 import { openFileCache } from '../file-cache.ts';
+import type { Policies } from '../iceberg/policy-schema.ts';
 import { changeSchema, loadTable } from '../iceberg/tables.ts';
 import { listLake } from '../listing.ts';
+import type { LakeEngine } from '../query/engine.ts';
 import { decideAccess, listAccess, requestAccess } from './data-access.ts';
 import { guardForTerminal } from './personal-reads.ts';
-import { type Policies, readPolicies } from './policies.ts';
+import { readPolicies } from './policies.ts';
 import { queryAsReader, type ReaderQueryResult } from './query-as-reader.ts';
 import { ownPolicy } from './table-policy.ts';
 

@@ -6,11 +6,12 @@ import { personIdsFromKeys } from '../../platform/privacy/person-ids.ts';
 import type { QueryNotice } from '../../shared/wording/query-notices.ts';
 import { declareViews } from '../catalog/views.ts';
 import { openDuckDbEngine } from '../engines/duckdb.ts';
-import type { LakeEngine } from '../engines/engine.ts';
 import { openFileCache } from '../file-cache.ts';
-import { declarePersonal } from '../ownership.ts';
+import type { Policies } from '../iceberg/policy-schema.ts';
+import { declarePersonal } from '../privacy/ownership.ts';
+import type { LakeEngine } from '../query/engine.ts';
 import { guardTables, type PersonalRead } from './guard-tables.ts';
-import { type Policies, readPolicies } from './policies.ts';
+import { readPolicies } from './policies.ts';
 import { pseudonymKey, pseudonymsOf } from './pseudonyms.ts';
 
 let database: TestDatabase;

@@ -3,9 +3,9 @@
 
 import { createHmac, hash } from 'node:crypto';
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
-import { QueryError } from '../engines/engine.ts';
+import type { Policies } from '../iceberg/policy-schema.ts';
 import type { Field, Schema } from '../iceberg/schema/schema.ts';
-import type { Policies } from './policies.ts';
+import { QueryError } from '../query/engine.ts';
 import { personalColumns, type TablePolicy } from './table-policy.ts';
 
 export const pseudonymSuffix = '_pseudonimo';

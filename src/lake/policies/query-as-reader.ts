@@ -2,18 +2,13 @@ import type { Pool } from 'pg';
 import type { Principal } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import type { QueryNotice } from '../../shared/wording/query-notices.ts';
-import {
-  type Column,
-  type LakeEngine,
-  QueryError,
-  QueryTimeoutError,
-  type SqlValue,
-} from '../engines/engine.ts';
-import type { NamedValue } from '../engines/named-values.ts';
+import type { Policies } from '../iceberg/policy-schema.ts';
+import { type LakeEngine, QueryError, QueryTimeoutError } from '../query/engine.ts';
+import type { NamedValue } from '../query/named-values.ts';
+import type { Column, SqlValue } from '../result-rows.ts';
 import { grantedTables } from './data-access.ts';
 import { guardTables } from './guard-tables.ts';
 import { recordPersonalRead } from './personal-reads.ts';
-import type { Policies } from './policies.ts';
 
 export type ReaderQueryDeps = {
   readonly db: Pool;

@@ -11,9 +11,10 @@ import {
   type Readers,
   type TableProperties,
 } from '../iceberg/governance.ts';
+import type { Policies } from '../iceberg/policy-schema.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
-import { isOrderList, orderListPolicy } from './order-list.ts';
-import { entriesOf, type Policies } from './policies.ts';
+import { isOrderList, orderListPolicy } from '../layouts/order-list.ts';
+import { entriesOf } from './policies.ts';
 
 export type Shown = 'masked' | 'hidden';
 

@@ -2,6 +2,7 @@
 // their scope, which is enough for a notice.
 
 import type { QueryNotice } from '../../shared/wording/query-notices.ts';
+import { names, nodes } from '../lineage/expressions.ts';
 import {
   constantOf,
   givenValue,
@@ -11,8 +12,7 @@ import {
   type Statement,
   text,
   visit,
-} from '../engines/duckdb-statement.ts';
-import { names, nodes } from '../lineage/expressions.ts';
+} from '../query/duckdb-statement.ts';
 import type { QuerySource } from './mask-notices.ts';
 import { pseudonymName, pseudonymPattern, pseudonymSuffix } from './pseudonyms.ts';
 

@@ -2,8 +2,9 @@ import { mkdtempDisposable, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
 import { openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
-import type { Batch, CopyTarget, LakeEngine, QueryOptions } from '../engines/engine.ts';
 import { copyBatches } from '../engines/export-file.ts';
+import type { CopyTarget, LakeEngine, QueryOptions } from '../query/engine.ts';
+import type { Batch } from '../result-rows.ts';
 
 export type ExportDeps = { readonly engine: LakeEngine; readonly workFolder: () => Promise<string> };
 

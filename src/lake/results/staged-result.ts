@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
 import { allRows, literalPath, openDuckDb, quoteName } from '../../platform/duckdb/session.ts';
-import type { CopyTarget, QueryOptions } from '../engines/engine.ts';
+import type { CopyTarget, QueryOptions } from '../query/engine.ts';
 import { type ExportDeps, exportQuery } from './export-query.ts';
 
 /** A column of a result, with its DuckDB type and the SQL for its value. Nested values are JSON text. */

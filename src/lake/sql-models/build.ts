@@ -16,13 +16,14 @@ import {
 } from '../iceberg/tables.ts';
 import { type Lineage, lineageProperty } from '../lineage/lineage.ts';
 import { lineageProperties, modelLineage } from '../lineage/model-lineage.ts';
-import { claimTable, ensureTable, findTableToWrite } from '../ownership.ts';
+import { type Groups, ModelError, type SqlModel } from '../model-registry/model.ts';
+import { builtHashes, markModel } from '../model-registry/staleness.ts';
+import { claimTable, ensureTable, findTableToWrite } from '../privacy/ownership.ts';
 import { scan } from '../scan.ts';
 import { checkResult } from './check-result.ts';
 import { runModel } from './choose-engine.ts';
 import { changedColumns, floatingPointNotice, keptColumns } from './columns.ts';
 import { declareProtection } from './declarations.ts';
-import { type Groups, ModelError, type SqlModel } from './model.ts';
 import { whyComputeAll } from './partition-safety.ts';
 import {
   comparePartitions,
@@ -37,7 +38,6 @@ import {
 } from './partitions.ts';
 import type { ModelColumn, ModelDeps, ModelResult, Part } from './result.ts';
 import { sourceTables } from './sources.ts';
-import { builtHashes, markModel } from './staleness.ts';
 
 /**
  * A SQL model's new rows, written to the object store but not yet committed. Commit `changes`, and call

@@ -2,8 +2,8 @@ import { quoteName } from '../../platform/duckdb/session.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import { QueryError } from '../engines/engine.ts';
-import { ModelError, type SqlModel, subquery, transformOwner } from './model.ts';
+import { ModelError, type SqlModel, subquery, transformOwner } from '../model-registry/model.ts';
+import { QueryError } from '../query/engine.ts';
 import { type Selection, within } from './partitions.ts';
 import type { ModelResult, Part } from './result.ts';
 

@@ -1,10 +1,10 @@
 import { messageOf } from '../../shared/errors.ts';
-import { alteredColumns } from '../cluster/cluster.ts';
-import { parseStatement } from '../engines/duckdb-statement.ts';
-import type { LakeEngine } from '../engines/engine.ts';
+import { alteredColumns } from '../cluster/altered-columns.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import { findTable } from '../iceberg/tables.ts';
-import { ModelError, type SqlModel, transformOwner } from './model.ts';
+import { ModelError, type SqlModel, transformOwner } from '../model-registry/model.ts';
+import { parseStatement } from '../query/duckdb-statement.ts';
+import type { LakeEngine } from '../query/engine.ts';
 import { isSqlError, modelSql, runOnCluster } from './on-cluster.ts';
 import { describeOnDuckDb, runOnDuckDb } from './on-duckdb.ts';
 import { engineSpecific } from './portability.ts';

@@ -1,4 +1,4 @@
-import { lower, type Node, visit } from '../engines/duckdb-statement.ts';
+import { lower, type Node, visit } from '../query/duckdb-statement.ts';
 
 /** DuckDB parses these keywords as column names. */
 const clockKeywords = ['current_date', 'current_time', 'current_timestamp', 'localtime', 'localtimestamp'];

@@ -4,7 +4,7 @@ import type { SchemaChange } from '../iceberg/schema/evolution.ts';
 import { isSameType } from '../iceberg/schema/replace-columns.ts';
 import type { Column, Field } from '../iceberg/schema/schema.ts';
 import type { Table } from '../iceberg/table.ts';
-import type { SqlModel } from './model.ts';
+import type { SqlModel } from '../model-registry/model.ts';
 import type { ModelColumn, ModelResult } from './result.ts';
 
 /**

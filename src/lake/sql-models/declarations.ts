@@ -4,8 +4,8 @@ import type { CommitDeps } from '../commit.ts';
 import type { Table } from '../iceberg/table.ts';
 import { setProperties } from '../iceberg/tables.ts';
 import { declassifiedProperty } from '../lineage/lineage.ts';
-import { declarePersonal } from '../ownership.ts';
-import type { SqlModel } from './model.ts';
+import type { SqlModel } from '../model-registry/model.ts';
+import { declarePersonal } from '../privacy/ownership.ts';
 
 /**
  * Records a model's personal columns and its declassification (its exemption from the source tables' masks

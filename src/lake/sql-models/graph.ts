@@ -1,5 +1,5 @@
 /** The dependency graph of SQL models, whichever way they are declared. */
-import type { SqlModel } from './model.ts';
+import type { SqlModel } from '../model-registry/model.ts';
 
 export type Dependency = Pick<SqlModel, 'table' | 'reads'>;
 

@@ -1,11 +1,11 @@
 import { quoteName } from '../../platform/duckdb/session.ts';
-import type { Cluster } from '../cluster/cluster.ts';
 import { icebergTypeOfTrino, quoteTable, trinoType } from '../cluster/trino-sql.ts';
 import { openWork, type Work } from '../cluster/work-tables.ts';
-import { QueryError } from '../engines/engine.ts';
-import { readOnly } from '../engines/read-only.ts';
+import type { Cluster } from '../iceberg/cluster.ts';
+import { type Groups, ModelError, type SqlModel, subquery } from '../model-registry/model.ts';
+import { QueryError } from '../query/engine.ts';
+import { readOnly } from '../query/read-only.ts';
 import { scan } from '../scan.ts';
-import { type Groups, ModelError, type SqlModel, subquery } from './model.ts';
 import { within } from './partitions.ts';
 import type { ModelColumn, ModelDeps, ModelResult, Part } from './result.ts';
 

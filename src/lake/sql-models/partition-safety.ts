@@ -4,12 +4,12 @@
  * filters, projects and groups one table, and its partition column equals that expression.
  */
 import { stringify } from 'lossless-json';
-import { isNode, lower, type Node, parseStatement, visit } from '../engines/duckdb-statement.ts';
-import { QueryError } from '../engines/engine.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import { findTable } from '../iceberg/tables.ts';
+import type { SqlModel } from '../model-registry/model.ts';
+import { isNode, lower, type Node, parseStatement, visit } from '../query/duckdb-statement.ts';
+import { QueryError } from '../query/engine.ts';
 import { readsClock } from './clock.ts';
-import type { SqlModel } from './model.ts';
 import { engineSpecific } from './portability.ts';
 import type { ModelDeps } from './result.ts';
 

@@ -6,7 +6,7 @@ import { currentSchema, defaultSpec } from '../iceberg/metadata.ts';
 import type { Field } from '../iceberg/schema/schema.ts';
 import type { Table } from '../iceberg/table.ts';
 import { parseValue } from '../iceberg/values.ts';
-import type { SqlModel } from './model.ts';
+import type { SqlModel } from '../model-registry/model.ts';
 import type { ModelResult, Part } from './result.ts';
 
 const partitionField = ({ incremental }: SqlModel, { metadata }: Table): Field | undefined =>

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
-import { parseStatement } from '../engines/duckdb-statement.ts';
+import { parseStatement } from '../query/duckdb-statement.ts';
 import { engineSpecific } from './portability.ts';
 
 it('finds the constructs that may give different values on Trino, anywhere in a query', async () => {

@@ -1,12 +1,14 @@
 /** Decides what a SQL model may send out of the lake, where no mask applies: to Kafka, or in an alert's message. */
+
+import type { Policies } from '../iceberg/policy-schema.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
 import { lineageProperty } from '../lineage/lineage.ts';
 import { modelLineage } from '../lineage/model-lineage.ts';
+import { registeredModels } from '../model-registry/staleness.ts';
 import { factsFinder, loadPolicy } from '../policies/decide.ts';
 import { isAnyProtected } from '../policies/downgrade.ts';
-import { type Policies, readPolicies } from '../policies/policies.ts';
+import { readPolicies } from '../policies/policies.ts';
 import type { ModelDeps } from './result.ts';
-import { registeredModels } from './staleness.ts';
 
 const policiesOf = async ({ lake, pool }: ModelDeps): Promise<Policies> => ({
   ...(await (lake.erasures?.policies() ?? readPolicies())),

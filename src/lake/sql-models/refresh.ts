@@ -1,17 +1,23 @@
 /** Brings SQL models up to date. Gold tables, domains and transforms are all refreshed here. */
-import { ExpectedError, expectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError, expectedError } from '../../platform/errors.ts';
 import { runLeaseFor } from '../../platform/jobs/run-lease.ts';
 import { type LeasedRun, RunCancelledError, type TrackRun, trackRun } from '../../platform/jobs/runs.ts';
 import { whenFree } from '../../platform/jobs/when-free.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { type Change, type CommitRequest, commit } from '../commit.ts';
+import type { SqlModel } from '../model-registry/model.ts';
+import {
+  builtHashes,
+  readStaleness,
+  recordBuild,
+  registerModel,
+  type Staleness,
+} from '../model-registry/staleness.ts';
 import { type Build, buildModel, type Comparison } from './build.ts';
 import type { ModelNode } from './graph.ts';
-import type { SqlModel } from './model.ts';
 import { describePartitions, type PartitionReport } from './partitions.ts';
 import type { ModelDeps } from './result.ts';
 import { sourceTables } from './sources.ts';
-import { builtHashes, readStaleness, recordBuild, registerModel, type Staleness } from './staleness.ts';
 
 /** The outcome of a build. `rows` counts the computed rows, which may be those of some partitions only. */
 export type Refreshed = {

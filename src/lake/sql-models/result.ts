@@ -1,10 +1,10 @@
 import type { Pool } from 'pg';
-import type { LakeEngine } from '../engines/engine.ts';
 import type { DataFile, PartitionValue } from '../iceberg/manifests/data-file.ts';
 import type { Predicate } from '../iceberg/scan/predicate.ts';
 import type { PrimitiveType } from '../iceberg/schema/schema.ts';
 import type { Table } from '../iceberg/table.ts';
 import type { RewriteDeps } from '../maintenance/compact.ts';
+import type { LakeEngine } from '../query/engine.ts';
 
 export type ModelDeps = RewriteDeps & {
   readonly pool: Pool;

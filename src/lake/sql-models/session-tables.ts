@@ -3,17 +3,17 @@
  * `AsyncDisposableStack` that it passed as `held`.
  */
 import { quoteName } from '../../platform/duckdb/session.ts';
+import { planViews, type SessionView, viewSql } from '../engines/duckdb-views.ts';
+import { type LocalPath, planFiles, type ScanPlan, scanLocations, scanSql } from '../iceberg/scan/scan.ts';
+import { loadTable } from '../iceberg/tables.ts';
+import type { Groups, SqlModel } from '../model-registry/model.ts';
 import {
   lower,
   parseStatement,
   type Statement,
   type TableReference,
   toSql,
-} from '../engines/duckdb-statement.ts';
-import { planViews, type SessionView, viewSql } from '../engines/duckdb-views.ts';
-import { type LocalPath, planFiles, type ScanPlan, scanLocations, scanSql } from '../iceberg/scan/scan.ts';
-import { loadTable } from '../iceberg/tables.ts';
-import type { Groups, SqlModel } from './model.ts';
+} from '../query/duckdb-statement.ts';
 import type { ModelDeps } from './result.ts';
 
 type Options = {

@@ -1,7 +1,7 @@
-import { parseStatement } from '../engines/duckdb-statement.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
 import { listTables } from '../iceberg/tables.ts';
-import type { SqlModel } from './model.ts';
+import type { SqlModel } from '../model-registry/model.ts';
+import { parseStatement } from '../query/duckdb-statement.ts';
 import type { ModelDeps } from './result.ts';
 
 /** Returns the tables that a model reads, directly or through views. Undefined if one does not exist yet. */

@@ -1,6 +1,6 @@
 /** Reads the `.sql` files that declare domains and transforms: header lines, a query, and named queries after it. */
 import { type Readers, readersSchema } from '../iceberg/governance.ts';
-import { type Dialect, dialects } from './model.ts';
+import { type Dialect, dialects } from '../model-registry/model.ts';
 
 /** A line of a file. The first has the number 1. */
 export type Line = { readonly number: number; readonly text: string };

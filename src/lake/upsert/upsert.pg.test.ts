@@ -6,7 +6,7 @@ import { openFileCache } from '../file-cache.ts';
 import { planFiles } from '../iceberg/scan/scan.ts';
 import { createTable, loadTable, tableFiles } from '../iceberg/tables.ts';
 import type { RewriteDeps } from '../maintenance/compact.ts';
-import { deleteRows } from '../removal/remove-rows.ts';
+import { deleteRows } from '../maintenance/remove-rows.ts';
 import { scanPlan } from '../scan.ts';
 import { openUpsert, type UpsertRows } from './upsert.ts';
 

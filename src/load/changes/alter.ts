@@ -14,8 +14,8 @@ import {
   type Table,
   withSchemaChanges,
 } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { columnName } from '../../platform/columns/names.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { followRecipe, readableType } from '../recipe/follow.ts';
 import { completed, statedConventions } from '../recipe/learn.ts';
 import {

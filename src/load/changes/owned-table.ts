@@ -1,5 +1,5 @@
 import { findTable, ownerProperty, requireTransactions, type Table } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { runLeaseFor } from '../../platform/jobs/run-lease.ts';
 import { type Fence, withLease } from '../../platform/ledger/leases.ts';
 import { loadKind } from '../journal.ts';

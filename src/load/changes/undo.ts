@@ -15,8 +15,8 @@ import {
   streamDataFiles,
   type Table,
 } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Run } from '../../platform/jobs/runs.ts';
 import { columnsOf } from '../recipe/recipe.ts';
 

@@ -1,8 +1,8 @@
 import { stringify } from 'yaml';
 import { type ReaderFlags, readerOptions } from '../../files/reader-options.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { table as textTable } from '../../platform/cli/table.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { alterTable } from '../changes/alter.ts';

@@ -2,7 +2,7 @@
 // constant, or the file's own name. The files of one day, for example, share the value of the column `dia`.
 
 import { createHash } from 'node:crypto';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { FileValues, LoadedFile } from '../journal.ts';
 import { type OriginColumn, originOf } from '../recipe/origin.ts';
 import { columnIn, type Recipe } from '../recipe/recipe.ts';

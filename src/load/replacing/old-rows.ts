@@ -13,8 +13,8 @@ import {
   scan,
   type Table,
 } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { columnIn, type NamedColumn, type Recipe } from '../recipe/recipe.ts';
 import type { Work } from '../work.ts';
 import { valuesText } from './file-values.ts';

@@ -2,7 +2,7 @@
 // that a correction supersedes. For example, after `mov_28.csv` is corrected, a leftover copy of the original is outdated.
 
 import { basename } from 'node:path';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { type LoadedFile, pathsOf } from '../journal.ts';
 import { isSamePartition } from '../recipe/partitions.ts';
 import type { LoadRequest } from '../request.ts';

@@ -2,7 +2,7 @@
 // group has a new or changed file, all of its files are read, and take the place of those that were loaded for it.
 
 import { basename } from 'node:path';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type FileValues, type LoadedFile, pathsOf } from '../journal.ts';
 import { columnIn, type Recipe } from '../recipe/recipe.ts';

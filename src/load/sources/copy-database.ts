@@ -1,8 +1,8 @@
 import { type Scratch, spool } from '../../files/files.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { withRelation } from '../../platform/databases/databases.ts';
 import type { Relation } from '../../platform/databases/relation.ts';
 import { isUtc } from '../../platform/databases/zone.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { databaseKind } from '../../shared/database-url.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { LoadedFile } from '../journal.ts';

@@ -1,7 +1,7 @@
 import { type DataFile, type Inspected, type InspectOptions, inspect, optionFor } from '../../files/files.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { titleKey } from '../../platform/columns/names.ts';
 import type { DuckSession } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { OriginColumn } from '../recipe/origin.ts';
 import type { DatabaseFile } from './database.ts';
 import { type FileColumn, typedColumns } from './typed-columns.ts';

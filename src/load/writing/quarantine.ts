@@ -6,8 +6,8 @@ import {
   type TableDefinition,
   writeDataFiles,
 } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, type DuckSession, quoteText } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { loadKind } from '../journal.ts';
 import type { LoadRequest } from '../request.ts';

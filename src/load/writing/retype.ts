@@ -3,9 +3,9 @@
 
 import { documentOfTitle } from '../../files/files.ts';
 import { currentSchema, type SchemaChange, type Table, withSchemaChanges } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { missingWords } from '../../platform/columns/read.ts';
 import { allRows, type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { columnsOf, type NamedColumn } from '../recipe/recipe.ts';
 import { type Conversion, convertedValue, losesValue, needsZone } from './conversions.ts';
 import { typedText } from './typed-text.ts';

@@ -1,7 +1,7 @@
 import { checkColumnOptions, commonType, type InspectOptions, optionFor } from '../../files/files.ts';
 import type { PrimitiveType } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { titleKey } from '../../platform/columns/names.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { readableType } from '../recipe/follow.ts';
 import { columnIn, type NamedColumn, type Recipe } from '../recipe/recipe.ts';
 import type { LoadRequest } from '../request.ts';

@@ -7,7 +7,7 @@ import {
   type Table,
   tableFiles,
 } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { fileHistory, type LoadedFile, loadedFiles, loadKind, type RecordedFile } from '../journal.ts';
 import { withOrigin } from '../recipe/origin.ts';
 import {

@@ -1,5 +1,5 @@
 import { totalText } from '../../files/files.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { LoadRequest } from '../request.ts';
 import type { FileSummary } from '../summary.ts';
 

@@ -1,6 +1,6 @@
 import type { ColumnType, InspectOptions } from '../../files/files.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { FileError } from '../../platform/io/file-error.ts';
 import { problemOf, writtenValues } from '../sources/written-values.ts';
 

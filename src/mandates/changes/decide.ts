@@ -1,6 +1,6 @@
 import { hasScope, type Principal, requirePerson } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
-import { requireSecondPerson } from '../../platform/identity/same-person.ts';
+import { requireSecondPerson } from '../../platform/http/same-person.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { requireOutsider } from '../access.ts';

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import type { App } from '../../platform/http/app.ts';
 import { requirePerson } from '../../platform/http/auth.ts';
+import { colleaguesSchema, listColleagues, requireColleague } from '../../platform/http/colleagues.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { principalOf } from '../../platform/http/server.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
-import { colleaguesSchema, listColleagues, requireColleague } from '../../platform/identity/colleagues.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { requireStaff } from '../access.ts';

@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
 import { type ReaderFlags, readerOptions } from '../../files/reader-options.ts';
 import { type CliContext, withOpened, write, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { chunksOf } from '../../platform/io/source.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { readRetention } from '../../platform/privacy/retention.ts';

@@ -1,5 +1,5 @@
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { type Conversion, readConversion } from '../conversion/conversion.ts';
 import { yamlEntry } from '../file/write.ts';
 import { cnpj } from '../model/fields.ts';

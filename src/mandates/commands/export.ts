@@ -2,7 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { type CliContext, withOpened } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { produceOutputFile } from '../../platform/io/output-file.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';

@@ -1,6 +1,6 @@
 import { extname } from 'node:path';
 import type { z } from 'zod';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { defaultMessages } from '../../platform/http/violations.ts';
 
 /** Parses a CLI option or argument with its schema. @throws ExpectedError */

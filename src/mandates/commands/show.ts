@@ -1,5 +1,5 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { cnpj, day } from '../model/fields.ts';
 import { readCompanyView } from '../view/company.ts';

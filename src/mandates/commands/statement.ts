@@ -1,6 +1,6 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { requireReconciled } from '../../platform/journal/command-check.ts';

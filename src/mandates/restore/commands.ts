@@ -1,7 +1,7 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
 import { table } from '../../platform/cli/table.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { detectRestore, requireReconciled } from '../../platform/journal/command-check.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { confirmRecords, listUnconfirmed, type Unconfirmed } from './unconfirmed.ts';

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { addJournalEntry } from '../../platform/journal/journal.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';

@@ -8,8 +8,8 @@ import {
   PartnerUnavailable,
   partnerConnections,
 } from '../../partners/partners.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Config } from '../../platform/config.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import {
   failedNotifications,
   isOwnNotification,

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import type { Approval } from '../../partners/contract.ts';
-import { aliasesSql } from '../../platform/identity/same-person.ts';
+import { aliasesSql } from '../../platform/http/same-person.ts';
 import { batched } from '../../platform/postgres/coalesce.ts';
 import { type Db, prepared, type Tx } from '../../platform/postgres/pool.ts';
 import { newId } from '../../shared/ids.ts';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { version as ownVersion } from '../../platform/version.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import type { Versioned } from '../model/holdings.ts';

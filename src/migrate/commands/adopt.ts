@@ -1,6 +1,6 @@
 import { type CliContext, withOpened, write, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { adoptRows } from '../copy/adopt.ts';

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import type { CliContext } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Config } from '../../platform/config.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { openPool } from '../../platform/postgres/pool.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import type { MigrateDeps } from '../copy/deps.ts';

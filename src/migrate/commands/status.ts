@@ -1,5 +1,5 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { lossText } from '../losses.ts';
 import { listMigrations, type MigrationSummary, type MigrationView, readMigration } from '../view.ts';

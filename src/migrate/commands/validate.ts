@@ -1,5 +1,5 @@
 import { type CliContext, withOpened, write, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
 import { installationKeys } from '../../platform/security/installation-secrets.ts';

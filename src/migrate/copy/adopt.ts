@@ -1,5 +1,5 @@
 import pg from 'pg';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { copyFile, type DmsFiles, listFiles, type TableFiles } from '../dms/files.ts';
 import { quoted, quotedPath } from '../plan/names.ts';

@@ -1,5 +1,5 @@
 import pg from 'pg';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { copyInto } from '../../platform/postgres/copy.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { quotedPath } from '../plan/names.ts';

@@ -1,6 +1,6 @@
 import pg from 'pg';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { mapSettled } from '../../platform/concurrency.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { LeasedRun, Progress } from '../../platform/jobs/runs.ts';
 import * as ledger from '../../platform/ledger/ledger.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { newId } from '../../shared/ids.ts';
 import type { PlanTable } from '../plan/plan-file.ts';

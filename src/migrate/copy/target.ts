@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import pg, { type Pool } from 'pg';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { type Fence, FenceLostError } from '../../platform/ledger/leases.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { codeOf } from '../../shared/errors.ts';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { type Finding, refused } from './finding.ts';
 import { byName, type SourceModel, type SourceTable } from './model.ts';
 import type { Plan, PlanTable } from './plan-file.ts';

@@ -1,5 +1,5 @@
 import { escapeLiteral } from 'pg';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { planCollations } from '../tsql/collations.ts';
 import { unsupported } from '../tsql/syntax.ts';
 import type { Environment } from '../tsql/typed.ts';

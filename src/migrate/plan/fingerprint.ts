@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { byName, nameOf, type SourceModel, type SourceTable, type SourceView } from './model.ts';
 import type { Plan } from './plan-file.ts';

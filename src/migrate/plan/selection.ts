@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { nameOf, type SourceModel, type SourceTable, type SourceView } from './model.ts';
 
 /** Patterns such as `dbo.Cota`, `Vendas.*` or `tmp_*`. Case is ignored; without a schema, every schema matches. */

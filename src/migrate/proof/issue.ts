@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { runOrigin } from '../../platform/jobs/runs.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { newId } from '../../shared/ids.ts';

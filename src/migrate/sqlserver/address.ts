@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { ConnectionConfiguration } from 'tedious';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
 
 /** The supported URL parameters, each with its allowed values if they are restricted. */

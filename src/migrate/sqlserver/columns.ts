@@ -1,5 +1,5 @@
 import { Collation } from 'tedious/lib/collation.js';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { codePage } from './code-pages.ts';
 import { type CopyText, writeNull } from './copy-text.ts';
 import {

@@ -1,7 +1,7 @@
 import { on } from 'node:events';
 import type { Readable } from 'node:stream';
 import type { Connection } from 'tedious';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { fieldsOf, linesOf } from '../text/fields.ts';
 import { configurationOf, sourceName } from './address.ts';
 import { retryDeadlocks, SqlServerError } from './errors.ts';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { retry } from '../../platform/retry.ts';
 
 /** SQL Server rejected a statement or failed while running it. The session is still usable. */

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { type ColumnRules, incomplete, type ReadValue, readColumns, requireBytes } from './columns.ts';
 import { type CopyText, drainText, endField, endRow, openCopyText, reserve, writeNull } from './copy-text.ts';
 import { SqlServerError } from './errors.ts';

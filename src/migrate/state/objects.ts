@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { escapeLiteral } from 'pg';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { quoted, quotedPath } from '../plan/names.ts';
 import type { Plan } from '../plan/plan-file.ts';

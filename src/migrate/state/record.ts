@@ -1,5 +1,5 @@
 import type { Pool, PoolClient } from 'pg';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { StagedRange } from '../copy/journal.ts';
 import type { Plan } from '../plan/plan-file.ts';

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { RecordLock } from '../state/record.ts';
 
 // A hook is a shell command that the operator supplies to stop the applications' writes, allow them again, or

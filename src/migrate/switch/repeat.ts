@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { countChanges, isTracked, trackingVersion } from '../copy/changes.ts';
 import { counterStatements, readCounters } from '../copy/counters.ts';
 import type { MigrateDeps } from '../copy/deps.ts';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { MigrateDeps } from '../copy/deps.ts';
 import type { StagedRange } from '../copy/journal.ts';
 import { keyPositionReader } from '../copy/key-position.ts';

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { codeOf } from '../../shared/errors.ts';
 import type { MigrateDeps, MigrateRequest } from '../copy/deps.ts';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { countChanges, isTracked } from '../copy/changes.ts';
 import { counterStatements, readCounters } from '../copy/counters.ts';
 import type { Copied } from '../copy/run.ts';

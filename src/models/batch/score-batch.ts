@@ -8,8 +8,8 @@ import {
   type TableDefinition,
   writeDataFiles,
 } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { runUnderLease } from '../../platform/jobs/runs.ts';
 import { personIdSql } from '../../platform/privacy/person-ids.ts';
 import { plainCount } from '../../shared/wording/counted.ts';

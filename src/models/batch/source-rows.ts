@@ -1,6 +1,6 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { columnName, titleKey } from '../../platform/columns/names.ts';
 import { allRows, type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { sum } from '../../shared/sum.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { hasIdentifierName } from '../definition/attributes.ts';

@@ -1,5 +1,5 @@
 import { type CliContext, withOpened } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { openModelDeps } from '../dependencies.ts';
 import { compareStored } from '../gate/comparisons.ts';

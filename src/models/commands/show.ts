@@ -1,6 +1,6 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { explainBrokenFile } from '../../platform/cli/declared-files.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { findDecision } from '../decisions/decisions.ts';
 import { loadModels } from '../definition/registry.ts';

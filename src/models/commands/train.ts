@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { configuredServiceNow, reportOutcome } from '../../platform/jobs/incidents.ts';
 import { modelNamed } from '../definition/registry.ts';
 import { type ModelDeps, openModelDeps } from '../dependencies.ts';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { defineFeatures, featureErrors, featureNames } from '../features/declaration.ts';
 import { attributeOf } from './attributes.ts';
 import {

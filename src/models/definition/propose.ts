@@ -1,6 +1,6 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { columnName, titleKey } from '../../platform/columns/names.ts';
 import { allRows, type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { VariableKind } from '../scorecard/scorecard.ts';
 import type { QueryResult } from '../training/queries.ts';
 import {

@@ -6,8 +6,8 @@ import {
   loadDeclared,
   loadOtherFiles,
 } from '../../platform/cli/declared-files.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { registeredFiles } from '../../platform/cli/registered-files.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { type Features, featuresSchema } from '../features/declaration.ts';
 import type { Model } from './declaration.ts';
 import { modelKit } from './define.ts';

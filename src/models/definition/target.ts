@@ -1,6 +1,6 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { readBooleanWord } from '../../platform/columns/read.ts';
 import { allRows, type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { fold } from '../scorecard/spelling.ts';
 
 export type TargetOptions = {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 
 export const nameSchema = z
   .string()

@@ -1,6 +1,7 @@
 // The one definition of a feature's value. Training, batch scoring and single decisions all run this SQL.
-import { ExpectedError } from '../../platform/cli/errors.ts';
+
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { foldSql } from '../scorecard/spelling.ts';
 import { type Features, type FeatureValue, valueColumns } from './declaration.ts';
 import { keySql } from './key-sql.ts';

@@ -1,6 +1,6 @@
 import { currentSnapshot, type Lake, loadTable, policyOfTable } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { quoteName } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Log } from '../../platform/log.ts';
 import { valueSql } from '../scorecard/score-sql.ts';
 import type { Person } from '../scorecard/scorecard.ts';

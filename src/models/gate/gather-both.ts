@@ -1,5 +1,5 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { asRival } from '../features/rivals.ts';
 import { currentSnapshots, gatherPeople, type PeopleDeps, people } from '../training/people.ts';
 import { columnsOf } from '../training/queries.ts';

@@ -3,8 +3,8 @@
 // version's training rows are therefore read from its own snapshots, and looked for among today's.
 
 import { isDeepStrictEqual } from 'node:util';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { inputsOf, type ModelDeclaration } from '../definition/declaration.ts';
 import { featureNames } from '../features/declaration.ts';
 import { gatherPeople, type PeopleDeps, people, undatedMonth } from '../training/people.ts';

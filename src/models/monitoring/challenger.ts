@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { sum } from '../../shared/sum.ts';
 import { asRival } from '../features/rivals.ts';
 import { gatherForBoth } from '../gate/gather-both.ts';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 
 /** A fitted regression of the log-odds of default. `errors` holds the standard errors of the weights. */
 export type Fit = {

@@ -1,5 +1,5 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { sum } from '../../shared/sum.ts';
 import type { Algorithm } from '../scorecard/algorithm.ts';
 import { type Calibration, calibrate, probabilityOf } from '../scorecard/calibration.ts';

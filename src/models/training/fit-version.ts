@@ -1,5 +1,5 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { inputsOf, type ModelDeclaration } from '../definition/declaration.ts';
 import { featuresFor } from '../features/declaration.ts';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { inputsOf, type ModelDeclaration } from '../definition/declaration.ts';
 import { quantilesSql, type Sample } from '../scorecard/fine-bands.ts';

@@ -9,8 +9,8 @@ import {
   parseStatement,
   resolveLakeTable,
 } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import {
   groupsOf,
   inputsOf,

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { createTag } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { runOrigin, runUnderLease } from '../../platform/jobs/runs.ts';
 import { assertFence } from '../../platform/ledger/leases.ts';
 import type { OutboxDeps } from '../../platform/messaging/outbox.ts';

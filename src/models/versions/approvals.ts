@@ -1,4 +1,4 @@
-import { isSamePerson } from '../../platform/identity/same-person.ts';
+import { isSamePerson } from '../../platform/http/same-person.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { type Objection, objectionText, overruledColumns, overruledSql } from '../gate/wording.ts';
 

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { declarationSchema, type ModelDeclaration } from '../definition/declaration.ts';

@@ -11,10 +11,10 @@ import {
 } from '../../mandates/mandates.ts';
 import type { App } from '../../platform/http/app.ts';
 import { requirePerson } from '../../platform/http/auth.ts';
+import { colleaguesSchema, listColleagues, requireColleague } from '../../platform/http/colleagues.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
-import { colleaguesSchema, listColleagues, requireColleague } from '../../platform/identity/colleagues.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import type { Store } from '../../platform/store/store.ts';

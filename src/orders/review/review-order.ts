@@ -1,7 +1,7 @@
 import { listDocuments, storeAnswers } from '../../mandates/mandates.ts';
 import { requirePerson } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
-import { requireSecondPerson } from '../../platform/identity/same-person.ts';
+import { requireSecondPerson } from '../../platform/http/same-person.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';

@@ -1,7 +1,7 @@
 import { readContent } from '../../mandates/mandates.ts';
 import { callerKey, requirePerson } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
-import { requireSecondPerson } from '../../platform/identity/same-person.ts';
+import { requireSecondPerson } from '../../platform/http/same-person.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { type ViolationDetail, violation } from '../../shared/wording/violations/violations.ts';

@@ -1,5 +1,5 @@
 import type { Principal } from '../../platform/http/auth.ts';
-import { requireSecondPerson } from '../../platform/identity/same-person.ts';
+import { requireSecondPerson } from '../../platform/http/same-person.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { type CodedViolation, violation } from '../../shared/wording/violations/violations.ts';

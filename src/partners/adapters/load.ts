@@ -1,5 +1,5 @@
 import { loadDeclared } from '../../platform/cli/declared-files.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Operation, PartnerAdapter } from './adapter.ts';
 
 /** The adapter of each operation that has one. */

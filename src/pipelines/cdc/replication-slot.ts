@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { formatLsn, parseLsn } from '../../platform/postgres/lsn.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { parseTable } from '../database/pg-table.ts';

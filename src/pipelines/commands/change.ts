@@ -1,6 +1,6 @@
 import { ancestry, loadTable } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { counted, plainCount } from '../../shared/wording/counted.ts';
 import { typedDate, typedInstant } from '../../shared/written/date.ts';

@@ -1,6 +1,6 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { RowObject } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { showReferences } from '../../platform/privacy/screening.ts';
 import { maskText } from '../../shared/mask.ts';
 import { counted } from '../../shared/wording/counted.ts';

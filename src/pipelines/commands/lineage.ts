@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { formatBrokenFile } from '../../platform/cli/declared-files.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { goldGraph, requireGold } from '../gold/gold-graph.ts';
 import { lineageText } from '../lineage/lineage-text.ts';
 import { locationsOf, runEvent } from '../lineage/openlineage.ts';

@@ -1,9 +1,9 @@
 import { mkdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { registerFile } from '../../platform/cli/registered-files.ts';
 import { connectionsOf } from '../../platform/connections/connections.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { databaseKind } from '../../shared/database-url.ts';
 import { plainCount } from '../../shared/wording/counted.ts';

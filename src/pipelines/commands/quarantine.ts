@@ -1,7 +1,7 @@
 import { findTable, quarantineKinds, selectQuarantined } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { RowObject } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { findCapture } from '../extract/capture-sets.ts';
 import { pipelineNamed } from '../registry.ts';

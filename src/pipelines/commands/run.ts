@@ -1,8 +1,8 @@
 import { describePartitions } from '../../lake/lake.ts';
 import { type CliContext, withOpened, write, writeOutput } from '../../platform/cli/context.ts';
 import { explainBrokenFile } from '../../platform/cli/declared-files.ts';
-import { ExpectedError, expectedError } from '../../platform/cli/errors.ts';
 import { mapSettled } from '../../platform/concurrency.ts';
+import { ExpectedError, expectedError } from '../../platform/errors.ts';
 import { RunCancelledError, runOrigin } from '../../platform/jobs/runs.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { Pipeline } from '../definition/declaration.ts';

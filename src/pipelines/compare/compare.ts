@@ -3,7 +3,6 @@
  * `pending` if the next run will read it, or if a run has changed it since the comparison began.
  */
 import { currentSchema, duckType, findTable, loadTable, logFields, scan } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import {
   allRows,
   type DuckSession,
@@ -11,6 +10,7 @@ import {
   quoteText,
   type RowObject,
 } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { runLeaseFor } from '../../platform/jobs/run-lease.ts';
 import { whenFree } from '../../platform/jobs/when-free.ts';
 import { messageOf } from '../../shared/errors.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { SourceColumn } from '../../platform/databases/relation.ts';
 import { isSourceZone, sourceZoneExpected } from '../../platform/databases/zone.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { CustomSource, SourcePage } from '../definition/declaration.ts';
 import { columnChanges, silverType } from './source-columns.ts';
 import {

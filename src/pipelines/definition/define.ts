@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { pgCursorSource } from '../cdc/pg-cursor.ts';
 import { pgLogicalSource } from '../cdc/pg-logical.ts';
 import { databaseSource } from '../database/database-source.ts';

@@ -1,6 +1,6 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { downstream, inDependencyOrder, parseStatement, type SqlModel } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { Gold, Pipeline } from '../definition/declaration.ts';
 import { goldModel, goldTable } from './gold.ts';

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { changingTable, record } from '../../../test/services/builders/changing-table.ts';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
+import type { Policies } from '../../lake/iceberg/policy-schema.ts';
 import { setProperties } from '../../lake/iceberg/tables.ts';
 import {
   commit,
@@ -16,8 +17,8 @@ import {
   staleModels,
   writeDataFiles,
 } from '../../lake/lake.ts';
-import { configuredPolicies, type Policies } from '../../lake/policies/policies.ts';
-import { reviewPolicies } from '../../lake/policies/review.ts';
+import { configuredPolicies } from '../../lake/policies/policies.ts';
+import { reviewPolicies } from '../../lake/policy-review.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
 import { definePipeline } from '../definition/define.ts';
 import { completeEarlierTables } from '../earlier-tables.ts';

@@ -1,6 +1,6 @@
 import { currentSchema, findTable, scan, type Table } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { newestEnd } from '../../platform/ledger/queries.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import type { Pipeline, TableFreshness } from '../definition/declaration.ts';

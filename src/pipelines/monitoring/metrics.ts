@@ -1,8 +1,8 @@
 import type { Pool } from 'pg';
 import { Gauge } from 'prom-client';
-import { collectedGauge, type GaugeRow } from '../../platform/collected-gauge.ts';
 import type { Log } from '../../platform/log.ts';
 import type { Metrics } from '../../platform/metrics.ts';
+import { collectedGauge, type GaugeRow } from '../../platform/postgres/collected-gauge.ts';
 import type { Pipeline, SourceHold } from '../definition/declaration.ts';
 import { failingChecks } from '../quality/outcomes.ts';
 import type { Catalogue } from '../registry.ts';

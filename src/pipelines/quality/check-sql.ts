@@ -1,6 +1,6 @@
 import { type Column, daysOf, isoTimestamp, microsOf } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Check } from '../definition/declaration.ts';
 
 /** The relation that a check reads (anything valid after FROM), with its columns as the engine names them. */

@@ -6,9 +6,10 @@ import { type TestLake, testLake } from '../../../test/services/builders/lake.ts
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { fillQualityTables, qualitySuite } from '../../../test/services/suites/quality-suite.ts';
 import { openDuckDbEngine } from '../../lake/engines/duckdb.ts';
-import type { LakeEngine, SqlValue } from '../../lake/engines/engine.ts';
 import { openFileCache } from '../../lake/file-cache.ts';
 import { commit } from '../../lake/lake.ts';
+import type { LakeEngine } from '../../lake/query/engine.ts';
+import type { SqlValue } from '../../lake/result-rows.ts';
 import { type DuckSession, openDuckDb } from '../../platform/duckdb/session.ts';
 import {
   failingRowsTable,

@@ -1,5 +1,5 @@
 /** Finds an API's pagination by trying it, with the page reader that runs use. */
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { HttpSource } from '../definition/declaration.ts';
 import { PipelineError } from '../errors.ts';

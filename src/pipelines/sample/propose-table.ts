@@ -1,8 +1,9 @@
 /** Proposes a pipeline for a database table, from its declared types, key and comments. */
-import { ExpectedError } from '../../platform/cli/errors.ts';
+
 import { uuidNotices } from '../../platform/columns/glue-notice.ts';
 import { snakeCase } from '../../platform/columns/names.ts';
 import { listSql } from '../../platform/databases/relation.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { databaseAddress } from '../../shared/database-url.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { wallClock } from '../../shared/zones.ts';

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Secret } from '../definition/declaration.ts';
 import { isNamed } from '../extract/envelope.ts';
 import { offsetNames, pageNames } from './paging.ts';

@@ -1,6 +1,6 @@
 import { readFile, stat } from 'node:fs/promises';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { parseExact } from '../../platform/columns/json.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { type Member, membersOf } from '../extract/envelope.ts';
 import { listAt, textOf } from '../extract/records.ts';

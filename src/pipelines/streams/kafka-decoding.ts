@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { AvroError, avroToJson } from '../../platform/avro/avro-json.ts';
 import type { SchemaRegistry } from '../../platform/kafka/schema-registry.ts';
-import type { KeyFormat } from '../../platform/stream-settings.ts';
+import type { KeyFormat } from '../../platform/settings/stream-settings.ts';
 import type { StreamEvent } from './event-source.ts';
 
 const maxDocumentLength = 16 * 1024 ** 2;

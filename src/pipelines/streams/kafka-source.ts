@@ -2,7 +2,7 @@ import { Consumer, ListOffsetTimestamps } from '@platformatic/kafka';
 import type { Connections } from '../../platform/connections/connections.ts';
 import { kafkaConnection, kafkaFailure, kafkaOptions } from '../../platform/kafka/client.ts';
 import { openSchemaRegistry } from '../../platform/kafka/schema-registry.ts';
-import type { KafkaTopic } from '../../platform/stream-settings.ts';
+import type { KafkaTopic } from '../../platform/settings/stream-settings.ts';
 import type { EventSource, PartitionProgress, StreamEvent } from './event-source.ts';
 import { decodeRecord } from './kafka-decoding.ts';
 import { committedRecords } from './kafka-records.ts';

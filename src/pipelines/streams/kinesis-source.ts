@@ -12,7 +12,7 @@ import {
 import { NodeHttpHandler } from '@smithy/node-http-handler';
 import { mapSettled } from '../../platform/concurrency.ts';
 import { awsRequests } from '../../platform/proxy.ts';
-import type { KinesisStream } from '../../platform/stream-settings.ts';
+import type { KinesisStream } from '../../platform/settings/stream-settings.ts';
 import type { EventSource, PartitionProgress, StreamEvent } from './event-source.ts';
 import { unpackRecord } from './kinesis-records.ts';
 

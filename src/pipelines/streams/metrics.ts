@@ -1,5 +1,5 @@
 import { type GaugeDeps, queriedGauge } from '../../platform/postgres/queried-gauge.ts';
-import type { StreamSetting } from '../../platform/stream-settings.ts';
+import type { StreamSetting } from '../../platform/settings/stream-settings.ts';
 
 export type StreamGaugeDeps = GaugeDeps & { readonly streams: readonly StreamSetting[] };
 

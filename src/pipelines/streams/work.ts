@@ -4,7 +4,7 @@ import type { ConfiguredLake } from '../../lake/lake.ts';
 import { openOnce } from '../../platform/concurrency.ts';
 import type { Connections } from '../../platform/connections/connections.ts';
 import { LeaseHeldError } from '../../platform/ledger/leases.ts';
-import type { KinesisStream, StreamSetting } from '../../platform/stream-settings.ts';
+import type { KinesisStream, StreamSetting } from '../../platform/settings/stream-settings.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { consumeStream, type InCommit } from './consume-stream.ts';
 import type { EventSource } from './event-source.ts';

@@ -1,7 +1,7 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { icebergType } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { allRows } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { ResultColumn } from '../schema/silver-tables.ts';
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type ChangedGroups, commit, isDuckDbError, maxGroups, retryConflicts } from '../../lake/lake.ts';
-import { ExpectedError, expectedError } from '../../platform/cli/errors.ts';
 import { allRows, type DuckSession, inTimeZone, quoteName } from '../../platform/duckdb/session.ts';
+import { ExpectedError, expectedError } from '../../platform/errors.ts';
 import { assertFence } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import type { Screening } from '../../platform/privacy/screening.ts';

@@ -2,8 +2,8 @@ import { readdir, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { messageOf } from '../../shared/errors.ts';
+import { ExpectedError } from '../errors.ts';
 import { allowDefinitionImports } from './definition-imports.ts';
-import { ExpectedError } from './errors.ts';
 
 /** A file that yields no declaration, with the reason. It does not prevent other files from being used. */
 export type BrokenFile = { readonly file: string; readonly error: string };

@@ -6,8 +6,8 @@ import { existsSync } from 'node:fs';
 import { appendFile, readFile } from 'node:fs/promises';
 import { basename, join, relative, resolve } from 'node:path';
 import { codeOf, messageOf } from '../../shared/errors.ts';
+import { makeHome } from '../home-dir.ts';
 import type { CliContext } from './context.ts';
-import { makeHome } from './home-dir.ts';
 
 export type DefinitionKind = 'pipelines' | 'models';
 

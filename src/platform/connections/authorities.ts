@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { messageOf } from '../../shared/errors.ts';
-import { ExpectedError } from '../cli/errors.ts';
+import { ExpectedError } from '../errors.ts';
 
 /** Reads a PEM file of certificate authorities. @throws ExpectedError if it has none, or one is damaged */
 export const readAuthorities = (file: string): X509Certificate[] => {

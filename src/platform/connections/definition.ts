@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
+import { isCidr } from '../networks.ts';
 import { url } from '../setting-schemas.ts';
-import { isCidr } from './networks.ts';
 
 /** A secret: its text, or the environment variable or file that holds it. A file is read at each use. */
 export type Secret = string | { readonly env: string } | { readonly file: string };

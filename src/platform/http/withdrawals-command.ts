@@ -1,7 +1,7 @@
 import { isCnpj } from '../../shared/cpf-cnpj.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
 import { type CliContext, write } from '../cli/context.ts';
-import { ExpectedError } from '../cli/errors.ts';
+import { ExpectedError } from '../errors.ts';
 import { everyClient, subjectsNamed, wasSeen } from '../identity/known-callers.ts';
 import { runOrigin } from '../jobs/runs.ts';
 import { publishOrWarn } from '../journal/watch.ts';

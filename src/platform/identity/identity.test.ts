@@ -3,8 +3,8 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { startIssuer } from '../../../test/services/servers/issuer.ts';
 import { parseConfig } from '../config.ts';
 import { forScope, hasScope, openAuthentication, type Principal, requirePerson } from '../http/auth.ts';
+import { readIdentity } from '../http/identity-file.ts';
 import { withoutWithdrawn } from '../http/withdrawals.ts';
-import { readIdentity } from './identity-file.ts';
 
 const [issuer, second] = await Promise.all([startIssuer(), startIssuer()]);
 afterAll(() => Promise.all([issuer.close(), second.close()]));

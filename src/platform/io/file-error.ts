@@ -1,4 +1,4 @@
-import { ExpectedError } from '../cli/errors.ts';
+import { ExpectedError } from '../errors.ts';
 
 /** Codes for why a file or row cannot be read. Callers use them to choose translated messages. */
 export const fileErrorCodes = [

@@ -16,7 +16,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { codeOf, messageOf } from '../../shared/errors.ts';
-import { ExpectedError } from '../cli/errors.ts';
+import { ExpectedError } from '../errors.ts';
 
 export type OutputOptions = {
   /** `false`: fail with the code `EEXIST` if the file exists. Default: replace it. */

@@ -1,11 +1,11 @@
 import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { maskText } from '../../shared/mask.ts';
-import { ExpectedError } from '../cli/errors.ts';
 import type { Config } from '../config.ts';
 import { connectionsOf } from '../connections/connections.ts';
 import type { ServiceNowConnection } from '../connections/definition.ts';
 import type { HttpClient } from '../connections/http-client.ts';
+import { ExpectedError } from '../errors.ts';
 
 /** A ServiceNow instance's Table API. */
 export type ServiceNow = ServiceNowConnection & {

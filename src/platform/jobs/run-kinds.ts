@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import type { z } from 'zod';
 import { messageOf } from '../../shared/errors.ts';
-import { ExpectedError } from '../cli/errors.ts';
+import { ExpectedError } from '../errors.ts';
 import { isHeld } from '../ledger/leases.ts';
 import type { Log } from '../log.ts';
 import { type Tx, transaction } from '../postgres/pool.ts';

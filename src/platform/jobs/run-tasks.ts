@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import type { Pool } from 'pg';
 import { z } from 'zod';
-import { ExpectedError } from '../cli/errors.ts';
+import { ExpectedError } from '../errors.ts';
 import type { Fence } from '../ledger/leases.ts';
 import type { Db } from '../postgres/pool.ts';
 import type { RunKind } from './run-kinds.ts';

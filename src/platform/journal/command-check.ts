@@ -1,5 +1,5 @@
 import { type CliContext, withOpened } from '../cli/context.ts';
-import { ExpectedError } from '../cli/errors.ts';
+import { ExpectedError } from '../errors.ts';
 import { openConfiguredStore } from '../store/configured-store.ts';
 import { isBehind } from './state.ts';
 

@@ -1,5 +1,5 @@
-import { ExpectedError } from '../cli/errors.ts';
 import { mapSettled } from '../concurrency.ts';
+import { ExpectedError } from '../errors.ts';
 import type { Db } from '../postgres/pool.ts';
 import { ObjectNotFoundError, readText, type Store } from '../store/store.ts';
 

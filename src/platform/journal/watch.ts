@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../shared/errors.ts';
 import { type CliContext, withOpened } from '../cli/context.ts';
-import { ExpectedError } from '../cli/errors.ts';
+import { ExpectedError } from '../errors.ts';
 import { type Db, prepared } from '../postgres/pool.ts';
 import { type GaugeDeps, queriedGauge } from '../postgres/queried-gauge.ts';
 import { openConfiguredStore } from '../store/configured-store.ts';

@@ -1,13 +1,13 @@
 import type { BaseOptions } from '@platformatic/kafka';
 import { messageOf } from '../../shared/errors.ts';
-import { ExpectedError } from '../cli/errors.ts';
 import type { Connections } from '../connections/connections.ts';
 import type { KafkaConnection } from '../connections/definition.ts';
 import { networkCause } from '../connections/errors.ts';
 import { secretValue, tlsOptionsOf } from '../connections/secrets.ts';
+import { ExpectedError } from '../errors.ts';
+import type { KafkaAddress } from '../settings/kafka-address.ts';
 import { presignedQuery } from '../store/presigned-query.ts';
 import type { AwsCredentials } from '../store/sigv4.ts';
-import type { KafkaAddress } from './address.ts';
 
 /**
  * Returns the connection settings for a Kafka address: its own brokers, or the entry of the connections file

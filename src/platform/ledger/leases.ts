@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import type { Pool } from 'pg';
-import { ExpectedError } from '../cli/errors.ts';
+import { ExpectedError } from '../errors.ts';
 import type { Db, Tx } from '../postgres/pool.ts';
 
 /** A lease's name and fencing token, which the holder presents at every commit. */

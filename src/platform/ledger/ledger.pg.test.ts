@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runs } from '../../../test/services/runner/times.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
-import { ExpectedError } from '../cli/errors.ts';
+import { ExpectedError } from '../errors.ts';
 import { type Tx, transaction } from '../postgres/pool.ts';
 import { acquireLease, type Fence, FenceLostError, releaseLease } from './leases.ts';
 import {

@@ -1,5 +1,5 @@
 import { maskText } from '../../shared/mask.ts';
-import { ExpectedError } from '../cli/errors.ts';
+import { ExpectedError } from '../errors.ts';
 import type { Db, Tx } from '../postgres/pool.ts';
 import { assertFence, type Fence } from './leases.ts';
 

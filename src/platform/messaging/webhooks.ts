@@ -6,10 +6,10 @@ import { connectionFor, connectionsOf } from '../connections/connections.ts';
 import type { WebhookReceiver } from '../connections/definition.ts';
 import { ConnectionError } from '../connections/errors.ts';
 import { openHttpClients } from '../connections/http-client.ts';
-import { isInNetworks } from '../connections/networks.ts';
 import { retryAfterMs } from '../connections/retry-after.ts';
 import { secretValue } from '../connections/secrets.ts';
 import { PermanentJobError, RetryLaterError } from '../jobs/jobs.ts';
+import { isInNetworks } from '../networks.ts';
 import { type SandboxConfig, sandboxOrigin, usesSandbox } from '../sandbox.ts';
 
 type SendOptions = {

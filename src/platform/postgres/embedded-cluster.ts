@@ -19,9 +19,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { codeOf } from '../../shared/errors.ts';
-import { ExpectedError } from '../cli/errors.ts';
-import { homeMode, makeHome } from '../cli/home-dir.ts';
 import { processExists } from '../cli/temp-dir.ts';
+import { ExpectedError } from '../errors.ts';
+import { homeMode, makeHome } from '../home-dir.ts';
 import type { PostgresBinaries } from './embedded-binaries.ts';
 import { chooseLauncher, programEnv } from './embedded-binaries.ts';
 

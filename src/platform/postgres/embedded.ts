@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 import { codeOf, messageOf } from '../../shared/errors.ts';
-import { ExpectedError, expectedError } from '../cli/errors.ts';
+import { ExpectedError, expectedError } from '../errors.ts';
 import { findPostgresBinaries } from './embedded-binaries.ts';
 import type { Cluster, Server } from './embedded-cluster.ts';
 import {

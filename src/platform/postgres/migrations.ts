@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type pg from 'pg';
 import { messageOf } from '../../shared/errors.ts';
-import { ExpectedError, expectedError } from '../cli/errors.ts';
+import { ExpectedError, expectedError } from '../errors.ts';
 import type { Db } from './pool.ts';
 import { bindFunctionsToSchema } from './table-schema.ts';
 import { conversionMarker, isFirstRelease } from './upgrade/first-release.ts';

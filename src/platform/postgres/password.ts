@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import type pg from 'pg';
-import { ExpectedError } from '../cli/errors.ts';
+import { ExpectedError } from '../errors.ts';
 import { presignedQuery } from '../store/presigned-query.ts';
 import type { AwsCredentials } from '../store/sigv4.ts';
 

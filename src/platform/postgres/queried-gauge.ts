@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { collectedGauge, type GaugeDefinition } from '../collected-gauge.ts';
 import type { Log } from '../log.ts';
 import type { Metrics } from '../metrics.ts';
+import { collectedGauge, type GaugeDefinition } from './collected-gauge.ts';
 import type { Db } from './pool.ts';
 
 export type GaugeDeps = { readonly db: Db; readonly metrics: Metrics; readonly log: Log };

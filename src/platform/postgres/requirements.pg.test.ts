@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 import { freePort } from '../../../test/services/runner/free-port.ts';
 import { testDatabase } from '../../../test/services/servers/postgres.ts';
-import { openCommandPostgres } from '../../entry/commands/postgres.ts';
+import { openCommandPostgres } from '../../entry/command-postgres.ts';
 import { parseConfig } from '../config.ts';
 import { openJobs } from '../jobs/open-jobs.ts';
 import { silentLog } from '../log.ts';

@@ -1,5 +1,5 @@
 import type pg from 'pg';
-import { ExpectedError } from '../cli/errors.ts';
+import { ExpectedError } from '../errors.ts';
 import type { Db } from './pool.ts';
 
 /** The first migration uses `STORAGE` in CREATE TABLE, which PostgreSQL 16 introduced. */

@@ -9,8 +9,8 @@ import { eventually, openDesk, orderOf } from '../../../test/services/builders/d
 import { freePort } from '../../../test/services/runner/free-port.ts';
 import { pgbouncerMissing, startPgbouncer } from '../../../test/services/servers/pgbouncer.ts';
 import { testDatabase } from '../../../test/services/servers/postgres.ts';
+import { openCommandPostgres } from '../../entry/command-postgres.ts';
 import { diagnose } from '../../entry/commands/diagnose.ts';
-import { openCommandPostgres } from '../../entry/commands/postgres.ts';
 import { parseConfig } from '../config.ts';
 import { minPostgresVersion } from './requirements.ts';
 

@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { auditRows } from '../../../test/services/builders/audit.ts';
 import { transactionsOver } from '../../../test/services/builders/visibility.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
-import { ensureEpoch } from '../postgres/epochs.ts';
+import { ensureEpoch } from '../journal/epochs.ts';
 import { openStore } from '../store/open-store.ts';
 import type { OpenedStore } from '../store/store.ts';
 import { type AuditVerdict, recordAudit, sealAudit, verifyAudit } from './audit.ts';

@@ -12,8 +12,8 @@ import {
 } from 'jose';
 import { z } from 'zod';
 import { codeOf } from '../../shared/errors.ts';
-import { ExpectedError } from '../cli/errors.ts';
 import type { Config } from '../config.ts';
+import { ExpectedError } from '../errors.ts';
 import { syncFolder } from '../sync-folder.ts';
 import { homeSecret } from './home-secret.ts';
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { parseKafkaAddress } from '../kafka/address.ts';
 import { type Topic, topic } from '../setting-schemas.ts';
-import { streamSettings } from '../stream-settings.ts';
+import { parseKafkaAddress } from './kafka-address.ts';
+import { streamSettings } from './stream-settings.ts';
 
 export const streamsTopic = {
   title: 'Streams and Kafka',

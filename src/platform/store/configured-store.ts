@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ExpectedError } from '../cli/errors.ts';
 import type { Config } from '../config.ts';
+import { ExpectedError } from '../errors.ts';
 import { openStore, type StoreDeps } from './open-store.ts';
 import type { OpenedStore } from './store.ts';
 

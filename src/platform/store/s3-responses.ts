@@ -1,5 +1,5 @@
 import { codeOf } from '../../shared/errors.ts';
-import { ExpectedError } from '../cli/errors.ts';
+import { ExpectedError } from '../errors.ts';
 import { backoff } from '../retry.ts';
 import { rangeError } from './ranges.ts';
 import { type GetOptions, ObjectNotFoundError, StoreAccessError } from './store.ts';

@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream';
-import { ExpectedError } from '../cli/errors.ts';
+import { ExpectedError } from '../errors.ts';
 
 /** An object as `list` sees it. `key` is relative to the store's root and never begins with a slash. */
 export type StoredObject = {

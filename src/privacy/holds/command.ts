@@ -1,8 +1,8 @@
 import { changeArea, loadAreaCommands } from '../../archive/archive.ts';
 import { type Lake, openConfiguredLake, refreshHeldCodes, withLakeDeps } from '../../lake/lake.ts';
 import { type CliContext, withOpened, write, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { type Journal, openJournal } from '../../platform/journal/journal.ts';
 import { DatabaseBehindError, isBehind } from '../../platform/journal/state.ts';
 import { publishOrWarn } from '../../platform/journal/watch.ts';

@@ -1,5 +1,5 @@
 import { type CliContext, write } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { openJournal } from '../../platform/journal/journal.ts';
 import { withReportDeps } from '../../reports/reports.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';

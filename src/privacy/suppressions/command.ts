@@ -1,6 +1,6 @@
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { openJournal, readingSecrets } from '../../platform/journal/journal.ts';
 import { importJournalledErasures } from '../../platform/privacy/journalled-erasures.ts';
 import { suppressedIds } from '../../platform/privacy/suppressions.ts';

@@ -7,7 +7,7 @@ import { CommanderError } from 'commander';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { newCase } from '../../../test/quorum/case.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { loadSigningKeys } from '../../platform/security/signing-keys.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { signCertificate } from '../certificate/certificate.ts';

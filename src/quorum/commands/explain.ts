@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import { z } from 'zod';
 import { type CliContext, write } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { decide } from '../engine/engine.ts';
 import { explainInParts, type Language, languages } from '../explain/explain.ts';

@@ -3,7 +3,7 @@ import type { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { InvalidArgumentError } from 'commander';
 import { type CliContext, write } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { asUtf8, decodeText } from '../../platform/io/text-file.ts';
 import { linesOf } from '../../shared/lines.ts';
 import type { QuorumInput, Violation } from '../contract.ts';

@@ -6,7 +6,7 @@ import PDFDocument from 'pdfkit';
 import { afterAll, describe, expect, it } from 'vitest';
 import { newCase } from '../../../test/quorum/case.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { loadSigningKeys, publicJwks, signJws } from '../../platform/security/signing-keys.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { openDocumentSigning, signaturePlaceholder } from '../../signed-pdf/signed-pdf.ts';

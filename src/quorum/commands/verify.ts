@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
 import { z } from 'zod';
 import { type CliContext, write } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { isZip } from '../../platform/io/zip.ts';
 import {
   loadSigningKeys,

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import type { Pool } from 'pg';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { integerOption } from '../../platform/cli/numbers.ts';
 import { printableTable } from '../../platform/cli/table.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { runOrigin, runUnderLease } from '../../platform/jobs/runs.ts';
 import { addressOf, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';

@@ -1,5 +1,5 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { integerOption } from '../../platform/cli/numbers.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 
 export const jsonOption = ['--json', 'print JSON'] as const;
 export const systemOption = ['--system <id>', 'which database, if the store has backups of several'] as const;

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { type OpenedRegion, openRegion } from '../region/enter.ts';
 import { acceptOrderLoss, type Holder, readHolder } from '../region/records.ts';
 import { systemClock } from '../region/timing.ts';

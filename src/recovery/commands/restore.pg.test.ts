@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { openBackedUp, startReceiver, startServer } from '../../../test/recovery/backed-up.ts';
 import { runCommandLine } from '../../../test/recovery/installation.ts';
 import { eventually } from '../../../test/services/builders/desk.ts';
-import { homeMode } from '../../platform/cli/home-dir.ts';
+import { homeMode } from '../../platform/home-dir.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { type BaseBackup, listBaseBackups, volumeKey } from '../base-backup.ts';
 

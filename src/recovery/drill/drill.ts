@@ -1,10 +1,10 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { escapeIdentifier, type Pool } from 'pg';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { LeasedRun } from '../../platform/jobs/runs.ts';
 import { findRun } from '../../platform/jobs/runs.ts';
-import { ensureEpoch } from '../../platform/postgres/epochs.ts';
+import { ensureEpoch } from '../../platform/journal/epochs.ts';
 import { migrate } from '../../platform/postgres/migrations.ts';
 import { openPool } from '../../platform/postgres/pool.ts';
 import { isWalCopied } from '../../platform/postgres/wal-copy.ts';

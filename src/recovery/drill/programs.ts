@@ -1,5 +1,5 @@
 import { delimiter } from 'node:path';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { findPostgresBinaries, type PostgresBinaries } from '../../platform/postgres/embedded-binaries.ts';
 
 /**

@@ -18,7 +18,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { type GaugeDeps, queriedGauge } from '../../platform/postgres/queried-gauge.ts';
 import { importJournalledErasures } from '../../platform/privacy/journalled-erasures.ts';
 import { personIdsFromKeys } from '../../platform/privacy/person-ids.ts';
-import { openConfiguredLinks } from '../../platform/store/configured-links.ts';
+import { openConfiguredLinks } from '../../platform/security/configured-links.ts';
 import { replayDroppedMail } from '../../privacy/privacy.ts';
 import { replayPublications } from '../../publish/publish.ts';
 import { replayUnshared } from '../../queries/queries.ts';

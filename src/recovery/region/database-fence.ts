@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { ensureEpoch } from '../../platform/postgres/epochs.ts';
+import { ensureEpoch } from '../../platform/journal/epochs.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { codeOf } from '../../shared/errors.ts';
 import { skipRepeatedLines } from '../../shared/repeated-lines.ts';

@@ -1,8 +1,8 @@
 import { rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { withOpened } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Config } from '../../platform/config.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { findEmbeddedPostgres, startEmbeddedPostgres } from '../../platform/postgres/embedded.ts';
 import { openPool } from '../../platform/postgres/pool.ts';
 import { openSeparateStore } from '../../platform/store/configured-store.ts';

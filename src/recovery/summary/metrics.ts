@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { collectedGauge } from '../../platform/collected-gauge.ts';
 import type { Config } from '../../platform/config.ts';
+import { collectedGauge } from '../../platform/postgres/collected-gauge.ts';
 import type { GaugeDeps } from '../../platform/postgres/queried-gauge.ts';
 import { type BackupSummary, readBackupSummary } from './summary.ts';
 

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { formatLsn } from '../../platform/postgres/lsn.ts';
 import { type Segment, segmentName } from './segments.ts';
 

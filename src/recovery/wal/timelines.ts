@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { formatLsn, parseLsn } from '../../platform/postgres/lsn.ts';
 import { ObjectExistsError, readText } from '../../platform/store/store.ts';
 import { historyKey, listWal, type StoredHistory, type StoredWal, type WalArchive } from './archive.ts';

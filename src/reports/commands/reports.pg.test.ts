@@ -8,7 +8,7 @@ import { type Desk, openDesk } from '../../../test/services/builders/desk.ts';
 import { archivedOrdersDefinition, archivedOrdersTable } from '../../archive/archive.ts';
 import { jdbcCatalog } from '../../lake/catalog/jdbc.ts';
 import { createTable, openLake } from '../../lake/iceberg/tables.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { register } from '../cli.ts';
 import { reportKinds } from '../kinds/kinds.ts';
 import type { ReportView } from '../view.ts';

@@ -1,7 +1,7 @@
 import { extname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { isLocalDate, startOfDay } from '../../shared/local-days.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { typedDate } from '../../shared/written/date.ts';

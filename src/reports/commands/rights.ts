@@ -1,5 +1,5 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { readWithdrawals, type Withdrawal } from '../../platform/http/withdrawals.ts';
 import {
   restoreAsOperator,

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { Schedule } from '../../platform/cli/schedule.ts';
+import type { Schedule } from '../../platform/jobs/schedule-text.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { storedHourSql } from '../schedules.ts';

@@ -2,8 +2,8 @@ import { afterAll, beforeAll } from 'vitest';
 import { openReportLake, type ReportLake } from '../../../test/services/builders/report-lake.ts';
 import { startTrinoServer, type TrinoServer } from '../../../test/services/servers/trino-server.ts';
 import { reportSuite } from '../../../test/services/suites/report-suite.ts';
-import type { LakeEngine } from '../../lake/engines/engine.ts';
 import { openTrinoEngine } from '../../lake/engines/trino.ts';
+import type { LakeEngine } from '../../lake/query/engine.ts';
 
 let fixture: ReportLake;
 let trino: TrinoServer;

@@ -16,7 +16,7 @@ import { readReport } from '../../../test/services/suites/report-files.ts';
 import { expectedRows, type SourceRow } from '../../../test/services/suites/report-oracle.ts';
 import { everyType, reportSuite } from '../../../test/services/suites/report-suite.ts';
 import type { CurrentOrderRow } from '../../archive/archive.ts';
-import type { LakeEngine } from '../../lake/engines/engine.ts';
+import type { LakeEngine } from '../../lake/query/engine.ts';
 import type { ProduceDeps, ReportRequest, ReportViewer } from '../contract.ts';
 import { produceReport } from '../reports.ts';
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { access, link, open, rename, rm } from 'node:fs/promises';
 import type { Writable } from 'node:stream';
 import { write } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { codeOf, messageOf } from '../../shared/errors.ts';
 
 const taken = (path: string): ExpectedError =>

@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Pool } from 'pg';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { readWithdrawals } from '../../platform/http/withdrawals.ts';
 import { ReportTooLargeError } from '../../platform/io/writers/too-large.ts';
 import {

@@ -1,6 +1,6 @@
 import { readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { chunksOf, type Source } from '../../platform/io/source.ts';
 import { isZip, openZip } from '../../platform/io/zip.ts';
 import { messageOf } from '../../shared/errors.ts';

@@ -1,7 +1,7 @@
 import type { LakeDeps } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { type LeasedRun, runUnderLease } from '../../platform/jobs/runs.ts';
 import { requireReconciled } from '../../platform/journal/command-check.ts';
 import { publishOrWarn } from '../../platform/journal/watch.ts';

@@ -9,8 +9,8 @@ import {
   type Table,
 } from '../../lake/lake.ts';
 import { withOpened } from '../../platform/cli/context.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
 import type { Config } from '../../platform/config.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { monthsText } from '../../platform/privacy/retention.ts';
 

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { LakeDeps } from '../../lake/lake.ts';
-import { ExpectedError } from '../../platform/cli/errors.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { runDeletion } from '../deletion-run.ts';

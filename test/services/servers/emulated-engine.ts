@@ -1,9 +1,9 @@
 import { rowsOf, typeName } from '../../../src/lake/engines/duckdb-values.ts';
-import type { Column, SqlValue } from '../../../src/lake/engines/engine.ts';
 import type { FileCache } from '../../../src/lake/file-cache.ts';
 import { planFiles, scanLocations, scanSql } from '../../../src/lake/iceberg/scan/scan.ts';
 import type { Lake } from '../../../src/lake/iceberg/table.ts';
 import { loadTable } from '../../../src/lake/iceberg/tables.ts';
+import type { Column, SqlValue } from '../../../src/lake/result-rows.ts';
 import { openDuckDb, quoteText } from '../../../src/platform/duckdb/session.ts';
 import type { AthenaResult } from './athena.ts';
 import type { TrinoResult } from './trino.ts';

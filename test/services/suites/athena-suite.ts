@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import type { Cluster } from '../../../src/lake/cluster/cluster.ts';
 import { openWork } from '../../../src/lake/cluster/work-tables.ts';
 import { openRemoteEngine } from '../../../src/lake/engines/open-engine.ts';
+import type { Cluster } from '../../../src/lake/iceberg/cluster.ts';
 import type { TableDefinition } from '../../../src/lake/iceberg/table.ts';
 import { append, changePartitioning, createTable, loadTable } from '../../../src/lake/iceberg/tables.ts';
 import { compactTable, openSession } from '../../../src/lake/lake.ts';
+import type { SqlModel } from '../../../src/lake/model-registry/model.ts';
 import { writeDataFiles } from '../../../src/lake/parquet/writer.ts';
 import { runModel } from '../../../src/lake/sql-models/choose-engine.ts';
-import type { SqlModel } from '../../../src/lake/sql-models/model.ts';
 import type { ModelDeps } from '../../../src/lake/sql-models/result.ts';
 import { parseConfig } from '../../../src/platform/config.ts';
 import type { PipelineFixture } from '../builders/pipelines.ts';

@@ -3,13 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
-  type Batch,
   type LakeEngine,
   QueryError,
   type QueryOptions,
   QueryTimeoutError,
-  type SqlValue,
-} from '../../../src/lake/engines/engine.ts';
+} from '../../../src/lake/query/engine.ts';
+import type { Batch, SqlValue } from '../../../src/lake/result-rows.ts';
 import { openDuckDb } from '../../../src/platform/duckdb/session.ts';
 import type { TestLake } from '../builders/lake.ts';
 

@@ -14,10 +14,10 @@ import {
 } from '../../../lake/lake.ts';
 import { loadPipelineQuarantine } from '../../../pipelines/cli.ts';
 import { type CliContext, type RegisterCommands, write, writeOutput } from '../../../platform/cli/context.ts';
-import { ExpectedError } from '../../../platform/cli/errors.ts';
 import { jsonOption } from '../../../platform/cli/json-option.ts';
 import { integerOption } from '../../../platform/cli/numbers.ts';
 import { printableTable } from '../../../platform/cli/table.ts';
+import { ExpectedError } from '../../../platform/errors.ts';
 
 type Selection = { table?: string; kind?: string; json?: boolean };
 type ListOptions = Selection & EntryFilter & { limit?: number };

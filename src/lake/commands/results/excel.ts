@@ -1,9 +1,9 @@
 import { stat } from 'node:fs/promises';
-import { ExpectedError } from '../../../platform/cli/errors.ts';
+import { ExpectedError } from '../../../platform/errors.ts';
 import { writeCsv } from '../../../platform/io/writers/copy-formats.ts';
 import { ReportTooLargeError } from '../../../platform/io/writers/too-large.ts';
 import { writeXlsx } from '../../../platform/io/writers/xlsx.ts';
-import type { QueryOptions } from '../../engines/engine.ts';
+import type { QueryOptions } from '../../query/engine.ts';
 import type { ExportDeps, Exported } from '../../results/export-query.ts';
 import { resultFile } from '../../results/result-file.ts';
 import { stageResult } from '../../results/staged-result.ts';

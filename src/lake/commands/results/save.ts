@@ -1,15 +1,13 @@
 // `lastro sql --into`. A saved result records its lineage as a SQL model does, so masks, row filters and erasure follow it.
 
-import { ExpectedError } from '../../../platform/cli/errors.ts';
 import { columnNames } from '../../../platform/columns/names.ts';
 import { quoteName } from '../../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../../platform/errors.ts';
 import { openScreening } from '../../../platform/privacy/screening.ts';
 import { plainCount } from '../../../shared/wording/counted.ts';
 import { type CommitDeps, commit } from '../../commit.ts';
-import type { QueryOptions } from '../../engines/engine.ts';
-import type { Guard } from '../../engines/guard.ts';
-import { screenRows } from '../../erasure/returns/rows.ts';
 import { ownerProperty, personalProperty, type Readers } from '../../iceberg/governance.ts';
+import type { Policies } from '../../iceberg/policy-schema.ts';
 import { duckType, icebergType } from '../../iceberg/schema/duckdb-types.ts';
 import type { Lake, Table } from '../../iceberg/table.ts';
 import { findTable, loadTable, requireTransactions, withSchemaChanges } from '../../iceberg/tables.ts';
@@ -21,10 +19,12 @@ import {
   savedAtProperty,
 } from '../../lineage/lineage.ts';
 import { lineageProperties, modelLineage } from '../../lineage/model-lineage.ts';
-import { claimTable, ensureTable, findTableToWrite, TableOwnerError } from '../../ownership.ts';
 import { streamDataFiles } from '../../parquet/stream-writer.ts';
 import { factsFinder, factsOf, loadPolicy } from '../../policies/decide.ts';
-import type { Policies } from '../../policies/policies.ts';
+import { screenRows } from '../../privacy/erasure/returns/rows.ts';
+import { claimTable, ensureTable, findTableToWrite, TableOwnerError } from '../../privacy/ownership.ts';
+import type { QueryOptions } from '../../query/engine.ts';
+import type { Guard } from '../../query/guard.ts';
 import type { ExportDeps } from '../../results/export-query.ts';
 import { stageResult } from '../../results/staged-result.ts';
 import { changedColumns } from '../../sql-models/columns.ts';

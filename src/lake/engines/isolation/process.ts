@@ -1,7 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { type DuckOptions, openDuckDb } from '../../../platform/duckdb/session.ts';
 import { messageOf } from '../../../shared/errors.ts';
-import { type Batch, type CopyTarget, QueryError } from '../engine.ts';
+import { type CopyTarget, QueryError } from '../../query/engine.ts';
+import type { Batch } from '../../result-rows.ts';
 import { copyPreparedQuery, type PreparedQuery, runPreparedQuery } from './run-query.ts';
 
 /** A job that the parent sends to this process. It sends the next one only after this one has succeeded. */

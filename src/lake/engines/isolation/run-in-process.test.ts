@@ -3,7 +3,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { SqlValue } from '../engine.ts';
+import type { SqlValue } from '../../result-rows.ts';
 import { runInChildProcess } from './run-in-process.ts';
 
 let folder: string;

@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { DuckOptions } from '../../../platform/duckdb/session.ts';
-import { type Batch, type CopyTarget, QueryError } from '../engine.ts';
+import { type CopyTarget, QueryError } from '../../query/engine.ts';
+import type { Batch } from '../../result-rows.ts';
 import type { Job, Reply } from './process.ts';
 import type { PreparedQuery } from './run-query.ts';
 

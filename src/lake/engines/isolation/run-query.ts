@@ -7,11 +7,12 @@ import {
   type DuckDBValue,
 } from '@duckdb/node-api';
 import { quoteName, quoteText } from '../../../platform/duckdb/session.ts';
+import { type CopyTarget, limitRows, QueryError } from '../../query/engine.ts';
+import type { NamedValue } from '../../query/named-values.ts';
+import type { Batch } from '../../result-rows.ts';
 import { confineToFiles } from '../duckdb-confinement.ts';
 import { exportProjection } from '../duckdb-export.ts';
 import { rowsOf, typeName } from '../duckdb-values.ts';
-import { type Batch, type CopyTarget, limitRows, QueryError } from '../engine.ts';
-import type { NamedValue } from '../named-values.ts';
 
 /** A validated and planned query, which needs only a DuckDB connection to run. */
 export type PreparedQuery = {

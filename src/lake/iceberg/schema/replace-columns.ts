@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../../platform/cli/errors.ts';
+import { ExpectedError } from '../../../platform/errors.ts';
 import { currentSchema, defaultSortOrder, type TableMetadata } from '../metadata.ts';
 import { assignIds, type Column, decimalOf, type Field, type Type } from './schema.ts';
 

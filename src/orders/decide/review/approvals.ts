@@ -1,6 +1,6 @@
 import { approvalOfFact, covers } from '../../../mandates/mandates.ts';
 import type { Approval } from '../../../partners/contract.ts';
-import { isAmong } from '../../../platform/identity/same-person.ts';
+import { isAmong } from '../../../platform/http/same-person.ts';
 import type { QuorumInput } from '../../../quorum/contract.ts';
 import { parseInput } from '../../../quorum/quorum.ts';
 import { canonicalJson } from '../../../shared/canonical-json.ts';

@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline as pipe } from 'node:stream/promises';
 import { findTable, newWorkPrefix } from '../../../lake/lake.ts';
-import { ExpectedError } from '../../../platform/cli/errors.ts';
+import { ExpectedError } from '../../../platform/errors.ts';
 import {
   type Assistance,
   addTask,

@@ -1,6 +1,6 @@
 import { currentSchema, duckType, findTable, type PrimitiveType, screenRows } from '../../../lake/lake.ts';
-import { ExpectedError } from '../../../platform/cli/errors.ts';
 import { type DuckSession, quoteName } from '../../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../../platform/errors.ts';
 import { openScreening, type Screening } from '../../../platform/privacy/screening.ts';
 import { plainCount } from '../../../shared/wording/counted.ts';
 import { type Pipeline, reservedColumns } from '../../definition/declaration.ts';

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 import { parseConfig } from '../../config.ts';
-import { readIdentity } from '../../identity/identity-file.ts';
+import { readIdentity } from '../identity-file.ts';
 import { openIssuerClient } from './issuer.ts';
 
 it('token refreshes fail immediately for a short time after the issuer did not respond', async () => {

@@ -1,4 +1,4 @@
-import { ExpectedError } from '../../cli/errors.ts';
+import { ExpectedError } from '../../errors.ts';
 
 /**
  * The report exceeds the limits of its format. Retrying does not help; it needs another format or a narrower

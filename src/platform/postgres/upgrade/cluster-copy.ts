@@ -3,7 +3,7 @@ import { chmod, chown, copyFile, mkdir, open, readdir, rename, rm, stat, writeFi
 import { dirname, join } from 'node:path';
 import type pg from 'pg';
 import { codeOf, messageOf } from '../../../shared/errors.ts';
-import { ExpectedError } from '../../cli/errors.ts';
+import { ExpectedError } from '../../errors.ts';
 import { syncFolder } from '../../sync-folder.ts';
 
 /** What a base backup leaves out. WAL is copied last, when it is complete. */

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type pg from 'pg';
-import { ExpectedError } from '../../cli/errors.ts';
 import type { Config } from '../../config.ts';
+import { ExpectedError } from '../../errors.ts';
 import {
   applyMigration,
   inSchemaTransaction,

@@ -1,6 +1,6 @@
 import { findTable, scan } from '../../../../lake/lake.ts';
-import { ExpectedError } from '../../../../platform/cli/errors.ts';
 import type { DuckSession } from '../../../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../../../platform/errors.ts';
 import type { Pipeline } from '../../../definition/declaration.ts';
 import { readsFullLists } from '../../../definition/windows.ts';
 import {

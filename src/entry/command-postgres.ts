@@ -1,0 +1,127 @@
+import type { Writable } from 'node:stream';
+import type { Pool } from 'pg';
+import type { Config } from '../platform/config.ts';
+import { connectionBudget } from '../platform/connection-budget.ts';
+import { ExpectedError } from '../platform/errors.ts';
+import { ensureEpoch } from '../platform/journal/epochs.ts';
+import { isDatabaseUnavailable } from '../platform/postgres/connection.ts';
+import { startEmbeddedPostgres } from '../platform/postgres/embedded.ts';
+import { pendingMigrations } from '../platform/postgres/migrations.ts';
+import { openPool } from '../platform/postgres/pool.ts';
+import { checkRightsToInstall, checkServer } from '../platform/postgres/requirements.ts';
+import { upgradeDatabase } from '../platform/postgres/upgrade/upgrade.ts';
+import {
+  hasEmbeddedDatabase,
+  hasTables,
+  markDatabaseCreated,
+  openRegion,
+  requireDatabaseOrFirstStart,
+  superviseWal,
+} from '../recovery/recovery.ts';
+import { codeOf } from '../shared/errors.ts';
+import { databaseName, noInstallation } from './installation/existing.ts';
+
+export type CommandPostgres = {
+  readonly pool: Pool;
+  readonly url: string;
+  /** False only if this process started the PostgreSQL server. */
+  readonly reused: boolean;
+  /** Ends the pool, and stops the embedded server if no other Lastro process uses it. */
+  readonly close: () => Promise<void>;
+};
+
+/**
+ * Opens the database: `DATABASE_URL`, or else the embedded PostgreSQL in LASTRO_HOME, which is started if
+ * necessary. Then runs `prepare` or, by default, upgrades or checks the schema according to
+ * `MIGRATE_AT_START`. `isService` is true for the API and the worker.
+ * @throws ExpectedError if the database cannot be reached or started, has an incompatible version, has been
+ * lost (unless `mayBeEmpty`), or has not been created (if `mustExist`)
+ */
+export const openCommandPostgres = async (
+  config: Config,
+  stderr: Writable,
+  prepare?: (pool: Pool) => Promise<void>,
+  { mayBeEmpty = false, mustExist = false, isService = false } = {},
+): Promise<CommandPostgres> => {
+  const notice = (line: string): void => void stderr.write(`lastro: ${line}\n`);
+  if (!config.DATABASE_URL && !mayBeEmpty)
+    await requireDatabaseOrFirstStart(config, () => hasEmbeddedDatabase(config.LASTRO_HOME));
+  if (mustExist && !config.DATABASE_URL && !hasEmbeddedDatabase(config.LASTRO_HOME))
+    throw noInstallation(config);
+  const region = config.DATABASE_URL ? undefined : await openRegion(config);
+  const server = config.DATABASE_URL
+    ? { url: config.DATABASE_URL, reused: true, stop: async () => {} }
+    : await startEmbeddedPostgres({ home: config.LASTRO_HOME, log: notice });
+  const pool = openPool({ url: server.url, max: connectionBudget(config).main });
+  // Start the WAL supervisor before the first commit. Commits wait until the backup process has received
+  // their write-ahead log (WAL), and the supervisor may have to lift that wait if the backup's receiver is
+  // down.
+  const supervisor = superviseWal({
+    url: server.url,
+    notice,
+    isService,
+    region,
+    timeoutSeconds: config.BACKUP_PATIENCE_SECONDS,
+  });
+  const close = async (): Promise<void> => {
+    if (!pool.ended) await pool.end();
+    await supervisor.close();
+    await region?.close();
+    await server.stop();
+  };
+  try {
+    if (config.DATABASE_URL) await checkServer(pool);
+    if (!mayBeEmpty) await requireDatabaseOrFirstStart(config, () => hasTables(pool));
+    if (mustExist && !prepare && !(await hasTables(pool))) throw noInstallation(config);
+    if (prepare) await prepare(pool);
+    else {
+      if (config.DATABASE_URL && config.MIGRATE_AT_START) await checkRightsToInstall(pool);
+      await (config.MIGRATE_AT_START
+        ? upgradeDatabase(pool, { config, progress: notice })
+        : checkSchema(pool));
+      const epoch = await ensureEpoch(pool);
+      if (epoch !== undefined)
+        notice(`the database was moved or restored: starting transaction epoch ${epoch}`);
+    }
+    if (!config.DATABASE_URL) await markDatabaseCreated(config.LASTRO_HOME);
+  } catch (error) {
+    await close();
+    throw config.DATABASE_URL ? unreachable(error, config.DATABASE_URL) : error;
+  }
+  return { pool, url: server.url, reused: server.reused, close };
+};
+
+/**
+ * Checks that the schema is up to date.
+ * @throws ExpectedError if migrations or the job queue's tables are missing
+ */
+const checkSchema = async (pool: Pool): Promise<void> => {
+  const missing = await pendingMigrations(pool);
+  // Imported lazily, because the job queue library is large.
+  const { hasJobTables } = await import('../platform/jobs/open-jobs.ts');
+  if (!(await hasJobTables(pool))) missing.push('the job queue tables');
+  if (missing.length > 0)
+    throw new ExpectedError(
+      `the database is missing ${missing.join(', ')}, and MIGRATE_AT_START is off: run \`lastro schema upgrade\` first, ` +
+        'with a role that can alter tables',
+      1,
+    );
+};
+
+/**
+ * Converts a connection or certificate error to an ExpectedError that names the database. Returns other
+ * errors unchanged.
+ */
+const unreachable = (error: unknown, databaseUrl: string): unknown => {
+  const code = codeOf(error);
+  // OpenSSL's error codes for a certificate that no trusted CA has signed.
+  const untrusted = /^(SELF_SIGNED_CERT|DEPTH_ZERO|UNABLE_TO_)/.test(code);
+  if (!isDatabaseUnavailable(error) && !untrusted) return error;
+  // A refused connection to several addresses is an AggregateError without a message.
+  const reason = (error instanceof Error && error.message) || code;
+  const advice = untrusted ? '. Add the CA certificate to DATABASE_URL: sslrootcert=FILE' : '';
+  return new ExpectedError(
+    `cannot connect to DATABASE_URL (${databaseName(databaseUrl)}): ${reason}${advice}`,
+    1,
+  );
+};

@@ -1,0 +1,113 @@
+import { ExpectedError } from '../../platform/errors.ts';
+import type { Descriptions } from '../descriptions.ts';
+import type { Personal, Readers } from '../iceberg/governance.ts';
+import type { Predicate } from '../iceberg/scan/predicate.ts';
+
+/**
+ * Where a model's SQL may run. `duckdb`: always on DuckDB. `trino`: only on Trino or Athena. `portable`: on the configured
+ * engine, because the author has checked that both give the same rows.
+ */
+export const dialects = ['duckdb', 'trino', 'portable'] as const;
+export type Dialect = (typeof dialects)[number];
+
+/**
+ * The partitions (groups) of an incremental model to recompute, as text values of its incremental column.
+ * Null means the whole table.
+ */
+export type Groups = readonly string[] | null;
+
+/** The value of the owner property on tables that transforms build. It is also the `kind` of a transform's runs. */
+export const transformOwner = 'transform';
+
+/**
+ * A table defined by a SELECT over other tables: a pipeline's gold table, a consolidation's domain, or a
+ * transform's SQL file.
+ */
+export type SqlModel = {
+  readonly table: string;
+  /** The model's name in error messages, such as `gold.selic_mensal` or `domain pull_requests`. */
+  readonly label: string;
+  readonly owner: string;
+  readonly readers?: Readers | undefined;
+  /** Personal columns in addition to those inherited from the model's sources. */
+  readonly personal?: Personal | undefined;
+  /** The justification for not inheriting the masks and row filters of the model's sources. */
+  readonly declassify?: string | undefined;
+  readonly descriptions?: Descriptions | undefined;
+  readonly sql: string;
+  /** The time zone in which the SQL and its tests cut days. Default: UTC. A model with a zone runs on DuckDB. */
+  readonly zone?: string | undefined;
+  /**
+   * The model's SQL dialect. By default it runs on the configured engine if the SQL is portable (see
+   * `engineSpecific`), otherwise on DuckDB.
+   */
+  readonly dialect?: Dialect | undefined;
+  /** Hash of the model's definition. If it changes, the table is rebuilt. */
+  readonly hash: string;
+  /**
+   * True if the author changed the model or requested a rebuild. The table then gets exactly the result's
+   * columns (see `keptColumns`).
+   */
+  readonly isRedefined?: boolean;
+  /** The tables and views that the model reads. */
+  readonly reads: readonly string[];
+  /** Columns that must be unique together in the result. Without any, rows may repeat. */
+  readonly key: readonly string[];
+  readonly allowNullKey: boolean;
+  /** SELECTs over `result` that must return no row. */
+  readonly tests?: readonly {
+    readonly name: string;
+    readonly sql: string;
+    /** The test's location in error messages, such as `gold/vendas.sql:12`. Default: the model's label. */
+    readonly label?: string;
+    /** The lake tables that the test reads besides `result`. */
+    readonly reads?: readonly string[];
+  }[];
+  readonly incremental?:
+    | {
+        /** The result's column that partitions the table. A partition is always replaced as a whole. */
+        readonly column: string;
+        /**
+         * When a commit to a source table lists the values of `column` that it affects, it does so under this
+         * key of `Change.groups`.
+         */
+        readonly grouping: string;
+        /**
+         * A SQL expression that maps a source row to its partition of the model (a value of `column`). Writes to the
+         * source table evaluate it to mark those partitions as stale.
+         */
+        readonly of?: string;
+      }
+    | undefined;
+  /**
+   * A named relation that the SQL reads instead of a table. If set, an incremental build filters this input
+   * to the stale partitions; otherwise it filters the result.
+   */
+  readonly input?: {
+    readonly name: string;
+    readonly table: string;
+    /** The tables and views that the SQL names besides this input. */
+    readonly otherTables?: readonly string[];
+    /**
+     * Returns a predicate for the rows of `table` that can contribute to these partitions of the model, used
+     * to prune files.
+     */
+    readonly filter: (groups: Groups) => Predicate;
+    /** Returns the SELECT that defines the input relation. `rows` is the SQL for reading `table`. */
+    readonly select: (rows: string, dialect: Dialect, groups: Groups) => string;
+  };
+};
+
+/**
+ * Thrown if a model's SQL fails, or its result violates its unique key or fails a test. The table stays as it
+ * was.
+ */
+export class ModelError extends ExpectedError {
+  constructor({ label }: Pick<SqlModel, 'label'>, message: string) {
+    super(`${label}: ${message}`, 1);
+    this.name = 'ModelError';
+  }
+}
+
+/** Wraps a query as a subquery, allowing for a trailing semicolon or comment. */
+export const subquery = (sql: string): string => `(\n${sql.replace(/;(\s|--[^\n]*)*$/, '')}\n)`;

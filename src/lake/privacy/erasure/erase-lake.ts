@@ -1,0 +1,243 @@
+import { nameIdentity, nameKey, namesPlace, readNameTest } from '../../../platform/privacy/erased-names.ts';
+import {
+  forgetOpenCodes,
+  type PersonCode,
+  rememberCodes,
+  storeOpenCodes,
+} from '../../../platform/privacy/person-codes.ts';
+import {
+  type ErasedPerson,
+  readErasedPeople,
+  readErasureTimes,
+  rememberRecords,
+  suppressionIdsOf,
+} from '../../../platform/privacy/suppressions.ts';
+import { loadTable } from '../../iceberg/tables.ts';
+import { isOrderList } from '../../layouts/order-list.ts';
+import { descriptionOf } from '../../policies/decide.ts';
+import { builtInTables } from '../../policies/policies.ts';
+import { findUnsearched } from '../links/coverage.ts';
+import { type LinkGraph, linkGraph, ownSubjects } from '../links/graph.ts';
+import { resolveHeldCodes } from '../links/held-codes.ts';
+import { findSharedCodes, type RowSearch, searchByCodes, silversOf } from '../links/linked-rows.ts';
+import { markPolicyFileTables } from '../links/policy-file.ts';
+import { resolveCodes } from '../links/resolve.ts';
+import { findCautions } from './cautions.ts';
+import type { LakeDeps, LakeErasure, LakeRemainder, LakeRequest } from './contract.ts';
+import { findInDropped } from './dropped.ts';
+import { isKeptOnGround } from './erase-table.ts';
+import { type InventoryTable, readLakeInventory } from './inventory.ts';
+import { registerWithoutParties } from './parties-sql.ts';
+import { findPersonIds } from './person-ids.ts';
+import { visitTable } from './visit.ts';
+import type { Done, Walk } from './walk.ts';
+
+/**
+ * For a bronze table that still holds the CPF after an erasure, returns the silver tables built from it that
+ * may contain the person's other fields without the CPF.
+ */
+const silversWithoutCpf = async (walk: Walk, bronze: string): Promise<LakeRemainder[]> => {
+  const found: LakeRemainder[] = [];
+  for (const { name } of silversOf(walk, bronze)) {
+    const done = await walk.visit(name);
+    if (done?.subjects.length === 0 && done.left.length === 0)
+      found.push({ table: name, ground: 'source', ref: bronze, rows: 0, columns: [], until: null });
+  }
+  return found;
+};
+
+/** Visits every table, each after its sources. */
+const walkTables = async (
+  start: Omit<Walk, 'visit' | 'visited' | 'versions' | 'codeSearchIn'>,
+  inventory: readonly InventoryTable[],
+): Promise<Walk> => {
+  const unvisited = new Map(inventory.map((each) => [each.name, each]));
+  const visited = new Map<string, Done>();
+  const visit = async (name: string): Promise<Done | undefined> => {
+    const governed = unvisited.get(name);
+    if (governed && unvisited.delete(name)) visited.set(name, await visitTable(walk, governed));
+    return visited.get(name);
+  };
+
+  // Cache each search per table snapshot. A search identifies stored API responses by a hash of their content, so it
+  // stops matching once the erasure has edited them.
+  const searches = new Map<string, RowSearch>();
+  const codeSearchIn = async (name: string): Promise<RowSearch> => {
+    const governed = start.tables.get(name);
+    if (!governed || start.targets.size === 0) return () => 'false';
+
+    const table = await loadTable(start.deps.lake, name);
+    const key = `${name} ${table.metadata['current-snapshot-id']}`;
+    const search =
+      searches.get(key) ?? (await searchByCodes(start.deps, start, { ...governed, table }, start.request));
+    searches.set(key, search);
+    return search;
+  };
+
+  const walk: Walk = { ...start, visit, visited, codeSearchIn, versions: new Map() };
+  for (const { name } of inventory) await visit(name);
+  return walk;
+};
+
+/**
+ * Stores the person's codes, such as customer numbers, before any row changes. If the erasure is killed, the retry then
+ * knows the codes even though the rows that mapped them to the CPF are gone.
+ */
+const storeCodes = async (
+  { pool }: LakeDeps,
+  { targets }: LinkGraph,
+  { suppressions }: ErasedPerson,
+  codes: readonly PersonCode[],
+): Promise<void> => {
+  for (const suppression of suppressions) await rememberCodes(pool, suppression, codes);
+
+  const linked = codes.filter(({ target, ownership }) => ownership === 'own' && targets.has(target));
+  await storeOpenCodes(
+    pool,
+    linked.map(({ target, code }) => ({ owner: suppressions[0].id, target, code })),
+  );
+};
+
+/**
+ * Stores keyed hashes of the person's names and CPF, so that later erasures and loads can recognise those values in the
+ * free text of JSON documents.
+ */
+const storeNames = async (
+  { pool }: LakeDeps,
+  person: ErasedPerson,
+  { cpf, codes = [], aliases = [], ownNames = [] }: LakeRequest,
+): Promise<void> => {
+  const names = [...aliases, ...ownNames].map(nameKey);
+  const ownCodes = codes.filter(({ ownership }) => ownership === 'own');
+  const keys = [
+    ...names.map((name) => nameIdentity(cpf, name)),
+    ...ownCodes.flatMap(({ code }) => [cpf, ...names].map((name) => nameIdentity(code, name))),
+  ];
+
+  await rememberRecords(pool, person, namesPlace, [
+    { treatment: 'anonymise', identities: [], keys, isVersion: true },
+  ]);
+};
+
+/**
+ * Deletes the plain-text codes (such as customer numbers) that were saved for this erasure, and keeps their hashes.
+ * Does nothing while a bronze table has API responses left to erase, because finding those needs the plain text.
+ */
+const closeCodes = async ({ deps, request, visited }: Walk): Promise<void> => {
+  const isInBronze = [...visited].some(
+    ([name, { left }]) => name.startsWith('bronze.') && !left.every(isKeptOnGround),
+  );
+  if (request.dryRun || request.keepsSnapshots || isInBronze) return;
+
+  await forgetOpenCodes(
+    deps.pool,
+    request.suppressionIds ?? (await suppressionIdsOf(deps.lake.erasures, request.cpf)),
+  );
+};
+
+/**
+ * Erases a person from the tables that have erasure settings, and from their history, quarantine, change,
+ * bronze and SQL model tables. Searches all other tables, dropped ones too, for the CPF. Safe to repeat.
+ * @param given if it has no `codes`, they are resolved here
+ */
+export const eraseFromLake = async (
+  deps: LakeDeps,
+  given: LakeRequest,
+  knownTables?: readonly InventoryTable[],
+): Promise<LakeErasure> => {
+  const inventory = knownTables ?? (await readLakeInventory(deps));
+  const graph = linkGraph(deps.policies, inventory);
+  const orderLists = inventory.filter(({ table }) => isOrderList(table.metadata.properties));
+  const exported = ['gold.envelopes', ...orderLists.map(({ name }) => name)];
+  const builtIn = new Set([...(await builtInTables()), ...exported]);
+  const banksTables = inventory.filter(({ name }) => !builtIn.has(name));
+
+  const codes = given.codes ?? (await resolveCodes(deps, graph, given.cpf, given.suppressionIds));
+  const request = { ...given, codes, heldCodes: await resolveHeldCodes(deps, graph, given) };
+  const unsearched = await findUnsearched(deps, graph, banksTables, request);
+  const sharedCodes = await findSharedCodes(deps, graph, request);
+
+  const people = await readErasedPeople(deps.lake.erasures);
+  const person = request.dryRun ? undefined : people.find(request.cpf);
+  const erasedAtIn = await readErasureTimes(deps.lake.erasures, request.cpf);
+  if (!request.dryRun && !request.keepsSnapshots) await markPolicyFileTables(deps, banksTables);
+  if (person) {
+    await storeCodes(deps, graph, person, codes);
+    if (banksTables.some((table) => ownSubjects(table).length > 0)) await storeNames(deps, person, request);
+  }
+
+  const isNameOf = await readNameTest(deps.pool, people.keys);
+  registerWithoutParties(deps.session.connection, isNameOf);
+  const walk = await walkTables(
+    { ...graph, deps, request, builtIn, person, erasedAtIn, isNameOf },
+    inventory,
+  );
+  await closeCodes(walk);
+
+  const { remaining, unlinked, ...outcome } = await summarise(walk);
+  const shared = sharedCodes.map(
+    ({ table, column, rows }): LakeRemainder => ({
+      table,
+      rows,
+      columns: [column],
+      ground: 'shared',
+      until: null,
+      ref: null,
+    }),
+  );
+  const descriptions = banksTables.flatMap((governed) => {
+    const about = descriptionOf(deps.policies, governed);
+    const isListed = [...outcome.erased, ...remaining, ...shared].some(
+      ({ table }) => table === governed.name,
+    );
+    return about && isListed ? [[governed.name, about] as const] : [];
+  });
+
+  return {
+    ...outcome,
+    ...findCautions(banksTables, { ...outcome, remaining }),
+    ...(descriptions.length > 0 && { descriptions: Object.fromEntries(descriptions) }),
+    remaining: [...remaining.filter((each) => !isKeptOnGround(each)), ...shared],
+    kept: remaining.flatMap(({ table, rows, keptOn }) => (keptOn ? [{ table, rows, ground: keptOn }] : [])),
+    exported,
+    unlinked: [...new Set([...unlinked, ...unsearched.map(({ table }) => table)])],
+    unsearched,
+    sharedCodes,
+  };
+};
+
+/**
+ * Combines the results of all visited tables. Also searches for the person's pseudonymous ids, and in dropped tables.
+ */
+const summarise = async (
+  walk: Walk,
+): Promise<Pick<LakeErasure, 'erased' | 'remaining' | 'expiring' | 'inSnapshots' | 'unlinked'>> => {
+  const { deps, request, tables, visited, builtIn } = walk;
+
+  const namesWhere = (matches: (done: Done) => boolean): string[] =>
+    [...visited].flatMap(([name, done]) => (matches(done) ? [name] : []));
+  const erased = [...visited].flatMap(([table, { columns, rows, files }]) =>
+    files > 0 ? [{ table, columns, rows, files }] : [],
+  );
+  const expiring = namesWhere((done) => done.isExpiring);
+  const inSnapshots = namesWhere((done) => done.isInSnapshots);
+  const unlinked = namesWhere((done) => done.isUnlinked);
+
+  const remaining = [...visited.values()].flatMap((done) => done.remaining);
+  for (const [name, done] of visited)
+    if (done.left.length > 0 && name.startsWith('bronze.'))
+      remaining.push(...(await silversWithoutCpf(walk, name)));
+
+  for (const [table, governed] of tables) {
+    if (builtIn.has(table)) continue;
+    const { rows, pins, isInSnapshots } = await findPersonIds(deps, governed, request);
+    const remainder = { table, columns: [], until: null };
+    if (rows > 0) remaining.push({ ...remainder, rows, ground: 'scored', ref: null });
+    for (const pin of pins) remaining.push({ ...remainder, ...pin, ground: 'pinned' });
+    if (isInSnapshots && !inSnapshots.includes(table)) inSnapshots.push(table);
+  }
+
+  for (const each of await findInDropped(deps, request.cpf))
+    remaining.push({ ...each, ground: 'dropped', ref: null });
+  return { erased, remaining, expiring, inSnapshots, unlinked };
+};

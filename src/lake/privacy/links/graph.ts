@@ -1,0 +1,198 @@
+/**
+ * The links between the lake's tables. A *link* is a column of codes that declares `via`, such as a contract's
+ * `cod_cliente`. Its *target* is the column it refers to, such as `core.clientes.cod_cliente`. The target's table
+ * identifies each code's owner, by a CPF or by another link.
+ */
+
+import { currentSchema } from '../../iceberg/metadata.ts';
+import type { Policies } from '../../iceberg/policy-schema.ts';
+import type { Field } from '../../iceberg/schema/schema.ts';
+import type { Lake } from '../../iceberg/table.ts';
+import { failingRowsTable, rawColumns } from '../../layouts/layouts.ts';
+import { rawKindOf, rawSourcesOf, sideTableOf } from '../../layouts/side-tables.ts';
+import { originOf } from '../../lineage/lineage.ts';
+import { factsOf, type GovernedTable, governedTables, lineagesOf } from '../../policies/decide.ts';
+import { keyOf } from '../erasure/returns/identity.ts';
+import { derivedColumns } from '../erasure/rules.ts';
+import {
+  declaredSubjects,
+  isLink,
+  isNumeric,
+  type Link,
+  ownersAmong,
+  parseTarget,
+  type Subject,
+} from '../erasure/subjects.ts';
+
+export type LinkGraph = {
+  readonly policies: Policies;
+  readonly tables: ReadonlyMap<string, GovernedTable>;
+  /** The declared links of all tables. */
+  readonly links: readonly Link[];
+  /** Every column that a `via` refers to, such as `core.clientes.cod_cliente`. */
+  readonly targets: ReadonlySet<string>;
+};
+
+export const fieldsOf = ({ table }: GovernedTable): readonly Field[] => currentSchema(table.metadata).fields;
+
+export const ownSubjects = (governed: GovernedTable): Subject[] =>
+  declaredSubjects(governed.policy, { fields: fieldsOf(governed) });
+
+export const linkGraph = (policies: Policies, tables: readonly GovernedTable[]): LinkGraph => {
+  const links = tables.flatMap(ownSubjects).filter(isLink);
+  return {
+    policies,
+    tables: new Map(tables.map((each) => [each.name, each])),
+    links,
+    targets: new Set(links.map(({ target }) => target)),
+  };
+};
+
+export const readLinkGraph = async ({
+  lake,
+  policies,
+}: {
+  lake: Lake;
+  policies: Policies;
+}): Promise<LinkGraph> => linkGraph(policies, await governedTables(lake, policies));
+
+/** Whether a table only repeats another's rows: as history, in a raw form, or under a legal hold. */
+export const isCopyTable = ({ name, table, policy }: GovernedTable): boolean =>
+  name === failingRowsTable ||
+  policy.heldSource !== undefined ||
+  sideTableOf(name, table.metadata.properties) !== undefined;
+
+/**
+ * Returns this table's columns that are targets of a `via` link. They are treated as identifying a person, so that SQL
+ * models inherit the link: if a model copies `core.clientes.cod_cliente`, that column identifies each row's customer.
+ */
+const targetsAsLinks = ({ targets }: LinkGraph, governed: GovernedTable): Subject[] => {
+  const subjects = ownSubjects(governed);
+  const [owner] = ownersAmong(subjects);
+  if (!owner || owner.parts) return [];
+
+  return fieldsOf(governed).flatMap((field) => {
+    const column = field.name.toLowerCase();
+    const target = `${governed.name}.${column}`;
+    const isNewLink = targets.has(target) && !subjects.some((subject) => subject.column === column);
+    return isNewLink ? [{ column, field: column, erase: owner.erase, own: owner.own, target }] : [];
+  });
+};
+
+/** An identifying column that a SQL model copies unchanged from the tables `sources`. */
+export type CopiedSubject = Subject & { readonly sources: readonly string[] };
+
+/** Returns the columns of a SQL model that are unchanged copies of its sources' identifying columns. */
+export const copiedSubjects = (
+  graph: LinkGraph,
+  { name, table }: GovernedTable,
+  readers: readonly string[] = [],
+): CopiedSubject[] => {
+  const [lineage] = lineagesOf(graph.policies, name, factsOf(table));
+  if (!lineage || readers.includes(name)) return [];
+
+  const sources = lineage.tables.flatMap((each) => graph.tables.get(each) ?? []);
+  const origins = sources.flatMap((source) =>
+    [...subjectsOf(graph, source, [...readers, name]), ...targetsAsLinks(graph, source)].map((subject) => ({
+      subject,
+      source: source.name,
+      origin: originOf(source.name, subject.column),
+    })),
+  );
+
+  return lineage.columns.flatMap(({ name: field, copies }) => {
+    const copied = origins.filter(({ origin }) => copies.includes(origin));
+    // A column inherits a link only if all its source columns refer to the same target. A UNION may mix customer and
+    // supplier numbers in one column, where `7` could be either.
+    const isUnmixed = (target: string): boolean =>
+      copies.every((copy) =>
+        copied.some(({ origin, subject }) => origin === copy && subject.target === target),
+      );
+
+    return copied
+      .filter(
+        ({ subject: { target }, origin }) => origin === copied[0]?.origin && (!target || isUnmixed(target)),
+      )
+      .map(({ subject, source }) => ({
+        ...subject,
+        column: field.toLowerCase(),
+        field,
+        retain: undefined,
+        own: subject.parts ? [field.toLowerCase()] : derivedColumns(lineage, source, subject.own),
+        sources: copied.map((each) => each.source),
+      }));
+  });
+};
+
+/**
+ * Returns the columns that identify a row's owner: those that the table declares, or else those copied from sources.
+ */
+export const subjectsOf = (
+  graph: LinkGraph,
+  governed: GovernedTable,
+  readers: readonly string[] = [],
+): Subject[] => {
+  const declared = ownSubjects(governed);
+  return declared.length > 0 ? declared : copiedSubjects(graph, governed, readers);
+};
+
+/** Returns the tables that preserve, for a legal hold, rows that were removed from the table `name`. */
+export const heldCopiesOf = ({ tables }: LinkGraph, name: string): GovernedTable[] =>
+  [...tables.values()].filter(
+    ({ policy, table }) => policy.heldSource && rawSourcesOf(table.metadata.properties).includes(name),
+  );
+
+/**
+ * Returns the columns that identify who owns each code in `target`, such as `cpf` for `core.clientes.cod_cliente`. If
+ * that table was dropped, uses a copy made for a legal hold.
+ */
+export const ownersOf = (graph: LinkGraph, target: string): readonly Subject[] => {
+  const { table } = parseTarget(target);
+  const governed = graph.tables.get(table) ?? heldCopiesOf(graph, table)[0];
+  return governed ? ownersAmong(subjectsOf(graph, governed)) : [];
+};
+
+/** Sorts the columns `targets` and their dependencies topologically: customer numbers before contract numbers. */
+export const inLinkOrder = (graph: LinkGraph, targets: Iterable<string>): string[] => {
+  const [seen, ordered] = [new Set<string>(), new Set<string>()];
+  const add = (target: string): void => {
+    if (seen.has(target)) return;
+
+    seen.add(target);
+    for (const owner of ownersOf(graph, target).filter(isLink)) add(owner.target);
+    ordered.add(target);
+  };
+
+  for (const target of targets) add(target);
+  return [...ordered];
+};
+
+const codeName = /(^|_)(id|cod|codigo|code|cd|nr|num|contrato|conta|matricula)(_|$)/;
+
+/**
+ * Guesses the column by which other tables may refer to this table of people: its single-column key or, failing that,
+ * the first column named like a code. Columns that already identify the person are excluded.
+ */
+const keyColumnOf = (governed: GovernedTable): string | undefined => {
+  const subjects = ownSubjects(governed);
+  if (subjects.length === 0 || isCopyTable(governed) || rawKindOf(governed.table)) return undefined;
+
+  const others = fieldsOf(governed)
+    .filter((field) => field.type === 'string' || isNumeric(field))
+    .map(({ name }) => name.toLowerCase())
+    .filter((name) => name !== rawColumns.responses.id && !subjects.some(({ column }) => column === name));
+  const key = keyOf(governed.table).join().toLowerCase();
+  // If the key declares `via`, its codes come from another table, and other tables should refer to that one instead.
+  if (subjects.some((subject) => isLink(subject) && subject.column === key)) return undefined;
+
+  return others.find((name) => name === key) ?? others.find((name) => codeName.test(name));
+};
+
+/** Returns the columns that a `via` refers to or might later refer to, such as the key of a table of customers. */
+export const possibleTargets = (graph: LinkGraph): string[] => {
+  const keys = [...graph.tables.values()].flatMap((governed) => {
+    const column = keyColumnOf(governed);
+    return column ? [`${governed.name}.${column}`] : [];
+  });
+  return [...new Set([...graph.targets, ...keys])];
+};

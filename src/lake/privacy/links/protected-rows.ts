@@ -1,0 +1,61 @@
+import { quoteName } from '../../../platform/duckdb/session.ts';
+import { readHolds, rowHolds } from '../../../platform/privacy/holds.ts';
+import { currentSchema } from '../../iceberg/metadata.ts';
+import { planFiles } from '../../iceberg/scan/scan.ts';
+import type { GovernedTable } from '../../policies/decide.ts';
+import type { LakeDeps } from '../erasure/contract.ts';
+import { hasValueSql, subjectValueSql } from '../erasure/matching.ts';
+import { anyOf } from '../erasure/mentions.ts';
+import { retentionSql } from '../erasure/rules.ts';
+import { parseTarget } from '../erasure/subjects.ts';
+import { holdSql } from '../holds/held-rows.ts';
+import { fieldsOf, type LinkGraph, ownSubjects, readLinkGraph } from './graph.ts';
+import { resolveHeldCodes } from './held-codes.ts';
+import { queryPlans, targetCodeSql } from './scans.ts';
+
+/**
+ * Returns a SQL condition for the rows that are needed to tell who owns another table's rows. For example, a customer's
+ * row maps `cod_cliente` to a CPF, so it is needed while any contract has that `cod_cliente`.
+ */
+const linkingSql = async (deps: LakeDeps, graph: LinkGraph, governed: GovernedTable): Promise<string> => {
+  const conditions: string[] = [];
+
+  for (const target of graph.targets.values().filter((each) => parseTarget(each).table === governed.name)) {
+    const used = quoteName(`used codes of ${target}`);
+    await deps.session.connection.run(`CREATE OR REPLACE TABLE ${used} (code VARCHAR)`);
+
+    for (const other of graph.tables.values())
+      for (const link of ownSubjects(other).filter((subject) => subject.target === target))
+        await queryPlans(
+          deps,
+          [await planFiles(deps.lake, other.table)],
+          (rows, fields) =>
+            `INSERT INTO ${used} SELECT DISTINCT ${subjectValueSql(link, fields)} AS __code FROM ${rows} WHERE ${hasValueSql('__code')}`,
+        );
+    conditions.push(`coalesce(${targetCodeSql(target, fieldsOf(governed))} IN (FROM ${used}), false)`);
+  }
+  return anyOf(conditions);
+};
+
+/**
+ * Returns SQL conditions, valid in `deps.session` and never null, for the rows that must not be deleted by age: those
+ * under a legal hold, those within `retain` at the time `at`, and those that link other rows to a person.
+ */
+export const protectedRowsSql = async (
+  deps: LakeDeps,
+  governed: GovernedTable,
+  at: Date,
+): Promise<{ held: string; retained: string; linking: string }> => {
+  const schema = currentSchema(governed.table.metadata);
+  const graph = await readLinkGraph(deps);
+  const holds = await readHolds(deps.pool);
+  const heldCodes = await resolveHeldCodes(deps, graph, rowHolds(holds));
+
+  return {
+    held: `(${holdSql({ holds, heldCodes }, governed.policy, schema)} IS NOT NULL)`,
+    retained: anyOf(
+      [...governed.policy.personal.values()].map((column) => retentionSql(column, schema.fields, at).keeps),
+    ),
+    linking: await linkingSql(deps, graph, governed),
+  };
+};
