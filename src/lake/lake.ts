@@ -6,18 +6,10 @@
  * `commit` are not exported. Rows from outside first pass `screenRows`, which keeps erased records out.
  */
 
-export { jdbcCatalog } from './catalog/jdbc.ts';
-export { declareViews, tablesOfView } from './catalog/views.ts';
-export { alteredColumns } from './cluster/altered-columns.ts';
-export { newWorkPrefix, openWork } from './cluster/work-tables.ts';
-export { withFileReader } from './commands/sql-files.ts';
-export { type Change, type CommitDeps, commit } from './commit.ts';
+// Storage
+
 export { declareDescriptions } from './descriptions.ts';
-export { confineToFiles } from './engines/duckdb-confinement.ts';
-export { rowsOf, typeName } from './engines/duckdb-values.ts';
-export { openEngine, openRemoteEngine } from './engines/open-engine.ts';
 export { type FileCache, openFileCache } from './file-cache.ts';
-export { noticesSchema, parametersSchema, timeZoneSchema } from './http-schema.ts';
 export { formatTableName, isTableName, type LakeView, parseTableName } from './iceberg/catalog.ts';
 export type { Cluster } from './iceberg/cluster.ts';
 export { rowsIn } from './iceberg/deletes.ts';
@@ -107,27 +99,28 @@ export { type EntryFilter, type Quarantine, selectQuarantined } from './layouts/
 export { type QuarantineKind, quarantineKinds } from './layouts/quarantine-kinds.ts';
 export { rawKindOf } from './layouts/side-tables.ts';
 export { openSession } from './limits.ts';
+export { readWrittenRows } from './parquet/row-reader.ts';
+export { type RowValue, writeRows } from './parquet/row-writer.ts';
+export { stagedColumns, stageJson } from './parquet/stage-json.ts';
+export { streamDataFiles } from './parquet/stream-writer.ts';
+export {
+  copyOptions,
+  importDataFile,
+  projectToTable,
+  rowGroupRows,
+  writeDataFiles,
+} from './parquet/writer.ts';
+export type { Batch, Column, SqlValue } from './result-rows.ts';
+export { scan, scanPlan } from './scan.ts';
+
+// Reading
+
+export { confineToFiles } from './engines/duckdb-confinement.ts';
+export { rowsOf, typeName } from './engines/duckdb-values.ts';
+export { openEngine, openRemoteEngine } from './engines/open-engine.ts';
+export { noticesSchema, parametersSchema, timeZoneSchema } from './http-schema.ts';
 export { originOf, savedResultOwner } from './lineage/lineage.ts';
 export { completeLineage, hasLineage, traceColumns } from './lineage/model-lineage.ts';
-export { createBranch, createTag, dropBranch, dropExpiredBranches } from './maintenance/branches.ts';
-export { checkTable, checkTables } from './maintenance/check-table.ts';
-export {
-  type Compacted,
-  compactTable,
-  type FencedDeps,
-  type RewriteDeps,
-  retryConflicts,
-} from './maintenance/compact.ts';
-export { expireSnapshots, listUnreferenced, purgeDroppedTable } from './maintenance/expire.ts';
-export {
-  deleteFiles,
-  releaseFiles,
-  releaseUndoneTables,
-  restartRecoveryWindow,
-} from './maintenance/expired-files.ts';
-export { autoCompactionProperty } from './maintenance/maintain.ts';
-export { countRows } from './maintenance/matching-files.ts';
-export { removedRowsProperty, sampleRows, stageRemoval, type TextRow } from './maintenance/remove-rows.ts';
 export {
   type Dialect,
   dialects,
@@ -152,19 +145,6 @@ export {
   registerModel,
   staleModels,
 } from './model-registry/staleness.ts';
-export { type ConfiguredLake, openConfiguredLake } from './open-lake.ts';
-export { removeOrderList } from './order-list-name.ts';
-export { readWrittenRows } from './parquet/row-reader.ts';
-export { type RowValue, writeRows } from './parquet/row-writer.ts';
-export { stagedColumns, stageJson } from './parquet/stage-json.ts';
-export { streamDataFiles } from './parquet/stream-writer.ts';
-export {
-  copyOptions,
-  importDataFile,
-  projectToTable,
-  rowGroupRows,
-  writeDataFiles,
-} from './parquet/writer.ts';
 export { cpfColumns } from './policies/cpf-columns.ts';
 export { grantedTables } from './policies/data-access.ts';
 export { type GovernedTable, governedTables, policyOfTable } from './policies/decide.ts';
@@ -183,6 +163,49 @@ export {
   ownPolicy,
   statedProcessing,
 } from './policies/table-policy.ts';
+export { isNode, lower, type Node, parseStatement, text } from './query/duckdb-statement.ts';
+export { type LakeEngine, QueryError, type Scratch } from './query/engine.ts';
+export { type NamedValue, valueError } from './query/named-values.ts';
+export { resolveLakeTable, resolveTable } from './query/table-names.ts';
+export { isoTimestamp } from './query/values.ts';
+export { type ResultStyle, resultFile } from './results/result-file.ts';
+export { stageResult } from './results/staged-result.ts';
+export { narrowUndoneReaders } from './undone-readers.ts';
+
+// Writing
+
+export { jdbcCatalog } from './catalog/jdbc.ts';
+export { declareViews, tablesOfView } from './catalog/views.ts';
+export { alteredColumns } from './cluster/altered-columns.ts';
+export { newWorkPrefix, openWork } from './cluster/work-tables.ts';
+export { type Change, type CommitDeps, commit } from './commit.ts';
+export { createBranch, createTag, dropBranch, dropExpiredBranches } from './maintenance/branches.ts';
+export { checkTable, checkTables } from './maintenance/check-table.ts';
+export {
+  type Compacted,
+  compactTable,
+  type FencedDeps,
+  type RewriteDeps,
+  retryConflicts,
+} from './maintenance/compact.ts';
+export { expireSnapshots, listUnreferenced, purgeDroppedTable } from './maintenance/expire.ts';
+export {
+  deleteFiles,
+  releaseFiles,
+  releaseUndoneTables,
+  restartRecoveryWindow,
+} from './maintenance/expired-files.ts';
+export { autoCompactionProperty } from './maintenance/maintain.ts';
+export { countRows } from './maintenance/matching-files.ts';
+export { removedRowsProperty, sampleRows, stageRemoval, type TextRow } from './maintenance/remove-rows.ts';
+export { isCopyOnWrite } from './upsert/replace-rows.ts';
+export { openUpsert, type Upsert } from './upsert/upsert.ts';
+
+// Use cases
+
+export { withFileReader } from './commands/sql-files.ts';
+export { type ConfiguredLake, openConfiguredLake } from './open-lake.ts';
+export { removeOrderList } from './order-list-name.ts';
 export { reviewConfiguredPolicies } from './policy-review.ts';
 export type {
   CaptureIndex,
@@ -219,15 +242,6 @@ export {
   readAgainText,
 } from './privacy/removal/deletions.ts';
 export { heldRejectsSql } from './privacy/removal/held-rejects.ts';
-export { isNode, lower, type Node, parseStatement, text } from './query/duckdb-statement.ts';
-export { type LakeEngine, QueryError, type Scratch } from './query/engine.ts';
-export { type NamedValue, valueError } from './query/named-values.ts';
-export { resolveLakeTable, resolveTable } from './query/table-names.ts';
-export { isoTimestamp } from './query/values.ts';
-export type { Batch, Column, SqlValue } from './result-rows.ts';
-export { type ResultStyle, resultFile } from './results/result-file.ts';
-export { stageResult } from './results/staged-result.ts';
-export { scan, scanPlan } from './scan.ts';
 export {
   buildModel,
   type Comparison,
@@ -254,6 +268,3 @@ export {
   type SqlFile,
   splitSqlFile,
 } from './sql-models/sql-file.ts';
-export { narrowUndoneReaders } from './undone-readers.ts';
-export { isCopyOnWrite } from './upsert/replace-rows.ts';
-export { openUpsert, type Upsert } from './upsert/upsert.ts';
