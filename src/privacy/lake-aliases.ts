@@ -10,8 +10,8 @@ import {
   withLakeDeps,
 } from '../lake/lake.ts';
 import { isNameField, mayBeNameField } from '../platform/privacy/search.ts';
-import { isAboutOtherPerson } from './access/lake-record.ts';
 import type { Search } from './contract.ts';
+import { isAboutOtherPerson } from './lake-record.ts';
 import type { Subject } from './lookup.ts';
 
 const isNameOrAddress = ({ column, value }: OwnValue): boolean =>

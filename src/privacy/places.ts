@@ -21,8 +21,8 @@ import {
   reportsOnPerson,
   reportsThatMayContain,
 } from '../reports/reports.ts';
-import { creditDecisions, issuedReports, ordersOf } from './access/held-rows.ts';
 import type { Earlier, Installation, Place, StageInputs } from './contract.ts';
+import { creditDecisions, issuedReports, ordersOf } from './database-records.ts';
 import { eraseMail, listMail } from './mail.ts';
 
 type PlaceIn<Stage extends keyof StageInputs> = Place<StageInputs[Stage]>;

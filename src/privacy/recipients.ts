@@ -4,7 +4,7 @@ import type { Db } from '../platform/postgres/pool.ts';
 import { usesSandbox } from '../platform/real-systems.ts';
 import type { PublishedTables } from '../publish/publish.ts';
 import type { Section } from '../signed-pdf/signed-pdf.ts';
-import type { SubjectsOrder } from './access/held-rows.ts';
+import type { SubjectsOrder } from './database-records.ts';
 
 /** The kinds of system that receive personal data, and what each gets: in English, then in Portuguese. */
 const recipientKinds = {

@@ -9,7 +9,7 @@ import { type Desk, demo, openDesk, orderOf } from '../../test/services/builders
 import { hasPoppler, pagesOf } from '../../test/services/builders/presented.ts';
 import { notified } from '../../test/services/builders/signing.ts';
 import { pdfText } from '../../test/services/suites/report-files.ts';
-import { ordersOf } from '../privacy/access/held-rows.ts';
+import { ordersOf } from '../privacy/database-records.ts';
 import type { ReportView } from './view.ts';
 
 // Uses only the default configuration of `lastro up`, in which current orders are in the desk's own database.

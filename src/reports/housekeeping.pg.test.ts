@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openReportFixture, type ReportFixture, reportLimits } from '../../test/crash/report-fixture.ts';
 import { eventsOf } from '../../test/services/builders/reports.ts';
 import { ObjectNotFoundError } from '../platform/store/store.ts';
-import { issuedReports } from '../privacy/access/held-rows.ts';
+import { issuedReports } from '../privacy/database-records.ts';
 import { reportsThatMayContain } from './affected-reports.ts';
 import { maintainReports, pseudonymizeRequests, removeOrphans } from './housekeeping.ts';
 import { runReport } from './rendering/run.ts';

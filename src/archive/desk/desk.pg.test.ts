@@ -15,7 +15,7 @@ import { ordersOfPerson } from '../../orders/orders.ts';
 import { recallOrder } from '../../orders/store/archived.ts';
 import type { OrderView } from '../../orders/view/view.ts';
 import { findHoles } from '../../platform/ledger/queries.ts';
-import { ordersOf } from '../../privacy/access/held-rows.ts';
+import { ordersOf } from '../../privacy/database-records.ts';
 import { parseAge } from '../eligibility.ts';
 import { type DeskFailpoint, deskFailpoints } from '../run/dependencies.ts';
 import { copiesKey } from './copy.ts';

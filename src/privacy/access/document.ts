@@ -7,6 +7,7 @@ import { quantity } from '../../shared/wording/formats.ts';
 import { instrumentKinds, reais } from '../../shared/wording/mandates.ts';
 import type { Section } from '../../signed-pdf/signed-pdf.ts';
 import type { PrivacyDocument } from '../documents.ts';
+import { recordText } from '../lake-record.ts';
 import { recipientsSection } from '../recipients.ts';
 import {
   activityInPortuguese,
@@ -17,7 +18,6 @@ import {
   unlinkedRowsNote,
 } from '../wording.ts';
 import type { SubjectReport } from './answer.ts';
-import { recordText } from './lake-record.ts';
 import { readActions } from './readers.ts';
 
 // The answer as the person receives it. It takes only fields that are the person's own: no free text, file name or

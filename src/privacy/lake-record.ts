@@ -1,6 +1,6 @@
-import type { PersonalColumn } from '../../lake/lake.ts';
-import { isRecord, parseExact, valueText } from '../../platform/columns/json.ts';
-import { cpfsIn } from '../../shared/cpf-mentions.ts';
+import type { PersonalColumn } from '../lake/lake.ts';
+import { isRecord, parseExact, valueText } from '../platform/columns/json.ts';
+import { cpfsIn } from '../shared/cpf-mentions.ts';
 
 /** The words by which a column's name says that it is about a second person. */
 const otherPerson = new RegExp(

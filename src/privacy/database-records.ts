@@ -1,12 +1,12 @@
 import type { Pool } from 'pg';
-import { type ArchivedOrderDeps, readWholeOrders } from '../../archive/archive.ts';
-import { partnersPartSql } from '../../mandates/mandates.ts';
-import { findDecision } from '../../models/models.ts';
-import { ordersOfPerson, type PersonsOrder } from '../../orders/orders.ts';
-import { notifiedThroughSql } from '../../platform/messaging/notifications.ts';
-import type { Db } from '../../platform/postgres/pool.ts';
-import { ordersWithRuleSql, retainedUntilSql } from '../../platform/privacy/retention.ts';
-import { auditTextSql } from '../../platform/security/audit-texts.ts';
+import { type ArchivedOrderDeps, readWholeOrders } from '../archive/archive.ts';
+import { partnersPartSql } from '../mandates/mandates.ts';
+import { findDecision } from '../models/models.ts';
+import { ordersOfPerson, type PersonsOrder } from '../orders/orders.ts';
+import { notifiedThroughSql } from '../platform/messaging/notifications.ts';
+import type { Db } from '../platform/postgres/pool.ts';
+import { ordersWithRuleSql, retainedUntilSql } from '../platform/privacy/retention.ts';
+import { auditTextSql } from '../platform/security/audit-texts.ts';
 
 const ordersPerRead = 200;
 
