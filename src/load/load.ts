@@ -10,6 +10,7 @@ import { allRows } from '../platform/duckdb/session.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { openScreening } from '../platform/privacy/screening.ts';
+import { findColumn } from './inputs/schema.ts';
 import { loadKind } from './journal.ts';
 import { noteDuplicateKeys } from './notices/duplicate-keys.ts';
 import { addPersonal, noteLinkChanges, noteUndeclared, withPersonalColumns } from './personal.ts';
@@ -28,7 +29,6 @@ import { rejectsOf } from './writing/quarantine.ts';
 import { applyReaders, readersText } from './writing/readers.ts';
 import type { Part } from './writing/relations.ts';
 import { retypedRows } from './writing/retype.ts';
-import { findColumn } from './writing/schema.ts';
 import { dropIfNeverWritten, findTarget } from './writing/target.ts';
 
 export { forgetLoadedFiles } from './journal.ts';

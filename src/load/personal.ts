@@ -21,9 +21,9 @@ import {
 } from '../lake/lake.ts';
 import { quoteText } from '../platform/duckdb/session.ts';
 import { ExpectedError } from '../platform/errors.ts';
+import { findColumn } from './inputs/schema.ts';
 import type { LoadRequest } from './request.ts';
 import type { Work } from './work.ts';
-import { findColumn } from './writing/schema.ts';
 
 type PersonalColumns = NonNullable<LoadRequest['personal']>;
 

@@ -3,6 +3,7 @@ import type { InspectOptions } from '../files/files.ts';
 import type { FileCache, Lake, PersonalColumn, Policies, TableDefinition } from '../lake/lake.ts';
 import type { Progress } from '../platform/jobs/runs.ts';
 import type { S3Options } from '../platform/store/s3.ts';
+import type { OriginOptions } from './recipe/origin.ts';
 import type { Recipe } from './recipe/recipe.ts';
 import type { DatabaseSource } from './sources/database.ts';
 
@@ -21,7 +22,7 @@ export type LoadDeps = {
   readonly onProgress?: (step: string, progress: Progress) => void;
 };
 
-export type LoadRequest = {
+export type LoadRequest = OriginOptions & {
   /** Files, folders, patterns, `s3://` addresses or `-`; or a database's table or query. */
   readonly from: readonly string[] | DatabaseSource;
   readonly table: string;
@@ -35,14 +36,8 @@ export type LoadRequest = {
   readonly replaceBy?: readonly string[];
   /** A recipe to use instead of the table's stored one. */
   readonly recipe?: Recipe;
-  /** Add columns with each row's file, line and run. */
-  readonly origin?: boolean;
-  /** Add columns from the file's name, by a pattern such as `pos_{dia:yyyyMMdd}.csv`. */
-  readonly fromName?: string;
   /** Whether to add columns for `name=value` folders. Default: only to a new table. */
   readonly partitions?: boolean;
-  /** Extra columns that have the same value in every loaded row, by column name. */
-  readonly constants?: Readonly<Record<string, string>>;
   /**
    * Accept a file that has new columns and lacks existing ones, and widen the column types of a table that
    * has no stored recipe.

@@ -2,9 +2,9 @@ import { ExpectedError } from '../platform/errors.ts';
 import { sum } from '../shared/sum.ts';
 import type { Reading, Selection } from './reading.ts';
 import { type FileSummary, type LoadSummary, modeOf } from './summary.ts';
+import { checkTotals } from './totals.ts';
 import type { Work } from './work.ts';
 import { checkRejects } from './writing/quarantine.ts';
-import { checkTotals } from './writing/totals.ts';
 
 /**
  * Checks what a load has read, and returns its summary. Results of the commit, such as the snapshot id, come later.

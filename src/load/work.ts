@@ -1,8 +1,32 @@
 import type { DuckSession } from '../platform/duckdb/session.ts';
 import type { Screening } from '../platform/privacy/screening.ts';
+import type { LoadedFile, RecordedFile } from './journal.ts';
 import type { Steps } from './progress.ts';
+import type { NamedColumn, Recipe } from './recipe/recipe.ts';
 import type { LoadDeps, LoadRequest } from './request.ts';
-import type { Target } from './writing/target.ts';
+
+/** The state of the destination table before a load. */
+export type Target = {
+  /**
+   * The table's columns. Empty if the table is new, or if a failed or rolled-back load left it without rows,
+   * so that it starts afresh.
+   */
+  readonly columns: readonly NamedColumn[];
+  readonly loaded: readonly LoadedFile[];
+  /** The files whose rows a later load replaced. */
+  readonly replaced: readonly RecordedFile[];
+  /** The recipe stored in the table's properties. */
+  readonly stored: Recipe;
+  /**
+   * The recipe that this load starts from: the request's or else the stored one, plus any extra columns that
+   * the request adds.
+   */
+  readonly recipe: Recipe;
+  /** True if the load may not change any column's type. */
+  readonly keepsTypes: boolean;
+  /** Who may read the table according to its current metadata, as opposed to what the load requests. */
+  readonly readers: LoadRequest['readers'];
+};
 
 /** The dependencies and state of one load. */
 export type Work = {

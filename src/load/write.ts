@@ -17,6 +17,7 @@ import { ExpectedError } from '../platform/errors.ts';
 import type { LeasedRun } from '../platform/jobs/runs.ts';
 import { messageOf } from '../shared/errors.ts';
 import { sum } from '../shared/sum.ts';
+import { zoneIn } from './inputs/schema.ts';
 import { recordFiles, recordInterval } from './journal.ts';
 import { noteDuplicateKeys } from './notices/duplicate-keys.ts';
 import { addPersonal, noteLinkChanges, noteUndeclaredIn, withPersonalColumns } from './personal.ts';
@@ -36,7 +37,6 @@ import { quarantineChange, rejectsOf } from './writing/quarantine.ts';
 import { applyReaders, narrowReaders } from './writing/readers.ts';
 import type { Part } from './writing/relations.ts';
 import { planColumns, type SchemaPlan } from './writing/retype.ts';
-import { zoneIn } from './writing/schema.ts';
 import { prepareTable } from './writing/target.ts';
 
 /** Plans the changes that give the table the columns of a load. */

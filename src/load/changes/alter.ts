@@ -16,8 +16,9 @@ import {
 } from '../../lake/lake.ts';
 import { columnName } from '../../platform/columns/names.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { completed, statedConventions } from '../inputs/learn.ts';
+import { findColumn, zoneIn } from '../inputs/schema.ts';
 import { followRecipe, readableType } from '../recipe/follow.ts';
-import { completed, statedConventions } from '../recipe/learn.ts';
 import {
   columnsOf,
   type NamedColumn,
@@ -29,7 +30,6 @@ import {
 } from '../recipe/recipe.ts';
 import type { LoadDeps } from '../request.ts';
 import { planColumns, retypedRows, retypeSummary, type SchemaPlan } from '../writing/retype.ts';
-import { findColumn, zoneIn } from '../writing/schema.ts';
 import { typedText } from '../writing/typed-text.ts';
 import { withLoadedTable } from './owned-table.ts';
 

@@ -2,13 +2,13 @@ import { basename, dirname } from 'node:path';
 import { deletionAfter, readAgainText } from '../../lake/lake.ts';
 import { findRun } from '../../platform/jobs/runs.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
+import type { SourceFile } from '../inputs/input.ts';
+import { isSamePartition } from '../inputs/partitions.ts';
 import type { LoadedFile } from '../journal.ts';
-import { isSamePartition } from '../recipe/partitions.ts';
 import { columnIn, type Recipe } from '../recipe/recipe.ts';
 import { type Replacement, supersededFiles } from '../replacing/select.ts';
 import type { LoadDeps } from '../request.ts';
 import { goneFrom, recordedName } from '../sources/files.ts';
-import type { SourceFile } from '../sources/input.ts';
 import type { Work } from '../work.ts';
 import { removedPartitionNotices, withRepeatedPartitions } from './partitions.ts';
 

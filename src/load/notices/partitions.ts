@@ -1,9 +1,9 @@
 // Warnings for a load that probably should have used `--replace-by`. Appending a new day gives no warning.
 
+import type { SourceFile } from '../inputs/input.ts';
 import type { FileValues } from '../journal.ts';
 import { columnIn, type Recipe } from '../recipe/recipe.ts';
 import { fileValues, loadedValues, pickValues, valuesKey, valuesText } from '../replacing/file-values.ts';
-import type { SourceFile } from '../sources/input.ts';
 import type { Work } from '../work.ts';
 
 /**

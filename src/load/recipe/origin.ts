@@ -8,9 +8,17 @@ import { columnName } from '../../platform/columns/names.ts';
 import { ruleReader } from '../../platform/columns/read.ts';
 import { quoteText } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
-import type { LoadRequest } from '../request.ts';
 import { recordedName } from '../sources/files.ts';
 import { columnIn, type Recipe, type RecipeColumn } from './recipe.ts';
+
+export type OriginOptions = {
+  /** Add columns with each row's file, line and run. */
+  readonly origin?: boolean;
+  /** Add columns from the file's name, by a pattern such as `pos_{dia:yyyyMMdd}.csv`. */
+  readonly fromName?: string;
+  /** Extra columns that have the same value in every loaded row, by column name. */
+  readonly constants?: Readonly<Record<string, string>>;
+};
 
 export type OriginColumn = {
   readonly name: string;
@@ -40,7 +48,7 @@ export const partColumn = ({ columns }: Recipe, title: string): string =>
  * parts of the file name, and constants.
  * @throws ExpectedError
  */
-export const withOrigin = (recipe: Recipe, { origin, constants = {}, fromName }: LoadRequest): Recipe => {
+export const withOrigin = (recipe: Recipe, { origin, constants = {}, fromName }: OriginOptions): Recipe => {
   const fileName = fromName ?? recipe.fileName;
   const parts = [...(fileName ?? '').matchAll(placeholder)];
   if (
@@ -113,7 +121,7 @@ const partsOfFolders = (recipe: Recipe, file: string): OriginColumn[] =>
  */
 export const originOf = (
   recipe: Recipe,
-  { constants = {} }: Pick<LoadRequest, 'constants'>,
+  { constants = {} }: Pick<OriginOptions, 'constants'>,
   file: string,
   runId: string | null,
 ): OriginColumn[] => {

@@ -1,10 +1,10 @@
 import type { Db } from '../../platform/postgres/pool.ts';
+import type { SourceFile } from '../inputs/input.ts';
+import { contentIndex } from '../inputs/repeated.ts';
 import { pathsOf, recordCopy } from '../journal.ts';
-import type { Selection } from '../reading.ts';
 import { recordedName } from '../sources/files.ts';
-import { contentIndex } from '../sources/repeated.ts';
 import type { Work } from '../work.ts';
-import { supersededFiles } from './select.ts';
+import { type Replacement, supersededFiles } from './select.ts';
 
 /**
  * Records the files that `--replace-by` skipped as copies of a loaded file. A later load then knows that such a file is
@@ -13,7 +13,10 @@ import { supersededFiles } from './select.ts';
 export const recordCopies = async (
   db: Db,
   work: Work,
-  { fresh, replacement }: Selection,
+  {
+    fresh,
+    replacement,
+  }: { readonly fresh: readonly SourceFile[]; readonly replacement: Replacement | undefined },
   runId: string,
 ): Promise<void> => {
   if (!replacement) return;

@@ -3,11 +3,11 @@
 
 import { createHash } from 'node:crypto';
 import { ExpectedError } from '../../platform/errors.ts';
+import type { SourceFile } from '../inputs/input.ts';
 import type { FileValues, LoadedFile } from '../journal.ts';
 import { type OriginColumn, originOf } from '../recipe/origin.ts';
 import { columnIn, type Recipe } from '../recipe/recipe.ts';
 import type { LoadRequest } from '../request.ts';
-import type { SourceFile } from '../sources/input.ts';
 
 /**
  * Returns a fingerprint suffix from the values of the columns that the load adds. Files from different days

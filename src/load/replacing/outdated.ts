@@ -3,12 +3,12 @@
 
 import { basename } from 'node:path';
 import { ExpectedError } from '../../platform/errors.ts';
+import type { SourceFile } from '../inputs/input.ts';
+import { isSamePartition } from '../inputs/partitions.ts';
+import { contentIndex, type Repeated } from '../inputs/repeated.ts';
 import { type LoadedFile, pathsOf } from '../journal.ts';
-import { isSamePartition } from '../recipe/partitions.ts';
 import type { LoadRequest } from '../request.ts';
 import { isListedBy, recordedName } from '../sources/files.ts';
-import type { SourceFile } from '../sources/input.ts';
-import { contentIndex, type Repeated } from '../sources/repeated.ts';
 import type { Work } from '../work.ts';
 
 /**

@@ -4,13 +4,13 @@
 import { basename } from 'node:path';
 import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
+import type { SourceFile } from '../inputs/input.ts';
+import { type Repeated, splitRepeated } from '../inputs/repeated.ts';
+import { findColumn } from '../inputs/schema.ts';
 import { type FileValues, type LoadedFile, pathsOf } from '../journal.ts';
 import { columnIn, type Recipe } from '../recipe/recipe.ts';
 import { recordedName } from '../sources/files.ts';
-import type { SourceFile } from '../sources/input.ts';
-import { type Repeated, splitRepeated } from '../sources/repeated.ts';
 import type { Work } from '../work.ts';
-import { findColumn } from '../writing/schema.ts';
 import { fileValues, loadedValues, pickValues, valuesKey, valuesText } from './file-values.ts';
 
 /** The input `files` that share `values`, such as one day, and the already `loaded` files with the same values. */

@@ -10,10 +10,10 @@ import {
   streamDataFiles,
   type Table,
 } from '../../lake/lake.ts';
+import type { Schema } from '../inputs/schema.ts';
 import type { Work } from '../work.ts';
 import type { Part } from './relations.ts';
 import { retypedRows, retypeSummary, type SchemaPlan } from './retype.ts';
-import type { Schema } from './schema.ts';
 import { upsertChange } from './upsert.ts';
 
 export type LoadedRows = {

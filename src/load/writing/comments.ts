@@ -1,9 +1,13 @@
 import { declareDescriptions, type Lake, loadTable } from '../../lake/lake.ts';
-import type { Reading } from '../reading.ts';
-import { matchColumns } from './schema.ts';
+import type { Input } from '../inputs/input.ts';
+import { matchColumns, type Schema } from '../inputs/schema.ts';
 
 /** Stores a database's comments as the descriptions of the table and its columns. */
-export const keepComments = async (lake: Lake, table: string, { inputs, schema }: Reading): Promise<void> => {
+export const keepComments = async (
+  lake: Lake,
+  table: string,
+  { inputs, schema }: { readonly inputs: readonly { readonly input: Input }[]; readonly schema: Schema },
+): Promise<void> => {
   for (const { input } of inputs) {
     if (!('comments' in input.file)) continue;
 

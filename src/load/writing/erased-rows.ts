@@ -1,8 +1,8 @@
 import { type ScreenedRows, screenPartialRows, screenRows } from '../../lake/lake.ts';
 import { quoteName } from '../../platform/duckdb/session.ts';
+import type { Schema } from '../inputs/schema.ts';
 import type { Work } from '../work.ts';
 import type { Part } from './relations.ts';
-import type { Schema } from './schema.ts';
 
 const narrowed = (part: Part, key: Schema['key'], { rows, leftOut, suppressed }: ScreenedRows): Part => {
   if (!suppressed) return part;

@@ -2,13 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { type Assumptions, type StageRowsOptions, stageRows } from '../../files/files.ts';
 import type { PrimitiveType } from '../../lake/lake.ts';
 import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { type Conversion, convertedValue, losesValue, needsZone } from '../inputs/conversions.ts';
+import type { Input } from '../inputs/input.ts';
+import { matchColumns, type Schema } from '../inputs/schema.ts';
 import { readableType } from '../recipe/follow.ts';
-import type { Input } from '../sources/input.ts';
 import type { Work } from '../work.ts';
-import { type Conversion, convertedValue, losesValue, needsZone } from './conversions.ts';
 import { respelled } from './documents.ts';
 import { checkKeys } from './keys.ts';
-import { matchColumns, type Schema } from './schema.ts';
 
 /** A file's rows as SQL relations. */
 export type Part = {

@@ -6,8 +6,8 @@ import { currentSchema, type SchemaChange, type Table, withSchemaChanges } from 
 import { missingWords } from '../../platform/columns/read.ts';
 import { allRows, type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { type Conversion, convertedValue, losesValue, needsZone } from '../inputs/conversions.ts';
 import { columnsOf, type NamedColumn } from '../recipe/recipe.ts';
-import { type Conversion, convertedValue, losesValue, needsZone } from './conversions.ts';
 import { typedText } from './typed-text.ts';
 
 /** Summary entry that marks a snapshot whose rows differ from its parent's only in their column types. */

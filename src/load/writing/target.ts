@@ -8,41 +8,12 @@ import {
   tableFiles,
 } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/errors.ts';
-import { fileHistory, type LoadedFile, loadedFiles, loadKind, type RecordedFile } from '../journal.ts';
+import { fileHistory, loadedFiles, loadKind } from '../journal.ts';
 import { withOrigin } from '../recipe/origin.ts';
-import {
-  columnsOf,
-  emptyRecipe,
-  type NamedColumn,
-  type Recipe,
-  recipeOf,
-  replacedRecipe,
-} from '../recipe/recipe.ts';
+import { columnsOf, emptyRecipe, type Recipe, recipeOf, replacedRecipe } from '../recipe/recipe.ts';
 import type { LoadDeps, LoadRequest } from '../request.ts';
+import type { Target } from '../work.ts';
 import { readersOf } from './readers.ts';
-
-/** The state of the destination table before a load. */
-export type Target = {
-  /**
-   * The table's columns. Empty if the table is new, or if a failed or rolled-back load left it without rows,
-   * so that it starts afresh.
-   */
-  readonly columns: readonly NamedColumn[];
-  readonly loaded: readonly LoadedFile[];
-  /** The files whose rows a later load replaced. */
-  readonly replaced: readonly RecordedFile[];
-  /** The recipe stored in the table's properties. */
-  readonly stored: Recipe;
-  /**
-   * The recipe that this load starts from: the request's or else the stored one, plus any extra columns that
-   * the request adds.
-   */
-  readonly recipe: Recipe;
-  /** True if the load may not change any column's type. */
-  readonly keepsTypes: boolean;
-  /** Who may read the table according to its current metadata, as opposed to what the load requests. */
-  readonly readers: LoadRequest['readers'];
-};
 
 const recipesOf = (
   stored: Recipe,

@@ -1,8 +1,8 @@
 import { type Change, openUpsert, streamDataFiles, type Table } from '../../lake/lake.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import type { Schema } from '../inputs/schema.ts';
 import type { Work } from '../work.ts';
 import type { Part } from './relations.ts';
-import type { Schema } from './schema.ts';
 
 export type KeyedLoad = {
   readonly schema: Schema;

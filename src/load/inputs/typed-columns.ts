@@ -13,9 +13,9 @@ import { decimalDigits } from '../../platform/columns/rule.ts';
 import { allRows, type DuckSession, quoteText } from '../../platform/duckdb/session.ts';
 import { FileError } from '../../platform/io/file-error.ts';
 import type { NamedColumn } from '../recipe/recipe.ts';
-import { losesValue } from '../writing/conversions.ts';
-import type { TypedFile } from './typed-files.ts';
-import { problemOf, writtenValues } from './written-values.ts';
+import type { TypedFile } from '../sources/typed-files.ts';
+import { problemOf, writtenValues } from '../sources/written-values.ts';
+import { losesValue } from './conversions.ts';
 
 /** A file's column with the type that the table needs for it. */
 export type FileColumn = NamedColumn & {

@@ -1,12 +1,12 @@
 import { type DataFile, partitionsOf } from '../../files/files.ts';
+import { followRecipe, nameIn } from '../recipe/follow.ts';
+import { optionsFor } from '../recipe/options.ts';
+import { partColumn } from '../recipe/origin.ts';
+import { columnIn, type Recipe } from '../recipe/recipe.ts';
 import { recordedName } from '../sources/files.ts';
-import { describeInput, type SourceFile } from '../sources/input.ts';
 import type { Work } from '../work.ts';
-import { findColumn } from '../writing/schema.ts';
-import { followRecipe, nameIn } from './follow.ts';
-import { optionsFor } from './options.ts';
-import { partColumn } from './origin.ts';
-import { columnIn, type Recipe } from './recipe.ts';
+import { describeInput, type SourceFile } from './input.ts';
+import { findColumn } from './schema.ts';
 
 /** Whether a file may be the one at another path: no folder that gives it a column has another value there. */
 export const isSamePartition = ({ origin }: SourceFile, otherPath: string): boolean => {

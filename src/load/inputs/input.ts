@@ -3,9 +3,9 @@ import { titleKey } from '../../platform/columns/names.ts';
 import type { DuckSession } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { OriginColumn } from '../recipe/origin.ts';
-import type { DatabaseFile } from './database.ts';
+import type { DatabaseFile } from '../sources/database.ts';
+import { openDatabaseFile, openTypedFile, type TypedFile } from '../sources/typed-files.ts';
 import { type FileColumn, typedColumns } from './typed-columns.ts';
-import { openDatabaseFile, openTypedFile, type TypedFile } from './typed-files.ts';
 
 export type SourceFile = (DataFile | DatabaseFile) & {
   /** Identifies the content: files that produce the same rows have the same fingerprint. */

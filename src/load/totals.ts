@@ -1,7 +1,7 @@
-import { totalText } from '../../files/files.ts';
-import { ExpectedError } from '../../platform/errors.ts';
-import type { LoadRequest } from '../request.ts';
-import type { FileSummary } from '../summary.ts';
+import { totalText } from '../files/files.ts';
+import { ExpectedError } from '../platform/errors.ts';
+import type { LoadRequest } from './request.ts';
+import type { FileSummary } from './summary.ts';
 
 const advice =
   'Get the file again if rows are missing, pass --ignore-totals if the rows are right, or pass --keep-totals if the line is data';

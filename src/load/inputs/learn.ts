@@ -4,11 +4,11 @@
 
 import { type Column, type InspectOptions, optionFor, type PerColumn } from '../../files/files.ts';
 import { titleKey } from '../../platform/columns/names.ts';
-import type { Input } from '../sources/input.ts';
-import type { Schema } from '../writing/schema.ts';
-import { nameIn } from './follow.ts';
-import { withOptions } from './options.ts';
-import { columnIn, orderedRecipe, type Recipe, type RecipeColumn } from './recipe.ts';
+import { nameIn } from '../recipe/follow.ts';
+import { withOptions } from '../recipe/options.ts';
+import { columnIn, orderedRecipe, type Recipe, type RecipeColumn } from '../recipe/recipe.ts';
+import type { Input } from './input.ts';
+import type { Schema } from './schema.ts';
 
 type Conventions = Pick<RecipeColumn, 'decimal' | 'dateOrder' | 'timeZone'>;
 

@@ -5,8 +5,8 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { readableType } from '../recipe/follow.ts';
 import { columnIn, type NamedColumn, type Recipe } from '../recipe/recipe.ts';
 import type { LoadRequest } from '../request.ts';
-import type { Input, InputColumn } from '../sources/input.ts';
-import type { Target } from './target.ts';
+import type { Target } from '../work.ts';
+import type { Input, InputColumn } from './input.ts';
 
 /** The table's columns after a load, and which of them identify a row. */
 export type Schema = {

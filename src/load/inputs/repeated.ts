@@ -1,7 +1,7 @@
 import type { LoadedFile } from '../journal.ts';
-import { isSamePartition } from '../recipe/partitions.ts';
 import type { LoadRequest } from '../request.ts';
 import type { SourceFile } from './input.ts';
+import { isSamePartition } from './partitions.ts';
 
 /** A skipped file, with the run that loaded it. `runId` is absent if it duplicates another file of this load. */
 export type Repeated = { readonly name: string; readonly runId?: string };
