@@ -1,4 +1,4 @@
-import { partsOf } from '../../src/migrate/plan/types.ts';
+import { partsOf } from '../../src/migrate/tsql/types.ts';
 import { StandInError } from './errors.ts';
 
 // Encodes PostgreSQL's text output in SQL Server's wire format ([MS-TDS] 2.2.5). It is written from the

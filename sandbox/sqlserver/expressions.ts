@@ -1,7 +1,6 @@
-import { quoted } from '../../src/migrate/plan/names.ts';
 import { translateOver } from '../../src/migrate/plan/tables.ts';
-import { hasHundredNanoseconds } from '../../src/migrate/plan/types.ts';
 import { timestampSql } from '../../src/migrate/tsql/convert.ts';
+import { quoted } from '../../src/migrate/tsql/names.ts';
 import { queryOf } from '../../src/migrate/tsql/parse.ts';
 import { translateQuery } from '../../src/migrate/tsql/query.ts';
 import { attempt, unsupported } from '../../src/migrate/tsql/syntax.ts';
@@ -12,6 +11,7 @@ import {
   type OutputColumn,
   type Typed,
 } from '../../src/migrate/tsql/typed.ts';
+import { hasHundredNanoseconds } from '../../src/migrate/tsql/types.ts';
 import type { Db } from '../../src/platform/postgres/pool.ts';
 import { defaultCollation, utcOffset } from './catalogue.ts';
 

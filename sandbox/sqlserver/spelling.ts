@@ -1,4 +1,4 @@
-import { bracketed } from '../../src/migrate/plan/names.ts';
+import { bracketed } from '../../src/migrate/tsql/names.ts';
 import { expressionOf } from '../../src/migrate/tsql/parse.ts';
 import { attempt, type Expression, unsupported } from '../../src/migrate/tsql/syntax.ts';
 

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { type Command, Option } from 'commander';
 import { describePortError, listenError } from '../../src/entry/ports.ts';
-import { scriptDatabase } from '../../src/migrate/plan/names.ts';
+import { scriptDatabase } from '../../src/migrate/tsql/names.ts';
 import { type CliContext, writeOutput } from '../../src/platform/cli/context.ts';
 import { jsonOption } from '../../src/platform/cli/json-option.ts';
 import { integerOption } from '../../src/platform/cli/numbers.ts';

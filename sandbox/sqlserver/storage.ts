@@ -1,6 +1,6 @@
 import pg from 'pg';
-import { quoted } from '../../src/migrate/plan/names.ts';
-import { hasHundredNanoseconds, partsOf, targetType } from '../../src/migrate/plan/types.ts';
+import { quoted } from '../../src/migrate/tsql/names.ts';
+import { hasHundredNanoseconds, partsOf, targetType } from '../../src/migrate/tsql/types.ts';
 import type { Db } from '../../src/platform/postgres/pool.ts';
 import { typeNumbers } from './catalogue.ts';
 import { StandInError, UnsupportedError } from './errors.ts';

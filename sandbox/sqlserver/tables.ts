@@ -1,7 +1,7 @@
-import { placeholderColumn } from '../../src/migrate/plan/names.ts';
 import { identitySql } from '../../src/migrate/plan/tables.ts';
-import { partsOf, targetType } from '../../src/migrate/plan/types.ts';
 import { ignoresCase, targetCollation } from '../../src/migrate/tsql/collations.ts';
+import { placeholderColumn } from '../../src/migrate/tsql/names.ts';
+import { partsOf, targetType } from '../../src/migrate/tsql/types.ts';
 import type { Db } from '../../src/platform/postgres/pool.ts';
 import { createBitTrigger, dropBitTrigger } from './bits.ts';
 import { defaultCollation, typeNumbers } from './catalogue.ts';

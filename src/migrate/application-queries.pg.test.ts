@@ -13,7 +13,7 @@ import {
 } from '../../test/services/builders/sqlserver.ts';
 import { register } from './cli.ts';
 import { assessmentText } from './commands/assessment-text.ts';
-import type { Certificate } from './proof/certificate.ts';
+import type { Certificate } from './state/certificate.ts';
 
 const script = `CREATE TABLE Pessoa (Id int PRIMARY KEY, Nome varchar(20), Login varchar(9) UNIQUE, Situacao char(10), Sexo char(1),
     Binario varchar(20) COLLATE Latin1_General_BIN2)

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { random } from '../../test/crash/dying.ts';
 import { changeSource, openCrashFixture, rowsOfBoth, runAndDie } from '../../test/crash/migration.ts';
-import { readJournal } from './copy/journal.ts';
+import { readJournal } from './state/journal.ts';
 
 describe.each([{ isTracked: false }, { isTracked: true }])(
   "a migration's copy survives being killed, with SQL Server change tracking on or off (on: $isTracked)",

@@ -1,7 +1,7 @@
 import { plainCount } from '../shared/wording/counted.ts';
-import type { LossesByColumn } from './copy/journal.ts';
 import type { Plan } from './plan/plan-file.ts';
-import { targetType } from './plan/types.ts';
+import type { LossesByColumn } from './state/journal.ts';
+import { targetType } from './tsql/types.ts';
 
 type CountedLoss = {
   /** The finding id as `assess` reports it, such as `cut:dbo.Cota.VendidaEm`. */

@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openMigrationFixture } from '../../test/services/builders/sqlserver.ts';
-import type { Certificate } from './proof/certificate.ts';
+import type { Certificate } from './state/certificate.ts';
 import { readMigration } from './view.ts';
 
 let fixture: Awaited<ReturnType<typeof openMigrationFixture>>;

@@ -5,8 +5,8 @@ import { consorcioScript } from '../../sandbox/consorcio/script.ts';
 import { type MigrationFixture, openMigrationFrom } from '../../test/services/builders/sqlserver.ts';
 import type { Finding } from './plan/finding.ts';
 import type { Plan } from './plan/plan-file.ts';
-import type { Certificate } from './proof/certificate.ts';
 import { openSqlServer } from './sqlserver/connection.ts';
+import type { Certificate } from './state/certificate.ts';
 
 // Tests against a real T-SQL server: SQL Server, or Babelfish for PostgreSQL. LASTRO_TEST_TDS holds its
 // address, with a login that can create databases: sqlserver://sa:secret@127.0.0.1:1433/master?encrypt=false

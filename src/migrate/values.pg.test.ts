@@ -5,9 +5,9 @@ import { openMigrationFixture } from '../../test/services/builders/sqlserver.ts'
 import { assess } from './assess/assess.ts';
 import type { Finding } from './plan/finding.ts';
 import type { Plan } from './plan/plan-file.ts';
-import type { Certificate } from './proof/certificate.ts';
 import { readModel } from './sqlserver/catalogue.ts';
 import { openSqlServer } from './sqlserver/connection.ts';
+import type { Certificate } from './state/certificate.ts';
 
 // Values that other tools were reported to corrupt when migrating from SQL Server, each with its expected
 // result.

@@ -3,12 +3,12 @@ import { withoutValues } from '../platform/jobs/outcomes/run-errors.ts';
 import { listRuns } from '../platform/jobs/runs.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { sumOf } from '../shared/sum.ts';
-import { phaseOf, readJournal, sizeOf } from './copy/journal.ts';
 import { addLosses } from './copy/source-text.ts';
 import { migrateRun } from './jobs.ts';
 import { countLosses } from './losses.ts';
 import type { Plan } from './plan/plan-file.ts';
-import { certificateIn } from './proof/certificate.ts';
+import { certificateIn } from './state/certificate.ts';
+import { phaseOf, readJournal, sizeOf } from './state/journal.ts';
 import { type Phase, phases } from './state/phases.ts';
 
 const instant = z.iso.datetime();

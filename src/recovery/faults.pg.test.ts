@@ -13,7 +13,7 @@ import { openMetrics } from '../platform/metrics.ts';
 import { openDirectoryStore } from '../platform/store/directory.ts';
 import type { Store } from '../platform/store/store.ts';
 import { type BaseBackup, listBaseBackups, volumeKey } from './base-backup.ts';
-import { appendRecord, readHolder } from './region/records.ts';
+import { appendRecord, readHolder } from './lease-store/records.ts';
 import { restoreData, restoreHome } from './restore.ts';
 import { findChain } from './restore-plan.ts';
 import { watchBackups } from './summary/metrics.ts';

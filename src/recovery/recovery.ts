@@ -14,7 +14,7 @@ export { enterRegion, openRegion } from './region/enter.ts';
 export { registerStandbyMetrics, setRegionActiveMetric } from './region/metrics.ts';
 export { identifyServer, ifReachable, openInspectionPool, readBackupRole } from './server.ts';
 export { leftoverRecoveryResets, resetRecoverySettings } from './server-settings.ts';
-export { readServiceState } from './service/state.ts';
+export { readServiceState } from './service-state.ts';
 export { watchBackups } from './summary/metrics.ts';
 export { type BackupSummary, readBackupSummary } from './summary/summary.ts';
 export { backupLines, drillLine } from './summary/text.ts';

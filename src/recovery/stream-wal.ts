@@ -11,7 +11,7 @@ import { listBaseBackups, updateHome } from './base-backup.ts';
 import { readHomeFiles } from './home-files.ts';
 import { backupRun } from './jobs.ts';
 import { watchLease } from './region/watch.ts';
-import { recordLoss } from './service/state.ts';
+import { recordLoss } from './service-state.ts';
 import { type ReceiveWal, receiveWal, type WalStart } from './wal/receiver.ts';
 import { TimelineConflictError } from './wal/timelines.ts';
 

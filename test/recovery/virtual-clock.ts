@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import type { LeaseClock } from '../../src/recovery/region/timing.ts';
+import type { LeaseClock } from '../../src/recovery/lease-store/timing.ts';
 
 /** Timers due within the same tick fire together, which keeps long simulations of many processes fast. */
 const tickMs = 20;

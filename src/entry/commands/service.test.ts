@@ -8,8 +8,8 @@ import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { eventually } from '../../../test/services/builders/desk.ts';
 import { freePort } from '../../../test/services/runner/free-port.ts';
 import { openDirectoryStore } from '../../platform/store/directory.ts';
+import { systemClock } from '../../recovery/lease-store/timing.ts';
 import { acquireRegionLease } from '../../recovery/region/lease.ts';
-import { systemClock } from '../../recovery/region/timing.ts';
 import { registerApi } from './service.ts';
 
 it('a service on standby serves only /livez and local /metrics requests', async () => {

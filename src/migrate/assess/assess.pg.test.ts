@@ -8,8 +8,8 @@ import {
   type StandInFixture,
   withMigration,
 } from '../../../test/services/builders/sqlserver.ts';
-import type { Certificate } from '../proof/certificate.ts';
 import { withSqlServer } from '../sqlserver/connection.ts';
+import type { Certificate } from '../state/certificate.ts';
 import type { Assessment } from './assess.ts';
 
 const idsOf = ({ findings }: Assessment, kind?: string): string[] =>

@@ -1,17 +1,17 @@
 import pg, { escapeLiteral } from 'pg';
 import type { Db } from '../../platform/postgres/pool.ts';
-import { sourceLiteral } from '../copy/key-position.ts';
 import { differs, type Finding } from '../plan/finding.ts';
-import { bracketed, bracketedPath } from '../plan/names.ts';
 import { type TableDesign, type Translation, translateOver } from '../plan/tables.ts';
-import { targetType } from '../plan/types.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { SqlServerError } from '../sqlserver/errors.ts';
+import { sourceLiteral } from '../state/key-position.ts';
 import { targetCollation } from '../tsql/collations.ts';
 import { clockTypes } from '../tsql/date-functions.ts';
+import { bracketed, bracketedPath } from '../tsql/names.ts';
 import { attempt, UntranslatableError } from '../tsql/syntax.ts';
 import { tokenize, unquoted } from '../tsql/tokens.ts';
 import { baseOf, type Environment, familyOf, type OutputColumn } from '../tsql/typed.ts';
+import { targetType } from '../tsql/types.ts';
 import { boundaryValues, combine } from './samples.ts';
 
 // Both databases evaluate the same expression on the same values: SQL Server the original, PostgreSQL the translation.

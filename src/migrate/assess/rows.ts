@@ -1,12 +1,12 @@
 import { differs, type Finding, refused } from '../plan/finding.ts';
 import { parentOf, type SourceForeignKey } from '../plan/model.ts';
-import { bracketed, bracketedPath } from '../plan/names.ts';
 import type { PlanColumn } from '../plan/plan-file.ts';
 import type { TableDesign } from '../plan/tables.ts';
-import { hasHundredNanoseconds, isText } from '../plan/types.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { retryDeadlocks, SqlServerError } from '../sqlserver/errors.ts';
 import { newReadProgress } from '../sqlserver/result-set.ts';
+import { bracketed, bracketedPath } from '../tsql/names.ts';
+import { hasHundredNanoseconds, isText } from '../tsql/types.ts';
 
 // Finds the migration obstacles that require scanning the rows.
 

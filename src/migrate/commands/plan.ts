@@ -12,13 +12,13 @@ import { type Design, type DesignOptions, designMigration } from '../plan/design
 import { modelDocument } from '../plan/document.ts';
 import { findingsOf } from '../plan/findings.ts';
 import type { SourceModel } from '../plan/model.ts';
-import { scriptDatabase, targetName } from '../plan/names.ts';
 import { planFile, planName } from '../plan/plan-file.ts';
 import { routineFiles } from '../plan/routines.ts';
 import { codePointOrder, sortOrderAdvice, usesDatabaseOrder } from '../plan/sort-order.ts';
 import { readModel } from '../sqlserver/catalogue.ts';
 import { readRoutines } from '../sqlserver/routines.ts';
 import { freeName } from '../state/name-owner.ts';
+import { scriptDatabase, targetName } from '../tsql/names.ts';
 import { assessmentText, bitAdvice, collationAdvice, nullOrderAdvice } from './assessment-text.ts';
 import { openTargetPool, withSource } from './open.ts';
 import { openRowProgress } from './progress.ts';

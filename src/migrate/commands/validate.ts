@@ -12,10 +12,10 @@ import {
 import { plainCount } from '../../shared/wording/counted.ts';
 import { lossText } from '../losses.ts';
 import { codePointOrder, hasCodePointColumns, sortOrderAdvice } from '../plan/sort-order.ts';
-import { type Certificate, readCertificate } from '../proof/certificate.ts';
 import type { Difference } from '../proof/differences.ts';
 import type { Mismatches } from '../proof/evidence.ts';
 import { UnequalError, validateMigration } from '../proof/validate.ts';
+import { type Certificate, readCertificate } from '../state/certificate.ts';
 import { openMigration } from './open.ts';
 import { requireWritable } from './out-file.ts';
 import { type RunOptions, requestOf } from './run.ts';

@@ -2,9 +2,9 @@ import pg from 'pg';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { copyFile, type DmsFiles, listFiles, type TableFiles } from '../dms/files.ts';
-import { quoted, quotedPath } from '../plan/names.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
-import { advance, type LeasedMigration, pairJournal, withMigrationLease } from '../state/lease.ts';
+import { deleteRanges, readTableJournal, recordTrackingVersion, sizeOf } from '../state/journal.ts';
+import { targetColumns } from '../state/key-position.ts';
 import {
   collationsOf,
   existingRelations,
@@ -14,11 +14,11 @@ import {
   relationsNamed,
   relationsOf,
 } from '../state/objects.ts';
+import { quoted, quotedPath } from '../tsql/names.ts';
 import { stageRest } from './copy-table.ts';
 import { deleteRows } from './delete-rows.ts';
 import type { MigrateDeps, MigrateRequest } from './deps.ts';
-import { deleteRanges, readTableJournal, recordTrackingVersion, sizeOf } from './journal.ts';
-import { targetColumns } from './key-position.ts';
+import { advance, type LeasedMigration, pairJournal, withMigrationLease } from './lease.ts';
 import {
   applyFile,
   changeTarget,

@@ -1,13 +1,8 @@
 import type { Pool } from 'pg';
-import { quotedPath } from '../plan/names.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
-import { isText } from '../plan/types.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { newReadProgress } from '../sqlserver/result-set.ts';
-import { alignToRows, cutAt } from '../text/blocks.ts';
-import { fieldsOf, linesOf } from '../text/fields.ts';
-import { changedKeyNames, changedRowsSql } from './changes.ts';
-import type { LossesByColumn } from './journal.ts';
+import type { LossesByColumn } from '../state/journal.ts';
 import {
   type KeyPosition,
   keyColumns,
@@ -16,7 +11,12 @@ import {
   keyPositionReader,
   keysCondition,
   sourceColumns,
-} from './key-position.ts';
+} from '../state/key-position.ts';
+import { alignToRows, cutAt } from '../text/blocks.ts';
+import { fieldsOf, linesOf } from '../text/fields.ts';
+import { quotedPath } from '../tsql/names.ts';
+import { isText } from '../tsql/types.ts';
+import { changedKeyNames, changedRowsSql } from './changes.ts';
 import { lossesOf, unstorableRules } from './source-text.ts';
 import { textOf } from './target-text.ts';
 

@@ -1,11 +1,11 @@
 import type { SourceModel, SourceTable } from '../plan/model.ts';
-import { bracketed, bracketedPath } from '../plan/names.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { newReadProgress } from '../sqlserver/result-set.ts';
+import type { StagedRange } from '../state/journal.ts';
+import { type KeyPosition, keyColumns, keyPositionComparator, textLiteral } from '../state/key-position.ts';
 import { fieldsOf } from '../text/fields.ts';
-import type { StagedRange } from './journal.ts';
-import { type KeyPosition, keyColumns, keyPositionComparator, textLiteral } from './key-position.ts';
+import { bracketed, bracketedPath } from '../tsql/names.ts';
 import { endsOf } from './range-hashes.ts';
 
 // Queries SQL Server's change tracking to find the rows that changed since the last copy.

@@ -2,9 +2,9 @@ import pg from 'pg';
 import { ExpectedError } from '../../platform/errors.ts';
 import { copyInto } from '../../platform/postgres/copy.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
-import { quotedPath } from '../plan/names.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
-import { keyPositionReader, targetColumns } from './key-position.ts';
+import { keyPositionReader, targetColumns } from '../state/key-position.ts';
+import { quotedPath } from '../tsql/names.ts';
 
 /** A table's rows as COPY text. It is read again to find a row that the target rejects. */
 export type RowsText = () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;

@@ -4,7 +4,6 @@ import type { Plan, PlanTable } from '../plan/plan-file.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { newReadProgress } from '../sqlserver/result-set.ts';
 import type { Losses } from '../sqlserver/values.ts';
-import { coalesceBlocks } from '../text/blocks.ts';
 import {
   deleteRanges,
   type Journal,
@@ -13,8 +12,9 @@ import {
   readTableJournal,
   recordRange,
   type StagedRange,
-} from './journal.ts';
-import { isSeekable, keyPositionReader, type Span } from './key-position.ts';
+} from '../state/journal.ts';
+import { isSeekable, keyPositionReader, type Span } from '../state/key-position.ts';
+import { coalesceBlocks } from '../text/blocks.ts';
 import { endsOf, spanOf, splitAt } from './range-hashes.ts';
 import { lossesOf, sourceText } from './source-text.ts';
 import { stagedText, stageText } from './stage.ts';

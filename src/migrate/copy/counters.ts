@@ -1,11 +1,11 @@
 import { escapeLiteral } from 'pg';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { nameOf, type SourceModel, type SourceSequence } from '../plan/model.ts';
-import { quoted, quotedPath } from '../plan/names.ts';
 import type { Plan } from '../plan/plan-file.ts';
 import { readNextIdentities } from '../sqlserver/catalogue.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { majorVersion, readSequences } from '../sqlserver/database.ts';
+import { quoted, quotedPath } from '../tsql/names.ts';
 
 /** The current values of the source's identities and sequences. */
 export type Counters = {

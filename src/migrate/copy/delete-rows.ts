@@ -1,7 +1,7 @@
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
-import { quotedPath } from '../plan/names.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
+import { quotedPath } from '../tsql/names.ts';
 
 /**
  * A table outside the migration that a DELETE can affect. The affected rows are those whose `own` columns

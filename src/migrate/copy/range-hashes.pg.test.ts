@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type CrashFixture, openCrashFixture, runAndDie } from '../../../test/crash/migration.ts';
-import { readJournal, type StagedRange } from './journal.ts';
+import { readJournal, type StagedRange } from '../state/journal.ts';
 import { differingInTarget } from './range-hashes.ts';
 
 let fixture: CrashFixture;

@@ -4,10 +4,15 @@ import { mapSettled } from '../../platform/concurrency.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { newReadProgress } from '../sqlserver/result-set.ts';
+import type { StagedRange } from '../state/journal.ts';
+import {
+  type KeyPosition,
+  keyPositionComparator,
+  keyPositionReader,
+  type Span,
+} from '../state/key-position.ts';
 import { cutAt } from '../text/blocks.ts';
 import { lastLineOf } from '../text/fields.ts';
-import type { StagedRange } from './journal.ts';
-import { type KeyPosition, keyPositionComparator, keyPositionReader, type Span } from './key-position.ts';
 import { sourceText } from './source-text.ts';
 import { targetText } from './target-text.ts';
 

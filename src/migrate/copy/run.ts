@@ -13,20 +13,14 @@ import type { PlanSql } from '../plan/plan-folder.ts';
 import { readModel } from '../sqlserver/catalogue.ts';
 import { type SqlServer, withSqlServer } from '../sqlserver/connection.ts';
 import { retryDeadlocks } from '../sqlserver/errors.ts';
-import {
-  advance,
-  type LeasedMigration,
-  migrateKind,
-  pairJournal,
-  withMigrationLease,
-} from '../state/lease.ts';
+import { changeJournal, readJournal, recordStage, sizeOf } from '../state/journal.ts';
 import { recordCreated, requireTables } from '../state/objects.ts';
 import type { Changes } from './changed-rows.ts';
 import { isTracked, trackingVersion } from './changes.ts';
 import type { CopyDeps } from './copy-table.ts';
 import { type Counters, counterStatements, readCounters, skipTakenIdentities } from './counters.ts';
 import type { MigrateDeps, MigrateRequest } from './deps.ts';
-import { changeJournal, readJournal, recordStage, sizeOf } from './journal.ts';
+import { advance, type LeasedMigration, migrateKind, pairJournal, withMigrationLease } from './lease.ts';
 import { stagingPrefix } from './stage.ts';
 import {
   applyFile,

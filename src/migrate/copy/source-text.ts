@@ -2,8 +2,8 @@ import type { PlanTable } from '../plan/plan-file.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { newReadProgress, type ReadOptions, type ReadProgress } from '../sqlserver/result-set.ts';
 import type { Losses, Unstorable } from '../sqlserver/values.ts';
-import type { LossesByColumn } from './journal.ts';
-import { type Span, sourceQuery } from './key-position.ts';
+import type { LossesByColumn } from '../state/journal.ts';
+import { type Span, sourceQuery } from '../state/key-position.ts';
 
 export const unstorableRules = ({ columns }: PlanTable): Unstorable[] =>
   columns.map(({ unstorable = 'strip' }) => unstorable);

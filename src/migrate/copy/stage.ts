@@ -3,9 +3,9 @@ import { ExpectedError } from '../../platform/errors.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { newId } from '../../shared/ids.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
+import type { Journal, StagedRange } from '../state/journal.ts';
 import { countRows } from '../text/blocks.ts';
 import { lastLineOf } from '../text/fields.ts';
-import type { Journal, StagedRange } from './journal.ts';
 
 /** Returns the object store prefix of a migration's staged COPY text. */
 export const stagingPrefix = (migration: string): string => `migrate/${migration}/`;

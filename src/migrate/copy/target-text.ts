@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import { copyOutOf } from '../../platform/postgres/copy.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
-import { type Span, targetQuery } from './key-position.ts';
+import { type Span, targetQuery } from '../state/key-position.ts';
 
 /** Session settings that make PostgreSQL print values exactly as they appear in the staged text. */
 export const printSettings =

@@ -5,13 +5,13 @@ import { type Fence, FenceLostError } from '../../platform/ledger/leases.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { codeOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import { quotedPath } from '../plan/names.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
+import type { StagedRange } from '../state/journal.ts';
+import { type KeyPosition, keysCondition, type Span, targetCondition } from '../state/key-position.ts';
 import { recordCreated } from '../state/objects.ts';
+import { quotedPath } from '../tsql/names.ts';
 import { copyRows, type RowsText } from './copy-rows.ts';
 import { deleteRows } from './delete-rows.ts';
-import type { StagedRange } from './journal.ts';
-import { type KeyPosition, keysCondition, type Span, targetCondition } from './key-position.ts';
 
 // Writes to the target database. The target records each range in the transaction that loads it, so neither a
 // lost response nor a crash can make the journal and the target disagree.

@@ -1,10 +1,5 @@
 import type { PlanTable } from '../plan/plan-file.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
-import { alignToRows } from '../text/blocks.ts';
-import { hashRows } from '../text/rows-hash.ts';
-import { type Changes, hasRespelledKey, patchText, readChanges, textOfRows } from './changed-rows.ts';
-import { changedRanges, countChanges, rangeFinder, tracksChangesSince } from './changes.ts';
-import { type CopyDeps, copyFrom, loadMissing, requireAccepted, stageRest } from './copy-table.ts';
 import {
   deleteRanges,
   readTableJournal,
@@ -13,8 +8,13 @@ import {
   type StagedRange,
   sizeOf,
   type TableJournal,
-} from './journal.ts';
-import { keyPositionComparator, keyPositionReader } from './key-position.ts';
+} from '../state/journal.ts';
+import { keyPositionComparator, keyPositionReader } from '../state/key-position.ts';
+import { alignToRows } from '../text/blocks.ts';
+import { hashRows } from '../text/rows-hash.ts';
+import { type Changes, hasRespelledKey, patchText, readChanges, textOfRows } from './changed-rows.ts';
+import { changedRanges, countChanges, rangeFinder, tracksChangesSince } from './changes.ts';
+import { type CopyDeps, copyFrom, loadMissing, requireAccepted, stageRest } from './copy-table.ts';
 import { differingInSource } from './range-hashes.ts';
 import { addLosses, sourceText } from './source-text.ts';
 import { stagedText, stageText } from './stage.ts';

@@ -13,9 +13,9 @@ import type { Tx } from '../../platform/postgres/pool.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { codeOf } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
-import { quotedPath } from '../plan/names.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
 import { alignToRows } from '../text/blocks.ts';
+import { quotedPath } from '../tsql/names.ts';
 import { csvRemedy, type Layout, LineError, lineWriter } from './rows.ts';
 
 // Reads the files of AWS DMS. DMS writes a table's full load to S3 as `schema/table/LOAD00000001.csv`, with a

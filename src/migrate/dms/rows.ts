@@ -1,7 +1,7 @@
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { PlanColumn, PlanTable } from '../plan/plan-file.ts';
-import { hasHundredNanoseconds, isText, partsOf } from '../plan/types.ts';
 import { lengthOf } from '../tsql/typed.ts';
+import { hasHundredNanoseconds, isText, partsOf } from '../tsql/types.ts';
 
 /** A line that cannot be read. The message has the remedy, and never a value of the file. */
 export class LineError extends Error {}

@@ -1,3 +1,4 @@
+import { type Naming, quoted, quotedPath, storedName, targetName } from '../tsql/names.ts';
 import { UntranslatableError } from '../tsql/syntax.ts';
 import { type Environment, familyOf, lengthOf } from '../tsql/typed.ts';
 import { differs, type Item } from './finding.ts';
@@ -8,7 +9,6 @@ import {
   type SourceIndex,
   type SourceModel,
 } from './model.ts';
-import { type Naming, quoted, quotedPath, storedName, targetName } from './names.ts';
 import { ddlFiles } from './plan-folder.ts';
 import { manualItem, type TableDesign, translateFor } from './tables.ts';
 

@@ -1,6 +1,7 @@
 import { escapeLiteral } from 'pg';
 import { ExpectedError } from '../../platform/errors.ts';
 import { planCollations } from '../tsql/collations.ts';
+import { type Naming, quoted, quotedPath, targetPath } from '../tsql/names.ts';
 import { unsupported } from '../tsql/syntax.ts';
 import type { Environment } from '../tsql/typed.ts';
 import { bigintColumns, type CollationChoice, hasCaseInsensitiveKey } from './columns.ts';
@@ -8,7 +9,6 @@ import { addConstraints, sharedNames } from './constraints.ts';
 import { type Item, otherItems } from './finding.ts';
 import { modelHash } from './fingerprint.ts';
 import { nameOf, type SourceModel, type SourceSequence } from './model.ts';
-import { type Naming, quoted, quotedPath, targetPath } from './names.ts';
 import { type Plan, schemasOf } from './plan-file.ts';
 import { ddlFiles } from './plan-folder.ts';
 import { type Selection, selectObjects } from './selection.ts';

@@ -1,10 +1,10 @@
 import { ignoresCase } from '../tsql/collations.ts';
+import { maxNameBytes, type Naming, storedName, targetName } from '../tsql/names.ts';
+import { targetType } from '../tsql/types.ts';
 import { type Design, offsetText } from './design.ts';
 import { differs, type Finding, refused } from './finding.ts';
 import type { SourceColumn, SourceModel } from './model.ts';
-import { maxNameBytes, type Naming, storedName, targetName } from './names.ts';
 import type { TableDesign } from './tables.ts';
-import { targetType } from './types.ts';
 
 const columnFindings = (table: string, column: SourceColumn, { access }: SourceModel): Finding[] => {
   const path = `${table}.${column.name}`;

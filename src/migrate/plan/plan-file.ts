@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { ExpectedError } from '../../platform/errors.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
 import { messageOf } from '../../shared/errors.ts';
-import { placeholderColumn } from './names.ts';
+import { placeholderColumn } from '../tsql/names.ts';
 
 const planColumn = z.strictObject({
   /** The column's name in the source database. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openMigrationFixture, type StandInFixture } from '../../../test/services/builders/sqlserver.ts';
 import { assessmentText } from '../commands/assessment-text.ts';
-import type { Certificate } from '../proof/certificate.ts';
+import type { Certificate } from '../state/certificate.ts';
 
 const script = [
   `CREATE TABLE Loja (LojaId int IDENTITY CONSTRAINT PK_Loja PRIMARY KEY, Nome varchar(9), Cnpj int CONSTRAINT UQ_Cnpj UNIQUE)

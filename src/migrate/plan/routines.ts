@@ -1,5 +1,5 @@
 import { plainCount } from '../../shared/wording/counted.ts';
-import { fileName } from './names.ts';
+import { fileName } from '../tsql/names.ts';
 
 export type SourceRoutine = {
   /** `procedures`, `functions` or `triggers`. */

@@ -3,10 +3,10 @@
 
 import type { Db } from '../../platform/postgres/pool.ts';
 import { ignoresCase } from '../tsql/collations.ts';
+import { quotedPath } from '../tsql/names.ts';
+import { isText } from '../tsql/types.ts';
 import type { Design } from './design.ts';
-import { quotedPath } from './names.ts';
 import type { Plan } from './plan-file.ts';
-import { isText } from './types.ts';
 
 export const codePointOrder =
   "Text outside keys sorts as the target database does. One that sorts by code point, as Lastro's own does, puts Zeca before ana";

@@ -1,6 +1,7 @@
 import { assign } from '../tsql/convert.ts';
 import { clockTypes } from '../tsql/date-functions.ts';
 import { translate } from '../tsql/expression.ts';
+import { quoted, quotedPath, targetName, targetPath } from '../tsql/names.ts';
 import { expressionOf } from '../tsql/parse.ts';
 import { rowScope } from '../tsql/query.ts';
 import { attempt, UntranslatableError, unsupported } from '../tsql/syntax.ts';
@@ -18,7 +19,6 @@ import {
 import { differs, type Item } from './finding.ts';
 import { objectHash } from './fingerprint.ts';
 import { nameOf, type SourceColumn, type SourceTable } from './model.ts';
-import { quoted, quotedPath, targetName, targetPath } from './names.ts';
 import type { PlanColumn, PlanTable } from './plan-file.ts';
 import { ddlFiles } from './plan-folder.ts';
 

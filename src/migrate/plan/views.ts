@@ -1,4 +1,5 @@
 import { unicodeCollation } from '../tsql/collations.ts';
+import { fileName, quoted, quotedPath, targetPath } from '../tsql/names.ts';
 import { queryOf } from '../tsql/parse.ts';
 import { type Relation, type TranslatedQuery, translateQuery } from '../tsql/query.ts';
 import { attempt, UntranslatableError, unsupported } from '../tsql/syntax.ts';
@@ -7,7 +8,6 @@ import { draftColumn, typedColumn } from './columns.ts';
 import { differs, type Item } from './finding.ts';
 import { objectHash } from './fingerprint.ts';
 import { nameOf, type SourceColumn, type SourceModel, type SourceTable, type SourceView } from './model.ts';
-import { fileName, quoted, quotedPath, targetPath } from './names.ts';
 import { isUnevaluated, type PlanColumn, type PlanView } from './plan-file.ts';
 import { waitComment } from './plan-folder.ts';
 import type { TableDesign } from './tables.ts';

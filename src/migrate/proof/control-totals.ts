@@ -1,9 +1,9 @@
 import type { Pool } from 'pg';
 import { mapSettled } from '../../platform/concurrency.ts';
-import { bracketed, quoted } from '../plan/names.ts';
 import type { PlanColumn, PlanTable } from '../plan/plan-file.ts';
-import { partsOf } from '../plan/types.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
+import { bracketed, quoted } from '../tsql/names.ts';
+import { partsOf } from '../tsql/types.ts';
 import type { Rows } from './rows.ts';
 
 // Control totals, a check that shares no code with the copy: each database counts and sums the same columns

@@ -1,5 +1,5 @@
-import { type KeyPosition, keyPositionReader } from '../copy/key-position.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
+import { type KeyPosition, keyPositionReader } from '../state/key-position.ts';
 import { fieldsOf, linesOf } from '../text/fields.ts';
 
 /** A value that differs from the staged copy (the copied rows that are kept in the object store). */

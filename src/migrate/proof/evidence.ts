@@ -1,12 +1,12 @@
 import type { Pool } from 'pg';
 import { type Changes, textOfRows } from '../copy/changed-rows.ts';
-import { type LossesByColumn, type StagedRange, sizeOf, type TableJournal } from '../copy/journal.ts';
-import { targetColumns } from '../copy/key-position.ts';
 import { addLosses } from '../copy/source-text.ts';
 import { textOf } from '../copy/target-text.ts';
-import { quotedPath } from '../plan/names.ts';
 import { isUnevaluated, type Plan, type PlanTable, type PlanView } from '../plan/plan-file.ts';
 import { retryDeadlocks } from '../sqlserver/errors.ts';
+import { type LossesByColumn, type StagedRange, sizeOf, type TableJournal } from '../state/journal.ts';
+import { targetColumns } from '../state/key-position.ts';
+import { quotedPath } from '../tsql/names.ts';
 import { type ControlTotalDifference, type ControlTotals, compareControlTotals } from './control-totals.ts';
 import { type Difference, findDifferences } from './differences.ts';
 import { allRows, changedRows, type Rows } from './rows.ts';

@@ -1,8 +1,8 @@
 import type { Pool } from 'pg';
 import { otherItems } from '../plan/finding.ts';
 import { nameOf, type SourceColumn, type SourceModel, type SourceTable } from '../plan/model.ts';
-import { maxNameBytes, quotedPath, storedName } from '../plan/names.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
+import { maxNameBytes, quotedPath, storedName } from '../tsql/names.ts';
 
 // The objects that were not migrated are found by comparing the source and target catalogs, because a plan's
 // SQL files may have been edited since it was drafted.

@@ -1,8 +1,8 @@
 import type { Changes } from '../copy/changed-rows.ts';
 import { changedRowsSql } from '../copy/changes.ts';
-import { keysCondition } from '../copy/key-position.ts';
-import { bracketedPath, quotedPath } from '../plan/names.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
+import { keysCondition } from '../state/key-position.ts';
+import { bracketedPath, quotedPath } from '../tsql/names.ts';
 
 /** FROM clauses that select the same rows in the source and in the target. */
 export type Rows = { readonly source: string; readonly target: string };

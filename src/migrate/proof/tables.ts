@@ -2,7 +2,6 @@ import { hash } from 'node:crypto';
 import type { Pool } from 'pg';
 import { mapSettled } from '../../platform/concurrency.ts';
 import type { Store } from '../../platform/store/store.ts';
-import type { LossesByColumn, StagedRange } from '../copy/journal.ts';
 import { differingInSource, differingInTarget, spanOf } from '../copy/range-hashes.ts';
 import { lossesOf, sourceText } from '../copy/source-text.ts';
 import { stagedText } from '../copy/stage.ts';
@@ -10,6 +9,7 @@ import { targetText } from '../copy/target-text.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { newReadProgress } from '../sqlserver/result-set.ts';
+import type { LossesByColumn, StagedRange } from '../state/journal.ts';
 import { hashRows } from '../text/rows-hash.ts';
 import { type Difference, findDifferences } from './differences.ts';
 

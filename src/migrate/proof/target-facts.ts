@@ -1,8 +1,8 @@
 import type { Pool } from 'pg';
 import { identityCounters } from '../copy/counters.ts';
-import { quotedPath } from '../plan/names.ts';
 import type { Plan } from '../plan/plan-file.ts';
-import type { Certificate } from './certificate.ts';
+import type { Certificate } from '../state/certificate.ts';
+import { quotedPath } from '../tsql/names.ts';
 
 /** Counts the target's keys, foreign keys and checks, and lists the constraints that are not validated. */
 export const constraintsOf = async (pool: Pool, { tables }: Plan): Promise<Certificate['constraints']> => {

@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { escapeLiteral } from 'pg';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
-import { quoted, quotedPath } from '../plan/names.ts';
 import type { Plan } from '../plan/plan-file.ts';
 import { planCollations } from '../tsql/collations.ts';
+import { quoted, quotedPath } from '../tsql/names.ts';
 import { forgetDroppedParts, recordParts } from './parts.ts';
 
 // The target records each object that a migration created or adopted by its OID, and puts a marker into its comment. The

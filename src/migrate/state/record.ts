@@ -1,8 +1,8 @@
 import type { Pool, PoolClient } from 'pg';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
-import type { StagedRange } from '../copy/journal.ts';
 import type { Plan } from '../plan/plan-file.ts';
+import type { StagedRange } from './journal.ts';
 import type { Phase } from './phases.ts';
 
 // The target database holds a migration's state in the schema lastro_migrate, so that every Lastro

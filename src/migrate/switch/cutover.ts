@@ -4,14 +4,6 @@ import { messageOf } from '../../shared/errors.ts';
 import { isTracked } from '../copy/changes.ts';
 import { counterStatements } from '../copy/counters.ts';
 import type { MigrateRequest } from '../copy/deps.ts';
-import { readJournal, recordStage } from '../copy/journal.ts';
-import { ConflictError, type Copied, copyAll, readPlannedModel } from '../copy/run.ts';
-import { byName } from '../plan/model.ts';
-import type { Evidence } from '../proof/evidence.ts';
-import { acceptedLosses, issueCertificate, type Proven, type ValidateDeps } from '../proof/issue.ts';
-import { examine, requireEqual, requireFinished, storeCertificate } from '../proof/validate.ts';
-import { SourceUnavailableError, type SqlServer, withSqlServer } from '../sqlserver/connection.ts';
-import { SqlServerError } from '../sqlserver/errors.ts';
 import {
   advance,
   claimMigration,
@@ -19,7 +11,15 @@ import {
   openForCopy,
   requireNoOtherCutover,
   withLockedMigration,
-} from '../state/lease.ts';
+} from '../copy/lease.ts';
+import { ConflictError, type Copied, copyAll, readPlannedModel } from '../copy/run.ts';
+import { byName } from '../plan/model.ts';
+import type { Evidence } from '../proof/evidence.ts';
+import { acceptedLosses, issueCertificate, type Proven, type ValidateDeps } from '../proof/issue.ts';
+import { examine, requireEqual, requireFinished, storeCertificate } from '../proof/validate.ts';
+import { SourceUnavailableError, type SqlServer, withSqlServer } from '../sqlserver/connection.ts';
+import { SqlServerError } from '../sqlserver/errors.ts';
+import { readJournal, recordStage } from '../state/journal.ts';
 import { isLive } from '../state/phases.ts';
 import type { Proof } from '../state/record.ts';
 import { guardThaw, runHook } from './hooks.ts';

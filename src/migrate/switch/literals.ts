@@ -1,8 +1,8 @@
-import { sourceLiteral, textLiteral } from '../copy/key-position.ts';
 import { offsetText } from '../plan/design.ts';
 import type { PlanColumn } from '../plan/plan-file.ts';
-import { isText } from '../plan/types.ts';
+import { sourceLiteral, textLiteral } from '../state/key-position.ts';
 import { baseOf } from '../tsql/typed.ts';
+import { isText } from '../tsql/types.ts';
 
 // Converts target values to T-SQL literals, including those that the target stores as text or in two columns.
 

@@ -1,7 +1,6 @@
 import { ExpectedError } from '../../platform/errors.ts';
 import type { MigrateDeps } from '../copy/deps.ts';
-import type { StagedRange } from '../copy/journal.ts';
-import { keyPositionReader } from '../copy/key-position.ts';
+import type { LockedMigration } from '../copy/lease.ts';
 import { sourceText } from '../copy/source-text.ts';
 import { targetText } from '../copy/target-text.ts';
 import { byName, type SourceTable } from '../plan/model.ts';
@@ -9,7 +8,8 @@ import type { PlanColumn, PlanTable } from '../plan/plan-file.ts';
 import { sourceName } from '../sqlserver/address.ts';
 import { readModel } from '../sqlserver/catalogue.ts';
 import { type SqlServer, withSqlServer } from '../sqlserver/connection.ts';
-import type { LockedMigration } from '../state/lease.ts';
+import type { StagedRange } from '../state/journal.ts';
+import { keyPositionReader } from '../state/key-position.ts';
 import { missingTables } from '../state/objects.ts';
 import type { MigrationRecord } from '../state/record.ts';
 import { hashRows } from '../text/rows-hash.ts';

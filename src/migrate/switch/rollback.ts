@@ -3,19 +3,19 @@ import { ExpectedError } from '../../platform/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { codeOf } from '../../shared/errors.ts';
 import type { MigrateDeps, MigrateRequest } from '../copy/deps.ts';
-import { changeJournal, mirrorPhase } from '../copy/journal.ts';
-import { stagingPrefix } from '../copy/stage.ts';
-import { changeTarget } from '../copy/target.ts';
-import type { Plan } from '../plan/plan-file.ts';
-import { readModel } from '../sqlserver/catalogue.ts';
-import { withSqlServer } from '../sqlserver/connection.ts';
 import {
   claimMigration,
   isLiveElsewhere,
   type LockedMigration,
   stepIn,
   withLockedMigration,
-} from '../state/lease.ts';
+} from '../copy/lease.ts';
+import { stagingPrefix } from '../copy/stage.ts';
+import { changeTarget } from '../copy/target.ts';
+import type { Plan } from '../plan/plan-file.ts';
+import { readModel } from '../sqlserver/catalogue.ts';
+import { withSqlServer } from '../sqlserver/connection.ts';
+import { changeJournal, mirrorPhase } from '../state/journal.ts';
 import {
   collationsOf,
   existingRelations,

@@ -1,11 +1,11 @@
 import type { MigrateDeps } from '../copy/deps.ts';
-import { textLiteral } from '../copy/key-position.ts';
 import { byName, nameOf, parentOf, type SourceModel } from '../plan/model.ts';
-import { bracketed, bracketedPath } from '../plan/names.ts';
 import type { Plan } from '../plan/plan-file.ts';
 import { sequencesOf } from '../proof/target-facts.ts';
+import { textLiteral } from '../state/key-position.ts';
 import { missingTables } from '../state/objects.ts';
 import type { Proof } from '../state/record.ts';
+import { bracketed, bracketedPath } from '../tsql/names.ts';
 import { type WriteBack, writeBackOf } from './write-back.ts';
 
 /**

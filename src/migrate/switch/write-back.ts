@@ -1,17 +1,17 @@
 import { hash } from 'node:crypto';
 import type { Pool } from 'pg';
 import type { Store } from '../../platform/store/store.ts';
-import type { StagedRange } from '../copy/journal.ts';
-import { keyColumns, sourceLiteral } from '../copy/key-position.ts';
 import { differingInTarget, spanOf } from '../copy/range-hashes.ts';
 import { stagedText } from '../copy/stage.ts';
 import { targetText } from '../copy/target-text.ts';
 import type { SourceTable } from '../plan/model.ts';
-import { bracketed, bracketedPath } from '../plan/names.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
 import { pairRows } from '../proof/differences.ts';
+import type { StagedRange } from '../state/journal.ts';
+import { keyColumns, sourceLiteral } from '../state/key-position.ts';
 import { alignToRows } from '../text/blocks.ts';
 import { fieldsOf } from '../text/fields.ts';
+import { bracketed, bracketedPath } from '../tsql/names.ts';
 import { writeBackLiteral } from './literals.ts';
 
 // The target's changes since the switch are found by comparing it with the copied rows in the object store.

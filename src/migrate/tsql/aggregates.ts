@@ -1,4 +1,3 @@
-import { targetType } from '../plan/types.ts';
 import { collationOf, comparedUnder, targetCollation } from './collations.ts';
 import { convert, paddedSql, quotientSql } from './convert.ts';
 import { comparable } from './operators.ts';
@@ -13,6 +12,7 @@ import {
   stringType,
   type Typed,
 } from './typed.ts';
+import { targetType } from './types.ts';
 
 export const aggregateNames: ReadonlySet<string> = new Set(
   'count count_big sum avg min max row_number rank dense_rank'.split(' '),

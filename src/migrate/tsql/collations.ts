@@ -1,4 +1,4 @@
-import { quoted } from '../plan/names.ts';
+import { quoted } from './names.ts';
 import { unsupported } from './syntax.ts';
 import type { Environment, Typed } from './typed.ts';
 

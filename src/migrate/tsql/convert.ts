@@ -1,5 +1,4 @@
 import { escapeLiteral } from 'pg';
-import { partsOf, targetType } from '../plan/types.ts';
 import { collationOf, uncollatedSql } from './collations.ts';
 import { inRangeSql, styledDateSql, tryNumberSql } from './parse-text.ts';
 import { unsupported } from './syntax.ts';
@@ -13,6 +12,7 @@ import {
   type Scope,
   type Typed,
 } from './typed.ts';
+import { partsOf, targetType } from './types.ts';
 
 // Type conversions, following the reference page "CAST and CONVERT (Transact-SQL)".
 

@@ -1,4 +1,3 @@
-import { targetType } from '../plan/types.ts';
 import {
   convert,
   datetimeSql,
@@ -10,6 +9,7 @@ import {
 } from './convert.ts';
 import { unsupported } from './syntax.ts';
 import { baseOf, familyOf, type Scope, type Typed } from './typed.ts';
+import { targetType } from './types.ts';
 
 /** The type of each function that reads the clock. */
 export const clockTypes: ReadonlyMap<string, string> = new Map([

@@ -1,4 +1,3 @@
-import { targetType } from '../plan/types.ts';
 import { collationOf, comparedUnder, ignoresCase, uncollatedSql } from './collations.ts';
 import { convert, paddedSql, stringSql, withOneCollation } from './convert.ts';
 import { datePart, endOfMonth, formatDate } from './date-functions.ts';
@@ -15,6 +14,7 @@ import {
   stringType,
   type Typed,
 } from './typed.ts';
+import { targetType } from './types.ts';
 
 /** A scalar function. SQL Server has already checked the number of its arguments. */
 type Builtin = (scope: Scope, ...args: Typed[]) => Typed;

@@ -1,12 +1,12 @@
 import type pg from 'pg';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
-import { targetType } from '../plan/types.ts';
 import { planCollations } from './collations.ts';
 import { queryOf } from './parse.ts';
 import { translateQuery } from './query.ts';
 import { UntranslatableError, unsupported } from './syntax.ts';
 import type { Environment } from './typed.ts';
+import { targetType } from './types.ts';
 
 // PostgreSQL evaluates each translation. The expected values follow from the Transact-SQL reference and from published
 // behaviour; no Microsoft server has confirmed them.

@@ -1,4 +1,3 @@
-import { targetType } from '../plan/types.ts';
 import { collationOf, comparedUnder, ignoresCase, targetCollation, unicodeCollation } from './collations.ts';
 import {
   convert,
@@ -22,6 +21,7 @@ import {
   stringType,
   type Typed,
 } from './typed.ts';
+import { targetType } from './types.ts';
 
 export const condition = (sql: string): Typed => ({ sql: `(${sql})`, type: 'condition' });
 

@@ -1,5 +1,5 @@
-import { partsOf, targetType } from '../plan/types.ts';
 import { baseOf, digitsOf, familyOf, integerLimits, type Typed } from './typed.ts';
+import { partsOf, targetType } from './types.ts';
 
 // Conversions of strings: dates in a CONVERT style, and TRY_CAST. They validate their input first, because
 // PostgreSQL 15 cannot catch an error within a SQL expression.

@@ -1,8 +1,8 @@
-import { quoted } from '../plan/names.ts';
 import { collationOf } from './collations.ts';
 import { convert } from './convert.ts';
 import { orderingSql, translate } from './expression.ts';
 import { groupKeySql, isOwnKey, representative } from './grouping.ts';
+import { quoted } from './names.ts';
 import {
   attempt,
   type Derived,

@@ -2,12 +2,12 @@ import type pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { translateOver } from '../plan/tables.ts';
-import { targetType } from '../plan/types.ts';
 import { planCollations } from './collations.ts';
 import { queryOf } from './parse.ts';
 import { translateQuery } from './query.ts';
 import { UntranslatableError, unsupported } from './syntax.ts';
 import type { Environment } from './typed.ts';
+import { targetType } from './types.ts';
 
 // PostgreSQL evaluates each translation. Every expected value is a literal derived from the Transact-SQL
 // reference page that its group of cases names; none comes from the simulated SQL Server.

@@ -1,6 +1,6 @@
-import type { Naming } from '../plan/names.ts';
-import { partsOf } from '../plan/types.ts';
+import type { Naming } from './names.ts';
 import { type Expression, type Query, unsupported } from './syntax.ts';
+import { partsOf } from './types.ts';
 
 /** A translated expression, with the type that SQL Server gives it. */
 export type Typed = {

@@ -14,7 +14,7 @@ import { type BaseBackup, listBaseBackups, removeBaseBackup } from '../base-back
 import { requireDiscardable } from '../discard.ts';
 import { findChain } from '../restore-plan.ts';
 import { identifyServer, ifReachable } from '../server.ts';
-import { clearLoss, recordLoss } from '../service/state.ts';
+import { clearLoss, recordLoss } from '../service-state.ts';
 import { otherSystemText, removeSystem, requireFormerSystem, systemsOf } from '../systems.ts';
 import { type BackupVerdict, verifyBackups } from '../verify.ts';
 import { timelineText } from '../wal/timelines.ts';

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { acceptOrderLoss, type Holder, readHolder } from '../lease-store/records.ts';
+import { systemClock } from '../lease-store/timing.ts';
 import { type OpenedRegion, openRegion } from '../region/enter.ts';
-import { acceptOrderLoss, type Holder, readHolder } from '../region/records.ts';
-import { systemClock } from '../region/timing.ts';
 
 const describeHolder = ({ region, at, alone }: Holder, hasExternalDatabase: boolean): string => {
   const copies = alone ? 'Its latest orders have no second copy.' : 'Every order has a second copy.';

@@ -6,9 +6,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import { testDatabase } from '../../../test/services/servers/postgres.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { openDirectoryStore } from '../../platform/store/directory.ts';
+import { readHolder } from '../lease-store/records.ts';
 import { openDatabaseFence } from './database-fence.ts';
 import { enterRegion } from './enter.ts';
-import { readHolder } from './records.ts';
 
 it('a region that takes over an external database records one new epoch (generation of transaction ids), and none when it restarts', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'lastro-lease-'));

@@ -8,11 +8,11 @@ import { openPool } from '../../platform/postgres/pool.ts';
 import { openSeparateStore } from '../../platform/store/configured-store.ts';
 import { openBackupStore } from '../backup-store.ts';
 import { findEarlierDatabase, hasEmbeddedDatabase } from '../first-start.ts';
+import { type Region, renewLease } from '../lease-store/records.ts';
+import { systemClock } from '../lease-store/timing.ts';
 import { restoreHome } from '../restore.ts';
 import { openDatabaseFence } from './database-fence.ts';
 import { acquireRegionLease, type RegionLeaseOptions } from './lease.ts';
-import { type Region, renewLease } from './records.ts';
-import { systemClock } from './timing.ts';
 
 export type OpenedRegion = Region & { readonly close: () => Promise<void> };
 

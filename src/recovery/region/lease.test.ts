@@ -8,7 +8,7 @@ import {
 } from '../../../test/recovery/region-scenarios.ts';
 import { type SimulatedRegion, simulateRegions, ttlMs } from '../../../test/recovery/simulated-regions.ts';
 import { openVirtualClock, type VirtualClock } from '../../../test/recovery/virtual-clock.ts';
-import { acceptOrderLoss, renewLease } from './records.ts';
+import { acceptOrderLoss, renewLease } from '../lease-store/records.ts';
 
 let clock: VirtualClock;
 beforeEach(() => {

@@ -1,9 +1,15 @@
 import { messageOf } from '../../shared/errors.ts';
 import { skipRepeatedLines } from '../../shared/repeated-lines.ts';
+import {
+  appendRecord,
+  type Holder,
+  type LeaseRecord,
+  type Region,
+  readHolder,
+} from '../lease-store/records.ts';
+import { pollMs, withTimeout } from '../lease-store/timing.ts';
 import type { DatabaseClaim } from './database-fence.ts';
-import { appendRecord, type Holder, type LeaseRecord, type Region, readHolder } from './records.ts';
 import { type LeaseView, type RenewalOptions, startLeaseRenewal } from './renewal.ts';
-import { pollMs, withTimeout } from './timing.ts';
 
 export type RegionLeaseOptions = RenewalOptions & {
   readonly signal: AbortSignal;

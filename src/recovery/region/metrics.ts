@@ -1,6 +1,6 @@
 import { Gauge } from 'prom-client';
 import type { Metrics } from '../../platform/metrics.ts';
-import { systemClock } from './timing.ts';
+import { systemClock } from '../lease-store/timing.ts';
 
 /** Exports whether this process's region accepts orders. DNS health checks and the `WorkerGone` alert read it. */
 export const setRegionActiveMetric = (metrics: Metrics, isActive: boolean): void => {

@@ -1,7 +1,7 @@
 import { messageOf } from '../../shared/errors.ts';
+import { appendRecord, type LeaseRecord, type Region, readHolder } from '../lease-store/records.ts';
+import { type LeaseTiming, pollMs, withTimeout } from '../lease-store/timing.ts';
 import type { DatabaseFence } from './database-fence.ts';
-import { appendRecord, type LeaseRecord, type Region, readHolder } from './records.ts';
-import { type LeaseTiming, pollMs, withTimeout } from './timing.ts';
 
 export type RenewalOptions = LeaseTiming & {
   readonly notice: (line: string) => void;

@@ -1,8 +1,8 @@
 import type { Config } from '../../platform/config.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { type LeaseRecord, readHolder } from '../lease-store/records.ts';
+import { pollMs, systemClock, withTimeout } from '../lease-store/timing.ts';
 import { type OpenedRegion, openRegion } from './enter.ts';
-import { type LeaseRecord, readHolder } from './records.ts';
-import { pollMs, systemClock, withTimeout } from './timing.ts';
 
 type WatchLease = {
   readonly notice: (line: string) => void;

@@ -7,9 +7,9 @@ import { findEmbeddedPostgres } from '../../platform/postgres/embedded.ts';
 import { addressOf } from '../../platform/postgres/pool.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { skipRepeatedLines } from '../../shared/repeated-lines.ts';
+import { saveServiceReport } from '../service-state.ts';
 import { type StreamWalDeps, streamWal } from '../stream-wal.ts';
 import { type ScheduledRuns, startScheduledRuns } from './scheduled-runs.ts';
-import { saveServiceReport } from './state.ts';
 
 export type BackupServiceDeps = Omit<StreamWalDeps, 'notice' | 'onFailure' | 'onStandby'> & {
   readonly log: Log;

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { liftBackupWait } from '../server-settings.ts';
-import { recordMissingCopy } from '../service/state.ts';
+import { recordMissingCopy } from '../service-state.ts';
 import { missingWalGrants } from './rights.ts';
 import { readWalState } from './supervisor.ts';
 

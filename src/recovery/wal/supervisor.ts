@@ -2,9 +2,9 @@ import type { Pool } from 'pg';
 import { type Db, openPool, prepared } from '../../platform/postgres/pool.ts';
 import { isWalCopied, receiverName } from '../../platform/postgres/wal-copy.ts';
 import { skipRepeatedLines } from '../../shared/repeated-lines.ts';
-import { type Region, renewLease } from '../region/records.ts';
+import { type Region, renewLease } from '../lease-store/records.ts';
 import { liftBackupWait, setBackupWait } from '../server-settings.ts';
-import { recordMissingCopy } from '../service/state.ts';
+import { recordMissingCopy } from '../service-state.ts';
 import { hasWalRightsSql } from './rights.ts';
 
 /**

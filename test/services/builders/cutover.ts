@@ -1,6 +1,6 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Certificate } from '../../../src/migrate/proof/certificate.ts';
+import type { Certificate } from '../../../src/migrate/state/certificate.ts';
 import { type StandInFixture, withMigration } from './sqlserver.ts';
 
 type Hook = 'freeze' | 'thaw' | 'switch';

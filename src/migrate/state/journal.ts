@@ -3,8 +3,8 @@ import { assertFence, type Fence } from '../../platform/ledger/leases.ts';
 import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
 import type { Losses } from '../sqlserver/values.ts';
-import { type Phase, type State, stateOf } from '../state/phases.ts';
 import type { KeyPosition } from './key-position.ts';
+import { type Phase, type State, stateOf } from './phases.ts';
 
 // The copy journal: records in Lastro's own database which ranges were copied. The COPY text itself is in the
 // object store.

@@ -1,8 +1,8 @@
 import { escapeLiteral } from 'pg';
-import { bracketed, bracketedPath, quoted, quotedPath } from '../plan/names.ts';
 import type { PlanColumn, PlanTable } from '../plan/plan-file.ts';
-import { isText, partsOf } from '../plan/types.ts';
 import { fieldsOf } from '../text/fields.ts';
+import { bracketed, bracketedPath, quoted, quotedPath } from '../tsql/names.ts';
+import { isText, partsOf } from '../tsql/types.ts';
 
 // A row's position in key order, which must be the same in SQL Server, PostgreSQL and this code. Numbers and
 // dates sort alike everywhere; strings do only in binary order, so both databases are queried in that order.

@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
-import type { MigrateDeps } from '../copy/deps.ts';
-import { type KnownMigration, readJournal } from '../copy/journal.ts';
-import { quoted } from '../plan/names.ts';
 import { type Plan, schemasOf } from '../plan/plan-file.ts';
 import type { PlanFiles } from '../plan/plan-folder.ts';
-import { certificateIn } from '../proof/certificate.ts';
-import { collationsOf, findObjects, recordOwned, relationsNamed, relationsOf } from './objects.ts';
-import { hasNotes, type MigrationRecord, type Proof } from './record.ts';
+import { certificateIn } from '../state/certificate.ts';
+import { type KnownMigration, readJournal } from '../state/journal.ts';
+import { collationsOf, findObjects, recordOwned, relationsNamed, relationsOf } from '../state/objects.ts';
+import { hasNotes, type MigrationRecord, type Proof } from '../state/record.ts';
+import { quoted } from '../tsql/names.ts';
+import type { MigrateDeps } from './deps.ts';
 
 // Releases up to 0.3 kept a migration's state in Lastro's own database, and only the names of its objects in
 // the target database. The next command run by the installation that began such a migration moves the state

@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
-import { type Db, transaction } from '../../platform/postgres/pool.ts';
-import { receiverName } from '../../platform/postgres/wal-copy.ts';
-import { codeOf } from '../../shared/errors.ts';
+import { type Db, transaction } from '../platform/postgres/pool.ts';
+import { receiverName } from '../platform/postgres/wal-copy.ts';
+import { codeOf } from '../shared/errors.ts';
 
 /** What `lastro backup` reports about itself. `error` says why the WAL is not being stored. */
 export type ServiceReport = { readonly store: string | null; readonly error: string | null };

@@ -2,7 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { ExpectedError } from '../../platform/errors.ts';
 import { type LeasedRun, runUnderLease } from '../../platform/jobs/runs.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
-import type { MigrateDeps, MigrateRequest } from '../copy/deps.ts';
+import type { Plan } from '../plan/plan-file.ts';
+import { sourceName } from '../sqlserver/address.ts';
 import {
   changeJournal,
   type Journal,
@@ -10,15 +11,10 @@ import {
   mirrorPhase,
   openJournal,
   readKnown,
-} from '../copy/journal.ts';
-import { changeTarget, loadedRanges, type Target } from '../copy/target.ts';
-import { quotedPath } from '../plan/names.ts';
-import type { Plan } from '../plan/plan-file.ts';
-import { sourceName } from '../sqlserver/address.ts';
-import { adoptEarlierObjects, earlierRecord, earlierRelations } from './earlier-releases.ts';
-import { continuesRecord, nameTakenAdvice, nameTakenText } from './name-owner.ts';
-import { inventoryOf, relationsNamed } from './objects.ts';
-import { isLive, nextPhase, type Step } from './phases.ts';
+} from '../state/journal.ts';
+import { continuesRecord, nameTakenAdvice, nameTakenText } from '../state/name-owner.ts';
+import { inventoryOf, relationsNamed } from '../state/objects.ts';
+import { isLive, nextPhase, type Step } from '../state/phases.ts';
 import {
   claimRecord,
   type MigrationRecord,
@@ -26,7 +22,11 @@ import {
   type RecordLock,
   readRecord,
   withRecordLock,
-} from './record.ts';
+} from '../state/record.ts';
+import { quotedPath } from '../tsql/names.ts';
+import type { MigrateDeps, MigrateRequest } from './deps.ts';
+import { adoptEarlierObjects, earlierRecord, earlierRelations } from './earlier-releases.ts';
+import { changeTarget, loadedRanges, type Target } from './target.ts';
 
 export const migrateKind = 'migrate';
 
