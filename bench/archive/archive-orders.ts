@@ -1,7 +1,7 @@
 import { sandboxOrder } from '../../sandbox/orders.ts';
-import { type AttributeValue, type Item, textOf } from '../../src/archive/dynamodb/item.ts';
-import { itemBytes } from '../../src/archive/dynamodb/item-size.ts';
 import type { OrdersTable } from '../../src/archive/dynamodb/orders-table.ts';
+import { type AttributeValue, type Item, textOf } from '../../src/archive/items/item.ts';
+import { itemBytes } from '../../src/archive/items/item-size.ts';
 import { asOrder } from '../../src/archive/mapping/as-order.ts';
 import { joinItems, keyText } from '../../src/archive/mapping/item-keys.ts';
 import type { TableMapping } from '../../src/archive/mapping/mapping.ts';

@@ -3,8 +3,8 @@ import { memoryOrders } from '../../test/archive/memory-orders.ts';
 import { openTestArchive, order, type TestArchive } from '../../test/archive/test-archive.ts';
 import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
 import { findHoles } from '../platform/ledger/queries.ts';
-import { itemHash } from './dynamodb/item.ts';
-import { itemOf } from './table/row-codec.ts';
+import { itemHash } from './items/item.ts';
+import { itemOf } from './items/row-codec.ts';
 
 let database: TestDatabase;
 let archive: TestArchive;

@@ -8,11 +8,11 @@ import { type S3StandIn, startPlainS3 } from '../../test/services/servers/s3.ts'
 import { publicJwks } from '../platform/security/signing-keys.ts';
 import { openStore } from '../platform/store/open-store.ts';
 import type { OpenedStore } from '../platform/store/store.ts';
-import { canonicalItem, type Item } from './dynamodb/item.ts';
 import { makeReceipt } from './issue-receipt.ts';
+import { canonicalItem, type Item } from './items/item.ts';
+import { itemOf } from './items/row-codec.ts';
 import { verifyReceipt } from './receipts/receipt.ts';
-import { compactArchive } from './run/compact.ts';
-import { itemOf } from './table/row-codec.ts';
+import { compactArchive } from './writing/compact.ts';
 
 let database: TestDatabase;
 let s3: S3StandIn;

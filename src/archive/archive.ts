@@ -6,14 +6,14 @@ export {
   hasUnreadTable,
   openCurrentOrders,
 } from './current-orders.ts';
-export { decisionTables, movedTables, type OrderStore } from './desk/copy.ts';
+export { decisionTables, movedTables } from './desk/copy.ts';
 export { type ArchivedOrderDeps, readWholeOrders, storedRowsSql } from './desk/read.ts';
 export { recallCopy } from './desk/recall.ts';
 export { parseAge } from './eligibility.ts';
 export { copyPurger } from './erasure/copies.ts';
 export { hasRemainingData, otherCopiesText } from './erasure/outcome.ts';
 export { changeArea } from './erasure/retention.ts';
-export { areasOnLegalHold } from './journal/area-rules.ts';
+export type { OrderRow } from './items/row-codec.ts';
 export { archivedOrder } from './journal/versions.ts';
 export { readMapping } from './mapping/mapping.ts';
 export type { ArchiveReconciled } from './reconcile/reconcile.ts';
@@ -23,8 +23,8 @@ export {
   orderLookupTable,
   refreshOrderLookup,
 } from './table/lookup-index.ts';
-export type { OrderRow } from './table/row-codec.ts';
 export { archivedOrdersDefinition, archivedOrdersTable, folderPrefixOf } from './table/schema.ts';
+export type { OrderStore } from './writing/dependencies.ts';
 
 /**
  * Erases a person from the archive. The module is loaded on demand, because it imports the DynamoDB client

@@ -3,7 +3,7 @@ import { type OrdersStandIn, startOrdersTable } from '../../sandbox/orders-table
 import { order } from '../../test/archive/test-archive.ts';
 import { parseConfig } from '../platform/config.ts';
 import { openCurrentOrders } from './archive.ts';
-import { itemHash } from './dynamodb/item.ts';
+import { itemHash } from './items/item.ts';
 
 let standIn: OrdersStandIn;
 let reader: Awaited<ReturnType<typeof openCurrentOrders>>;

@@ -1,10 +1,10 @@
 import { type Config, parseConfig } from '../platform/config.ts';
 import type { Db } from '../platform/postgres/pool.ts';
-import { type Item, itemHash, textOf } from './dynamodb/item.ts';
 import type { OrdersTable } from './dynamodb/orders-table.ts';
 import { findOrders, selectOrders } from './dynamodb/scan.ts';
+import { type Item, itemHash, textOf } from './items/item.ts';
+import { type OrderRow, rowOf } from './items/row-codec.ts';
 import { sourceOf } from './journal/runs.ts';
-import { type OrderRow, rowOf } from './table/row-codec.ts';
 
 /** An order that is still in DynamoDB, converted to the archive table's columns. */
 export type CurrentOrderRow = Omit<OrderRow, 'data_criacao' | 'versao'> & {

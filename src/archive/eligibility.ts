@@ -1,6 +1,6 @@
 import { ExpectedError } from '../platform/errors.ts';
-import { type Item, textOf } from './dynamodb/item.ts';
-import { instantOf } from './table/row-codec.ts';
+import { instantOf } from './items/instant.ts';
+import { type Item, textOf } from './items/item.ts';
 
 /** The final order statuses. Orders in any other status are never archived, however old. */
 export const finalStatuses: ReadonlySet<string> = new Set(['concluida', 'cancelada', 'expirada', 'recusada']);

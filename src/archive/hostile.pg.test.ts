@@ -5,10 +5,10 @@ import { type MemoryOrders, memoryOrders } from '../../test/archive/memory-order
 import { everyType } from '../../test/archive/port.ts';
 import { order, type TestArchive } from '../../test/archive/test-archive.ts';
 import type { TestDatabase } from '../../test/services/servers/postgres.ts';
-import { canonicalItem, type Item, itemHash, textOf } from './dynamodb/item.ts';
 import type { OrdersTable } from './dynamodb/orders-table.ts';
+import { canonicalItem, type Item, itemHash, textOf } from './items/item.ts';
+import { itemOf } from './items/row-codec.ts';
 import { defaultLimits } from './run/run.ts';
-import { itemOf } from './table/row-codec.ts';
 
 let database: TestDatabase;
 let table: MemoryOrders;

@@ -1,15 +1,14 @@
 import type { Lake } from '../lake/lake.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import type { Db } from '../platform/postgres/pool.ts';
-import { deskSource } from './desk/copy.ts';
 import { changedText, findChangedOrder } from './erasure/changed-orders.ts';
-import { findBatch } from './journal/batches.ts';
+import { deskSource, findBatch } from './journal/batches.ts';
 import { receiptsOf, saltBytes } from './journal/receipts.ts';
 import { versionsOf } from './journal/versions.ts';
 import { merkleProof } from './receipts/merkle.ts';
 import type { Receipt } from './receipts/receipt.ts';
-import { batchFiles } from './run/verify.ts';
 import { archivedOrdersTable } from './table/schema.ts';
+import { batchFiles } from './writing/verify.ts';
 
 /**
  * Builds the receipt of an order's newest archived version, or of the version with `hash`. The public keys

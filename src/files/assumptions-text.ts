@@ -1,9 +1,9 @@
 import { titleKey } from '../platform/columns/names.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { nounFor } from '../shared/wording/counted.ts';
+import type { Assumptions } from './reading/table.ts';
 import type { Column, ColumnOptions } from './tables/columns.ts';
 import type { SkipReason } from './tables/layout.ts';
-import type { Assumptions } from './tables/table.ts';
 import { isHalf, type TotalCheck } from './tables/totals.ts';
 
 const separators: Readonly<Record<string, string>> = {

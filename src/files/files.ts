@@ -8,9 +8,17 @@ export {
   skippedTexts,
   totalText,
 } from './assumptions-text.ts';
-export { fieldsOf, fixedLayoutSchema, typeOfField } from './fixed-width/layout.ts';
 export { csv } from './formats/csv.ts';
 export { extensionGroups } from './formats/extensions.ts';
+export {
+  type Assumptions,
+  openTable,
+  readTable,
+  type Table,
+  type TableOptions,
+  type WholeTable,
+} from './reading/table.ts';
+export { columnsOf, type TypedOptions } from './reading/typed-table.ts';
 export { type Inspected, type InspectOptions, inspect } from './staging/inspect.ts';
 export { type DataFile, type LocalFile, type Scratch, spool, unpack } from './staging/local-files.ts';
 export { requireOneTable, splitMemberPath } from './staging/members.ts';
@@ -26,17 +34,9 @@ export {
   optionFor,
   type PerColumn,
 } from './tables/columns.ts';
+export { fieldsOf, fixedLayoutSchema, typeOfField } from './tables/fixed-layout.ts';
 export { skipReasons } from './tables/layout.ts';
 export { addValue, documentOfTitle, emptyProfile, type Profile } from './tables/profile.ts';
 export { type Cell, cellText, isEmpty, type Row, tableLimits } from './tables/rows.ts';
-export {
-  type Assumptions,
-  openTable,
-  readTable,
-  type Table,
-  type TableOptions,
-  type WholeTable,
-} from './tables/table.ts';
-export { columnsOf, type TypedOptions } from './tables/typed-table.ts';
 export { valueReader } from './tables/values.ts';
 export { typeForScale } from './tables/widening.ts';

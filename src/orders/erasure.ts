@@ -1,9 +1,8 @@
 import type { Pool } from 'pg';
-import { areasOnLegalHold } from '../archive/archive.ts';
 import { storedBodyFolder } from '../platform/messaging/sqs.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { cataloguedTables } from '../platform/privacy/catalogue.ts';
-import { holdsOnOrderSql } from '../platform/privacy/holds.ts';
+import { areasOnLegalHold, holdsOnOrderSql } from '../platform/privacy/holds.ts';
 import { ordersWithRuleSql, retainedUntilSql } from '../platform/privacy/retention.ts';
 import { mentionSql } from '../platform/privacy/search.ts';
 import { recordAudit } from '../platform/security/audit.ts';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { Pool } from 'pg';
 import type { Counts } from '../../src/archive/journal/runs.ts';
-import type { ArchiveDeps, ArchiveRequest } from '../../src/archive/run/dependencies.ts';
 import { archiveOrders, defaultLimits } from '../../src/archive/run/run.ts';
+import type { ArchiveDeps, ArchiveRequest } from '../../src/archive/writing/dependencies.ts';
 import { jdbcCatalog } from '../../src/lake/catalog/jdbc.ts';
 import { openLake } from '../../src/lake/iceberg/tables.ts';
 import { orderStore } from '../../src/orders/store/archived.ts';

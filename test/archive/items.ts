@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { type AttributeValue, type Item, setAttribute } from '../../src/archive/dynamodb/item.ts';
+import { type AttributeValue, type Item, setAttribute } from '../../src/archive/items/item.ts';
 import { anyText } from '../services/builders/any-text.ts';
 
 /**

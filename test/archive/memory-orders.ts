@@ -1,5 +1,5 @@
-import { type AttributeValue, canonicalItem, type Item, textOf } from '../../src/archive/dynamodb/item.ts';
 import type { Condition, OrdersTable, Page, PagePosition } from '../../src/archive/dynamodb/orders-table.ts';
+import { type AttributeValue, canonicalItem, type Item, textOf } from '../../src/archive/items/item.ts';
 
 export type MemoryOrders = OrdersTable & {
   readonly items: Map<string, Item>;

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { canonicalItem, type Item } from '../../src/archive/dynamodb/item.ts';
 import {
   type OrdersTable,
   type PagePosition,
   unchangedCondition,
 } from '../../src/archive/dynamodb/orders-table.ts';
 import { areasOf, selectOrders } from '../../src/archive/dynamodb/scan.ts';
+import { canonicalItem, type Item } from '../../src/archive/items/item.ts';
 import { order } from './test-archive.ts';
 
 export type PortSetup = {

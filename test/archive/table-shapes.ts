@@ -1,4 +1,4 @@
-import type { AttributeValue, Item } from '../../src/archive/dynamodb/item.ts';
+import type { AttributeValue, Item } from '../../src/archive/items/item.ts';
 
 // The same order in DynamoDB tables of different designs: two participants, of whom the first has two events, and two
 // rules, two notifications and three events.

@@ -1,9 +1,9 @@
-import { type AttributeValue, type Item, itemHash } from '../../src/archive/dynamodb/item.ts';
 import {
   type OrdersTable,
   OrdersTableError,
   ThrottledError,
 } from '../../src/archive/dynamodb/orders-table.ts';
+import { type AttributeValue, type Item, itemHash } from '../../src/archive/items/item.ts';
 import type { Store } from '../../src/platform/store/store.ts';
 import type { MemoryOrders } from '../archive/memory-orders.ts';
 import type { Random } from './dying.ts';

@@ -7,8 +7,8 @@ import { createDocumentCutter } from '../../src/consolidate/parsing/documents.ts
 import { ndjson } from '../../src/files/formats/ndjson.ts';
 import { ofx } from '../../src/files/formats/ofx.ts';
 import { xls } from '../../src/files/formats/xls.ts';
-import { openTable, type Table } from '../../src/files/tables/table.ts';
-import { profileTable, rowReader } from '../../src/files/tables/typed-table.ts';
+import { openTable, type Table } from '../../src/files/reading/table.ts';
+import { profileTable, rowReader } from '../../src/files/reading/typed-table.ts';
 import { readAvro, writeAvro } from '../../src/lake/iceberg/manifests/avro.ts';
 import { copyTextOf, newReadProgress } from '../../src/migrate/sqlserver/result-set.ts';
 import { decodeMessage } from '../../src/pipelines/cdc/pgoutput.ts';

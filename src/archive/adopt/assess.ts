@@ -1,6 +1,7 @@
 import type { InspectedTable } from '../dynamodb/inspect.ts';
-import { canonicalItem, type Item, textOf } from '../dynamodb/item.ts';
 import { eligibilityOf, isKnownStatus, unfitCause } from '../eligibility.ts';
+import { canonicalItem, type Item, textOf } from '../items/item.ts';
+import { InvalidItemError, type OrderRow, rowOrError } from '../items/row-codec.ts';
 import { openAmountFaults } from '../mapping/amount.ts';
 import { asOrder, findAttribute, requiredKeys } from '../mapping/as-order.ts';
 import { formOf } from '../mapping/dates.ts';
@@ -8,7 +9,6 @@ import { joinedMark, joinItems, keyFault, splitOrder } from '../mapping/item-key
 import { attributeKeys, type TableMapping, usesItemKeys } from '../mapping/mapping.ts';
 import { openEmptyKinds, reportRowsOf } from '../mapping/report-rows.ts';
 import { valueAt } from '../mapping/values.ts';
-import { InvalidItemError, type OrderRow, rowOrError } from '../table/row-codec.ts';
 import { doubtsOf } from './doubts.ts';
 import { overviewOf } from './example.ts';
 import { entriesIn, nowhere, placesIn } from './places.ts';

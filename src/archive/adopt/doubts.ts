@@ -1,5 +1,5 @@
-import type { Item } from '../dynamodb/item.ts';
 import { plainName } from '../eligibility.ts';
+import type { Item } from '../items/item.ts';
 import type { AttributeKey, TableMapping } from '../mapping/mapping.ts';
 import { customerDoubt, participantDoubt } from './ids.ts';
 import { attributeGuesses } from './names.ts';

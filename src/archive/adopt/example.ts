@@ -1,9 +1,9 @@
 import { timeInBrazil } from '../../shared/brazil-time.ts';
 import { decimalText } from '../../shared/decimal.ts';
 import { maskText } from '../../shared/mask.ts';
-import { type Item, textOf } from '../dynamodb/item.ts';
+import { type Item, textOf } from '../items/item.ts';
+import type { OrderRow } from '../items/row-codec.ts';
 import { centsOf } from '../mapping/amount.ts';
-import type { OrderRow } from '../table/row-codec.ts';
 
 const moneyText = (cents: bigint): string =>
   `R$ ${decimalText(cents, 2)

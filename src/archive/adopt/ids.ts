@@ -1,6 +1,6 @@
 import { readDocument } from '../../shared/written/document.ts';
-import { type AttributeValue, type Item, textOf } from '../dynamodb/item.ts';
 import { plainName } from '../eligibility.ts';
+import { type AttributeValue, type Item, textOf } from '../items/item.ts';
 import type { AttributeKey } from '../mapping/mapping.ts';
 import { isEmail, joinParticipants } from '../mapping/participants.ts';
 import { valueAt } from '../mapping/values.ts';

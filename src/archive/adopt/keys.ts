@@ -1,6 +1,6 @@
 import type { InspectedTable } from '../dynamodb/inspect.ts';
-import { type Item, textOf } from '../dynamodb/item.ts';
 import { plainName } from '../eligibility.ts';
+import { type Item, textOf } from '../items/item.ts';
 import { identify, partitionOf, sortOf } from '../mapping/item-keys.ts';
 import type { TableKey } from '../mapping/mapping.ts';
 import { valueAt } from '../mapping/values.ts';

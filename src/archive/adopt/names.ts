@@ -1,4 +1,4 @@
-import { type AttributeValue, textOf } from '../dynamodb/item.ts';
+import { type AttributeValue, textOf } from '../items/item.ts';
 import { centsOfReais } from '../mapping/amount.ts';
 import type { AttributeKey, ParticipantPlaces } from '../mapping/mapping.ts';
 import { isSignature } from '../mapping/participants.ts';

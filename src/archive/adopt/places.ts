@@ -1,5 +1,5 @@
-import { type Attributes, type AttributeValue, type Item, textOf } from '../dynamodb/item.ts';
 import { plainName } from '../eligibility.ts';
+import { type Attributes, type AttributeValue, type Item, textOf } from '../items/item.ts';
 import { formOf } from '../mapping/dates.ts';
 import { listAt, native, parsed } from '../mapping/values.ts';
 import type { Guess, Shape } from './names.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { InspectedTable } from '../dynamodb/inspect.ts';
-import type { AttributeValue, Item } from '../dynamodb/item.ts';
+import type { AttributeValue, Item } from '../items/item.ts';
 import { centsOfReais } from '../mapping/amount.ts';
 import { doubtsOf } from './doubts.ts';
 import { proposeMapping } from './propose.ts';

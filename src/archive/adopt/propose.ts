@@ -1,6 +1,6 @@
 import type { InspectedTable } from '../dynamodb/inspect.ts';
-import { type Attributes, type AttributeValue, type Item, textOf } from '../dynamodb/item.ts';
 import { plainName } from '../eligibility.ts';
+import { type Attributes, type AttributeValue, type Item, textOf } from '../items/item.ts';
 import { requiredKeys } from '../mapping/as-order.ts';
 import { joinItems } from '../mapping/item-keys.ts';
 import {

@@ -1,11 +1,11 @@
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { OpenedArchive } from '../dependencies.ts';
-import type { OrderStore } from '../desk/copy.ts';
 import { loadCopies } from '../desk/read.ts';
 import { restoreDeskOrders } from '../desk/restore.ts';
 import { parseMonth } from '../eligibility.ts';
 import { changedText, findChangedOrder } from '../erasure/changed-orders.ts';
+import type { OrderStore } from '../writing/dependencies.ts';
 
 type DeskRestoreOptions = {
   order?: string[];

@@ -4,7 +4,6 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type OpenedArchive, withArchive } from '../dependencies.ts';
-import type { OrderStore } from '../desk/copy.ts';
 import { copyPurger } from '../erasure/copies.ts';
 import { type Erased, erase } from '../erasure/erase.ts';
 import type { Subject } from '../erasure/find-subject.ts';
@@ -13,6 +12,7 @@ import { type Identifier, parseIdentifier } from '../erasure/pii-scan.ts';
 import { archiveStatus } from '../run/status.ts';
 import { type Bucket, lifecycleRules, openBucket } from '../table/bucket-lifecycle.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
+import type { OrderStore } from '../writing/dependencies.ts';
 import { operator } from './admin.ts';
 import { liveOrders } from './live-orders.ts';
 

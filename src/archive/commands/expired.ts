@@ -6,9 +6,9 @@ import { counted } from '../../shared/wording/counted.ts';
 import { type OpenedArchive, withArchive } from '../dependencies.ts';
 import { addMonths } from '../eligibility.ts';
 import { holdsOnRow, updatedAtOf } from '../erasure/find-subject.ts';
+import { itemOf } from '../items/row-codec.ts';
 import { listAreas } from '../journal/area-rules.ts';
 import { liveRowsOfFile } from '../table/deleted-rows.ts';
-import { itemOf } from '../table/row-codec.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import { type ArchivePorts, eraseArchived } from './erasure.ts';
 

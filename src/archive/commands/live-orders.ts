@@ -1,9 +1,9 @@
 import { configuredPacing, dynamoDbOptions, type OpenedArchive } from '../dependencies.ts';
 import { openDynamoDb } from '../dynamodb/client.ts';
-import { textOf } from '../dynamodb/item.ts';
 import { OrdersTableError, ThrottledError } from '../dynamodb/orders-table.ts';
 import { findOrders } from '../dynamodb/scan.ts';
 import type { LiveCopy, OrderInTable } from '../erasure/live-copies.ts';
+import { textOf } from '../items/item.ts';
 import { sourceOf } from '../journal/runs.ts';
 import type { TableKey, TableMapping } from '../mapping/mapping.ts';
 

@@ -2,16 +2,15 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { lacksOrdersTable, type OpenedArchive, withArchive } from '../dependencies.ts';
-import type { OrderStore } from '../desk/copy.ts';
 import { parseAge } from '../eligibility.ts';
 import type { ArchiveInput } from '../jobs.ts';
 import type { Counts } from '../journal/runs.ts';
-import { compactArchive } from '../run/compact.ts';
-import type { ArchiveRequest } from '../run/dependencies.ts';
 import { type ArchivePlan, defaultPrices, planArchive } from '../run/plan.ts';
 import { openProgress } from '../run/progress.ts';
 import { archiveOrders } from '../run/run.ts';
 import { archiveStatus } from '../run/status.ts';
+import { compactArchive } from '../writing/compact.ts';
+import type { ArchiveRequest, OrderStore } from '../writing/dependencies.ts';
 
 type SelectOptions = { olderThan?: string; area?: string; scan?: boolean; json?: boolean };
 

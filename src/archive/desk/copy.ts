@@ -1,14 +1,10 @@
 import { createCipheriv, createDecipheriv, hash, randomBytes } from 'node:crypto';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
-import type { Tx } from '../../platform/postgres/pool.ts';
 
 // The archived copy of a desk order is one JSON text: its header, which also stays in PostgreSQL, and its body, which
 // does not. A batch's file is the copies one after another, each compressed and then encrypted with a key of its own.
 // The file never changes. One order is therefore read with one range request, is erased by deleting its key, and is
 // still there for a database restored to any earlier time.
-
-/** The `source` of the desk's batches in `archive_batches`. */
-export const deskSource = 'desk';
 
 export const deskFolder = 'archive/desk/';
 
@@ -22,13 +18,6 @@ export type Body = {
   notificacoes: object[];
   partes: DecisionColumns[];
   outras_decisoes: DecisionColumns[];
-};
-
-/** Writes the orders' tables for the archive, which has locked the orders. The orders' store implements it. */
-export type OrderStore = {
-  readonly removeBodies: (tx: Tx, orderKeys: readonly string[]) => Promise<void>;
-  /** @param bodies the parameter of `storedRowsSql` */
-  readonly restoreBodies: (tx: Tx, bodies: string) => Promise<void>;
 };
 
 /** The tables whose rows leave the database whole. */

@@ -17,7 +17,7 @@ import type { OrderView } from '../../orders/view/view.ts';
 import { findHoles } from '../../platform/ledger/queries.ts';
 import { ordersOf } from '../../privacy/database-records.ts';
 import { parseAge } from '../eligibility.ts';
-import { type DeskFailpoint, deskFailpoints } from '../run/dependencies.ts';
+import { type DeskFailpoint, deskFailpoints } from '../writing/dependencies.ts';
 import { copiesKey } from './copy.ts';
 
 let desk: ChangingDesk;

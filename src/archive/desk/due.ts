@@ -1,6 +1,6 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { before } from '../eligibility.ts';
-import type { ArchiveRequest } from '../run/dependencies.ts';
+import type { ArchiveRequest } from '../writing/dependencies.ts';
 
 /** Due orders of one area and creation month. */
 export type DueOrders = { readonly areaId: string; readonly month: Date; readonly orderKeys: string[] };

@@ -1,7 +1,8 @@
 import type { Lake } from '../../lake/lake.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { Store } from '../../platform/store/store.ts';
-import { copiesKey, deskFolder, deskSource } from './copy.ts';
+import { deskSource } from '../journal/batches.ts';
+import { copiesKey, deskFolder } from './copy.ts';
 
 /**
  * Deletes each file whose orders have all been deleted, once no backup of the database can still refer to it. Its

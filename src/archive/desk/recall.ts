@@ -1,6 +1,6 @@
 import { transaction } from '../../platform/postgres/pool.ts';
 import { moveReceipts } from '../journal/receipts.ts';
-import type { OrderStore } from './copy.ts';
+import type { OrderStore } from '../writing/dependencies.ts';
 import { type ArchivedOrderDeps, bodiesJson, loadCopies } from './read.ts';
 
 export type RecallDeps = ArchivedOrderDeps & { readonly orderStore: OrderStore };

@@ -3,9 +3,9 @@ import { publicJwks } from '../../platform/security/signing-keys.ts';
 import { type Batch, finishBatch } from '../journal/batches.ts';
 import { receiptsOf } from '../journal/receipts.ts';
 import type { ArchiveRun } from '../journal/runs.ts';
-import type { ArchiveDeps } from '../run/dependencies.ts';
-import { requireStatement, VerificationError } from '../run/verify.ts';
-import { type CopyLocation, copySql, locationsSql, type OrderStore } from './copy.ts';
+import type { ArchiveDeps, OrderStore } from '../writing/dependencies.ts';
+import { requireStatement, VerificationError } from '../writing/verify.ts';
+import { type CopyLocation, copySql, locationsSql } from './copy.ts';
 import { isIdleSql } from './due.ts';
 import { verifyCopies } from './write.ts';
 

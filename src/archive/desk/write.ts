@@ -4,24 +4,14 @@ import { type Db, type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { cpfsIn } from '../../shared/cpf-mentions.ts';
 import { newId } from '../../shared/ids.ts';
-import { insertBatch, markVerified } from '../journal/batches.ts';
+import { deskSource, insertBatch, markVerified } from '../journal/batches.ts';
 import { eraseReceipts } from '../journal/receipts.ts';
 import { type ArchiveRun, startWindow } from '../journal/runs.ts';
 import { merkleRoot } from '../receipts/merkle.ts';
 import { makeLeaves } from '../receipts/receipt.ts';
-import type { ArchiveDeps } from '../run/dependencies.ts';
-import { publishRoot, statementOf, VerificationError } from '../run/verify.ts';
-import {
-  bodyOf,
-  type CopyLocation,
-  copiesKey,
-  copySql,
-  deskFolder,
-  deskSource,
-  hashOf,
-  seal,
-  unseal,
-} from './copy.ts';
+import type { ArchiveDeps } from '../writing/dependencies.ts';
+import { publishRoot, statementOf, VerificationError } from '../writing/verify.ts';
+import { bodyOf, type CopyLocation, copiesKey, copySql, deskFolder, hashOf, seal, unseal } from './copy.ts';
 import type { DueOrders } from './due.ts';
 import { readCopiesFile } from './read.ts';
 

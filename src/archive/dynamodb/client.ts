@@ -11,10 +11,10 @@ import {
   type TableDescription,
 } from '@aws-sdk/client-dynamodb';
 import { awsRequests } from '../../platform/proxy.ts';
+import type { Item } from '../items/item.ts';
 import { asOrder } from '../mapping/as-order.ts';
 import { keyText, splitOrder } from '../mapping/item-keys.ts';
 import { keyOf, type TableMapping, usesItemKeys } from '../mapping/mapping.ts';
-import type { Item } from './item.ts';
 import { itemRequests, type PacedClient, rawItems, wire, withUnits } from './item-requests.ts';
 import { joinedOrders } from './joined-orders.ts';
 import {

@@ -9,7 +9,7 @@ import {
   QueryCommand,
   type AttributeValue as SdkValue,
 } from '@aws-sdk/client-dynamodb';
-import type { Item } from './item.ts';
+import type { Item } from '../items/item.ts';
 import { type Condition, OrdersTableError, type Page, type Put, type Removal } from './orders-table.ts';
 import type { Pacing } from './throttling.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { severalItemsMapping } from '../../../test/archive/keyed-tables.ts';
+import type { Item } from '../items/item.ts';
 import { joinItems } from '../mapping/item-keys.ts';
-import type { Item } from './item.ts';
 import { joinedOrders } from './joined-orders.ts';
 
 it.each(['ORDER#{id}#SIGNER#', 'SIGNER#{id}#', 'ASSINANTE#{id}#'])(

@@ -1,3 +1,4 @@
+import type { Item } from '../items/item.ts';
 import {
   identify,
   joinItems,
@@ -8,7 +9,6 @@ import {
   splitOrder,
 } from '../mapping/item-keys.ts';
 import { keyOf, type TableKey } from '../mapping/mapping.ts';
-import type { Item } from './item.ts';
 import type { ItemRequests } from './item-requests.ts';
 import { OrdersTableError, type Page } from './orders-table.ts';
 

@@ -1,5 +1,5 @@
 import { ExpectedError } from '../../platform/errors.ts';
-import { type Attributes, type AttributeValue, type Item, storedItem } from './item.ts';
+import { type Attributes, type AttributeValue, type Item, storedItem } from '../items/item.ts';
 
 /** Table metadata for planning and selection. The counts are DynamoDB's own, and up to six hours old. */
 export type TableFacts = {

@@ -1,4 +1,4 @@
-import { type Item, textOf } from './item.ts';
+import { type Item, textOf } from '../items/item.ts';
 import type { OrdersTable, PagePosition, TableFacts } from './orders-table.ts';
 
 /** The cursor of each scan segment; null if the segment is finished. */

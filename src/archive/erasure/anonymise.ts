@@ -6,9 +6,9 @@ import {
   type Item,
   setAttribute,
   textOf,
-} from '../dynamodb/item.ts';
+} from '../items/item.ts';
+import { rowOf } from '../items/row-codec.ts';
 import { withoutParticipantSources } from '../mapping/rename.ts';
-import { rowOf } from '../table/row-codec.ts';
 import { isClient } from './client-id.ts';
 import { withoutNames } from './names.ts';
 import { type Finder, openFinder } from './pii-scan.ts';

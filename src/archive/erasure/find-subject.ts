@@ -1,10 +1,11 @@
 import { type Lake, planFiles, type Table } from '../../lake/lake.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { type Hold, holdsOn, readHolds } from '../../platform/privacy/holds.ts';
-import { type Item, textOf } from '../dynamodb/item.ts';
+import { instantOf } from '../items/instant.ts';
+import { type Item, textOf } from '../items/item.ts';
+import { itemOf } from '../items/row-codec.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { rowsOfFile } from '../table/reader.ts';
-import { instantOf, itemOf } from '../table/row-codec.ts';
 import { anonymousId, hasRemains } from './anonymise.ts';
 import { isClient } from './client-id.ts';
 import { namesIn } from './names.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { order } from '../../../test/archive/test-archive.ts';
-import { type AttributeValue, canonicalItem, type Item } from '../dynamodb/item.ts';
+import { type AttributeValue, canonicalItem, type Item } from '../items/item.ts';
 import { parsed } from '../mapping/values.ts';
 import { anonymous, hasRemains, withoutMentions } from './anonymise.ts';
 import { openFinder } from './pii-scan.ts';

@@ -1,5 +1,5 @@
-import { type Attributes, type AttributeValue, type Item, mark, textOf } from '../dynamodb/item.ts';
 import { plainName } from '../eligibility.ts';
+import { type Attributes, type AttributeValue, type Item, mark, textOf } from '../items/item.ts';
 import { parsed } from '../mapping/values.ts';
 import { parseIdentifier } from './pii-scan.ts';
 

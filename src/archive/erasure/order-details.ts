@@ -1,9 +1,9 @@
 import { type Lake, loadTable, planFiles } from '../../lake/lake.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
-import { textOf } from '../dynamodb/item.ts';
+import { textOf } from '../items/item.ts';
+import { itemOf } from '../items/row-codec.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { rowsOfFile } from '../table/reader.ts';
-import { itemOf } from '../table/row-codec.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import { isClient } from './client-id.ts';
 import { updatedAtOf } from './find-subject.ts';

@@ -2,9 +2,9 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { order } from '../../../test/archive/test-archive.ts';
 import { anyText } from '../../../test/services/builders/any-text.ts';
-import type { Item } from '../dynamodb/item.ts';
+import type { Item } from '../items/item.ts';
+import { rowOf } from '../items/row-codec.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
-import { rowOf } from '../table/row-codec.ts';
 import { withoutMentions } from './anonymise.ts';
 import { identifiersOf, openFinder, parseIdentifier } from './pii-scan.ts';
 

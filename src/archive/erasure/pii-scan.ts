@@ -1,5 +1,5 @@
 import { isCpf } from '../../shared/wording/check-digits.ts';
-import { type Attributes, type AttributeValue, type Item, textOf } from '../dynamodb/item.ts';
+import { type Attributes, type AttributeValue, type Item, textOf } from '../items/item.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { isClient } from './client-id.ts';
 

@@ -5,7 +5,7 @@ import type { MemoryOrders } from '../../../test/archive/memory-orders.ts';
 import { order, type TestArchive } from '../../../test/archive/test-archive.ts';
 import type { TestDatabase } from '../../../test/services/servers/postgres.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
-import type { Item } from '../dynamodb/item.ts';
+import type { Item } from '../items/item.ts';
 import { type EraseRequest, erase } from './erase.ts';
 import { type AreaChange, changeArea } from './retention.ts';
 

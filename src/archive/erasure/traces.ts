@@ -1,7 +1,7 @@
 import { type Journal, subjectHasher, subjectHashes } from '../../platform/journal/journal.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { readDocument } from '../../shared/written/document.ts';
-import type { OrderRow } from '../table/row-codec.ts';
+import type { OrderRow } from '../items/row-codec.ts';
 import type { Subject } from './find-subject.ts';
 
 const clientText = (id: string): string => `client ${readDocument(id) ?? id}`;

@@ -29,7 +29,3 @@ export const areaAges = async (db: Db): Promise<Map<string, Age>> =>
       olderThan === null ? [] : [[areaId, parseAge(olderThan)]],
     ),
   );
-
-/** The areas under a legal hold, none of whose data may be removed. */
-export const areasOnLegalHold = async (db: Db): Promise<string[]> =>
-  (await listAreas(db)).flatMap(({ areaId, hold }) => (hold ? [areaId] : []));

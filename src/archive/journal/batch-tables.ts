@@ -1,5 +1,5 @@
 import type { Db } from '../../platform/postgres/pool.ts';
-import { deskSource } from '../desk/copy.ts';
+import { deskSource } from './batches.ts';
 import { tableOf } from './runs.ts';
 
 /**

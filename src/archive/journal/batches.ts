@@ -194,3 +194,6 @@ export const reopenRemoval = async (
     [batchId, source],
   );
 };
+
+/** The `source` of the desk's batches in `archive_batches`. */
+export const deskSource = 'desk';

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
-import { hashBytes } from '../dynamodb/item.ts';
-import type { StagedOrders } from '../run/staging.ts';
+import { hashBytes } from '../items/item.ts';
 
 export type Outcome = 'pending' | 'removing' | 'removed' | 'gone' | 'changed' | 'unprovable' | 'erased';
 
@@ -171,4 +170,16 @@ export const knownVersions = async (
   }
   const kept = await restoresQuery;
   return { versions, keptUntil: new Map(kept.rows.map((row) => [row.ordem_id, row.keep_until])) };
+};
+
+/**
+ * The ids, hashes and version numbers of the orders in a staging file, by position. It uses arrays and
+ * buffers rather than an object per order, since a run holds this for the orders being archived and for those
+ * being staged next.
+ */
+export type StagedOrders = {
+  readonly ids: readonly string[];
+  /** Hash of each order's content, 32 bytes each. */
+  readonly hashes: Buffer;
+  readonly versions: readonly (bigint | null)[];
 };

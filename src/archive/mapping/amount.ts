@@ -1,5 +1,5 @@
 import { readCents } from '../../shared/written/number.ts';
-import { type AttributeValue, type Item, textOf } from '../dynamodb/item.ts';
+import { type AttributeValue, type Item, textOf } from '../items/item.ts';
 
 /** The amounts that reports can show. */
 const wholeCents = /^\d{1,18}$/;

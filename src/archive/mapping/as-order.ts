@@ -1,5 +1,5 @@
-import { type AttributeValue, type Item, mark, textOf } from '../dynamodb/item.ts';
 import { standardStatus } from '../eligibility.ts';
+import { type AttributeValue, type Item, mark, textOf } from '../items/item.ts';
 import { centsOfReais } from './amount.ts';
 import { instantText } from './dates.ts';
 import { identify } from './item-keys.ts';

@@ -1,4 +1,4 @@
-import { instantOf } from '../table/row-codec.ts';
+import { instantOf } from '../items/instant.ts';
 
 type Form = readonly [name: string, shape: RegExp, read: (found: string[], zone: string) => number];
 

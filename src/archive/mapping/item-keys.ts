@@ -1,6 +1,6 @@
 import { isCpf } from '../../shared/wording/check-digits.ts';
 import { plainDocument, readDocument } from '../../shared/written/document.ts';
-import { type AttributeValue, type Item, storedItem, textOf } from '../dynamodb/item.ts';
+import { type AttributeValue, type Item, storedItem, textOf } from '../items/item.ts';
 import { sortValueOf, type TableKey, usesItemKeys } from './mapping.ts';
 import type { Found } from './rename.ts';
 import { valueAt } from './values.ts';

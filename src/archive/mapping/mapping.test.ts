@@ -2,14 +2,14 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { anyOrder, anyValue } from '../../../test/archive/items.ts';
 import { itemOf as itemFrom, lia, type Plain, rui } from '../../../test/archive/table-shapes.ts';
-import { canonicalItem, type Item, itemHash, storedItem, textOf } from '../dynamodb/item.ts';
 import { eligibilityOf } from '../eligibility.ts';
 import { anonymous } from '../erasure/anonymise.ts';
 import { openFinder } from '../erasure/pii-scan.ts';
-import { InvalidItemError, itemOf, rowOf } from '../table/row-codec.ts';
+import { canonicalItem, type Item, itemHash, storedItem, textOf } from '../items/item.ts';
+import { InvalidItemError, itemOf, rowOf } from '../items/row-codec.ts';
+import { remappedRow } from '../run/remap.ts';
 import { asOrder } from './as-order.ts';
 import { columnNames, keyOf, type TableMapping } from './mapping.ts';
-import { remappedRow } from './remap.ts';
 
 /** A mapping for a single-table design with its own attribute names, date formats and statuses. */
 const mapping: TableMapping = {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { ExpectedError } from '../../platform/errors.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
-import type { Item } from '../dynamodb/item.ts';
+import type { Item } from '../items/item.ts';
 
 /** The source of a value: an attribute name, a path (`cliente.id`, `campos.0.valor`), or a constant (`=CRD01`). */
 const place = z.string().min(1);

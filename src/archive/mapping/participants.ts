@@ -1,5 +1,5 @@
-import { type Attributes, type AttributeValue, mark, textOf } from '../dynamodb/item.ts';
 import { plainName } from '../eligibility.ts';
+import { type Attributes, type AttributeValue, mark, textOf } from '../items/item.ts';
 import { formOf } from './dates.ts';
 import { type ParticipantPlaces, participantKeys } from './mapping.ts';
 import { type Found, renamed } from './rename.ts';

@@ -1,4 +1,4 @@
-import { type Attributes, type AttributeValue, mark, setAttribute, textOf } from '../dynamodb/item.ts';
+import { type Attributes, type AttributeValue, mark, setAttribute, textOf } from '../items/item.ts';
 import { withoutValueAt } from './values.ts';
 
 /** A standard attribute's value, and the place that it was read from. */

@@ -1,5 +1,5 @@
 import type { ReportKindName } from '../../shared/wording/report-kinds.ts';
-import type { OrderRow } from '../table/row-codec.ts';
+import type { OrderRow } from '../items/row-codec.ts';
 
 /** The elements of a JSON column as reports count them: anything but a list or null is one. */
 const elementsOf = (value: unknown): unknown[] =>

@@ -1,4 +1,4 @@
-import { type Attributes, type AttributeValue, setAttribute, textOf } from '../dynamodb/item.ts';
+import { type Attributes, type AttributeValue, setAttribute, textOf } from '../items/item.ts';
 
 /** A JSON number as it was written. */
 class Digits {

@@ -8,7 +8,7 @@ import {
 } from '../../platform/security/signing-keys.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import { hashBytes, type Item, itemHash, textOf } from '../dynamodb/item.ts';
+import { hashBytes, type Item, itemHash, textOf } from '../items/item.ts';
 import { saltBytes } from '../journal/receipts.ts';
 import { leafHash, rootFromProof } from './merkle.ts';
 

@@ -2,7 +2,7 @@ import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { z } from 'zod';
 import type { Store } from '../../platform/store/store.ts';
-import { hashBytes } from '../dynamodb/item.ts';
+import { hashBytes } from '../items/item.ts';
 import { type Receipts, saltBytes } from '../journal/receipts.ts';
 import { leafOf } from './receipt.ts';
 

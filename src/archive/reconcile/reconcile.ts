@@ -15,10 +15,10 @@ import { erasedEntry, eraseReceipts } from '../journal/receipts.ts';
 import { type ArchiveRun, noCounts, pipeline, sourceOf, tableOf } from '../journal/runs.ts';
 import { readStatement } from '../receipts/receipt.ts';
 import { removeStoredReceipts } from '../receipts/stored-receipts.ts';
-import { type MaintenanceDeps, withTools } from '../run/compact.ts';
-import { rootKey, rootsFolder } from '../run/verify.ts';
 import { orderLookupTable, refreshOrderLookup } from '../table/lookup-index.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
+import { type MaintenanceDeps, withTools } from '../writing/compact.ts';
+import { rootKey, rootsFolder } from '../writing/verify.ts';
 import {
   type RecoverDeps,
   recoverBatch,

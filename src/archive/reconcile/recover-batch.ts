@@ -2,20 +2,20 @@ import { type Lake, loadTable } from '../../lake/lake.ts';
 import * as ledger from '../../platform/ledger/ledger.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { newId } from '../../shared/ids.ts';
-import { itemHash } from '../dynamodb/item.ts';
 import { parseMonth } from '../eligibility.ts';
+import { itemHash } from '../items/item.ts';
+import { itemOf } from '../items/row-codec.ts';
 import { findBatch, insertBatch, markVerified, rejectBatch } from '../journal/batches.ts';
 import { eraseReceipts, knownVersions, moveReceipts, type ReceiptPosition } from '../journal/receipts.ts';
 import { type ArchiveRun, startWindow } from '../journal/runs.ts';
 import { merkleRoot } from '../receipts/merkle.ts';
 import { makeLeaves, type Statement } from '../receipts/receipt.ts';
 import { readStoredReceipts, type StoredReceipts, storeReceipts } from '../receipts/stored-receipts.ts';
-import type { ArchiveDeps } from '../run/dependencies.ts';
-import { publishRoot, rootKey } from '../run/verify.ts';
 import { liveRowsOfFile } from '../table/deleted-rows.ts';
 import { scanWindow } from '../table/reader.ts';
-import { itemOf } from '../table/row-codec.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
+import type { ArchiveDeps } from '../writing/dependencies.ts';
+import { publishRoot, rootKey } from '../writing/verify.ts';
 
 export type RecoverDeps = Pick<ArchiveDeps, 'pool' | 'lake' | 'keys' | 'removeDelayMs'>;
 

@@ -1,9 +1,9 @@
 import { type Change, checkTable, findTable, type Lake, type Table } from '../../lake/lake.ts';
 import { type Backlog, entriesOf } from '../../platform/journal/replay.ts';
 import { type Batch, committedEntry, finishedEntry } from '../journal/batches.ts';
-import { rootKey, rootsFolder } from '../run/verify.ts';
 import { batchRemoval, commitIdsOf } from '../table/batch-removal.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
+import { rootKey, rootsFolder } from '../writing/verify.ts';
 import type { RecoverDeps } from './recover-batch.ts';
 
 type Candidate = Pick<Batch, 'batchId' | 'files'> & { readonly state?: Batch['state'] };

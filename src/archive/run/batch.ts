@@ -25,12 +25,18 @@ import { makeLeaves } from '../receipts/receipt.ts';
 import { storeReceipts } from '../receipts/stored-receipts.ts';
 import { batchRemoval } from '../table/batch-removal.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
+import type { ArchiveDeps } from '../writing/dependencies.ts';
+import { writeStage } from '../writing/parquet.ts';
+import type { Stage } from '../writing/staging.ts';
+import {
+  publishRoot,
+  statementOf,
+  VerificationError,
+  verifiedOrders,
+  verifyBatch,
+} from '../writing/verify.ts';
+import type { Rebuilder } from '../writing/verify-pool.ts';
 import { removeVerified } from './delete.ts';
-import type { ArchiveDeps } from './dependencies.ts';
-import { writeStage } from './parquet.ts';
-import type { Stage } from './staging.ts';
-import { publishRoot, statementOf, VerificationError, verifiedOrders, verifyBatch } from './verify.ts';
-import type { Rebuilder } from './verify-pool.ts';
 
 /** What the steps of a run share. */
 export type RunContext = {

@@ -2,16 +2,16 @@ import { mapSettled } from '../../platform/concurrency.ts';
 import { runLease } from '../../platform/jobs/run-lease.ts';
 import { isHeld } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
-import type { Item } from '../dynamodb/item.ts';
 import { type ScanPosition, type Selected, selectOrders, unindexedOf } from '../dynamodb/scan.ts';
+import type { Item } from '../items/item.ts';
 import { findBatch, openBatches, reopenRemoval } from '../journal/batches.ts';
 import { closeEmptyWindows, pipeline, readScan, saveScan, sourceOf, tableOf } from '../journal/runs.ts';
 import { usesItemKeys } from '../mapping/mapping.ts';
+import type { ArchiveRequest } from '../writing/dependencies.ts';
+import { removeStage } from '../writing/staging.ts';
 import { archiveWindow, type RunContext, resumeBatch } from './batch.ts';
 import { type AlreadyArchived, type Chunk, openSink } from './classify.ts';
-import type { ArchiveRequest } from './dependencies.ts';
 import { selectionOf } from './selection.ts';
-import { removeStage } from './staging.ts';
 
 /**
  * Awaits the archiving of one area and month, and records a verification failure instead of throwing, so that

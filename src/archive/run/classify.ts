@@ -1,18 +1,18 @@
 import { setImmediate } from 'node:timers/promises';
 import { maskText } from '../../shared/mask.ts';
 import { isStorableText } from '../../shared/storable-text.ts';
-import { type Item, itemHash, storedItem, textOf } from '../dynamodb/item.ts';
 import { type Eligibility, eligibilityOf, monthOf, unfitCause } from '../eligibility.ts';
 import { openReturns } from '../erasure/traces.ts';
+import { type Item, itemHash, storedItem, textOf } from '../items/item.ts';
+import { InvalidItemError, type OrderRow, rowOrError } from '../items/row-codec.ts';
 import { type KnownVersion, knownVersions, openOutcomes } from '../journal/receipts.ts';
 import { sourceOf } from '../journal/runs.ts';
 import { keyFault, keyText, sharedIdFault } from '../mapping/item-keys.ts';
 import { usesItemKeys } from '../mapping/mapping.ts';
-import { InvalidItemError, type OrderRow, rowOrError } from '../table/row-codec.ts';
+import type { ArchiveDeps } from '../writing/dependencies.ts';
+import { openStage, type Stage, type Stager, stagedOrder } from '../writing/staging.ts';
 import type { RunContext } from './batch.ts';
-import type { ArchiveDeps } from './dependencies.ts';
 import { archivedUnderOtherKeys } from './shared-ids.ts';
-import { openStage, type Stage, type Stager, stagedOrder } from './staging.ts';
 import { openWarnings } from './warnings.ts';
 
 /** The decision on an order that was read: archive it, delete it again, or skip it. */

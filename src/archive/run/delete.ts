@@ -2,12 +2,12 @@ import type { Pool } from 'pg';
 import { mapSettled } from '../../platform/concurrency.ts';
 import type { Fence } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
-import { type Item, itemHash } from '../dynamodb/item.ts';
 import { type OrdersTable, OrdersTableError, unchangedCondition } from '../dynamodb/orders-table.ts';
+import { type Item, itemHash } from '../items/item.ts';
 import { markRemoving } from '../journal/batches.ts';
 import { moveReceipts, type Outcome } from '../journal/receipts.ts';
+import type { VerifiedOrder } from '../writing/verify.ts';
 import { removeItems } from './order-items.ts';
-import type { VerifiedOrder } from './verify.ts';
 
 export type RemoveDeps = {
   readonly pool: Pool;

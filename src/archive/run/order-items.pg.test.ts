@@ -12,7 +12,7 @@ import { resetWork, type TestDatabase, testDatabase } from '../../../test/servic
 import { openDynamoDb } from '../dynamodb/client.ts';
 import { type ItemsByKey, type OrdersTable, ThrottledError } from '../dynamodb/orders-table.ts';
 import { openPacing, type Pacing } from '../dynamodb/throttling.ts';
-import type { ArchiveDeps, Failpoint } from './dependencies.ts';
+import type { ArchiveDeps, Failpoint } from '../writing/dependencies.ts';
 import { restoreOrders } from './restore.ts';
 
 const PK = 'CUSTOMER#C1';

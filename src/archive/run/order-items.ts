@@ -1,5 +1,5 @@
-import { canonicalItem, type Item } from '../dynamodb/item.ts';
 import { type ItemsByKey, unchangedCondition } from '../dynamodb/orders-table.ts';
+import { canonicalItem, type Item } from '../items/item.ts';
 import type { Outcome } from '../journal/receipts.ts';
 import { splitOrder } from '../mapping/item-keys.ts';
 

@@ -1,13 +1,13 @@
 import { countDueDeskOrders } from '../desk/due.ts';
-import { textOf } from '../dynamodb/item.ts';
-import { itemBytes } from '../dynamodb/item-size.ts';
 import { selectOrders, unindexedOf } from '../dynamodb/scan.ts';
 import { monthOf, monthText } from '../eligibility.ts';
 import { openReturns } from '../erasure/traces.ts';
+import { textOf } from '../items/item.ts';
+import { itemBytes } from '../items/item-size.ts';
+import type { OrderRow } from '../items/row-codec.ts';
 import { splitOrder } from '../mapping/item-keys.ts';
-import type { OrderRow } from '../table/row-codec.ts';
+import type { ArchiveDeps, ArchiveRequest } from '../writing/dependencies.ts';
 import { classifyOrders } from './classify.ts';
-import type { ArchiveDeps, ArchiveRequest } from './dependencies.ts';
 import { defaultLimits } from './run.ts';
 import { selectionOf } from './selection.ts';
 import { openWarnings } from './warnings.ts';

@@ -1,6 +1,6 @@
 import { openProgressLine, type ProgressStream } from '../../platform/cli/progress-line.ts';
 import { monthText } from '../eligibility.ts';
-import type { Report } from './dependencies.ts';
+import type { Report } from '../writing/dependencies.ts';
 
 /** Shows a run's progress on the terminal. */
 export const openProgress = (stream: ProgressStream): Report & { end: () => void } => {

@@ -1,7 +1,7 @@
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
-import { deskSource } from '../desk/copy.ts';
 import { type BatchTables, batchTables } from '../journal/batch-tables.ts';
+import { deskSource } from '../journal/batches.ts';
 import { type ArchivedVersion, versionsOf } from '../journal/versions.ts';
 
 export type RestoreSelection = {

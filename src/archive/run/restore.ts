@@ -4,8 +4,8 @@ import { type Journal, publishJournal } from '../../platform/journal/journal.ts'
 import { requireCurrentDatabase } from '../../platform/journal/state.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
-import { type Item, itemHash } from '../dynamodb/item.ts';
 import type { OrdersTable } from '../dynamodb/orders-table.ts';
+import { type Item, itemHash } from '../items/item.ts';
 import type { ArchivedVersion } from '../journal/versions.ts';
 import { readVersions } from '../table/read-versions.ts';
 import { liveState, putItems } from './order-items.ts';

@@ -8,20 +8,20 @@ import { type LeasedRun, runUnderLease } from '../../platform/jobs/runs.ts';
 import { publishJournal } from '../../platform/journal/journal.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { messageOf } from '../../shared/errors.ts';
-import { archiveDeskOrders } from '../desk/run.ts';
 import { recordTableKey } from '../erasure/live-copies.ts';
 import { openBatches } from '../journal/batches.ts';
 import { type ArchiveRun, type Counts, noCounts, pipeline, sourceOf } from '../journal/runs.ts';
-import { remapArchived } from '../mapping/remap.ts';
 import { currentArchivedOrders } from '../table/current-view.ts';
 import { refreshOrderLookup } from '../table/lookup-index.ts';
 import { archivedOrdersDefinition, archivedOrdersTable } from '../table/schema.ts';
+import { openLocalCopies } from '../writing/compact.ts';
+import type { ArchiveDeps, ArchiveRequest, Limits, Report } from '../writing/dependencies.ts';
+import { VerificationError } from '../writing/verify.ts';
+import { openRebuilder } from '../writing/verify-pool.ts';
 import { type RunContext, resumeBatch } from './batch.ts';
 import { selectAndArchive } from './chunks.ts';
-import { openLocalCopies } from './compact.ts';
-import type { ArchiveDeps, ArchiveRequest, Limits, Report } from './dependencies.ts';
-import { VerificationError } from './verify.ts';
-import { openRebuilder } from './verify-pool.ts';
+import { archiveDeskOrders } from './desk-orders.ts';
+import { remapArchived } from './remap.ts';
 
 /**
  * Default sizes of a batch (one file and one commit) and of a chunk (the orders staged on disk before they

@@ -1,7 +1,7 @@
-import { type Item, textOf } from '../dynamodb/item.ts';
 import type { OrdersTable } from '../dynamodb/orders-table.ts';
 import { before, isCandidate } from '../eligibility.ts';
-import type { ArchiveRequest } from './dependencies.ts';
+import { type Item, textOf } from '../items/item.ts';
+import type { ArchiveRequest } from '../writing/dependencies.ts';
 
 /**
  * Builds the request for `selectOrders`. `cutoff` gives the time before which an order must have been last

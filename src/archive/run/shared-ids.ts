@@ -1,6 +1,6 @@
 import type { Lake } from '../../lake/lake.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
-import { type Item, storedItem } from '../dynamodb/item.ts';
+import { type Item, storedItem } from '../items/item.ts';
 import { versionsOf } from '../journal/versions.ts';
 import { keyText, partitionOf } from '../mapping/item-keys.ts';
 import type { TableKey } from '../mapping/mapping.ts';

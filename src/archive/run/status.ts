@@ -2,7 +2,7 @@ import { ancestry, findTable, type Lake, tableFiles } from '../../lake/lake.ts';
 import { listRuns } from '../../platform/jobs/runs.ts';
 import { findHoles } from '../../platform/ledger/queries.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
-import { deskSource } from '../desk/copy.ts';
+import { deskSource } from '../journal/batches.ts';
 import { type Outcome, openOutcomes } from '../journal/receipts.ts';
 import { type Counts, pipeline, sourceOf } from '../journal/runs.ts';
 import { archivedOrdersTable } from '../table/schema.ts';

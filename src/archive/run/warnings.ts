@@ -1,8 +1,8 @@
-import { type Item, textOf } from '../dynamodb/item.ts';
+import { type Item, textOf } from '../items/item.ts';
+import type { OrderRow } from '../items/row-codec.ts';
 import { openAmountFaults } from '../mapping/amount.ts';
 import type { TableMapping } from '../mapping/mapping.ts';
 import { openEmptyKinds } from '../mapping/report-rows.ts';
-import type { OrderRow } from '../table/row-codec.ts';
 
 /** Limits the distinct statuses and causes that are reported, since free text could yield one for each order. */
 const maxReported = 20;

@@ -12,9 +12,9 @@ import { type TestDatabase, testDatabase } from '../../../test/services/servers/
 import { openDuckDbEngine } from '../../lake/engines/duckdb.ts';
 import { openFileCache } from '../../lake/file-cache.ts';
 import { loadTable } from '../../lake/iceberg/tables.ts';
-import { type Item, itemHash, textOf } from '../dynamodb/item.ts';
 import { eligibilityOf } from '../eligibility.ts';
-import { itemOf, type OrderRow } from './row-codec.ts';
+import { type Item, itemHash, textOf } from '../items/item.ts';
+import { itemOf, type OrderRow } from '../items/row-codec.ts';
 import { archivedOrdersDefinition, archivedOrdersTable } from './schema.ts';
 
 let database: TestDatabase;

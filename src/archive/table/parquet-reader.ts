@@ -1,7 +1,7 @@
 import { type AsyncBuffer, parquetMetadataAsync, parquetReadObjects } from 'hyparquet';
 import { compressors } from 'hyparquet-compressors';
 import { plainCount } from '../../shared/wording/counted.ts';
-import type { OrderRow } from './row-codec.ts';
+import type { OrderRow } from '../items/row-codec.ts';
 
 // Worker threads load this module, so it imports nothing from `src/lake`, whose code each thread would hold
 // in memory.

@@ -1,8 +1,8 @@
 import { type Lake, loadTable } from '../../lake/lake.ts';
-import { type Item, itemHash } from '../dynamodb/item.ts';
+import { type Item, itemHash } from '../items/item.ts';
+import { itemOf } from '../items/row-codec.ts';
 import type { ArchivedVersion } from '../journal/versions.ts';
 import { rowsOfFile, windowFiles } from './reader.ts';
-import { itemOf } from './row-codec.ts';
 import { archivedOrdersTable } from './schema.ts';
 
 /**

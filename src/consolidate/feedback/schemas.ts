@@ -1,6 +1,5 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { z } from 'zod';
-import type { Domain } from '../domains/models.ts';
 
 const text = z.string().min(1);
 const count = z.int().min(0);
@@ -65,6 +64,8 @@ const changeSchema = (record: object): object => ({
   },
 });
 
+type DomainSchema = { readonly name: string; readonly schema: object | undefined };
+
 /** Validates a message body against a named schema. Returns the error text, or undefined if it is valid. */
 export type CheckBody = (schema: string, body: unknown) => string | undefined;
 
@@ -73,7 +74,7 @@ export type CheckBody = (schema: string, body: unknown) => string | undefined;
  * `<domain>.schema.json`, if it has one.
  * @throws Error if a schema is invalid
  */
-export const feedbackChecks = (domains: readonly Domain[] = []): CheckBody => {
+export const feedbackChecks = (domains: readonly DomainSchema[] = []): CheckBody => {
   // User schemas may contain keywords and formats that Ajv does not know, so strict mode is off.
   const ajv = new Ajv2020({ allErrors: true, strict: false, validateFormats: false });
   const compiled = new Map(

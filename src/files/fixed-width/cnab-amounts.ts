@@ -1,8 +1,8 @@
 // What the amounts of a collection return mean, where banks differ. The sources are each bank's layout manual.
 
 import { decimalOf, decimalText } from '../../shared/decimal.ts';
+import { boundsOf } from '../tables/fixed-layout.ts';
 import { type Cell, cellText } from '../tables/rows.ts';
-import { boundsOf } from './layout.ts';
 
 /** A bill's cells by column. */
 export type Bill = Readonly<Record<string, Cell | undefined>>;

@@ -1,6 +1,6 @@
 // Layouts of collection return files (retorno de cobrança), by bank code.
 
-import { boundsOf, type FixedField, type FixedLayout, fixedLayoutSchema } from './layout.ts';
+import { boundsOf, type FixedField, type FixedLayout, fixedLayoutSchema } from '../tables/fixed-layout.ts';
 
 /** Positions by column. Null if a bank's file lacks the field. */
 type Places = Readonly<Record<string, string | null>>;

@@ -3,9 +3,15 @@ import { openDecoder } from '../../platform/io/encoding.ts';
 import { FileError, quoted } from '../../platform/io/file-error.ts';
 import { chunksOf, type Source } from '../../platform/io/source.ts';
 import { decimalText } from '../../shared/decimal.ts';
+import {
+  boundsOf,
+  type FixedField,
+  type FixedLayout,
+  fieldsOf,
+  typeOfField,
+} from '../tables/fixed-layout.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import type { Cell, Row, RowProblem } from '../tables/rows.ts';
-import { boundsOf, type FixedField, type FixedLayout, fieldsOf, typeOfField } from './layout.ts';
 import { type Fail, type Line, openSequence } from './sequence.ts';
 
 const integerOf = (text: string): bigint | undefined => (/^[-+]?\d+$/.test(text) ? BigInt(text) : undefined);

@@ -1,7 +1,7 @@
 // Detects records that are missing from a fixed-width file. Trailer totals cannot reveal them if the sender
 // counted only the records that it wrote.
 
-import type { FixedLayout, RecordType } from './layout.ts';
+import type { FixedLayout, RecordType } from '../tables/fixed-layout.ts';
 
 export type Line = {
   readonly line: number;

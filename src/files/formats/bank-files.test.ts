@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { readTable, type TableOptions } from '../reading/table.ts';
 import { cellText } from '../tables/rows.ts';
-import { readTable, type TableOptions } from '../tables/table.ts';
 import { formatOf } from './formats.ts';
 
 const read = async (name: string, text: string, options: TableOptions = {}) => {

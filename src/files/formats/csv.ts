@@ -1,9 +1,9 @@
 import { openDecoder } from '../../platform/io/encoding.ts';
 import { FileError } from '../../platform/io/file-error.ts';
 import { blocksOf, headOf, type Source, tailOf } from '../../platform/io/source.ts';
-import { layoutAdvice } from '../fixed-width/layout.ts';
 import { detectDialect, hasOnlyDecimalCommas, separatorLine } from '../tables/csv-dialect.ts';
 import { openCsvSplitter } from '../tables/csv-records.ts';
+import { layoutAdvice } from '../tables/fixed-layout.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import { mode } from '../tables/rows.ts';
 import type { FileFormat } from './format.ts';

@@ -3,11 +3,11 @@
 
 import { FileError } from '../../platform/io/file-error.ts';
 import { chunksOf, type Source } from '../../platform/io/source.ts';
+import { repeatMerged } from '../tables/merged.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import { type Row, tableLimits } from '../tables/rows.ts';
 import { readStream } from '../xls/compound-file.ts';
 import { readGlobals, readSheet } from '../xls/workbook.ts';
-import { repeatMerged } from '../xlsx/merged.ts';
 import type { FileFormat } from './format.ts';
 import { chooseSheet } from './xlsx.ts';
 

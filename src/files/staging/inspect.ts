@@ -1,8 +1,8 @@
 import { stat } from 'node:fs/promises';
+import { type Assumptions, openTable, type Table } from '../reading/table.ts';
+import { profileTable, type TypedOptions } from '../reading/typed-table.ts';
 import type { Column } from '../tables/columns.ts';
 import { isPlainLines, type PlainLines, type Row } from '../tables/rows.ts';
-import { type Assumptions, openTable, type Table } from '../tables/table.ts';
-import { profileTable, type TypedOptions } from '../tables/typed-table.ts';
 import type { DataFile } from './local-files.ts';
 import { canScan } from './plain-lines.ts';
 import { scanProfile } from './scan-profile.ts';

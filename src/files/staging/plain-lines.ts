@@ -2,9 +2,9 @@
 // written in the usual way. Such lines go to DuckDB as they are. Any other record, such as a title, a total or a row
 // with an odd value, is split and converted by itself, so both paths give the same rows, line numbers and rejections.
 
+import type { Table } from '../reading/table.ts';
 import type { Column } from '../tables/columns.ts';
 import type { Digits } from '../tables/profile.ts';
-import type { Table } from '../tables/table.ts';
 import { totalLineStart } from '../tables/totals.ts';
 import { digitsOfType, plainMissing, plainValue } from './plain-cells.ts';
 

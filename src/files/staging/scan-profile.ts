@@ -6,12 +6,12 @@
 
 import { isTemporal } from '../../platform/columns/rule.ts';
 import { FileError } from '../../platform/io/file-error.ts';
+import type { Table } from '../reading/table.ts';
+import { columnsOf, type TypedOptions } from '../reading/typed-table.ts';
 import type { Column } from '../tables/columns.ts';
 import { type CsvDialect, firstRows } from '../tables/csv-records.ts';
 import { addValue, emptyProfile, type Profile } from '../tables/profile.ts';
 import { isPlainLines, type PlainLines, type Row } from '../tables/rows.ts';
-import type { Table } from '../tables/table.ts';
-import { columnsOf, type TypedOptions } from '../tables/typed-table.ts';
 import { type PlainColumn, plainLine } from './plain-lines.ts';
 import { isSameReading, openStage, type Stage, type StagedRows, type StageOptions } from './stage.ts';
 

@@ -2,10 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { literalPath, quoteText } from '../../platform/duckdb/session.ts';
+import type { Assumptions, Table } from '../reading/table.ts';
+import { rowReader } from '../reading/typed-table.ts';
 import type { Column } from '../tables/columns.ts';
 import { cellText, isPlainLines, type PlainLines, type Row, type RowProblem } from '../tables/rows.ts';
-import type { Assumptions, Table } from '../tables/table.ts';
-import { rowReader } from '../tables/typed-table.ts';
 import { canonicalColumn, readsDecimalCommas, type StagedColumn, stagedColumn } from './plain-cells.ts';
 
 export type StagedRows = {

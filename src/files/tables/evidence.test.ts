@@ -8,8 +8,8 @@ import {
 } from '../../../test/files/workbook.ts';
 import { checkedTexts } from '../assumptions-text.ts';
 import { formatOf } from '../formats/formats.ts';
-import { openTable } from './table.ts';
-import { profileTable, rowReader, type TypedOptions } from './typed-table.ts';
+import { openTable } from '../reading/table.ts';
+import { profileTable, rowReader, type TypedOptions } from '../reading/typed-table.ts';
 
 /** Reads a file, and returns its header, its typed rows with cells joined by `|`, and the reader's notes. */
 const read = async (content: string | Buffer, options: TypedOptions = {}, name = 'input') => {

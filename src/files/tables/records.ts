@@ -1,8 +1,8 @@
 import type { ColumnType } from '../../platform/columns/rule.ts';
-import type { FixedLayout } from '../fixed-width/layout.ts';
-import type { MergedRange } from '../xlsx/merged.ts';
 import type { CsvDialect } from './csv-records.ts';
+import type { FixedLayout } from './fixed-layout.ts';
 import type { KnownHeader } from './header.ts';
+import type { MergedRange } from './merged.ts';
 import type { PlainLines, Row } from './rows.ts';
 
 export type RecordOptions = Pick<Partial<CsvDialect>, 'separator' | 'quote'> & {

@@ -4,10 +4,10 @@ import iconv from 'iconv-lite';
 import { expect, it } from 'vitest';
 import { type WorkbookCell, workbookOf } from '../../../test/files/workbook.ts';
 import { FileError } from '../../platform/io/file-error.ts';
+import { openTable } from '../reading/table.ts';
+import { profileTable, rowReader } from '../reading/typed-table.ts';
 import { openCsvSplitter } from './csv-records.ts';
 import { cellText } from './rows.ts';
-import { openTable } from './table.ts';
-import { profileTable, rowReader } from './typed-table.ts';
 
 const runs = { seed: 32, numRuns: Number(process.env.LASTRO_PROPERTY_RUNS ?? 300) };
 

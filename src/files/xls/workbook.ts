@@ -1,6 +1,6 @@
+import type { MergedRange } from '../tables/merged.ts';
 import type { Cell, Row } from '../tables/rows.ts';
 import { cellFormat, numberCell } from '../xlsx/formats.ts';
-import type { MergedRange } from '../xlsx/merged.ts';
 import type { Sheet, Workbook } from '../xlsx/workbook.ts';
 import { type BiffRecord, recordIds as ids, recordsAt, stringAt, stringsOf } from './records.ts';
 

@@ -1,9 +1,9 @@
 import type { Pool } from 'pg';
-import { areasOnLegalHold } from '../../archive/archive.ts';
 import type { Partners } from '../../partners/partners.ts';
 import { awaitsReconciliation } from '../../platform/journal/state.ts';
 import type { Log } from '../../platform/log.ts';
 import { batch, removeBatches } from '../../platform/postgres/batches.ts';
+import { areasOnLegalHold } from '../../platform/privacy/holds.ts';
 import { readRetention } from '../../platform/privacy/retention.ts';
 import { minIdAt, newId } from '../../shared/ids.ts';
 

@@ -32,6 +32,14 @@ export const readHolds = async (db: Db): Promise<Hold[]> => {
   return rows;
 };
 
+/** The areas under a legal hold, none of whose data may be removed. */
+export const areasOnLegalHold = async (db: Db): Promise<string[]> => {
+  const { rows } = await db.query<{ areaId: string }>(
+    'SELECT area_id AS "areaId" FROM archive_areas WHERE hold_reason IS NOT NULL ORDER BY area_id',
+  );
+  return rows.map(({ areaId }) => areaId);
+};
+
 /** The first eight characters of a CNPJ, which a company's branches share. */
 const companyRoot = (cnpj: string): string => cnpj.slice(0, 8);
 

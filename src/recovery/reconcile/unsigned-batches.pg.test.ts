@@ -5,8 +5,8 @@ import { type Installation, maintain, openInstallation } from '../../../test/rec
 import { openSnapshots, type Snapshots } from '../../../test/recovery/snapshots.ts';
 import { withArchive } from '../../archive/dependencies.ts';
 import { archiveOrders } from '../../archive/run/run.ts';
-import { rootsFolder } from '../../archive/run/verify.ts';
 import { archivedOrdersTable } from '../../archive/table/schema.ts';
+import { rootsFolder } from '../../archive/writing/verify.ts';
 import { commit, loadTable } from '../../lake/lake.ts';
 import { orderStore } from '../../orders/store/archived.ts';
 

@@ -1,8 +1,8 @@
 import type { AsyncBuffer } from 'hyparquet';
 import { messageOf } from '../../shared/errors.ts';
-import { hashBytes, itemHash } from '../dynamodb/item.ts';
+import { hashBytes, itemHash } from '../items/item.ts';
+import { itemOf } from '../items/row-codec.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
-import { itemOf } from '../table/row-codec.ts';
 
 /**
  * The result of rebuilding DynamoDB items from archive rows, as arrays and buffers that are cheap to pass

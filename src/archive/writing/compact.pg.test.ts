@@ -11,10 +11,10 @@ import { openDuckDb } from '../../platform/duckdb/session.ts';
 import { publicJwks } from '../../platform/security/signing-keys.ts';
 import { makeReceipt } from '../issue-receipt.ts';
 import { verifyReceipt } from '../receipts/receipt.ts';
+import { defaultLimits } from '../run/run.ts';
 import { findOrderFiles } from '../table/lookup-index.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import { type CompactRequest, compactArchive } from './compact.ts';
-import { defaultLimits } from './run.ts';
 
 let database: TestDatabase;
 let table: MemoryOrders;

@@ -1,5 +1,5 @@
-import { type Attributes, type AttributeValue, type Frequent, setAttribute } from '../dynamodb/item.ts';
-import { memberOf, quoteText } from '../quote.ts';
+import { type Attributes, type AttributeValue, type Frequent, setAttribute } from './item.ts';
+import { memberOf, quoteText } from './quote.ts';
 
 /**
  * Encodes a DynamoDB value losslessly as JSON that SQL can query. Numbers keep all their digits, and types

@@ -1,14 +1,13 @@
 import { awaitsReconciliation } from '../../platform/journal/state.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
-import { findBatch, openBatches } from '../journal/batches.ts';
+import { dueDeskOrders } from '../desk/due.ts';
+import { deleteErasedFiles } from '../desk/files.ts';
+import { removeDeskBatch } from '../desk/remove.ts';
+import { writeDeskBatch } from '../desk/write.ts';
+import { deskSource, findBatch, openBatches } from '../journal/batches.ts';
 import { type ArchiveRun, type Counts, closeEmptyWindows } from '../journal/runs.ts';
-import { mayRemove } from '../run/batch.ts';
-import type { ArchiveDeps, ArchiveRequest } from '../run/dependencies.ts';
-import { deskSource } from './copy.ts';
-import { dueDeskOrders } from './due.ts';
-import { deleteErasedFiles } from './files.ts';
-import { removeDeskBatch } from './remove.ts';
-import { writeDeskBatch } from './write.ts';
+import type { ArchiveDeps, ArchiveRequest } from '../writing/dependencies.ts';
+import { mayRemove } from './batch.ts';
 
 /** The orders of a batch are locked together while their bodies are removed, so a batch is small. */
 const maxBatchOrders = 500;

@@ -2,19 +2,19 @@ import { hash } from 'node:crypto';
 import { commit, type DataFile, type LiveFile, loadTable, type Table } from '../../lake/lake.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { newId } from '../../shared/ids.ts';
-import { canonicalItem, mark, storedItem } from '../dynamodb/item.ts';
 import { finalStatuses, monthOf, monthText } from '../eligibility.ts';
+import { canonicalItem, mark, storedItem } from '../items/item.ts';
+import { InvalidItemError, itemOf, type OrderRow, rowOrError } from '../items/row-codec.ts';
 import { sourceOf } from '../journal/runs.ts';
-import type { RunContext } from '../run/batch.ts';
-import { requireSameOrders } from '../run/compact.ts';
-import { writeStage } from '../run/parquet.ts';
-import { openStage, removeStage, stagedOrder } from '../run/staging.ts';
+import { asOrder } from '../mapping/as-order.ts';
+import type { TableMapping } from '../mapping/mapping.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { rowsOfFile, scanWindow } from '../table/reader.ts';
-import { InvalidItemError, itemOf, type OrderRow, rowOrError } from '../table/row-codec.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
-import { asOrder } from './as-order.ts';
-import type { TableMapping } from './mapping.ts';
+import { requireSameOrders } from '../writing/compact.ts';
+import { writeStage } from '../writing/parquet.ts';
+import { openStage, removeStage, stagedOrder } from '../writing/staging.ts';
+import type { RunContext } from './batch.ts';
 
 type Window = { readonly areaId: string; readonly month: Date };
 

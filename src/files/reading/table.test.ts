@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { workbookOf } from '../../../test/files/workbook.ts';
 import type { Source } from '../../platform/io/source.ts';
-import { cellText } from './rows.ts';
+import { cellText } from '../tables/rows.ts';
 import { readTable, type TableOptions } from './table.ts';
 
 const fixture = (name: string): Source => ({

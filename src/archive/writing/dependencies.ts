@@ -1,8 +1,8 @@
 import type { Pool } from 'pg';
 import type { Lake } from '../../lake/lake.ts';
 import type { Journal } from '../../platform/journal/journal.ts';
+import type { Tx } from '../../platform/postgres/pool.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
-import type { OrderStore } from '../desk/copy.ts';
 import type { OrdersTable } from '../dynamodb/orders-table.ts';
 import type { Age } from '../eligibility.ts';
 import type { TableMapping } from '../mapping/mapping.ts';
@@ -64,6 +64,13 @@ export type Limits = {
    */
   readonly chunkOrders: number;
   readonly chunkBytes: number;
+};
+
+/** Writes the orders' tables for the archive, which has locked the orders. The orders' store implements it. */
+export type OrderStore = {
+  readonly removeBodies: (tx: Tx, orderKeys: readonly string[]) => Promise<void>;
+  /** @param bodies the parameter of `storedRowsSql` */
+  readonly restoreBodies: (tx: Tx, bodies: string) => Promise<void>;
 };
 
 export type ArchiveDeps = {

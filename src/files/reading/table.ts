@@ -2,14 +2,14 @@ import { FileError } from '../../platform/io/file-error.ts';
 import type { Source } from '../../platform/io/source.ts';
 import type { FileFormat } from '../formats/format.ts';
 import { openRecords } from '../formats/formats.ts';
-import { type MergedRange, openLabelFiller } from '../xlsx/merged.ts';
-import { findGroupTotals, type GroupTotals, groupTotalsText } from './group-totals.ts';
-import { isValue } from './header.ts';
-import { findLayout, hasKeysIn, type Layout, type LayoutOptions, type Skipped } from './layout.ts';
-import type { FileFacts, RecordOptions, Records, Scan } from './records.ts';
-import { columnsToSum, openRowFilter } from './row-filter.ts';
-import { isEmpty, isPlainLines, type PlainLines, type Row } from './rows.ts';
-import { labelOf, type TotalCheck } from './totals.ts';
+import { findGroupTotals, type GroupTotals, groupTotalsText } from '../tables/group-totals.ts';
+import { isValue } from '../tables/header.ts';
+import { findLayout, hasKeysIn, type Layout, type LayoutOptions, type Skipped } from '../tables/layout.ts';
+import { type MergedRange, openLabelFiller } from '../tables/merged.ts';
+import type { FileFacts, RecordOptions, Records, Scan } from '../tables/records.ts';
+import { columnsToSum, openRowFilter } from '../tables/row-filter.ts';
+import { isEmpty, isPlainLines, type PlainLines, type Row } from '../tables/rows.ts';
+import { labelOf, type TotalCheck } from '../tables/totals.ts';
 
 /** Each option overrides something that is otherwise detected. */
 export type TableOptions = RecordOptions & LayoutOptions;

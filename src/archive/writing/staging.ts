@@ -2,20 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hashBytes } from '../dynamodb/item.ts';
-import type { OrderRow } from '../table/row-codec.ts';
-
-/**
- * The ids, hashes and version numbers of the orders in a staging file, by position. It uses arrays and
- * buffers rather than an object per order, since a run holds this for the orders being archived and for those
- * being staged next.
- */
-export type StagedOrders = {
-  readonly ids: readonly string[];
-  /** Hash of each order's content, 32 bytes each. */
-  readonly hashes: Buffer;
-  readonly versions: readonly (bigint | null)[];
-};
+import { hashBytes } from '../items/item.ts';
+import type { OrderRow } from '../items/row-codec.ts';
+import type { StagedOrders } from '../journal/receipts.ts';
 
 /** A staging file for DuckDB to read, with one line per order of one area and month. */
 export type Stage = {

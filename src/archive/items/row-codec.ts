@@ -1,5 +1,6 @@
 import { isStorableText } from '../../shared/storable-text.ts';
-import { type Attributes, type AttributeValue, type Item, setAttribute, textOf } from '../dynamodb/item.ts';
+import { instantOf } from './instant.ts';
+import { type Attributes, type AttributeValue, type Item, setAttribute, textOf } from './item.ts';
 import { decodeValue, encodeMembers, encodeValue } from './json-codec.ts';
 
 /**
@@ -119,17 +120,6 @@ const foundIn = (value: AttributeValue | undefined): string =>
 const columnText = (value: AttributeValue | undefined): string | undefined => {
   const text = textOf(value);
   return text !== undefined && isStorableText(text) ? text : undefined;
-};
-
-const iso = /^\d{4}-\d\d-\d\d(?:T\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:?\d\d))$/;
-
-/**
- * Parses an ISO 8601 timestamp with a zone, to millisecond precision. Returns undefined for any other format.
- */
-export const instantOf = (text: string): Date | undefined => {
-  if (!iso.test(text)) return undefined;
-  const at = new Date(text);
-  return Number.isNaN(at.getTime()) ? undefined : at;
 };
 
 const versionOf = (value: AttributeValue | undefined): bigint | undefined => {

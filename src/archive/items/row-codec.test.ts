@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { anyOrder, anyValue } from '../../../test/archive/items.ts';
-import { type AttributeValue, canonicalItem, type Item, itemHash } from '../dynamodb/item.ts';
+import { type AttributeValue, canonicalItem, type Item, itemHash } from './item.ts';
 import { decodeValue, encodeValue } from './json-codec.ts';
 import { InvalidItemError, itemOf, rowOf } from './row-codec.ts';
 

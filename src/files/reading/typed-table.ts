@@ -1,10 +1,10 @@
 import { distinctNames } from '../../platform/columns/names.ts';
-import type { Column, ColumnOptions } from './columns.ts';
-import { decideColumns } from './inference.ts';
-import { addValue, emptyProfile, type Profile } from './profile.ts';
-import type { Row, RowProblem } from './rows.ts';
+import type { Column, ColumnOptions } from '../tables/columns.ts';
+import { decideColumns } from '../tables/inference.ts';
+import { addValue, emptyProfile, type Profile } from '../tables/profile.ts';
+import type { Row, RowProblem } from '../tables/rows.ts';
+import { valueReader } from '../tables/values.ts';
 import type { Table, TableOptions } from './table.ts';
-import { valueReader } from './values.ts';
 
 export type TypedOptions = TableOptions & ColumnOptions & { readonly signal?: AbortSignal };
 

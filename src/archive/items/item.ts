@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { sortKeys } from '../../shared/canonical-json.ts';
-import { isPlainText, memberOf, quoteText } from '../quote.ts';
+import { isPlainText, memberOf, quoteText } from './quote.ts';
 
 /**
  * A value in DynamoDB's wire format. Numbers are strings of up to 38 digits. The SDK's type is not used
