@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { failsWith } from '../shared/schema-violations.ts';
 import type { PlainCode } from '../shared/wording/violations/violations.ts';
-import { isDocumentNumber } from './input/document-number.ts';
-import { compareInstants, parseInstant } from './input/instant.ts';
+import { isDocumentNumber } from './scalars/document-number.ts';
+import { compareInstants, parseInstant } from './scalars/instant.ts';
 
 /**
  * The single definition of the quorum contract (`docs/reference/quorum-contract.md`). Its schemas validate inputs

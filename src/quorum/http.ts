@@ -4,15 +4,9 @@ import { operationsOf } from '../platform/http/operation.ts';
 import { Problem } from '../platform/http/problem.ts';
 import { principalOf, type Routes, whileConnected } from '../platform/http/server.ts';
 import type { PublicJwks } from '../platform/security/signing-keys.ts';
-import { presentationRoute } from './explain/route.ts';
-import {
-  decisionBodySchema,
-  decisionResponseSchema,
-  generatedRulesSchema,
-  jwksSchema,
-  rulesRequestSchema,
-  templatesSchema,
-} from './http-schema.ts';
+import { decisionBodySchema, decisionResponseSchema, jwksSchema } from './http-schema.ts';
+import { presentationRoute } from './presentation-route.ts';
+import { generatedRulesSchema, rulesRequestSchema, templatesSchema } from './templates/schema.ts';
 import { fromTemplate, listTemplates } from './templates/templates.ts';
 import type { Decisions } from './threads/decision-threads.ts';
 

@@ -43,12 +43,12 @@ export {
   parseApprovalId,
   parseGroupId,
 } from './ids.ts';
-export { isDocumentNumber } from './input/document-number.ts';
 export { checkInput, parseInput } from './input/parse.ts';
 export { joinCombinations } from './join-combinations.ts';
 export { actClassesOf } from './lint/acts.ts';
 export { lintRules } from './lint/lint.ts';
 export { replayCase } from './replay/replay.ts';
+export { isDocumentNumber } from './scalars/document-number.ts';
 export { expandTemplate, fromTemplate, listTemplates, templateParameters } from './templates/templates.ts';
 export type { Decided, DecisionToExplain } from './threads/decision-responses.ts';
 export { DecisionFailure, type Decisions, openDecisions } from './threads/decision-threads.ts';

@@ -7,8 +7,8 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { asUtf8, decodeText } from '../../platform/io/text-file.ts';
 import { linesOf } from '../../shared/lines.ts';
 import type { QuorumInput, Violation } from '../contract.ts';
-import { parseInstant } from '../input/instant.ts';
 import { parseInput } from '../input/parse.ts';
+import { parseInstant } from '../scalars/instant.ts';
 
 /** A file, or standard input when the name is absent or "-". */
 export const openSource = ({ stdin }: Pick<CliContext, 'stdin'>, file: string | undefined): Readable =>

@@ -1,6 +1,6 @@
 import type { QuorumInput, Validity } from '../contract.ts';
-import type { Instant } from '../input/instant.ts';
-import { compareInstants, formatInstant, instantOf } from '../input/instant.ts';
+import type { Instant } from '../scalars/instant.ts';
+import { compareInstants, formatInstant, instantOf } from '../scalars/instant.ts';
 import { assessPerson } from './people.ts';
 
 export type Span = { readonly from: Instant | undefined; readonly to: Instant | undefined };

@@ -1,5 +1,5 @@
 import type { Membership, QuorumInput, Reservation, Rule, Validity } from '../contract.ts';
-import { compareInstants, instantOf } from '../input/instant.ts';
+import { compareInstants, instantOf } from '../scalars/instant.ts';
 
 /** The acts and dates to which a rule or restriction applies. */
 export type Reach = Pick<Rule, 'power' | 'exceptPowers' | 'channels' | 'products' | 'band' | 'from' | 'to'>;

@@ -3,7 +3,7 @@ import { decideUnhashed } from '../engine/engine.ts';
 import { compareTexts } from '../engine/rule-scope.ts';
 import { toVersion2 } from '../engine/upgrade-input.ts';
 import type { Decision } from '../engine/verdict.ts';
-import { daysAfter } from '../input/instant.ts';
+import { daysAfter } from '../scalars/instant.ts';
 
 /** A change that causes a loss of quorum: something that ends, or a prohibition that begins. */
 export type LossCause =

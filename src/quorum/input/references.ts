@@ -1,7 +1,7 @@
 import type { Violation } from '../contract.ts';
+import type { Instant } from '../scalars/instant.ts';
+import { compareInstants, parseInstant } from '../scalars/instant.ts';
 import { checkDependencies, checkRestrictions } from './dependencies.ts';
-import type { Instant } from './instant.ts';
-import { compareInstants, parseInstant } from './instant.ts';
 import { asList, asRecord, type Fields, type Refuse, show } from './values.ts';
 
 /**

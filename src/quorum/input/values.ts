@@ -2,7 +2,7 @@ import { formatPointer } from '../../shared/json-pointer.ts';
 import { MAX_DEPTH } from '../../shared/json-text.ts';
 import type { PlainCode } from '../../shared/wording/violations/violations.ts';
 import type { Violation } from '../contract.ts';
-import { isDocumentNumber } from './document-number.ts';
+import { isDocumentNumber } from '../scalars/document-number.ts';
 
 /**
  * Checks every value at any depth, including `context`, since all of it is hashed: strings and keys must be

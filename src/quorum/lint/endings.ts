@@ -3,7 +3,7 @@ import type { Validity } from '../contract.ts';
 import { compareTexts } from '../engine/rule-scope.ts';
 import type { Decision } from '../engine/verdict.ts';
 import { english } from '../explain/wording-en.ts';
-import { daysAfter } from '../input/instant.ts';
+import { daysAfter } from '../scalars/instant.ts';
 import {
   type Act,
   type ActClass,

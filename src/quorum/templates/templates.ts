@@ -4,10 +4,10 @@ import { decideUnhashed } from '../engine/engine.ts';
 import { isAbout } from '../engine/rule-scope.ts';
 import type { Decision } from '../engine/verdict.ts';
 import { namesIn } from '../explain/named-ids.ts';
-import type { generatedRulesSchema, templatesSchema } from '../http-schema.ts';
 import { parseInput } from '../input/parse.ts';
 import { type Act, actOf, distinctClasses, powersOf } from '../lint/acts.ts';
 import { type Parameter, type Template, type TemplateArguments, templates } from './catalogue.ts';
+import type { generatedRulesSchema, templatesSchema } from './schema.ts';
 
 /** A clause template, as listed by the API and the portal. */
 type TemplateSummary = z.output<typeof templatesSchema>['items'][number];

@@ -11,8 +11,8 @@ import type {
   ReservationReason,
   Rule,
 } from '../../contract.ts';
-import type { Instant } from '../../input/instant.ts';
-import { compareInstants, instantOf } from '../../input/instant.ts';
+import type { Instant } from '../../scalars/instant.ts';
+import { compareInstants, instantOf } from '../../scalars/instant.ts';
 import type { Span } from '../prepare.ts';
 import { isInside, newDates } from '../prepare.ts';
 import { amountOf, isAbout, isForAct, sourceFor } from '../rule-scope.ts';

@@ -1,13 +1,13 @@
 import { z } from 'zod';
-import { callerKey } from '../../platform/http/auth.ts';
-import { operationsOf } from '../../platform/http/operation.ts';
-import { Problem } from '../../platform/http/problem.ts';
-import { principalOf, type Routes, whileConnected } from '../../platform/http/server.ts';
-import { inputExample } from '../http-schema.ts';
-import { parseInput } from '../input/parse.ts';
-import type { Decisions } from '../threads/decision-threads.ts';
-import { languages } from './explain.ts';
-import { presentationSchema } from './presentation-schema.ts';
+import { callerKey } from '../platform/http/auth.ts';
+import { operationsOf } from '../platform/http/operation.ts';
+import { Problem } from '../platform/http/problem.ts';
+import { principalOf, type Routes, whileConnected } from '../platform/http/server.ts';
+import { languages } from './explain/explain.ts';
+import { presentationSchema } from './explain/presentation-schema.ts';
+import { inputExample } from './http-schema.ts';
+import { parseInput } from './input/parse.ts';
+import type { Decisions } from './threads/decision-threads.ts';
 
 const bodySchema = z
   .strictObject({
