@@ -9,7 +9,7 @@ import { scoreBatch } from '../../src/models/batch/score-batch.ts';
 import { defineModel } from '../../src/models/definition/define.ts';
 import { openLakeReading } from '../../src/models/dependencies.ts';
 import { cpfDigitSql } from '../../src/models/features/key-sql.ts';
-import { trainModel } from '../../src/models/training/train.ts';
+import { trainModel } from '../../src/models/lifecycle/train.ts';
 import { promote } from '../../src/models/versions/roles.ts';
 import { parseConfig } from '../../src/platform/config.ts';
 import { quoteText } from '../../src/platform/duckdb/session.ts';

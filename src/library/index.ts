@@ -5,7 +5,7 @@
 export { z } from 'zod';
 export type { Model, ModelDeclaration } from '../models/definition/declaration.ts';
 export { defineModel, type ModelKit } from '../models/definition/define.ts';
-export { defineFeatures, type Features } from '../models/features/declaration.ts';
+export { defineFeatures, type Features } from '../models/definition/features.ts';
 export { pgCursorSource } from '../pipelines/cdc/pg-cursor.ts';
 export { pgLogicalSource } from '../pipelines/cdc/pg-logical.ts';
 export { databaseSource } from '../pipelines/database/database-source.ts';

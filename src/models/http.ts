@@ -8,9 +8,16 @@ import type { Log } from '../platform/log.ts';
 import { type Db, type Tx, transaction } from '../platform/postgres/pool.ts';
 import type { LookupDeps } from './decisions/by-customer.ts';
 import type { DecisionDeps } from './decisions/decisions.ts';
+import { openFeatureLookup } from './decisions/feature-lookup.ts';
 import { addDecisions, addReviews } from './decisions/routes.ts';
 import { openLakeReading } from './dependencies.ts';
-import { openFeatureLookup } from './features/lookup.ts';
+import {
+  CutOffUnitError,
+  NoChampionError,
+  type Requester,
+  requestCutOff,
+  requestPromotion,
+} from './lifecycle/changes.ts';
 import {
   type ModelView,
   modelList,
@@ -23,13 +30,6 @@ import {
 } from './models.ts';
 import { reportPolicy, validationReport } from './report/validation-report.ts';
 import { modelParams, operation, words } from './route-schemas.ts';
-import {
-  CutOffUnitError,
-  NoChampionError,
-  type Requester,
-  requestCutOff,
-  requestPromotion,
-} from './versions/changes.ts';
 import { currentRoles, formerChampion, ObjectionsError, promote } from './versions/roles.ts';
 import type { Version } from './versions/versions.ts';
 

@@ -13,9 +13,9 @@ import type { Metrics } from '../platform/metrics.ts';
 import { type Db, transaction } from '../platform/postgres/pool.ts';
 import { type RetentionDeps, removeExpiredDecisions } from './decisions/retention.ts';
 import { type Catalogue, loadModels } from './definition/registry.ts';
+import { trainKind } from './lifecycle/train.ts';
 import { openModelMetrics } from './monitoring/metrics.ts';
 import { monitorKind, readMonitoringResult } from './monitoring/monitor.ts';
-import { trainKind } from './training/train.ts';
 
 const docs = 'docs/data/models.md';
 const input = z.strictObject({

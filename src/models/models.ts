@@ -4,18 +4,17 @@ import { Problem } from '../platform/http/problem.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { cutOffWarnings } from './gate/fairness.ts';
 import { judge, verdictJson } from './gate/objections.ts';
-import { objectionText, objectionWords } from './gate/wording.ts';
 import { currentReports } from './monitoring/current-reports.ts';
 import { readMonitoringResult } from './monitoring/monitor.ts';
 import { rate, reportSchema } from './monitoring/report.ts';
 import { pendingChanges } from './versions/approvals.ts';
 import { loadWithCutOff } from './versions/cut-off.ts';
+import { objectionText, objectionWords } from './versions/objection-wording.ts';
 import { roleHistory } from './versions/roles.ts';
 import { listVersions, type Version } from './versions/versions.ts';
 
 export { findDecision } from './decisions/decisions.ts';
 export { loadModels } from './definition/registry.ts';
-export { modelMessages } from './events.ts';
 export { replayModels } from './versions/after-restore.ts';
 
 const instant = z.string().describe('RFC 3339, UTC.');

@@ -9,8 +9,8 @@ import { eventsOf, smallReports, textOf } from '../../test/services/builders/rep
 import { startPlainS3 } from '../../test/services/servers/s3.ts';
 import { openStore } from '../platform/store/open-store.ts';
 import { maintainReports, removeOrphans } from './housekeeping.ts';
-import { type RunDeps, runReport } from './rendering/run.ts';
 import { cancelReport } from './requests/requests.ts';
+import { type RunDeps, runReport } from './requests/run.ts';
 import type { ReportView } from './view.ts';
 
 type StandIn = Awaited<ReturnType<typeof startPlainS3>>;

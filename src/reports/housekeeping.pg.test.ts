@@ -5,8 +5,8 @@ import { ObjectNotFoundError } from '../platform/store/store.ts';
 import { issuedReports } from '../privacy/database-records.ts';
 import { reportsThatMayContain } from './affected-reports.ts';
 import { maintainReports, pseudonymizeRequests, removeOrphans } from './housekeeping.ts';
-import { runReport } from './rendering/run.ts';
 import { scratchPrefix } from './report.ts';
+import { runReport } from './requests/run.ts';
 import { submitReport } from './requests/submit.ts';
 
 let fixture: ReportFixture;

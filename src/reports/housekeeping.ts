@@ -7,8 +7,8 @@ import { transaction } from '../platform/postgres/pool.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import type { Store } from '../platform/store/store.ts';
 import { isCpf } from '../shared/wording/check-digits.ts';
+import type { ReportLimits } from './limits.ts';
 import { ownerOfKey, reportFolder, reportKind } from './report.ts';
-import type { ReportLimits } from './requests/limits.ts';
 import { enqueueReportJob, runningReportsSql } from './requests/queue.ts';
 
 export type ReportHousekeepingDeps = {

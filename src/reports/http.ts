@@ -8,11 +8,11 @@ import { checkedCursor } from '../platform/http/problem.ts';
 import { principalOf, type Routes } from '../platform/http/server.ts';
 import { type ClientListDeps, clientListRoutes } from './client-list/routes.ts';
 import { reportKinds } from './kinds/kinds.ts';
-import { anyKindFields } from './queries/request.ts';
 import { isEnded, isReportId } from './report.ts';
 import { onlyKindOf, orLakeReader, principalFor, type ReportScope } from './requests/access.ts';
 import { deliveryFields } from './requests/body.ts';
 import { reportRequestSchema } from './requests/parse.ts';
+import { anyKindFields } from './requests/query-request.ts';
 import {
   cancelReport,
   checkDownload,

@@ -9,8 +9,8 @@ import {
   type ReportHousekeepingDeps,
   removeOrphans,
 } from './housekeeping.ts';
-import { type RunDeps, runReport } from './rendering/run.ts';
 import { enqueueReportJob, leaseSeconds, reportQueue } from './requests/queue.ts';
+import { type RunDeps, runReport } from './requests/run.ts';
 import type { SubmitDeps } from './requests/submit.ts';
 import { submitScheduledReports } from './schedules.ts';
 

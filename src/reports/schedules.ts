@@ -8,11 +8,11 @@ import { newId } from '../shared/ids.ts';
 import { maskText } from '../shared/mask.ts';
 import { failsWith } from '../shared/schema-violations.ts';
 import { violation } from '../shared/wording/violations/violations.ts';
-import { anyKindFields } from './queries/request.ts';
 import { queryKind } from './report.ts';
 import { onlyKindOf, orLakeReader, principalFor } from './requests/access.ts';
 import { deliveryFields } from './requests/body.ts';
 import { reportRequestSchema } from './requests/parse.ts';
+import { anyKindFields } from './requests/query-request.ts';
 import { acceptReport, type SubmitDeps, submitReport } from './requests/submit.ts';
 
 const operation = operationsOf('reports');

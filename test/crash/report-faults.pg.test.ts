@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import type pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { removeOrphans } from '../../src/reports/housekeeping.ts';
-import { type RunDeps, reportFailpoints, runReport } from '../../src/reports/rendering/run.ts';
+import { type RunDeps, reportFailpoints, runReport } from '../../src/reports/requests/run.ts';
 import { times } from '../services/runner/times.ts';
 import {
   expectEndedOnce,

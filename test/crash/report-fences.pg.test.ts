@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ReportTooLargeError } from '../../src/platform/io/writers/too-large.ts';
 import { renewLease } from '../../src/platform/ledger/leases.ts';
-import { type RunDeps, runReport } from '../../src/reports/rendering/run.ts';
 import { fenceOf } from '../../src/reports/requests/queue.ts';
+import { type RunDeps, runReport } from '../../src/reports/requests/run.ts';
 import { notifyingAll, openReportFixture, type ReportFixture } from './report-fixture.ts';
 
 // Tests that a slow process has no effect after another one takes over its report. The checks in

@@ -7,7 +7,7 @@ import { expect } from 'vitest';
 import type { Principal } from '../../src/platform/http/auth.ts';
 import { openLog } from '../../src/platform/log.ts';
 import { removeOrphans } from '../../src/reports/housekeeping.ts';
-import type { RunDeps } from '../../src/reports/rendering/run.ts';
+import type { RunDeps } from '../../src/reports/requests/run.ts';
 import { submitReport } from '../../src/reports/requests/submit.ts';
 import { eventsOf, smallReports } from '../services/builders/reports.ts';
 import { openMemoryStore } from '../services/servers/memory-store.ts';

@@ -2,8 +2,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { cancelRun, listRuns, type Run } from '../../src/platform/jobs/runs.ts';
 import { retryReport } from '../../src/reports/jobs.ts';
-import { type RunDeps, runReport } from '../../src/reports/rendering/run.ts';
 import { cancelReport, findReport } from '../../src/reports/requests/requests.ts';
+import { type RunDeps, runReport } from '../../src/reports/requests/run.ts';
 import { expectEndedOnce, notifyingAll, openReportFixture, type ReportFixture } from './report-fixture.ts';
 
 // Tests that `lastro runs` handles reports like any other kind of run.

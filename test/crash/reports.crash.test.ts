@@ -11,7 +11,7 @@ import { removeDeadWorkFolders } from '../../src/platform/cli/temp-dir.ts';
 import { openDuckDb } from '../../src/platform/duckdb/session.ts';
 import { mailFailpoints } from '../../src/platform/messaging/mail-worker.ts';
 import { removeOrphans } from '../../src/reports/housekeeping.ts';
-import { reportFailpoints } from '../../src/reports/rendering/run.ts';
+import { reportFailpoints } from '../../src/reports/requests/run.ts';
 import { submitReport } from '../../src/reports/requests/submit.ts';
 import { type Desk, openDesk } from '../services/builders/desk.ts';
 import { startWorkerProcess } from './workers.ts';

@@ -1,6 +1,6 @@
 import { decideApplication } from '../../src/models/decisions/decisions.ts';
+import { openFeatureLookup } from '../../src/models/decisions/feature-lookup.ts';
 import { openLakeReading } from '../../src/models/dependencies.ts';
-import { openFeatureLookup } from '../../src/models/features/lookup.ts';
 import { gatherPeople } from '../../src/models/training/people.ts';
 import { scoresOf } from '../../src/models/training/scores.ts';
 import { loadArtefact } from '../../src/models/versions/versions.ts';

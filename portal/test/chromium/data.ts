@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import giro from '../../../examples/models/giro-pj.ts';
 import { dropTable } from '../../../src/lake/lake.ts';
 import { modelKit } from '../../../src/models/definition/define.ts';
-import { trainModel } from '../../../src/models/training/train.ts';
+import { trainModel } from '../../../src/models/lifecycle/train.ts';
 import { promote } from '../../../src/models/versions/roles.ts';
 import { transaction } from '../../../src/platform/postgres/pool.ts';
 import { creditLake, creditTables } from '../../../test/models/credit-lake.ts';

@@ -5,10 +5,10 @@ import { sum } from '../../shared/sum.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { hasIdentifierName } from '../definition/attributes.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
+import type { QueryResult } from '../queries.ts';
 import { doubleSql } from '../scorecard/score-sql.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';
 import { readNumeric } from '../scorecard/spelling.ts';
-import type { QueryResult } from '../training/queries.ts';
 
 const defaultKey = 'proposta_id';
 

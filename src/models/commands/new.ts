@@ -10,7 +10,7 @@ import { plainCount } from '../../shared/wording/counted.ts';
 import { type Proposal, type ProposalOptions, proposeModel } from '../definition/propose.ts';
 import { exampleDefinition, exampleVariables, proposedDefinition } from '../definition/scaffold.ts';
 import { openModelDeps } from '../dependencies.ts';
-import { readQuery } from '../training/queries.ts';
+import { readQuery } from '../queries.ts';
 
 export type NewOptions = Partial<ProposalOptions> & {
   readonly folder?: string;

@@ -12,10 +12,10 @@ import { installationSecret } from '../../platform/security/installation-secrets
 import { plainCount } from '../../shared/wording/counted.ts';
 import { scoreBatch } from '../batch/score-batch.ts';
 import { openModelDeps } from '../dependencies.ts';
+import { NoChampionError } from '../lifecycle/changes.ts';
+import { completeValidation } from '../lifecycle/train.ts';
 import { validationReport } from '../report/validation-report.ts';
-import { completeValidation } from '../training/train.ts';
 import { readValidation } from '../training/validation.ts';
-import { NoChampionError } from '../versions/changes.ts';
 import { currentRoles } from '../versions/roles.ts';
 import { findVersion, listVersions, type Version } from '../versions/versions.ts';
 import { compareWithChampion } from './gate.ts';

@@ -2,12 +2,12 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { type FieldViolation, Problem } from '../../platform/http/problem.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { readDocument } from '../../shared/written/document.ts';
-import { featureNames } from '../features/declaration.ts';
-import type { FeatureLookup, LookedUp } from '../features/lookup.ts';
+import { featureNames } from '../definition/features.ts';
 import type { Person } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { loadArtefact } from '../versions/versions.ts';
 import type { Application } from './application.ts';
+import type { FeatureLookup, LookedUp } from './feature-lookup.ts';
 import type { DecisionView } from './view.ts';
 
 /**

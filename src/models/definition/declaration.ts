@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { featuresSchema, nameSchema as name } from '../features/declaration.ts';
+import { featuresSchema, nameSchema as name } from './features.ts';
 
 const text = z.string().trim().min(1, 'expected text');
 

@@ -1,5 +1,4 @@
 import { ExpectedError } from '../../platform/errors.ts';
-import { defineFeatures, featureErrors, featureNames } from '../features/declaration.ts';
 import { attributeOf } from './attributes.ts';
 import {
   declarationSchema,
@@ -9,6 +8,7 @@ import {
   protectedOf,
   type Variable,
 } from './declaration.ts';
+import { defineFeatures, featureErrors, featureNames } from './features.ts';
 
 /**
  * Returns the forbidden word (a built-in sensitive attribute, or one of the definition's `barred` words) that

@@ -1,8 +1,8 @@
 import { columnName, titleKey } from '../../platform/columns/names.ts';
 import { allRows, type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import type { QueryResult } from '../queries.ts';
 import type { VariableKind } from '../scorecard/scorecard.ts';
-import type { QueryResult } from '../training/queries.ts';
 import {
   attributeOf,
   hasIdentifierName,

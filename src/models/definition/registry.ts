@@ -8,9 +8,9 @@ import {
 } from '../../platform/cli/declared-files.ts';
 import { registeredFiles } from '../../platform/cli/registered-files.ts';
 import { ExpectedError } from '../../platform/errors.ts';
-import { type Features, featuresSchema } from '../features/declaration.ts';
 import type { Model } from './declaration.ts';
 import { modelKit } from './define.ts';
+import { type Features, featuresSchema } from './features.ts';
 
 export type Listed = {
   readonly model: Model;

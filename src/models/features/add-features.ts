@@ -1,6 +1,7 @@
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
+import { type Features, featureNames } from '../definition/features.ts';
 import {
   columnsOf,
   type Query,
@@ -8,8 +9,7 @@ import {
   type QueryOptions,
   type QueryResult,
   readQuery,
-} from '../training/queries.ts';
-import { type Features, featureNames } from './declaration.ts';
+} from '../queries.ts';
 import {
   type FeatureSource,
   instantSql,

@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { quoteName } from '../../platform/duckdb/session.ts';
 import type { Log } from '../../platform/log.ts';
-import { partFile, type QueryDeps } from '../training/queries.ts';
+import type { Features } from '../definition/features.ts';
+import { partFile, type QueryDeps } from '../queries.ts';
 import { readSource, sourceQuery } from './add-features.ts';
-import type { Features } from './declaration.ts';
 import type { FeatureSource } from './join-sql.ts';
 import { keySql } from './key-sql.ts';
 

@@ -2,8 +2,8 @@
 
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { type Features, type FeatureValue, valueColumns } from '../definition/features.ts';
 import { foldSql } from '../scorecard/spelling.ts';
-import { type Features, type FeatureValue, valueColumns } from './declaration.ts';
 import { keySql } from './key-sql.ts';
 
 /** A feature table's customer key, time and value columns as a SQL relation, with the type of each column. */

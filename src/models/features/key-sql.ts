@@ -1,4 +1,4 @@
-import type { Features } from './declaration.ts';
+import type { Features } from '../definition/features.ts';
 
 type Keyed = Pick<Features, 'keyType'>;
 

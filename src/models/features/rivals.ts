@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { inputsOf, type ModelDeclaration } from '../definition/declaration.ts';
+import { type Features, featureNames, featuresFor } from '../definition/features.ts';
 import type { OnnxModel } from '../scorecard/onnx.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';
-import { type Features, featureNames, featuresFor } from './declaration.ts';
 
 type Defining = { readonly features?: readonly Features[] | undefined };
 

@@ -1,8 +1,13 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { groupsOf, type ModelDeclaration } from '../definition/declaration.ts';
-import { approvalRate, sampleSizeOf } from '../report/statistics.ts';
-import { readValidation, type Segment, type Validation } from '../training/validation.ts';
-import type { Objection } from './wording.ts';
+import {
+  approvalRate,
+  readValidation,
+  type Segment,
+  sampleSizeOf,
+  type Validation,
+} from '../training/validation.ts';
+import type { Objection } from '../versions/objection-wording.ts';
 
 /**
  * The minimum applications in a segment. Below this, its approval rate is too uncertain to be the reference

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { smallEvaluation } from '../../../test/models/given-version.ts';
+import { objectionText } from '../versions/objection-wording.ts';
 import { gate } from './gate.ts';
-import { objectionText } from './wording.ts';
 
 const evaluation = { ...smallEvaluation, recent: { expected: 100, real: 104, error: 9 } };
 const better = { auc: [0.74, 0.78], difference: 0.04, error: 0.01 } as const;

@@ -1,6 +1,6 @@
 import type { Comparison } from '../scorecard/compare.ts';
 import type { Backtest, Evaluation } from '../training/evaluation.ts';
-import type { Objection } from './wording.ts';
+import type { Objection } from '../versions/objection-wording.ts';
 
 /** The minimum number of defaults to train on. It is a judgement call, not derived from theory. */
 const minBad = 200;

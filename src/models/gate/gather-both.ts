@@ -1,8 +1,8 @@
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { asRival } from '../features/rivals.ts';
+import { columnsOf } from '../queries.ts';
 import { currentSnapshots, gatherPeople, type PeopleDeps, people } from '../training/people.ts';
-import { columnsOf } from '../training/queries.ts';
 import type { TrainedVersion } from '../versions/versions.ts';
 
 /**

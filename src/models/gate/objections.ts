@@ -6,6 +6,7 @@ import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
 import { readValidation, type Validation } from '../training/validation.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
+import { type Objection, objectionId, objectionText } from '../versions/objection-wording.ts';
 import { isRewording } from '../versions/rewording.ts';
 import { roleHistory } from '../versions/roles.ts';
 import { loadArtefact, loadTrained, readProvenance, type Version } from '../versions/versions.ts';
@@ -13,7 +14,6 @@ import { type Pairing, readPairing } from './comparisons.ts';
 import { fairnessObjections, uncheckedGroupNotices } from './fairness.ts';
 import { gate, type Trial } from './gate.ts';
 import { variableNotices, variableObjections } from './variables.ts';
-import { type Objection, objectionId, objectionText } from './wording.ts';
 
 export type Candidacy = Pick<Trial, 'isAutomatic'> & {
   /** The candidate model, with the cut-off that it would use. */

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { inputsOf, type ModelDeclaration } from '../definition/declaration.ts';
-import { featureNames } from '../features/declaration.ts';
+import { featureNames } from '../definition/features.ts';
 import { gatherPeople, type PeopleDeps, people, undatedMonth } from '../training/people.ts';
 import { dateSql } from '../training/periods.ts';
 import type { Provenance, TrainedVersion } from '../versions/versions.ts';

@@ -1,12 +1,12 @@
 import { attributeOf } from '../definition/attributes.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
+import { type Features, featureNames, featuresFor, valueColumns } from '../definition/features.ts';
 import { labelOf } from '../definition/scaffold.ts';
-import { type Features, featureNames, featuresFor, valueColumns } from '../features/declaration.ts';
 import { peopleOf } from '../scorecard/counts.ts';
 import type { Characteristic } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
-import type { Objection } from './wording.ts';
+import type { Objection } from '../versions/objection-wording.ts';
 
 // These limits are judgement calls, set well above the values that credit application data usually reach.
 const maxInformationValue = 2;

@@ -1,6 +1,6 @@
+import { decimal, monthText, percent } from '../wording.ts';
 import { psiActionThreshold } from './figures.ts';
 import type { Drift, ModelAlert, MonthFigures } from './report.ts';
-import { decimal, monthText, percent } from './wording.ts';
 
 type MaturedMonth = MonthFigures & {
   readonly expected: NonNullable<MonthFigures['expected']>;

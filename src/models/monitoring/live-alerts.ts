@@ -1,6 +1,6 @@
+import { formatInteger, percent } from '../wording.ts';
 import { driftAlert, psiAlert } from './alerts.ts';
 import type { Live, ModelAlert } from './report.ts';
-import { formatInteger, percent } from './wording.ts';
 
 /** The minimum number of recent credit decisions needed to judge whether their distribution has drifted. */
 export const minDecisions = 30;

@@ -4,7 +4,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay } from '../../shared/local-days.ts';
 import { notifyArea } from '../events.ts';
-import type { TrainDeps } from '../training/train.ts';
+import type { TrainDeps } from '../lifecycle/train.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
 import { currentRoles } from '../versions/roles.ts';
 import { listVersions, loadTrained, type TrainedVersion } from '../versions/versions.ts';

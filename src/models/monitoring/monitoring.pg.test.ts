@@ -7,7 +7,7 @@ import { openMetrics } from '../../platform/metrics.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { newId } from '../../shared/ids.ts';
 import { monitorRun } from '../jobs.ts';
-import { requestCutOff, requestPromotion } from '../versions/changes.ts';
+import { requestCutOff, requestPromotion } from '../lifecycle/changes.ts';
 import { findVersion } from '../versions/versions.ts';
 import { openModelMetrics } from './metrics.ts';
 

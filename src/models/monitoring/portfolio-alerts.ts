@@ -1,6 +1,6 @@
+import { formatInteger, monthText, percent } from '../wording.ts';
 import { monthNumber } from './recent-months.ts';
 import type { ModelAlert, MonthFigures } from './report.ts';
-import { formatInteger, monthText, percent } from './wording.ts';
 
 /** Returns a figure's value in the newest month, and its median over the three to six months before that. */
 const trendOf = (months: readonly MonthFigures[], of: (month: MonthFigures) => number | null | undefined) => {

@@ -1,11 +1,11 @@
 import type { Verdict } from '../gate/objections.ts';
-import { objectionWords } from '../gate/wording.ts';
-import { decimal, formatInteger, percent } from '../monitoring/wording.ts';
 import { probabilityOf } from '../scorecard/calibration.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
 import type { Validation } from '../training/validation.ts';
+import { objectionWords } from '../versions/objection-wording.ts';
 import type { RoleAssignment } from '../versions/roles.ts';
+import { decimal, formatInteger, percent } from '../wording.ts';
 import { type Html, html, table } from './html.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { FeatureValue } from '../features/declaration.ts';
+import type { FeatureValue } from '../definition/features.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { type Html, html, table } from './html.ts';
 

@@ -1,12 +1,13 @@
 import { approvalBySegment } from '../gate/fairness.ts';
 import { scorePsi } from '../monitoring/figures.ts';
-import { decimal, formatInteger, monthText, percent } from '../monitoring/wording.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
 import type { Segment, Validation } from '../training/validation.ts';
+import { applicationsOf, approvalRate } from '../training/validation.ts';
+import { decimal, formatInteger, monthText, percent } from '../wording.ts';
 import { type Content, type Html, html, table } from './html.ts';
 import { type Point, plot } from './plot.ts';
-import { applicationsOf, approvalRate, gradesOf, outcomesOf, rocCurve } from './statistics.ts';
+import { gradesOf, outcomesOf, rocCurve } from './statistics.ts';
 
 const axisPercent = (share: number): string => `${String(Math.round(share * 1_000) / 10).replace('.', ',')}%`;
 const optional = (value: number | null | undefined, format: (value: number) => string): string =>

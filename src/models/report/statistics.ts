@@ -1,6 +1,6 @@
 import { sum } from '../../shared/sum.ts';
 import { type Calibration, probabilityOf } from '../scorecard/calibration.ts';
-import { auc, byScore, effectiveSize, peopleOf, totalOf } from '../scorecard/counts.ts';
+import { auc, byScore, peopleOf, totalOf } from '../scorecard/counts.ts';
 import type { ScoreCount } from '../training/validation.ts';
 import type { Point } from './plot.ts';
 
@@ -59,16 +59,3 @@ export const gradesOf = (scores: readonly ScoreCount[], calibration: Calibration
     const outcomes = outcomesOf(members, calibration);
     return outcomes ? [{ name: String.fromCharCode(65 + at), from, upTo, ...outcomes }] : [];
   });
-
-export const applicationsOf = (scores: readonly ScoreCount[]): number =>
-  sum(scores.map(({ applications }) => applications));
-
-/** The effective sample size of the applications, by which chance is judged. */
-export const sampleSizeOf = (scores: readonly ScoreCount[]): number =>
-  effectiveSize(
-    applicationsOf(scores),
-    sum(scores.map((each) => each.applicationSquares ?? each.applications)),
-  );
-
-export const approvalRate = (scores: readonly ScoreCount[], cutOff: number): number =>
-  applicationsOf(scores.filter(({ score }) => score >= cutOff)) / applicationsOf(scores);

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
-import type { Features } from '../features/declaration.ts';
+import type { Features } from '../definition/features.ts';
 import type { Algorithm } from '../scorecard/algorithm.ts';
 import type { Calibration } from '../scorecard/calibration.ts';
 import type { OnnxModel } from '../scorecard/onnx.ts';

@@ -2,7 +2,7 @@ import { allRows } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { inputsOf, type ModelDeclaration } from '../definition/declaration.ts';
-import { featuresFor } from '../features/declaration.ts';
+import { featuresFor } from '../definition/features.ts';
 import { type Algorithm, currentAlgorithm } from '../scorecard/algorithm.ts';
 import { cutOffFor } from '../scorecard/calibration.ts';
 import { describeVariables, type Exclusion, fitScorecard } from '../scorecard/fit-scorecard.ts';

@@ -18,13 +18,10 @@ import {
   protectedOf,
   type Variable,
 } from '../definition/declaration.ts';
+import { featureNames } from '../definition/features.ts';
 import { addFeatures } from '../features/add-features.ts';
-import { featureNames } from '../features/declaration.ts';
 import { sourceSql } from '../features/join-sql.ts';
 import { type Rival, rivalFeatures } from '../features/rivals.ts';
-import { type Algorithm, currentAlgorithm } from '../scorecard/algorithm.ts';
-import { doubleSql, valueSql } from '../scorecard/score-sql.ts';
-import { outcomeSql } from './outcome.ts';
 import {
   type Columns,
   columnsOf,
@@ -32,7 +29,10 @@ import {
   readQuery,
   readWithKey,
   requireColumns,
-} from './queries.ts';
+} from '../queries.ts';
+import { type Algorithm, currentAlgorithm } from '../scorecard/algorithm.ts';
+import { doubleSql, valueSql } from '../scorecard/score-sql.ts';
+import { outcomeSql } from './outcome.ts';
 
 /** Snapshot of each table that a model's SQL reads, by full name. */
 export type Snapshots = Readonly<Record<string, string>>;

@@ -1,7 +1,9 @@
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { sum } from '../../shared/sum.ts';
 import { groupsOf, type ModelDeclaration } from '../definition/declaration.ts';
 import type { ScoredBand } from '../scorecard/counts.ts';
+import { effectiveSize } from '../scorecard/counts.ts';
 import { foldSql } from '../scorecard/spelling.ts';
 import { type PeopleDeps, people, undatedMonth } from './people.ts';
 import type { Scores } from './scores.ts';
@@ -105,3 +107,16 @@ export const readValidation = async (
   );
   return rows[0]?.counts;
 };
+
+export const applicationsOf = (scores: readonly ScoreCount[]): number =>
+  sum(scores.map(({ applications }) => applications));
+
+/** The effective sample size of the applications, by which chance is judged. */
+export const sampleSizeOf = (scores: readonly ScoreCount[]): number =>
+  effectiveSize(
+    applicationsOf(scores),
+    sum(scores.map((each) => each.applicationSquares ?? each.applications)),
+  );
+
+export const approvalRate = (scores: readonly ScoreCount[], cutOff: number): number =>
+  applicationsOf(scores.filter(({ score }) => score >= cutOff)) / applicationsOf(scores);

@@ -1,6 +1,6 @@
 import { isSamePerson } from '../../platform/http/same-person.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
-import { type Objection, objectionText, overruledColumns, overruledSql } from '../gate/wording.ts';
+import { type Objection, objectionText, overruledColumns, overruledSql } from './objection-wording.ts';
 
 /** A promotion or cut-off change, with its effects: the resulting cut-off and any overruled objections. */
 export type ModelChange = {

@@ -3,15 +3,15 @@ import type { OutboxDeps } from '../../platform/messaging/outbox.ts';
 import { type Db, prepared, type Tx } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { notifyArea } from '../events.ts';
+import { dropChangeRequests } from './approvals.ts';
+import { loadWithCutOff, storeCutOff } from './cut-off.ts';
 import {
   type Objection,
   objectionId,
   objectionText,
   overruledColumns,
   overruledSql,
-} from '../gate/wording.ts';
-import { dropChangeRequests } from './approvals.ts';
-import { loadWithCutOff, storeCutOff } from './cut-off.ts';
+} from './objection-wording.ts';
 import type { Version } from './versions.ts';
 
 export type Role = 'champion' | 'challenger';

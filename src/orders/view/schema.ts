@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { modelMessages } from '../../models/models.ts';
+import { modelMessages } from '../../platform/messaging/model-messages.ts';
 import { quorumOutputSchema } from '../../quorum/quorum.ts';
 import { furtherActSchema } from '../decide/review/schema.ts';
 import { failureReasons, orderStatuses, waitReasons } from '../model.ts';

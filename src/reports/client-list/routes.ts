@@ -16,8 +16,8 @@ import type { ReportMaker, ReportRequest, ReportViewer } from '../contract.ts';
 import { principalFor } from '../requests/access.ts';
 import { refused } from '../requests/body.ts';
 import { periodViolations } from '../requests/parse.ts';
-import { mayAccessFile, rightsFor } from '../requests/rights.ts';
 import { fingerprint } from '../requests/submit.ts';
+import { mayAccessFile, rightsFor } from '../rights.ts';
 import { isSortKey, listedKind, readPage } from './read-page.ts';
 import { type ClientList, clientListRequestSchema, clientListSchema } from './schema.ts';
 

@@ -1,4 +1,4 @@
-import type { OutputColumn } from '../rendering/query.ts';
+import type { OutputColumn } from '../../platform/io/writers/report-file.ts';
 
 export type Layout = ReturnType<typeof layoutFor>;
 

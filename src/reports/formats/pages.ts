@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import PDFDocument from 'pdfkit';
+import type { OutputColumn } from '../../platform/io/writers/report-file.ts';
 import type { Letterhead } from '../contract.ts';
-import type { OutputColumn } from '../rendering/query.ts';
 import { type FontName, type Line, newTypesetter, type Typesetter } from './cell-text.ts';
 import { type Layout, layoutFor } from './page-layout.ts';
 

@@ -1,5 +1,6 @@
 import { open } from 'node:fs/promises';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import type { OutputColumn } from '../../platform/io/writers/report-file.ts';
 import { type OutputFile, rowTexts } from '../../platform/io/writers/report-file.ts';
 import { ReportTooLargeError } from '../../platform/io/writers/too-large.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
@@ -8,7 +9,6 @@ import { quantity } from '../../shared/wording/formats.ts';
 import type { Coverage, DocumentNumber, Letterhead } from '../contract.ts';
 import { area, requester } from '../kinds/columns.ts';
 import { statusWords } from '../kinds/words.ts';
-import type { OutputColumn } from '../rendering/query.ts';
 import { jsonInWords } from './json-words.ts';
 import type { PdfHead } from './pages.ts';
 

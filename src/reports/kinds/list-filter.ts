@@ -1,13 +1,13 @@
 import { quoteText } from '../../platform/duckdb/session.ts';
 import { searchWords } from '../../shared/search-words.ts';
 import { plainDocument } from '../../shared/written/document.ts';
-import type { ReportRequest } from '../contract.ts';
 import { listParameterNames } from '../view-schema.ts';
+import type { ReportParameters } from './kind.ts';
 import { awaitedStatuses } from './outcome.ts';
 
 // The order list applies its filters to the desk's orders. This file applies them to orders from DynamoDB.
 
-type Parameters = ReportRequest['parameters'];
+type Request = { readonly parameters: ReportParameters };
 
 /** The statuses that stand for a `state` or `signingState`. The other states exist only at the desk. */
 const statusesOf: Readonly<Record<string, readonly string[]>> = {
@@ -20,11 +20,11 @@ const statusesOf: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Whether a request has a filter of the order list. */
-export const hasListFilter = ({ parameters }: ReportRequest): boolean =>
+export const hasListFilter = ({ parameters }: Request): boolean =>
   listParameterNames.some((name) => parameters[name] !== undefined);
 
 /** Whether a request has a filter that only the desk's orders can match, such as a verdict. */
-export const isOfDeskOnly = ({ parameters }: ReportRequest): boolean =>
+export const isOfDeskOnly = ({ parameters }: Request): boolean =>
   listParameterNames.some((name) => {
     const value = parameters[name];
     if (value === undefined || ['q', 'minAmountCents', 'maxAmountCents'].includes(name)) return false;
@@ -71,7 +71,7 @@ export const listFilterSql = ({
   signingState,
   minAmountCents,
   maxAmountCents,
-}: Parameters): string | undefined => {
+}: ReportParameters): string | undefined => {
   const inState = (name: string): string =>
     `list_contains([${(statusesOf[name] ?? []).map(quoteText).join(', ')}]::VARCHAR[], o.status_ordem)`;
   const conditions = [

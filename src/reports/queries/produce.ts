@@ -26,7 +26,7 @@ import { maskText } from '../../shared/mask.ts';
 import { hiddenDefaultNotices, type QueryNotice } from '../../shared/wording/query-notices.ts';
 import type { ProducedReport, ProduceInput, ProduceOptions, ReportRequest } from '../contract.ts';
 import { ReportDeniedError, ReportQueryError } from '../errors.ts';
-import { contentTypes, writeHashed } from '../rendering/render.ts';
+import { contentTypes, writeHashed } from '../formats/report-file.ts';
 import {
   closedPanelNote,
   filtersNote,

@@ -9,8 +9,8 @@ import type { Config } from '../../platform/config.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Store } from '../../platform/store/store.ts';
 import type { Letterhead, ReportMaker } from '../contract.ts';
+import type { ReportLimits } from '../limits.ts';
 import { mayRepeatReads, produceQueryReport } from '../queries/produce.ts';
-import type { ReportLimits } from '../requests/limits.ts';
 import { produceReport } from './render.ts';
 import { withReportRows } from './report-rows.ts';
 

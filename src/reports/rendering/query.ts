@@ -14,9 +14,6 @@ import { preparedJson, registerExactJson, unmarkedJson, unmarkedText } from './e
 import { type FlatColumn, flatColumns, flatSql } from './flatten.ts';
 import { orderSchema } from './source.ts';
 
-/** A column of the report file. The type `flat` holds one member of a JSON column, as text. */
-export type { OutputColumn };
-
 type RowsInput = {
   readonly kind: ReportKind;
   readonly request: ReportRequest;

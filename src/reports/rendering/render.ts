@@ -1,7 +1,6 @@
-import { createHash, randomUUID } from 'node:crypto';
-import { type FileHandle, open, rename, rm } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { reasonWords, stateFilterShape } from '../../orders/orders.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
@@ -9,37 +8,21 @@ import { writeCsv, writeJson, writeNdjson, writeParquet } from '../../platform/i
 import type { OutputFile } from '../../platform/io/writers/report-file.ts';
 import { writeXlsx } from '../../platform/io/writers/xlsx.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
-import { codeOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { money } from '../../shared/wording/formats.ts';
-import type {
-  ProduceDeps,
-  ProducedReport,
-  ProduceInput,
-  ProduceOptions,
-  ReportFormat,
-  ReportRows,
-} from '../contract.ts';
+import type { ProduceDeps, ProducedReport, ProduceInput, ProduceOptions, ReportRows } from '../contract.ts';
 import { ReportDeniedError } from '../errors.ts';
 import { pdfRowLimit, type ReportHead, writePdf } from '../formats/pdf.ts';
+import { contentTypes, writeHashed } from '../formats/report-file.ts';
 import { withTitles } from '../formats/titled.ts';
 import { requester } from '../kinds/columns.ts';
 import type { ParameterName, ReportKind } from '../kinds/kind.ts';
 import { findKind } from '../kinds/kinds.ts';
 import { parameterRules } from '../kinds/parameters.ts';
 import { statusWords } from '../kinds/words.ts';
-import { authorize } from '../requests/rights.ts';
+import { authorize } from '../rights.ts';
 import { withReportRows } from './report-rows.ts';
-
-export const contentTypes: { readonly [Format in ReportFormat]: string } = {
-  csv: 'text/csv; charset=utf-8; header=present',
-  json: 'application/json',
-  ndjson: 'application/x-ndjson',
-  parquet: 'application/vnd.apache.parquet',
-  xlsx: 'application/vnd.openxmlformats-officedocument.spreadsheetml.sheet',
-  pdf: 'application/pdf',
-};
 
 /** Maximum row count for which a file is sorted. Sorting more would need memory proportional to the rows. */
 const sortedRows = 100_000;
@@ -202,60 +185,6 @@ const headLines = (
     ...(status === undefined ? [] : [`Situação: ${statusWords[status] ?? status}`]),
   ];
 };
-
-type Hashed = Pick<ProducedReport, 'bytes' | 'sha256'>;
-
-/**
- * Hashes the file while it is being written. All formats write sequentially; a rewrite of earlier bytes would
- * be caught when the upload hashes it again. Waits for both the writing and the hashing even on failure,
- * because DuckDB must not be closed during a write.
- */
-export const writeHashed = async (
-  path: string,
-  write: () => Promise<number>,
-): Promise<Hashed & { rows: number }> => {
-  const written = new AbortController();
-  const [rows, hashed] = await Promise.allSettled([
-    write().finally(() => written.abort()),
-    hashGrowing(path, written.signal),
-  ]);
-  if (rows.status === 'rejected') throw rows.reason;
-  if (hashed.status === 'rejected') throw hashed.reason;
-  return { ...hashed.value, rows: rows.value };
-};
-
-/**
- * Hashes a file as it grows, until `written` aborts. The file is not synced to disk, because only its copy in
- * the object store is used after a crash.
- */
-const hashGrowing = async (path: string, written: AbortSignal): Promise<Hashed> => {
-  const hash = createHash('sha256');
-  // Reuse one buffer: a stream allocates for each chunk and takes twice as long.
-  const buffer = Buffer.allocUnsafe(1024 * 1024);
-  let handle: FileHandle | undefined;
-  let bytes = 0;
-  try {
-    for (;;) {
-      // Check before reading: if the writer had already finished, an empty read means the end of the file.
-      const isLast = written.aborted;
-      handle ??= await openExisting(path);
-      const { bytesRead } = (await handle?.read(buffer, 0, buffer.length, bytes)) ?? { bytesRead: 0 };
-      hash.update(buffer.subarray(0, bytesRead));
-      bytes += bytesRead;
-      if (bytesRead > 0) continue;
-      if (isLast) return { bytes, sha256: hash.digest('hex') };
-      await sleep(10, undefined, { signal: written }).catch(() => {});
-    }
-  } finally {
-    await handle?.close();
-  }
-};
-
-const openExisting = (path: string): Promise<FileHandle | undefined> =>
-  open(path, 'r').catch((error: unknown) => {
-    if (codeOf(error) === 'ENOENT') return undefined;
-    throw error;
-  });
 
 /** Reports DuckDB's own progress estimate while it runs a COPY. */
 const watchProgress = ({ connection, expectedRows, progress }: OutputFile): NodeJS.Timeout =>

@@ -5,9 +5,9 @@ import type { QueryReference } from '../../queries/queries.ts';
 import { failsWith } from '../../shared/schema-violations.ts';
 import { violation } from '../../shared/wording/violations/violations.ts';
 import type { ReportRequest } from '../contract.ts';
-import { parseQueryRequest } from '../queries/request.ts';
 import { queryKind } from '../report.ts';
 import { parseReportRequest } from './parse.ts';
+import { parseQueryRequest } from './query-request.ts';
 
 /**
  * The purpose of a request for personal data (LGPD, art. 6, I and art. 37). It is stored with the report and

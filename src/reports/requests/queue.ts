@@ -3,8 +3,8 @@ import type { EnqueueOptions, Jobs, Queue } from '../../platform/jobs/jobs.ts';
 import { runLease } from '../../platform/jobs/run-lease.ts';
 import { acquireLease, type Fence, releaseLease } from '../../platform/ledger/leases.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
+import type { Owner, ReportLimits } from '../limits.ts';
 import { type Report, reportColumns, reportKind } from '../report.ts';
-import type { Owner, ReportLimits } from './limits.ts';
 
 /**
  * The report queue. A job does not name a report: the worker picks the next one in fair order. Fairness

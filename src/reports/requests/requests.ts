@@ -8,6 +8,7 @@ import { recordAudit } from '../../platform/security/audit.ts';
 import type { SignUrl } from '../../platform/store/store.ts';
 import { maskText } from '../../shared/mask.ts';
 import type { ReportMaker } from '../contract.ts';
+import type { Owner, ReportLimits } from '../limits.ts';
 import {
   fileName,
   isEnded,
@@ -18,10 +19,9 @@ import {
   reportColumns,
   statusSql,
 } from '../report.ts';
+import { mayAccessFile, rightsFor } from '../rights.ts';
 import { isDownloadable, type ReportView, reportView } from '../view.ts';
 import { cancelOpen } from './complete.ts';
-import type { Owner, ReportLimits } from './limits.ts';
-import { mayAccessFile, rightsFor } from './rights.ts';
 import type { Caller } from './submit.ts';
 
 export type OwnerDeps = {

@@ -14,14 +14,14 @@ import { canonicalJson } from '../../shared/canonical-json.ts';
 import { newId } from '../../shared/ids.ts';
 import { maskText } from '../../shared/mask.ts';
 import type { ReportRequest, ReportViewer } from '../contract.ts';
+import { checkLimits, lockOwner, type ReportLimits } from '../limits.ts';
 import { type Report, reportColumns } from '../report.ts';
+import { rightsFor } from '../rights.ts';
 import { reportView } from '../view.ts';
 import { type BodyDeps, parseReportBody, type ReportBody } from './body.ts';
 import { type EndingDeps, notifyEnd } from './complete.ts';
 import { dataVersion } from './data-version.ts';
-import { checkLimits, lockOwner, type ReportLimits } from './limits.ts';
 import { enqueueReportJob, leaseSeconds } from './queue.ts';
-import { rightsFor } from './rights.ts';
 
 export type SubmitDeps = BodyDeps &
   EndingDeps & { readonly db: Pool; readonly clock: () => Date; readonly limits: ReportLimits };

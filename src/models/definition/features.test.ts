@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { bureau } from '../../../test/models/customer-histories.ts';
-import { defineFeatures } from './declaration.ts';
+import { defineFeatures } from './features.ts';
 
 test.each([
   [{ values: { x: { latest: 'CPF' } } }, 'only finds the customer'],

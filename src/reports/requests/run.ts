@@ -22,6 +22,7 @@ import { maskText } from '../../shared/mask.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { ProducedReport, ReportMaker, ReportViewer } from '../contract.ts';
 import { ReportDeniedError, ReportQueryError } from '../errors.ts';
+import type { ReportLimits } from '../limits.ts';
 import {
   fileKey,
   type Report,
@@ -30,12 +31,11 @@ import {
   reportKind,
   scratchPrefix,
 } from '../report.ts';
-import { cancelOpen, type EndingDeps, endReport } from '../requests/complete.ts';
-import type { ReportLimits } from '../requests/limits.ts';
-import { claimReport, enqueueReportJob, fenceOf, leaseSeconds, requeue } from '../requests/queue.ts';
-import { findReport } from '../requests/requests.ts';
-import { authorize, mayAccessFile, withoutWithdrawnRights } from '../requests/rights.ts';
+import { authorize, mayAccessFile, withoutWithdrawnRights } from '../rights.ts';
 import { documentOf } from '../verification.ts';
+import { cancelOpen, type EndingDeps, endReport } from './complete.ts';
+import { claimReport, enqueueReportJob, fenceOf, leaseSeconds, requeue } from './queue.ts';
+import { findReport } from './requests.ts';
 
 /** The points at which tests may kill the process, in order. */
 export const reportFailpoints = [

@@ -1,10 +1,10 @@
 // @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Desk, eventually, openDesk } from '../../../test/services/builders/desk.ts';
-import { eventsOf, smallReports } from '../../../test/services/builders/reports.ts';
-import { type Right, restoreRight, withdrawRight } from '../../platform/http/withdrawals.ts';
-import { runReport } from '../rendering/run.ts';
-import type { ReportView } from '../view.ts';
+import { type Desk, eventually, openDesk } from '../../test/services/builders/desk.ts';
+import { eventsOf, smallReports } from '../../test/services/builders/reports.ts';
+import { type Right, restoreRight, withdrawRight } from '../platform/http/withdrawals.ts';
+import { runReport } from './requests/run.ts';
+import type { ReportView } from './view.ts';
 
 let desk: Desk;
 

@@ -5,7 +5,7 @@ import { type QueryReference, queryReferenceSchema } from '../../queries/queries
 import type { ReportRequest } from '../contract.ts';
 import { reportKinds } from '../kinds/kinds.ts';
 import { queryKind } from '../report.ts';
-import { reportRequestSchema } from '../requests/parse.ts';
+import { reportRequestSchema } from './parse.ts';
 
 /** What the request of a report has, besides the fields of a report on orders, if it may be of any kind. */
 export const anyKindFields = {

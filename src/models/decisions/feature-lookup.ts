@@ -2,15 +2,15 @@ import { currentSnapshot, type Lake, loadTable, policyOfTable } from '../../lake
 import { quoteName } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Log } from '../../platform/log.ts';
+import { type Features, featureNames } from '../definition/features.ts';
+import { sourceQuery } from '../features/add-features.ts';
+import { openCopies, type TableState } from '../features/copies.ts';
+import { joinFeatures } from '../features/join-sql.ts';
+import { keySql } from '../features/key-sql.ts';
+import { modelGuard, type QueryDeps } from '../queries.ts';
 import { valueSql } from '../scorecard/score-sql.ts';
 import type { Person } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
-import { modelGuard, type QueryDeps } from '../training/queries.ts';
-import { sourceQuery } from './add-features.ts';
-import { openCopies, type TableState } from './copies.ts';
-import { type Features, featureNames } from './declaration.ts';
-import { joinFeatures } from './join-sql.ts';
-import { keySql } from './key-sql.ts';
 
 type Version = Pick<Artefact, 'area' | 'card' | 'features'>;
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { guardTables, type LakeEngine, type Policies } from '../../lake/lake.ts';
-import { allRows, type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
-import { ExpectedError } from '../../platform/errors.ts';
+import { guardTables, type LakeEngine, type Policies } from '../lake/lake.ts';
+import { allRows, type DuckSession, quoteName, quoteText } from '../platform/duckdb/session.ts';
+import { ExpectedError } from '../platform/errors.ts';
 
 export type QueryDeps = {
   readonly engine: LakeEngine;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { objectionLine, objectionWords } from './wording.ts';
+import { objectionLine, objectionWords } from './objection-wording.ts';
 
 test('an objection is worded in both languages from its code and values', () => {
   const objection = { code: 'fairness', subject: 'sexo', segment: null, ratio: 0.68, min: 0.8 } as const;

@@ -14,9 +14,14 @@ import { hasVariablesOf } from '../features/rivals.ts';
 import { type Pairing, pairVersions, storePairing } from '../gate/comparisons.ts';
 import { gatherForBoth } from '../gate/gather-both.ts';
 import { judge, notComparedInTraining, objectionsTo } from '../gate/objections.ts';
-import { objectionText } from '../gate/wording.ts';
+import { type FittedVersion, fitVersion } from '../training/fit-version.ts';
+import { importedModelOf, readImportedModel } from '../training/imported-model.ts';
+import { currentSnapshots, gatherPeople, type PeopleDeps, type TrainingAsOf } from '../training/people.ts';
+import { scoresOf } from '../training/scores.ts';
+import { storeValidation, validate } from '../training/validation.ts';
 import { needsTwoPeople } from '../versions/approvals.ts';
 import { withInheritedCutOff } from '../versions/cut-off.ts';
+import { objectionText } from '../versions/objection-wording.ts';
 import { changesBeyondWording, scoreAlike } from '../versions/rewording.ts';
 import { addChallenger, currentRoles, lockRoles, promote, type Role } from '../versions/roles.ts';
 import {
@@ -28,11 +33,6 @@ import {
   type TrainedVersion,
   type Version,
 } from '../versions/versions.ts';
-import { type FittedVersion, fitVersion } from './fit-version.ts';
-import { importedModelOf, readImportedModel } from './imported-model.ts';
-import { currentSnapshots, gatherPeople, type PeopleDeps, type TrainingAsOf } from './people.ts';
-import { scoresOf } from './scores.ts';
-import { storeValidation, validate } from './validation.ts';
 
 export type TrainDeps = PeopleDeps & OutboxDeps & { readonly pool: Pool; readonly clock: () => Date };
 

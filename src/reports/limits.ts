@@ -1,6 +1,6 @@
-import { callerKey, type Principal } from '../../platform/http/auth.ts';
-import { Problem } from '../../platform/http/problem.ts';
-import type { Tx } from '../../platform/postgres/pool.ts';
+import { callerKey, type Principal } from '../platform/http/auth.ts';
+import { Problem } from '../platform/http/problem.ts';
+import type { Tx } from '../platform/postgres/pool.ts';
 
 /** Report quotas per client or portal user, and the lifetimes of files and links. */
 export type ReportLimits = {

@@ -1,6 +1,6 @@
 import { plainCount } from '../../shared/wording/counted.ts';
-import { decimal } from '../monitoring/wording.ts';
 import { otherSegment } from '../training/validation.ts';
+import { decimal } from '../wording.ts';
 
 /**
  * What the promotion gate found in a version. `subject` is the variable or group concerned. These objects are stored with

@@ -3,12 +3,12 @@ import type { OutboxDeps } from '../../platform/messaging/outbox.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { judge } from '../gate/objections.ts';
-import { objectionId, objectionText } from '../gate/wording.ts';
 import { cutOffFor, looksLikePercentage } from '../scorecard/calibration.ts';
-import { approveChange, type ModelChange, needsTwoPeople } from './approvals.ts';
-import { loadWithCutOff, storeCutOff } from './cut-off.ts';
-import { currentRoles, lockRoles, ObjectionsError, promote } from './roles.ts';
-import { findVersion, type Version } from './versions.ts';
+import { approveChange, type ModelChange, needsTwoPeople } from '../versions/approvals.ts';
+import { loadWithCutOff, storeCutOff } from '../versions/cut-off.ts';
+import { objectionId, objectionText } from '../versions/objection-wording.ts';
+import { currentRoles, lockRoles, ObjectionsError, promote } from '../versions/roles.ts';
+import { findVersion, type Version } from '../versions/versions.ts';
 
 /**
  * The result of a change request. `requested` means that it awaits a second person, and nothing has changed

@@ -1,10 +1,10 @@
-import { isLimitedToCustomers, type Principal } from '../../platform/http/auth.ts';
-import { Problem } from '../../platform/http/problem.ts';
-import { type Withdrawal, withoutWithdrawn } from '../../platform/http/withdrawals.ts';
-import { documentSpellings } from '../../shared/written/document.ts';
-import type { ReportRequest, ReportViewer } from '../contract.ts';
-import { findKind } from '../kinds/kinds.ts';
-import { queryKind } from '../report.ts';
+import { isLimitedToCustomers, type Principal } from '../platform/http/auth.ts';
+import { Problem } from '../platform/http/problem.ts';
+import { type Withdrawal, withoutWithdrawn } from '../platform/http/withdrawals.ts';
+import { documentSpellings } from '../shared/written/document.ts';
+import type { ReportRequest, ReportViewer } from './contract.ts';
+import { findKind } from './kinds/kinds.ts';
+import { queryKind } from './report.ts';
 
 /**
  * Returns what a token's bearer may see. A token with areas sees those areas; one with only clients sees

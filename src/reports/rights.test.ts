@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Right } from '../../platform/http/withdrawals.ts';
-import type { ReportViewer } from '../contract.ts';
+import type { Right } from '../platform/http/withdrawals.ts';
+import type { ReportViewer } from './contract.ts';
 import { mayAccessFile, viewerOf, withoutWithdrawnRights } from './rights.ts';
 
 const set = (...items: string[]) => new Set(items);
