@@ -1,4 +1,5 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
+import { checkOption } from '../platform/cli/check-option.ts';
 import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
 import { alwaysJsonOption, jsonOption } from '../platform/cli/json-option.ts';
 import { positiveOption } from '../platform/cli/numbers.ts';
@@ -37,6 +38,7 @@ const addConsolidate = (program: Command, context: CliContext): void => {
     .description('load many small JSON files into an Iceberg table, exactly once')
     .argument('[source]', 'a directory, or s3://bucket/prefix')
     .option('--dry-run', 'preview the run without changing anything')
+    .addOption(new Option(...checkOption).conflicts('every'))
     .option('--read-bin', "make an existing table load Kafka Connect's .bin files from now on")
     .option('--every <minutes>', 'repeat at this interval until interrupted', positiveOption)
     .addHelpText(

@@ -10,12 +10,13 @@ import {
   setProperties,
   type Table,
 } from '../lake/lake.ts';
+import { markIncomplete } from '../platform/jobs/outcomes/outcome.ts';
 import { type Assistance, removeTasks, taskResults, workOnTasks } from '../platform/jobs/run-tasks.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { type Tx, transaction } from '../platform/postgres/pool.ts';
 import { type BuiltDomain, refreshDomains } from './domains/refresh.ts';
-import { staleDomainNotices } from './domains/stale.ts';
-import { ignoredNotices } from './ignored-files.ts';
+import { staleDomainNotices, staleDomains } from './domains/stale.ts';
+import { emptySourceNotices, ignoredNotices } from './ignored-files.ts';
 import { type BatchDeps, type BatchTools, ingestBatch, type Report } from './ingest-batch.ts';
 import type { Source } from './listing/source.ts';
 import type { Plan } from './plan.ts';
@@ -23,6 +24,7 @@ import { openReaders, type Readers } from './reading/pool.ts';
 import { addPlans, emptyPlan, planRounds, type Round } from './rounds.ts';
 import { failDay, finishIngestion, pipeline, type Summary, startDay } from './runs.ts';
 import { addBatchTask, type BatchTask, ingestTask, openBatchSession } from './shared-batches.ts';
+import { unreadFiles } from './unread-files.ts';
 import { type BatchCounts, summarize } from './writing/batch.ts';
 import { countGaps } from './writing/offsets.ts';
 import { partitionColumns } from './writing/partition.ts';
@@ -64,6 +66,10 @@ export type Consolidated = {
   readonly domains: readonly BuiltDomain[];
   /** Messages that tell the user what to do about ignored files and out-of-date domain tables. */
   readonly notices: readonly string[];
+  /** Number of files that could not be read. */
+  readonly unread: number;
+  /** Names the unread files and folders, and the stale domains. */
+  readonly incomplete: readonly string[];
 };
 
 /** A table without this property was created when `.bin` files were ignored, and its source may have unwanted ones. */
@@ -95,7 +101,7 @@ export const planOnly = async (
  * Only one run per table is active at a time. The SQL models are refreshed after the events, in separate
  * commits.
  * @throws ExpectedError if the catalog cannot share a transaction with the database or the source cannot be
- * listed (nothing was done), or if a batch exceeded its memory or time limit
+ * listed (nothing was done), if the store refuses every new file, or if a batch exceeded its memory or time limit
  * @throws LeaseHeldError if another run has the table's lease; the message names the holder
  * @throws FenceLostError if the run was superseded; nothing of the rejected batch was committed
  * @throws ExpectedError if a SQL model failed, or violated its key or a test; the events are committed
@@ -177,7 +183,7 @@ const runHeld = async (
   opened.defer(() => rm(folder, { recursive: true, force: true }));
   const session = opened.use(await openBatchSession(deps, folder));
   opened.defer(readers.close);
-  const { summary, notices } = await runBatches(
+  const { summary, notices, unread, incomplete } = await runBatches(
     deps,
     request,
     { run, readers, folder, session, signal },
@@ -188,11 +194,15 @@ const runHeld = async (
     { run, rows: summary.rows, domains: deps.domains ?? [], signal },
   );
   await deps.failpoint?.('before-feedback');
+
+  const stale = await staleDomains(deps, table);
   return {
     runId: run.runId,
     summary,
     domains,
-    notices: [...notices, ...(await staleDomainNotices(deps, table))],
+    notices: [...notices, ...staleDomainNotices(stale)],
+    unread,
+    incomplete: [...incomplete, ...stale.map((domain) => `${domain} is stale`)],
   };
 };
 
@@ -241,12 +251,14 @@ const prepareTables = async (
   return readBin && !readsBin(events) ? setProperties(lake, name, { [readBinProperty]: 'true' }) : events;
 };
 
+type Ingested = Omit<Consolidated, 'runId' | 'domains'>;
+
 const runBatches = async (
   given: ConsolidateDeps,
   request: HeldRequest,
   tools: BatchTools & { readonly run: LeasedRun },
   interval: string,
-): Promise<Pick<Consolidated, 'summary' | 'notices'>> => {
+): Promise<Ingested> => {
   const { assistance, limits } = given;
   const deps = assistance
     ? { ...given, limits: { ...limits, batchFiles: Math.min(limits.batchFiles, sharedBatchFiles) } }
@@ -259,7 +271,11 @@ const runBatches = async (
   const committed: BatchCounts[] = [];
   let total = emptyPlan;
   /** Records the run's summary, in the transaction of the last commit. */
-  const finish = async (tx: Tx): Promise<Summary> => {
+  const finish = async (tx: Tx): Promise<Ingested> => {
+    const unread = unreadFiles(run.source, committed);
+    const incomplete = [...(await readers.listing).notices, ...unread.reasons];
+    await markIncomplete(tx, run.runId, incomplete);
+
     const summary = summarize(committed, {
       files: total.files + total.skipped + total.deferred,
       skipped: total.skipped,
@@ -267,15 +283,16 @@ const runBatches = async (
       ms: performance.now() - started,
       snapshotId: (await loadTable(lake, name, tx)).metadata['current-snapshot-id'] ?? null,
     });
-    for (const notice of ignoredNotices(total)) run.note(notice);
+    const notices = [...ignoredNotices(total), ...(await emptySourceNotices(tx, run, total))];
+    for (const notice of notices) run.note(notice);
     await finishIngestion(tx, run, { interval, summary, hasDomains: Boolean(deps.domains?.length) });
-    return summary;
+    return { summary, notices, unread: unread.count, incomplete };
   };
 
   await using shared = new AsyncDisposableStack();
   shared.defer(() => removeTasks(pool, run).catch(() => {}));
   let [index, tasks] = [0, 0];
-  let summary: Summary | undefined;
+  let ingested: Ingested | undefined;
   for await (const round of plan(deps, request, readers, events)) {
     total = addPlans(total, round);
     deps.report?.planned?.({ ...total, batches: round.batches });
@@ -288,7 +305,7 @@ const runBatches = async (
       }
       const also = async (tx: Tx, { counts }: { counts: BatchCounts }): Promise<void> => {
         committed.push(counts);
-        if (isLast) summary = await finish(tx);
+        if (isLast) ingested = await finish(tx);
       };
       // After the last read, close the reader threads to free their memory for DuckDB.
       await ingestBatch(deps, tools, {
@@ -306,5 +323,5 @@ const runBatches = async (
     );
     committed.push(...(await taskResults<BatchCounts>(pool, run.runId, tasks)));
   }
-  return { summary: summary ?? (await transaction(pool, finish)), notices: ignoredNotices(total) };
+  return ingested ?? (await transaction(pool, finish));
 };

@@ -6,8 +6,6 @@ import { workFolder } from '../platform/cli/temp-dir.ts';
 import type { Config } from '../platform/config.ts';
 import { connectionsOf } from '../platform/connections/connections.ts';
 import { commandAssistance } from '../platform/jobs/assistance.ts';
-import { configuredServiceNow } from '../platform/jobs/incidents.ts';
-import { runOrigin } from '../platform/jobs/runs.ts';
 import { kafkaConnection } from '../platform/kafka/client.ts';
 import { type Domain, loadDomains } from './domains/models.ts';
 import type { Delivered } from './feedback/deliver.ts';
@@ -19,12 +17,11 @@ const openCommandDeps = async (context: CliContext, { domains: folder }: { domai
   const config = context.config();
   const domains = folder === undefined ? [] : await loadDomains(folder);
   const pool = await context.postgres();
-  const { lake, publishChanged, close } = await openConfiguredLake({ config, pool });
+  const { lake, close } = await openConfiguredLake({ config, pool });
   const deliver = delivery(config, pool, domains);
   return {
     pool,
     lake,
-    publishChanged,
     files: await openFileCache({
       store: lake.store,
       folder: join(await workFolder(config.LASTRO_HOME), 'consolidate-cache'),
@@ -36,9 +33,6 @@ const openCommandDeps = async (context: CliContext, { domains: folder }: { domai
     domains,
     deliver,
     feedbackTopic: deliver && config.KAFKA_FEEDBACK_TOPIC,
-    // Report to ServiceNow only if the run was started from a terminal. If a worker started this process, the
-    // worker reports the run's outcome.
-    serviceNow: runOrigin().trigger === 'terminal' ? configuredServiceNow(config) : undefined,
     close,
   };
 };
@@ -69,8 +63,8 @@ const delivery = (
 };
 
 /** Runs `work` with the dependencies of the consolidation commands. */
-export const withDeps = (
+export const withDeps = <Result>(
   context: CliContext,
   options: { domains?: string },
-  work: (deps: CommandDeps) => Promise<void>,
-): Promise<void> => withOpened(openCommandDeps(context, options), work);
+  work: (deps: CommandDeps) => Promise<Result>,
+): Promise<Result> => withOpened(openCommandDeps(context, options), work);

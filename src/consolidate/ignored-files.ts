@@ -1,5 +1,7 @@
+import type { Db } from '../platform/postgres/pool.ts';
 import type { IgnoredKind } from './listing/object-name.ts';
 import type { Plan } from './plan.ts';
+import { pipeline, type TableRun } from './runs.ts';
 
 const remedies: Record<IgnoredKind, string> = {
   bin: "to load Kafka Connect's .bin files into this table from now on, run once with --read-bin",
@@ -13,4 +15,19 @@ export const ignoredNotices = ({ files, skipped, deferred, ignoredKinds }: Plan)
   if (files + skipped + deferred === 0)
     return ignoredKinds.map((kind) => `every file was ignored: ${remedies[kind]}`);
   return ignoredKinds.includes('bin') ? [`some files were ignored: ${remedies.bin}`] : [];
+};
+
+/** A source may be empty because its files have expired. If no run has ever seen one, its name is probably mistyped. */
+export const emptySourceNotices = async (
+  db: Db,
+  { table, source }: TableRun,
+  { files, skipped, deferred, ignoredKinds }: Plan,
+): Promise<string[]> => {
+  if (files + skipped + deferred + ignoredKinds.length > 0) return [];
+
+  const earlier = await db.query(
+    `SELECT FROM runs WHERE kind = $1 AND subject = $2 AND source = $3 AND counts ->> 'files' <> '0' LIMIT 1`,
+    [pipeline, table, source],
+  );
+  return earlier.rowCount === 0 ? [`${source} has never had a file for ${table}; check its name`] : [];
 };

@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { addReaderOptions, allReaderOptions, dataExtensions } from '../files/reader-options.ts';
+import { checkOption } from '../platform/cli/check-option.ts';
 import type { RegisterCommands } from '../platform/cli/context.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
@@ -87,6 +88,7 @@ export const register: RegisterCommands = (program, context) => {
     )
     .option('--retain <column:days>', 'do not erase a row until so many days after the date in this column')
     .option('--ground <text>', 'the legal ground for the personal columns, for `lastro access record`')
+    .option(...checkOption)
     .option(...jsonOption);
   addReaderOptions(load)
     .addHelpText(

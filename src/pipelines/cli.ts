@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { checkOption } from '../platform/cli/check-option.ts';
 import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
@@ -79,6 +80,7 @@ const addRun = (pipeline: Command, context: CliContext): void => {
     .option('--limit <count>', 'max number of windows per pipeline', integerOption())
     .option('--parallel <count>', 'number of pipelines to run concurrently', integerOption(), 2)
     .option('--dry-run', 'preview the run, like `plan`')
+    .option(...checkOption)
     .option(...jsonOption)
     .addHelpText(
       'after',

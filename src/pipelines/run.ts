@@ -5,6 +5,7 @@ import {
   requireLineage,
   requireTransactions,
 } from '../lake/lake.ts';
+import { markIncomplete } from '../platform/jobs/outcomes/outcome.ts';
 import { runLeaseFor } from '../platform/jobs/run-lease.ts';
 import { type LeasedRun, trackRun } from '../platform/jobs/runs.ts';
 import { type Fence, withLease } from '../platform/ledger/leases.ts';
@@ -23,6 +24,7 @@ import { capturesOf, latestWatermarked, waitingSets } from './extract/capture-se
 import { type GoldOutcome, goldModel } from './gold/gold.ts';
 import { type GoldFailure, refreshDependentGold } from './gold/refresh-all.ts';
 import { findLostKeys, type LostKeys } from './lost-keys.ts';
+import { abandonedWindows, describeMissing } from './missing-windows.ts';
 import { measureFreshness } from './monitoring/freshness.ts';
 import { forgetSourceChecks } from './quality/outcomes.ts';
 import { isModelChanged, newRun, pipelineKind, type RunReport, runDetails } from './runs.ts';
@@ -251,9 +253,11 @@ const loadWindows = async (run: LeasedPipeline, options: RunOptions): Promise<Wi
   const taken = due.slice(0, options.limit ?? due.length);
   // Windows that are already in bronze and wait for a single rebuild of silver to merge them all.
   const deferred: WindowOutcome[] = [];
+  const missing = await abandonedWindows(deps.pool, pipeline, { cadence: options.cadence, due });
   for (const window of taken) {
     signal.throwIfAborted();
-    const { isDeferred, ...outcome } = await loadWindow(run, window, window !== taken.at(-1));
+    const { isDeferred, ...outcome } = await loadWindow(run, window, window !== taken.at(-1), missing);
+    if (outcome.state === 'failed') missing.push(describeMissing(pipeline, window.cadence, window));
     if (isDeferred) deferred.push(outcome);
     else if (outcome.state === 'failed') outcomes.push(outcome);
     else outcomes.push(...deferred.splice(0), outcome);
@@ -314,6 +318,7 @@ const loadWindow = async (
   held: LeasedPipeline,
   due: DueWindow,
   mayDefer: boolean,
+  missing: readonly string[],
 ): Promise<WindowOutcome & { retryOthers: boolean; isDeferred?: boolean }> => {
   const { deps, pipeline, session } = held;
   const { name, source } = pipeline;
@@ -332,6 +337,7 @@ const loadWindow = async (
         onStart: async (tx, run) => {
           runId = run.runId;
           interval = await beginWindow(tx, name, due, run);
+          await markIncomplete(tx, runId, missing);
         },
         onFailure: async (tx, run, error) => {
           if (interval !== undefined) await ledger.markFailed(tx, { ...run, id: interval, error });

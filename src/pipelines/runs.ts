@@ -28,6 +28,8 @@ export type RunReport = {
   readonly duplicates?: number;
   readonly quarantined?: number;
   readonly notices?: readonly string[];
+  /** What the run left undone; see `markIncomplete`. */
+  readonly incomplete?: readonly string[];
   readonly seconds?: number;
 };
 

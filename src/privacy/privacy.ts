@@ -1,5 +1,7 @@
 // The public interface of the privacy module.
+
 import { type Command, Option } from 'commander';
+import { checkOption } from '../platform/cli/check-option.ts';
 import type { CliContext } from '../platform/cli/context.ts';
 import { alwaysJsonOption, jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
@@ -160,6 +162,7 @@ export const registerRetention = (program: Command, context: CliContext): void =
     .option('--period <period>', 'years or months, such as 10y or 60mo; or "none"')
     .option('--column <column>', "for a table: the date or timestamp from which a row's period counts")
     .option('--apply', 'delete the expired rows of the table, or of all tables, as workers do each night')
+    .option(...checkOption)
     .option(
       '--confirm <count>',
       'agree to a shorter period that deletes up to this many orders or rows at once',

@@ -1,3 +1,4 @@
+import { checkOption } from '../platform/cli/check-option.ts';
 import type { RegisterCommands } from '../platform/cli/context.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
@@ -50,6 +51,7 @@ Examples:
     .command('refresh')
     .description('copy the changed tables of a publication now')
     .argument(...nameArgument)
+    .option(...checkOption)
     .option(...jsonOption)
     .action(async (name: string, options: Json) => (await commands()).refreshCommand(context, name, options));
   publish

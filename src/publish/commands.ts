@@ -1,6 +1,7 @@
 import { openConfiguredLake, openEngine } from '../lake/lake.ts';
 import { type CliContext, withOpened, writeOutput } from '../platform/cli/context.ts';
 import { printableTable } from '../platform/cli/table.ts';
+import { concludeRun, type RunFlags } from '../platform/jobs/conclude-run.ts';
 import { listRuns, runOrigin } from '../platform/jobs/runs.ts';
 import { publishOrWarn } from '../platform/journal/watch.ts';
 import { counted } from '../shared/wording/counted.ts';
@@ -57,10 +58,11 @@ export const setCommand = (
     await writeOutput(context, json, refreshed, refreshedText(refreshed));
   });
 
-export const refreshCommand = async (context: CliContext, name: string, { json }: Json): Promise<void> => {
-  const refreshed = await withDeps(context, (deps) => refreshPublication(deps, name));
-  await writeOutput(context, json, refreshed, refreshedText(refreshed));
-};
+export const refreshCommand = (context: CliContext, name: string, flags: RunFlags): Promise<void> =>
+  concludeRun(context, { flags, blank: { fields: { name } } }, async () => {
+    const refreshed = await withDeps(context, (deps) => refreshPublication(deps, name));
+    return { result: { runId: refreshed.runId, fields: refreshed }, text: refreshedText(refreshed) };
+  });
 
 export const removeCommand = async (
   context: CliContext,

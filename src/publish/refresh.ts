@@ -30,6 +30,7 @@ type TableOutcome = {
 };
 
 export type Refreshed = {
+  readonly runId: string;
   readonly name: string;
   readonly address: string;
   readonly tables: readonly TableOutcome[];
@@ -155,7 +156,7 @@ const refresh = async (deps: RefreshDeps, name: string, run: LeasedRun): Promise
     if (copies.length === 0) await completeRemoval(tx, name);
     await run.finish(tx, { details: { tables: refreshed.tables } });
   });
-  return { name, ...refreshed };
+  return { runId: run.runId, name, ...refreshed };
 };
 
 /**

@@ -1,3 +1,4 @@
+import { checkOption } from '../platform/cli/check-option.ts';
 import type { RegisterCommands } from '../platform/cli/context.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import type { Options } from './commands.ts';
@@ -29,6 +30,7 @@ Examples:
     .description('build the stale tables in dependency order, and evaluate their alerts')
     .argument(...namesArgument)
     .option('--rebuild', 'also build them if they are up to date')
+    .option(...checkOption)
     .option(...jsonOption)
     .action(async (names: string[], options: Options) =>
       (await commands()).runCommand(context, names, options),

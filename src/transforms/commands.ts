@@ -2,6 +2,14 @@ import { openSession } from '../lake/lake.ts';
 import { openCommandDeps } from '../pipelines/pipelines.ts';
 import { type CliContext, withOpened, writeOutput } from '../platform/cli/context.ts';
 import { ExpectedError } from '../platform/errors.ts';
+import {
+  type CommandResult,
+  concludeRun,
+  printedResult,
+  type RunFlags,
+  type RunResult,
+} from '../platform/jobs/conclude-run.ts';
+import { outcomeOf } from '../platform/jobs/outcomes/outcome.ts';
 import { runOrigin } from '../platform/jobs/runs.ts';
 import { planTransforms, type TablePlan } from './plan.ts';
 import { runTransforms, type TableOutcome, type TransformDeps } from './run.ts';
@@ -9,25 +17,28 @@ import { listTransforms } from './status.ts';
 import { knownFiles } from './store.ts';
 import { listText, outcomeText, planText } from './text.ts';
 
-export type Options = { readonly json?: boolean; readonly rebuild?: boolean };
+export type Options = RunFlags & { readonly rebuild?: boolean };
 
 const noFiles =
   'no transforms: set LASTRO_TRANSFORMS to a folder with files such as gold/vendas.sql; see docs/data/transforms.md';
 
 /** Runs `work` with the pipeline commands' dependencies, because transforms may also refresh pipelines' gold tables. */
-const withDeps = (context: CliContext, work: (deps: TransformDeps) => Promise<void>): Promise<void> =>
+const withDeps = <Result>(
+  context: CliContext,
+  work: (deps: TransformDeps) => Promise<Result>,
+): Promise<Result> =>
   withOpened(openCommandDeps(context), async (deps) => {
     await using session = await openSession(deps.lake, { temporaryParent: deps.stagingFolder });
-    await work({ ...deps, session, folder: context.config().LASTRO_TRANSFORMS });
+    return await work({ ...deps, session, folder: context.config().LASTRO_TRANSFORMS });
   });
 
 const requireFolder = (context: CliContext): void => {
   if (context.config().LASTRO_TRANSFORMS === undefined) throw new ExpectedError(noFiles);
 };
 
-const requireSuccess = (tables: readonly Pick<TableOutcome, 'error'>[]): void => {
+const joinedErrors = (tables: readonly Pick<TableOutcome, 'error'>[]): ExpectedError | undefined => {
   const errors = tables.flatMap(({ error }) => error ?? []);
-  if (errors.length > 0) throw new ExpectedError(errors.join('\n  '), 1);
+  return errors.length > 0 ? new ExpectedError(errors.join('\n  '), 1) : undefined;
 };
 
 const isWorthShowing = ({ isRequested, state, warning }: TableOutcome | TablePlan): boolean =>
@@ -42,23 +53,49 @@ const workerHint = async ({ pool }: TransformDeps): Promise<string[]> => {
   ];
 };
 
-export const runCommand = async (
-  context: CliContext,
-  names: readonly string[],
-  { json, rebuild }: Options,
-): Promise<void> => {
-  requireFolder(context);
-  await withDeps(context, async (deps) => {
-    const isWorker = runOrigin(context.env).trigger !== 'terminal';
-    const tables = await runTransforms(deps, { names, rebuild, isWorker, signal: context.signal });
-    const lines = [...tables.filter(isWorthShowing).map(outcomeText), ...(await workerHint(deps))];
+const judgeTable = ({ cause, runId, ...fields }: TableOutcome): RunResult => {
+  const { table, error, state, waitingFor = [], alerts } = fields;
+  const critical = new Set(alerts.filter(({ severity }) => severity === 'critical').map(({ name }) => name));
 
-    await writeOutput(context, json, { tables }, lines.join('\n') || noFiles);
-    // A worker runs this command for one table, and takes a non-zero exit code to mean that this table failed. Failures
-    // of related tables must therefore not affect the exit code.
-    requireSuccess(isWorker ? tables.filter(({ isRequested }) => isRequested) : tables);
-  });
+  return {
+    fields,
+    runId,
+    error: cause ?? error,
+    incomplete: state === 'waiting' ? [`${table} waits for ${waitingFor.join(', ') || 'its sources'}`] : [],
+    critical: [...critical].map((name) => `${table} has the critical alert "${name}"`),
+  };
 };
+
+const runNamed = async (
+  context: CliContext,
+  deps: TransformDeps,
+  names: readonly string[],
+  { rebuild }: Options,
+): Promise<CommandResult> => {
+  const isWorker = runOrigin(context.env).trigger !== 'terminal';
+  const tables = await runTransforms(deps, { names, rebuild, isWorker, signal: context.signal });
+  const lines = [...tables.filter(isWorthShowing).map(outcomeText), ...(await workerHint(deps))];
+
+  // A worker runs this command for one table, and takes the outcome for that table's. Related tables must not affect it.
+  const judged = isWorker ? tables.filter(({ isRequested }) => isRequested) : tables;
+  const results = judged.map(judgeTable);
+  const failed = results.find((each) => outcomeOf(each) === 'failed') ?? results.find(({ error }) => error);
+  const result = {
+    fields: { tables: tables.map(judgeTable).map(printedResult) },
+    // Each table has its own run.
+    runId: results.length === 1 ? results[0]?.runId : failed?.runId,
+    error: failed?.error,
+    incomplete: results.flatMap(({ incomplete = [] }) => incomplete),
+    critical: results.flatMap(({ critical = [] }) => critical),
+  };
+  return { result, text: lines.join('\n') || noFiles, failure: joinedErrors(judged) };
+};
+
+export const runCommand = (context: CliContext, names: readonly string[], options: Options): Promise<void> =>
+  concludeRun(context, { flags: options, blank: { fields: { tables: [] } } }, async () => {
+    requireFolder(context);
+    return withDeps(context, (deps) => runNamed(context, deps, names, options));
+  });
 
 export const planCommand = async (
   context: CliContext,
@@ -75,7 +112,8 @@ export const planCommand = async (
       { tables },
       tables.filter(isWorthShowing).map(planText).join('\n') || noFiles,
     );
-    requireSuccess(tables);
+    const failure = joinedErrors(tables);
+    if (failure) throw failure;
   });
 };
 

@@ -48,11 +48,15 @@ export type TableOutcome = Omit<RefreshOutcome, 'state'> & {
   readonly error?: string | undefined;
   /** Set if the table depends on a table whose SQL file was removed. */
   readonly warning?: string | undefined;
+  /** The error that kept the table from being built. */
+  readonly cause?: Error | undefined;
+  /** The run that built the table. */
+  readonly runId?: string | undefined;
   readonly waitingFor?: readonly string[];
   readonly alerts: readonly FiringAlert[];
 };
 
-type Outcome = RefreshOutcome & Pick<TableOutcome, 'error'>;
+type Outcome = RefreshOutcome & Pick<TableOutcome, 'error' | 'runId'>;
 
 /** Evaluates the alerts of a table that was just refreshed, and ends its run. Returns the run's error, if any. */
 const finishWithAlerts = async (
@@ -103,6 +107,7 @@ const refreshFile = async (
   if (isUnmarked && (await whyStale(deps, transform))) await markModel(deps.pool, table);
 
   let error: string | undefined;
+  let runId: string | undefined;
   const outcome = await refreshAsRun(deps, model, {
     ...options,
     kind: transformOwner,
@@ -111,6 +116,7 @@ const refreshFile = async (
     isRedefined: (built) => built !== model.hash,
     prepare: () => attemptOf(deps, node),
     work: async (run, refresh) => {
+      runId = run.runId;
       const refreshed = await refresh((tx, counts) => recordCounts(tx, run.runId, counts)).catch(
         (cause: unknown) => {
           throw cause instanceof ModelError ? new ExpectedError(locateError(path, cause.message), 1) : cause;
@@ -120,7 +126,7 @@ const refreshFile = async (
       return refreshed;
     },
   });
-  return { ...outcome, error };
+  return { ...outcome, error, runId };
 };
 
 /**
@@ -181,6 +187,8 @@ export const runTransforms = async (
       partitions: outcome?.partitions,
       isRequested: targets.has(node),
       error: outcome?.error ?? failed.get(node)?.message,
+      cause: failed.get(node),
+      runId: outcome?.runId,
       warning: warnings.get(table),
       waitingFor: outcome?.state === 'waiting' ? await missingSources(deps, node.model.reads) : undefined,
       alerts: await firingAlerts(deps.pool, table),

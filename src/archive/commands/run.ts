@@ -1,9 +1,11 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { type CommandResult, concludeRun } from '../../platform/jobs/conclude-run.ts';
+import { markIncomplete } from '../../platform/jobs/outcomes/outcome.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { lacksOrdersTable, type OpenedArchive, withArchive } from '../dependencies.ts';
 import { parseAge } from '../eligibility.ts';
-import type { ArchiveInput } from '../jobs.ts';
+import { type ArchiveInput, archiveRun } from '../jobs.ts';
 import type { Counts } from '../journal/runs.ts';
 import { type ArchivePlan, defaultPrices, planArchive } from '../run/plan.ts';
 import { openProgress } from '../run/progress.ts';
@@ -76,56 +78,67 @@ export type RunOptions = SelectOptions & {
   check?: boolean;
 };
 
+const runArchive = async (
+  context: CliContext,
+  archive: OpenedArchive,
+  options: RunOptions,
+  orderStore: OrderStore,
+): Promise<CommandResult> => {
+  const { olderThan, area, removeAfter, scan, compact, check } = options;
+  const { table } = archive.request;
+  const input: ArchiveInput = { table, area, olderThan, removeAfter: removeAfter?.toString(), scan };
+  const request = await requestOf(context, archive, options);
+
+  const progress = openProgress(context.stderr);
+  const delay = removeAfter === undefined ? {} : { removeDelayMs: removeAfter * 3_600_000 };
+  const { runId, counts } = await archiveOrders(
+    { ...archive, orderStore, report: progress, ...delay },
+    { ...request, input },
+  ).finally(progress.end);
+  const result = { subject: table, runId, fields: { runId, ...counts } };
+  const text = request.withoutTable
+    ? `${runId}: ${deskText(counts)}`
+    : `${countsText(runId, counts)}\n${deskText(counts)}`;
+
+  try {
+    const incomplete = await missingMonths(archive);
+    await markIncomplete(archive.pool, runId, incomplete);
+    if (compact && !request.withoutTable) {
+      await compactArchive({ ...archive, table }, { which: 'paying', signal: context.signal });
+    }
+
+    const failure = check && incomplete.length > 0 ? holesError(incomplete) : undefined;
+    return { result: { ...result, incomplete }, text, failure };
+  } catch (error) {
+    return { result: { ...result, error }, text };
+  }
+};
+
 /** Implements `lastro archive run`. */
-export const runCommand = async (
+export const runCommand = (
   context: CliContext,
   options: RunOptions,
   orderStore: OrderStore,
 ): Promise<void> => {
   if (options.dryRun) return planCommand(context, options);
-  await withArchive(context, async (archive) => {
-    const { olderThan, area, removeAfter, scan, compact, check } = options;
-    const { table } = archive.request;
-    const input: ArchiveInput = { table, area, olderThan, removeAfter: removeAfter?.toString(), scan };
-    const request = await requestOf(context, archive, options);
-    const progress = openProgress(context.stderr);
-    try {
-      const { runId, counts } = await archiveOrders(
-        {
-          ...archive,
-          orderStore,
-          report: progress,
-          ...(removeAfter === undefined ? {} : { removeDelayMs: removeAfter * 3_600_000 }),
-        },
-        { ...request, input },
-      );
-      progress.end();
-      const text = request.withoutTable
-        ? `${runId}: ${deskText(counts)}`
-        : `${countsText(runId, counts)}\n${deskText(counts)}`;
-      await writeOutput(context, options.json, { runId, ...counts }, text);
-    } finally {
-      progress.end();
-    }
-    if (compact && !request.withoutTable)
-      await compactArchive({ ...archive, table }, { which: 'paying', signal: context.signal });
-    if (check) await requireNoHoles(archive);
-  });
-};
 
-/**
- * Checks that the ledger shows no failed or missing month for any area.
- * @throws ExpectedError naming each such area and month
- */
-const requireNoHoles = async ({ pool, lake, request: { table } }: OpenedArchive): Promise<void> => {
-  const { holes } = await archiveStatus({ db: pool, lake }, table);
-  if (holes.length === 0) return;
-  const windows = holes.map(({ source, from, error }) => `${source} ${from.slice(0, 7)} (${error})`);
-  throw new ExpectedError(
-    `the run succeeded, but the ledger still has ${plainCount(holes.length, 'hole')}: ${windows.join('; ')}; see docs/desk/archive.md`,
-    1,
+  const blank = { subject: context.config().LASTRO_ORDERS_TABLE };
+  return concludeRun(context, { flags: options, blank, incidents: archiveRun }, () =>
+    withArchive(context, (archive) => runArchive(context, archive, options, orderStore)),
   );
 };
+
+/** Names each area and month that the ledger shows as failed or missing. */
+const missingMonths = async ({ pool, lake, request: { table } }: OpenedArchive): Promise<string[]> => {
+  const { holes } = await archiveStatus({ db: pool, lake }, table);
+  return holes.map(({ source, from, error }) => `${source} ${from.slice(0, 7)} (${error})`);
+};
+
+const holesError = (months: readonly string[]): ExpectedError =>
+  new ExpectedError(
+    `the run succeeded, but the ledger still has ${plainCount(months.length, 'hole')}: ${months.join('; ')}; see docs/desk/archive.md`,
+    1,
+  );
 
 const deskText = ({ deskArchived, deskBytes, deskChanged, deskWaiting }: Counts): string =>
   `${plainCount(deskArchived, 'desk order')} archived and verified (${megabytes(deskBytes)}), ${deskChanged} changed during the run, ${deskWaiting} waiting for removal`;

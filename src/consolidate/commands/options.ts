@@ -6,6 +6,7 @@ export type RunOptions = Partial<ConsolidateInput> & {
   readonly waitMinutes: number;
   readonly readBin?: boolean;
   readonly dryRun?: boolean;
+  readonly check?: boolean;
   readonly json?: boolean;
   readonly every?: number;
 };

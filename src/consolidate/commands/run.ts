@@ -1,75 +1,87 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parseTableName } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
+import type { CommandResult } from '../../platform/jobs/conclude-run.ts';
 import { showBytes } from '../../shared/bytes.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import { type Consolidated, type ConsolidateRequest, planOnly } from '../consolidate.ts';
-import { type CommandDeps, withDeps } from '../dependencies.ts';
+import { type Consolidated, type ConsolidateRequest, consolidate, planOnly } from '../consolidate.ts';
+import { withDeps } from '../dependencies.ts';
+import type { Delivered } from '../feedback/deliver.ts';
 import { ignoredNotices } from '../ignored-files.ts';
 import type { Limits } from '../limits.ts';
 import type { Plan } from '../plan.ts';
 import { openProgress } from '../progress.ts';
 import type { Readers } from '../reading/pool.ts';
-import { consolidateUnattended } from '../unattended.ts';
 import { parsePartitionBy } from '../writing/tables.ts';
 import { inputOf, type RunOptions } from './options.ts';
 
-type StartedRequest = ConsolidateRequest & { readonly signal: AbortSignal; readonly readers: Readers };
+/** A source that reader threads have begun to list. */
+export type Started = Pick<ConsolidateRequest, 'source' | 'table' | 'signal'> & {
+  readonly readers: Readers;
+  readonly limits: Limits;
+};
 
-/** With `--dry-run`, shows what a consolidation would ingest; otherwise runs it. */
-export const planOrRun = (
-  context: CliContext,
-  options: RunOptions,
-  limits: Limits,
-  started: Pick<StartedRequest, 'source' | 'table' | 'signal' | 'readers'>,
-): Promise<void> => {
+const buildRequest = (options: RunOptions, started: Started): ConsolidateRequest => {
   const { partition, waitMb, waitMinutes } = options;
   parseTableName(started.table);
-  const request = {
+  return {
     ...started,
     readBin: options.readBin,
     input: inputOf(started.source.url, started.table, options),
     partitionBy: partition === undefined ? undefined : parsePartitionBy(partition),
     wait: waitMb === undefined ? undefined : { bytes: waitMb * 1e6, forMs: waitMinutes * 60_000 },
   };
-  return withDeps(context, options, async (deps) => {
-    if (options.dryRun) return showPlan(context, await planOnly({ ...deps, limits }, request), options);
-    await runRepeatedly(context, { ...deps, limits }, request, options);
-  });
+};
+
+/** Shows what a consolidation would ingest. */
+export const preview = (context: CliContext, options: RunOptions, started: Started): Promise<void> => {
+  const request = buildRequest(options, started);
+  return withDeps(context, options, async (deps) =>
+    showPlan(context, await planOnly({ ...deps, limits: started.limits }, request), options),
+  );
 };
 
 /**
- * Runs consolidation once, or repeatedly with `--every` until stopped. Only the first run uses the already
- * started reader threads in `readers`.
+ * Consolidates once, and sends the queued Kafka feedback. The run's failure is part of the result.
+ * @throws if the options are invalid, or the database or the lake cannot be opened
  */
-const runRepeatedly = async (
+export const runOnce = (
   context: CliContext,
-  deps: CommandDeps,
-  { readers, ...request }: StartedRequest,
   options: RunOptions,
-): Promise<void> => {
-  const { signal } = request;
-  for (let first = true; ; first = false) {
+  started: Started,
+): Promise<CommandResult> => {
+  const request = buildRequest(options, started);
+  return withDeps(context, options, async (deps) => {
     const progress = openProgress(context.stderr);
     try {
-      const round = first ? { ...request, readers } : request;
-      const result = await consolidateUnattended({ ...deps, report: progress }, round);
-      progress.end();
-      await showSummary(context, result, options);
+      const consolidated = await consolidate({ ...deps, limits: started.limits, report: progress }, request);
+      if (deps.deliver) await deliverAndReport(deps.deliver, progress.notice);
+      return describeRun(started.table, consolidated);
     } catch (error) {
+      return { result: { subject: started.table, error } };
+    } finally {
       progress.end();
-      // With `--every`, a failure does not end the command: the next run ingests the remaining files, and an
-      // incident has already been opened.
-      if (options.every === undefined || signal.aborted) throw error;
-      progress.notice(`the run failed: ${messageOf(error)}`);
     }
-    if (options.every === undefined) return;
-    // Publish the changed tables to Glue and as Hive manifests now; by default this happens only when the
-    // command ends.
-    await deps.publishChanged();
-    await sleep(options.every * 60_000, undefined, { signal }).catch(() => {});
-    if (signal.aborted) return;
+  });
+};
+
+/** Kafka's errors become notices, and never fail the run. */
+const deliverAndReport = async (
+  deliver: () => Promise<Delivered>,
+  notice: (message: string) => void,
+): Promise<void> => {
+  try {
+    const { dead, pending, error } = await deliver();
+    if (error !== undefined)
+      notice(
+        `${plainCount(pending, 'feedback message is', 'feedback messages are')} waiting for Kafka: ${error}`,
+      );
+    else if (dead > 0)
+      notice(
+        `${plainCount(dead, 'feedback message is invalid and was', 'feedback messages are invalid and were')} sent to the dead-letter topic`,
+      );
+  } catch (error) {
+    notice(messageOf(error));
   }
 };
 
@@ -95,24 +107,24 @@ const showPlan = (context: CliContext, planned: Plan, { json }: RunOptions): Pro
   return writeOutput(context, json, plan, [head, ...lines, ...ignoredNotices(planned)].join('\n'));
 };
 
-const showSummary = (
-  context: CliContext,
-  { runId, summary, domains, notices }: Consolidated,
-  { json }: RunOptions,
-): Promise<void> => {
+const describeRun = (
+  subject: string,
+  { runId, summary, domains, notices, unread, incomplete }: Consolidated,
+): CommandResult => {
   const { files, skipped, documents, rows, quarantined, duplicates, gaps } = summary;
   const lines = [
-    `${runId}: ${plainCount(documents, 'document')} from ${plainCount(files - skipped, 'file')} → ${plainCount(rows, 'row')}, ${quarantined} quarantined, ${plainCount(duplicates, 'duplicate')}`,
+    `${runId}: ${plainCount(documents, 'document')} from ${plainCount(files - skipped - unread, 'file')} → ${plainCount(rows, 'row')}, ${quarantined} quarantined, ${plainCount(duplicates, 'duplicate')}`,
     `${plainCount(skipped, 'file')} already loaded; ${plainCount(gaps, 'gap')} in the Kafka offsets`,
     `${showBytes(summary.bytesIn)} → ${showBytes(summary.bytesOut)} in ${plainCount(summary.dataFiles, 'data file')}, ${summary.seconds} s, snapshot ${summary.snapshotId ?? 'none'}`,
     ...domains.map(({ table, rows, state }) => `${table}: ${plainCount(rows, 'row')}, ${state}`),
     ...notices,
   ];
 
-  const result = {
+  const fields = {
     ...summary,
+    ...(unread > 0 && { unread }),
     ...(domains.length > 0 && { domains }),
     ...(notices.length > 0 && { notices }),
   };
-  return writeOutput(context, json, result, lines.join('\n'));
+  return { result: { subject, runId, fields, incomplete }, text: lines.join('\n') };
 };

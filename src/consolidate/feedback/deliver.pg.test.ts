@@ -1,6 +1,3 @@
-// @module-tag slow
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import {
   type ConsolidateFixture,
@@ -9,10 +6,8 @@ import {
 } from '../../../test/services/builders/consolidate.ts';
 import { freePort } from '../../../test/services/runner/free-port.ts';
 import type { TestDatabase } from '../../../test/services/servers/postgres.ts';
-import { RunCancelledError } from '../../platform/jobs/runs.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { parseDomain } from '../domains/models.ts';
-import { consolidateUnattended } from '../unattended.ts';
 import { deliverFeedback, type KafkaMessage, type SendMessages } from './deliver.ts';
 import { openKafka } from './kafka.ts';
 import { queueFeedback } from './queue.ts';
@@ -129,79 +124,5 @@ describe('feedback', () => {
       'schema nothing not found',
     ]);
     expect(sent.map(({ headers }) => headers.id)).toEqual(messages.map(({ id }) => id));
-  });
-});
-
-type Incident = Record<string, string>;
-
-/**
- * Starts a stand-in for the subset of the ServiceNow Table API that Lastro uses, with incidents in memory.
- */
-const startServiceNow = async () => {
-  const incidents: Incident[] = [];
-  const server = createServer(async (request, response) => {
-    const chunks: Buffer[] = [];
-    for await (const chunk of request) chunks.push(chunk as Buffer);
-    const body = chunks.length > 0 ? (JSON.parse(Buffer.concat(chunks).toString()) as Incident) : {};
-    const url = new URL(request.url ?? '/', 'http://stand-in');
-    const answer = (status: number, result: unknown): void => {
-      response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify({ result }));
-    };
-    if (request.headers.authorization !== 'Bearer secret') return answer(401, null);
-    if (request.method === 'GET') {
-      const id = /correlation_id=([^^]*)/.exec(url.searchParams.get('sysparm_query') ?? '')?.[1];
-      return answer(
-        200,
-        incidents.filter((each) => each.correlation_id === id && each.state !== '6'),
-      );
-    }
-    if (request.method === 'POST') {
-      const made = { ...body, sys_id: `s${incidents.length}`, number: `INC${incidents.length}`, state: '1' };
-      incidents.push(made);
-      return answer(201, made);
-    }
-    const found = incidents.find(({ sys_id }) => url.pathname.endsWith(`/${sys_id}`));
-    Object.assign(found ?? {}, body);
-    return answer(found ? 200 : 404, found);
-  });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  return {
-    incidents,
-    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    close: () => new Promise((resolve) => server.close(resolve)),
-  };
-};
-
-describe('incidents', () => {
-  it('opens one ServiceNow incident for repeated failed runs, updates it, resolves it when a run succeeds, and tolerates a ServiceNow outage', async () => {
-    const serviceNow = await startServiceNow();
-    const settings = { url: serviceNow.url, token: 'secret' };
-    const notices: string[] = [];
-    const report = { notice: (message: string) => notices.push(message) };
-    const request = { source: await fixture.source(), table };
-    const failpoint = (): void => {
-      throw new Error('disk on fire');
-    };
-    await fixture.put('a.json', '{}');
-    const failing = { ...fixture.deps, serviceNow: settings, report, failpoint };
-    const cancel = (): void => {
-      throw new RunCancelledError('run_1', 'ana');
-    };
-    await expect(consolidateUnattended({ ...failing, failpoint: cancel }, request)).rejects.toThrow('by ana');
-    expect(serviceNow.incidents).toEqual([]);
-    await expect(consolidateUnattended(failing, request)).rejects.toThrow('disk on fire');
-    await expect(consolidateUnattended(failing, request)).rejects.toThrow('disk on fire');
-    expect(serviceNow.incidents).toHaveLength(1);
-    expect(serviceNow.incidents[0]).toMatchObject({
-      correlation_id: 'lastro:consolidate:kconnect.events',
-      description: expect.stringContaining('disk on fire'),
-      work_notes: expect.stringContaining('Failed again: disk on fire'),
-    });
-    await consolidateUnattended({ ...fixture.deps, serviceNow: settings, report }, request);
-    expect(serviceNow.incidents[0]?.state).toBe('6');
-    await serviceNow.close();
-    await consolidateUnattended({ ...fixture.deps, serviceNow: settings, report }, request);
-    expect(notices.at(-1)).toMatch(/ECONNREFUSED/);
-    expect(notices).toContain('incident INC0 is resolved');
   });
 });

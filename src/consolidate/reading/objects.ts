@@ -17,12 +17,7 @@ export const objectFiles =
       maxBytes: work.limits.maxFileBytes + 1,
       onContent: (index, bytes, length) =>
         work.take(result, index, keyAt(chunk, index), { bytes, length }, chunk.known.get(index) ?? []),
-      onFailure: (index, error) =>
-        deferFile(
-          result,
-          index,
-          error.name === 'ObjectNotFoundError' ? new Error('it was deleted after it was listed') : error,
-        ),
+      onFailure: (index, error) => deferFile(result, index, error),
     });
     await work.takeLarge(chunk, result, (index) => stream(keyAt(chunk, index)));
   };

@@ -33,8 +33,11 @@ export type BatchReading = {
   readonly reasons: Readonly<Record<string, number>>;
   /** Number of documents that are JSON strings or arrays. */
   readonly wrapped: number;
-  readonly unread: readonly { readonly file: PlannedFile; readonly message: string }[];
+  readonly unread: readonly UnreadFile[];
 };
+
+/** `isRefused` is false for a file that was only deleted or overwritten since the listing. */
+type UnreadFile = { readonly file: PlannedFile; readonly message: string; readonly isRefused: boolean };
 
 export type Listing = {
   /** The listed folders; iterable only once. A large folder comes in several parts. */
@@ -252,7 +255,7 @@ const gather = ({ files }: Batch) => {
   const states = new Uint8Array(files.length).fill(fileStates.unread);
   const documentsOf = new Uint32Array(files.length);
   const hashes = new Uint8Array(files.length * hashBytes);
-  const unread: { file: PlannedFile; message: string }[] = [];
+  const unread: UnreadFile[] = [];
   let wrapped = 0;
   const reasons: Record<string, number> = {};
   let quarantined = 0;
@@ -266,8 +269,8 @@ const gather = ({ files }: Batch) => {
       for (const [reason, count] of Object.entries(result.reasons)) {
         reasons[reason] = (reasons[reason] ?? 0) + count;
       }
-      for (const { index, message } of result.problems) {
-        unread.push({ file: files.at(from + index), message });
+      for (const { index, ...problem } of result.problems) {
+        unread.push({ file: files.at(from + index), ...problem });
       }
     },
     result: () => ({

@@ -59,7 +59,7 @@ export type ChunkResult = {
   /** Number of documents that are JSON strings or arrays. */
   wrapped: number;
   readonly reasons: Record<string, number>;
-  readonly problems: { readonly index: number; readonly message: string }[];
+  readonly problems: { readonly index: number; readonly message: string; isRefused: boolean }[];
 };
 
 export type FromWorker =

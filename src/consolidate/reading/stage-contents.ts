@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { avroFileToJsonLines, isAvroFile } from '../../platform/avro/avro-file.ts';
-import { messageOf } from '../../shared/errors.ts';
+import { codeOf, messageOf } from '../../shared/errors.ts';
 import { type ObjectName, parseObjectName } from '../listing/object-name.ts';
 import { contentHash, hashBytes } from '../parsing/content-hash.ts';
 import { createDocumentCutter, type ParseFailure, type Piece } from '../parsing/documents.ts';
@@ -196,5 +196,9 @@ export const keyAt = (chunk: ReadChunk, index: number): string =>
 /** Marks a file as unread, which defers it to a later run. */
 export const deferFile = (result: ChunkResult, index: number, error: unknown): void => {
   result.states[index] = fileStates.unread;
-  result.problems.push({ index, message: messageOf(error) });
+
+  const name = error instanceof Error ? error.name : '';
+  const isDeleted = name === 'ObjectNotFoundError' || codeOf(error) === 'ENOENT';
+  const message = isDeleted ? 'it was deleted after it was listed' : messageOf(error);
+  result.problems.push({ index, message, isRefused: !isDeleted && name !== 'ObjectChangedError' });
 };

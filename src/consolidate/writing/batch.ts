@@ -1,5 +1,6 @@
 import { type CommitDeps, commit, type Table } from '../../lake/lake.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import { maskText } from '../../shared/mask.ts';
 import { sumOf } from '../../shared/sum.ts';
 import { changedDay } from '../domains/events.ts';
 import { queueFeedback } from '../feedback/queue.ts';
@@ -54,6 +55,10 @@ export type BatchCounts = {
   readonly rewritten: number;
   /** Number of files that could not be read and are deferred to a later run. */
   readonly unread: number;
+  /** Number of unread files that the store refused. */
+  readonly refused?: number;
+  /** The first unread files, each with the reason. */
+  readonly firstUnread?: readonly string[];
   readonly documents: number;
   readonly rows: number;
   readonly quarantined: number;
@@ -64,6 +69,8 @@ export type BatchCounts = {
   readonly bytesOut: number;
   readonly dataFiles: number;
 };
+
+export const maxNamedFiles = 20;
 
 /** Builds a run's summary by adding up the counts of its batches. */
 export const summarize = (
@@ -103,6 +110,10 @@ const countBatch = ({ batch, reading, events, quarantine }: WrittenBatch): Batch
     unchanged: inState(fileStates.unchanged),
     rewritten,
     unread: inState(fileStates.unread),
+    refused: reading.unread.filter(({ isRefused }) => isRefused).length,
+    firstUnread: reading.unread
+      .slice(0, maxNamedFiles)
+      .map(({ file, message }) => maskText(`${file.folder}${file.name} was not read: ${message}`)),
     documents: reading.documents,
     rows: events.rows,
     quarantined: quarantine.file?.records ?? 0,

@@ -1,11 +1,14 @@
 import { join } from 'node:path';
 import type { Command } from 'commander';
+import { checkOption } from '../../platform/cli/check-option.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { integerOption } from '../../platform/cli/numbers.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
 import { openOnce } from '../../platform/concurrency.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { type CommandResult, concludeRun, type RunFlags } from '../../platform/jobs/conclude-run.ts';
+import { markIncomplete } from '../../platform/jobs/outcomes/outcome.ts';
 import { runUnderLease } from '../../platform/jobs/runs.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { hiveLocation, hiveStatements, setHiveManifests } from '../catalog/hive-manifests.ts';
@@ -65,9 +68,12 @@ export const addMaintenanceCommands = (table: Command, context: CliContext): voi
       'metadata (the hourly job) or files (the nightly job, which includes data files)',
       'files',
     )
+    .option(...checkOption)
     .option(...jsonOption)
-    .action((name: string | undefined, options: { scope: string; json?: boolean }) =>
-      maintain(context, name, options),
+    .action((name: string | undefined, flags: RunFlags & { scope: string }) =>
+      concludeRun(context, { flags, blank: [{ fields: { table: name ?? null } }] }, () =>
+        maintain(context, name, flags.scope),
+      ),
     );
   table
     .command('hive')
@@ -183,8 +189,8 @@ const openRewriteDeps = async (
 const maintain = async (
   context: CliContext,
   name: string | undefined,
-  { scope, json }: { scope: string; json?: boolean },
-): Promise<void> => {
+  scope: string,
+): Promise<CommandResult> => {
   const parsed = maintenanceInput.safeParse({ scope });
   if (!parsed.success)
     throw new ExpectedError(`--scope: expected metadata or files, found ${JSON.stringify(scope)}`);
@@ -193,11 +199,11 @@ const maintain = async (
   const lake = await commandLake.lake();
   await using opened = new AsyncDisposableStack();
   const subject = maintenanceRun.subject(parsed.data);
-  const done = await runUnderLease(
+  const { runId, done, errors } = await runUnderLease(
     { ...lake, pool, signal: context.signal },
     { kind: maintenanceRun.name, subject, source: lake.warehouse, input: parsed.data },
-    ({ fence, signal, progress, note }) =>
-      maintainTables(lake, {
+    async ({ runId, fence, signal, progress, note }) => {
+      const done = await maintainTables(lake, {
         signal,
         // The DuckDB session and file cache are opened lazily, for the first table that needs compaction.
         rewriteDeps: openOnce(async () => ({
@@ -211,19 +217,24 @@ const maintain = async (
           progress({ done: at, total, unit: 'tables' });
           if (error !== undefined) note(`${table}: ${error}`);
         },
-      }),
+      });
+
+      const errors = done.flatMap(({ table, error }) => (error === undefined ? [] : `${table}: ${error}`));
+      await markIncomplete(pool, runId, errors);
+      return { runId, done, errors };
+    },
   );
+
   const lines = done.map(
     ({ table, snapshots, removedFiles, joinedFiles, error }) =>
       `${table}: ${error ?? `${plainCount(snapshots, 'snapshot')} expired, ${plainCount(removedFiles, 'file')} removed, ${plainCount(joinedFiles, 'small file')} compacted`}`,
   );
-  await writeOutput(context, json, done, lines.join('\n') || 'no tables');
-  const failed = done.filter(({ error }) => error !== undefined);
-  if (failed.length > 0)
-    throw new ExpectedError(
-      `maintenance failed for ${failed.length} of ${plainCount(done.length, 'table')}: ${failed.map(({ table, error }) => `${table}: ${error}`).join('; ')}`,
-      1,
-    );
+  const summary = `maintenance failed for ${errors.length} of ${plainCount(done.length, 'table')}: ${errors.join('; ')}`;
+  return {
+    result: done.map((fields) => ({ runId, fields, error: fields.error })),
+    text: lines.join('\n') || 'no tables',
+    failure: errors.length > 0 ? new ExpectedError(summary, 1) : undefined,
+  };
 };
 
 const compact = (

@@ -6,6 +6,7 @@ import { openProgressLine } from '../../platform/cli/progress-line.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
 import { isSourceZone, sourceZoneExpected } from '../../platform/databases/zone.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { concludeRun } from '../../platform/jobs/conclude-run.ts';
 import { isInline } from '../../platform/yaml-file.ts';
 import { databaseKind } from '../../shared/database-url.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
@@ -39,6 +40,7 @@ export type LoadFlags = ReaderFlags &
     readonly query?: string;
     readonly list?: boolean;
     readonly dryRun?: boolean;
+    readonly check?: boolean;
     readonly json?: boolean;
   };
 
@@ -103,7 +105,7 @@ const retryArguments = (sources: readonly string[], flags: LoadFlags): string[] 
   const options = Object.entries(flags).flatMap(([name, value]): string[] => {
     const flag = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
     if (name === 'header') return value ? [] : ['--no-header'];
-    if (name === 'json' || value === undefined) return [];
+    if (name === 'json' || name === 'check' || value === undefined) return [];
     if (name === 'recipe' && !isInline(String(value))) return [`--recipe=${resolve(String(value))}`];
     if (typeof value === 'boolean') return [`--${value ? '' : 'no-'}${flag}`];
     if (typeof value !== 'object' || Array.isArray(value)) return [`--${flag}=${value}`];
@@ -114,19 +116,13 @@ const retryArguments = (sources: readonly string[], flags: LoadFlags): string[] 
   return [...options, ...sources.map((source) => (source.startsWith('s3://') ? source : resolve(source)))];
 };
 
-export const loadCommand = async (
-  context: CliContext,
-  sources: readonly string[],
-  flags: LoadFlags,
-): Promise<void> => {
+const buildRequest = (context: CliContext, sources: readonly string[], flags: LoadFlags): LoadRequest => {
   const from = sourceOf(sources, flags);
-  if (flags.list) return listCommand(context, sources);
-
   const { table, replace, key, evolve, force, maxQuarantined, readers } = flags;
   if (table === undefined)
     throw new ExpectedError('expected --table NAMESPACE.NAME, such as --table credito.carteira');
   parseTableName(table);
-  const request: LoadRequest = {
+  return {
     ...{ from, table, replace, key, evolve, force, maxQuarantined, readers },
     personal: personalOf(flags),
     replaceBy: flags.replaceBy,
@@ -138,8 +134,23 @@ export const loadCommand = async (
     retryArguments: retryArguments(sources, flags),
     signal: context.signal,
   };
-  const summary = await withDeps(context, (deps) => (flags.dryRun ? previewLoad : load)(deps, request));
-  await writeOutput(context, flags.json, summary, summaryText(summary));
+};
+
+export const loadCommand = async (
+  context: CliContext,
+  sources: readonly string[],
+  flags: LoadFlags,
+): Promise<void> => {
+  if (flags.list) {
+    sourceOf(sources, flags);
+    return listCommand(context, sources);
+  }
+
+  await concludeRun(context, { flags }, async () => {
+    const request = buildRequest(context, sources, flags);
+    const summary = await withDeps(context, (deps) => (flags.dryRun ? previewLoad : load)(deps, request));
+    return { result: { runId: summary.runId, fields: summary }, text: summaryText(summary) };
+  });
 };
 
 export const rollbackCommand = async (

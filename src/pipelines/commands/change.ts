@@ -23,10 +23,10 @@ import { previewRun } from './dry-run.ts';
 import {
   cadenceOption,
   chosen,
+  firstFailure,
   layerOption,
   type RunCommandOptions,
   reloadCommand,
-  requireDone,
   showRun,
   withDeps,
 } from './run.ts';
@@ -221,7 +221,8 @@ export const backfillCommand = (context: CliContext, name: string, options: Back
       signal: context.signal,
     });
     await writeOutput(context, options.json, result, showBackfill(result));
-    requireDone([result]);
+    const failure = firstFailure([result]);
+    if (failure) throw failure;
   });
 
 export type DiffOptions = { from?: string; to?: string; gold?: string; json?: boolean };

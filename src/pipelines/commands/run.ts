@@ -3,6 +3,7 @@ import { type CliContext, withOpened, write, writeOutput } from '../../platform/
 import { explainBrokenFile } from '../../platform/cli/declared-files.ts';
 import { mapSettled } from '../../platform/concurrency.ts';
 import { ExpectedError, expectedError } from '../../platform/errors.ts';
+import { type CommandResult, concludeRun } from '../../platform/jobs/conclude-run.ts';
 import { RunCancelledError, runOrigin } from '../../platform/jobs/runs.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { Pipeline } from '../definition/declaration.ts';
@@ -15,6 +16,7 @@ import {
 } from '../definition/windows.ts';
 import { type CommandDeps, openCommandDeps } from '../dependencies.ts';
 import { goldGraph } from '../gold/gold-graph.ts';
+import { goldRun, pipelineRun } from '../jobs.ts';
 import { sendLineage } from '../lineage/send-lineage.ts';
 import { formatAge } from '../monitoring/freshness.ts';
 import { formatRetention, isRetentionCritical } from '../monitoring/replication-lag.ts';
@@ -24,6 +26,7 @@ import { type PipelineRun, runPipeline, type WindowOutcome } from '../run.ts';
 import { withSession } from '../session.ts';
 import { assistTyping } from '../transform/1-type/shared-typing.ts';
 import { describeLostField } from '../transform/lost-fields.ts';
+import { blankResult, judgeRun, type PipelineResult } from './run-result.ts';
 
 /** Runs `work` with the dependencies of the pipeline commands, and closes them afterwards. */
 export const withDeps = <Result>(
@@ -83,6 +86,7 @@ export type RunCommandOptions = {
   layer?: string;
   limit?: number;
   parallel: number;
+  check?: boolean;
   json?: boolean;
 };
 
@@ -103,53 +107,74 @@ export const chosen = (deps: CommandDeps, names: readonly string[], all: boolean
   return all ? [...deps.pipelines] : names.map((name) => pipelineNamed(deps.catalogue, name));
 };
 
-/** `lastro pipeline run` */
-export const runCommand = (context: CliContext, names: string[], options: RunCommandOptions): Promise<void> =>
-  withDeps(context, async (deps) => {
-    const pipelines = chosen(deps, names, options.all === true);
-    const [cadence, layer] = [cadenceOption(options.cadence), layerOption(options.layer)];
-    const retryNow = runOrigin(context.env).trigger !== 'schedule';
-    const results = await mapSettled(pipelines, options.parallel, async (pipeline) => {
-      try {
-        return await runPipeline(deps, pipeline, {
-          ...options,
-          cadence,
-          layer,
-          retryNow,
-          signal: context.signal,
-        });
-      } catch (error) {
-        // A locked or broken pipeline must not stop the others.
-        const known = expectedError(error);
-        if (context.signal.aborted || error instanceof RunCancelledError) throw error;
-        if (pipelines.length === 1 && !known) throw error;
-        const message = known?.message ?? String(error);
-        return { pipeline: pipeline.name, windows: [], gold: [], error: message };
-      }
-    });
-    for (const lost of await sendLineage(deps, context.config(), results)) {
-      await write(context.stderr, `${lost}\n`);
-    }
-    // Only a person who names a pipeline is told how to load it again.
-    const named = options.all || layer === 'gold' ? [] : pipelines;
-    const text = results.map((result, at) => showRun(result, named[at])).join('\n');
-    await writeOutput(context, options.json, results, text);
-    requireDone(results);
-    // With `--all`, a pipeline file that could not be loaded makes the command fail.
-    if (options.all && deps.catalogue.broken.length > 0) context.setExitCode(1);
-  });
+const runChosen = async (
+  context: CliContext,
+  deps: CommandDeps,
+  names: string[],
+  options: RunCommandOptions,
+): Promise<CommandResult> => {
+  const pipelines = chosen(deps, names, options.all === true);
+  const request = {
+    ...options,
+    cadence: cadenceOption(options.cadence),
+    layer: layerOption(options.layer),
+    retryNow: runOrigin(context.env).trigger !== 'schedule',
+    signal: context.signal,
+  };
 
-/**
- * If any run failed, throws the first failure's message as one line, because workers and incidents quote only
- * the last line of a command's output.
- */
-export const requireDone = (results: readonly (PipelineRun & { error?: string })[]): void => {
+  const result = await mapSettled(pipelines, options.parallel, async (pipeline): Promise<PipelineResult> => {
+    try {
+      return await judgeRun(deps.pool, pipeline, await runPipeline(deps, pipeline, request), request);
+    } catch (error) {
+      // A locked or broken pipeline must not stop the others.
+      const known = expectedError(error);
+      if (context.signal.aborted || error instanceof RunCancelledError) throw error;
+      if (pipelines.length === 1 && !known) throw error;
+
+      const { subject, fields } = blankResult(pipeline.name);
+      return { subject, error, fields: { ...fields, error: known?.message ?? String(error) } };
+    }
+  });
+  const runs = result.map(({ fields }) => fields);
+  for (const lost of await sendLineage(deps, context.config(), runs)) {
+    await write(context.stderr, `${lost}\n`);
+  }
+
+  // With `--all`, a pipeline file that could not be loaded makes the command fail.
+  if (options.all && deps.catalogue.broken.length > 0) context.setExitCode(1);
+
+  // Only a person who names a pipeline is told how to load it again.
+  const named = options.all || request.layer === 'gold' ? [] : pipelines;
+  return {
+    result,
+    text: runs.map((run, at) => showRun(run, named[at])).join('\n'),
+    failure: firstFailure(runs),
+  };
+};
+
+/** `lastro pipeline run` */
+export const runCommand = (
+  context: CliContext,
+  names: string[],
+  options: RunCommandOptions,
+): Promise<void> => {
+  const blank =
+    names.length > 0 ? names.map(blankResult) : [{ fields: { pipeline: null, windows: [], gold: [] } }];
+  const incidents = options.layer === 'gold' ? goldRun : pipelineRun;
+
+  return concludeRun(context, { flags: options, blank, incidents }, () =>
+    withDeps(context, (deps) => runChosen(context, deps, names, options)),
+  );
+};
+
+/** The first failure's message as one line, because workers quote only the last line of a command's output. */
+export const firstFailure = (results: readonly PipelineResult['fields'][]): ExpectedError | undefined => {
   const [first, ...others] = results
     .flatMap(({ error, windows }) => [error, ...windows.map((window) => window.error)])
     .filter((error) => error !== undefined);
-  if (first === undefined) return;
+  if (first === undefined) return undefined;
   const more = others.length === 0 ? '' : ` (and ${plainCount(others.length, 'more failure')})`;
-  throw new ExpectedError(`${first.replaceAll(/\s*\n\s*/g, ' ')}${more}`, 1);
+  return new ExpectedError(`${first.replaceAll(/\s*\n\s*/g, ' ')}${more}`, 1);
 };
 
 const day = (at: Date | null): string =>

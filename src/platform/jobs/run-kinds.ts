@@ -6,9 +6,11 @@ import { isHeld } from '../ledger/leases.ts';
 import type { Log } from '../log.ts';
 import { type Tx, transaction } from '../postgres/pool.ts';
 import type { RunLastro } from './child-process.ts';
-import { reportOutcome, type ServiceNow, type Subject } from './incidents.ts';
+import type { ServiceNow } from './incidents.ts';
 import { type JobContext, type Jobs, PermanentJobError, type Queue } from './jobs.ts';
 import { beginAttempt, recordFailure, recordRecovery } from './outcomes/job-outcome.ts';
+import { printedOutcome } from './outcomes/outcome.ts';
+import { updateIncident } from './outcomes/run-incident.ts';
 import { automatic, hasFailedRun, supersedingRun } from './retry-policy.ts';
 import { runLease } from './run-lease.ts';
 import { listRuns, type Run, type RunOrigin } from './runs.ts';
@@ -208,12 +210,6 @@ export const workOnRuns = async <Input extends object>(
     await deps.jobs.work(runQueue(kind), 1, (job, context) => runOnce(deps, kind, job, context));
 };
 
-export const incidentOf = <Input extends object>(kind: RunKind<Input>, subject: string): Subject => ({
-  id: `lastro:${kind.name}:${subject}`,
-  part: `Lastro ${kind.name}`,
-  title: kind.failure(subject),
-});
-
 const isRequested = ({ retriedBy = automatic }: RunJob<object>): boolean => retriedBy !== automatic;
 
 /** Returns why a job must not run any more, if that is so. */
@@ -247,14 +243,13 @@ const runOnce = async <Input extends object>(
   const dropped = await reasonToDrop(db, kind, job, jobId);
   if (dropped) return log.warn(about, `retry dropped: ${dropped}`);
 
-  if (await isHeld(db, runLease(kind.name, subject))) {
-    // The resource's lease is held by a manually started run, or by a process that just died. In an ordered
-    // queue every job must run, so this one is retried instead of skipped.
+  // The resource's lease is held by a manually started run, or by a process that just died. In an ordered queue every
+  // job must run, so this one is retried. Otherwise it is redundant.
+  const yieldToOther = (): void => {
     if (kind.ordered) throw new Error(`another run is in progress for ${subject}; will retry`);
-    // The previous run is still in progress, so this one is redundant.
     log.info(about, 'run skipped: another run is in progress for the same subject');
-    return;
-  }
+  };
+  if (await isHeld(db, runLease(kind.name, subject))) return yieldToOther();
 
   const trigger = job.retriedBy === undefined ? 'schedule' : 'retry';
   const origin: RunOrigin = { trigger, startedBy: job.retriedBy ?? automatic, jobId };
@@ -269,10 +264,14 @@ const runOnce = async <Input extends object>(
     stderr: messageOf(cause),
     isStopped: signal.aborted,
   }));
+
+  const answer = jsonOr(stdout);
+  const { outcome } = printedOutcome(answer, code);
+  if (outcome === 'busy') return yieldToOther();
   if (code === 0) {
-    await recordRecovery(db, attempt);
-    log.info({ ...about, answer: jsonOr(stdout) }, 'run done');
-    await reportOutcome(incidents, incidentOf(kind, subject), { docs: kind.docs });
+    if (outcome === 'done') await recordRecovery(db, attempt);
+    log[outcome === 'done' ? 'info' : 'warn']({ ...about, answer }, `run ${outcome}`);
+    await updateIncident(incidents, kind, { subject, outcome });
     await transaction(db, async (tx) => kind.onDone?.(tx, jobs, input));
     return;
   }
@@ -282,7 +281,7 @@ const runOnce = async <Input extends object>(
   if (code === 3) return log.info({ ...about, reason }, 'run cancelled');
   if (isStopped) throw new Error('interrupted; the next run resumes from the last commit');
   if (!kind.assists) await recordFailure(db, attempt, reason);
-  await reportOutcome(incidents, incidentOf(kind, subject), { docs: kind.docs, error: reason });
+  await updateIncident(incidents, kind, { subject, outcome, error: reason });
 
   // The queue should not retry a job that a user requested, or one that workers will find again (`staysDue`). Such a
   // job ends normally if its failed run was recorded, since that raises an alert. Otherwise, throw to report it.

@@ -8,10 +8,11 @@ import { type GaugeDeps, queriedGauge } from '../postgres/queried-gauge.ts';
 export const watchRuns = (deps: GaugeDeps): void => {
   const labelNames = ['kind', 'subject'];
   // Reads only the most recent runs, since the table keeps years of history.
-  const newestRuns = (value: string): string =>
+  const newestRuns = (value: string, condition = 'true'): string =>
     `SELECT DISTINCT ON (kind, subject) kind, subject, ${value} AS value
      FROM (SELECT * FROM runs ORDER BY seq DESC LIMIT 2000) r
-     WHERE state = 'done' OR (state = 'failed' AND NOT interactive) ORDER BY kind, subject, seq DESC`;
+     WHERE (state = 'done' AND ${condition}) OR (state = 'failed' AND NOT interactive)
+     ORDER BY kind, subject, seq DESC`;
   queriedGauge(
     deps,
     {
@@ -25,10 +26,13 @@ export const watchRuns = (deps: GaugeDeps): void => {
     deps,
     {
       name: 'lastro_run_failed',
-      help: '1 if the latest finished run failed, otherwise 0. Failures at a terminal do not count.',
+      help: '1 if the latest finished run failed, otherwise 0. Incomplete runs and failures at a terminal do not count.',
       labelNames,
     },
-    newestRuns("(state = 'failed' AND NOT details ?| ARRAY['isRetired', 'isRequesterError'])::int"),
+    newestRuns(
+      "(state = 'failed' AND NOT details ?| ARRAY['isRetired', 'isRequesterError'])::int",
+      "NOT details ? 'incomplete'",
+    ),
   );
   // Failures of a source that has only ever been tried at a terminal are left out.
   queriedGauge(

@@ -8,6 +8,7 @@ import { localUser } from '../cli/local-user.ts';
 import { ExpectedError, expectedError } from '../errors.ts';
 import { type Fence, withLease } from '../ledger/leases.ts';
 import { type Db, type Tx, transaction } from '../postgres/pool.ts';
+import { linkToRun } from './outcomes/outcome.ts';
 import { runLeaseFor } from './run-lease.ts';
 
 /**
@@ -363,6 +364,7 @@ export const trackRun = async <Result>(
     // Prefer the abort reason, since the thrown error may be only a side effect of the interruption.
     const cause = watched.signal.aborted ? watched.signal.reason : error;
     const end = failedEnd(cause);
+    linkToRun(cause, runId);
     // Recording the failure can itself fail, if the run was fenced out or the database is unavailable. The
     // original error is thrown either way.
     await transaction(pool, async (tx) => {

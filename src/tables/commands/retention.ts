@@ -2,7 +2,8 @@ import type { LakeDeps } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
 import { ExpectedError } from '../../platform/errors.ts';
-import { type LeasedRun, runUnderLease } from '../../platform/jobs/runs.ts';
+import { type CommandResult, concludeRun, type RunFlags } from '../../platform/jobs/conclude-run.ts';
+import { endRun, failedEnd, type LeasedRun, runUnderLease } from '../../platform/jobs/runs.ts';
 import { requireReconciled } from '../../platform/journal/command-check.ts';
 import { publishOrWarn } from '../../platform/journal/watch.ts';
 import { followerLines, followersOf } from '../../publish/publish.ts';
@@ -115,13 +116,12 @@ const applyEach = async (deps: LakeDeps, periods: readonly TablePeriod[], { sign
   return { tables, failures };
 };
 
-/** `lastro retention [TABLE] --apply`, which workers run each night. */
-export const applyTablePeriods = (context: CliContext, { table, json }: Scope): Promise<void> =>
+const applyAll = (context: CliContext, table: string | undefined): Promise<CommandResult> =>
   withDeps(context, async (deps) => {
     const { lake, pool } = deps;
     const periods = await readTablePeriods(deps, table);
     if (periods.length === 0 && table) throw new ExpectedError(noPeriodText(table), 1);
-    if (periods.length === 0) return writeOutput(context, json, { tables: [] }, noPeriodText(table));
+    if (periods.length === 0) return { result: { fields: { tables: [] } }, text: noPeriodText(table) };
     await requireReconciled(context, 'retention periods and legal holds');
 
     const input = { table };
@@ -131,11 +131,23 @@ export const applyTablePeriods = (context: CliContext, { table, json }: Scope): 
       source: lake.warehouse,
       input,
     };
-    await runUnderLease({ pool, clock: lake.clock, signal: context.signal }, record, async (run) => {
+    return runUnderLease({ pool, clock: lake.clock, signal: context.signal }, record, async (run) => {
       const { tables, failures } = await applyEach(deps, periods, run);
       if (tables.some(({ runId }) => runId !== null)) await publishOrWarn(context);
 
-      await writeOutput(context, json, { tables }, tables.map(appliedText).join('\n'));
-      if (failures.length > 0) throw new ExpectedError(`retention failed for ${failures.join('; ')}`, 1);
+      const error =
+        failures.length > 0 ? new ExpectedError(`retention failed for ${failures.join('; ')}`, 1) : undefined;
+      if (error) await endRun(pool, run.runId, failedEnd(error));
+      return {
+        result: { runId: run.runId, fields: { tables }, error },
+        text: tables.map(appliedText).join('\n'),
+      };
     });
   });
+
+/** `lastro retention [TABLE] --apply`, which workers run each night. */
+export const applyTablePeriods = (
+  context: CliContext,
+  { table, ...flags }: Scope & RunFlags,
+): Promise<void> =>
+  concludeRun(context, { flags, blank: { fields: { tables: [] } } }, () => applyAll(context, table));

@@ -1,0 +1,43 @@
+import { ExpectedError } from '../../platform/errors.ts';
+import type { RunResult } from '../../platform/jobs/conclude-run.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
+import type { Pipeline } from '../definition/declaration.ts';
+import { abandonedWindows } from '../missing-windows.ts';
+import { failingChecks } from '../quality/outcomes.ts';
+import type { PipelineRun, RunOptions } from '../run.ts';
+
+export type PipelineResult = RunResult & { readonly fields: PipelineRun & { readonly error?: string } };
+
+/** The result of a pipeline that has loaded nothing. */
+export const blankResult = (pipeline: string): PipelineResult => ({
+  subject: pipeline,
+  fields: { pipeline, windows: [], gold: [] },
+});
+
+/** Judges a pipeline's run. Each window has a run id; the result has that of the first failed one, or of the last. */
+export const judgeRun = async (
+  db: Db,
+  pipeline: Pipeline,
+  run: PipelineRun,
+  { layer, cadence, limit }: Pick<RunOptions, 'layer' | 'cadence' | 'limit'>,
+): Promise<PipelineResult> => {
+  const { windows, goldFailures = [] } = run;
+  const failed = windows.find(({ state }) => state === 'failed');
+  const defersWindows = layer === 'gold' || (limit !== undefined && windows.length >= limit);
+  const checks = await failingChecks(db, pipeline);
+
+  return {
+    subject: pipeline.name,
+    fields: run,
+    runId: (failed ?? windows.at(-1))?.runId,
+    error: failed && new ExpectedError(failed.error ?? 'a window failed', 1),
+    incomplete: [
+      ...(defersWindows ? [] : await abandonedWindows(db, pipeline, { cadence })),
+      ...windows.flatMap(({ report }) => report.incomplete ?? []),
+      ...goldFailures.map(({ gold, owner }) => `gold.${gold} of pipeline ${owner} is stale`),
+    ],
+    critical: checks
+      .filter(({ severity }) => severity === 'critical')
+      .map(({ name }) => `${pipeline.name} fails the critical check "${name}"`),
+  };
+};

@@ -1,0 +1,132 @@
+/**
+ * Every command that performs runs ends here, whoever started it.
+ *
+ *   outcome      exit code               incident
+ *   done         0                       resolved
+ *   incomplete   0, or 1 with --check    unchanged
+ *   busy         1                       unchanged
+ *   failed       that of the error       opened, unless cancelled or run at a terminal
+ *
+ * A worker reads the printed outcome and updates the incident itself, since its command may be killed.
+ */
+import { messageOf } from '../../shared/errors.ts';
+import { type CliContext, writeOutput } from '../cli/context.ts';
+import { ExpectedError } from '../errors.ts';
+import { configuredServiceNow } from './incidents.ts';
+import { type Ending, failedRunId, markIncomplete, outcomeOf } from './outcomes/outcome.ts';
+import { type IncidentKind, updateIncident } from './outcomes/run-incident.ts';
+import { failedEnd, runOrigin } from './runs.ts';
+
+/** What a command did with one subject, such as a table or a pipeline. */
+export type RunResult = Ending & {
+  /** Names the incident, if the command has incidents. */
+  readonly subject?: string | undefined;
+  /** Absent if there was no work, or the error tells the run. */
+  readonly runId?: string | null | undefined;
+  /** The command's own fields in `--json`. */
+  readonly fields?: object;
+  /** The critical checks that fail and the critical alerts that fire. */
+  readonly critical?: readonly string[];
+};
+
+export type CommandResult = {
+  /** An array is printed as an array. */
+  readonly result: RunResult | RunResult[];
+  /** The output without `--json`. */
+  readonly text?: string;
+  /** The error that sums up several failed results. Default: the first one's. */
+  readonly failure?: unknown;
+};
+
+export type RunFlags = { readonly json?: boolean | undefined; readonly check?: boolean | undefined };
+
+type RunCommand = {
+  readonly flags: RunFlags;
+  /** The result to which the error is added if the work throws. */
+  readonly blank?: CommandResult['result'];
+  /** Set for the commands that open and resolve incidents when a script runs them. */
+  readonly incidents?: IncidentKind;
+};
+
+/** A result as `--json` prints it. */
+export const printedResult = ({
+  fields,
+  runId,
+  error,
+  incomplete = [],
+  critical = [],
+}: RunResult): object => ({
+  ...fields,
+  runId: runId ?? failedRunId(error),
+  outcome: outcomeOf({ error, incomplete }),
+  ...(incomplete.length > 0 && { incomplete }),
+  ...(critical.length > 0 && { critical }),
+  ...(error !== undefined && { error: failedEnd(error).error }),
+});
+
+const mapResult = <Mapped>(
+  result: CommandResult['result'],
+  map: (each: RunResult) => Mapped,
+): Mapped | Mapped[] => (Array.isArray(result) ? result.map(map) : map(result));
+
+const reportIncident = async (context: CliContext, kind: IncidentKind, result: RunResult): Promise<void> => {
+  const { subject } = result;
+  const { trigger, isInteractive } = runOrigin(context.env);
+  if (subject === undefined || trigger !== 'terminal') return;
+
+  const failure = result.error === undefined ? undefined : failedEnd(result.error);
+  const isCancelled = failure?.state === 'cancelled' || context.signal.aborted;
+  if (failure && (isCancelled || isInteractive)) return;
+
+  const notice = (message: string): void => void context.stderr.write(`${message}\n`);
+  try {
+    const serviceNow = configuredServiceNow(context.config());
+    await updateIncident({ serviceNow, notice }, kind, {
+      subject,
+      outcome: outcomeOf(result),
+      error: failure?.error,
+    });
+  } catch (error) {
+    notice(`could not update ServiceNow: ${messageOf(error)}`);
+  }
+};
+
+/**
+ * Does a command's work, and then stores, prints and reports its outcome.
+ * @throws the work's failure, after printing it
+ * @throws ExpectedError with `--check`, if a run is incomplete or has a critical check or alert
+ */
+export const concludeRun = async (
+  context: CliContext,
+  { flags, blank = {}, incidents }: RunCommand,
+  work: () => Promise<CommandResult>,
+): Promise<void> => {
+  const { result, text, failure } = await work().catch(
+    (error: unknown): CommandResult => ({
+      result: mapResult(blank, (each) => ({ ...each, error })),
+      failure: error,
+    }),
+  );
+  const results = [result].flat();
+  const unfinished = results.filter((each) => outcomeOf(each) === 'incomplete');
+
+  for (const { runId, incomplete = [] } of unfinished) {
+    if (runId) await markIncomplete(await context.postgres(), runId, incomplete);
+  }
+  if (incidents) {
+    for (const each of results) await reportIncident(context, incidents, each);
+  }
+
+  if (flags.json || text !== undefined) {
+    await writeOutput(context, flags.json, mapResult(result, printedResult), text ?? '');
+  }
+  const undone = unfinished.flatMap(({ incomplete = [] }) => incomplete);
+  for (const reason of undone) context.stderr.write(`incomplete: ${reason}\n`);
+
+  const error = failure ?? results.find((each) => each.error !== undefined)?.error;
+  if (error !== undefined) throw error;
+
+  const problems = results.flatMap(({ critical = [] }) => critical);
+  if (undone.length > 0) problems.push('the run is incomplete');
+  if (flags.check && problems.length > 0) throw new ExpectedError(`--check: ${problems.join('; ')}`, 1);
+};
