@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { RegisterCommands } from '../platform/cli/context.ts';
+import { writesJournal } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption, positiveOption } from '../platform/cli/numbers.ts';
 import type { Json, ListOptions, SilenceOptions } from './commands.ts';
@@ -65,10 +66,10 @@ Examples:
   add('silences', 'list active silences').action(async (options: Json) =>
     (await load()).silencesCommand(context, options),
   );
-  add('unsilence', 'end a silence now')
+  writesJournal(add('unsilence', 'end a silence now'))
     .argument('<silence>', 'silence id')
     .action(async (id: string, options: Json) => (await load()).unsilenceCommand(context, id, options));
-  add('undo', 'undo an automatic action, such as blocking an IP address')
+  writesJournal(add('undo', 'undo an automatic action, such as blocking an IP address'))
     .argument('<action>', 'action id, from `lastro alerts list --json`')
     .action(async (id: string, options: Json) => (await load()).undoCommand(context, id, options));
   add('check', 'validate the rule and route files, and show the current recipients').action(

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import { checkOption } from '../platform/cli/check-option.ts';
 import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
+import { onlyReads } from '../platform/cli/effects.ts';
 import { alwaysJsonOption, jsonOption } from '../platform/cli/json-option.ts';
 import { positiveOption } from '../platform/cli/numbers.ts';
 import type { RunOptions } from './commands/options.ts';
@@ -85,8 +86,7 @@ Examples:
     .action(async (source: string, _: unknown, child: Command) =>
       (await loadSchedules()).addScheduleCommand(context, source, child.optsWithGlobals<ScheduleOptions>()),
     );
-  schedule
-    .command('list')
+  onlyReads(schedule.command('list'))
     .description('list the schedules with their last runs')
     .option(...jsonOption)
     .action(async (_: unknown, child: Command) =>
@@ -103,8 +103,7 @@ Examples:
 };
 
 const addRuns = (command: Command, context: CliContext): void => {
-  command
-    .command('runs')
+  onlyReads(command.command('runs'))
     .description('list the runs, newest first')
     .option(tableOption, 'filter by table')
     .option(...jsonOption)
@@ -118,6 +117,7 @@ const addRuns = (command: Command, context: CliContext): void => {
     )
     .argument('<run>', 'run id')
     .option('--domains <folder>', 'SQL models to recompute without the run')
+    .option('--dry-run', 'show what would be undone, and change nothing')
     .option(...jsonOption)
     .action(async (runId: string, _: unknown, child: Command) =>
       (await load()).rollbackCommand(context, runId, child.optsWithGlobals()),

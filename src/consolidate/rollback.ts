@@ -1,5 +1,13 @@
-import { commit, openSession, type Predicate, requireTransactions } from '../lake/lake.ts';
-import type { DuckSession } from '../platform/duckdb/session.ts';
+import {
+  commit,
+  countRows,
+  loadTable,
+  openSession,
+  type Predicate,
+  planFiles,
+  requireTransactions,
+} from '../lake/lake.ts';
+import { type DuckSession, quoteText } from '../platform/duckdb/session.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { runLeaseFor } from '../platform/jobs/run-lease.ts';
 import { findRun, type Run } from '../platform/jobs/runs.ts';
@@ -17,6 +25,52 @@ import { quarantineTable } from './writing/tables.ts';
 
 export type RollbackDeps = Pick<ConsolidateDeps, 'pool' | 'lake' | 'files' | 'domains' | 'feedbackTopic'>;
 
+const findConsolidation = async (deps: RollbackDeps, runId: string): Promise<Run> => {
+  requireTransactions(deps.lake, 'a rollback');
+  const run = await findRun(deps.pool, runId);
+  if (!run || !consolidateKinds.some((kind) => kind === run.kind))
+    throw new ExpectedError(`run ${JSON.stringify(runId)} not found; see lastro consolidate runs`);
+  return run;
+};
+
+const requireUndoable = async (deps: RollbackDeps, session: DuckSession, run: Run): Promise<void> => {
+  const { runId } = run;
+  if (run.state === 'rolled_back') throw new ExpectedError(`run ${runId} has already been rolled back`, 1);
+
+  const replays = await replayingRuns(deps, session, run.subject, runId);
+  if (replays.length > 0) {
+    // Refuse the rollback: the next run would ingest the objects again, and duplicate the documents that were
+    // replayed from the quarantine.
+    throw new ExpectedError(
+      `${replays.join(', ')} replayed records that ${runId} quarantined: roll back the replay first`,
+      1,
+    );
+  }
+};
+
+const rowsOfRun = (runId: string): Predicate => [{ column: 'run_id', op: '=', value: runId }];
+
+/** Counts what `rollbackRun` would remove, and changes nothing. @throws ExpectedError as `rollbackRun` does */
+export const previewRollback = async (deps: RollbackDeps, runId: string) => {
+  const run = await findConsolidation(deps, runId);
+  await using session = await openSession(deps.lake);
+  await requireUndoable(deps, session, run);
+
+  const countIn = async (table: string): Promise<number> => {
+    const plan = await planFiles(deps.lake, await loadTable(deps.lake, table), { filter: rowsOfRun(runId) });
+    const [rows = 0] = await countRows({ ...deps, session }, plan, [`run_id = ${quoteText(runId)}`]);
+    return rows;
+  };
+  return {
+    runId,
+    table: run.subject,
+    rows: await countIn(run.subject),
+    quarantined: await countIn(quarantineTable(run.subject)),
+    domains: (deps.domains ?? []).map(({ name }) => name),
+    dryRun: true,
+  };
+};
+
 /**
  * Rolls back a consolidation run in one commit: its events, quarantine entries, SQL model rows, records of
  * processed objects, Kafka offsets and replays, and its day's ledger interval. The next run ingests the same
@@ -30,10 +84,7 @@ export const rollbackRun = async (
   deps: RollbackDeps,
   { runId, signal }: { runId: string; signal?: AbortSignal },
 ) => {
-  requireTransactions(deps.lake, 'a rollback');
-  const run = await findRun(deps.pool, runId);
-  if (!run || !consolidateKinds.some((kind) => kind === run.kind))
-    throw new ExpectedError(`run ${JSON.stringify(runId)} not found; see lastro consolidate runs`);
+  const run = await findConsolidation(deps, runId);
   const lease = runLeaseFor({ pool: deps.pool, signal }, 'consolidate', run.subject, 'rollback');
   return withLease(lease, async ({ fence }) => {
     await using session = await openSession(deps.lake);
@@ -43,18 +94,9 @@ export const rollbackRun = async (
 
 const undo = async (deps: RollbackDeps, session: DuckSession, runId: string, fence: Fence) => {
   // Read again under the lease: another rollback may have come first.
-  const run = await findRun(deps.pool, runId);
-  if (!run || run.state === 'rolled_back')
-    throw new ExpectedError(`run ${runId} has already been rolled back`, 1);
-  const replays = await replayingRuns(deps, session, run.subject, runId);
-  if (replays.length > 0) {
-    // Refuse the rollback: the next run would ingest the objects again, and duplicate the documents that were
-    // replayed from the quarantine.
-    throw new ExpectedError(
-      `${replays.join(', ')} replayed records that ${runId} quarantined: roll back the replay first`,
-      1,
-    );
-  }
+  const run = await findConsolidation(deps, runId);
+  await requireUndoable(deps, session, run);
+
   const day = run.startedAt.toISOString().slice(0, 10);
   const tools = { ...deps, session };
   const undone = { runId, table: run.subject };
@@ -62,11 +104,10 @@ const undo = async (deps: RollbackDeps, session: DuckSession, runId: string, fen
   const domains = await Array.fromAsync(deps.domains ?? [], (domain) =>
     buildWithout(tools, { ...undone, changeId }, domain, day),
   );
-  const ofRun: Predicate = [{ column: 'run_id', op: '=', value: runId }];
   const changes = [
     ...[run.subject, quarantineTable(run.subject)].map((table) => ({
       table,
-      deleteWhere: ofRun,
+      deleteWhere: rowsOfRun(runId),
       using: tools,
       ...changedDay(run.startedAt),
       summary: { 'lastro.rolled-back': runId },

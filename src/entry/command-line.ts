@@ -1,4 +1,5 @@
 import { Command, CommanderError } from 'commander';
+import { honoursDryRun, isDryRun, isJournalWriter } from '../platform/cli/effects.ts';
 import { ExpectedError, expectedError } from '../platform/errors.ts';
 import { findHome, ignoreInGit, isDedicated } from '../platform/home-dir.ts';
 import { useProxy } from '../platform/proxy.ts';
@@ -32,12 +33,11 @@ const newProgram = (): Command =>
 export const commandPath = (command: Command): string =>
   command.parent ? `${commandPath(command.parent)} ${command.name()}`.trim() : '';
 
-/**
- * Matches the commands whose changes a database trigger records in the recovery journal. The CLI copies those
- * journal entries to the object store itself, because an API or worker might not be running.
- */
-const journalling =
-  /^(mandates (apply|import|confirm)|model (train|promote|rollback|cut-off)|secrets accept|database release-limits)$/;
+const refuseIgnoredDryRun = (command: Command): void => {
+  if (isDryRun(command) && !honoursDryRun(command)) {
+    throw new ExpectedError(`${commandPath(command)} has no --dry-run; nothing was changed`);
+  }
+};
 
 const publishChanges = async (context: OpenCliContext): Promise<void> => {
   const pool = await context.openedPool();
@@ -78,9 +78,10 @@ export const runCommandLine = async (proc: NodeJS.Process, argv: readonly string
       proc.stderr.write(program.helpInformation());
       return 2;
     }
+    program.hook('preAction', (_, command) => refuseIgnoredDryRun(command));
     program.hook('preAction', (_, command) => context.begin(commandPath(command)));
     program.hook('postAction', async (_, command) => {
-      if (journalling.test(commandPath(command))) await publishChanges(context);
+      if (isJournalWriter(command) && !isDryRun(command)) await publishChanges(context);
     });
     await program.parseAsync(args, { from: 'user' });
     return context.exitCode();

@@ -112,6 +112,7 @@ Examples:
     .command('rollback')
     .description('undo a load: remove its rows and restore those that it replaced')
     .argument('<run>', 'run id of the load')
+    .option('--dry-run', 'show what would be undone, and change nothing')
     .option(...jsonOption)
     .action(async (runId: string, _: unknown, command: Command) =>
       (await commands()).rollbackCommand(context, runId, command.optsWithGlobals()),

@@ -13,8 +13,8 @@ import { runLeaseFor } from '../platform/jobs/run-lease.ts';
 import { findRun, type Run } from '../platform/jobs/runs.ts';
 import { type Fence, withLease } from '../platform/ledger/leases.ts';
 import { deleteAdvice } from './changes/delete-advice.ts';
-import { undoing } from './changes/undo.ts';
-import { loadedFiles, loadKind, recordRollback } from './journal.ts';
+import { planUndo } from './changes/undo.ts';
+import { fileHistory, loadKind, recordRollback } from './journal.ts';
 import type { LoadDeps } from './request.ts';
 import { quarantineOf } from './writing/quarantine.ts';
 
@@ -23,6 +23,9 @@ export type RolledBack = {
   readonly table: string;
   readonly rows: number;
   readonly quarantined: number;
+  /** The number of replaced or updated rows that return. */
+  readonly restored: number;
+  readonly dryRun?: true;
 };
 
 const recipeChange = z.object({ before: z.string(), after: z.string() });
@@ -51,7 +54,8 @@ const recipeBefore = async (
   return text;
 };
 
-const undo = async (deps: LoadDeps, runId: string, fence: Fence): Promise<RolledBack> => {
+/** Checks that a load can be undone, and undoes it. Without the lease's `fence`, it stops after the checks. */
+const undo = async (deps: LoadDeps, runId: string, fence?: Fence): Promise<RolledBack> => {
   // Read the run's state while holding the table's lease, because a concurrent rollback may already have
   // undone it.
   const run = await findRun(deps.pool, runId);
@@ -63,20 +67,31 @@ const undo = async (deps: LoadDeps, runId: string, fence: Fence): Promise<Rolled
   const table = await findTable(deps.lake, run.subject);
   if (!table || table.metadata['table-uuid'] !== run.details['tableUuid'])
     throw new ExpectedError(`run ${runId} loaded nothing into the current ${run.subject}`, 1);
-  const loaded = await loadedFiles(deps.pool, table);
+
+  const { files = 1, rows = 0, quarantined = 0, updated = 0 } = run.counts as Partial<Record<string, number>>;
+  const { loaded, replaced } = await fileHistory(deps.pool, table);
   const later = loaded.at(-1)?.runId;
+  // Deleting a correction's rows would not bring back those that it replaced.
+  const isCorrection = updated > 0 || replaced.some(({ replacedBy }) => replacedBy === runId);
+  const advice = isCorrection
+    ? ', or load the earlier files again, with the options of that load and --force'
+    : await deleteAdvice(deps.lake, table, loaded, runId);
+
   await using session = await openSession(deps.lake, { temporaryParent: deps.workFolder });
-  const advice = await deleteAdvice(deps.lake, table, loaded, runId);
-  const changes = await undoing({ ...deps, session }, table, run, advice);
+  using scans = new DisposableStack();
+  const plan = await planUndo({ ...deps, session, scans }, table, run, advice);
 
   const conflict = new ExpectedError(
     `the rows of ${runId} have since been ${later === runId ? 'changed or rewritten; see lastro table rollback' : `replaced, updated or rewritten; roll back later loads first (the latest is ${later})`}, or load ${run.subject} again with --replace${advice}`,
     1,
   );
-  const { files = 1, rows = 0, quarantined = 0 } = run.counts as Partial<Record<string, number>>;
   const hasReplacedFiles = loaded.filter((file) => file.runId === runId).length < files;
-  if (!changes || (changes.length > 0 && hasReplacedFiles)) throw conflict;
+  if (!plan || (plan.changesTable && hasReplacedFiles)) throw conflict;
 
+  const result = { runId, table: run.subject, rows, quarantined, restored: plan.restored };
+  if (!fence) return { ...result, dryRun: true };
+
+  const changes = await plan.stage();
   const recipe = later === runId ? await recipeBefore(deps, table, run) : undefined;
   if (recipe !== undefined && recipe !== table.metadata.properties[recipeProperty])
     changes.push({
@@ -96,7 +111,7 @@ const undo = async (deps: LoadDeps, runId: string, fence: Fence): Promise<Rolled
   } catch (error) {
     throw error instanceof TableConflictError ? conflict : error;
   }
-  return { runId, table: run.subject, rows, quarantined };
+  return result;
 };
 
 /**
@@ -106,12 +121,14 @@ const undo = async (deps: LoadDeps, runId: string, fence: Fence): Promise<Rolled
  */
 export const rollbackLoad = async (
   deps: LoadDeps,
-  { runId, signal }: { runId: string; signal?: AbortSignal },
+  { runId, dryRun, signal }: { runId: string; dryRun?: boolean; signal?: AbortSignal },
 ): Promise<RolledBack> => {
   requireTransactions(deps.lake, 'a rollback');
   const run = await findRun(deps.pool, runId);
   if (run?.kind !== loadKind)
     throw new ExpectedError(`no load ${JSON.stringify(runId)}; see lastro runs --kind load`);
+  if (dryRun) return undo(deps, runId);
+
   const lease = runLeaseFor({ pool: deps.pool, signal }, loadKind, run.subject, 'rollback');
   return withLease(lease, ({ fence }) => undo(deps, runId, fence));
 };

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import { addReaderOptions } from '../files/reader-options.ts';
 import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
+import { writesJournal } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import type { FindAffectedOrders } from './changes/corrected-orders.ts';
 
@@ -27,8 +28,7 @@ const readingOption = (preset: string): Option =>
     .default(preset);
 
 const storing = (mandates: Command, name: string, description: string): Command =>
-  mandates
-    .command(name)
+  writesJournal(mandates.command(name))
     .description(description)
     .option('--dry-run', 'check the file and show what would change, without storing it')
     .option('--reason <text>', 'reason, recorded with each new version')
@@ -158,8 +158,7 @@ const addRestoreCommands: RegisterCommands = (mandates, context) => {
     .description('list the records whose last change a restore undid; their orders wait')
     .option(...jsonOption)
     .action(async (options) => (await import('./restore/commands.ts')).unconfirmedCommand(context, options));
-  mandates
-    .command('confirm')
+  writesJournal(mandates.command('confirm'))
     .description('declare the stored version of unconfirmed records to be the right one')
     .argument('[keys...]', 'CNPJs, CPFs or area ids')
     .option('--all', 'confirm every unconfirmed record')

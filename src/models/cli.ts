@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
+import { writesJournal } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
 
@@ -74,8 +75,7 @@ Examples:
 };
 
 const addTraining = (model: Command, context: CliContext): void => {
-  model
-    .command('train')
+  writesJournal(model.command('train'))
     .description('train a version and check it against the promotion gate')
     .argument('<name>', 'model name')
     .option(...asOf)
@@ -163,8 +163,7 @@ const addShowing = (model: Command, context: CliContext): void => {
 };
 
 const addChanges = (model: Command, context: CliContext): void => {
-  model
-    .command('promote')
+  writesJournal(model.command('promote'))
     .description('make a version the champion')
     .argument('<name>', 'model name')
     .argument('<version>', versionHelp)
@@ -179,15 +178,13 @@ const addChanges = (model: Command, context: CliContext): void => {
     .action(async (name, version, options) =>
       (await changes()).promoteCommand(context, name, version, options),
     );
-  model
-    .command('rollback')
+  writesJournal(model.command('rollback'))
     .description('make the previous champion active again')
     .argument('<name>', 'model name')
     .requiredOption(...reason)
     .option(...jsonOption)
     .action(async (name, options) => (await changes()).rollbackCommand(context, name, options));
-  model
-    .command('cut-off')
+  writesJournal(model.command('cut-off'))
     .description('change the lowest approved score without retraining')
     .argument('<name>', 'model name')
     .argument(

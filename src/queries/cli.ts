@@ -1,4 +1,5 @@
 import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
+import { writesJournal } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 
 type Json = { json?: boolean };
@@ -32,8 +33,7 @@ Examples:
     .argument('<id>', 'the dashboard')
     .option(...jsonOption)
     .action(async (id: string, options: Json) => (await commands(context)).export(id, options));
-  dashboard
-    .command('apply')
+  writesJournal(dashboard.command('apply'))
     .description('create or replace a dashboard and its queries from a YAML file')
     .argument('<file>', 'the file')
     .option('--dry-run', 'show what would change, and change nothing')
@@ -41,8 +41,7 @@ Examples:
     .action(async (file: string, options: Json & { dryRun?: boolean }) =>
       (await commands(context)).apply(file, options),
     );
-  dashboard
-    .command('delete')
+  writesJournal(dashboard.command('delete'))
     .description('delete a dashboard; its queries stay')
     .argument('<id>', 'the dashboard')
     .option(...jsonOption)

@@ -3,7 +3,7 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { listRuns, type Run } from '../../platform/jobs/runs.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { withDeps } from '../dependencies.ts';
-import { rollbackRun } from '../rollback.ts';
+import { previewRollback, rollbackRun } from '../rollback.ts';
 import { consolidateKinds, type Summary } from '../runs.ts';
 
 /** `lastro consolidate runs` */
@@ -35,12 +35,16 @@ const showRun = ({ runId, state, table, startedAt, counts, error }: ReturnType<t
 export const rollbackCommand = (
   context: CliContext,
   runId: string,
-  { domains, json }: { domains?: string; json?: boolean },
+  { domains, dryRun, json }: { domains?: string; dryRun?: boolean; json?: boolean },
 ): Promise<void> =>
   withDeps(context, { domains }, async (deps) => {
-    const undone = await rollbackRun(deps, { runId, signal: context.signal });
-    await deps.deliver?.(context.signal);
-    const text = `Rolled back ${runId}: removed ${plainCount(undone.rows, 'row')} from ${undone.table} and ${plainCount(undone.quarantined, 'quarantine entry', 'quarantine entries')}.`;
+    const undone = dryRun
+      ? await previewRollback(deps, runId)
+      : await rollbackRun(deps, { runId, signal: context.signal });
+    if (!dryRun) await deps.deliver?.(context.signal);
+
+    const action = dryRun ? `Dry run: rolling back ${runId} would remove` : `Rolled back ${runId}: removed`;
+    const text = `${action} ${plainCount(undone.rows, 'row')} from ${undone.table} and ${plainCount(undone.quarantined, 'quarantine entry', 'quarantine entries')}.`;
     await writeOutput(context, json, undone, text);
   });
 

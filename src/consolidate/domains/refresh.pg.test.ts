@@ -6,7 +6,7 @@ import {
   liveLocations,
 } from '../../../test/services/builders/consolidate.ts';
 import type { TestDatabase } from '../../../test/services/servers/postgres.ts';
-import { rollbackRun } from '../rollback.ts';
+import { previewRollback, rollbackRun } from '../rollback.ts';
 import { parseDomain } from './models.ts';
 
 let database: TestDatabase;
@@ -120,7 +120,9 @@ describe('rollback', () => {
     const { runId } = await fixture.run({ ...deps, clock: dayLater(0) });
     expect(await fixture.rows('kconnect.simple')).toHaveLength(2);
 
+    const preview = await previewRollback({ ...fixture.deps, ...deps }, runId);
     const undone = await rollbackRun({ ...fixture.deps, ...deps }, { runId });
+    expect(preview).toEqual({ ...undone, dryRun: true });
 
     expect(undone).toMatchObject({ rows: 1, quarantined: 1, domains: ['simple'] });
     expect((await fixture.rows()).map((row) => row.document)).toEqual(['{"n":1,"v":"a"}']);

@@ -4,6 +4,7 @@ import {
   withOpened,
   writeOutput,
 } from '../../platform/cli/context.ts';
+import { writesJournal } from '../../platform/cli/effects.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
 import { ensureEpoch } from '../../platform/journal/epochs.ts';
@@ -57,8 +58,7 @@ Examples:
   lastro database init --reason "disk lost, no backup, incident 4711"`,
     )
     .action((options: Options) => init(context, options));
-  database
-    .command('release-limits')
+  writesJournal(database.command('release-limits'))
     .description('release the limits per period that orders lost in a restore still use')
     .argument('<orders...>', 'keys of lost orders that will not be signed')
     .requiredOption('--reason <text>', 'reason, recorded in the audit trail')

@@ -4,6 +4,7 @@ import { consolidateRun } from '../../consolidate/jobs.ts';
 import { loadPipelineSchedules } from '../../pipelines/cli.ts';
 import { pipelineRun } from '../../pipelines/jobs.ts';
 import { type CliContext, type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
+import { writesJournal } from '../../platform/cli/effects.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { printableTable } from '../../platform/cli/table.ts';
 import { ExpectedError } from '../../platform/errors.ts';
@@ -64,8 +65,7 @@ export const register: RegisterCommands = (program, context) => {
         found.length > 0 ? printableTable(found.map(rowOf)) : 'No schedules.',
       );
     });
-  schedules
-    .command('remove')
+  writesJournal(schedules.command('remove'))
     .description('remove a consolidation or report schedule; existing tables and reports are kept')
     .addArgument(new Argument('<kind>', 'kind of schedule').choices(Object.keys(kinds)))
     .argument('<name>', 'table or schedule id, from `lastro schedules`')

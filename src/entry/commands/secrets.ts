@@ -1,5 +1,6 @@
 import { Argument } from 'commander';
 import { type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
+import { writesJournal } from '../../platform/cli/effects.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { runOrigin } from '../../platform/jobs/runs.ts';
 import {
@@ -42,8 +43,7 @@ Examples:
       );
       await writeOutput(context, json, made, lines.join('\n'));
     });
-  secrets
-    .command('accept')
+  writesJournal(secrets.command('accept'))
     .description('register the new value of a secret after rotating it')
     .addArgument(new Argument('<name>', 'environment variable of the secret').choices(secretNames))
     .option(...jsonOption)

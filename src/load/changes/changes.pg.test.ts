@@ -122,6 +122,23 @@ describe('column type widening', () => {
 });
 
 describe('load rollback', () => {
+  it('previews, and then undoes, a correction that widened a type, and keeps the later day', async () => {
+    const day = (n: number): string[] => ['--constant', `dia=${n}`, '--replace-by', 'dia'];
+    const preview = ({ runId }: LoadSummary) => t.lastro(['load', 'rollback', runId ?? '', '--dry-run']);
+    await put('u.wide', 'id;n\n1;1\n', ...day(1));
+    const original = await put('u.wide', 'id;n\n2;2\n3;3\n', ...day(2));
+    const correction = await put('u.wide', 'id;n\n2;2,50\n', ...day(2));
+    await put('u.wide', 'id;n\n4;4,25\n', ...day(3));
+    await alter('u.wide', '--rename', 'n=valor');
+
+    await expect(preview(original)).rejects.toThrow('roll back later loads first');
+    expect((await preview(correction)).stdout).toMatch(/would roll back .* 1 row .*\nWould restore 2 rows/);
+    expect((await all('u.wide')).join(' ')).toBe('1,1.00,1 2,2.50,2 4,4.25,3');
+
+    expect((await rollBack(correction)).stdout).toContain('Restored 2 rows');
+    expect((await all('u.wide')).join(' ')).toBe('1,1.00,1 2,2.00,2 3,3.00,2 4,4.25,3');
+  });
+
   it("a rollback removes a load's rows even after they were compacted or rewritten with other rows", async () => {
     const first = await put('u.mixed', 'id;n\n1;1\n9;9\n');
     const second = await put('u.mixed', 'id;n\n2;2\n9;9\n');
@@ -140,7 +157,6 @@ describe('load rollback', () => {
     await put('u.keyed', 'id;n\n1;1\n2;2\n');
     const upsert = await put('u.keyed', 'id;n\n1;1,50\n', '--key', 'id');
     const later = await put('u.keyed', 'id;n\n3;3,50\n');
-    await expect(rollBack(upsert)).rejects.toThrow('roll back later loads first');
     await rollBack(later);
     await rollBack(upsert);
     expect(await all('u.keyed')).toEqual([

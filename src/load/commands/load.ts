@@ -156,13 +156,18 @@ export const loadCommand = async (
 export const rollbackCommand = async (
   context: CliContext,
   runId: string,
-  { json }: { json?: boolean },
+  { json, dryRun }: { json?: boolean; dryRun?: boolean },
 ): Promise<void> => {
-  const undone = await withDeps(context, (deps) => rollbackLoad(deps, { runId, signal: context.signal }));
-  await writeOutput(
-    context,
-    json,
-    undone,
-    `Rolled back ${runId}: ${plainCount(undone.rows, 'row')} of ${undone.table}.`,
+  const undone = await withDeps(context, (deps) =>
+    rollbackLoad(deps, { runId, dryRun, signal: context.signal }),
   );
+
+  const action = dryRun ? 'Dry run: would roll back' : 'Rolled back';
+  const lines = [`${action} ${runId}: ${plainCount(undone.rows, 'row')} of ${undone.table}.`];
+  if (undone.restored > 0) {
+    lines.push(
+      `${dryRun ? 'Would restore' : 'Restored'} ${plainCount(undone.restored, 'row')} that it had replaced.`,
+    );
+  }
+  await writeOutput(context, json, undone, lines.join('\n'));
 };
