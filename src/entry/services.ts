@@ -145,6 +145,7 @@ export const openParts = async (
   const calls = openCallCounter({ db, clock, log, prices: config.PARTNER_PRICES });
   opening.defer(calls.close);
   const external = await openConfiguredPartners(config, {
+    clock,
     resilience,
     redisUrl: config.REDIS_URL,
     metrics,

@@ -25,7 +25,7 @@ export type Channel = {
   converse<T>(
     operation: string,
     call: Call,
-    work: (send: (exchange: Exchange) => Promise<Reply>) => Promise<PartnerResult<T>>,
+    work: (send: (exchange: Exchange) => Promise<Reply>) => Promise<Omit<PartnerResult<T>, 'receivedAt'>>,
   ): Promise<PartnerResult<T>>;
   state(): BreakerState;
   /** Closes connections and timers. In-flight calls fail. */
@@ -36,6 +36,7 @@ export type ChannelDeps = ExchangeDeps & {
   /** The health check request. Any response within the timeout counts as healthy. */
   readonly health: Exchange;
   readonly metrics: PartnerMetrics;
+  readonly clock: () => Date;
   readonly onStateChange: (state: BreakerState, lastFailure: string) => void;
   readonly onCall?: ((call: FinishedCall) => void) | undefined;
 };
@@ -46,10 +47,10 @@ const tracer = trace.getTracer('lastro.partners');
  * Rebuilds a partner's reply from recorded evidence, which has no HTTP status. The status is 404 if the
  * body's `codigo` is the request's "not found" code, and 200 otherwise.
  */
-const replyAgain = (exchange: Exchange, { raw, sha256, receivedAt }: RecordedResult): Reply => {
+const replyAgain = (exchange: Exchange, { raw, sha256 }: RecordedResult): Reply => {
   const json: unknown = JSON.parse(raw);
   const found = exchange.notFound === undefined || codeOf(json) !== exchange.notFound;
-  return { found, status: found ? 200 : 404, headers: {}, json, raw, sha256, receivedAt };
+  return { found, status: found ? 200 : 404, headers: {}, json, raw, sha256 };
 };
 
 const holdsUnstorable = (value: unknown): boolean =>
@@ -71,7 +72,7 @@ const refuseUnstorable = ({ raw, json }: Pick<Reply, 'raw' | 'json'>): void => {
  * and tracing.
  */
 export const openChannel = (deps: ChannelDeps, options: ResilienceOptions): Channel => {
-  const { partner, metrics, health } = deps;
+  const { partner, metrics, health, clock } = deps;
   const guard = openGuard(
     {
       partner,
@@ -86,8 +87,8 @@ export const openChannel = (deps: ChannelDeps, options: ResilienceOptions): Chan
   );
   metrics.breakerState(partner, 'closed');
 
-  const readAnswer = <T>(reply: Reply, read: (reply: Reply) => T): PartnerResult<T> => {
-    const { raw, sha256, receivedAt } = reply;
+  const readAnswer = <T>(reply: Reply, read: (reply: Reply) => T, receivedAt: string): PartnerResult<T> => {
+    const { raw, sha256 } = reply;
     try {
       refuseUnstorable(reply);
       return { value: read(reply), partner, raw, sha256, receivedAt, fromCache: false };
@@ -127,8 +128,13 @@ export const openChannel = (deps: ChannelDeps, options: ResilienceOptions): Chan
   return {
     ask: async (operation, exchange, call, read) => {
       // Replaying evidence does not call the partner, so it is not measured.
-      if (call.recorded) return readAnswer(replyAgain(exchange, call.recorded), read);
-      return measured(operation, call, async () => readAnswer(await send(exchange, call), read));
+      const { recorded } = call;
+      if (recorded) return readAnswer(replyAgain(exchange, recorded), read, recorded.receivedAt);
+
+      return measured(operation, call, async () => {
+        const reply = await send(exchange, call);
+        return readAnswer(reply, read, clock().toISOString());
+      });
     },
     converse: (operation, call, work) =>
       measured(operation, call, async () => {
@@ -138,7 +144,7 @@ export const openChannel = (deps: ChannelDeps, options: ResilienceOptions): Chan
         } catch (cause) {
           throw asMalformed(partner, cause);
         }
-        return answer;
+        return { ...answer, receivedAt: clock().toISOString() };
       }),
     state: guard.state,
     close: () => {

@@ -9,6 +9,8 @@ afterEach(async () => {
   for (const close of closers.splice(0).toReversed()) await close();
 });
 
+const databaseTime = '2026-03-04T05:06:07.008Z';
+
 type Answer = (request: IncomingMessage, response: ServerResponse) => void;
 
 const against = async (answer: Answer, token?: string): Promise<OpenPartners> => {
@@ -28,6 +30,7 @@ const against = async (answer: Answer, token?: string): Promise<OpenPartners> =>
     timeoutMs: 60_000,
     metrics: new Registry(),
     log: { info: () => {}, warn: () => {} },
+    clock: () => new Date(databaseTime),
     resilience: { retries: 0 },
   });
   closers.push(() => partners.close());
@@ -105,14 +108,14 @@ describe('requests to partners', () => {
 });
 
 describe('partner responses', () => {
-  it('keeps the response body byte for byte, with its hash', async () => {
+  it('keeps the response body byte for byte, with its hash and the time of the given clock', async () => {
     const body = `${JSON.stringify(domains)}\n \u00e7`.replace(' ç', '');
     const partners = await against((_, response) => json(response, body));
     const answer = await partners.domains(call);
     expect(answer.raw).toBe(body);
     const { createHash } = await import('node:crypto');
     expect(answer.sha256).toBe(createHash('sha256').update(body).digest('hex'));
-    expect(Math.abs(Date.parse(answer.receivedAt) - Date.now())).toBeLessThan(60_000);
+    expect(answer.receivedAt).toBe(databaseTime);
   });
 
   it.each<[string, Answer, string]>([

@@ -40,7 +40,6 @@ export type Reply = {
   readonly json: unknown;
   readonly raw: string;
   readonly sha256: string;
-  readonly receivedAt: string;
 };
 
 /**
@@ -124,8 +123,7 @@ export const classify = (
       'rejected',
       `the 404 response does not have "codigo": "${notFound}"; check the partner's URL`,
     );
-  const receivedAt = new Date().toISOString();
-  return { found: status !== 404, status, headers, json, raw, sha256: hash('sha256', body), receivedAt };
+  return { found: status !== 404, status, headers, json, raw, sha256: hash('sha256', body) };
 };
 
 export type ExchangeDeps = {

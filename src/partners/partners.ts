@@ -89,6 +89,8 @@ export type PartnersDeps = {
   readonly timeoutMs: number;
   /** URL of the Redis used as a second cache level, shared between processes. */
   readonly redisUrl?: string | undefined;
+  /** Dates the responses. Pass the database's clock if they become evidence. Default: the host's. */
+  readonly clock?: () => Date;
   readonly metrics: Registry;
   readonly log: Pick<Logger, 'info' | 'warn'>;
   /**
@@ -157,6 +159,7 @@ const openAddress = (
         { sockets: deps.resilience?.concurrency ?? defaultConcurrency },
       ),
       health: healthCheckOf(partner, connection),
+      clock: deps.clock ?? (() => new Date()),
       onCall: deps.onCall,
       // Only the circuit breaker of the primary URL is reported as the partner's state, not that of the
       // fallback URL.

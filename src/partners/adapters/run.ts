@@ -162,13 +162,11 @@ export const callAdapter = <Name extends Operation>(
       body,
     }));
     const raw = JSON.stringify({ adapter: adapter.operation, responses, output });
-    const receivedAt = new Date().toISOString();
     return {
       value,
       partner: partnerOf[adapter.operation],
       raw,
       sha256: hash('sha256', raw),
-      receivedAt,
       fromCache: false,
     };
   });

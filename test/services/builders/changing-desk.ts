@@ -62,10 +62,10 @@ export const openChangingDesk = async (env: Record<string, string | undefined> =
     await desk.apply({ companies: records });
     await settle();
   };
-  /** Returns an instant that is after every earlier step and before every later one, by both clocks. */
+  /** Returns an instant that is after every earlier step and before every later one. */
   const instant = async (): Promise<Date> => {
     await desk.tick();
-    const now = new Date();
+    const now = desk.parts.clock();
     await desk.tick();
     return now;
   };

@@ -53,10 +53,7 @@ export type Desk = {
   ) => Promise<OrderView>;
   /** Places an order and waits until it is completed or failed. */
   readonly decide: (request: object, options?: CallOptions) => Promise<OrderView>;
-  /**
-   * Waits until any new timestamp is later than all earlier ones. Tests and partner responses use the host's clock, and
-   * the desk uses its estimate of the database's clock, which can differ by tens of milliseconds.
-   */
+  /** Waits until any new timestamp is later than all earlier ones, since timestamps count whole milliseconds. */
   readonly tick: () => Promise<void>;
   readonly startWorker: () => Promise<void>;
   readonly close: () => Promise<void>;
@@ -147,12 +144,8 @@ export const openDesk = async ({
       return found;
     }),
     tick: async () => {
-      const readClocks = (): number[] => [Date.now(), parts.clock().getTime()];
-      const latest = Math.max(...readClocks());
-      if (latest - Math.min(...readClocks()) > 5_000)
-        throw new Error("expected the host's and the database's clocks to agree within five seconds");
-
-      while (Math.min(...readClocks()) <= latest) await sleep(1);
+      const latest = parts.clock().getTime();
+      while (parts.clock().getTime() <= latest) await sleep(1);
     },
     startWorker: async () => {
       kept.defer(await work());
