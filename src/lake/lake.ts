@@ -254,6 +254,7 @@ export { changedColumns } from './sql-models/columns.ts';
 export { describeCycle, downstream, inDependencyOrder, upstream } from './sql-models/graph.ts';
 export { inLakeTypes, isDuckDbError } from './sql-models/on-duckdb.ts';
 export { describePartitions, type PartitionReport } from './sql-models/partitions.ts';
+export { reviewEarlierBuild } from './sql-models/pitfalls.ts';
 export { compareEngines, type Preview, previewModel } from './sql-models/preview.ts';
 export { firstProtected, impersonalColumns } from './sql-models/protection.ts';
 export { type RefreshOutcome, refreshAsRun, refreshInOrder, refreshModel } from './sql-models/refresh.ts';

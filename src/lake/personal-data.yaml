@@ -18,7 +18,8 @@
     held_row_searches: { plain: table_uuid rules_hash changes }
     linked_tables: { plain: table_name }
     lake_views: { kept: sql, plain: name about unmasks }
-    sql_models: { plain: table_name reads grouping hash }
+    sql_models: { plain: table_name reads grouping hash correction }
+    engine_checks: { plain: engine passed differing }
     sql_model_stale: { kept: group_key, plain: table_name }
     transform_files: { plain: table_name path folder }
     transform_alerts: { redacted: shown, plain: table_name name key severity }

@@ -4,6 +4,7 @@ import {
   readersProperty,
   requireLineage,
   requireTransactions,
+  reviewEarlierBuild,
 } from '../lake/lake.ts';
 import { markIncomplete } from '../platform/jobs/outcomes/outcome.ts';
 import { runLeaseFor } from '../platform/jobs/run-lease.ts';
@@ -155,8 +156,11 @@ const claimTables = async (deps: PipelineDeps, pipeline: Pipeline): Promise<Tabl
   const before = await storedReaders(deps, pipeline);
 
   await claimSilver(deps.lake, pipeline);
-  for (const gold of pipeline.gold ?? [])
-    await requireLineage(deps.pool, await claimModelTable(deps, goldModel(pipeline, gold, [])));
+  for (const gold of pipeline.gold ?? []) {
+    const model = goldModel(pipeline, gold, []);
+    await requireLineage(deps.pool, await claimModelTable(deps, model));
+    await reviewEarlierBuild(deps, model);
+  }
 
   return (await storedReaders(deps, pipeline)).filter(({ readers }, at) => readers !== before[at]?.readers);
 };

@@ -1,4 +1,5 @@
 /** Decides which transforms a worker refreshes now. */
+import { reviewEarlierBuild } from '../lake/lake.ts';
 import { isUnattended } from '../platform/jobs/retry-policy.ts';
 import type { Run } from '../platform/jobs/runs.ts';
 import { type GraphDeps, isFile, transformGraph } from './graph.ts';
@@ -34,6 +35,8 @@ export const dueTransforms = async (deps: GraphDeps): Promise<string[]> => {
   const due: string[] = [];
 
   for (const node of (await transformGraph(deps)).filter(isFile)) {
+    if (node.transform) await reviewEarlierBuild(deps, node.transform.model);
+
     const { state } = await stateOf(deps, node);
     if (state === 'current' || state === 'waiting') continue;
 

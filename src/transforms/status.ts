@@ -40,7 +40,9 @@ export const whyStale = async ({ pool, clock }: Deps, transform: Transform): Pro
   const built = (await builtHashes(pool, [model.table])).get(model.table);
   if (built === undefined) return 'it has not been built yet';
   if (built !== model.hash) return 'its file changed';
-  if (await readStaleness(pool, model)) return 'a source changed';
+
+  const stale = await readStaleness(pool, model);
+  if (stale) return stale.correction ?? 'a source changed';
 
   // Alerts are evaluated after the table's commit, so an interrupted run may not have evaluated them.
   const last = await latestRun(pool, model.table);

@@ -11,6 +11,7 @@ import {
   refreshInOrder,
   refreshModel,
   registerModel,
+  reviewEarlierBuild,
 } from '../../lake/lake.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
@@ -43,6 +44,7 @@ type FencedRun = DomainRun & Pick<TableRun, 'fence'>;
 const refreshDomain = async (deps: DomainDeps, run: FencedRun, node: DomainNode): Promise<BuiltDomain[]> => {
   const { model } = node;
   await registerModel(deps.pool, model, await checkedSources(deps, node));
+  await reviewEarlierBuild(deps, model);
   const stale = await readStaleness(deps.pool, model);
   if (!stale) return [];
 

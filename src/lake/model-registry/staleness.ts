@@ -39,6 +39,8 @@ export type Staleness = {
    * refreshed incorrectly. Any other partition that the rebuild changes is reported as `corrected`.
    */
   readonly explained?: readonly string[];
+  /** Why the rows that an earlier release stored may be wrong. */
+  readonly correction?: string;
 };
 
 type State = Pick<SqlModel, 'table' | 'hash' | 'incremental'>;
@@ -49,10 +51,11 @@ export const readStaleness = async (db: Db, model: State): Promise<Staleness | u
     hash: string | null;
     unknown: boolean;
     may_have_drifted: boolean;
+    correction: string | null;
     group_key: string | null;
     version: string | null;
   }>(
-    `SELECT hash, reads IS NULL AS unknown, may_have_drifted, group_key, version
+    `SELECT hash, reads IS NULL AS unknown, may_have_drifted, correction, group_key, version
      FROM sql_models LEFT JOIN sql_model_stale USING (table_name) WHERE table_name = $1`,
     [model.table],
   );
@@ -61,6 +64,7 @@ export const readStaleness = async (db: Db, model: State): Promise<Staleness | u
   const [state] = rows;
   if (!state?.hash) return whole('this is its first build');
   if (state.hash !== model.hash) return whole('its definition changed');
+  if (state.correction) return { ...whole('an earlier release built it'), correction: state.correction };
 
   const named = rows.flatMap(({ group_key }) => (JSON.parse(group_key ?? 'null') as string | null) ?? []);
   const areAllNamed = named.length === versions.length;
@@ -145,7 +149,7 @@ export const registerModel = async (pool: Pool, model: State, tables: readonly s
     // The lock waits for in-flight commits that have already looked up dependent models and missed this one.
     await tx.query('LOCK TABLE sql_model_stale IN SHARE ROW EXCLUSIVE MODE');
     await tx.query(
-      `INSERT INTO sql_models (table_name, reads, grouping) VALUES ($1, $2, $3)
+      `INSERT INTO sql_models (table_name, reads, grouping, needs_review) VALUES ($1, $2, $3, false)
        ON CONFLICT (table_name) DO UPDATE SET reads = $2, grouping = $3`,
       values,
     );
@@ -170,7 +174,7 @@ export const recordBuild = async (
     [model.table, versions],
   );
   await tx.query(
-    'UPDATE sql_models SET hash = $2, built_at = clock_timestamp(), may_have_drifted = false WHERE table_name = $1',
+    'UPDATE sql_models SET hash = $2, built_at = clock_timestamp(), may_have_drifted = false, correction = NULL WHERE table_name = $1',
     [model.table, model.hash],
   );
 };
@@ -190,3 +194,22 @@ export const clearGroups = async (tx: Tx, { table }: State, groups: readonly str
 export const markModel = async (db: Db, table: string): Promise<void> => {
   await db.query('SELECT mark_sql_model(table_name, NULL) FROM sql_models WHERE table_name = $1', [table]);
 };
+
+/** Returns the sources of a model that an earlier release built, or undefined if the model needs no review. */
+export const sourcesToReview = async (db: Db, table: string): Promise<string[] | undefined> => {
+  const { rows } = await db.query<{ reads: string[] | null }>(
+    'SELECT reads FROM sql_models WHERE table_name = $1 AND needs_review',
+    [table],
+  );
+  return rows[0] && (rows[0].reads ?? []);
+};
+
+/** Ends a model's review. With a `correction`, the model becomes stale, and its next build reports that text. */
+export const recordReview = (pool: Pool, table: string, correction: string | undefined): Promise<void> =>
+  transaction(pool, async (tx) => {
+    if (correction !== undefined) await markModel(tx, table);
+    await tx.query(
+      'UPDATE sql_models SET needs_review = false, correction = $2 WHERE table_name = $1 AND needs_review',
+      [table, correction ?? null],
+    );
+  });

@@ -7,6 +7,7 @@ import { parseStatement } from '../query/duckdb-statement.ts';
 import type { LakeEngine } from '../query/engine.ts';
 import { isSqlError, modelSql, runOnCluster } from './on-cluster.ts';
 import { describeOnDuckDb, runOnDuckDb } from './on-duckdb.ts';
+import { findPitfall, otherEngine } from './pitfalls.ts';
 import { engineSpecific } from './portability.ts';
 import type { ModelColumn, ModelDeps, ModelResult, Part } from './result.ts';
 
@@ -83,16 +84,21 @@ const refusedByDuckDb = (error: unknown): undefined => {
 
 /** Returns why a model without a declared dialect cannot run on Trino or Athena, or undefined if it can. */
 const obstacleOf = async (
-  { session, signal }: ModelDeps,
+  deps: ModelDeps,
   engine: Pick<LakeEngine, 'query'>,
   model: SqlModel,
   columns: readonly ModelColumn[],
 ): Promise<string | undefined> => {
+  const { session, signal } = deps;
   try {
     const constructs = new Set<string>();
     for (const { sql } of [model, ...(model.tests ?? [])]) {
-      for (const each of engineSpecific((await parseStatement(session.connection, sql)).tree))
-        constructs.add(each);
+      const { tree } = await parseStatement(session.connection, sql);
+      for (const each of engineSpecific(tree)) constructs.add(each);
+
+      const name = (await otherEngine(deps, model)) ?? '';
+      const pitfall = await findPitfall(deps, { tree, sources: model.reads, engine: name });
+      if (pitfall) constructs.add(pitfall);
     }
     if (constructs.size > 0)
       return `${[...constructs].join(', ')} may give different values on another engine`;

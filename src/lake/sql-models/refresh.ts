@@ -16,6 +16,7 @@ import {
 import { type Build, buildModel, type Comparison } from './build.ts';
 import type { ModelNode } from './graph.ts';
 import { describePartitions, type PartitionReport } from './partitions.ts';
+import { reviewEarlierBuild } from './pitfalls.ts';
 import type { ModelDeps } from './result.ts';
 import { sourceTables } from './sources.ts';
 
@@ -69,6 +70,8 @@ export const refreshModel = async (
   model: SqlModel,
   { stale, summary, onChange, inCommit, ...request }: RefreshRequest,
 ): Promise<Refreshed> => {
+  if (stale.correction) deps.notice?.(`${model.label} is rebuilt once: ${stale.correction}`);
+
   const build = await buildModel(deps, model, stale.groups, onChange, stale.explained);
   const changes = build.changes.map((change) => ({ ...change, summary }));
   const partitions = reportOf(model, stale, build);
@@ -117,6 +120,7 @@ export const refreshAsRun = async (
   { signal, rebuild, isRedefined, prepare, work, ...record }: ModelRun,
 ): Promise<RefreshOutcome> => {
   const { pool } = deps;
+  await reviewEarlierBuild(deps, model);
   if (!rebuild && !(await readStaleness(pool, model))) return { state: 'current', rows: 0 };
 
   const sources = await sourceTables(deps, model);

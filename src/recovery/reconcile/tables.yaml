@@ -71,6 +71,7 @@ back:
   - documentos_assinados
   - documentos_mandato
   - empresas
+  - engine_checks
   - entregas
   - entregas_area
   - envelopes_a_exportar

@@ -1,0 +1,107 @@
+/** Finds the SQL that looks portable (see `engineSpecific`), but gives other rows on a cluster unless it is translated. */
+import { openDuckDb } from '../../platform/duckdb/session.ts';
+import { currentSchema } from '../iceberg/metadata.ts';
+import { findTable } from '../iceberg/tables.ts';
+import type { SqlModel } from '../model-registry/model.ts';
+import { recordReview, sourcesToReview } from '../model-registry/staleness.ts';
+import { columnsNamed } from '../query/duckdb-columns.ts';
+import { constantOf, isNode, lower, type Node, parseStatement, visit } from '../query/duckdb-statement.ts';
+import { QueryError } from '../query/engine.ts';
+import { engineSpecific } from './portability.ts';
+import type { ModelDeps } from './result.ts';
+
+const findNodes = (tree: unknown, matches: (node: Node) => boolean): Node[] => {
+  const found: Node[] = [];
+  visit(tree, (node) => {
+    if (matches(node)) found.push(node);
+  });
+  return found;
+};
+
+const has = (tree: unknown, matches: (node: Node) => boolean): boolean => findNodes(tree, matches).length > 0;
+
+const isFilled = (list: unknown): boolean => Array.isArray(list) && list.length > 0;
+
+const isInList = ({ type }: Node): boolean => type === 'COMPARE_IN' || type === 'COMPARE_NOT_IN';
+
+const compares = (node: Node): boolean =>
+  lower(node.type).startsWith('compare_') ||
+  node.subquery_type === 'ANY' ||
+  isFilled(node.using_columns) ||
+  ['max', 'nullif'].includes(lower(node.function_name));
+
+const renamesByPosition = (node: Node): boolean =>
+  node.type === 'SET_OPERATION_NODE' || isFilled(node.aliases) || isFilled(node.column_name_alias);
+
+/** Whether a query may compare a value that derives from a floating-point column, or from a cast to DOUBLE. */
+const comparesFloats = (tree: Node, floatColumns: readonly string[]): boolean => {
+  const names = new Set(floatColumns);
+  const readsFloat = (node: Node): boolean =>
+    [...columnsNamed(node)].some((name) => names.has(name)) ||
+    has(node, ({ cast_type: type }) => isNode(type) && type.id === 'DOUBLE');
+
+  const aliased = findNodes(tree, (node) => 'class' in node && Boolean(node.alias));
+  let known: number;
+  do {
+    known = names.size;
+    for (const { alias } of aliased.filter(readsFloat)) names.add(lower(alias));
+  } while (names.size > known);
+
+  const isUntraceable = has(tree, renamesByPosition) && readsFloat(tree);
+  return has(tree, (node) => compares(node) && (isUntraceable || readsFloat(node)));
+};
+
+export const hasDecimalLiteral = (tree: Node): boolean =>
+  has(tree, (node) => constantOf(node)?.type === 'DECIMAL');
+
+/** The name of the engine that may run a model in DuckDB's place, if one is configured. */
+export const otherEngine = async (
+  { lake, queryEngine }: Pick<ModelDeps, 'lake' | 'queryEngine'>,
+  { input }: Pick<SqlModel, 'input'>,
+): Promise<'trino' | 'athena' | undefined> => {
+  if (lake.cluster) return lake.cluster.name;
+  // A model's `input` relation cannot be passed to the engine of SQL_ENGINE.
+  if (input || !queryEngine) return undefined;
+  return (await queryEngine()).name === 'athena' ? 'athena' : 'trino';
+};
+
+/** Names a pitfall in a parsed query over the tables `sources`, or returns undefined if it has none. */
+export const findPitfall = async (
+  { lake }: Pick<ModelDeps, 'lake'>,
+  { tree, sources, engine }: { tree: Node; sources: readonly string[]; engine: string },
+): Promise<string | undefined> => {
+  const listsNull = has(tree, (node) => isInList(node) && has(node, (each) => each.is_null === true));
+  if (listsNull) return 'a NULL in an IN list';
+  if (engine === 'athena' && hasDecimalLiteral(tree)) return 'a decimal literal';
+
+  const tables = await Promise.all(sources.map((name) => findTable(lake, name)));
+  const floatColumns = tables
+    .flatMap((table) => (table ? currentSchema(table.metadata).fields : []))
+    .filter(({ type }) => /"(double|float)"/.test(JSON.stringify(type)))
+    .map(({ name }) => lower(name));
+  return comparesFloats(tree, floatColumns) ? 'a comparison that may meet NaN' : undefined;
+};
+
+/** Marks a model for one rebuild if a release up to 0.8.0 sent it to the cluster in spite of a pitfall. */
+export const reviewEarlierBuild = async (
+  deps: Pick<ModelDeps, 'lake' | 'pool' | 'queryEngine'>,
+  model: SqlModel,
+): Promise<void> => {
+  if (model.dialect !== undefined || model.zone !== undefined) return;
+
+  const engine = await otherEngine(deps, model);
+  const sources = engine && (await sourcesToReview(deps.pool, model.table));
+  if (!engine || !sources) return;
+
+  await using session = await openDuckDb();
+  const statement = await parseStatement(session.connection, model.sql).catch((error: unknown) => {
+    if (error instanceof QueryError) return undefined;
+    throw error;
+  });
+  const wasSent = statement && engineSpecific(statement.tree).length === 0;
+  const pitfall = wasSent ? await findPitfall(deps, { tree: statement.tree, sources, engine }) : undefined;
+
+  const correction =
+    pitfall && `it has ${pitfall}, for which an earlier release could get wrong rows from ${engine}`;
+  await recordReview(deps.pool, model.table, correction);
+};
