@@ -1,5 +1,11 @@
 import { definePipeline } from '../definition/define.ts';
 
+/** A SQL condition that a monthly row and the eleven before it are consecutive calendar months. */
+const hasTwelveMonths = (column: string): string => {
+  const number = `extract(YEAR FROM ${column}) * 12 + extract(MONTH FROM ${column})`;
+  return `${number} - lag(${number}, 11) OVER (ORDER BY ${column}) = 11`;
+};
+
 const dayMs = 86_400_000;
 
 /** Counts the weekdays (Monday to Friday) in `[from, to)`. */
@@ -94,7 +100,7 @@ GROUP BY CAST(date_trunc('month', data) AS DATE)`,
       name: 'selic_acumulada',
       sql: `SELECT mes, taxa_mes,
        CAST((exp(CAST(sum(log_fator) OVER (PARTITION BY extract(YEAR FROM mes) ORDER BY mes) AS DOUBLE)) - 1) * 100 AS DECIMAL(18, 6)) AS acumulada_no_ano,
-       CASE WHEN count(*) OVER (ORDER BY mes ROWS BETWEEN 11 PRECEDING AND CURRENT ROW) = 12
+       CASE WHEN ${hasTwelveMonths('mes')}
             THEN CAST((exp(CAST(sum(log_fator) OVER (ORDER BY mes ROWS BETWEEN 11 PRECEDING AND CURRENT ROW) AS DOUBLE)) - 1) * 100 AS DECIMAL(18, 6)) END AS acumulada_12_meses
 FROM gold.selic_mensal`,
       dialect: 'portable',
@@ -106,7 +112,7 @@ FROM gold.selic_mensal`,
       // index and may differ by 0.01, as in 2022.
       sql: `SELECT data AS mes, valor AS variacao,
        CAST((exp(CAST(sum(log_fator) OVER (PARTITION BY extract(YEAR FROM data) ORDER BY data) AS DOUBLE)) - 1) * 100 AS DECIMAL(18, 6)) AS acumulado_no_ano,
-       CASE WHEN count(*) OVER (ORDER BY data ROWS BETWEEN 11 PRECEDING AND CURRENT ROW) = 12
+       CASE WHEN ${hasTwelveMonths('data')}
             THEN CAST((exp(CAST(sum(log_fator) OVER (ORDER BY data ROWS BETWEEN 11 PRECEDING AND CURRENT ROW) AS DOUBLE)) - 1) * 100 AS DECIMAL(18, 6)) END AS acumulado_12_meses
 FROM (SELECT data, valor, CAST(ln(1 + CAST(valor AS DOUBLE) / 100) AS DECIMAL(38, 14)) AS log_fator
       FROM silver.bcb_sgs WHERE serie = 433) AS ipca`,

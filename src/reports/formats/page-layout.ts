@@ -1,4 +1,5 @@
 import type { OutputColumn } from '../../platform/io/writers/report-file.ts';
+import { sumOf } from '../../shared/sum.ts';
 
 export type Layout = ReturnType<typeof layoutFor>;
 
@@ -29,6 +30,29 @@ const byName: Readonly<Record<string, number>> = {
   versao: 0.8,
 };
 
+/** The width in ems that keeps a date, a time or an amount below R$ 10 billion on one line in Helvetica. */
+const unbrokenWidth = ({ name, type }: OutputColumn): number => {
+  if (type === 'timestamp' || name === 'valor_centavos') return 9.5;
+  return name === 'dia_assinatura' ? 5.2 : 0;
+};
+
+type Claim = { readonly share: number; readonly min: number };
+
+/** Divides a width by the claims' shares. A claim that would get less than its minimum gets that, at the others' cost. */
+const divideWidth = (width: number, claims: readonly Claim[]): number[] => {
+  let flexible = claims;
+
+  for (;;) {
+    const fixed = claims.filter((claim) => !flexible.includes(claim));
+    const unit = (width - sumOf(fixed, ({ min }) => min)) / sumOf(flexible, ({ share }) => share);
+    const satisfied = flexible.filter(({ share, min }) => share * unit >= min);
+    if (satisfied.length === flexible.length || satisfied.length === 0) {
+      return claims.map((claim) => (fixed.includes(claim) ? claim.min : claim.share * unit));
+    }
+    flexible = satisfied;
+  }
+};
+
 /**
  * Returns the A4 page layout: portrait for few columns, otherwise landscape. Column widths are proportional
  * to their typical content.
@@ -37,9 +61,12 @@ export const layoutFor = (columns: readonly OutputColumn[]) => {
   const isWide = columns.length > 5 || columns.some(({ type }) => type === 'json');
   const [width, height] = isWide ? [longSide, shortSide] : [shortSide, longSide];
   const [margin, padding] = [34, 3];
-  const shares = columns.map(({ name, type }) => byName[name] ?? weights[type]);
-  const whole = shares.reduce((sum, share) => sum + share, 0);
   const fontSize = columns.length > 14 ? 5 : columns.length > 9 ? 6 : 7;
+  const claims = columns.map((column) => ({
+    share: byName[column.name] ?? weights[column.type],
+    min: unbrokenWidth(column) * fontSize + 2 * padding,
+  }));
+
   return {
     orientation: isWide ? ('landscape' as const) : ('portrait' as const),
     width,
@@ -49,6 +76,6 @@ export const layoutFor = (columns: readonly OutputColumn[]) => {
     fontSize,
     lineHeight: fontSize * 1.28,
     /** Column widths in points, excluding padding. */
-    widths: shares.map((share) => ((width - 2 * margin) * share) / whole - 2 * padding),
+    widths: divideWidth(width - 2 * margin, claims).map((column) => column - 2 * padding),
   };
 };

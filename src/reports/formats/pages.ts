@@ -286,14 +286,19 @@ const drawLines = (
   let x = margin + padding;
   cells.forEach((lines, at) => {
     const left = x;
+    const width = layout.widths[at] ?? 0;
+    const isRightAligned = state.columns[at]?.type === 'integer';
     const draw = (): void =>
       lines.forEach(({ text, font }, line) => {
-        put(state, text, { x: left, y: top + padding + line * lineHeight, font, size: fontSize });
+        const indent = isRightAligned
+          ? width - document.font(font).fontSize(fontSize).widthOfString(text)
+          : 0;
+        put(state, text, { x: left + indent, y: top + padding + line * lineHeight, font, size: fontSize });
       });
     const cell = document.struct(type, type === 'TH' ? columnHead : {}, draw);
     row.add(cell);
     cell.end();
-    x += (layout.widths[at] ?? 0) + 2 * padding;
+    x += width + 2 * padding;
   });
   row.end();
   state.y = top + height;

@@ -60,6 +60,9 @@ export type ReportKind = {
   /** A list for people: newest first, and in a spreadsheet with Portuguese titles and amounts in reais. */
   readonly isList?: true;
   readonly columns: readonly KindColumn[];
-  /** The same columns with other SQL, if a parameter changes their values. */
-  readonly columnsFor?: (parameters: ReportParameters) => readonly KindColumn[];
+  /** The same columns with other SQL, if the request changes their values. */
+  readonly columnsFor?: (request: {
+    readonly parameters: ReportParameters;
+    readonly from?: string | undefined;
+  }) => readonly KindColumn[];
 };

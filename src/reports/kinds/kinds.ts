@@ -30,27 +30,7 @@ import {
 } from './outcome.ts';
 import { ordersOverview } from './overview.ts';
 import { parameterRules } from './parameters.ts';
-
-const month = `strftime(o.data_criacao AT TIME ZONE 'America/Sao_Paulo', '%Y-%m')`;
-
-const trendColumns = (statusSql: string): ReportKind['columns'] => [
-  { name: 'mes', title: 'Mês', type: 'text', sql: month, isKey: true },
-  area,
-  { ...status, sql: statusSql, onPaper: statusSql },
-  { name: 'ordens', title: 'Ordens', type: 'integer', sql: 'count(*)' },
-  {
-    name: 'requisitantes',
-    title: 'Requisitantes',
-    type: 'integer',
-    sql: 'count(DISTINCT o.cliente_requisitante_id)',
-  },
-  {
-    name: 'variacao',
-    title: 'Variação',
-    type: 'integer',
-    sql: `count(*) - lag(count(*)) OVER (PARTITION BY o.area_id, ${statusSql} ORDER BY ${month})`,
-  },
-];
+import { orderTrends } from './trends.ts';
 
 /** All report kinds, in display order. */
 const definitions: Record<ReportKindName, Omit<ReportKind, 'name'>> = {
@@ -191,15 +171,7 @@ const definitions: Record<ReportKindName, Omit<ReportKind, 'name'>> = {
       jsonDocument('evento', 'Evento'),
     ],
   },
-  'order-trends': {
-    title: 'Tendência das ordens',
-    about: 'Order counts by month, area and status, with the change from the previous month.',
-    audience: 'area',
-    parameters: { areaId: 'optional', statuses: 'optional' },
-    isTotals: true,
-    columns: trendColumns('o.status_comum'),
-    columnsFor: ({ statuses }) => trendColumns(statuses === 'decision' ? 'o.status_ordem' : 'o.status_comum'),
-  },
+  'order-trends': orderTrends,
   'orders-overview': ordersOverview,
   'client-overview': clientOverview,
 };

@@ -43,7 +43,7 @@ export const produceReport = async (
   if (denied !== null || !found)
     throw new ReportDeniedError(denied ?? `unknown report kind: ${request.kind}`);
 
-  const chosen = { ...found, columns: found.columnsFor?.(request.parameters) ?? found.columns };
+  const chosen = { ...found, columns: found.columnsFor?.(request) ?? found.columns };
   const kind = request.format === 'pdf' ? onPaper(chosen) : chosen;
   const partial = join(folder, `${randomUUID()}.partial`);
 
