@@ -19,6 +19,7 @@ export const benchmarks: Record<string, string | null> = {
   'mandates/preview.ts': '--attorneys 10 --rounds 1',
   'migrate/migrate.ts': '--rows 2000 --runs 1',
   'migrate/migrate-pgloader.ts': '--rows 2000',
+  'models/calibration.ts': '--samples 2',
   'models/features.ts': '--customers 5000',
   'models/models.ts': '--rows 20000',
   'models/scorecards.ts': '',

@@ -13,19 +13,18 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { runUnderLease } from '../../platform/jobs/runs.ts';
 import { personIdSql } from '../../platform/privacy/person-ids.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import { maxReasons, minReasonPoints } from '../decisions/reasons.ts';
-import { referralSql } from '../decisions/referral.ts';
 import { featureNames } from '../definition/features.ts';
 import { addFeatures, lacksKey } from '../features/add-features.ts';
 import { isValidKeySql, keySql } from '../features/key-sql.ts';
 import type { TrainDeps } from '../lifecycle/train.ts';
 import { type QueryResult, readQuery, readWithKey, requireColumns } from '../queries.ts';
-import { doubleSql, outOfRangeSql, pointsSql, unknownSql, valueSql } from '../scorecard/score-sql.ts';
+import { doubleSql, outOfRangeSql, unknownSql, valueSql } from '../scorecard/score-sql.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { currentSnapshots, people, requireExactCategories } from '../training/people.ts';
 import { scoresOf } from '../training/scores.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
 import { readProvenance, type Version } from '../versions/versions.ts';
+import { scoredSql } from './scored-sql.ts';
 import { type CopiedColumn, copiedColumns, keyOf, withNumbers, withVariableNames } from './source-rows.ts';
 import { type Stability, stabilityOf } from './stability.ts';
 
@@ -88,41 +87,6 @@ const columns = [
     doc: 'Os motivos como o cliente os lê, separados por ponto e vírgula',
   },
 ] as const satisfies TableDefinition['columns'];
-
-/**
- * Builds the SQL relation with each row's score and reasons: the variables that cost it the most points. An
- * imported ONNX model has no per-variable points in SQL, so it has no reasons.
- */
-const scoredSql = ({ card, onnx, variables }: Artefact, score: string): string => {
-  if (onnx)
-    return `(SELECT *, ${score} AS _pontos, NULL::VARCHAR AS _motivos, NULL::VARCHAR AS _descricao FROM ${people})`;
-  const { base, characteristics } = card;
-  const points = characteristics.map((each, at) => `${pointsSql(each)} AS _p${at}`);
-  // Encode each variable's points and position in one integer, so that `least` ranks the variables that cost
-  // the most points as a single decision does, without a sort.
-  const size = characteristics.length;
-  const ranks = characteristics.map(
-    (_, at) => `CASE WHEN _p${at} <= -${minReasonPoints} THEN _p${at} * ${size} + ${at} END AS _r${at}`,
-  );
-  let relation = `(SELECT *, ${ranks.join(', ')} FROM (SELECT *, ${points.join(', ')} FROM ${people}))`;
-  const positions: string[] = [];
-  for (let place = 0; place < Math.min(maxReasons, size); place++) {
-    const left = characteristics.map((_, at) =>
-      place === 0 ? `_r${at}` : `CASE WHEN _r${at} > _m${place - 1} THEN _r${at} END`,
-    );
-    relation = `(SELECT *, least(${left.join(', ')}) AS _m${place} FROM ${relation})`;
-    positions.push(`(_m${place} % ${size} + ${size}) % ${size} + 1`);
-  }
-
-  const reasonsSql = (texts: readonly string[], separator: string): string => {
-    const chosen = positions.map((position) => `[${texts.map(quoteText).join(', ')}][${position}]`);
-    return `nullif(concat_ws('${separator}', ${chosen.join(', ')}), '')`;
-  };
-  const names = characteristics.map(({ variable }) => variable);
-  const labels = names.map((name) => variables[name]?.reason ?? name);
-  const total = [base, ...characteristics.map((_, at) => `_p${at}`)].join(' + ');
-  return `(SELECT *, ${total} AS _pontos, ${reasonsSql(names, ',')} AS _motivos, ${reasonsSql(labels, '; ')} AS _descricao FROM ${relation})`;
-};
 
 const unknownNamesSql = ({ card, customer = '' }: Artefact): string => {
   const names = card.characteristics.map(
@@ -330,7 +294,7 @@ export const scoreBatch = (deps: TrainDeps, request: BatchRequest): Promise<Batc
         1 / (1 + exp(-${doubleSql(calibration.intercept)} - ${doubleSql(calibration.slope)} * _pontos)) AS probabilidade,
         _motivos AS motivos, _descricao AS motivos_descricao,
         ${unknownNamesSql(spelled)} AS desconhecidas, ${outOfRangeNamesSql(spelled)} AS fora_da_faixa,
-        CASE WHEN ${lacksKey} OR ${referralSql(spelled, '_pontos')} THEN 'encaminhada' WHEN _pontos >= ${approve.from} THEN 'aprovada' ELSE 'recusada' END AS decisao
+        _decisao AS decisao
       FROM ${scoredSql(spelled, score)}`);
       const [row] = await allRows(
         session.connection,

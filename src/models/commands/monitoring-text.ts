@@ -5,13 +5,12 @@ import type { MonitoringResult } from '../monitoring/monitor.ts';
 import { applicationsOf, recentMonths } from '../monitoring/recent-months.ts';
 import type { Drift, Live, MonthFigures, Report } from '../monitoring/report.ts';
 import type { Retraining } from '../monitoring/retraining.ts';
+import { percent } from './percent.ts';
 
 export const nothingMeasured =
   'nothing was measured: there are no dated applications, no rows loaded since training and no recent decisions; `lastro model score` measures a batch';
 
 const newestMonths = 3;
-
-const percent = (share: number): string => `${(share * 100).toFixed(1)} %`;
 
 const figure = (value: number | null): string => value?.toFixed(3) ?? 'unknown';
 
@@ -27,26 +26,58 @@ const monthText = (figures: MonthFigures): string => {
   return `${month.slice(0, 7)}: ${plainCount(applications, 'application')}, ${percent(approvalRate)} approved, ${psiText(figures)}; ${outcomes}`;
 };
 
+const shareText = (share: number | null | undefined): string =>
+  typeof share === 'number' ? percent(share) : 'unknown';
+
+/** Says which rows a month's figures use, since those that the version was trained on cannot measure it. */
+const sampleLines = ({ applications, rows, real, contractsBad }: MonthFigures): string[] => {
+  if (!rows) return [];
+
+  const lines: string[] = [];
+  if (rows.applications !== applications) {
+    lines.push(`  weighted, from ${plainCount(rows.applications, 'row')}`);
+  }
+  if (!real) return lines;
+
+  lines.push(
+    `  precision ${shareText(real.precision)}, recall ${shareText(real.recall)}; these, AUC and defaults use ${plainCount(rows.heldOut, 'loan')} outside the training data`,
+  );
+  if (rows.heldOut < rows.contracts) {
+    lines.push(`  of all ${rows.contracts} loans, ${shareText(contractsBad?.real)} defaulted`);
+  }
+  return lines;
+};
+
 const poolingText = ({ pooledSince }: Pick<Drift, 'pooledSince'>): string =>
   pooledSince
     ? `; months pooled since ${pooledSince.slice(0, 7)}, as the newest has under ${enoughApplications} applications`
     : '';
 
-export const driftLines = (drift: readonly Omit<Drift, 'unknown'>[]): string[] =>
-  drift
-    .toSorted((one, other) => other.psi - one.psi)
-    .slice(0, 1)
-    .map(
-      (each) =>
-        `  most shifted of ${plainCount(drift.length, 'variable')}: ${each.variable}, ${psiText(each)}${poolingText(each)}`,
-    );
+type Shift = Omit<Drift, 'unknown'>;
+
+const mostShifted = (drift: readonly Shift[]): Shift[] =>
+  drift.toSorted((one, other) => other.psi - one.psi).slice(0, 1);
+
+export const driftLines = (drift: readonly Shift[]): string[] =>
+  mostShifted(drift).map(
+    (each) =>
+      `  most shifted of ${plainCount(drift.length, 'variable')}: ${each.variable}, ${psiText(each)}${poolingText(each)}`,
+  );
 
 /** The newest months, and the newest ones with outcomes, which may be a year older. */
 const lakeLines = ({ figures, drift }: Report): string[] => {
   if (figures.length === 0) return ['lake: no dated applications, and no rows loaded since training'];
 
   const shown = [...figures.filter(({ real }) => real).slice(-newestMonths), ...figures.slice(-newestMonths)];
-  return [...figures.filter((each) => shown.includes(each)).map(monthText), ...driftLines(drift)];
+  const months = figures
+    .filter((each) => shown.includes(each))
+    .flatMap((each) => [monthText(each), ...sampleLines(each)]);
+
+  const [shifted] = mostShifted(drift);
+  const pooled = figures.filter(({ month }) => shifted?.pooledSince && month >= shifted.pooledSince);
+  const pooling =
+    pooled.length > 0 ? [`  those months have ${plainCount(applicationsOf(pooled), 'application')}`] : [];
+  return [...months, ...driftLines(drift), ...pooling];
 };
 
 const liveLines = (recent: Live['recent'] | undefined): string[] => {

@@ -14,9 +14,9 @@ import { cutOffHistory } from '../versions/cut-off.ts';
 import { objectionLine, objectionText } from '../versions/objection-wording.ts';
 import { currentRoles, roleHistory } from '../versions/roles.ts';
 import { findVersion, listVersions, loadArtefact, type Version } from '../versions/versions.ts';
+import { calibrationLines, cutOffInterval, intervalLines } from './calibration-text.ts';
 import { cutOffMeaning, showCutOff } from './gate.ts';
-
-const percent = (value: number): string => `${(value * 100).toFixed(1)} %`;
+import { percent } from './percent.ts';
 
 const showPending = ({
   change,
@@ -56,6 +56,7 @@ export const showVersion = (
           `  back-test: ${plainCount(Math.round(recent.expected), 'default')} predicted, ${Math.round(recent.real)} actual`,
         ]
       : []),
+    ...calibrationLines(evaluation.calibrationSample),
     ...objections.map((objection) => `  objection: ${objectionLine(objection)}`),
     ...noticeTexts({ notices, settled }).map((notice) => `  notice: ${notice}`),
   ].join('\n');
@@ -126,6 +127,7 @@ export const showCommand = async (
     const verdict = await judge(pool, stored);
     const version = { ...stored, ...verdictJson(verdict) };
     const meaning = await cutOffMeaning(pool, name, version.number);
+    const probabilityInterval = await cutOffInterval(pool, stored);
     const artefact = await loadArtefact(pool, name, version.number);
     const cutOffs = version.evaluation.cutOffs.map(
       ({ score, approvalRate, defaultRate, observedDefaultRate, probability }) =>
@@ -134,13 +136,19 @@ export const showCommand = async (
     const text = [
       showVersion(version, verdict),
       `  it ${showCutOff(meaning)}`,
+      ...intervalLines(probabilityInterval),
       version.evaluation.diagnostics
         ? '  cut-offs, on the newest matured months and at the current default level:'
         : '  cut-offs, on all out-of-sample applicants:',
       ...cutOffs,
       ...showCard(artefact, version.evaluation),
     ];
-    return writeOutput(context, json, { ...version, ...meaning, artefact }, text.join('\n'));
+    return writeOutput(
+      context,
+      json,
+      { ...version, ...meaning, probabilityInterval, artefact },
+      text.join('\n'),
+    );
   }
   const versions = await listVersions(pool, name);
   if (versions.length === 0)
@@ -155,7 +163,10 @@ export const showCommand = async (
   const changes = [
     ...(champion === undefined
       ? []
-      : [`  version ${champion} ${showCutOff(await cutOffMeaning(pool, name, champion))}`]),
+      : [
+          `  version ${champion} ${showCutOff(await cutOffMeaning(pool, name, champion))}`,
+          ...intervalLines(await cutOffInterval(pool, await findVersion(pool, name, String(champion)))),
+        ]),
     ...cutOffs.map(
       ({ cutOff, version, at, by, reason }) =>
         `  ${at.toISOString()}: cut-off ${cutOff}${version === null ? '' : ` for version ${version}`} (${by}: ${reason})`,

@@ -12,6 +12,7 @@ import { monitorModel } from '../monitoring/monitor.ts';
 import { changesBeyondWording } from '../versions/rewording.ts';
 import { currentRoles } from '../versions/roles.ts';
 import { findVersion, loadTrained } from '../versions/versions.ts';
+import { cutOffInterval, intervalLines } from './calibration-text.ts';
 import { cutOffMeaning, showCutOff } from './gate.ts';
 import { hasTooLittleData, monitoringText, nothingMeasured, tooLittleMeasured } from './monitoring-text.ts';
 import { showVersion } from './show.ts';
@@ -56,7 +57,12 @@ export const trainCommand = async (
         ? 'it did not pass the gate: correct the definition, or promote it with --overrule and the id in brackets'
         : next;
     const meaning = await cutOffMeaning(deps.pool, name, version.number);
-    const lines = [showVersion(version, verdict), `  it ${showCutOff(meaning)}`];
+    const probabilityInterval = await cutOffInterval(deps.pool, version);
+    const lines = [
+      showVersion(version, verdict),
+      `  it ${showCutOff(meaning)}`,
+      ...intervalLines(probabilityInterval),
+    ];
     const leftOut = Object.keys(version.evaluation.left);
     if (leftOut.length > 0) lines.push(`  left out, since they add nothing: ${leftOut.join(', ')}`);
 
@@ -71,7 +77,7 @@ export const trainCommand = async (
     await writeOutput(
       context,
       json,
-      { ...version, ...verdictJson(verdict), isNew, role, ...meaning, comparison },
+      { ...version, ...verdictJson(verdict), isNew, role, ...meaning, probabilityInterval, comparison },
       [...lines, outcome].join('\n'),
     );
   });

@@ -1,5 +1,13 @@
-import { binOf, type Characteristic, isUnknown, type Part, type Person } from '../scorecard/scorecard.ts';
-import { fold } from '../scorecard/spelling.ts';
+import {
+  binOf,
+  type Characteristic,
+  isMeasured,
+  isUnknown,
+  type Part,
+  type Person,
+  pointsOf,
+} from '../scorecard/scorecard.ts';
+import { fold, readPerson } from '../scorecard/spelling.ts';
 import type { Artefact } from '../training/artefact.ts';
 
 export const maxReasons = 4;
@@ -50,26 +58,65 @@ const sentenceOf = (characteristic: Characteristic, value: Person[string], wordi
   return `A informação sobre “${reason}” (${text}) indica um risco maior.`;
 };
 
+type Model = Pick<Artefact, 'card' | 'variables' | 'onnx'>;
+
+/** A variable, with the points of its best bin. */
+type Scale = { readonly characteristic: Characteristic; readonly best: number };
+
+/** An imported model's bins have no points, so their weights of evidence stand in, at 20 points to double the odds. */
+const withEvidencePoints = (characteristic: Characteristic): Characteristic => ({
+  ...characteristic,
+  bins: characteristic.bins.map((bin) => ({ ...bin, points: Math.round((20 * bin.woe) / Math.LN2) })),
+});
+
+/** Finds each variable's best bin. A missing value or a special code is nothing that an applicant can aim for. */
+export const bestBins = ({ card, onnx }: Model): Scale[] =>
+  card.characteristics.map((stored) => {
+    const characteristic = onnx ? withEvidencePoints(stored) : stored;
+    const ordinary = characteristic.bins.filter(
+      (bin) => ('upTo' in bin || 'values' in bin) && isMeasured(bin),
+    );
+    const worst = Math.min(...characteristic.bins.map(({ points }) => points));
+    return { characteristic, best: Math.max(worst, ...ordinary.map(({ points }) => points)) };
+  });
+
+const furthestFromBestBin = (model: Model, person: Person, parts: readonly Part[]): Part[] =>
+  bestBins(model)
+    .map(({ characteristic, best }) => {
+      const { variable } = characteristic;
+      return { variable, gap: best - pointsOf(characteristic, person[variable]) };
+    })
+    .filter(({ gap }) => gap > 0)
+    .sort((one, next) => next.gap - one.gap)
+    .flatMap(({ variable }) => parts.filter((part) => part.variable === variable));
+
 /**
  * The variables that cost an applicant the most points, each with a sentence that describes the bin of the
- * applicant's value.
+ * applicant's value. If none costs enough, a refusal for a low score names those furthest from their best bin.
+ * `scoredSql` is the SQL equivalent.
  */
 export const reasonsOf = (
-  { card, variables }: Pick<Artefact, 'card' | 'variables'>,
+  model: Model,
   person: Person,
   parts: readonly Part[],
-): Reason[] =>
-  parts
+  { isRefused }: { readonly isRefused: boolean },
+): Reason[] => {
+  const costly = parts
     .filter(({ points }) => points <= -minReasonPoints)
-    .toSorted((one, next) => one.points - next.points)
-    .slice(0, maxReasons)
-    .flatMap(({ variable, points }) => {
-      const characteristic = card.characteristics.find((each) => each.variable === variable);
-      const wording = variables[variable] ?? { reason: variable, source: '' };
-      return characteristic
-        ? [{ variable, points, text: sentenceOf(characteristic, person[variable], wording) }]
-        : [];
-    });
+    .sort((one, next) => one.points - next.points);
+  const ranked =
+    isRefused && costly.length === 0
+      ? furthestFromBestBin(model, readPerson(model.card, person), parts)
+      : costly;
+
+  return ranked.slice(0, maxReasons).flatMap(({ variable, points }) => {
+    const characteristic = model.card.characteristics.find((each) => each.variable === variable);
+    const wording = model.variables[variable] ?? { reason: variable, source: '' };
+    return characteristic
+      ? [{ variable, points, text: sentenceOf(characteristic, person[variable], wording) }]
+      : [];
+  });
+};
 
 export type Outcome = 'approved' | 'refused' | 'pending';
 

@@ -88,7 +88,7 @@ export const decisionSchema = z
     reasons: z
       .array(z.object({ variable: z.string(), points: z.int(), text: z.string() }))
       .describe(
-        'At most four variables that cost five points or more, each with a sentence for the customer.',
+        'At most four variables that cost five points or more, each with a sentence for the customer. A refusal without any names those furthest from their best bin.',
       ),
     referred: z
       .boolean()
@@ -180,7 +180,7 @@ export const decisionView = (
   { parts }: Pick<Scored, 'parts'>,
 ): DecisionView => {
   const course = { isApproved, isReferred: kept.referred, reviewed: kept.review?.outcome ?? null };
-  const reasons = reasonsOf(artefact, variables, parts);
+  const reasons = reasonsOf(artefact, variables, parts, { isRefused: !isApproved && !kept.referred });
   return {
     ...kept,
     decidedAt: decidedAt.toISOString(),

@@ -13,6 +13,7 @@ import { loadArtefact, loadTrained, readProvenance, type Version } from '../vers
 import { type Pairing, readPairing } from './comparisons.ts';
 import { fairnessObjections, uncheckedGroupNotices } from './fairness.ts';
 import { gate, type Trial } from './gate.ts';
+import { smallCalibrationNotices } from './small-calibration.ts';
 import { variableNotices, variableObjections } from './variables.ts';
 
 export type Candidacy = Pick<Trial, 'isAutomatic'> & {
@@ -82,6 +83,7 @@ const examine = async (db: Db, version: Version, isAutomatic: boolean): Promise<
   const pairing = champion === undefined ? undefined : await readPairing(db, model, champion, number);
   const { declaration } = await readProvenance(db, version);
   const artefact = await loadWithCutOff(db, model, number);
+  const validation = await readValidation(db, version);
 
   const notices = variableNotices(artefact, declaration, evaluation);
   if (pairing?.trainingRows === 'absent') notices.push({ code: 'other-rows' });
@@ -95,13 +97,14 @@ const examine = async (db: Db, version: Version, isAutomatic: boolean): Promise<
       ...uncheckedGroupNotices(declaration, { number: replaced, declaration: earlier.declaration }),
     );
   }
+  notices.push(...smallCalibrationNotices(artefact, evaluation, validation));
 
   const objections = objectionsTo({
     isAutomatic,
     artefact,
     declaration,
     evaluation,
-    validation: await readValidation(db, version),
+    validation,
     pairing,
   });
   if (champion === undefined || pairing)

@@ -24,6 +24,8 @@ export type ScoredPeople = {
   /** The sum of their sampling weights, and of the squares of those. Without weights, both are the count. */
   readonly people: number;
   readonly squares?: number | undefined;
+  /** Their unweighted number. Default: `people`. */
+  readonly rows?: number | undefined;
   /**
    * A further weight on their outcomes. It exceeds 1 for applicants approved below the cut-off for exploration, who
    * represent the refused ones.
@@ -121,8 +123,10 @@ export const figuresOf = (
     return { score: one.score, good: all * (1 - chance(one)), bad: all * chance(one) };
   });
   const bad = contracts.filter(({ outcome }) => outcome === 'mau');
+  const rowsIn = (some: readonly ScoredPeople[]): number => sum(some.map((one) => one.rows ?? one.people));
   return {
     applications: Math.round(count(people)),
+    rows: { applications: rowsIn(people), contracts: rowsIn(contracts), heldOut: rowsIn(fresh) },
     approvalRate: count(approved) / count(people),
     conversion: hasContracts ? share(count(contracts), count(approved)) : null,
     amount: sum(people.map(({ amount }) => amount)),

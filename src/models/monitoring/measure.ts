@@ -35,7 +35,7 @@ const countBy = async (
     `SELECT CAST(${key} AS VARCHAR) AS chave, ${score} AS pontos, _aprovada AS aprovada, _resultado AS resultado,
        ${isFresh} AS nova, round(_peso / _amostra)::DOUBLE AS peso, sum(_amostra)::DOUBLE AS pessoas,
        sum(_amostra * _amostra)::DOUBLE AS quadrados, coalesce(sum(_valor * _amostra), 0) AS valor,
-       coalesce(sum(_retorno * _amostra), 0) AS retorno
+       coalesce(sum(_retorno * _amostra), 0) AS retorno, count(*) AS linhas
      FROM ${people} WHERE ${where} GROUP BY ALL ORDER BY ALL`,
   );
   const found = new Map<string | null, ScoredPeople[]>();
@@ -50,6 +50,7 @@ const countBy = async (
       isFresh: row['nova'] === true,
       people: Number(row['pessoas']),
       squares: Number(row['quadrados']),
+      rows: Number(row['linhas']),
       weight: Number(row['peso']),
       amount: Number(row['valor']),
       result: Number(row['retorno']),

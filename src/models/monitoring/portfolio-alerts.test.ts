@@ -27,3 +27,11 @@ test.each([
 test('ignores the current, incomplete month', () => {
   expect(portfolioAlerts(months({ granted: 1, real: null }), '2026-05-02')).toEqual([]);
 });
+
+test('a month without applications counts as zero', () => {
+  const withoutJune = [...months({}), { ...usual, month: '2026-07-01' }];
+
+  expect(portfolioAlerts(withoutJune, '2026-07-10')).toMatchObject([
+    { subject: 'concedido', month: '2026-06-01' },
+  ]);
+});

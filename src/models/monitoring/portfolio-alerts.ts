@@ -1,9 +1,26 @@
+import { monthNumber, monthStart } from '../months.ts';
 import { formatInteger, monthText, percent } from '../wording.ts';
-import { monthNumber } from './recent-months.ts';
 import type { ModelAlert, MonthFigures } from './report.ts';
 
+type Month = Pick<
+  MonthFigures,
+  'month' | 'applications' | 'approvalRate' | 'conversion' | 'granted' | 'result'
+>;
+
+/** Lists every calendar month from the first of `months` to the month numbered `last`. An empty month counts as zero. */
+const calendarMonths = (months: readonly Month[], last: number): Month[] => {
+  const byNumber = new Map(months.map((each) => [monthNumber(each.month), each]));
+  const empty = { applications: 0, approvalRate: 0, conversion: null, granted: 0, result: 0 };
+
+  const all: Month[] = [];
+  for (let number = Math.min(...byNumber.keys()); number <= last; number++) {
+    all.push(byNumber.get(number) ?? { ...empty, month: monthStart(number) });
+  }
+  return all;
+};
+
 /** Returns a figure's value in the newest month, and its median over the three to six months before that. */
-const trendOf = (months: readonly MonthFigures[], of: (month: MonthFigures) => number | null | undefined) => {
+const trendOf = (months: readonly Month[], of: (month: Month) => number | null | undefined) => {
   const last = months.at(-1);
   const value = last && of(last);
   const before = months
@@ -16,7 +33,7 @@ const trendOf = (months: readonly MonthFigures[], of: (month: MonthFigures) => n
     : undefined;
 };
 
-const warning = ({ month }: MonthFigures, subject: string, words: string): ModelAlert => ({
+const warning = ({ month }: Month, subject: string, words: string): ModelAlert => ({
   name: 'portfolio',
   severity: 'warning',
   month,
@@ -32,7 +49,7 @@ export const portfolioAlerts = (months: readonly MonthFigures[], asOf: string): 
     const words = `Nenhuma proposta no lake depois de ${monthText(newest.month)}`;
     return [{ name: 'volume', severity: 'critical', month: newest.month, subject: 'propostas', words }];
   }
-  const complete = months.filter(({ month }) => monthNumber(month) < monthNumber(asOf));
+  const complete = calendarMonths(months, monthNumber(asOf) - 1);
   const alerts: ModelAlert[] = [];
   const granted = trendOf(complete, (month) => month.granted);
   if (
@@ -54,10 +71,10 @@ export const portfolioAlerts = (months: readonly MonthFigures[], asOf: string): 
     if (Math.abs(value - usual) > Math.max(0.15, chance))
       alerts.push(warning(last, 'conversao', `Conversão de ${percent(value)}; o usual é ${percent(usual)}`));
   }
-  const result = trendOf(
-    months.filter(({ real }) => real !== null),
-    (month) => month.result,
-  );
+
+  const matured = months.findLast(({ real }) => real !== null);
+  const result =
+    matured && trendOf(calendarMonths(months, monthNumber(matured.month)), (month) => month.result);
   if (result && result.value < 0 && result.usual > 0)
     alerts.push(
       warning(

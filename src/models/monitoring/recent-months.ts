@@ -1,7 +1,6 @@
 import { sum } from '../../shared/sum.ts';
+import { monthNumber } from '../months.ts';
 import type { MonthFigures } from './report.ts';
-
-export const monthNumber = (day: string): number => Number(day.slice(0, 4)) * 12 + Number(day.slice(5, 7));
 
 /** The figures of the month of `asOf` and of the two calendar months before it, oldest first. */
 export const recentMonths = (months: readonly MonthFigures[], asOf: string): MonthFigures[] =>

@@ -24,6 +24,16 @@ const quality = {
 
 const figures = z.object({
   applications: z.int(),
+  rows: z
+    .object({
+      applications: z.int().describe('Behind `approvalRate` and `psi`.'),
+      contracts: z.int().describe('Behind `contractsBad`.'),
+      heldOut: z
+        .int()
+        .describe('Behind `expected` and `real`: the contracts that the version was not trained on.'),
+    })
+    .optional()
+    .describe('Unweighted numbers of rows. Absent in measurements before release 0.9.'),
   approvalRate: rate,
   conversion: rate.nullable(),
   amount: z.number().describe('Amount requested.'),
@@ -44,8 +54,8 @@ const figures = z.object({
       ...quality,
       aucError: z.number().nullable(),
       defaultError: z.number(),
-      precision: rate.nullable(),
-      recall: rate.nullable(),
+      precision: rate.nullable().describe('The share of the applicants below the cut-off who defaulted.'),
+      recall: rate.nullable().describe('The share of the defaults that were below the cut-off.'),
       result: z.number(),
     })
     .nullable()

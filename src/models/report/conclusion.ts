@@ -1,5 +1,7 @@
+import { quantity } from '../../shared/wording/formats.ts';
+import { type CalibrationSample, probabilityInterval, type SampleSize } from '../calibration/sample.ts';
 import type { Verdict } from '../gate/objections.ts';
-import { probabilityOf } from '../scorecard/calibration.ts';
+import { type Calibration, probabilityOf } from '../scorecard/calibration.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
 import type { Validation } from '../training/validation.ts';
@@ -8,13 +10,35 @@ import type { RoleAssignment } from '../versions/roles.ts';
 import { decimal, formatInteger, percent } from '../wording.ts';
 import { type Html, html, table } from './html.ts';
 
+const sizeWords = ({ applications, defaults, months }: SampleSize): string => {
+  const counts = `${quantity(applications, 'proposta', 'propostas')} fora do treino, com ${quantity(defaults, 'inadimplente', 'inadimplentes')}`;
+  return months === null ? counts : `${counts}, de ${quantity(months, 'mês', 'meses')}`;
+};
+
+const calibrationSentences = (
+  calibration: Calibration,
+  sample: CalibrationSample,
+  cutOff: number,
+): string[] => {
+  const { low, high } = probabilityInterval(calibration, sample, cutOff);
+  const sentences = [
+    `O intervalo de confiança de 95% dessa PD vai de ${percent(low)} a ${percent(high)}.`,
+    `A calibração usou ${sizeWords(sample)}.`,
+  ];
+
+  if (sample.afterChange) {
+    sentences.push(`O nível de inadimplência mudou, e vem só das últimas ${sizeWords(sample.afterChange)}.`);
+  }
+  return sentences;
+};
+
 /**
  * Renders the report's opening summary: the gate's current verdict, the model's performance, and the default
  * probability at its cut-off.
  */
 export const conclusion = (
   { objections, notices }: Verdict,
-  { auc, aucError, people, bad, recent }: Evaluation,
+  { auc, aucError, people, bad, recent, calibrationSample }: Evaluation,
   { approve, calibration }: Artefact,
   validation: Validation | undefined,
   promotions: readonly RoleAssignment[],
@@ -30,6 +54,7 @@ export const conclusion = (
     auc !== null &&
       `A AUC fora do treino é ${decimal(auc, 3)} ± ${decimal(aucError ?? 0, 3)}. A base tem ${formatInteger(people)} contratos maturados, ${formatInteger(bad)} deles inadimplentes.`,
     `O corte de ${approve.from} pontos aprova propostas com PD de até ${percent(probabilityOf(calibration, approve.from))}.`,
+    ...(calibrationSample ? calibrationSentences(calibration, calibrationSample, approve.from) : []),
     recent
       ? `No backtest, previu ${formatInteger(recent.expected)} inadimplentes, e houve ${formatInteger(recent.real)}.`
       : 'Não foi feito backtest: faltam meses posteriores ao treino.',

@@ -11,7 +11,8 @@
  *    São Paulo dates.
  * 4. Keeps a variable only if it passes cross-validation, and detects filler codes at any count. An unknown value
  *    scores as the average, and is referred only if it could change the decision.
+ * 5. Calibrates on more than six months if those have too few defaults.
  */
-export type Algorithm = 1 | 2 | 3 | 4;
+export type Algorithm = 1 | 2 | 3 | 4 | 5;
 
-export const currentAlgorithm: Algorithm = 4;
+export const currentAlgorithm: Algorithm = 5;

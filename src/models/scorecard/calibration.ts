@@ -34,6 +34,12 @@ export const calibrate = (
 export const probabilityOf = ({ intercept, slope }: Calibration, score: number): number =>
   1 / (1 + Math.exp(-intercept - slope * score));
 
+/** Raises the log-odds of default at every score by `shift`. */
+export const shiftLevel = (calibration: Calibration, shift: number): Calibration => ({
+  ...calibration,
+  intercept: calibration.intercept + shift,
+});
+
 /**
  * Whether a cut-off given in points is evidently a percentage with the `%` left out. No applicant scores
  * below 100, and a cut-off of 0 is the accepted way to approve everybody.

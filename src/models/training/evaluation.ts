@@ -1,5 +1,6 @@
 import { allRows } from '../../platform/duckdb/session.ts';
 import { sum } from '../../shared/sum.ts';
+import type { CalibrationSample } from '../calibration/sample.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
 import { type Calibration, probabilityOf } from '../scorecard/calibration.ts';
 import { bandsOfCells, type Cell, compareScores } from '../scorecard/compare.ts';
@@ -95,6 +96,8 @@ export type Evaluation = {
    */
   readonly diagnostics?: Diagnostics;
   readonly candidates?: readonly Candidate[];
+  /** Absent in versions trained before release 0.9. */
+  readonly calibrationSample?: CalibrationSample;
   /**
    * Variables for which applicants without a value default far more often than others, and whose definition
    * has no `missing` explanation.

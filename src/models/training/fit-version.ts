@@ -145,9 +145,15 @@ export const fitVersion = async (
   if (declaration.onnx) await requireLaterOutcomes(deps, scores, declaration.onnx.learnedUntil);
 
   const { name, area, months, approve } = declaration;
-  const calibration = await calibrateVersion(deps, scores, { ...periods, algorithm });
+  const { calibration, sample: calibrationSample } = await calibrateVersion(deps, scores, {
+    ...periods,
+    algorithm,
+  });
+  // Algorithm 5 changes nothing in how an artefact scores.
+  const format = algorithm === 5 ? 4 : algorithm;
   const artefact: Artefact = {
-    ...(algorithm === 1 ? { format: 1 } : { format: algorithm, algorithm, periods }),
+    format,
+    ...(algorithm > 1 && { algorithm, periods }),
     ...(algorithm > 2 && { definition: definitionHash(declaration) }),
     model: name,
     area,
@@ -161,6 +167,13 @@ export const fitVersion = async (
   };
   const evaluated = await evaluate(deps, declaration, artefact, scores);
   const diagnostics = { ...(await diagnose(deps, artefact, scores)), ...(regression && { regression }) };
-  const evaluation = { ...outcomes, left: Object.fromEntries(left), candidates, diagnostics, ...evaluated };
+  const evaluation = {
+    ...outcomes,
+    left: Object.fromEntries(left),
+    candidates,
+    diagnostics,
+    calibrationSample,
+    ...evaluated,
+  };
   return { artefact, ...writeArtefact(artefact), evaluation };
 };

@@ -22,6 +22,7 @@ import { featureNames } from '../definition/features.ts';
 import { addFeatures } from '../features/add-features.ts';
 import { sourceSql } from '../features/join-sql.ts';
 import { type Rival, rivalFeatures } from '../features/rivals.ts';
+import { undatedDay } from '../months.ts';
 import {
   type Columns,
   columnsOf,
@@ -127,7 +128,7 @@ export const people = 'pessoas';
 export const maturedSql = `(SELECT * FROM ${people} WHERE _resultado IN ('bom', 'mau'))`;
 
 /** The placeholder month given to every application in a data set without dates. */
-export const undatedMonth = "DATE '1970-01-01'";
+export const undatedMonth = `DATE '${undatedDay}'`;
 
 /**
  * Derives the applications and contracts relations from a labelled data set, which has one row per applicant

@@ -28,7 +28,7 @@ const minBacktestDefaults = 30;
  * `after` are considered.
  */
 export const splitPeriods = async (
-  { session }: PeopleDeps,
+  { session }: Pick<PeopleDeps, 'session'>,
   { outOfTimeMonths }: Pick<ModelDeclaration, 'outOfTimeMonths'>,
   after = '0001-01-01',
 ): Promise<Periods> => {

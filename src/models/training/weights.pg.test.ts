@@ -55,7 +55,8 @@ test('weights give the card, calibration and figures of the same rows repeated',
     estimates(repeated.artefact.calibration, 'people'),
   );
 
-  const { people, bad, weightedDefaultRate, ...figures } = weighted.evaluation;
+  const { people, bad, weightedDefaultRate, calibrationSample, ...figures } = weighted.evaluation;
+  expect(calibrationSample.applications).toBe(weighted.artefact.calibration.people);
   expect(estimates(repeated.evaluation)).toMatchObject(estimates(figures));
   expect(weightedDefaultRate).toBeCloseTo(repeated.evaluation.bad / repeated.evaluation.people, 12);
   expect([people, bad]).toEqual([rows.length, rows.filter(({ mau }) => mau).length]);

@@ -1,4 +1,5 @@
 import { plainCount } from '../../shared/wording/counted.ts';
+import { quantity } from '../../shared/wording/formats.ts';
 import { otherSegment } from '../training/validation.ts';
 import { decimal } from '../wording.ts';
 
@@ -22,6 +23,13 @@ export type Objection =
   /** A group or protected attribute that version `champion` was checked for, and this one is not. */
   | { readonly code: 'unchecked-group'; readonly subject: string; readonly champion: number }
   | { readonly code: 'few-defaults'; readonly found: number; readonly min: number }
+  | {
+      readonly code: 'small-calibration';
+      readonly applications: number;
+      readonly defaults: number;
+      readonly min: number;
+      readonly isEarlierAlgorithm: boolean;
+    }
   | { readonly code: 'backtest'; readonly expected: number; readonly real: number }
   | {
       readonly code: 'worse' | 'not-better';
@@ -65,6 +73,13 @@ const english: Sentences = {
   'unchecked-group': ({ subject, champion }) =>
     `it is no longer checked for fairness by ${subject}, as version ${champion} was: to keep the check, select the column and give it \`protected: true\`, or list it in \`groups\``,
   'few-defaults': ({ found, min }) => `it was trained on ${found} bad outcomes; at least ${min} are required`,
+  'small-calibration': ({ applications, defaults, min, isEarlierAlgorithm }) => {
+    const sample = `${plainCount(applications, 'application')} with ${isEarlierAlgorithm ? 'about ' : ''}${plainCount(defaults, 'default')}`;
+    const advice = isEarlierAlgorithm
+      ? 'train it again, to calibrate on more months'
+      : 'leave a margin in the cut-off, and train again when more loans have matured';
+    return `its probabilities are uncertain, because they rest on ${sample}, where ${min} are advisable: ${advice}`;
+  },
   backtest: ({ expected, real }) =>
     `in the newest matured months it predicts ${plainCount(expected, 'default')}, but there were ${real}`,
   worse: ({ auc, champion, error }) =>
@@ -104,6 +119,8 @@ const portuguese: Sentences = {
   'unchecked-group': ({ subject, champion }) =>
     `A equidade por ${subject}, verificada na versão ${champion}, deixou de ser verificada.`,
   'few-defaults': ({ found, min }) => `Aprendeu com ${found} inadimplentes; são precisos ${min}.`,
+  'small-calibration': ({ applications, defaults, min, isEarlierAlgorithm }) =>
+    `As probabilidades são incertas: baseiam-se em ${quantity(applications, 'proposta', 'propostas')}, com ${isEarlierAlgorithm ? 'cerca de ' : ''}${quantity(defaults, 'inadimplente', 'inadimplentes')}; o recomendado são ${min}.`,
   backtest: ({ expected, real }) =>
     `Nos últimos meses conhecidos esperava ${expected} inadimplentes; houve ${real}.`,
   worse: ({ auc, champion }) =>

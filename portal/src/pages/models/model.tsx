@@ -14,7 +14,7 @@ import { decimal, ks, lineOf, modelName, modelWords, monthName } from './model-f
 import { MonthChart } from './month-chart.tsx';
 import { Versions } from './versions.tsx';
 import './models.css';
-import { money } from '../../../../src/shared/wording/formats.ts';
+import { money, quantity } from '../../../../src/shared/wording/formats.ts';
 
 const route = getRouteApi('/modelos/$model');
 
@@ -71,6 +71,7 @@ const About = ({ model: { champion, measuredAt, cutOff } }: { model: CreditModel
 
 const Figures = ({ model }: { model: CreditModel }) => {
   const { figures, months } = model;
+  const matured = figures.findLast(({ real }) => real);
   return (
     <div>
       <div className="month-figures">
@@ -91,6 +92,18 @@ const Figures = ({ model }: { model: CreditModel }) => {
             ({ expected }) => expected?.ks,
           )}
           words={ks}
+        />
+        <MonthChart
+          name="Precisão"
+          about="inadimplência abaixo do corte"
+          line={lineOf(figures, ({ real }) => real?.precision)}
+          words={percent}
+        />
+        <MonthChart
+          name="Recall"
+          about="inadimplentes que o corte recusa"
+          line={lineOf(figures, ({ real }) => real?.recall)}
+          words={percent}
         />
         <MonthChart
           name="PSI"
@@ -144,6 +157,8 @@ const Figures = ({ model }: { model: CreditModel }) => {
       </div>
       <p className="faint">
         Pontilhado: esperado, porque as propostas recentes ainda não têm {months} meses.
+        {matured?.rows &&
+          ` Em ${monthName(matured.month)}, AUC, KS, precisão e recall usam ${quantity(matured.rows.heldOut, 'contrato', 'contratos')} fora do treino.`}
       </p>
     </div>
   );
