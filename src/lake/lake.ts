@@ -207,6 +207,11 @@ export { withFileReader } from './commands/sql-files.ts';
 export { type ConfiguredLake, openConfiguredLake } from './open-lake.ts';
 export { removeOrderList } from './order-list-name.ts';
 export { reviewConfiguredPolicies } from './policy-review.ts';
+export {
+  completeAwaitedBuilds,
+  completeEarlierBuilds,
+  lockReceipts,
+} from './privacy/erasure/awaited-builds.ts';
 export type {
   CaptureIndex,
   LakeDeps,
@@ -225,12 +230,20 @@ export { unassignedColumns, unassignedText } from './privacy/erasure/subjects.ts
 export { heldCopyText, listHeldCopies } from './privacy/holds/holds.ts';
 export { type KeptRead, mayHaveRead, mayRepeatRead, noteReads } from './privacy/kept-reads.ts';
 export { checkNewLinks, requireSoundLinks } from './privacy/links/declarations.ts';
-export { type LinkGraph, ownSubjects, readLinkGraph } from './privacy/links/graph.ts';
+export {
+  type LinkGraph,
+  linkGraph,
+  ownSubjects,
+  pathsToCpf,
+  readLinkGraph,
+  subjectsOf,
+} from './privacy/links/graph.ts';
 export { refreshHeldCodes } from './privacy/links/held-codes.ts';
 export { requirePolicyFile } from './privacy/links/policy-file.ts';
 export { findPossibleLinks, linkOption } from './privacy/links/proposals.ts';
-export { protectedRowsSql } from './privacy/links/protected-rows.ts';
+export { protectedRowsSql, retainedRowsSql } from './privacy/links/protected-rows.ts';
 export { resolveCodes } from './privacy/links/resolve.ts';
+export { retainingTables, routesOfTable } from './privacy/links/retention-routes.ts';
 export { claimTable, declarePersonal, ensureTable, findTableToWrite } from './privacy/ownership.ts';
 export { conditionError, parseCondition, type RowCondition } from './privacy/removal/condition.ts';
 export {
@@ -242,6 +255,13 @@ export {
   readAgainText,
 } from './privacy/removal/deletions.ts';
 export { heldRejectsSql } from './privacy/removal/held-rejects.ts';
+export {
+  expiredRowNotices,
+  firstKeptDay,
+  periodOf,
+  periodText,
+  type TablePeriod,
+} from './privacy/removal/periods.ts';
 export {
   buildModel,
   type Comparison,

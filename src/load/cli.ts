@@ -86,7 +86,10 @@ export const register: RegisterCommands = (program, context) => {
       'personal columns, each as NAME[:masked|hidden|clear][:delete|anonymise][:via=TABLE][:with=A+B]; delete or anonymise marks the CPF by which `lastro erase` may change rows, or with via a code that TABLE links to a CPF; in a row about several people, with lists the other columns of that person',
       list,
     )
-    .option('--retain <column:days>', 'do not erase a row until so many days after the date in this column')
+    .option(
+      '--retain <column:days>',
+      'do not erase a row until so many days after the date in this column; add :linked to also keep the rows that link to it, and those on its path to the person',
+    )
     .option('--ground <text>', 'the legal ground for the personal columns, for `lastro access record`')
     .option(...checkOption)
     .option(...jsonOption);

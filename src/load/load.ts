@@ -10,6 +10,7 @@ import { allRows } from '../platform/duckdb/session.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { openScreening } from '../platform/privacy/screening.ts';
+import { counted } from '../shared/wording/counted.ts';
 import { findColumn } from './inputs/schema.ts';
 import { loadKind } from './journal.ts';
 import { noteDuplicateKeys } from './notices/duplicate-keys.ts';
@@ -155,6 +156,12 @@ const loadNothing = async (asked: Work, selection: Selection, run: LeasedRun): P
     notices.push(`declared ${Object.keys(request.personal).join(', ')} personal in ${request.table}`);
     for (const [column, { via }] of Object.entries(request.personal))
       if (via) notices.push(`linked ${column} to ${via}`);
+    if (request.retain) {
+      const { days, from, linked } = request.retain;
+      notices.push(
+        `erasures keep each row${linked ? ' and its linked rows' : ''} for ${counted(days, 'day')} after ${from}`,
+      );
+    }
     noteLinkChanges(work, before);
   }
   if (request.key) await declareKey(work, request.key);

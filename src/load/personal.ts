@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import {
   checkNewLinks,
   cpfColumns,
@@ -57,11 +58,21 @@ const ownColumnsOf = (word: string | undefined): Partial<PersonalColumn> => {
   return { with: names === 'none' ? [] : names.split('+') };
 };
 
-/** Reads `--personal cpf:delete,nome:hidden`, `--retain assinado_em:1825` and `--ground`. @throws ExpectedError */
-export const personalOf = ({ personal = [], retain, ground }: PersonalFlags): PersonalColumns | undefined => {
-  const [, from, days] = /^(.+):([1-9]\d{0,5})$/.exec(retain ?? '') ?? [];
-  if (retain !== undefined && !from)
-    throw new ExpectedError('--retain: expected COLUMN:DAYS, such as assinado_em:1825');
+/** Reads `--retain encerrado_em:1825` and `--retain encerrado_em:1825:linked`. @throws ExpectedError */
+export const parseRetain = ({ retain }: PersonalFlags): PersonalColumn['retain'] => {
+  if (retain === undefined) return undefined;
+
+  const [, from, days, linked] = /^(.+):([1-9]\d{0,5})(:linked)?$/.exec(retain) ?? [];
+  if (!from) {
+    throw new ExpectedError(
+      '--retain: expected COLUMN:DAYS or COLUMN:DAYS:linked, such as encerrado_em:1825:linked',
+    );
+  }
+  return { from, days: Number(days), ...(linked && { linked: true }) };
+};
+
+/** Reads `--personal cpf:delete,nome:hidden` and `--ground`. @throws ExpectedError */
+export const personalOf = ({ personal = [], ground }: PersonalFlags): PersonalColumns | undefined => {
   const columns = personal.map((text): [string, Partial<PersonalColumn>] => {
     const [name = '', ...words] = text.split(':');
     const [shown, erase] = [
@@ -74,7 +85,6 @@ export const personalOf = ({ personal = [], retain, ground }: PersonalFlags): Pe
       throw new ExpectedError(
         `--personal: expected COLUMN[:masked|hidden|clear][:delete|anonymise], found ${text}. A column of codes also takes :via=TABLE, and one of several people's :with=COLUMN+COLUMN`,
       );
-    const kept = erase && from ? { retain: { from, days: Number(days) } } : {};
     return [
       name,
       {
@@ -82,17 +92,52 @@ export const personalOf = ({ personal = [], retain, ground }: PersonalFlags): Pe
         ...ownColumnsOf(own),
         ...(shown && { shown }),
         ...(erase && { erase }),
-        ...kept,
         ...(ground ? { ground } : {}),
       },
     ];
   });
-  if (from && !columns.some(([, { erase }]) => erase))
+  if (ground !== undefined && columns.length === 0) throw new ExpectedError('--ground needs --personal');
+  return columns.length > 0 ? Object.fromEntries(columns) : undefined;
+};
+
+/**
+ * Adds `--retain` to the columns that this load declares with `erase`, or else to those that were declared so before.
+ * @throws ExpectedError if there are none, or if the policy file would override the period
+ */
+const withRetain = async ({ deps, request }: Work): Promise<PersonalColumns | undefined> => {
+  const { table, retain, personal = {} } = request;
+  if (!retain) return request.personal;
+
+  const given = Object.entries(personal).filter(([, { erase }]) => erase);
+  if (given.length > 0) {
+    return {
+      ...personal,
+      ...Object.fromEntries(given.map(([name, column]) => [name, { ...column, retain }])),
+    };
+  }
+
+  const known = mergePersonal(parsePersonal(withStored(await findTable(deps.lake, table), personal)));
+  const inPolicyFile = new Map(deps.policies ? ownPolicy(deps.policies, table).personal : []);
+  const erasing = [...mergePersonal([...known, ...inPolicyFile])].filter(
+    ([, { erase, parties }]) => erase ?? parties,
+  );
+  if (erasing.length === 0) {
     throw new ExpectedError(
       '--retain limits an erasure: it needs --personal COLUMN:delete or COLUMN:anonymise',
     );
-  if (ground !== undefined && columns.length === 0) throw new ExpectedError('--ground needs --personal');
-  return columns.length > 0 ? Object.fromEntries(columns) : undefined;
+  }
+
+  const declared = new Map(Object.entries(personal).map(([name, column]) => [name.toLowerCase(), column]));
+  for (const [name] of erasing) {
+    if (!isDeepStrictEqual(inPolicyFile.get(name)?.retain ?? retain, retain)) {
+      throw new ExpectedError(
+        `--retain: the policy file sets the period of ${table}.${name}; change it there`,
+      );
+    }
+    // The strictest mask wins, so `clear` leaves the choice to the policy file.
+    declared.set(name, { shown: known.get(name)?.shown ?? 'clear', ...declared.get(name), retain });
+  }
+  return Object.fromEntries(declared);
 };
 
 /**
@@ -105,9 +150,10 @@ export const withPersonalColumns = async (
   columns: readonly Pick<Field, 'name' | 'type'>[],
 ): Promise<Work> => {
   const { deps, request } = work;
-  if (!request.personal) return work;
+  const asked = await withRetain(work);
+  if (!asked) return work;
 
-  const declared = Object.entries(request.personal);
+  const declared = Object.entries(asked);
   const named = declared.flatMap(([name, { retain, with: own = [] }]) => [
     name,
     ...own,
@@ -153,6 +199,12 @@ export const noteLinkChanges = ({ request, target, screening, notices }: Work, b
   const mayHaveErasedPeople = target.columns.length > 0 && !screening.isIdle;
 
   for (const [name, column] of Object.entries(request.personal ?? {})) {
+    if (known.get(name)?.retain?.linked && column.retain && !column.retain.linked) {
+      notices.push(
+        `the period of ${name} no longer keeps linked rows; to keep them, end --retain with :linked`,
+      );
+    }
+
     const earlier = known.get(name)?.via;
     if (!('via' in column) || column.via === earlier) continue;
 

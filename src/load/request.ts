@@ -52,6 +52,8 @@ export type LoadRequest = OriginOptions & {
   readonly readers?: TableDefinition['readers'];
   /** Personal columns to add to those that the table already declares. */
   readonly personal?: Readonly<Record<string, Partial<PersonalColumn>>> | undefined;
+  /** The period for the columns that `personal` declares with `erase`, or else for those declared so before. */
+  readonly retain?: PersonalColumn['retain'];
   readonly reader?: InspectOptions;
   /**
    * The `lastro load` arguments with which `lastro runs retry` repeats this load; absent if it cannot be

@@ -3,6 +3,7 @@ import {
   commit,
   currentSchema,
   type DataFile,
+  expiredRowNotices,
   heldCopyNotices,
   keyProperty,
   loadTable,
@@ -224,5 +225,9 @@ export const writeAndCommit = async (
   });
   await keepComments(deps.lake, request.table, reading);
   work.notices.push(...(await heldCopyNotices(deps.lake, request.table)));
+  if (deps.policies && committed.snapshotId) {
+    const lakeDeps = { ...deps, policies: deps.policies, session: work.session };
+    work.notices.push(...(await expiredRowNotices(lakeDeps, staged.basis, committed.snapshotId)));
+  }
   return committed;
 };

@@ -45,7 +45,8 @@ export const register: RegisterCommands = (program, context) => {
 Examples:
   lastro erase 52998224725 --dry-run
   lastro erase 52998224725 --client cli_01K… --reference LGPD-118
-Exit codes: 0 only copies that expire by themselves remain, 1 other data remains (both are listed), 2 invalid usage.`,
+Exit codes: 0 only copies that expire by themselves remain, 1 other data remains (both are listed), 2 invalid usage.
+Data that must be kept also gives 1. In --json, needsAction says whether anything is left to do.`,
     )
     .action((cpf: string, options: EraseOptions) => erase(context, plainDocument(cpf), options));
 };

@@ -79,7 +79,7 @@ describe('lastro erase for orders in PostgreSQL', () => {
     const { stdout, exitCode } = await erase(cpf);
     expect(await ended.copies()).toEqual([]);
     expect(await current.copies()).toEqual(everything);
-    expect(stdout).toContain(`${current.orderKey} (CRD01) is retained until`);
+    expect(stdout).toMatch(new RegExp(`order ${current.orderKey} .*retention period.*, until \\d{4}`));
     expect(exitCode).toBe(1);
   });
 
@@ -118,7 +118,7 @@ describe('lastro erase for archived orders', () => {
     await archive(item);
     await dynamo.load([item]);
     const { stdout, exitCode } = await erase(cpf);
-    expect(stdout).toMatch(/also in DynamoDB.*ord_viva/);
+    expect(stdout).toMatch(/to do:\n.*DynamoDB.*must erase ord_viva/);
     expect(exitCode).toBe(1);
   });
 
@@ -127,9 +127,9 @@ describe('lastro erase for archived orders', () => {
     await archive(order('ord_cliente', { cliente_requisitante_id: { S: 'cli_7' } }));
     await run(registerHold, ['hold', cpf, '--reason', 'Processo 1']);
 
-    expect((await erase(cpf, '--client', 'cli_7')).stdout).toContain('kept: archive ord_cliente');
+    expect((await erase(cpf, '--client', 'cli_7')).stdout).toMatch(/kept:\n.*ord_cliente.*Processo 1/);
     await run(registerHold, ['hold', cpf, '--release']);
-    expect((await erase(cpf, '--client', 'cli_7')).stdout).toContain('1 order found, 1 erased');
+    expect((await erase(cpf, '--client', 'cli_7')).stdout).toContain('archive: 1 order erased');
   });
 
   it("`lastro erase` lists a mention of the person's CPF that remains in somebody else's order, and exits with 1", async () => {

@@ -1,4 +1,4 @@
-import { formatTableName, type Lake, listTables } from '../lake/lake.ts';
+import { completeEarlierBuilds, formatTableName, type Lake, listTables } from '../lake/lake.ts';
 import { filesOfPerson } from '../orders/orders.ts';
 import type { CliContext } from '../platform/cli/context.ts';
 import { openJournal, publishJournal } from '../platform/journal/journal.ts';
@@ -26,11 +26,17 @@ import { storeReceipt } from './receipt/receipts.ts';
 import { openErasureJournal } from './replay.ts';
 import type { ErasureResult } from './result.ts';
 import { eraseStage } from './stages.ts';
+import { type SummaryLine, summariseErasure } from './summary.ts';
 import { setBlock } from './suppressions/suppressions.ts';
 import { withPeriodsInForce } from './wording.ts';
 
 /** What `lastro erase --json` prints. */
-export type PersonErased = ErasureResult & { readonly holds: readonly KeptByHold[] };
+export type PersonErased = ErasureResult & {
+  readonly holds: readonly KeptByHold[];
+  /** Whether `toDo` has anything. Data that must be kept needs no action. */
+  readonly needsAction: boolean;
+  readonly toDo: readonly SummaryLine[];
+};
 
 /** Expiring snapshots would copy their held rows only after the copies were searched for the person. */
 const updateHeldCopies = async (lake: Lake): Promise<void> => {
@@ -100,7 +106,7 @@ export const erasePerson = async (
     await recordAudit(db, { at, by, action: 'lake.erase', resource, detail: { reference, rows, files } });
 
   const rest = await eraseStage('rest', { ...erasure, inLake });
-  const leftovers = leftoversOf({ ...erasure, desk, files, mandates, lake: inLake, ...rest });
+  const leftovers = leftoversOf({ ...erasure, archive, desk, files, mandates, lake: inLake, ...rest });
 
   const result: ErasureResult = {
     dryRun,
@@ -123,9 +129,12 @@ export const erasePerson = async (
     const [holdIds, outcome] = [byHold.map(({ id }) => id), outcomeOf(result, kept, isHeld)];
     const run = { reference, personIds: subject.personIds, erasedBy: by, erasedAt: at, holdIds, outcome };
     await transaction(db, (tx) => storeReceipt(tx, run));
-    // A worker may have refreshed a copy before the receipt was stored.
+    // A worker may have built a model or refreshed a copy before the receipt was stored.
+    await completeEarlierBuilds(db, outcome.awaitedBuilds ?? []);
     for (const each of rest.publications) await completeReceipts(db, each, subject.personIds);
     await publishJournal(journal);
   }
-  return { ...result, holds: byHold };
+
+  const { toDo } = summariseErasure({ ...result, holds: byHold });
+  return { ...result, holds: byHold, needsAction: toDo.length > 0, toDo };
 };

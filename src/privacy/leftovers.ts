@@ -1,6 +1,6 @@
-import { archivedOrdersTable } from '../archive/archive.ts';
+import { archivedOrdersTable, hasRemainingData } from '../archive/archive.ts';
 import { membersColumn } from '../consorcio/consorcio.ts';
-import type { LakeRemainder } from '../lake/lake.ts';
+import type { LakeErasure, LakeRemainder } from '../lake/lake.ts';
 import type { OrderFiles } from '../orders/orders.ts';
 import type { DatabaseFinding } from '../platform/privacy/search.ts';
 import { plainCount } from '../shared/wording/counted.ts';
@@ -14,8 +14,8 @@ type Location = { readonly place: string; readonly rows: number | null };
  * listed separately, by key.
  */
 export type Leftovers = {
-  /** Data that stays until someone takes action. */
-  readonly remaining: readonly (Location & { readonly why: string })[];
+  /** Data that stays. `needsAction`: nothing entitles the bank to keep it. */
+  readonly remaining: readonly (Location & { readonly why: string; readonly needsAction?: boolean })[];
   /** The person's data that remains after the erasure, but will be deleted automatically later. */
   readonly expiring: readonly (Location & { readonly when: string })[];
 };
@@ -23,7 +23,8 @@ export type Leftovers = {
 /** The results of an erasure's stages. In a dry run, `columns` and `store` were searched before any change. */
 type Searched = Pick<Erased<'database'>, 'desk' | 'mandates'> & {
   readonly lake: Erased<'lake'>['lake']['tables'];
-} & Erased<'rest'> & {
+} & Erased<'archive'> &
+  Erased<'rest'> & {
     readonly dryRun: boolean;
     readonly isHeld: boolean;
     readonly broadHold?: string | undefined;
@@ -34,14 +35,43 @@ const unsearchedMembers = {
   place: `database ${membersColumn.table}`,
   rows: null,
   why: 'the consórcio database could not be searched; check CONSORCIO_URL and erase again',
+  needsAction: true,
 };
 
 export const documentsPlace = 'store mandates/documents/';
 
-const lakeGround = ({ ground, columns, until, ref, table }: LakeRemainder): string =>
-  ({
-    undeclared: `${columns.length > 0 ? `the CPF is in ${columns.join(', ')}` : 'it has a code of the person'}, ${table === archivedOrdersTable ? 'in archived orders that were kept' : 'and no declaration lets these rows be erased'}`,
-    retention: `its retention period ${until ? `ends on ${until}` : 'cannot be read from the row'}`,
+type Exports = Pick<LakeErasure, 'exported'>;
+
+/** Whether the rows are Lastro's own copies of orders, which stay and go with those orders. */
+export const followsOrders = ({ table, ground }: LakeRemainder, { exported }: Exports): boolean =>
+  (exported.includes(table) || table === archivedOrdersTable) && ground !== 'pinned';
+
+const keepingGrounds: readonly LakeRemainder['ground'][] = ['retention', 'legal_hold', 'shared', 'dropped'];
+
+export const isLeftToDo = (remainder: LakeRemainder, lake: Exports): boolean =>
+  !keepingGrounds.includes(remainder.ground) && !followsOrders(remainder, lake);
+
+const retentionReason = ({ until, keptWith, rows }: LakeRemainder): string => {
+  const period = `retention period ${until ? `ends on ${until}` : 'has not begun (no date to count from)'}`;
+  if (keptWith) return `linked to rows of ${keptWith.join(' or ')} whose ${period}`;
+  return rows === 0 ? `it is built from rows whose ${period}` : `its ${period}`;
+};
+
+const undeclaredReason = (remainder: LakeRemainder, lake: Exports): string => {
+  const { table, columns, rows } = remainder;
+  if (rows === 0) return 'it is built from rows that no declaration lets Lastro erase';
+
+  const found = columns.length > 0 ? `the CPF is in ${columns.join(', ')}` : 'it has a code of the person';
+  if (!followsOrders(remainder, lake)) return `${found}, and no declaration lets these rows be erased`;
+  return `${found}, in ${table === archivedOrdersTable ? 'archived orders' : 'orders'} that were kept`;
+};
+
+export const lakeReason = (remainder: LakeRemainder, lake: Exports): string => {
+  const { ground, columns, until, ref, table } = remainder;
+
+  return {
+    undeclared: undeclaredReason(remainder, lake),
+    retention: retentionReason(remainder),
     shared: `the code in ${columns.join(', ')} also belongs to somebody else`,
     legal_hold: 'a legal hold',
     pinned: `the branch or tag ${ref} pins a snapshot, as a credit model does with its training data`,
@@ -51,7 +81,8 @@ const lakeGround = ({ ground, columns, until, ref, table }: LakeRemainder): stri
     scored:
       'it has batch scores of the person; score the batch again without them. If it is a query result with their pseudonym, replace it',
     deleted_rows: `a file still has deleted rows; run \`lastro table compact ${table}\``,
-  })[ground];
+  }[ground];
+};
 
 /** Grounds on which the person is not in a table's current rows, and so not in a copy of them. */
 const pastGrounds: readonly LakeRemainder['ground'][] = ['pinned', 'dropped', 'deleted_rows'];
@@ -59,20 +90,27 @@ const pastGrounds: readonly LakeRemainder['ground'][] = ['pinned', 'dropped', 'd
 const inPublications = (
   publications: Searched['publications'],
   inLake: readonly LakeRemainder[],
+  lake: Exports,
 ): Leftovers['remaining'] =>
   publications.flatMap(({ name, isPending, tables }) => {
-    const kept = tables.filter((table) =>
-      inLake.some((each) => each.table === table && !pastGrounds.includes(each.ground)),
+    const copied = inLake.filter(
+      ({ table, ground }) => tables.includes(table) && !pastGrounds.includes(ground),
     );
-    const reasons = [
-      ...(isPending
-        ? [
-            `its copy awaits a refresh; wait for a worker or run \`lastro publish refresh ${name}\`, which updates the receipt`,
-          ]
-        : []),
-      ...(kept.length > 0 ? [`it copies ${kept.join(', ')}, where the person stays`] : []),
-    ];
-    return reasons.map((why) => ({ place: `publication ${name}`, rows: null, why }));
+    const location = { place: `publication ${name}`, rows: null };
+    const command = `wait for a worker or run \`lastro publish refresh ${name}\`, which updates the receipt`;
+    const remaining: Leftovers['remaining'][number][] = [];
+
+    if (copied.some((each) => isLeftToDo(each, lake))) {
+      const why = `its copy awaits a refresh; once the tables that it copies are done, ${command}`;
+      remaining.push({ ...location, why, needsAction: true });
+    } else if (isPending) {
+      remaining.push({ ...location, why: `its copy awaits a refresh; ${command}`, needsAction: true });
+    }
+
+    if (copied.some((each) => !isLeftToDo(each, lake))) {
+      remaining.push({ ...location, why: 'it copies rows that are kept, for as long as they are' });
+    }
+    return remaining;
   });
 
 /** Classifies the search results into data that remains and data that will expire. */
@@ -80,6 +118,7 @@ export const leftoversOf = ({
   dryRun,
   isHeld,
   broadHold,
+  archive,
   desk,
   files,
   mandates,
@@ -96,6 +135,10 @@ export const leftoversOf = ({
   // mandate records separately by key, so their rows are not repeated here.
   const stays = ({ treatment }: DatabaseFinding): boolean =>
     treatment !== 'expires' && (!dryRun || treatment === 'kept' || (isHeld && treatment !== 'erased'));
+  const hasKeptRecords =
+    isHeld ||
+    (archive !== null && hasRemainingData(archive)) ||
+    [desk.kept, mandates.kept, mandates.documents.kept].some(({ length }) => length > 0);
   const isExported = ({ table, ground }: LakeRemainder): boolean =>
     lake.exported.includes(table) && ground !== 'pinned' && desk.kept.length === 0;
   const inLake = lake.remaining.filter(
@@ -113,20 +156,23 @@ export const leftoversOf = ({
   ].filter((why) => why !== false);
   return {
     remaining: [
-      ...database
-        .filter(stays)
-        .map((found) => ({ ...placeOf(found), why: `${found.ground}. Retention: ${found.retention}` })),
+      ...database.filter(stays).map((found) => ({
+        ...placeOf(found),
+        why: `${found.ground}. Retention: ${found.retention}`,
+        ...(found.treatment !== 'kept' && !hasKeptRecords && { needsAction: true }),
+      })),
       ...inLake.map((each) => ({
         place: `lake ${each.table}`,
         rows: each.rows || null,
-        why: lakeGround(each),
+        why: lakeReason(each, lake),
+        ...(isLeftToDo(each, lake) && { needsAction: true }),
       })),
       ...decisions.map(({ rows }) => ({
         place: 'lake gold.decisoes_credito',
         rows,
         why: 'a copy of the credit decisions, which goes when they do',
       })),
-      ...inPublications(publications, inLake),
+      ...inPublications(publications, inLake, lake),
       ...store.map(({ folder, retention }) => ({
         place: `store ${folder}`,
         rows: null,
@@ -155,18 +201,9 @@ export const leftoversOf = ({
 
 const rowsText = (rows: number | null): string => (rows === null ? '' : ` (${plainCount(rows, 'row')})`);
 
-/** One line for each reason, since one kept order is in many columns. */
-const linesOf = <Item extends Location>(
-  label: string,
-  items: readonly Item[],
-  reasonOf: (item: Item) => string,
-): string[] =>
-  [...Map.groupBy(items, reasonOf)].map(
-    ([reason, same]) =>
-      `${label}: ${same.map(({ place, rows }) => `${place}${rowsText(rows)}`).join(', ')}: ${reason}`,
+/** One line for each time at which copies expire. */
+export const expiringText = ({ expiring }: Leftovers): string[] =>
+  [...Map.groupBy(expiring, ({ when }) => when)].map(
+    ([when, same]) =>
+      `expires: ${same.map(({ place, rows }) => `${place}${rowsText(rows)}`).join(', ')}: ${when}`,
   );
-
-export const leftoversText = ({ remaining, expiring }: Leftovers): string[] => [
-  ...linesOf('remains', remaining, ({ why }) => why),
-  ...linesOf('expires', expiring, ({ when }) => when),
-];

@@ -281,10 +281,11 @@ describe('legal holds', () => {
     );
 
     const output = await lastro('erase', her.cpf, '--reference', 'LGPD 7');
-    expect(output).toMatch(
-      new RegExp(`hold hld_\\w+ \\(order; Processo 2\\) kept: desk ${disputed}, mandates ${cnpj}`),
-    );
-    expect(output.match(/^remains:/gm)?.length).toBeLessThanOrEqual(2);
+    for (const record of [`order ${disputed}`, `mandate of ${cnpj}`]) {
+      expect(output).toMatch(new RegExp(`${record}.*hold hld_\\w+ \\(order; Processo 2\\)`));
+    }
+    expect(output.match(/^ {2}database /gm)?.length).toBeLessThanOrEqual(2);
+    expect(output).toContain('to do: nothing');
     const clock = () => new Date(Date.now() + 10 * 86_400_000);
     await removeExpiredMandates({ db: desk.db, store: desk.parts.store.store, clock, retentionDays: 1 });
     await expire();

@@ -1,6 +1,6 @@
 import { copyPurger, eraseArchived, loadOrderDetails } from '../archive/archive.ts';
 import { searchMembers } from '../consorcio/consorcio.ts';
-import { eraseFromLake, readLakeInventory, searchLake, withLakeDeps } from '../lake/lake.ts';
+import { eraseFromLake, linkGraph, readLakeInventory, searchLake, withLakeDeps } from '../lake/lake.ts';
 import { eraseFromMandates, mandatesOfPerson } from '../mandates/mandates.ts';
 import {
   eraseOrders,
@@ -23,6 +23,7 @@ import {
 } from '../reports/reports.ts';
 import type { Earlier, Installation, Place, StageInputs } from './contract.ts';
 import { creditDecisions, issuedReports, ordersOf } from './database-records.ts';
+import { erasureRules } from './erasure-rules.ts';
 import { eraseMail, listMail } from './mail.ts';
 
 type PlaceIn<Stage extends keyof StageInputs> = Place<StageInputs[Stage]>;
@@ -130,12 +131,21 @@ const aboutPeople = async (): Promise<(table: string) => boolean> => {
 };
 
 const lake = {
-  list: async ({ config, db: pool, lake }) => {
-    const tables = await withLakeDeps({ config, pool, lake }, readLakeInventory);
-    const personal = tables.filter(({ isPersonal }) => isPersonal);
+  list: ({ config, db: pool, lake }) =>
+    withLakeDeps({ config, pool, lake }, async (deps) => {
+      const tables = await readLakeInventory(deps);
+      const graph = linkGraph(deps.policies, tables);
+      const personal = tables.filter(({ isPersonal }) => isPersonal);
 
-    return { lake: personal.map(({ name, policy, undeclared }) => ({ table: name, policy, undeclared })) };
-  },
+      return {
+        lake: personal.map((each) => ({
+          table: each.name,
+          policy: each.policy,
+          undeclared: each.undeclared,
+          ...erasureRules(graph, each),
+        })),
+      };
+    }),
   find: async ({ config, db: pool, lake, cpf, codes, personIds }) => {
     const found = await withLakeDeps({ config, pool, lake }, (deps) =>
       searchLake(deps, { cpf, codes, personIds }),

@@ -1,5 +1,5 @@
 import { changeArea, loadAreaCommands, parseAge } from '../archive/archive.ts';
-import { findTable, isTableName, openConfiguredLake } from '../lake/lake.ts';
+import { findTable, isTableName, openConfiguredLake, periodText } from '../lake/lake.ts';
 import { type RetentionEffect, retentionEffect } from '../orders/orders.ts';
 import { type CliContext, withOpened, write, writeOutput } from '../platform/cli/context.ts';
 import { localUser } from '../platform/cli/local-user.ts';
@@ -14,7 +14,7 @@ import {
   readRetention,
 } from '../platform/privacy/retention.ts';
 import { counted } from '../shared/wording/counted.ts';
-import { configuredPeriods, loadRetentionCommands, periodText } from '../tables/tables.ts';
+import { configuredPeriods, loadRetentionCommands } from '../tables/tables.ts';
 
 export type RetentionOptions = {
   period?: string;

@@ -26,9 +26,8 @@ export const unsearchedText = (tables: readonly UnsearchedTable[]): string[] => 
   return [...named.map(tableText), ...(others > 0 ? [rest] : [])].map((line) => `not searched: ${line}`);
 };
 
-/** @param outcome what the command did with the rows */
-export const sharedCodesText = (codes: LakeErasure['sharedCodes'], outcome: string): string[] =>
+export const sharedCodesText = (codes: LakeErasure['sharedCodes']): string[] =>
   codes.map(
     ({ table, column, code, rows }) =>
-      `shared code: ${column} ${code} also belongs to somebody else: ${counted(rows, 'row')} of ${table} ${outcome}`,
+      `shared code: ${column} ${code} also belongs to somebody else: ${counted(rows, 'row')} of ${table} left out of the answer; see "Joint accounts" in docs/desk/customer-codes.md`,
   );

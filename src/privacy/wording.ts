@@ -36,14 +36,22 @@ export const declaredWords = (
   columns: readonly Declared[],
   /** The table's retention period in words, if it has one. */
   expiry?: string,
+  /** The tables whose `linked` periods keep its rows. */
+  keptWith: readonly string[] = [],
 ): { grounds: string[]; period: string } => {
   if (table.startsWith(`${heldNamespace}.`))
     return { grounds: [heldGround], period: 'Até o fim da guarda legal' };
 
   // `retain` is a minimum: it delays an erasure, but rows are not deleted automatically when the period ends.
-  const periods = columns.flatMap(({ retain }) =>
-    retain ? [`No mínimo ${quantity(retain.days, 'dia')} após ${retain.from}`] : [],
-  );
+  const periods = [
+    ...columns
+      .flatMap(({ retain }) => retain ?? [])
+      .map(
+        ({ days, from, linked }) =>
+          `No mínimo ${quantity(days, 'dia')} após ${from}${linked ? ', com os registros vinculados' : ''}`,
+      ),
+    ...keptWith.map((other) => `No mínimo o prazo dos registros vinculados em ${other}`),
+  ];
   return {
     grounds: [...new Set(columns.flatMap(({ ground }) => ground ?? []))],
     period: [...(expiry ? [expiry] : []), ...new Set(periods)].join('; ') || 'Sem prazo declarado',

@@ -1,4 +1,4 @@
-import { exportedOrderTables, type LakeErasure, mayHaveRead } from '../lake/lake.ts';
+import { exportedOrderTables, type LakeErasure, lockReceipts, mayHaveRead } from '../lake/lake.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
 import { type Plan, type PlanDeps, planPublication } from './plan.ts';
 import { listPublications, type StoredPublication, type TableCopy } from './publications.ts';
@@ -158,6 +158,7 @@ export const clearErasures = async (
   const tables = copies.flatMap(({ reads }) => reads.map(({ table }) => table));
   const hasOrders = tables.some((table) => exportedOrderTables.includes(table));
 
+  if (erasures.length > 0) await lockReceipts(tx);
   for (const { personId, at } of erasures.filter(({ isExported }) => isExported || !hasOrders))
     await tx.query('DELETE FROM publication_erasures WHERE name = $1 AND person_id = $2 AND erased_at = $3', [
       name,

@@ -308,7 +308,7 @@ describe('erasure', () => {
     await site.load(`${name}.clientes`, `SELECT '${joao}' AS documento`);
     await set(`${name}.clientes`);
 
-    expect(await erase(joao)).toEqual([`it copies ${name}.clientes, where the person stays`]);
+    expect(await erase(joao)).toEqual([expect.stringContaining('once the tables that it copies are done')]);
   });
 
   it('`publish`, `doctor`, the record and the access answer agree on a copy of undeclared CPFs', async () => {

@@ -4,6 +4,8 @@ import {
   type LakeDeps,
   parseCondition,
   planFiles,
+  readLinkGraph,
+  retainedRowsSql,
   rowsIn,
   type ScanPlan,
   sampleRows,
@@ -32,6 +34,8 @@ export type Deleted = Followers & {
   readonly table: string;
   readonly rows: number;
   readonly rowsBefore: number;
+  /** How many of `rows` are within a `retain` period, which does not stop their deletion. */
+  readonly retained: number;
   readonly notices: readonly string[];
   /** In a dry run: a few of the rows. */
   readonly preview?: readonly TextRow[];
@@ -74,7 +78,11 @@ export const deleteWhere = async (deps: LakeDeps, request: DeleteRequest): Promi
   const condition = await parseCondition(session, whole, where);
 
   const plan = await planFiles(lake, whole.table, { filter: condition.filter });
-  const [rows = 0] = await countRows(deps, plan, [condition.sql]).catch((error: unknown) => {
+  const graph = await readLinkGraph(deps);
+  const governed = graph.tables.get(name);
+  const isRetained = governed ? await retainedRowsSql(deps, graph, governed, lake.clock()) : 'false';
+  const conditions = [condition.sql, `${condition.sql} AND ${isRetained}`];
+  const [rows = 0, retained = 0] = await countRows(deps, plan, conditions).catch((error: unknown) => {
     throw conditionError(error, where);
   });
   const rowsBefore = await countAll(deps, whole);
@@ -83,6 +91,7 @@ export const deleteWhere = async (deps: LakeDeps, request: DeleteRequest): Promi
     table: name,
     rows,
     rowsBefore,
+    retained,
     ...(await followersOf(pool, name)),
     notices: [],
   };

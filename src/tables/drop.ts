@@ -8,6 +8,8 @@ import {
   type Lake,
   type LakeDeps,
   modelsReading,
+  periodOf,
+  periodText,
   planFiles,
   purgeDroppedTable,
   requireTransactions,
@@ -21,7 +23,7 @@ import { counted } from '../shared/wording/counted.ts';
 import { countAll } from './delete.ts';
 import { dropRuleOf } from './drop-rules.ts';
 import { journalChange } from './journal.ts';
-import { forgetPeriod, periodOf, periodText } from './retention/periods.ts';
+import { forgetPeriod } from './retention/periods.ts';
 import { findQuarantine, requireTable } from './writers.ts';
 
 type DropDeps = LakeDeps & { readonly config: Config };

@@ -3,7 +3,7 @@
  * and `drop`, and tables' retention periods.
  */
 export { replayTableChanges } from './journal.ts';
-export { configuredPeriods, periodText } from './retention/periods.ts';
+export { configuredPeriods } from './retention/periods.ts';
 
 /** Loads the part of `lastro retention` that deals with lake tables. */
 export const loadRetentionCommands = () => import('./commands/retention.ts');

@@ -4,6 +4,7 @@ import {
   type Change,
   type Comparison,
   clearGroups,
+  completeAwaitedBuilds,
   type ModelDeps,
   ModelError,
   readStaleness,
@@ -127,6 +128,7 @@ export const buildWithout = async (deps: DomainDeps, run: DomainRun, domain: Dom
   const record = async (tx: Tx): Promise<void> => {
     await recordBuild(tx, model, stale ?? { versions: [] });
     await clearGroups(tx, model, [day]);
+    await completeAwaitedBuilds(tx);
     await announce(tx);
   };
   return { changes: changes.map((change): Change => ({ ...change, ...tag })), record };

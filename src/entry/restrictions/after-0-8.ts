@@ -7,4 +7,10 @@ export const addedAfterEighthRelease: Restriction[] = [
     advice: 'Review or withdraw them',
     sql: `${openOrders} AND recorded_hold->>'heldBy' NOT IN ('0.6.0', '0.7.0', '0.8.0')`,
   },
+  {
+    what: 'Lake tables whose retention period keeps linked rows',
+    advice: 'Load each with `--retain COLUMN:DAYS`, or remove `linked` from its definition and run it',
+    sql: `SELECT table_name AS name FROM linked_tables
+      WHERE has_linked_period AND table_name IN (SELECT table_namespace || '.' || table_name FROM iceberg_tables)`,
+  },
 ];

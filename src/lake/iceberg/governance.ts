@@ -95,9 +95,11 @@ const personalColumnSchema = z.strictObject({
   with: z.array(z.string()).readonly().optional(),
   /**
    * The retention period: a row is not erased until `days` days after the date in the column that `from`
-   * names.
+   * names. With `linked`, it also keeps the rows that link to it, and those on its path to the person.
    */
-  retain: z.strictObject({ days: z.int().positive(), from: z.string().min(1) }).optional(),
+  retain: z
+    .strictObject({ days: z.int().positive(), from: z.string().min(1), linked: z.boolean().optional() })
+    .optional(),
   /** The legal basis for keeping the data, shown in the record of personal data processing. */
   ground: z.string().min(1).optional(),
   /**

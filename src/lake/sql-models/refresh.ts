@@ -1,4 +1,5 @@
 /** Brings SQL models up to date. Gold tables, domains and transforms are all refreshed here. */
+
 import { ExpectedError, expectedError } from '../../platform/errors.ts';
 import { runLeaseFor } from '../../platform/jobs/run-lease.ts';
 import { type LeasedRun, RunCancelledError, type TrackRun, trackRun } from '../../platform/jobs/runs.ts';
@@ -13,6 +14,7 @@ import {
   registerModel,
   type Staleness,
 } from '../model-registry/staleness.ts';
+import { completeAwaitedBuilds } from '../privacy/erasure/awaited-builds.ts';
 import { type Build, buildModel, type Comparison } from './build.ts';
 import type { ModelNode } from './graph.ts';
 import { describePartitions, type PartitionReport } from './partitions.ts';
@@ -84,6 +86,7 @@ export const refreshModel = async (
   await commit(deps, request, changes, async (tx) => {
     await recordBuild(tx, model, stale);
     await inCommit?.(tx, refreshed);
+    await completeAwaitedBuilds(tx);
   });
   return refreshed;
 };

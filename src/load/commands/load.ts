@@ -11,7 +11,7 @@ import { isInline } from '../../platform/yaml-file.ts';
 import { databaseKind } from '../../shared/database-url.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type LoadDeps, type LoadRequest, load, previewLoad, rollbackLoad } from '../load.ts';
-import { type PersonalFlags, personalOf } from '../personal.ts';
+import { type PersonalFlags, parseRetain, personalOf } from '../personal.ts';
 import { readRecipe } from '../recipe/recipe.ts';
 import { listCommand } from './list.ts';
 import { progressText, summaryText } from './summary-text.ts';
@@ -125,6 +125,7 @@ const buildRequest = (context: CliContext, sources: readonly string[], flags: Lo
   return {
     ...{ from, table, replace, key, evolve, force, maxQuarantined, readers },
     personal: personalOf(flags),
+    retain: parseRetain(flags),
     replaceBy: flags.replaceBy,
     partitions: flags.partitions,
     ignoreTotals: flags.ignoreTotals,

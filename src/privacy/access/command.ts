@@ -23,10 +23,7 @@ export const subjectCommand = async (
     const text = jsonReport(found);
     if (out === '-') return write(context.stdout, text);
 
-    const shared = sharedCodesText(
-      found.sharedCodes,
-      'left out of the answer; see "Joint accounts" in docs/desk/customer-codes.md',
-    );
+    const shared = sharedCodesText(found.sharedCodes);
     for (const line of [...shared, ...unsearchedText(found.unsearched)])
       await write(context.stderr, `${line}\n`);
     await writeDocument(

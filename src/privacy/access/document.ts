@@ -291,8 +291,8 @@ const purposesSection = (
       const { name, purpose, ground, retention } = activityInPortuguese(activity, config);
       return [name, purpose, ground, retention];
     }),
-    ...banksTables(lake).map(({ table, about, personal, stated: { purposes, source } }) => {
-      const { grounds, period } = declaredWords(table, Object.values(personal));
+    ...banksTables(lake).map(({ table, about, personal, keptWith, stated: { purposes, source } }) => {
+      const { grounds, period } = declaredWords(table, Object.values(personal), undefined, keptWith);
       return [
         `${about ?? `Tabela ${table}`}. Origem: ${source || 'não declarada'}`,
         purposes.length > 0 ? `Consulta permitida para: ${purposes.join('; ')}` : 'Não declarada',

@@ -1,6 +1,7 @@
+import { archivedOrdersTable } from '../../archive/archive.ts';
 import type { Hold } from '../../platform/privacy/holds.ts';
 import type { DatabaseFinding } from '../../platform/privacy/search.ts';
-import { documentsPlace } from '../leftovers.ts';
+import { documentsPlace, followsOrders } from '../leftovers.ts';
 import type { ErasureResult } from '../result.ts';
 
 /** A record that an erasure kept. `id` is an order's id, a company's CNPJ or a table's name, and never a person's. */
@@ -28,6 +29,8 @@ export type Outcome = {
   /** Every column, table and folder that still has the person, and those among them that clear themselves. */
   readonly remaining: readonly string[];
   readonly expiring: readonly string[];
+  /** The SQL models that are pending only until their next build, which takes them off `kept`. */
+  readonly awaitedBuilds?: readonly string[];
   /** The processing activities that have data of the person which no erasure removes. */
   readonly activities: readonly string[];
   /** The activities whose free text, such as a saved query, a legal hold kept. Older receipts lack it. */
@@ -93,10 +96,11 @@ export const generalHolds = (holds: readonly Hold[], result: ErasureResult, cpf:
 /** Lists the records that an erasure kept, each once. */
 export const keptRecords = (result: ErasureResult, general: readonly string[]): KeptRecord[] => {
   const { desk, mandates, lake, remaining } = result;
-  // The lake's copies of orders follow the orders.
   const tables = lake.remaining.filter(
-    ({ table }) =>
-      !/^(gold\.envelopes|ordens\.)/.test(table) && remaining.some(({ place }) => place === `lake ${table}`),
+    (each) =>
+      !followsOrders(each, lake) &&
+      each.table !== archivedOrdersTable &&
+      remaining.some(({ place }) => place === `lake ${each.table}`),
   );
 
   const records: KeptRecord[] = [
@@ -145,6 +149,14 @@ export const keptByHolds = (
     return kept.length > 0 || general.includes(id) ? [{ id, kind, reason, since, kept }] : [];
   });
 
+const awaitedBuilds = ({ remaining }: ErasureResult['lake']): string[] => {
+  const pending = remaining.filter(({ ground }) => !['retention', 'legal_hold', 'shared'].includes(ground));
+
+  return [...Map.groupBy(pending, ({ table }) => table)]
+    .filter(([, reasons]) => reasons.every(({ ground }) => ground === 'rebuild'))
+    .map(([table]) => table);
+};
+
 export const outcomeOf = (result: ErasureResult, kept: readonly KeptRecord[], isHeld: boolean): Outcome => {
   const { desk, archive, mandates, mail, reports, lake, database } = result;
   // A folder's name may have the CPF.
@@ -166,6 +178,7 @@ export const outcomeOf = (result: ErasureResult, kept: readonly KeptRecord[], is
       lake.erased.flatMap(({ table, rows }) => (rows > 0 ? [[table, rows]] : [])),
     ),
     kept,
+    awaitedBuilds: awaitedBuilds(lake),
     ...(lake.kept.length > 0 && { keptOnGrounds: lake.kept }),
     ...(lake.descriptions && { descriptions: lake.descriptions }),
     remaining: placesOf(result.remaining),

@@ -41,7 +41,7 @@ const isComplete = ({ kept, remaining }: Outcome): boolean => kept.length + rema
  * The proof of an erasure. `erased` and `erasedByTable` are totals over all runs; the other `Outcome` fields come from
  * the last run. `kept` also lists tables that stored the person's rows later, under a legal hold or retention period.
  */
-export type Receipt = Outcome & {
+export type Receipt = Omit<Outcome, 'awaitedBuilds'> & {
   readonly reference: string;
   /** The person's opaque id. */
   readonly subject: string;
@@ -135,7 +135,7 @@ export const findReceipt = async (journal: Journal, reference: string, cpf?: str
     .map(({ endedAt }) => endedAt ?? undefined)
     .sort()
     .at(-1);
-  const outcome = { ...last.outcome, kept: await keptSince(journal.db, last) };
+  const { awaitedBuilds: _, ...outcome } = { ...last.outcome, kept: await keptSince(journal.db, last) };
 
   return {
     reference,

@@ -1,8 +1,10 @@
+import { periodText } from '../../lake/lake.ts';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { usesSandbox } from '../../platform/real-systems.ts';
+import { counted } from '../../shared/wording/counted.ts';
 import type { TableDocument } from '../../signed-pdf/signed-pdf.ts';
-import { periodText } from '../../tables/tables.ts';
 import { type OutOptions, writeDocument } from '../command-output.ts';
+import { type ErasureRule, pathTexts } from '../erasure-rules.ts';
 import { archivePeriodText, deskPeriodText } from '../retention-command.ts';
 import type { Language } from '../wording.ts';
 import { recordDocument } from './document.ts';
@@ -12,6 +14,38 @@ const markdownTable = (head: readonly string[], rows: readonly (readonly (string
   [head, head.map(() => '---'), ...rows]
     .map((cells) => `| ${cells.map((cell) => (cell ?? '–').replace(/[|\n]/g, ' ')).join(' | ')} |`)
     .join('\n');
+
+const minimumText = ({ retain }: ErasureRule, keptWith: readonly string[]): string | null => {
+  const periods = keptWith.map((table) => `as long as its linked rows in ${table}`);
+  if (retain) {
+    periods.unshift(
+      `${counted(retain.days, 'day')} after ${retain.from}${retain.linked ? ', with its linked rows' : ''}`,
+    );
+  }
+  return periods.join('; ') || null;
+};
+
+const erasureSection = ({
+  lake,
+  tablePeriods,
+}: Pick<ProcessingRecord, 'lake' | 'tablePeriods'>): string[] => {
+  const rows = lake.flatMap(({ table, rules, keptWith }) => {
+    const period = tablePeriods.find((each) => each.table === table);
+    const deleted = period ? periodText(period) : null;
+    if (rules.length === 0) return [[table, 'none declared', null, null, deleted]];
+
+    return rules.map((rule) => [
+      table,
+      pathTexts(rule).join(' or ') || `${rule.column} (broken link)`,
+      rule.action === 'follow' ? 'follows its sources' : rule.action,
+      minimumText(rule, keptWith),
+      deleted,
+    ]);
+  });
+
+  const head = ['Table', 'Path to a CPF', 'On erasure', 'Kept at least', 'Deleted'];
+  return rows.length > 0 ? ['## Erasure by table', markdownTable(head, rows)] : [];
+};
 
 const englishMarkdown = ({
   controller,
@@ -38,6 +72,7 @@ const englishMarkdown = ({
             tablePeriods.map((period) => [period.table, periodText(period)]),
           ),
         ]),
+    ...erasureSection({ lake, tablePeriods }),
     '## Recipients',
     markdownTable(
       ['Recipient and data', 'Hosts'],

@@ -4,6 +4,7 @@ import { type AreaRetention, deskEvidenceDays } from '../../platform/privacy/ret
 import { privacyDocuments } from '../../quorum/quorum.ts';
 import { quantity } from '../../shared/wording/formats.ts';
 import type { PrivacyDocument } from '../documents.ts';
+import { type ErasureRule, pathTexts } from '../erasure-rules.ts';
 import { recipientsSection } from '../recipients.ts';
 import { activityInPortuguese, dateWords, declaredWords } from '../wording.ts';
 import type { ProcessingRecord } from './record.ts';
@@ -37,11 +38,12 @@ const lakeRow = (
     columns,
     undeclared,
     publications,
+    keptWith,
   }: ProcessingRecord['lake'][number],
   { tablePeriods }: ProcessingRecord,
 ): string[] => {
   const expiry = tablePeriods.find((each) => each.table === table);
-  const { grounds, period } = declaredWords(table, columns, expiry && expiryWords(expiry));
+  const { grounds, period } = declaredWords(table, columns, expiry && expiryWords(expiry), keptWith);
   const data = [
     ...columns.map(({ column }) => column),
     ...undeclared.map((column) => `${column} (CPFs não declarados)`),
@@ -55,6 +57,33 @@ const lakeRow = (
     table === archivedOrdersTable ? 'O prazo de guarda da área' : period,
   ];
 };
+
+const actionWords: Record<ErasureRule['action'], string> = {
+  delete: 'Exclui o registro',
+  anonymise: 'Anonimiza o registro',
+  keep: 'Mantém o registro',
+  follow: 'Segue as tabelas de origem',
+};
+
+const erasureSection = ({ lake, tablePeriods }: ProcessingRecord): PrivacyDocument['sections'][number] => ({
+  title: 'Eliminação a pedido do titular, por tabela',
+  columns: [
+    ['Tabela', 0.21],
+    ['Caminho até o CPF', 0.34],
+    ['Ação', 0.15],
+    ['Prazo', 0.3],
+  ],
+  rows: lake.flatMap(({ table, rules, keptWith }) => {
+    const expiry = tablePeriods.find((each) => each.table === table);
+
+    return rules.map((rule) => [
+      table,
+      pathTexts(rule).join(' ou ') || `${rule.column} (vínculo inválido)`,
+      actionWords[rule.action],
+      declaredWords(table, [rule], expiry && expiryWords(expiry), keptWith).period,
+    ]);
+  }),
+});
 
 const tablePeriodsSection = (record: ProcessingRecord): PrivacyDocument['sections'][number] => ({
   title: 'Prazo de guarda por tabela',
@@ -112,11 +141,12 @@ export const recordDocument = (record: ProcessingRecord, config: Config, at: Dat
         ['Tabela', 0.21],
         ['Dados', 0.17],
         ['Quem lê', 0.16],
-        ['Finalidades e base legal', 0.33],
-        ['Prazo', 0.13],
+        ['Finalidades e base legal', 0.28],
+        ['Prazo', 0.18],
       ],
       rows: record.lake.map((table) => lakeRow(table, record)),
     },
+    erasureSection(record),
     ...(record.tablePeriods.length > 0 ? [tablePeriodsSection(record)] : []),
   ],
 });

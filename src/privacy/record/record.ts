@@ -46,7 +46,7 @@ const columnOf = (column: string, { shown, erase, retain, ground }: PersonalColu
 const lakeTablesOf = async ({ config, db }: Deps, { lake, publications }: Inventory) => {
   const policies = await configuredPolicies(config, db);
 
-  return lake.map(({ table: name, policy, undeclared }) => ({
+  return lake.map(({ table: name, policy, undeclared, rules, keptWith }) => ({
     table: name,
     about: policy.closed ?? policy.about,
     readers: typeof policy.readers === 'string' ? policy.readers : policy.readers.areas.join(', '),
@@ -54,6 +54,8 @@ const lakeTablesOf = async ({ config, db }: Deps, { lake, publications }: Invent
     stated: statedProcessing(policies, name, policy),
     columns: [...policy.personal].map(([column, declared]) => columnOf(column, declared)),
     undeclared,
+    rules,
+    keptWith,
     publications: publications.filter((each) => each.tables.includes(name)).map((each) => each.name),
   }));
 };

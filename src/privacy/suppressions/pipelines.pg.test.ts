@@ -390,3 +390,47 @@ it("a stream's events are erased and screened by a party's code", { tags: ['long
 
   expect(await site.lines('SELECT documento FROM bronze.eventos')).toEqual(Array(2).fill('{"de":{"cod":2}}'));
 });
+
+it("a loan's linked period keeps a blocked borrower's changed record, until the period ends", {
+  tags: ['long'],
+}, async () => {
+  const pipeline = pipelineOf({ silver: { columns, key: ['cpf'] } });
+  const flags = ['--replace', '--personal', 'id:delete:via=silver.clientes', '--retain', 'fim:30:linked'];
+  await run(pipeline);
+  await site.load('core.contratos', ['id,fim', '1,2999-01-01'], ...flags);
+  await site.attempt('erase', zilda, '--reference', 'R1', '--block');
+
+  raiseBalances();
+  await run(pipeline);
+  await site.erase(zilda, 'R1');
+  expect(await silver()).toContain('1,Zilda,11');
+  expect(await tablesWithHer()).toContain('silver.clientes_historico');
+
+  await site.load('core.contratos', ['id,fim', '1,2001-01-01', '2,2001-01-01'], ...flags);
+  await site.erase(zilda, 'R1');
+  expect(await tablesWithHer()).toEqual([]);
+});
+
+it("a pipeline's contract keeps its payments by its current date, or by its history if it has left", {
+  tags: ['long'],
+}, async () => {
+  const pipeline = pipelineOf({
+    personal: { cpf: { erase: 'delete', retain: { from: 'fim', days: 30, linked: true } } },
+    silver: { columns: { ...columns, fim: { type: 'date' } }, key: ['id'] },
+  });
+  served = Array.from({ length: 20 }, (_, id) => ({ id, cpf: id < 3 ? zilda : regina, nome: '', saldo: 0 }));
+  await run(pipeline);
+  served[0].fim = '2001-01-01';
+  served.splice(1, 1);
+  await run(pipeline);
+  await site.load(
+    'core.pagamentos',
+    ['id,valor', '0,5', '1,5', '2,5'],
+    '--personal',
+    'id:delete:via=silver.clientes',
+  );
+
+  await site.erase(zilda, 'R1');
+
+  expect(await site.lines('SELECT id FROM core.pagamentos')).toEqual(['1', '2']);
+});

@@ -1,4 +1,5 @@
 import type { TextRow } from '../../lake/lake.ts';
+import { periodText } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { printable, table as textTable } from '../../platform/cli/table.ts';
 import { requireReconciled } from '../../platform/journal/command-check.ts';
@@ -6,7 +7,7 @@ import { publishOrWarn } from '../../platform/journal/watch.ts';
 import { followerLines } from '../../publish/publish.ts';
 import { counted } from '../../shared/wording/counted.ts';
 import { type Deleted, type DeleteRequest, deleteWhere } from '../delete.ts';
-import { periodText, readTablePeriods } from '../retention/periods.ts';
+import { readTablePeriods } from '../retention/periods.ts';
 import { undelete } from '../undelete.ts';
 import { withDeps } from './dependencies.ts';
 
@@ -14,6 +15,11 @@ export type DeleteFlags = Pick<DeleteRequest, 'where' | 'dryRun' | 'force'> & { 
 
 const shortened = (row: TextRow): Record<string, string> =>
   Object.fromEntries(Object.entries(row).map(([name, value]) => [name, printable(value ?? '').slice(0, 40)]));
+
+const retainedLines = ({ retained }: Deleted): string[] =>
+  retained > 0
+    ? [`That includes ${counted(retained, 'row')} within a \`retain\` period, which an erasure would keep.`]
+    : [];
 
 const deletedLines = (deleted: Deleted): string[] => {
   const { runId, table, rows, rowsBefore, preview, notices } = deleted;
@@ -23,6 +29,7 @@ const deletedLines = (deleted: Deleted): string[] => {
   if (preview)
     return [
       `Dry run: would delete ${share}${rows === rowsBefore ? ', which needs --force' : ''}.`,
+      ...retainedLines(deleted),
       ...followerLines(deleted),
       '',
       textTable(preview.map(shortened)),
@@ -30,6 +37,7 @@ const deletedLines = (deleted: Deleted): string[] => {
 
   return [
     `Deleted ${share}.`,
+    ...retainedLines(deleted),
     ...notices,
     ...followerLines(deleted),
     `To undo this within five days: lastro table undelete ${runId}`,

@@ -1,4 +1,5 @@
 import type { LakeDeps } from '../../lake/lake.ts';
+import { periodText, type TablePeriod } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
 import { ExpectedError } from '../../platform/errors.ts';
@@ -11,7 +12,7 @@ import { messageOf } from '../../shared/errors.ts';
 import { counted } from '../../shared/wording/counted.ts';
 import { tableRetentionRun } from '../jobs.ts';
 import { countExpiry, type Expiry, type KeptReason, keptReasons } from '../retention/expired-rows.ts';
-import { periodText, readTablePeriods, type TablePeriod } from '../retention/periods.ts';
+import { readTablePeriods } from '../retention/periods.ts';
 import {
   type Applied,
   applyPeriod,

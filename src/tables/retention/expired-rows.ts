@@ -2,6 +2,7 @@
 
 import {
   countRows,
+  firstKeptDay,
   formatTableName,
   type GovernedTable,
   heldRejectsSql,
@@ -11,12 +12,13 @@ import {
   protectedRowsSql,
   rawColumns,
   type Table,
+  type TablePeriod,
 } from '../../lake/lake.ts';
 import { quarantinedDateSql } from '../../load/load.ts';
 import { quoteName } from '../../platform/duckdb/session.ts';
 import type { DeletionTarget } from '../deletion-run.ts';
 import { findQuarantine, writerOf } from '../writers.ts';
-import { dateColumn, type TablePeriod } from './periods.ts';
+import { dateColumn } from './periods.ts';
 
 /** The reasons for which retention may spare a row. Each row is counted under the first reason that applies. */
 export const keptReasons = ['undated', 'held', 'retained', 'linking'] as const;
@@ -26,16 +28,6 @@ export type KeptReason = (typeof keptReasons)[number];
 export type Expiry = { rows: number; quarantined: number; kept: Record<KeptReason, number> };
 
 type ExpiryTarget = DeletionTarget & { readonly kept: Readonly<Record<KeptReason, string>> };
-
-/**
- * Returns the retention cut-off, `months` before `now`; earlier rows expire. One month before 31 March
- * is the last day of February.
- */
-export const firstKeptDay = (now: Date, months: number): string => {
-  const day = new Date(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() - months + 1, 0));
-  day.setUTCDate(Math.min(day.getUTCDate(), now.getUTCDate()));
-  return day.toISOString().slice(0, 10);
-};
 
 const governed = async ({ lake, policies }: LakeDeps, table: Table): Promise<GovernedTable> => ({
   name: formatTableName(table.name),

@@ -6,36 +6,14 @@ import {
   findTable,
   formatTableName,
   openConfiguredLake,
+  periodOf,
   type Table,
+  type TablePeriod,
 } from '../../lake/lake.ts';
 import { withOpened } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
 import { ExpectedError } from '../../platform/errors.ts';
-import type { Db, Tx } from '../../platform/postgres/pool.ts';
-import { monthsText } from '../../platform/privacy/retention.ts';
-
-/** A table's rows are kept for `months` after the date in `column`. */
-export type TablePeriod = { readonly table: string; readonly months: number; readonly column: string };
-
-export const periodText = ({ months, column }: Omit<TablePeriod, 'table'>): string =>
-  `${monthsText(months)} after ${column}`;
-
-/**
- * Returns a table's retention period, with the date column's current name. Locks the setting until the
- * transaction ends.
- */
-export const periodOf = async (db: Db, { name, metadata }: Table): Promise<TablePeriod | undefined> => {
-  const { rows } = await db.query<{ months: number; id: number; name: string }>(
-    `SELECT months, column_id AS id, column_name AS name FROM table_retention
-     WHERE table_uuid = $1 AND months IS NOT NULL FOR SHARE`,
-    [metadata['table-uuid']],
-  );
-  const [stored] = rows;
-  if (!stored) return undefined;
-
-  const column = currentSchema(metadata).fields.find(({ id }) => id === stored.id) ?? stored;
-  return { table: formatTableName(name), months: stored.months, column: column.name };
-};
+import type { Tx } from '../../platform/postgres/pool.ts';
 
 /** Returns the retention periods of all tables, or of the table `only`. */
 export const readTablePeriods = async ({ lake, pool }: CommitDeps, only?: string): Promise<TablePeriod[]> => {

@@ -3,13 +3,13 @@ import { dirname } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { openTableSite, type TableSite } from '../../../test/files/table-site.ts';
 import { cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { firstKeptDay } from '../../lake/lake.ts';
 import type { RunLastro } from '../../platform/jobs/child-process.ts';
 import { openJobs } from '../../platform/jobs/open-jobs.ts';
 import { enqueueRun, scheduledRuns } from '../../platform/jobs/run-kinds.ts';
 import { silentLog } from '../../platform/log.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { tableQueues, tableRetentionRun, workOnTables } from '../jobs.ts';
-import { firstKeptDay } from './expired-rows.ts';
 
 let t: TableSite;
 beforeAll(async () => {

@@ -1,12 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { LakeDeps } from '../../lake/lake.ts';
+import { firstKeptDay, periodOf, type TablePeriod } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { runDeletion } from '../deletion-run.ts';
 import { requireDeletable } from '../writers.ts';
-import { countExpiry, type Expiry, expiryTargets, firstKeptDay } from './expired-rows.ts';
-import { dateColumn, endPeriod, periodOf, savePeriod, type TablePeriod } from './periods.ts';
+import { countExpiry, type Expiry, expiryTargets } from './expired-rows.ts';
+import { dateColumn, endPeriod, savePeriod } from './periods.ts';
 
 export type PeriodRequest = {
   readonly table: string;

@@ -56,7 +56,7 @@ export type LakeRequest = ErasureRequest &
 
 /**
  * A table that still contains the person's data. `ground` says why:
- * - `rebuild`: it has their data without their CPF, and must be rebuilt.
+ * - `rebuild`: it was built from erased rows. Its other entries say why they may stay in it after its next build.
  * - `pinned`: the data is in the branch or tag `ref`.
  * - `source`: it is built from the table `ref`, which keeps the CPF.
  * - `dropped`: the data is in the files of a dropped table.
@@ -67,6 +67,8 @@ export type LakeRemainder = Omit<Left, 'ground'> & {
   readonly table: string;
   readonly ground: Left['ground'] | 'pinned' | 'rebuild' | 'source' | 'dropped' | 'scored' | 'shared';
   readonly ref: string | null;
+  /** For a table without a retention period of its own: the tables whose `linked` periods keep its rows. */
+  readonly keptWith?: readonly string[];
 };
 
 export type LakeErasure = {
@@ -95,6 +97,8 @@ export type LakeErasure = {
    * payments were erased while their contract is still in its retention period.
    */
   readonly linkedToRetained?: readonly { table: string; retainedIn: string }[];
+  /** Tables that had rows erased which say whose the retained rows of `retainedIn` are, such as a borrower's. */
+  readonly ownersOfRetained?: readonly { table: string; retainedIn: string }[];
   /** The rows that are retained on a legal ground which their table declares. They need no further action. */
   readonly kept: readonly { table: string; rows: number; ground: string }[];
   /** The descriptions of the tables in `erased`, `remaining` and `kept`, by name. */

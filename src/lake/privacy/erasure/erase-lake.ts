@@ -22,6 +22,8 @@ import { resolveHeldCodes } from '../links/held-codes.ts';
 import { findSharedCodes, type RowSearch, searchByCodes, silversOf } from '../links/linked-rows.ts';
 import { markPolicyFileTables } from '../links/policy-file.ts';
 import { resolveCodes } from '../links/resolve.ts';
+import { withLinkedPeriods } from '../links/retained-codes.ts';
+import type { Route } from '../links/retention-routes.ts';
 import { findCautions } from './cautions.ts';
 import type { LakeDeps, LakeErasure, LakeRemainder, LakeRequest } from './contract.ts';
 import { findInDropped } from './dropped.ts';
@@ -29,6 +31,7 @@ import { isKeptOnGround } from './erase-table.ts';
 import { type InventoryTable, readLakeInventory } from './inventory.ts';
 import { registerWithoutParties } from './parties-sql.ts';
 import { findPersonIds } from './person-ids.ts';
+import type { Subject } from './subjects.ts';
 import { visitTable } from './visit.ts';
 import type { Done, Walk } from './walk.ts';
 
@@ -44,6 +47,23 @@ const silversWithoutCpf = async (walk: Walk, bronze: string): Promise<LakeRemain
       found.push({ table: name, ground: 'source', ref: bronze, rows: 0, columns: [], until: null });
   }
   return found;
+};
+
+/** Looks up, before any row changes, which of the person's rows the `linked` periods keep. A joint loan counts too. */
+const readDeclared = async (
+  deps: LakeDeps,
+  graph: LinkGraph,
+  { at, codes = [] }: LakeRequest,
+): Promise<Walk['declared']> => {
+  const codesOn = ({ target }: Route): string[] =>
+    codes.filter((each) => each.target === target && each.ownership !== 'reassigned').map(({ code }) => code);
+
+  const declared = new Map<string, Subject[]>();
+  for (const [table, governed] of graph.tables) {
+    const subjects = ownSubjects(governed);
+    declared.set(table, await withLinkedPeriods({ deps, graph, at }, { table, subjects }, codesOn));
+  }
+  return declared;
 };
 
 /** Visits every table, each after its sources. */
@@ -168,8 +188,9 @@ export const eraseFromLake = async (
 
   const isNameOf = await readNameTest(deps.pool, people.keys);
   registerWithoutParties(deps.session.connection, isNameOf);
+  const declared = await readDeclared(deps, graph, request);
   const walk = await walkTables(
-    { ...graph, deps, request, builtIn, person, erasedAtIn, isNameOf },
+    { ...graph, deps, request, declared, builtIn, person, erasedAtIn, isNameOf },
     inventory,
   );
   await closeCodes(walk);
@@ -195,7 +216,7 @@ export const eraseFromLake = async (
 
   return {
     ...outcome,
-    ...findCautions(banksTables, { ...outcome, remaining }),
+    ...findCautions(graph, { ...outcome, remaining }),
     ...(descriptions.length > 0 && { descriptions: Object.fromEntries(descriptions) }),
     remaining: [...remaining.filter((each) => !isKeptOnGround(each)), ...shared],
     kept: remaining.flatMap(({ table, rows, keptOn }) => (keptOn ? [{ table, rows, ground: keptOn }] : [])),

@@ -17,6 +17,7 @@ import { statedProcessing } from '../../policies/table-policy.ts';
 import { scanPlan } from '../../scan.ts';
 import { fieldsOf, isCopyTable, linkGraph, ownSubjects, subjectsOf } from '../links/graph.ts';
 import { resolveCodes } from '../links/resolve.ts';
+import { retainingTables, routesOfTable } from '../links/retention-routes.ts';
 import type { LakeDeps, LakeErasure } from './contract.ts';
 import { eraseFromLake } from './erase-lake.ts';
 import { readLakeInventory } from './inventory.ts';
@@ -86,11 +87,23 @@ export type LakeHolding = {
   readonly personal: Readonly<Record<string, PersonalColumn>>;
   readonly purposes: readonly string[];
   readonly stated: ReturnType<typeof statedProcessing>;
+  /** The tables whose `linked` retention periods keep its rows, if there are any. */
+  readonly keptWith?: readonly string[];
   /** The table lacks the CPF: it was built from the person's rows, or has their pseudonym. */
   readonly isIndirect: boolean;
 };
 
 const indirectGrounds: readonly unknown[] = ['rebuild', 'source', 'scored'];
+
+const lacksCpf = ({
+  ground,
+  rows,
+  columns,
+}: {
+  ground?: string;
+  rows: number;
+  columns: readonly string[];
+}): boolean => indirectGrounds.includes(ground) && (rows === 0 || columns.length === 0);
 
 /**
  * Finds the tables with a person's data by dry-running an erasure. Also reports the rows that could not be searched.
@@ -118,6 +131,8 @@ export const searchLake = async (
   for (const governed of inventory) {
     const parts = found.get(governed.name) ?? [];
     if (parts.length === 0 && ![...expiring, ...inSnapshots].includes(governed.name)) continue;
+
+    const keptWith = retainingTables(routesOfTable(graph, governed));
     holdings.push({
       table: governed.name,
       columns: [...new Set(parts.flatMap(({ columns }) => columns))],
@@ -131,8 +146,8 @@ export const searchLake = async (
       personal: Object.fromEntries(governed.policy.personal),
       purposes: governed.policy.purposes.map((purpose) => deps.policies.purposes[purpose] ?? purpose),
       stated: statedProcessing(deps.policies, governed.name, governed.policy),
-      isIndirect:
-        parts.length > 0 && parts.every((part) => 'ground' in part && indirectGrounds.includes(part.ground)),
+      ...(keptWith.length > 0 && { keptWith }),
+      isIndirect: parts.length > 0 && parts.every(lacksCpf),
     });
   }
   const dropped = remaining.filter(({ ground }) => ground === 'dropped');

@@ -21,7 +21,7 @@ import {
   subjectRule,
 } from './rules.ts';
 import { predatesErasure, wasErasedWith } from './sources.ts';
-import { declaredSubjects, type Subject } from './subjects.ts';
+import type { Subject } from './subjects.ts';
 import { clearedSource, type Done, sourcesOf, type Walk } from './walk.ts';
 
 export type Plan = {
@@ -159,7 +159,7 @@ export const planOf = async (walk: Walk, governed: GovernedTable, hasCode: strin
   // Lastro's built-in tables are erased by the signature desk and the order archive, which apply their own
   // retention periods.
   if ((await builtInTables()).has(name)) return {};
-  const declared = declaredSubjects(policy, schema);
+  const declared = walk.declared.get(name) ?? [];
   const side = sideTableOf(name, table.metadata.properties);
   if (declared.length === 0 && side && side.kind !== 'history')
     return sidePlan(walk, governed, side, hasCode);

@@ -3,10 +3,10 @@ import type { Schema } from '../../iceberg/schema/schema.ts';
 import type { Table } from '../../iceberg/table.ts';
 import { cellSql, type RawKind, rawLayouts } from '../../layouts/layouts.ts';
 import type { LakeRequest } from './contract.ts';
-import { hasValueSql, isPersonTextSql, type SoughtPerson } from './matching.ts';
+import { codeSql, hasValueSql, isPersonTextSql, type SoughtPerson } from './matching.ts';
 import { anyOf } from './mentions.ts';
-import { deleteRule, type ErasureRequest, type RowRule } from './rules.ts';
-import { findField, isLink, type Subject, type TypedColumn } from './subjects.ts';
+import { deleteRule, type ErasureRequest, linkedEndSql, type RowRule } from './rules.ts';
+import { type CodeColumn, findField, isLink, type Subject, type TypedColumn } from './subjects.ts';
 
 /**
  * The source table of a quarantine, change or stream table: its schema and the columns that identify each
@@ -23,7 +23,7 @@ const namesOf = (fields: readonly TypedColumn[]): string[] => fields.map(({ name
 export const rawValuesSql = (
   raw: RawKind | undefined,
   source: readonly TypedColumn[],
-  { column, field }: Subject,
+  { column, field }: CodeColumn,
 ): string[] => {
   const among = namesOf(source);
   const name = among.find((each) => each.toLowerCase() === column) ?? column;
@@ -71,6 +71,11 @@ export const retentionEndsSql = async (
     const byPosition = `coalesce(TRY_CAST(${cell} AS DATE), try_strptime(${cell}, '%d/%m/%Y')::DATE)`;
 
     ends.push(`${(await quarantinedDateSql?.(table, name, byPosition)) ?? byPosition} + ${days}`);
+  }
+
+  for (const period of subjects.flatMap(({ linkedPeriods = [] }) => linkedPeriods)) {
+    const cells = rawValuesSql('loadQuarantine', fields, period.from);
+    ends.push(...cells.map((cell) => linkedEndSql(period, codeSql(period.from, cell))));
   }
   return ends;
 };

@@ -12,6 +12,7 @@ import {
   declaredSubjects,
   findField,
   isLink,
+  type LinkedPeriod,
   type Subject,
   type TypedColumn,
 } from './subjects.ts';
@@ -184,12 +185,16 @@ export const anonymisingSql = (
   return [`CASE WHEN ${isEmptied} THEN ${empty} ELSE ${rest} END AS ${column}`];
 };
 
+/** Returns SQL for a period's last day if it covers the code that the SQL `code` reads, or else NULL. */
+export const linkedEndSql = ({ codes, until }: LinkedPeriod, code: string): string =>
+  `CASE WHEN ${isAmongSql(code, codes)} THEN DATE ${quoteText(until)} END`;
+
 /**
  * Returns SQL for the last day of a row's retention period (`until`), and for whether the row is still retained at the
  * time `at` (`keeps`). A row without a date is retained unless the SQL condition `isReleased` is true.
  */
 export const retentionSql = (
-  { retain }: Pick<Subject, 'retain'>,
+  { retain, linkedPeriods = [] }: Pick<Subject, 'retain' | 'linkedPeriods'>,
   fields: readonly TypedColumn[],
   at: Date,
   isReleased = 'false',
@@ -197,7 +202,15 @@ export const retentionSql = (
   const from = findField(fields, retain?.from);
   const until = from ? `(TRY_CAST(${quoteName(from.name)} AS DATE) + ${retain?.days})` : 'NULL::DATE';
   const today = `DATE ${quoteText(at.toISOString().slice(0, 10))}`;
-  return { until, keeps: retain ? `coalesce(${until} >= ${today}, NOT ${isReleased})` : 'false' };
+  const keeps = retain ? `coalesce(${until} >= ${today}, NOT ${isReleased})` : 'false';
+  if (linkedPeriods.length === 0) return { until, keeps };
+
+  const ownEnd = `CASE WHEN ${keeps} THEN coalesce(${until}, DATE 'infinity') END`;
+  const linkedEnds = linkedPeriods.map((period) =>
+    linkedEndSql(period, subjectValueSql(period.from, fields)),
+  );
+  const lastEnd = `greatest(${[ownEnd, ...linkedEnds]})`;
+  return { until: lastEnd, keeps: `(${lastEnd} IS NOT NULL)` };
 };
 
 export const deleteRule = (condition: string): RowRule => ({

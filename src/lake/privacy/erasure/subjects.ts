@@ -34,6 +34,18 @@ export type Subject = Pick<PersonalColumn, 'retain'> & {
   readonly target?: string | undefined;
   /** Whether the column stores numbers, so that `007` in a raw copy is the code 7. */
   readonly isNumeric?: boolean;
+  /** The periods for which other tables keep the rows. Only `withLinkedPeriods` looks them up. */
+  readonly linkedPeriods?: readonly LinkedPeriod[];
+};
+
+/** Where a row has a code, such as a contract's number. */
+export type CodeColumn = Pick<Subject, 'column' | 'field' | 'member' | 'parts' | 'isNumeric'>;
+
+/** The rows with one of `codes` in the column `from` are kept until a day, or `infinity` if the period has not begun. */
+export type LinkedPeriod = {
+  readonly from: CodeColumn;
+  readonly codes: readonly string[];
+  readonly until: string;
 };
 
 export type Party = {

@@ -4,7 +4,6 @@ import { currentSchema } from '../../iceberg/metadata.ts';
 import { loadTable } from '../../iceberg/tables.ts';
 import { failingRowsTable } from '../../layouts/layouts.ts';
 import { rawKindOf, sideTableOf } from '../../layouts/side-tables.ts';
-import { recordedLineages } from '../../lineage/lineage.ts';
 import { expireSnapshots } from '../../maintenance/expire.ts';
 import { hasRemovedRows } from '../../maintenance/remove-rows.ts';
 import type { GovernedTable } from '../../policies/decide.ts';
@@ -24,6 +23,7 @@ import type { InventoryTable } from './inventory.ts';
 import { codesIn } from './matching.ts';
 import { anyOf, rowMentionSql } from './mentions.ts';
 import { type Plan, planOf } from './plan.ts';
+import { remainingRows } from './remainders.ts';
 import { erasedSlice } from './responses.ts';
 import { rememberTable } from './returns/remember.ts';
 import { holdsOnCopies, isHeld } from './rules.ts';
@@ -116,26 +116,16 @@ const eraseSlices = async (walk: Walk, bronze: string): Promise<void> => {
 
 const remainingIn = async (
   walk: Walk,
-  { name, table }: GovernedTable,
-  { stale = [], computed = [] }: Plan,
-  { files, left }: TableOutcome,
+  governed: GovernedTable,
+  plan: Plan,
+  outcome: TableOutcome,
 ): Promise<LakeRemainder[]> => {
-  const remainder = { table: name, rows: 0, columns: [], until: null, ref: null };
-  // In a SQL model, rows that match only by the person's code and have no erasure rule are reported as `rebuild`,
-  // because the model's next build removes them.
-  const isModel = recordedLineages(table.metadata.properties).length > 0;
-  const remaining = left.map((each): LakeRemainder => {
-    const awaitsBuild = isModel && each.ground === 'undeclared' && each.columns.length === 0;
-    return { ...remainder, ...each, ground: awaitsBuild ? 'rebuild' : each.ground };
-  });
+  const { name, table } = governed;
+  const remaining = await remainingRows(walk, governed, plan, outcome);
 
-  const outdated = files === 0 ? [...stale, ...computed] : stale;
-  const isListed = remaining.some((each) => each.ground === 'rebuild' && !isKeptOnGround(each));
-  if (outdated.length > 0 && !isListed)
-    remaining.push({ ...remainder, ground: 'rebuild', columns: outdated });
-
-  for (const pin of await pinsOf(walk.deps, table, await searchIn(walk, name)))
-    remaining.push({ ...remainder, ...pin, ground: 'pinned' });
+  for (const pin of await pinsOf(walk.deps, table, await searchIn(walk, name))) {
+    remaining.push({ table: name, columns: [], until: null, ...pin, ground: 'pinned' });
+  }
   return remaining;
 };
 

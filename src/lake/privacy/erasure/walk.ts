@@ -9,6 +9,7 @@ import type { LakeDeps, LakeRemainder, LakeRequest } from './contract.ts';
 import type { TableOutcome } from './erase-table.ts';
 import { isKeptOnGround } from './erase-table.ts';
 import type { RawSource } from './raw-rows.ts';
+import type { Subject } from './subjects.ts';
 
 /**
  * The result of erasing a person from one table. `isClear`: the table has erasure settings and none of the
@@ -35,6 +36,8 @@ export type Done = TableOutcome &
 export type Walk = LinkGraph & {
   readonly deps: LakeDeps;
   readonly request: LakeRequest;
+  /** Each table's own identifying columns, with the periods for which other tables keep the person's rows. */
+  readonly declared: ReadonlyMap<string, readonly Subject[]>;
   /**
    * Erases the person from a table and memoises the result. Returns undefined if the table does not exist.
    */

@@ -31,6 +31,8 @@ export type LinkGraph = {
   readonly links: readonly Link[];
   /** Every column that a `via` refers to, such as `core.clientes.cod_cliente`. */
   readonly targets: ReadonlySet<string>;
+  /** Whether any table's retention period also keeps linked rows. */
+  readonly hasLinkedPeriods: boolean;
 };
 
 export const fieldsOf = ({ table }: GovernedTable): readonly Field[] => currentSchema(table.metadata).fields;
@@ -39,12 +41,14 @@ export const ownSubjects = (governed: GovernedTable): Subject[] =>
   declaredSubjects(governed.policy, { fields: fieldsOf(governed) });
 
 export const linkGraph = (policies: Policies, tables: readonly GovernedTable[]): LinkGraph => {
-  const links = tables.flatMap(ownSubjects).filter(isLink);
+  const subjects = tables.flatMap(ownSubjects);
+  const links = subjects.filter(isLink);
   return {
     policies,
     tables: new Map(tables.map((each) => [each.name, each])),
     links,
     targets: new Set(links.map(({ target }) => target)),
+    hasLinkedPeriods: subjects.some(({ retain }) => retain?.linked),
   };
 };
 
@@ -150,6 +154,24 @@ export const ownersOf = (graph: LinkGraph, target: string): readonly Subject[] =
   const { table } = parseTarget(target);
   const governed = graph.tables.get(table) ?? heldCopiesOf(graph, table)[0];
   return governed ? ownersAmong(subjectsOf(graph, governed)) : [];
+};
+
+/**
+ * Returns each way from a column to a CPF, as the columns that identify the person in the tables that it passes, such as
+ * `core.contratos.cod_cliente` and `core.clientes.cpf`. A CPF column has one empty path, and a broken link has none.
+ */
+export const pathsToCpf = (
+  graph: LinkGraph,
+  subject: Subject,
+  passed: readonly string[] = [],
+): string[][] => {
+  if (!isLink(subject)) return [[]];
+
+  const { table } = parseTarget(subject.target);
+  if (passed.includes(table)) return [];
+  return ownersOf(graph, subject.target).flatMap((owner) =>
+    pathsToCpf(graph, owner, [...passed, table]).map((rest) => [`${table}.${owner.column}`, ...rest]),
+  );
 };
 
 /** Sorts the columns `targets` and their dependencies topologically: customer numbers before contract numbers. */

@@ -33,7 +33,7 @@ export const markPolicyFileTables = async (
       ({ column, target, parts }) => {
         const stated = inFile.get(column);
         return (
-          (target ?? parts) &&
+          (target ?? parts ?? stated?.retain?.linked) &&
           (stated?.via ?? stated?.parties ?? stated?.with ?? stated?.erase ?? stated?.retain)
         );
       },

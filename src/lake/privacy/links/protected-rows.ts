@@ -11,6 +11,7 @@ import { parseTarget } from '../erasure/subjects.ts';
 import { holdSql } from '../holds/held-rows.ts';
 import { fieldsOf, type LinkGraph, ownSubjects, readLinkGraph } from './graph.ts';
 import { resolveHeldCodes } from './held-codes.ts';
+import { keptByLinksSql } from './retained-codes.ts';
 import { queryPlans, targetCodeSql } from './scans.ts';
 
 /**
@@ -37,6 +38,19 @@ const linkingSql = async (deps: LakeDeps, graph: LinkGraph, governed: GovernedTa
   return anyOf(conditions);
 };
 
+/** Returns a SQL condition, valid in `deps.session`, for the rows that their own `retain` or a `linked` one keeps. */
+export const retainedRowsSql = async (
+  deps: LakeDeps,
+  graph: LinkGraph,
+  governed: GovernedTable,
+  at: Date,
+): Promise<string> => {
+  const own = governed.policy.personal
+    .values()
+    .map((column) => retentionSql(column, fieldsOf(governed), at).keeps);
+  return anyOf([...own, await keptByLinksSql({ deps, graph, at }, governed)]);
+};
+
 /**
  * Returns SQL conditions, valid in `deps.session` and never null, for the rows that must not be deleted by age: those
  * under a legal hold, those within `retain` at the time `at`, and those that link other rows to a person.
@@ -53,9 +67,7 @@ export const protectedRowsSql = async (
 
   return {
     held: `(${holdSql({ holds, heldCodes }, governed.policy, schema)} IS NOT NULL)`,
-    retained: anyOf(
-      [...governed.policy.personal.values()].map((column) => retentionSql(column, schema.fields, at).keeps),
-    ),
+    retained: await retainedRowsSql(deps, graph, governed, at),
     linking: await linkingSql(deps, graph, governed),
   };
 };

@@ -1,4 +1,5 @@
 /** Screens what bronze stores: API responses, pages of a database or of its log, and the events of streams. */
+
 import { isRecord, jsonText } from '../../../../platform/columns/json.ts';
 import type { RowHolds } from '../../../../platform/privacy/holds.ts';
 import { hasErasedCodes } from '../../../../platform/privacy/person-codes.ts';
@@ -12,6 +13,7 @@ import { holdsOnCopies } from '../rules.ts';
 import { isLink, type Subject } from '../subjects.ts';
 import { type CodeOwners, codeOwners } from './code-owners.ts';
 import { identitiesOf, type People, peopleAt, type RecordShape, readShape } from './identity.ts';
+import { subjectsKeptByLinks } from './linked-periods.ts';
 import {
   columnText,
   eventRecord,
@@ -84,7 +86,12 @@ const lookUpCodes = async (
  * check runs when the record is written to the silver table.
  */
 const mayHaveToStay =
-  (holds: RowHolds, shapes: readonly RecordShape[], record: unknown): WhyKept =>
+  (
+    holds: RowHolds,
+    keptByLinks: readonly Subject[],
+    shapes: readonly RecordShape[],
+    record: unknown,
+  ): WhyKept =>
   (subject) => {
     const plain = (text: string): string => text.replace(/[ ./-]/g, '');
     const content = plain(jsonText(record));
@@ -98,7 +105,7 @@ const mayHaveToStay =
       shapes.flatMap(({ policy }) => holdsOnCopies(policy, holds))[0] ??
       Object.entries(holds.heldKeys ?? {}).find(([key]) => content.includes(plain(key)))?.[1] ??
       shapes.flatMap(({ subjects }) => subjects.map(holdOnCode)).find(Boolean) ??
-      (subject.retain && byRetention)
+      (subject.retain || keptByLinks.includes(subject) ? byRetention : undefined)
     );
   };
 
@@ -165,9 +172,10 @@ export const screenResponse = async (
   };
 
   const [judge, holds] = [await screening.judgeIn(tables.bronze), await holdsAgainstBlocks(lake, screening)];
+  const keptByLinks = await subjectsKeptByLinks({ lake, screening }, [silver]);
   const seen: (PersonVerdict & { record: unknown })[] = [];
   const body = visitResponse(people, silver, response, (holders, record) => {
-    const judged = judgeRecord(judge, holders, mayHaveToStay(holds, [silver], record));
+    const judged = judgeRecord(judge, holders, mayHaveToStay(holds, keptByLinks, [silver], record));
     seen.push(...judged.map((verdict) => ({ ...verdict, record })));
 
     const verdicts = judged.map((verdict) => treat(verdict, record));
@@ -217,11 +225,14 @@ export const screenEvents = async <Event extends RawEvent>(
   };
 
   const [judge, holds] = [await screening.judgeIn(bronze), await holdsAgainstBlocks(lake, screening)];
+  const keptByLinks = await subjectsKeptByLinks({ lake, screening }, shapes);
   const staying: Event[] = [];
   for (const event of events) {
     const holders = peopleInEvent(people, shapes, event);
     const record = holders.length > 0 ? eventRecord(event) : undefined;
-    const verdicts = judgeRecord(judge, holders, mayHaveToStay(holds, shapes, record)).map(treat);
+    const verdicts = judgeRecord(judge, holders, mayHaveToStay(holds, keptByLinks, shapes, record)).map(
+      treat,
+    );
     for (const verdict of verdicts.filter(({ isNew }) => isNew))
       for (const shape of shapes)
         await people.learn(shape.table, verdict, (column) => columnText(shape, column, record, {}));

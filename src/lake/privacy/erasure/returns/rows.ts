@@ -1,4 +1,5 @@
 /** Screens rows in DuckDB. SQL only narrows them down to a few candidates, which are then judged one by one. */
+
 import { randomUUID } from 'node:crypto';
 import { allRows, type DuckSession, quoteName } from '../../../../platform/duckdb/session.ts';
 import { byRetention, type Screening, type Verdict } from '../../../../platform/privacy/screening.ts';
@@ -7,11 +8,12 @@ import type { Lake } from '../../../iceberg/table.ts';
 import { cpfColumns } from '../../../policies/cpf-columns.ts';
 import { listSql } from '../mentions.ts';
 import { registerWithoutParties } from '../parties-sql.ts';
-import { anonymisingSql, needsExactCopy, retentionSql, rowHoldSql } from '../rules.ts';
+import { anonymisingSql, needsExactCopy, rowHoldSql } from '../rules.ts';
 import type { Subject } from '../subjects.ts';
 import { isCandidateSql } from './candidates.ts';
 import { type CodeOwners, codeOwners } from './code-owners.ts';
 import { type Planned, type RecordShape, readShape } from './identity.ts';
+import { retainedCandidatesSql } from './linked-periods.ts';
 import { cellsOf, peopleInRow, rowSql, type Watched, watchedIn } from './row-identity.ts';
 import { countVerdicts, holdsAgainstBlocks, judgeRecord, type WhyKept } from './verdicts.ts';
 
@@ -49,10 +51,11 @@ export const feasible = (
 export type Judged = { readonly deleted: string[]; readonly anonymised: Map<Subject, string[]> };
 
 const judgeCandidates = async (
-  { lake, session: { connection }, screening }: { lake: Lake; session: DuckSession; screening: Screening },
+  { lake, session, screening }: { lake: Lake; session: DuckSession; screening: Screening },
   people: ErasedPeople & CodeOwners,
   { shape, watched, candidates }: { shape: RecordShape; watched: readonly Watched[]; candidates: string },
 ): Promise<Judged> => {
+  const { connection } = session;
   const judged: Judged = { deleted: [], anonymised: new Map(shape.subjects.map((subject) => [subject, []])) };
   if ((await allRows(connection, `SELECT 1 FROM ${candidates} LIMIT 1`)).length === 0) return judged;
 
@@ -61,7 +64,7 @@ const judgeCandidates = async (
     shape.columns,
     await holdsAgainstBlocks(lake, screening),
   );
-  const stays = watched.map(({ subject }) => retentionSql(subject ?? {}, shape.columns, lake.clock()).keeps);
+  const stays = await retainedCandidatesSql({ lake, session, screening }, { shape, watched, candidates });
   const found = await connection.stream(
     `SELECT __row, md5(__row), __held, __retained FROM (
        SELECT ${rowSql(shape, watched)} AS __row, ${hold} AS __held, to_json([${stays}])::VARCHAR AS __retained

@@ -1,0 +1,92 @@
+/** Lists why a table still has a person after their erasure. */
+
+import { recordedLineages, savedAtProperty } from '../../lineage/lineage.ts';
+import type { GovernedTable } from '../../policies/decide.ts';
+import { retainingTables, routesOfTable } from '../links/retention-routes.ts';
+import type { LakeRemainder } from './contract.ts';
+import { isKeptOnGround, type TableOutcome } from './erase-table.ts';
+import type { Plan } from './plan.ts';
+import { predatesErasure } from './sources.ts';
+import { sourcesOf, type Walk } from './walk.ts';
+
+const awaitsBuild = (remainder: LakeRemainder): boolean =>
+  remainder.ground === 'rebuild' && !isKeptOnGround(remainder);
+
+/** Whether a SQL model has read rows of the person that its sources have lost, or are about to lose. */
+const hasReadErasedRows = async (walk: Walk, model: GovernedTable): Promise<boolean> => {
+  for (const name of sourcesOf(walk, model)) {
+    const source = walk.visited.get(name);
+    if (!source) continue;
+
+    if (source.rows > 0 || source.remaining.some(awaitsBuild)) return true;
+    if (await predatesErasure(walk.deps, model.name, name, source.erasedAt)) return true;
+  }
+  return false;
+};
+
+/** Returns the reasons for which a model's sources keep the person, and so the model may after its next build. */
+const groundsOfSources = (walk: Walk, model: GovernedTable): LakeRemainder[] => {
+  const inSources = sourcesOf(walk, model)
+    .flatMap((name) => walk.visited.get(name)?.remaining ?? [])
+    .filter((each) => !isKeptOnGround(each));
+
+  return (['retention', 'legal_hold', 'undeclared'] as const).flatMap((ground) => {
+    const same = inSources.filter((each) => each.ground === ground);
+    if (same.length === 0) return [];
+
+    const ends = same.map(({ until }) => until);
+    const until = ends.includes(null) ? null : (ends.sort().at(-1) ?? null);
+    const holds = [...new Set(same.flatMap((each) => each.holds ?? []))];
+    return {
+      table: model.name,
+      ground,
+      rows: 0,
+      columns: [],
+      ref: null,
+      until,
+      ...(holds.length > 0 && { holds }),
+    };
+  });
+};
+
+const remainingInModel = async (
+  walk: Walk,
+  model: GovernedTable,
+  found: readonly LakeRemainder[],
+): Promise<LakeRemainder[]> => {
+  if (found.every(isKeptOnGround)) return [...found];
+
+  const isSavedResult = savedAtProperty in model.table.metadata.properties;
+  const isOutdated = !isSavedResult && (await hasReadErasedRows(walk, model));
+  const remaining = found.map((each): LakeRemainder => {
+    const hasOnlyCode = each.ground === 'undeclared' && each.columns.length === 0;
+    const mayBeErased = isOutdated && each.ground !== 'deleted_rows' && !isKeptOnGround(each);
+    return hasOnlyCode || mayBeErased ? { ...each, ground: 'rebuild', until: null } : each;
+  });
+
+  return remaining.some(awaitsBuild) ? [...remaining, ...groundsOfSources(walk, model)] : remaining;
+};
+
+/** Returns what stays in a table's current rows. Call it once the table's sources are visited. */
+export const remainingRows = async (
+  walk: Walk,
+  governed: GovernedTable,
+  { stale = [], computed = [], subjects = [] }: Plan,
+  { files, left }: TableOutcome,
+): Promise<LakeRemainder[]> => {
+  const { name, table } = governed;
+  const keptWith = subjects.some(({ retain }) => retain)
+    ? []
+    : retainingTables(routesOfTable(walk, governed));
+  const found = left.map((each): LakeRemainder => {
+    const isKeptByLink = each.ground === 'retention' && keptWith.length > 0;
+    return { table: name, ref: null, ...each, ...(isKeptByLink && { keptWith }) };
+  });
+
+  const isModel = recordedLineages(table.metadata.properties).length > 0;
+  const remaining = isModel ? await remainingInModel(walk, governed, found) : found;
+
+  const columns = files === 0 ? [...stale, ...computed] : stale;
+  if (columns.length === 0 || remaining.some(awaitsBuild)) return remaining;
+  return [...remaining, { table: name, ground: 'rebuild', rows: 0, columns, until: null, ref: null }];
+};
