@@ -38,7 +38,8 @@ it('an erasure replaces only her CPF in a query, tells its owner, and lists it w
     .body;
   const stored = async () => (await desk.call<SavedQuery>('GET', `/v1/queries/${id}`, { as })).body;
 
-  const listed = new RegExp(`query ${id} of .*replaced.*no longer be undone: ${runId}`, 's');
+  const listed = new RegExp(`query ${id} of .*replaced.*no longer be undone`, 's');
+  expect(await desk.erase(her, '--dry-run')).toMatchObject({ finalLoads: [{ runIds: [runId] }] });
   expect(await desk.lastro('erase', her, '--dry-run')).toMatch(listed);
   expect(await stored()).toMatchObject(queryOn(dotted(her)));
 

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cpfOfPerson } from '../../sandbox/natural-persons.ts';
 import { runCommand } from '../../test/services/builders/command-line.ts';
 import { type Desk, isWaiting, openDesk, orderOf } from '../../test/services/builders/desk.ts';
+import { exportNow } from '../../test/services/builders/export-now.ts';
 import { register } from './cli.ts';
 
 let desk: Desk;
@@ -91,5 +92,17 @@ describe('lastro erase', () => {
     await desk.db.query(`UPDATE envelopes SET motivo_falha = 'no_rule' WHERE envelope_id = $1`, [orderKey]);
     expect((await erase()).desk.kept).toMatchObject([{ kept: { ground: 'retention' } }]);
     expect((await desk.order(orderKey)).status).toBe('failed');
+  });
+
+  it('gold.ordens follows the kept order, so nothing is pending', { tags: ['slow'] }, async () => {
+    await desk.until((await desk.place(orderOf('alone', { requester }))).orderKey, isWaiting);
+    await exportNow(desk);
+
+    expect(await erase()).toMatchObject({
+      remaining: expect.arrayContaining([expect.objectContaining({ place: 'lake gold.ordens' })]),
+      toDo: [],
+    });
+    const { rows } = await desk.db.query("SELECT outcome->'kept' AS kept FROM erasure_receipts");
+    expect(JSON.stringify(rows)).not.toContain('pending');
   });
 });

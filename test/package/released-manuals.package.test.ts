@@ -25,6 +25,17 @@ const reworded: Record<string, string> = {
   'all powers, above R$ 50.000,00:': 'all powers, above R$ 50.000,00 or without an amount:',
   'database backups and older snapshots of the lake keep the person until they expire; see docs/erasure.md':
     'database backups and older snapshots of the lake keep the person until they expire; see docs/desk/erasure.md',
+  // `erase` no longer lists the places in which it found nothing.
+  'desk: 0 orders erased, 0 kept': '',
+  'archive: nothing was archived yet': '',
+  'mandates: removed from 0 versions and changes, kept in 0 records': '',
+  'reports: 0 files deleted': '',
+  'lake: erased from 0 tables': 'erased: nothing',
+  'lake: erased from 1 table': 'erased:',
+  'lake: erased from 1 tables': 'erased:',
+  'lake: erased from 3 tables': 'erased:',
+  'hold hld_… (company; Processo 123) kept: lake credito.socios':
+    'kept: credito.socios: 1 row, legal hold hld_… (company; Processo 123)',
 };
 
 /** Releases up to 0.5.0 printed a plural after every count. */

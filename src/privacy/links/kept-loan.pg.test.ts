@@ -73,7 +73,7 @@ const placesUnder = (output: string, heading: string): string[] => {
 
 beforeAll(async () => {
   bank = await openCodedBank();
-  bi = await openBiDatabase(String(bank.pool().options.connectionString), ['painel']);
+  bi = await openBiDatabase(bank.snapshots.url(), ['painel']);
 
   await mkdir(join(bank.folder, 'transforms/gold'), { recursive: true });
   for (const [name, sql] of Object.entries(models)) await bank.file(`transforms/gold/${name}.sql`, sql);
@@ -115,7 +115,6 @@ describe('a borrower whose loan has a linked period, day by day', () => {
 
   it('the erasure lists each table at most once under each heading', async () => {
     const { stdout, exitCode } = await bank.attempt('erase', zilda, '--reference', 'L1', '--block');
-    console.log(stdout);
     expect(placesUnder(stdout, 'erased').join()).toBe(
       'campanhas,cartoes,compras,contas,contatos,contratos,pagamentos,parcelas,visitas',
     );
@@ -153,13 +152,13 @@ describe('a borrower whose loan has a linked period, day by day', () => {
       await bank.lines(`SELECT nome, contrato, sum(valor) FROM core.clientes JOIN core.contas USING (cliente)
         JOIN core.contratos USING (conta) JOIN core.parcelas USING (contrato) JOIN core.pagamentos USING (parcela)
         GROUP BY ALL`),
-    ).toEqual(['Regina,RL,5', 'Zilda Reis,ZL1,150']);
+    ).toEqual(['Regina,RL,5.00', 'Zilda Reis,ZL1,150.00']);
     expect(await herRows()).toEqual([
       `core.clientes ZC ${zilda} Zilda Reis`,
       'core.contas ZA1 ZC',
       'core.contratos ZL1 ZA1',
-      'core.pagamentos ZP1 100',
-      'core.pagamentos ZP1 50',
+      'core.pagamentos ZP1 100.00',
+      'core.pagamentos ZP1 50.00',
       'core.parcelas ZP1 ZL1',
       'gold.carteira ZL1 ZA1',
     ]);
@@ -175,7 +174,7 @@ describe('a borrower whose loan has a linked period, day by day', () => {
     await bank.lastro('publish', 'refresh', 'painel');
 
     expect(await herRows()).toEqual([]);
-    expect((await bi.reader.query('SELECT contrato FROM painel.carteira')).rows).toEqual([
+    expect((await bi.reader.query('SELECT contrato FROM painel.gold_carteira')).rows).toEqual([
       { contrato: 'RL' },
     ]);
     expect(await receipt()).toMatchObject({ isComplete: true, kept: [] });

@@ -121,7 +121,7 @@ it.for([
 
 it('a receipt awaits the build of each model, and a refresh that follows the build', long, async () => {
   await using opened = new AsyncDisposableStack();
-  const bi = await openBiDatabase(String(bank.pool().options.connectionString), ['painel']);
+  const bi = await openBiDatabase(bank.snapshots.url(), ['painel']);
   opened.defer(bi.close);
   await mkdir(join(bank.folder, 'transforms/gold'), { recursive: true });
   for (const name of ['a', 'b']) {
