@@ -95,7 +95,7 @@ it('erases a person whose order was archived twice', async () => {
     await archive(['run'], {});
   }
 
-  expect(await erase(cpf)).toMatchObject({ stdout: expect.stringContaining('2 erased'), exitCode: 0 });
+  expect(await erase(cpf)).toMatchObject({ stdout: expect.stringContaining('2 orders erased'), exitCode: 0 });
 });
 
 it("removes a signer's name from the events of a mapped table, and says what may remain", async () => {
@@ -116,7 +116,7 @@ it('lists a restored copy in another table until it is gone, and a run keeps it 
   await archive(['restore', '--order', 'back']);
 
   const listed = {
-    stdout: expect.stringMatching(/also in DynamoDB.*: back \(table documents\)/),
+    stdout: expect.stringMatching(/DynamoDB table documents: .*must erase back/),
     exitCode: 1,
   };
   expect(await erase(cpf)).toMatchObject(listed);
@@ -142,14 +142,14 @@ it('says to keep a restored copy under a hold, even one placed after the archive
   for (const reason of ['Before the erasure', 'After the erasure']) {
     await run(registerHold, ['hold', cpf, '--reason', reason], {});
     const { stdout } = await erase(cpf);
-    expect(stdout).toContain('must keep them under the legal hold: disputed');
+    expect(stdout).toContain('must keep disputed under the legal hold');
     expect(stdout).not.toContain('must erase');
 
     const json = await run(register, ['erase', cpf, '--reference', 'LGPD-1', '--json'], {});
     expect(JSON.parse(json.stdout).holds[0].kept).toContainEqual({ place: 'dynamodb', id: 'disputed' });
 
     await run(registerHold, ['hold', cpf, '--release'], {});
-    expect((await erase(cpf)).stdout).toContain('must erase them: disputed');
+    expect((await erase(cpf)).stdout).toContain('must erase disputed');
   }
 });
 
@@ -171,10 +171,10 @@ it('erases the archive while a table cannot be read, and names the orders that i
     elsewhere.close,
   );
   expect(stdout).toContain('1 anonymised');
-  expect(stdout).toMatch(/may also be in DynamoDB table documents.*: unread\n/);
+  expect(stdout).toMatch(/DynamoDB table documents: it may also have unread;/);
   expect(exitCode).toBe(1);
 
-  expect((await erase(cpf)).stdout).toContain('unread (table documents)');
+  expect((await erase(cpf)).stdout).toContain('table documents: the order service must erase unread');
   await client.send(new DeleteItemCommand({ TableName, Key: { pk: { S: 'DOC#unread' } } }));
   expect(await erase(cpf)).toMatchObject({ exitCode: 0 });
 });

@@ -36,7 +36,7 @@ const holdName = ({ id, kind, reason }: KeptByHold): string => `hold ${id} (${ki
 const holdsText = ({ holds }: Erasure, place: string, id: string | null): string =>
   holds
     .filter(({ kept }) => kept.some((record) => record.place === place && record.id === id))
-    .map((hold) => `, ${holdName(hold)}`)
+    .map((hold) => `; ${holdName(hold)}`)
     .join('');
 
 function* inDesk(erasure: Erasure): Generator<Entry> {
@@ -140,7 +140,7 @@ const remainderText = (erasure: Erasure, remainder: LakeRemainder): string => {
   const { table, rows, ground } = remainder;
   const count = rows > 0 && ground !== 'rebuild' ? `${counted(rows, 'row')}, ` : '';
   const holds = ground === 'legal_hold' ? holdsText(erasure, 'lake', table) : '';
-  return count + (holds ? `legal ${holds.slice(2)}` : lakeReason(remainder, erasure.lake));
+  return count + lakeReason(remainder, erasure.lake) + holds;
 };
 
 function* inLake(erasure: Erasure): Generator<Entry> {

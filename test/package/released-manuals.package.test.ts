@@ -35,7 +35,7 @@ const reworded: Record<string, string> = {
   'lake: erased from 1 tables': 'erased:',
   'lake: erased from 3 tables': 'erased:',
   'hold hld_… (company; Processo 123) kept: lake credito.socios':
-    'kept: credito.socios: 1 row, legal hold hld_… (company; Processo 123)',
+    'kept: credito.socios: 1 row, a legal hold; hold hld_… (company; Processo 123)',
 };
 
 /** Releases up to 0.5.0 printed a plural after every count. */
