@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { Pool } from 'pg';
-import { openConfiguredLake, openFileCache } from '../lake/lake.ts';
+import { openConfiguredLake, openLakeCache } from '../lake/lake.ts';
 import { type CliContext, withOpened } from '../platform/cli/context.ts';
 import { workFolder } from '../platform/cli/temp-dir.ts';
 import type { Config } from '../platform/config.ts';
@@ -22,10 +22,7 @@ const openCommandDeps = async (context: CliContext, { domains: folder }: { domai
   return {
     pool,
     lake,
-    files: await openFileCache({
-      store: lake.store,
-      folder: join(await workFolder(config.LASTRO_HOME), 'consolidate-cache'),
-    }),
+    files: await openLakeCache(lake, join(await workFolder(config.LASTRO_HOME), 'consolidate-cache')),
     clock: () => new Date(),
     stagingFolder: join(config.LASTRO_HOME, 'staging'),
     limits: defaultLimits,

@@ -6,7 +6,7 @@ import {
   formatTableName,
   type Lake,
   listTables,
-  openFileCache,
+  openLakeCache,
   openSession,
   parseTableName,
   type Quarantine,
@@ -67,7 +67,7 @@ export const openQuarantines = ({ db, lake, home }: QuarantineDeps) => {
   const owned = new AsyncDisposableStack();
   const reader = openOnce(async () => {
     const session = owned.use(await openSession(lake, { temporaryParent: await workFolder(home) }));
-    const files = await openFileCache({ store: lake.store, folder: join(session.folder, 'cache') });
+    const files = await openLakeCache(lake, join(session.folder, 'cache'));
     return { session, files };
   });
 

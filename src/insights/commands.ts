@@ -5,7 +5,7 @@ import {
   type Lake,
   modelsReading,
   openConfiguredLake,
-  openFileCache,
+  openLakeCache,
   orderListTable,
   removeOrderList,
   requireTransactions,
@@ -48,7 +48,7 @@ export const openCommand = async (context: CliContext, { json }: Json): Promise<
     });
 
     const folder = await workFolder(config.LASTRO_HOME);
-    const files = await openFileCache({ store: lake.store, folder: join(folder, 'orders-table') });
+    const files = await openLakeCache(lake, join(folder, 'orders-table'));
     return Boolean(await exportDeskChanges({ pool, lake, files, folder, signal: context.signal }));
   });
 

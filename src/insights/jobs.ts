@@ -61,7 +61,8 @@ export const workOnInsights = async ({
         "LAKE_CATALOG does not support transactions with PostgreSQL; the order desk's lake tables and statistics will not be updated",
       );
     const folder = await workFolder();
-    const cache = { store: lake.lake.store, folder: join(folder, 'export-cache'), maxBytes: 2 * 1024 ** 3 };
+    const maxBytes = Math.min(2 * 1024 ** 3, lake.lake.cache?.maxBytes ?? Infinity);
+    const cache = { store: lake.lake.store, folder: join(folder, 'export-cache'), maxBytes };
     return {
       pool: db,
       lake: lake.lake,

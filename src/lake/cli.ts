@@ -6,6 +6,7 @@ const commands: CommandLoaders = {
   tables: async () => (await import('./commands/tables.ts')).addTablesCommand,
   table: async () => (await import('./commands/table.ts')).addTableCommand,
   ledger: async () => (await import('./commands/ledger.ts')).addLedgerCommand,
+  extension: async () => (await import('./commands/extension.ts')).addExtensionCommand,
   policies: async () => (await import('./commands/policies.ts')).addPoliciesCommand,
 };
 

@@ -1,157 +1,197 @@
-import { createHash } from 'node:crypto';
-import { createWriteStream } from 'node:fs';
-import { mkdir, readdir, rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
-import { mapSettled } from '../platform/concurrency.ts';
+import type { DuckDBConnection } from '@duckdb/node-api';
+import { openOnce } from '../platform/concurrency.ts';
+import { findHttpfs, type HttpAccess } from '../platform/duckdb/httpfs.ts';
 import { directoryPath } from '../platform/store/directory.ts';
 import type { Store } from '../platform/store/store.ts';
-import { keyOf } from './iceberg/io.ts';
+import { sumOf } from '../shared/sum.ts';
+import { type DiskSpace, openDiskSpace } from './cache/disk-space.ts';
+import { serveRanges } from './cache/range-server.ts';
+import { openRangeCache, type Range } from './cache/ranges.ts';
+import { admitReader, maxRangeReaders } from './cache/reader-limit.ts';
+import {
+  CacheLimitError,
+  openWholeFiles,
+  type PinnedFiles,
+  type SizedFile,
+  type WholeFiles,
+} from './cache/whole-files.ts';
+import { requireKey } from './iceberg/io.ts';
+import type { ScanFile } from './iceberg/scan/scan.ts';
+import type { CacheSettings, Lake } from './iceberg/table.ts';
 
-/** Files that are pinned in the cache, under paths that DuckDB can open. */
-export type PinnedFiles = Disposable & {
-  readonly localPath: (location: string) => string;
-  readonly release: () => void;
-};
+/** If `http` is set, some paths are URLs: call `loadHttpfs` first, and pass the statement's errors to `readFailure`. */
+export type StatementFiles = PinnedFiles & { readonly http?: HttpAccess };
+
+type Reader = { readonly connection: DuckDBConnection; readonly signal?: AbortSignal | undefined };
 
 /**
- * Makes remote objects available to DuckDB as local files, in a folder of limited size. If the store is a
- * local directory, its files are used directly.
+ * Makes remote objects available to DuckDB, through a folder of limited size. If the store is a local directory, its
+ * files are used directly. Files stay available until `release` is called or the `using` scope ends.
  */
 export type FileCache = {
+  /** How many bytes a job should hold at a time, if it can work through a table in groups of files. */
+  readonly groupBytes: number;
   /**
-   * Downloads the files and pins them in the cache until `release` is called or the `using` scope ends.
-   * @throws Error if the pinned files together exceed the cache size
+   * Downloads whole files. A single file may exceed the cache, since no job can read less.
+   * @throws CacheLimitError
    */
   readonly hold: (locations: readonly string[], signal?: AbortSignal) => Promise<PinnedFiles>;
+  /** Like `hold`, for data files with their delete files. It knows their sizes, so it refuses before any download. */
+  readonly holdScan: (files: readonly ScanFile[]) => Promise<PinnedFiles>;
+  /**
+   * Opens the files of a statement that only reads: by ranges, if the extension is installed and that is worthwhile.
+   * @throws CacheLimitError without the extension, before any download
+   */
+  readonly read: (files: readonly ScanFile[], reader: Reader) => Promise<StatementFiles>;
 };
 
-export type FileCacheDeps = {
+export type FileCacheDeps = Partial<CacheSettings> & {
   readonly store: Store;
   readonly folder: string;
-  /** Maximum disk space for cached files, in bytes. */
-  readonly maxBytes?: number;
+  /** If given, files that many statements read are downloaded whole in the background, until this signal aborts. */
+  readonly warmsUntil?: AbortSignal;
 };
 
-const downloadsAtOnce = 8;
+/** Below these sizes, of all missing files and of their average, downloading them is faster than reading ranges. */
+const smallTotalBytes = 16e6;
+const smallFileBytes = 500e3;
 
-/**
- * Opens the cache. DuckDB's S3 extension is not used (it would be downloaded at run time), so whole objects
- * are fetched through the store. Table files are immutable, so copies never go stale; the least recently used
- * are evicted when space is needed. Files left in the folder by an earlier process are deleted.
- */
-export const openFileCache = async ({
-  store,
-  folder,
-  maxBytes = 20 * 1024 ** 3,
-}: FileCacheDeps): Promise<FileCache> => {
-  if (store.url.startsWith('file://')) return directFiles(store);
-  await mkdir(folder, { recursive: true });
-  for (const name of await readdir(folder)) {
-    if (/^[0-9a-f]{64}\.(parquet|part)$/.test(name)) await rm(join(folder, name), { force: true });
-  }
-  const entries = new Map<string, Entry>();
-  const state: State = { store, folder, maxBytes, entries, bytes: 0 };
-  const hold = async (locations: readonly string[], signal?: AbortSignal): Promise<PinnedFiles> => {
-    const held: Entry[] = [];
-    const release = (): void => {
-      for (const entry of held.splice(0)) entry.holders--;
-    };
-    const paths = new Map<string, string>();
-    try {
-      await mapSettled([...new Set(locations)], downloadsAtOnce, async (location) => {
-        signal?.throwIfAborted();
-        const entry = acquire(state, location);
-        held.push(entry);
-        await entry.ready;
-        paths.set(location, entry.path);
-      });
-    } catch (error) {
-      release();
-      throw error;
-    }
-    return {
-      localPath: (location) => requirePath(paths.get(location), location),
-      release,
-      [Symbol.dispose]: release,
-    };
-  };
-  return { hold };
+/** What could be downloaded in the time that one statement loses by loading the extension and requesting ranges. */
+const statementCostBytes = 50e6;
+
+const maxCountedFiles = 100_000;
+const maxReadAheadBytes = 16e6;
+
+const tooLargeAdvice =
+  'Run `lastro extension install`, so that only the needed parts of files are read; or raise LAKE_CACHE; or use a Trino or Athena cluster (docs/data/engines.md)';
+
+const distinctFiles = (files: readonly ScanFile[]): SizedFile[] => {
+  // This is the order of `scanSql`, which reads the files with deletes apart from the others.
+  const data = [...Map.groupBy(files, ({ deletes }) => deletes.length > 0).values()].flat();
+  const all = [...data.map(({ file }) => file), ...files.flatMap(({ deletes }) => deletes)];
+  return [...new Map(all.map((file) => [file.path, file])).values()];
 };
 
-const requirePath = (path: string | undefined, location: string): string => {
-  if (path === undefined) throw new Error(`${location} was requested before it was downloaded to the cache`);
-  return path;
-};
+const totalBytes = (files: readonly SizedFile[]): number => sumOf(files, ({ bytes }) => bytes);
 
-const directFiles = (store: Store): FileCache => ({
-  hold: async () => ({
-    localPath: (location) =>
-      directoryPath(store.url, requirePath(keyOf(store, location) ?? undefined, location)),
+const isSmall = (files: readonly SizedFile[]): boolean =>
+  totalBytes(files) < Math.max(smallTotalBytes, files.length * smallFileBytes);
+
+const directFiles = (store: Store): FileCache => {
+  const hold = async (): Promise<PinnedFiles> => ({
+    localPath: (location) => directoryPath(store.url, requireKey(store, location)),
     release: () => {},
     [Symbol.dispose]: () => {},
-  }),
-});
-
-type Entry = { readonly path: string; bytes: number; holders: number; ready: Promise<void> };
-
-type State = Required<FileCacheDeps> & { readonly entries: Map<string, Entry>; bytes: number };
-
-/** Returns the cache entry of a location, pinned synchronously. Concurrent callers share one download. */
-const acquire = (state: State, location: string): Entry => {
-  const known = state.entries.get(location);
-  if (known) {
-    // Reinsert the entry, because the map's order is the LRU order.
-    state.entries.delete(location);
-    state.entries.set(location, known);
-    known.holders++;
-    return known;
-  }
-  const name = createHash('sha256').update(location).digest('hex');
-  const entry: Entry = {
-    path: join(state.folder, `${name}.parquet`),
-    bytes: 0,
-    holders: 1,
-    ready: Promise.resolve(),
-  };
-  state.entries.set(location, entry);
-  entry.ready = download(state, location, entry).catch((error: unknown) => {
-    state.entries.delete(location);
-    state.bytes -= entry.bytes;
-    throw error;
   });
-  return entry;
+  return { groupBytes: Infinity, hold, holdScan: hold, read: hold };
 };
 
-const download = async (state: State, location: string, entry: Entry): Promise<void> => {
-  const key = keyOf(state.store, location);
-  if (key === null) throw new Error(`${location} is outside the lake's object store ${state.store.url}`);
-  const body = await state.store.get(key);
-  entry.bytes = body.size;
-  state.bytes += body.size;
-  const part = entry.path.replace(/parquet$/, 'part');
-  try {
-    await evictUnused(state, location);
-    await pipeline(body.stream(), createWriteStream(part));
-    await rename(part, entry.path);
-  } catch (error) {
-    body.stream().destroy();
-    await rm(part, { force: true });
-    throw error;
-  }
+/** Returns a function that serves one statement's files from the cached ranges, and reads ahead. */
+const openRangeReads = async (store: Store, space: DiskSpace) => {
+  // Imported on demand, because it loads a Parquet parser.
+  const { openFooters, openReadAhead } = await import('./cache/read-ahead.ts');
+  const ranges = openRangeCache(store, space);
+  const footers = openFooters(ranges);
+  const maxBytes = Math.min(maxReadAheadBytes, space.maxBytes / 8);
+
+  return (files: readonly SizedFile[], signal: AbortSignal) => {
+    const readAhead = openReadAhead({ ranges, footers, maxBytes, signal }, files);
+    const read = (file: SizedFile, range: Range): AsyncIterable<Buffer> => {
+      void readAhead(file, range);
+      return ranges.read(file.path, range);
+    };
+    return serveRanges(files, read, signal);
+  };
 };
 
-const evictUnused = async (state: State, location: string): Promise<void> => {
-  for (const [other, entry] of [...state.entries]) {
-    if (state.bytes <= state.maxBytes) return;
-    if (entry.holders > 0) continue;
-    state.entries.delete(other);
-    state.bytes -= entry.bytes;
-    await rm(entry.path, { force: true });
-  }
-  if (state.bytes > state.maxBytes) {
-    throw new Error(
-      `${location} does not fit in the local cache (${state.maxBytes} bytes) together with the files in use; use a narrower filter or a larger cache`,
+/**
+ * Returns a function that counts a statement that read these files by ranges. Once such statements have lost as much
+ * time as a download takes, it starts that download, so a dashboard in use gets local files.
+ */
+const openWarming = (whole: WholeFiles, maxBytes: number, signal: AbortSignal) => {
+  const paidShares = new Map<string, number>();
+
+  return (files: readonly SizedFile[]): void => {
+    if (whole.neededBytes(files) > maxBytes) return;
+    if (paidShares.size > maxCountedFiles) paidShares.clear();
+
+    // One statement alone never starts a download.
+    const share = Math.min(0.5, statementCostBytes / totalBytes(files));
+    for (const { path } of files) paidShares.set(path, (paidShares.get(path) ?? 0) + share);
+
+    const due = files.filter(({ path }) => (paidShares.get(path) ?? 0) >= 1);
+    for (const { path } of due) paidShares.delete(path);
+    // If the download fails, statements go on reading ranges, and report the store's errors themselves.
+    whole.pin(due, { signal }).then(
+      ({ release }) => release(),
+      () => {},
     );
-  }
+  };
 };
+
+/** Opens a cache. Table files are immutable, so copies never go stale; the least recently used are evicted. */
+export const openFileCache = async (deps: FileCacheDeps): Promise<FileCache> => {
+  const { store, folder, maxBytes = Infinity, extensions, warmsUntil } = deps;
+  if (store.url.startsWith('file://')) return directFiles(store);
+
+  const space = await openDiskSpace(folder, maxBytes);
+  const whole = openWholeFiles(store, space, warmsUntil);
+  const rangeReads = openOnce(() => openRangeReads(store, space));
+  const warm = warmsUntil && openWarming(whole, maxBytes, warmsUntil);
+
+  const readRanges = async (
+    files: SizedFile[],
+    extension: string,
+    { connection, signal }: Reader,
+  ): Promise<StatementFiles> => {
+    using held = new DisposableStack();
+    held.defer(await admitReader(connection, signal));
+
+    const missing = files.filter((file) => !whole.isCached(file));
+    const local = held.use(await whole.pin(files.filter(whole.isCached), { mayExceed: true }));
+    held.defer(() => warm?.(missing));
+
+    const ended = held.adopt(new AbortController(), (controller) => controller.abort());
+    const serve = await rangeReads();
+    const { origin, urls } = await serve(
+      missing,
+      signal ? AbortSignal.any([ended.signal, signal]) : ended.signal,
+    );
+
+    const owned = held.move();
+    const release = (): void => owned.dispose();
+    const localPath = (location: string): string => urls.get(location) ?? local.localPath(location);
+    return { http: { extension, origin }, localPath, release, [Symbol.dispose]: release };
+  };
+
+  const read: FileCache['read'] = async (scanned, reader) => {
+    const files = distinctFiles(scanned);
+    const missing = files.filter((file) => !whole.isCached(file));
+    const prefersRanges = !isSmall(missing) || whole.neededBytes(files) > maxBytes;
+
+    if (prefersRanges && extensions !== undefined && maxRangeReaders > 0) {
+      const extension = await findHttpfs(reader.connection, extensions);
+      if (extension) return readRanges(files, extension, reader);
+    }
+
+    const needed = whole.neededBytes(files);
+    if (needed > maxBytes) throw new CacheLimitError(needed, maxBytes, tooLargeAdvice);
+    return whole.pin(files, reader);
+  };
+
+  return {
+    groupBytes: maxBytes / 2,
+    read,
+    holdScan: (files) => whole.pin(distinctFiles(files), { mayExceed: files.length <= 1 }),
+    hold: (locations, signal) => {
+      const files = [...new Set(locations)].map((path) => ({ path, bytes: 0 }));
+      return whole.pin(files, { signal, mayExceed: files.length <= 1 });
+    },
+  };
+};
+
+/** Opens a cache with the lake's settings. Each cache needs a folder of its own. */
+export const openLakeCache = (
+  { store, cache }: Pick<Lake, 'store' | 'cache'>,
+  folder: string,
+): Promise<FileCache> => openFileCache({ ...cache, store, folder });

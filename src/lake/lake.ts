@@ -8,8 +8,10 @@
 
 // Storage
 
+export { readFailure, throwReadFailure } from './cache/range-server.ts';
+export { CacheLimitError } from './cache/whole-files.ts';
 export { declareDescriptions } from './descriptions.ts';
-export { type FileCache, openFileCache } from './file-cache.ts';
+export { type FileCache, openFileCache, openLakeCache } from './file-cache.ts';
 export { formatTableName, isTableName, type LakeView, parseTableName } from './iceberg/catalog.ts';
 export type { Cluster } from './iceberg/cluster.ts';
 export { rowsIn } from './iceberg/deletes.ts';
@@ -98,7 +100,7 @@ export { owningPipeline } from './layouts/owning-pipeline.ts';
 export { type EntryFilter, type Quarantine, selectQuarantined } from './layouts/quarantine-entries.ts';
 export { type QuarantineKind, quarantineKinds } from './layouts/quarantine-kinds.ts';
 export { rawKindOf } from './layouts/side-tables.ts';
-export { openSession } from './limits.ts';
+export { cacheSettings, openSession } from './limits.ts';
 export { readWrittenRows } from './parquet/row-reader.ts';
 export { type RowValue, writeRows } from './parquet/row-writer.ts';
 export { stagedColumns, stageJson } from './parquet/stage-json.ts';

@@ -1,8 +1,9 @@
 import { statfs } from 'node:fs/promises';
 import { availableParallelism, tmpdir, totalmem } from 'node:os';
 import type { Config } from '../platform/config.ts';
+import { extensionFolder } from '../platform/duckdb/httpfs.ts';
 import { bytesOf, type DuckOptions, type DuckSession, openDuckDb } from '../platform/duckdb/session.ts';
-import type { Lake } from './iceberg/table.ts';
+import type { CacheSettings, Lake } from './iceberg/table.ts';
 
 const megabyte = 1e6;
 const minMemory = 400 * megabyte;
@@ -33,6 +34,11 @@ export const jobLimits = (
     maxTemporarySize: LAKE_SPILL ?? sizeOf(freeDiskBytes / 2),
   };
 };
+
+export const cacheSettings = (config: Config): CacheSettings => ({
+  maxBytes: bytesOf(config.LAKE_CACHE),
+  extensions: extensionFolder(config),
+});
 
 /**
  * Returns the memory, cores and free disk space of this machine, or of the container if it has lower limits.

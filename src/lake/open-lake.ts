@@ -14,7 +14,7 @@ import { mirrorCatalog } from './catalog/mirror.ts';
 import { openCluster } from './cluster/open-cluster.ts';
 import type { Lake, LakeHolds } from './iceberg/table.ts';
 import { listTables, openLake } from './iceberg/tables.ts';
-import { describeMachine, jobLimits } from './limits.ts';
+import { cacheSettings, describeMachine, jobLimits } from './limits.ts';
 import { isAnyProtected } from './policies/downgrade.ts';
 import { configuredPolicies } from './policies/policies.ts';
 
@@ -88,6 +88,7 @@ export const openConfiguredLake = async ({
   const lake: Lake = {
     ...openLake({ store, catalog, clock: time.now }),
     limits,
+    cache: cacheSettings(config),
     cluster,
     recovery,
     erasures: { ...suppressionDeps(config, pool), policies: () => configuredPolicies(config) },

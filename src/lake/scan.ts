@@ -1,10 +1,12 @@
-import type { FileCache } from './file-cache.ts';
+import { confineToMachine, loadHttpfs } from '../platform/duckdb/httpfs.ts';
+import type { DuckSession } from '../platform/duckdb/session.ts';
+import type { FileCache, StatementFiles } from './file-cache.ts';
 import {
   planFiles,
+  type ScanFile,
   type ScanOptions,
   type ScanPlan,
   type ScanSqlOptions,
-  scanLocations,
   scanSql,
 } from './iceberg/scan/scan.ts';
 import type { Lake, Table } from './iceberg/table.ts';
@@ -18,7 +20,7 @@ export type Scan = Disposable & {
   readonly plan: ScanPlan;
 };
 
-/** Opens a table for reading. `options.filter` only skips files: repeat the condition in your SQL. */
+/** Downloads a table's files for reading. `options.filter` only skips files: repeat the condition in your SQL. */
 export const scan = async (deps: ScanDeps, table: Table, options: ScanOptions = {}): Promise<Scan> =>
   scanPlan(deps, await planFiles(deps.lake, table, options));
 
@@ -28,6 +30,41 @@ export const scanPlan = async (
   plan: ScanPlan,
   options: ScanSqlOptions = {},
 ): Promise<Scan> => {
-  const held = await files.hold(scanLocations(plan));
+  const held = await files.holdScan(plan.files);
   return { plan, relation: scanSql(plan, held.localPath, options), [Symbol.dispose]: held.release };
+};
+
+export type SessionDeps = ScanDeps & {
+  readonly session: DuckSession;
+  readonly signal?: AbortSignal | undefined;
+};
+
+const withHttpfs = new WeakSet<DuckSession['connection']>();
+
+/** Opens files for statements of a job's session, by ranges if possible. Pass their errors to `readFailure`. */
+export const readInSession = async (
+  { files, session: { connection }, signal }: SessionDeps,
+  scanned: readonly ScanFile[],
+): Promise<StatementFiles> => {
+  using onFailure = new DisposableStack();
+  const opened = onFailure.use(await files.read(scanned, { connection, signal }));
+
+  if (opened.http && !withHttpfs.has(connection)) {
+    await loadHttpfs(connection, opened.http);
+    await confineToMachine(connection, opened.http);
+    withHttpfs.add(connection);
+  }
+  onFailure.move();
+  return opened;
+};
+
+/** Like `scan`, but through `readInSession`, so the table may be larger than the cache. */
+export const scanRanges = async (
+  deps: SessionDeps,
+  table: Table,
+  options: ScanOptions = {},
+): Promise<Scan> => {
+  const plan = await planFiles(deps.lake, table, options);
+  const opened = await readInSession(deps, plan.files);
+  return { plan, relation: scanSql(plan, opened.localPath), [Symbol.dispose]: opened.release };
 };

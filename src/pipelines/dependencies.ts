@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type LakeEngine, openConfiguredLake, openEngine, openFileCache } from '../lake/lake.ts';
+import { type LakeEngine, openConfiguredLake, openEngine, openLakeCache } from '../lake/lake.ts';
 import type { CliContext } from '../platform/cli/context.ts';
 import { formatBrokenFile } from '../platform/cli/declared-files.ts';
 import { workFolder } from '../platform/cli/temp-dir.ts';
@@ -33,7 +33,7 @@ export const openCommandDeps = async (context: CliContext): Promise<CommandDeps>
     catalogue,
     pool,
     lake,
-    files: await openFileCache({ store: lake.store, folder: join(folder, 'pipelines-cache') }),
+    files: await openLakeCache(lake, join(folder, 'pipelines-cache')),
     clock: () => new Date(),
     notice: (message) => void context.stderr.write(`${message}\n`),
     env: context.env,

@@ -1,5 +1,14 @@
 /** Runs the `-- alert:` queries of a transform over its table. An alert fires while its query returns a row. */
-import { isDuckDbError, type ModelDeps, ModelError, QueryError, showTables, subquery } from '../lake/lake.ts';
+import {
+  CacheLimitError,
+  isDuckDbError,
+  type ModelDeps,
+  ModelError,
+  QueryError,
+  showTables,
+  subquery,
+  throwReadFailure,
+} from '../lake/lake.ts';
 import { interruptOn } from '../platform/duckdb/interrupt.ts';
 import { allRows, inTimeZone, quoteName, quoteText } from '../platform/duckdb/session.ts';
 import { messageOf } from '../shared/errors.ts';
@@ -73,7 +82,7 @@ const evaluate = async (deps: ModelDeps, transform: Transform, alert: AlertQuery
   const select = await showTables(deps, { sql, zone: model.zone }, { held });
 
   return await inTimeZone(connection, model.zone, async () => {
-    await connection.run(`CREATE OR REPLACE TABLE alert_rows AS ${select}`);
+    await connection.run(`CREATE OR REPLACE TABLE alert_rows AS ${select}`).catch(throwReadFailure);
     held.defer(async () => void (await connection.run('DROP TABLE alert_rows')));
 
     const columns = await alertColumns(deps, transform, alert, sql);
@@ -104,7 +113,8 @@ export const evaluateAlerts = async (deps: ModelDeps, transform: Transform): Pro
         continue;
       }
 
-      if (!(error instanceof QueryError || isDuckDbError(error))) throw error;
+      if (!(error instanceof QueryError || error instanceof CacheLimitError || isDuckDbError(error)))
+        throw error;
       results.errors.set(
         alert.name,
         locateError(path, `${path}:${alert.line}: the alert failed to run: ${messageOf(error)}`),

@@ -42,7 +42,7 @@ const pipelines = [
 
 const lake = [
   ...['result-rows.ts', 'iceberg', 'descriptions.ts', 'limits.ts'],
-  ...['file-cache.ts', 'scan.ts', 'parquet', 'layouts'],
+  ...['cache', 'file-cache.ts', 'scan.ts', 'parquet', 'layouts'],
   ...['query', 'http-schema.ts', 'model-registry', 'lineage', 'undone-readers.ts', 'policies'],
   ...['engines', 'results'],
   ...['catalog', 'cluster', 'maintenance', 'commit.ts', 'upsert'],

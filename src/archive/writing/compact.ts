@@ -8,7 +8,7 @@ import {
   type FencedDeps,
   type FileCache,
   type Lake,
-  openFileCache,
+  openLakeCache,
   requireTransactions,
 } from '../../lake/lake.ts';
 import { type DuckSession, openDuckDb } from '../../platform/duckdb/session.ts';
@@ -33,8 +33,8 @@ export type MaintenanceDeps = {
 };
 
 /** Local copies of the lake's files, which are deleted when the session ends. */
-export const openLocalCopies = ({ store }: Lake, session: DuckSession): Promise<FileCache> =>
-  openFileCache({ store, folder: join(session.folder, 'files') });
+export const openLocalCopies = (lake: Lake, session: DuckSession): Promise<FileCache> =>
+  openLakeCache(lake, join(session.folder, 'files'));
 
 /** Runs `work` with DuckDB and a file cache under the archive's lease, so that no run writes concurrently. */
 export const withTools = async <T>(

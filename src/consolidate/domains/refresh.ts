@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import {
   buildModel,
+  CacheLimitError,
   type Change,
   type Comparison,
   clearGroups,
@@ -73,7 +74,7 @@ export const refreshEach = async (
   const { outcomes, failed } = await refreshInOrder(await domainGraph(deps, run.table, domains), {
     signal: deps.signal,
     refresh: (node) => refreshDomain(deps, run, node),
-    isModelFailure: (error) => error instanceof ModelError,
+    isModelFailure: (error) => error instanceof ModelError || error instanceof CacheLimitError,
   });
   return {
     built: [...outcomes.values()].flat(),

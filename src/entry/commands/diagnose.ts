@@ -22,6 +22,7 @@ import { backupStoreChecks } from '../doctor/backup-store-checks.ts';
 import { configFileChecks } from '../doctor/config-files.ts';
 import { connectionChecks } from '../doctor/connection-checks.ts';
 import { checkDocumentCertificate } from '../doctor/document-certificate.ts';
+import { extensionCheck } from '../doctor/extension-check.ts';
 import { type Checks, type Finding, fail, ok, warn } from '../doctor/finding.ts';
 import { identityChecks } from '../doctor/identity-checks.ts';
 import { checkMandates } from '../doctor/mandate-checks.ts';
@@ -146,6 +147,7 @@ const checksFor = (config: Config): Record<Group, Checks> => {
       backup: () => checkBackup(config),
       ...backupStoreChecks(config),
       ...(config.DATABASE_URL && { 'server settings': () => checkServerSettings(config) }),
+      ...extensionCheck(config),
       alerts: () => checkAlerts(config),
       processes: () => checkProcesses(config),
       'legal holds': () => checkHolds(config),

@@ -130,6 +130,7 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
       about: 'export lake access policies for other engines',
       load: lakeCommand('policies'),
     },
+    extension: { about: "install DuckDB's extension for a lake on S3", load: lakeCommand('extension') },
     model: {
       about: 'train, promote and monitor credit models',
       load: () => import('../../models/cli.ts'),

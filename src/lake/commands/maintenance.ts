@@ -12,7 +12,7 @@ import { markIncomplete } from '../../platform/jobs/outcomes/outcome.ts';
 import { runUnderLease } from '../../platform/jobs/runs.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { hiveLocation, hiveStatements, setHiveManifests } from '../catalog/hive-manifests.ts';
-import { openFileCache } from '../file-cache.ts';
+import { openLakeCache } from '../file-cache.ts';
 import { ownerProperty } from '../iceberg/governance.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { maintenanceInput, maintenanceRun } from '../jobs.ts';
@@ -182,7 +182,7 @@ const openRewriteDeps = async (
   const temporaryParent = await workFolder(context.config().LASTRO_HOME);
   const session = opened.use(await openSession(lake, { temporaryParent }));
   const folder = join(session.folder, 'cache');
-  const files = await openFileCache({ store: lake.store, folder });
+  const files = await openLakeCache(lake, folder);
   return { lake, session, files };
 };
 

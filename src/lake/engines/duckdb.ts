@@ -10,6 +10,8 @@ import {
   quoteName,
   quoteText,
 } from '../../platform/duckdb/session.ts';
+import { readFailure } from '../cache/range-server.ts';
+import { CacheLimitError } from '../cache/whole-files.ts';
 import type { FileCache } from '../file-cache.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
 import { scanLocations } from '../iceberg/scan/scan.ts';
@@ -71,14 +73,14 @@ export const openDuckDbEngine = ({
         else await session.close();
       });
 
-      using held = new DisposableStack();
+      await using held = new AsyncDisposableStack();
       held.defer(interruptOn(signal, session.connection));
       if (options.keepsOrder) await session.connection.run('SET preserve_insertion_order = true');
       yield* work({ connection: session.connection, signal, held });
       isReusable = isolated;
     } catch (error) {
       signal.throwIfAborted();
-      throw toQueryError(error);
+      throw toQueryError(readFailure(error));
     } finally {
       clear();
       over.resolve();
@@ -127,7 +129,7 @@ type Running = {
   readonly connection: DuckDBConnection;
   readonly signal: AbortSignal;
   /** Resources to release when the query ends. */
-  readonly held: DisposableStack;
+  readonly held: AsyncDisposableStack;
 };
 
 /** Returns the query that answers SHOW TABLES. */
@@ -178,10 +180,16 @@ const prepare = async (
   signal.throwIfAborted();
   const plans = views.flatMap((view) => ('plan' in view ? [view.plan] : []));
   const locations = [...new Set(plans.flatMap(scanLocations))];
-  const { localPath } = held.use(await cache.hold(locations, signal));
+  const scanned = plans.flatMap((plan) => plan.files);
+  const { localPath, http } = held.use(await cache.read(scanned, { connection, signal }));
+  // A new statement ends an abandoned one. Closing the connection would too, but it blocks the event loop, which
+  // DuckDB's threads need for their ranges.
+  if (http) held.defer(async () => void (await connection.run('SELECT 1').catch(() => {})));
+
   const travels = statement.tables.some((mention) => mention.at !== undefined);
   return {
     ...parsed,
+    http,
     sql: travels ? await toSql(connection, statement.tree) : sql,
     variables: Object.assign({}, ...views.map((view) => 'plan' in view && view.access?.variables)),
     views: views.flatMap((view) => {
@@ -196,6 +204,9 @@ const prepare = async (
 };
 
 const toQueryError = (error: unknown): unknown => {
+  if (error instanceof CacheLimitError)
+    return new QueryError(error.message, { cause: error, fault: 'engine' });
+
   // DuckDB's error messages start with their kind: `Binder Error: …`, `Out of Memory Error: …`.
   const kind =
     error instanceof Error && !(error instanceof QueryError)

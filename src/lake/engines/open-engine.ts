@@ -54,6 +54,7 @@ export const openEngine = async ({
   if (config.SQL_ENGINE !== 'duckdb') return openRemoteEngine(config.SQL_ENGINE, config);
   const { openDuckDbEngine } = await import('./duckdb.ts');
   const temporaryParent = await workFolder(config.LASTRO_HOME);
+  const closed = new AbortController();
   let folder: string | undefined;
   const engine = openDuckDbEngine({
     isolated,
@@ -61,7 +62,12 @@ export const openEngine = async ({
       const opened = await lake();
       // Each process needs its own cache folder, because opening a cache deletes the files already in it.
       folder = await mkdtemp(join(temporaryParent, 'sql-cache-'));
-      const cache = await openFileCache({ store: opened.store, folder });
+      const cache = await openFileCache({
+        ...opened.cache,
+        store: opened.store,
+        folder,
+        warmsUntil: closed.signal,
+      });
       return { lake: opened, cache };
     }),
     limits: { memoryLimit: config.SQL_MEMORY, maxTemporarySize: config.SQL_TEMPORARY, temporaryParent },
@@ -69,8 +75,9 @@ export const openEngine = async ({
   return {
     ...engine,
     close: async () => {
+      closed.abort();
       await engine.close();
-      if (folder !== undefined) await rm(folder, { recursive: true, force: true });
+      if (folder !== undefined) await rm(folder, { recursive: true, force: true, maxRetries: 3 });
     },
   };
 };

@@ -19,11 +19,11 @@ beforeAll(async () => {
   database = await testDatabase();
   test = await testLake(database.pool);
   const files = await openFileCache({ store: test.lake.store, folder: join(test.folder, 'cache') });
-  const hold: typeof files.hold = (locations, signal) => {
-    filesRead = locations.length;
-    return files.hold(locations, signal);
+  const read: typeof files.read = (scanned, reader) => {
+    filesRead = scanned.length;
+    return files.read(scanned, reader);
   };
-  engine = openDuckDbEngine({ open: async () => ({ lake: test.lake, cache: { ...files, hold } }) });
+  engine = openDuckDbEngine({ open: async () => ({ lake: test.lake, cache: { ...files, read } }) });
 
   await test.create('loja.pagamentos', { columns: [{ name: 'em', type: 'timestamptz' }] });
   // The second file holds only the last three hours of 28 February in São Paulo, which are 1 March in UTC.

@@ -26,7 +26,7 @@ export const normalLocation = (location: string): string => {
   return location.replace(/^file:\/+/, 'file:///').replace(/^s3[an]:\/\//, 's3://');
 };
 
-const requireKey = (store: Store, location: string): string => {
+export const requireKey = (store: Store, location: string): string => {
   const key = keyOf(store, location);
   if (key === null)
     throw new Error(

@@ -13,6 +13,9 @@ import type { Policies } from './policy-schema.ts';
 import type { RecoveryWindow } from './retention.ts';
 import type { Column } from './schema/schema.ts';
 
+/** The size of a file cache in bytes, and the folder of DuckDB's extensions. */
+export type CacheSettings = { readonly maxBytes: number; readonly extensions: string };
+
 /**
  * The lake: the object store for its files and the catalog of its tables. Created once at the entry point and
  * passed down.
@@ -25,6 +28,8 @@ export type Lake = {
   readonly clock: () => Date;
   /** DuckDB resource limits for jobs that write to the lake. Default: those of `openDuckDb`. */
   readonly limits?: Omit<DuckOptions, 'temporaryParent'>;
+  /** If absent, file caches have no limit and read whole files. */
+  readonly cache?: CacheSettings;
   /**
    * The remote engine that writes the files of SQL models, silver merges and compaction. If absent,
    * in-process DuckDB writes them.

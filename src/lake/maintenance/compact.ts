@@ -13,12 +13,14 @@ import { formatTableName } from '../iceberg/catalog.ts';
 import { rowsIn } from '../iceberg/deletes.ts';
 import type { DataFile } from '../iceberg/manifests/data-file.ts';
 import { tableAt } from '../iceberg/refs.ts';
-import { planFiles, type ScanFile, type ScanPlan, scanLocations, scanSql } from '../iceberg/scan/scan.ts';
+import { planFiles, type ScanFile, type ScanPlan } from '../iceberg/scan/scan.ts';
 import { TableConflictError } from '../iceberg/snapshots.ts';
 import type { CommitOptions, Committed, Lake, Replacement, Table } from '../iceberg/table.ts';
 import { loadTable, replaceFiles } from '../iceberg/tables.ts';
 import { targetFileBytes, type WriteOptions, type WriterDeps, writeDataFiles } from '../parquet/writer.ts';
 import { textLiteral } from '../query/trino-types.ts';
+import { scanPlan } from '../scan.ts';
+import { scannedBytes } from './matching-files.ts';
 
 export type RewriteDeps = WriterDeps & { readonly lake: Lake; readonly files: FileCache };
 
@@ -68,7 +70,11 @@ export const compactTable = (
   retryConflicts(async () => {
     const basis = tableAt(await loadTable(deps.lake, name, options.tx), options.branch);
     const plan = await planFiles(deps.lake, basis);
-    const groups = compactionGroups(plan, options);
+    const groups = compactionGroups(plan, {
+      ...options,
+      // Files count as small only if two of them fit in a batch. Otherwise every run would rewrite them in vain.
+      targetFileBytes: Math.min(options.targetFileBytes ?? targetFileBytes(basis), deps.files.groupBytes / 2),
+    });
     const { cluster } = deps.lake;
     // The remote engine (Trino or Athena) chooses its own file layout, so explicit file or row group sizes
     // require DuckDB.
@@ -84,7 +90,7 @@ export const compactTable = (
       // Files of an older partition spec are compacted by DuckDB instead of Trino or Athena if their rows
       // could fill more bucket partitions than one statement of those engines can write.
       const remote = hasPartitionKeys(basis) || !group.some(isOfOlderSpec(basis)) ? work : undefined;
-      for (const files of batchesOf(group, remote ? Number.POSITIVE_INFINITY : maxBatchBytes)) {
+      for (const files of batchesOf(group, remote ? Number.POSITIVE_INFINITY : maxBatchBytes(deps))) {
         const written = remote
           ? await rewriteOnCluster(deps, remote, { ...plan, files })
           : await withRows(deps, plan, files, (relation) => writeDataFiles(deps, basis, relation, options));
@@ -158,7 +164,7 @@ const compactionGroups = (
  * Maximum compressed bytes to rewrite in one batch. This limits the disk space that a large partition needs
  * for spilling and for local file copies.
  */
-const maxBatchBytes = 512 * 1024 * 1024;
+const maxBatchBytes = ({ files }: RewriteDeps): number => Math.min(512 * 1024 * 1024, files.groupBytes);
 
 const maxBatchFiles = 1_000;
 
@@ -174,13 +180,13 @@ const batchesOf = (files: readonly ScanFile[], maxBytes: number): ScanFile[][] =
   for (const each of files) {
     const last = batches.at(-1);
     const listed = Buffer.byteLength(`${textLiteral(each.file.path)}, `);
-    bytes += each.file.bytes;
+    bytes += scannedBytes(each);
     pathBytes += listed;
     if (last && bytes <= maxBytes && pathBytes <= maxPathBytes && last.length < maxBatchFiles)
       last.push(each);
     else {
       batches.push([each]);
-      [bytes, pathBytes] = [each.file.bytes, listed];
+      [bytes, pathBytes] = [scannedBytes(each), listed];
     }
   }
   return batches;
@@ -209,7 +215,7 @@ const rewriteOnCluster = async (deps: RewriteDeps, work: Work, plan: ScanPlan): 
 const checksumOf = async (deps: RewriteDeps, plan: ScanPlan): Promise<{ rows: bigint; sum: bigint }> => {
   const columns = plan.schema.fields.map(({ name }) => quoteName(name)).join(', ');
   const total = { rows: 0n, sum: 0n };
-  for (const files of batchesOf(plan.files, maxBatchBytes)) {
+  for (const files of batchesOf(plan.files, maxBatchBytes(deps))) {
     const [part] = await withRows(deps, plan, files, (relation) =>
       allRows(
         deps.session.connection,
@@ -228,9 +234,8 @@ const withRows = async <T>(
   files: readonly ScanFile[],
   work: (relation: string) => Promise<T>,
 ): Promise<T> => {
-  const part: ScanPlan = { ...plan, files };
-  using held = await deps.files.hold(scanLocations(part));
-  return await work(scanSql(part, held.localPath));
+  using rows = await scanPlan(deps, { ...plan, files });
+  return await work(rows.relation);
 };
 
 /** Runs `work`, retrying on `TableConflictError`, for at most three attempts in total. */

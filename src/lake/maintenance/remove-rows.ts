@@ -2,7 +2,6 @@
  * "Remove the rows where…": the one implementation behind `lastro table delete`, `lastro load --replace-by`, retention
  * periods and the `deleteWhere` change. `stageRemoval` does not commit, so a caller can add new rows to the same snapshot.
  */
-import { allRows } from '../../platform/duckdb/session.ts';
 import { rowsIn } from '../iceberg/deletes.ts';
 import type { DataFile, LiveFile } from '../iceberg/manifests/data-file.ts';
 import { tableAt } from '../iceberg/refs.ts';
@@ -13,7 +12,7 @@ import { loadTable, overwriteFiles } from '../iceberg/tables.ts';
 import { streamDataFiles } from '../parquet/stream-writer.ts';
 import { scanPlan } from '../scan.ts';
 import { type RewriteDeps, retryConflicts } from './compact.ts';
-import { countRows, filesWith } from './matching-files.ts';
+import { countRows, filesWith, queryInGroups } from './matching-files.ts';
 import { changedFiles, removalsOf } from './removed-rows.ts';
 
 /** The key, in a snapshot's summary, of the number of rows that a user's deletion or correction removed. */
@@ -83,10 +82,10 @@ export const sampleRows = async (
   limit: number,
 ): Promise<TextRow[]> => {
   const files = (await filesWith(deps, plan, condition)).slice(0, limit);
-  using rows = await scanPlan(deps, { ...plan, files });
+  const select = (rows: string): string =>
+    `SELECT COLUMNS(*)::VARCHAR FROM (FROM ${rows} WHERE ${condition} LIMIT ${limit})`;
 
-  const query = `SELECT COLUMNS(*)::VARCHAR FROM (FROM ${rows.relation} WHERE ${condition} LIMIT ${limit})`;
-  return (await allRows(deps.session.connection, query)) as TextRow[];
+  return (await queryInGroups(deps, { ...plan, files }, select, limit)) as TextRow[];
 };
 
 export type Deleted = { readonly rows: number; readonly files: number; readonly committed: Committed | null };

@@ -68,6 +68,8 @@ const deniedFunctions = new Set([
   'getvariable',
   // It plans the SQL in its argument, which evaluates the other functions of this list.
   'json_serialize_plan',
+  // A view's definition has the addresses of its table's files.
+  'pg_get_viewdef',
   'getenv',
   'write_log',
   'nextval',

@@ -1,10 +1,11 @@
 /** Computes what a build of a SQL model would change, and writes nothing. */
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import { throwReadFailure } from '../cache/range-server.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import { isSameType } from '../iceberg/schema/replace-columns.ts';
 import { findTable } from '../iceberg/tables.ts';
 import { ModelError, type SqlModel } from '../model-registry/model.ts';
-import { scan } from '../scan.ts';
+import { scanRanges } from '../scan.ts';
 import { checkResult } from './check-result.ts';
 import { onBothEngines, runModel } from './choose-engine.ts';
 import { changedColumns } from './columns.ts';
@@ -31,7 +32,7 @@ const inSession = (
   columns: readonly ModelColumn[],
 ): Pick<ModelResult, 'rows' | 'columns'> => ({
   columns,
-  rows: (sql) => allRows(session.connection, sql),
+  rows: (sql) => allRows(session.connection, sql).catch(throwReadFailure),
 });
 
 /**
@@ -58,8 +59,8 @@ export const previewModel = async (deps: PreviewDeps, model: SqlModel): Promise<
   const keepsLayout = changedColumns(result.columns, table).length === 0 && isPartitioned(model, table);
   const by = keepsLayout ? model.incremental?.column : undefined;
 
-  using stored = await scan(deps, table);
-  const [before] = await allRows(deps.session.connection, `SELECT count(*) AS n FROM ${stored.relation}`);
+  using stored = await scanRanges(deps, table);
+  const [before] = await inSession(deps, kept).rows(`SELECT count(*) AS n FROM ${stored.relation}`);
   const compared =
     kept.length === 0
       ? [{ value: null, rows, added: rows, removed: Number(before?.['n']) }]

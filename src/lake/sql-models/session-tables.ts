@@ -3,8 +3,9 @@
  * `AsyncDisposableStack` that it passed as `held`.
  */
 import { quoteName } from '../../platform/duckdb/session.ts';
+import { throwReadFailure } from '../cache/range-server.ts';
 import { planViews, type SessionView, viewSql } from '../engines/duckdb-views.ts';
-import { type LocalPath, planFiles, type ScanPlan, scanLocations, scanSql } from '../iceberg/scan/scan.ts';
+import { type LocalPath, planFiles, type ScanPlan, scanSql } from '../iceberg/scan/scan.ts';
 import { loadTable } from '../iceberg/tables.ts';
 import type { Groups, SqlModel } from '../model-registry/model.ts';
 import {
@@ -14,6 +15,7 @@ import {
   type TableReference,
   toSql,
 } from '../query/duckdb-statement.ts';
+import { readInSession } from '../scan.ts';
 import type { ModelDeps } from './result.ts';
 
 type Options = {
@@ -27,10 +29,13 @@ type Query = Pick<SqlModel, 'sql' | 'zone'>;
 const chosen = (plan: ScanPlan, { empty }: Options): ScanPlan => (empty ? { ...plan, files: [] } : plan);
 
 const holdFiles = async (
-  { files, signal }: ModelDeps,
+  deps: ModelDeps,
   plans: readonly ScanPlan[],
   { held }: Options,
-): Promise<LocalPath> => held.use(await files.hold(plans.flatMap(scanLocations), signal)).localPath;
+): Promise<LocalPath> => {
+  const files = plans.flatMap((plan) => plan.files);
+  return held.use(await readInSession(deps, files)).localPath;
+};
 
 const createView = async (
   { session }: ModelDeps,
@@ -38,7 +43,7 @@ const createView = async (
   select: string,
   { held }: Options,
 ): Promise<void> => {
-  await session.connection.run(`CREATE OR REPLACE VIEW ${name} AS ${select}`);
+  await session.connection.run(`CREATE OR REPLACE VIEW ${name} AS ${select}`).catch(throwReadFailure);
   held.defer(async () => void (await session.connection.run(`DROP VIEW IF EXISTS ${name}`)));
 };
 

@@ -1,6 +1,6 @@
 import { join, resolve } from 'node:path';
 import { type ReaderFlags, readerOptions } from '../../files/reader-options.ts';
-import { configuredPolicies, openConfiguredLake, openFileCache, parseTableName } from '../../lake/lake.ts';
+import { configuredPolicies, openConfiguredLake, openLakeCache, parseTableName } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { openProgressLine } from '../../platform/cli/progress-line.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
@@ -57,7 +57,7 @@ export const withDeps = async <Result>(
     return await work({
       pool,
       lake,
-      files: await openFileCache({ store: lake.store, folder: join(folder, 'load-cache') }),
+      files: await openLakeCache(lake, join(folder, 'load-cache')),
       workFolder: folder,
       policies: await configuredPolicies(config),
       usesGlue: config.LAKE_CATALOG !== 'jdbc',

@@ -191,14 +191,14 @@ it('compacts small files, even during a merge, and can still rebuild silver', as
   expect(metadata.properties).toMatchObject({ [autoCompactionProperty]: 'true' });
 
   let joined = 0;
-  const hold: FileCache['hold'] = async (locations, signal) => {
-    const isSilver = locations.length > 1 && locations.every((location) => location.includes('/silver/'));
+  const holdScan: FileCache['holdScan'] = async (scanned) => {
+    const isSilver = scanned.length > 1 && scanned.every(({ file }) => file.path.includes('/silver/'));
     if (isSilver && joined === 0) joined = (await compactTable(deps, 'silver.miuda')).filesBefore;
-    return fixture.deps.files.hold(locations, signal);
+    return fixture.deps.files.holdScan(scanned);
   };
   api = () => jsonResponse([1, 2, 3].map((id) => ({ id, valor: 2 })));
   now = Date.parse('2024-01-05T02:00:00Z');
-  const files = { ...fixture.deps.files, hold };
+  const files = { ...fixture.deps.files, holdScan };
   expect((await fixture.run(pipeline, {}, { clock, files })).windows).toMatchObject([
     { report: { restated: 3 } },
   ]);

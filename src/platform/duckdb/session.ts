@@ -31,7 +31,7 @@ export type RowObject = Record<string, Json>;
 
 /**
  * Opens DuckDB with limits on memory, spill and threads, in UTC (timestamps would otherwise use the machine's
- * zone). Extensions are never fetched or loaded. Insertion order is not preserved, since that makes many-file
+ * zone). Extensions are never fetched or autoloaded. Insertion order is not preserved, since that makes many-file
  * reads quadratic and buffers whole row groups: add ORDER BY if order matters.
  */
 export const openDuckDb = async (options: DuckOptions = {}): Promise<DuckSession> => {
@@ -58,6 +58,7 @@ export const openDuckDb = async (options: DuckOptions = {}): Promise<DuckSession
       autoinstall_known_extensions: 'false',
       autoload_known_extensions: 'false',
       allow_community_extensions: 'false',
+      allow_persistent_secrets: 'false',
       // With the external file cache on, DuckDB 1.5 uses the old Parquet footer of a file overwritten with
       // the same size within a second. An Iceberg manifest would then get the wrong column bounds, and
       // queries would skip the file.

@@ -34,6 +34,16 @@ export const lakeTopic = {
         'Max disk space that one lake job spills to, under LASTRO_HOME. Default: half of the free space.',
       schema: byteSize.optional(),
     },
+    LAKE_CACHE: {
+      about:
+        "Max disk space for one job's or SQL engine's copies of files on S3, under LASTRO_HOME; see `docs/reference/lake.md`.",
+      schema: byteSize.default('22GB'),
+    },
+    DUCKDB_EXTENSIONS: {
+      about:
+        "DuckDB's extension directory, which `lastro extension install` fills. Default: `extensions` in LASTRO_HOME.",
+      schema: z.string().optional(),
+    },
     LAKE_ASSISTANTS: {
       about:
         'Max number of other workers that share one large consolidation, or the typing of one large pipeline run. Each needs as much memory as the run itself.',

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Pool } from 'pg';
 import { hasUnreadTable, openCurrentOrders } from '../../archive/archive.ts';
-import { jdbcCatalog, openFileCache, openLake, openRemoteEngine } from '../../lake/lake.ts';
+import { cacheSettings, jdbcCatalog, openFileCache, openLake, openRemoteEngine } from '../../lake/lake.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
 import { openOnce } from '../../platform/concurrency.ts';
 import type { Config } from '../../platform/config.ts';
@@ -73,7 +73,7 @@ export const openReportMaker = ({
     const current = config.REPORT_CURRENT_ORDERS === 'dynamodb' ? await openCurrentOrders(config) : null;
     return {
       lake: openLake({ store, catalog: jdbcCatalog({ db }), clock: () => new Date() }),
-      files: await openFileCache({ store, folder: join(folder, 'report-cache') }),
+      files: await openFileCache({ ...cacheSettings(config), store, folder: join(folder, 'report-cache') }),
       desk: db,
       letterhead: await openLetterhead(config),
       engine: engine ?? undefined,

@@ -1,4 +1,5 @@
-import { confineToFiles } from '../../lake/lake.ts';
+import { confineToFiles, readFailure } from '../../lake/lake.ts';
+import { loadHttpfs } from '../../platform/duckdb/httpfs.ts';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
 import type { ProduceDeps, ReportRows, RowsRequest } from '../contract.ts';
@@ -32,6 +33,7 @@ export const withReportRows = async <Result>(
     release = source.release;
 
     await connection.run('SET enable_progress_bar = true; SET enable_progress_bar_print = false');
+    if (source.http) await loadHttpfs(connection, source.http);
     await confineToFiles(connection, outputPath ? [...source.files, outputPath] : source.files);
     signal.throwIfAborted();
     const rows = await makeRows(connection, { kind, request, viewer, conditions, relation: source.relation });
@@ -45,7 +47,7 @@ export const withReportRows = async <Result>(
     return await use({ ...rows, connection, coverage, snapshotId: source.snapshotId });
   } catch (error) {
     signal.throwIfAborted();
-    throw error;
+    throw readFailure(error);
   } finally {
     stop();
     // This query waits for any abandoned statement to finish, because closing DuckDB during one can crash the

@@ -12,6 +12,7 @@ import {
   stagedColumns,
   stageJson,
 } from '../../lake/lake.ts';
+import type { HttpAccess } from '../../platform/duckdb/httpfs.ts';
 import type { DuckSession } from '../../platform/duckdb/session.ts';
 import type { Coverage, ProduceDeps, ReportRequest, ReportViewer } from '../contract.ts';
 import { isOfDeskOnly } from '../kinds/list-filter.ts';
@@ -38,8 +39,10 @@ const derivedTypes = Object.fromEntries(
 /** The candidate orders of a report, as a FROM item. Rows are not filtered yet. */
 export type OrderSource = {
   readonly relation: string;
-  /** Local files that the FROM item in `relation` reads. */
+  /** The files that the FROM item in `relation` reads. */
   readonly files: readonly string[];
+  /** Set if some of the files are read by ranges. */
+  readonly http?: HttpAccess | undefined;
   readonly snapshotId: string | null;
   readonly coverage: Coverage;
   readonly release: () => void;
@@ -119,8 +122,12 @@ const openArchive = (deps: SourceDeps, input: SourceInput): Promise<ArchiveSourc
 const openHere = async (deps: SourceDeps, input: SourceInput): Promise<ArchiveSource> => {
   const plan = await planArchive(deps, input);
   const locations = plan ? scanLocations(plan) : [];
-  const held = await deps.files.hold(locations, input.signal);
+  const held = await deps.files.read(plan?.files ?? [], {
+    connection: deps.session.connection,
+    signal: input.signal,
+  });
   return {
+    http: held.http,
     relation: plan ? scanSql(plan, held.localPath) : null,
     files: locations.map(held.localPath),
     snapshotId: plan?.snapshotId ?? null,

@@ -6,7 +6,9 @@ import {
   type DuckDBType,
   type DuckDBValue,
 } from '@duckdb/node-api';
+import { confineToMachine, type HttpAccess, loadHttpfs } from '../../../platform/duckdb/httpfs.ts';
 import { quoteName, quoteText } from '../../../platform/duckdb/session.ts';
+import { messageOf } from '../../../shared/errors.ts';
 import { type CopyTarget, limitRows, QueryError } from '../../query/engine.ts';
 import type { NamedValue } from '../../query/named-values.ts';
 import type { Batch } from '../../result-rows.ts';
@@ -24,6 +26,8 @@ export type PreparedQuery = {
   readonly variables?: Readonly<Record<string, string>>;
   /** The only files that the query may open. Null allows any file, for the CLI user. */
   readonly files: readonly string[] | null;
+  /** Set if some of the files are read by ranges. */
+  readonly http?: HttpAccess | undefined;
   readonly named?: readonly NamedValue[];
   readonly timeZone?: string | undefined;
   readonly hasDynamicPivot?: boolean | undefined;
@@ -54,14 +58,21 @@ const bindingsOf = ({ parameters, named = [] }: PreparedQuery): Bindings =>
 /** Gives a connection the query's zone and views, and confines it to the query's files and to `outputs`. */
 const setUp = async (
   connection: DuckDBConnection,
-  { timeZone, variables = {}, views, files }: PreparedQuery,
+  { timeZone, variables = {}, views, files, http }: PreparedQuery,
   outputs: readonly string[] = [],
 ): Promise<void> => {
+  if (http) {
+    await loadHttpfs(connection, http).catch((cause: unknown) => {
+      throw new QueryError(messageOf(cause), { cause, fault: 'engine' });
+    });
+  }
+
   if (timeZone !== undefined) await connection.run(`SET TimeZone = ${quoteText(timeZone)}`);
   for (const [name, value] of Object.entries(variables))
     await connection.run(`SET VARIABLE ${quoteName(name)} = $1`, [value]);
   for (const view of views) await connection.run(view);
   if (files) await confineToFiles(connection, [...files, ...outputs]);
+  else if (http) await confineToMachine(connection, http);
 };
 
 /** Runs a prepared query. It always yields at least one batch. */

@@ -1,9 +1,8 @@
-import { allRows, quoteName, quoteText } from '../../../platform/duckdb/session.ts';
+import { quoteName, quoteText } from '../../../platform/duckdb/session.ts';
 import { defaultSortOrder } from '../../iceberg/metadata.ts';
 import { planFiles } from '../../iceberg/scan/scan.ts';
 import type { Table } from '../../iceberg/table.ts';
-import { filesWith } from '../../maintenance/matching-files.ts';
-import { scanPlan } from '../../scan.ts';
+import { filesWith, queryInGroups } from '../../maintenance/matching-files.ts';
 import type { ErasureDeps } from './erase-table.ts';
 import type { RowRule } from './rules.ts';
 
@@ -19,10 +18,10 @@ export const erasedVersionsSql = async (deps: ErasureDeps, table: Table, rule: R
   const files = columns.length === 0 ? [] : await filesWith(deps, plan, rule.erasable);
   if (files.length === 0) return 'false';
   const key = `to_json([${columns.map(({ name }) => `${quoteName(name)}::VARCHAR`).join(', ')}])::VARCHAR`;
-  using rows = await scanPlan(deps, { ...plan, files });
-  const found = await allRows(
-    deps.session.connection,
-    `SELECT ${key} AS key FROM ${rows.relation} WHERE ${rule.erasable}`,
+  const found = await queryInGroups(
+    deps,
+    { ...plan, files },
+    (rows) => `SELECT ${key} AS key FROM ${rows} WHERE ${rule.erasable}`,
   );
   return found.length === 0 ? 'false' : `(${key} IN (${found.map((row) => quoteText(String(row['key'])))}))`;
 };

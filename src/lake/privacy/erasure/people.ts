@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { Pool } from 'pg';
 import { workFolder } from '../../../platform/cli/temp-dir.ts';
 import type { Config } from '../../../platform/config.ts';
-import { openFileCache } from '../../file-cache.ts';
+import { openLakeCache } from '../../file-cache.ts';
 import type { PersonalColumn } from '../../iceberg/governance.ts';
 import { currentSchema } from '../../iceberg/metadata.ts';
 import { planFiles } from '../../iceberg/scan/scan.ts';
@@ -33,7 +33,7 @@ export const withLakeDeps = async <T>(
 ): Promise<T> => {
   const policies = await configuredPolicies(config, pool);
   await using session = await openSession(lake, { temporaryParent: await workFolder(config.LASTRO_HOME) });
-  const files = await openFileCache({ store: lake.store, folder: join(session.folder, 'cache') });
+  const files = await openLakeCache(lake, join(session.folder, 'cache'));
   return await work({ lake, pool, session, files, policies });
 };
 
@@ -58,7 +58,7 @@ export async function* declaredCpfs(deps: LakeDeps): AsyncGenerator<string[]> {
     const fields = schema.fields.filter(({ name }) => columns.includes(name.toLowerCase()));
     if (fields.length === 0) continue;
     const plan = await planFiles(deps.lake, table);
-    for (const files of inGroups(plan.files)) {
+    for (const files of inGroups(deps, plan.files)) {
       using rows = await scanPlan(deps, { ...plan, files: files.map(({ file }) => ({ file, deletes: [] })) });
       const found = await deps.session.connection.stream(
         `SELECT DISTINCT lpad(n::VARCHAR, 11, '0')

@@ -17,7 +17,7 @@ const areasIn = async (deps: ErasureDeps, plan: ScanPlan, columns: readonly stri
     (column) => `regexp_extract(${quoteName(column)}, ${quoteText(pseudonymPattern)}, 1)`,
   );
   const found = new Set<string>();
-  for (const files of inGroups(plan.files)) {
+  for (const files of inGroups(deps, plan.files)) {
     using rows = await scanPlan(deps, { ...plan, files });
     const sql = `SELECT DISTINCT unnest([${areas.join(', ')}]) AS area FROM ${rows.relation}`;
     for (const { area } of await allRows(deps.session.connection, sql)) if (area) found.add(String(area));

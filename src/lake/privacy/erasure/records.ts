@@ -1,11 +1,10 @@
 /** Reads a person's own lake rows, without other people's columns or parts of documents. */
 
-import { allRows, quoteName } from '../../../platform/duckdb/session.ts';
+import { quoteName } from '../../../platform/duckdb/session.ts';
 import { planFiles } from '../../iceberg/scan/scan.ts';
-import { filesWith } from '../../maintenance/matching-files.ts';
+import { filesWith, queryInGroups } from '../../maintenance/matching-files.ts';
 import { type GovernedTable, rowHash } from '../../policies/decide.ts';
 import type { TablePolicy } from '../../policies/table-policy.ts';
-import { scanPlan } from '../../scan.ts';
 import type { LakeDeps } from './contract.ts';
 import { hasOtherPersonSql, isPersonSql, type SoughtPerson } from './matching.ts';
 import { anyOf } from './mentions.ts';
@@ -79,12 +78,16 @@ export const recordsOf = async (
   const plan = await planFiles(deps.lake, table);
   const { fields } = plan.schema;
   const matches = subjects.map((subject) => isPersonSql(subject, fields, person));
-  using rows = await scanPlan(deps, { ...plan, files: await filesWith(deps, plan, anyOf(matches)) });
-  const found = await allRows(
-    deps.session.connection,
-    `SELECT to_json([${matches}])::VARCHAR AS __matches, ${hasOtherPersonSql(subjects, fields, person)} AS __has_other,
+  const files = await filesWith(deps, plan, anyOf(matches));
+  const limit = maxRecords * subjects.length;
+  const found = await queryInGroups(
+    deps,
+    { ...plan, files },
+    (rows) =>
+      `SELECT to_json([${matches}])::VARCHAR AS __matches, ${hasOtherPersonSql(subjects, fields, person)} AS __has_other,
        ${fields.map(({ name }) => `${quoteName(name)}::VARCHAR AS ${quoteName(name)}`)}
-     FROM (FROM ${rows.relation} WHERE ${anyOf(matches)} LIMIT ${maxRecords * subjects.length})`,
+     FROM (FROM ${rows} WHERE ${anyOf(matches)} LIMIT ${limit})`,
+    limit,
   );
 
   return found.map(({ __matches, __has_other, ...row }) => {

@@ -8,7 +8,7 @@ import { loadTable } from '../../iceberg/tables.ts';
 import { memberSql } from '../../layouts/json-member.ts';
 import { eventFieldSql, failingRowsTable, rawColumns, rawLayouts } from '../../layouts/layouts.ts';
 import { rawKindOf } from '../../layouts/side-tables.ts';
-import { filesWith } from '../../maintenance/matching-files.ts';
+import { filesWith, stageRows } from '../../maintenance/matching-files.ts';
 import { type GovernedTable, rowHash } from '../../policies/decide.ts';
 import { scanPlan } from '../../scan.ts';
 import type { RowSearch } from '../links/linked-rows.ts';
@@ -98,12 +98,12 @@ const tracesIn = async (
   const plan = await planFiles(deps.lake, table);
   const files = await filesWith(deps, plan, condition);
   if (files.length === 0) return [];
-  using rows = await scanPlan(deps, { ...plan, files });
+  await stageRows(deps, 'traced_rows', { ...plan, files }, (rows) => `FROM ${rows} WHERE ${condition}`);
   const found = await allRows(
     deps.session.connection,
     `SELECT to_json({key: ${keySql(search, shape)}, "values": list_distinct(flatten(list(${valuesSql(subject, shape)}))),
        "last": max(epoch_ms(${shape.at}))})::VARCHAR AS trace
-     FROM ${rows.relation} WHERE ${condition} GROUP BY ${keySql(search, shape)}`,
+     FROM traced_rows GROUP BY ${keySql(search, shape)}`,
   );
   return found.map(({ trace }) => JSON.parse(String(trace)) as Trace);
 };

@@ -22,12 +22,11 @@ import { type Schema, withoutIds } from '../../iceberg/schema/schema.ts';
 import type { HeldCopy, Table } from '../../iceberg/table.ts';
 import { dropTable } from '../../iceberg/tables.ts';
 import { expireSnapshots, listUnreferenced, purgeDroppedTable } from '../../maintenance/expire.ts';
-import { countRows, inGroups } from '../../maintenance/matching-files.ts';
+import { countRows, stageRows } from '../../maintenance/matching-files.ts';
 import { changedFiles, type Removal } from '../../maintenance/removed-rows.ts';
 import { writeDataFiles } from '../../parquet/writer.ts';
 import type { GovernedTable } from '../../policies/decide.ts';
 import { mergePersonal, personalColumns, type TablePolicy } from '../../policies/table-policy.ts';
-import { scan, scanPlan } from '../../scan.ts';
 import type { LakeDeps } from '../erasure/contract.ts';
 import { candidatesSql } from '../erasure/mentions.ts';
 import { rowHoldSql } from '../erasure/rules.ts';
@@ -97,20 +96,6 @@ const ensureCopy = (
   );
 };
 
-/** Fills a table of the session from a plan's files, a few at a time. */
-const stageRows = async (
-  deps: LakeDeps,
-  name: string,
-  plan: ScanPlan,
-  select: (relation: string) => string,
-) => {
-  for (const [at, files] of [[], ...inGroups(plan.files)].entries()) {
-    using rows = await scanPlan(deps, { ...plan, files });
-    const statement = at === 0 ? `CREATE OR REPLACE TABLE ${name} AS` : `INSERT INTO ${name}`;
-    await deps.session.connection.run(`${statement} ${select(rows.relation)}`);
-  }
-};
-
 /** Copies the held rows that a change removed, unless the copy has them. Returns undefined if there are none. */
 export const copyHeldRows = async (
   deps: LakeDeps,
@@ -138,8 +123,8 @@ export const copyHeldRows = async (
   if (counts.length === 0) return undefined;
 
   const table = await ensureCopy(deps, source, before.schema);
-  using copied = await scan(deps, table);
-  const append = await writeDataFiles(deps, table, `(FROM ${removed} EXCEPT ALL FROM ${copied.relation})`);
+  await stageRows(deps, 'held_copied', await planFiles(deps.lake, table), (rows) => `FROM ${rows}`);
+  const append = await writeDataFiles(deps, table, `(FROM ${removed} EXCEPT ALL FROM held_copied)`);
   // Earlier releases do not know which area's hold covers a copy, and would erase from it.
   await forbidRollbackTo(deps.pool, '0.6.0');
   await commit(deps, { fence: 'none' }, [{ table, append }]);
@@ -165,8 +150,8 @@ export const releaseRows = async (
   const [held, all] = await countRows(deps, plan, [isHeld, 'true']);
 
   if (held !== all) {
-    using rows = await scanPlan(deps, plan);
-    const kept = await writeDataFiles(deps, table, `(FROM ${rows.relation} WHERE ${isHeld})`);
+    await stageRows(deps, 'held_still', plan, (rows) => `FROM ${rows} WHERE ${isHeld}`);
+    const kept = await writeDataFiles(deps, table, '(FROM held_still)');
     await commit(deps, { fence: 'none' }, [{ table, replace: 'all', with: kept, forgetBounds: true }]);
   }
   await expireSnapshots(lake, name, { olderThan: new Date(8.64e15) });

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { allRows, type DuckSession } from '../../../platform/duckdb/session.ts';
 import { codeBucketSql } from '../../../platform/privacy/person-codes.ts';
-import { openFileCache } from '../../file-cache.ts';
+import { openLakeCache } from '../../file-cache.ts';
 import { ancestry } from '../../iceberg/metadata.ts';
 import { planFiles, type ScanPlan } from '../../iceberg/scan/scan.ts';
 import type { Field } from '../../iceberg/schema/schema.ts';
@@ -21,7 +21,7 @@ export type SearchDeps = ScanDeps & { readonly session: DuckSession };
 /** Runs `work` in a new DuckDB session, for callers that have no session or whose session is busy. */
 export const withSearchDeps = async <T>(lake: Lake, work: (deps: SearchDeps) => Promise<T>): Promise<T> => {
   await using session = await openSession(lake);
-  const files = await openFileCache({ store: lake.store, folder: join(session.folder, 'cache') });
+  const files = await openLakeCache(lake, join(session.folder, 'cache'));
   return await work({ lake, session, files });
 };
 
@@ -82,7 +82,7 @@ export const queryPlans = async <Row>(
 ): Promise<Row[]> => {
   const found: Row[][] = [];
   for (const plan of plans)
-    for (const files of inGroups(plan.files)) {
+    for (const files of inGroups(deps, plan.files)) {
       using rows = await scanPlan(deps, { ...plan, files });
       found.push(
         (await allRows(deps.session.connection, sqlFor(rows.relation, plan.schema.fields))) as Row[],

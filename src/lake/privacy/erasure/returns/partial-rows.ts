@@ -64,7 +64,7 @@ async function* storedRows(deps: Deps, table: Table, { earlier }: Write): AsyncG
   yield* earlier;
 
   const plan = await planFiles(deps.lake, table);
-  for (const files of inGroups(plan.files)) {
+  for (const files of inGroups(deps, plan.files)) {
     using rows = await scanPlan(deps, { ...plan, files });
     yield { rows: rows.relation, columns: plan.schema.fields };
   }
