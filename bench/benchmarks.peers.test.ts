@@ -7,6 +7,7 @@ import { shardOf } from '../test/services/runner/shard.ts';
 import { chromiumMissing } from '../test/services/servers/chromium.ts';
 import { npmStart } from '../test/services/servers/lastro-process.ts';
 import { mariadbMissing } from '../test/services/servers/mysql.ts';
+import { hasSeaweed } from '../test/services/servers/seaweed.ts';
 import { installRelease } from '../test/upgrade/releases.ts';
 import { benchmarks } from './benchmarks.ts';
 
@@ -20,6 +21,7 @@ const missingParts: Record<string, () => string | undefined> = {
   'load/load-mysql.ts': mariadbMissing,
   'pipelines/database-first-read.ts': mariadbMissing,
   'portal-paper.ts': chromiumMissing,
+  's3/s3-reads.ts': () => (hasSeaweed() ? undefined : 'weed is not installed'),
   'publish.ts': () => (spawnSync('psql', ['--version']).error ? 'psql is not installed' : undefined),
   'models/scorecards.ts': () => (process.env.LASTRO_TEST_DATA ? undefined : 'LASTRO_TEST_DATA is not set'),
   'migrate/migrate-pgloader.ts': () =>

@@ -39,6 +39,7 @@ export const benchmarks: Record<string, string | null> = {
   'quorum/attorneys.ts': '--rounds 1',
   'quorum/quorum.ts': '',
   'reports.ts': '--orders 20000 --runs 1',
+  's3/s3-reads.ts': '--rows 20000 --runs 1',
   'start-up.ts': '--runs 1',
   'streams.ts': '--seconds 3 --rate 50',
   'transforms/transforms.ts': '--rows 2000 --runs 1',

@@ -198,13 +198,7 @@ const cases: Case[] = [
   ),
   command('One row by key', `SELECT * FROM loja.vendas WHERE id = ${Math.floor(Number(values.rows) / 3)}`),
   command('Every value', 'SELECT sum(hash(COLUMNS(*))) FROM loja.vendas'),
-  command(
-    '`SELECT *` into Parquet',
-    'SELECT * FROM loja.vendas',
-    '--output',
-    join(home, 'all.parquet'),
-    '--force',
-  ),
+  command('`SELECT *` into Parquet', 'SELECT * FROM loja.vendas', '--output', join(home, 'all.parquet')),
   {
     names: ['A six-panel dashboard', 'The pause after it', 'Its second load'],
     statements: panels,

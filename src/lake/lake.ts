@@ -198,7 +198,7 @@ export {
   restartRecoveryWindow,
 } from './maintenance/expired-files.ts';
 export { autoCompactionProperty } from './maintenance/maintain.ts';
-export { countRows } from './maintenance/matching-files.ts';
+export { countRows, inGroups } from './maintenance/matching-files.ts';
 export { removedRowsProperty, sampleRows, stageRemoval, type TextRow } from './maintenance/remove-rows.ts';
 export { isCopyOnWrite } from './upsert/replace-rows.ts';
 export { openUpsert, type Upsert } from './upsert/upsert.ts';

@@ -6,8 +6,8 @@ import { openInstallation } from '../recovery/installation.ts';
 import { openSnapshots } from '../recovery/snapshots.ts';
 
 /** An installation with all commands, and shorthands for filling and reading its lake. */
-export const openTableSite = async () => {
-  const site = await openInstallation();
+export const openTableSite = async (store: 'directory' | 's3' = 'directory') => {
+  const site = await openInstallation(store);
   const snapshots = await openSnapshots(site);
 
   /** Runs a command with `--json`, and rejects with its error message if it fails. */

@@ -12,6 +12,7 @@ import {
   type FencedDeps,
   findTable,
   importDataFile,
+  inGroups,
   planFiles,
   projectToTable,
   type RewriteDeps,
@@ -83,9 +84,12 @@ const writeRows = async (deps: RewriteDeps, lookup: Table, plan: ScanPlan): Prom
   try {
     const types = `ENUM (${fileKinds.map(quoteText).join(', ')})`;
     await connection.run(`CREATE TEMP TABLE lookup_keys (tipo ${types}, chave INTEGER, arquivo INTEGER)`);
-    for (let first = 0; first < plan.files.length; first += filesAtOnce) {
-      await collectKeys({ ...deps, connection }, plan, first);
+    let first = 0;
+    for (const files of inGroups(deps, plan.files, filesAtOnce)) {
+      await collectKeys({ ...deps, connection }, { ...plan, files }, first);
+      first += files.length;
     }
+
     const paths = `[${plan.files.map(({ file }) => quoteText(file.path)).join(', ')}]`;
     const written: DataFile[] = [];
     for (const tipo of fileKinds) {
@@ -107,15 +111,15 @@ const writeRows = async (deps: RewriteDeps, lookup: Table, plan: ScanPlan): Prom
 
 /**
  * Adds the order, contract and client ids of the next group of data files, starting at index `first`, to
- * `lookup_keys`. Column `arquivo` is the file's index in the scan plan.
+ * `lookup_keys`. Column `arquivo` is the file's index among all groups.
  */
 const collectKeys = async (
   { files, connection }: RewriteDeps & { connection: DuckDBConnection },
   plan: ScanPlan,
   first: number,
 ): Promise<void> => {
-  const batch = plan.files.slice(first, first + filesAtOnce);
-  using held = await files.hold(scanLocations({ ...plan, files: batch }));
+  const batch = plan.files;
+  using held = await files.holdScan(batch);
   const orders = batch.map(
     (file, at) =>
       `SELECT ${first + at} AS arquivo, ordem_id, contrato_id, cliente_requisitante_id, cliente_participante_id

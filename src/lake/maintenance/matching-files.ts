@@ -4,20 +4,23 @@ import { fileColumn, type ScanFile, type ScanPlan } from '../iceberg/scan/scan.t
 import { type ScanDeps, type SessionDeps, scanPlan } from '../scan.ts';
 
 const maxGroupBytes = 1e9;
-const maxGroupFiles = 500;
 
 /** The size of a data file with its delete files. */
 export const scannedBytes = ({ file, deletes }: ScanFile): number =>
   file.bytes + sumOf(deletes, ({ bytes }) => bytes);
 
 /** Splits a scan's files into groups that each fit in the local file cache. */
-export const inGroups = (deps: Pick<ScanDeps, 'files'>, files: readonly ScanFile[]): ScanFile[][] => {
+export const inGroups = (
+  deps: Pick<ScanDeps, 'files'>,
+  files: readonly ScanFile[],
+  maxFiles = 500,
+): ScanFile[][] => {
   const maxBytes = Math.min(maxGroupBytes, deps.files.groupBytes);
   const groups: ScanFile[][] = [];
   let bytes = Infinity;
 
   for (const each of files) {
-    if (bytes + scannedBytes(each) > maxBytes || groups.at(-1)?.length === maxGroupFiles) {
+    if (bytes + scannedBytes(each) > maxBytes || groups.at(-1)?.length === maxFiles) {
       groups.push([]);
       bytes = 0;
     }
