@@ -5,7 +5,6 @@ import { once } from 'node:events';
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { DuckDBInstance, version } from '@duckdb/node-api';
 import { Pool } from 'pg';
@@ -183,7 +182,7 @@ const loadDashboard = async (folder: string): Promise<Figures[]> => {
   };
 
   await reply();
-  const figures = [await metered(load), await metered(() => sleep(3_000, {})), await metered(load)];
+  const figures = [await metered(load), await metered(load)];
   api.disconnect();
   await ended;
   return figures;
@@ -200,7 +199,7 @@ const cases: Case[] = [
   command('Every value', 'SELECT sum(hash(COLUMNS(*))) FROM loja.vendas'),
   command('`SELECT *` into Parquet', 'SELECT * FROM loja.vendas', '--output', join(home, 'all.parquet')),
   {
-    names: ['A six-panel dashboard', 'The pause after it', 'Its second load'],
+    names: ['A six-panel dashboard', 'Its second load'],
     statements: panels,
     run: loadDashboard,
   },

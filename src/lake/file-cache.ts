@@ -1,9 +1,9 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
+import { openWarming } from './cache/warming.ts';
 import { openOnce } from '../platform/concurrency.ts';
 import { findHttpfs, type HttpAccess } from '../platform/duckdb/httpfs.ts';
 import { directoryPath } from '../platform/store/directory.ts';
 import type { Store } from '../platform/store/store.ts';
-import { sumOf } from '../shared/sum.ts';
 import { type DiskSpace, openDiskSpace } from './cache/disk-space.ts';
 import { serveRanges } from './cache/range-server.ts';
 import { openRangeCache, type Range } from './cache/ranges.ts';
@@ -13,7 +13,7 @@ import {
   openWholeFiles,
   type PinnedFiles,
   type SizedFile,
-  type WholeFiles,
+  totalBytes,
 } from './cache/whole-files.ts';
 import { requireKey } from './iceberg/io.ts';
 import type { ScanFile } from './iceberg/scan/scan.ts';
@@ -22,7 +22,9 @@ import type { CacheSettings, Lake } from './iceberg/table.ts';
 /** If `http` is set, some paths are URLs: call `loadHttpfs` first, and pass the statement's errors to `readFailure`. */
 export type StatementFiles = PinnedFiles & { readonly http?: HttpAccess };
 
-type Reader = { readonly connection: DuckDBConnection; readonly signal?: AbortSignal | undefined };
+type Reader = { readonly connection: DuckDBConnection; readonly signal?: AbortSignal | undefined;
+ /** Whether other statements are running or waiting, as a dashboard's panels do. */
+ readonly isConcurrent?: boolean };
 
 /**
  * Makes remote objects available to DuckDB, through a folder of limited size. If the store is a local directory, its
@@ -48,7 +50,7 @@ export type FileCache = {
 export type FileCacheDeps = Partial<CacheSettings> & {
   readonly store: Store;
   readonly folder: string;
-  /** If given, files that many statements read are downloaded whole in the background, until this signal aborts. */
+  /** If given, files that several statements read are downloaded whole. Abort it to end background downloads. */
   readonly warmsUntil?: AbortSignal;
 };
 
@@ -56,10 +58,6 @@ export type FileCacheDeps = Partial<CacheSettings> & {
 const smallTotalBytes = 16e6;
 const smallFileBytes = 500e3;
 
-/** What could be downloaded in the time that one statement loses by loading the extension and requesting ranges. */
-const statementCostBytes = 50e6;
-
-const maxCountedFiles = 100_000;
 const maxReadAheadBytes = 16e6;
 
 const tooLargeAdvice =
@@ -71,8 +69,6 @@ const distinctFiles = (files: readonly ScanFile[]): SizedFile[] => {
   const all = [...data.map(({ file }) => file), ...files.flatMap(({ deletes }) => deletes)];
   return [...new Map(all.map((file) => [file.path, file])).values()];
 };
-
-const totalBytes = (files: readonly SizedFile[]): number => sumOf(files, ({ bytes }) => bytes);
 
 const isSmall = (files: readonly SizedFile[]): boolean =>
   totalBytes(files) < Math.max(smallTotalBytes, files.length * smallFileBytes);
@@ -104,31 +100,6 @@ const openRangeReads = async (store: Store, space: DiskSpace) => {
   };
 };
 
-/**
- * Returns a function that counts a statement that read these files by ranges. Once such statements have lost as much
- * time as a download takes, it starts that download, so a dashboard in use gets local files.
- */
-const openWarming = (whole: WholeFiles, maxBytes: number, signal: AbortSignal) => {
-  const paidShares = new Map<string, number>();
-
-  return (files: readonly SizedFile[]): void => {
-    if (whole.neededBytes(files) > maxBytes) return;
-    if (paidShares.size > maxCountedFiles) paidShares.clear();
-
-    // One statement alone never starts a download.
-    const share = Math.min(0.5, statementCostBytes / totalBytes(files));
-    for (const { path } of files) paidShares.set(path, (paidShares.get(path) ?? 0) + share);
-
-    const due = files.filter(({ path }) => (paidShares.get(path) ?? 0) >= 1);
-    for (const { path } of due) paidShares.delete(path);
-    // If the download fails, statements go on reading ranges, and report the store's errors themselves.
-    whole.pin(due, { signal }).then(
-      ({ release }) => release(),
-      () => {},
-    );
-  };
-};
-
 /** Opens a cache. Table files are immutable, so copies never go stale; the least recently used are evicted. */
 export const openFileCache = async (deps: FileCacheDeps): Promise<FileCache> => {
   const { store, folder, maxBytes = Infinity, extensions, warmsUntil } = deps;
@@ -137,7 +108,7 @@ export const openFileCache = async (deps: FileCacheDeps): Promise<FileCache> => 
   const space = await openDiskSpace(folder, maxBytes);
   const whole = openWholeFiles(store, space, warmsUntil);
   const rangeReads = openOnce(() => openRangeReads(store, space));
-  const warm = warmsUntil && openWarming(whole, maxBytes, warmsUntil);
+  const warming = warmsUntil && openWarming(whole, maxBytes, warmsUntil);
 
   const readRanges = async (
     files: SizedFile[],
@@ -149,7 +120,7 @@ export const openFileCache = async (deps: FileCacheDeps): Promise<FileCache> => 
 
     const missing = files.filter((file) => !whole.isCached(file));
     const local = held.use(await whole.pin(files.filter(whole.isCached), { mayExceed: true }));
-    held.defer(() => warm?.(missing));
+    held.defer(() => warming?.count(missing));
 
     const ended = held.adopt(new AbortController(), (controller) => controller.abort());
     const serve = await rangeReads();
@@ -167,7 +138,8 @@ export const openFileCache = async (deps: FileCacheDeps): Promise<FileCache> => 
   const read: FileCache['read'] = async (scanned, reader) => {
     const files = distinctFiles(scanned);
     const missing = files.filter((file) => !whole.isCached(file));
-    const prefersRanges = !isSmall(missing) || whole.neededBytes(files) > maxBytes;
+    const isFasterWhole = isSmall(missing) || warming?.isWorthWaiting(missing, reader.isConcurrent ?? false);
+ const prefersRanges = !isFasterWhole || whole.neededBytes(files) > maxBytes;
 
     if (prefersRanges && extensions !== undefined && maxRangeReaders > 0) {
       const extension = await findHttpfs(reader.connection, extensions);

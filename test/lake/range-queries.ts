@@ -175,7 +175,7 @@ export const rangeQueriesSuite = (extension: string): void => {
     await expect(rowsOf(stalled, `FROM ${table}`, { timeoutMs: 3_000 })).rejects.toThrow('timed out');
   });
 
-  it('ranges are cached, and files that are read again and again become local', async () => {
+  it('ranges are cached, and files that are read again become local', async () => {
     const cache = await openCache({ extensions, warmsUntil: new AbortController().signal });
     const engine = await openEngine({ extensions });
     await rowsOf(engine, `SELECT sum(saldo) FROM ${table}`);
@@ -189,7 +189,7 @@ export const rangeQueriesSuite = (extension: string): void => {
       return opened.http === undefined;
     };
     expect(await isLocal()).toBe(false);
-    await expect.poll(isLocal).toBe(true);
+    expect(await isLocal()).toBe(true);
   });
 
   it("a query cannot read its files' addresses", async () => {

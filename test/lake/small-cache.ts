@@ -77,7 +77,7 @@ export const expectRewritesToWork = async (t: SmallCacheSite): Promise<void> => 
   await t.delete('banco.mov', 'n % 3 = 1', '--dry-run');
   await t.delete('banco.mov', 'n % 3 = 1 AND n > 1');
   await t.delete('banco.mov', 'n = 1');
-  await t.lastro('table', 'expire', 'banco.mov', '--older-than', '0s');
+  await t.lastro('table', 'expire', 'banco.mov', '--older-than', new Date().toISOString());
   const copy = String(await heldCopy());
   expect([await count('banco.mov'), await count(copy)]).toEqual([1200, 1200]);
 

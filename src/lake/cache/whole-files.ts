@@ -10,6 +10,8 @@ import type { DiskSpace, Slot } from './disk-space.ts';
 /** A file's location in the lake, and its size. */
 export type SizedFile = { readonly path: string; readonly bytes: number };
 
+export const totalBytes = (files: readonly SizedFile[]): number => sumOf(files, ({ bytes }) => bytes);
+
 /** Files that are pinned in the cache, under paths that DuckDB can open. */
 export type PinnedFiles = Disposable & {
   readonly localPath: (location: string) => string;

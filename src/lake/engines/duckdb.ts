@@ -52,6 +52,7 @@ export const openDuckDbEngine = ({
   isolated = false,
 }: DuckDbEngineDeps): LakeEngine => {
   const slots = bulkhead(concurrency, Number.MAX_SAFE_INTEGER);
+  const isConcurrent = (): boolean => concurrency - slots.executionSlots > 1;
   const closing = new AbortController();
   // An isolated query is only parsed in this process, which leaves no state, so its session can serve the next one.
   const parsers: DuckSession[] = [];
@@ -76,7 +77,7 @@ export const openDuckDbEngine = ({
       await using held = new AsyncDisposableStack();
       held.defer(interruptOn(signal, session.connection));
       if (options.keepsOrder) await session.connection.run('SET preserve_insertion_order = true');
-      yield* work({ connection: session.connection, signal, held });
+      yield* work({ connection: session.connection, signal, held, isConcurrent });
       isReusable = isolated;
     } catch (error) {
       signal.throwIfAborted();
@@ -128,6 +129,7 @@ export const openDuckDbEngine = ({
 type Running = {
   readonly connection: DuckDBConnection;
   readonly signal: AbortSignal;
+  readonly isConcurrent: () => boolean;
   /** Resources to release when the query ends. */
   readonly held: AsyncDisposableStack;
 };
@@ -146,7 +148,7 @@ const tablesQuery = async ({ lake }: LakeParts, namespace: string | undefined): 
  */
 const prepare = async (
   open: DuckDbEngineDeps['open'],
-  { connection, signal, held }: Running,
+  { connection, signal, held, isConcurrent }: Running,
   sql: string,
   { parameters = [], named, timeZone, localFiles = false, guard, onNotices, snapshots }: QueryOptions,
 ): Promise<PreparedQuery> => {
@@ -181,7 +183,7 @@ const prepare = async (
   const plans = views.flatMap((view) => ('plan' in view ? [view.plan] : []));
   const locations = [...new Set(plans.flatMap(scanLocations))];
   const scanned = plans.flatMap((plan) => plan.files);
-  const { localPath, http } = held.use(await cache.read(scanned, { connection, signal }));
+  const { localPath, http } = held.use(await cache.read(scanned, { connection, signal, isConcurrent: isConcurrent() }));
   // A new statement ends an abandoned one. Closing the connection would too, but it blocks the event loop, which
   // DuckDB's threads need for their ranges.
   if (http) held.defer(async () => void (await connection.run('SELECT 1').catch(() => {})));
