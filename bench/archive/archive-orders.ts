@@ -79,7 +79,7 @@ const nthOrder = (basis: readonly Item[], at: number, prefix: string): Item => {
 const costlessTable = (basis: readonly Item[], count: number, prefix: string): OrdersTable => ({
   describe: async () => ({ name: 'ordens', items: count, bytes: count * 1_200, index: null }),
   page: async (request) => {
-    const from = request.kind === 'scan' ? Number(request.from?.ordem_id?.S ?? 0) : 0;
+    const from = request.kind === 'scan' ? Number(textOf(request.from?.ordem_id) ?? 0) : 0;
     // 800 orders fill a 1 MB page.
     const to = Math.min(count, from + 800);
     const items = Array.from({ length: to - from }, (_, at) => nthOrder(basis, from + at, prefix));
@@ -129,6 +129,7 @@ export const byCustomer = (table: OrdersTable): OrdersTable => ({
     hasRelated: false,
     keyOf: (item) => keyText(item, byCustomerMapping),
     read: async () => ({ items: [], units: 0 }),
+    fetch: async () => ({ items: [], units: 0 }),
     remove: async () => ({ outcome: 'absent', units: 0, repeated: true }),
     put: async () => ({ outcome: 'put', units: 0 }),
   },

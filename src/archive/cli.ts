@@ -4,6 +4,7 @@ import { alwaysJsonOption, jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption, nonNegativeOption, positiveOption } from '../platform/cli/numbers.ts';
 import { parseConfig } from '../platform/config.ts';
 import type { ArchivePorts } from './commands/erasure.ts';
+import { defaultStoragePrices } from './saving.ts';
 
 // Command implementations are imported on demand.
 const load = () => import('./commands/run.ts');
@@ -19,6 +20,7 @@ const addAdopt = (archive: Command, context: CliContext): void => {
     .argument('<table>', 'name of the DynamoDB table')
     .option('--sample <items>', 'number of items to sample', integerOption(), 2_000)
     .option('--mapping <file>', 'try this mapping instead of proposing one')
+    .option('--index <name>', 'put this secondary index in the mapping, so that runs need no scan')
     .option('--out <file>', 'write the mapping to this file, for LASTRO_ORDERS_MAPPING')
     .option(...jsonOption)
     .action(async (table, options) =>
@@ -71,6 +73,16 @@ Exit codes: 0 success, 1 the run failed, a batch failed verification or another 
     addMaintenance(archive, context, ports);
   };
 
+const withStoragePrices = (command: Command): Command => {
+  const { dynamodbStoragePrice, s3StoragePrice } = defaultStoragePrices;
+  const help = (service: string): string =>
+    `price of a GB-month in ${service}; by default, AWS's list price in us-east-1 as of November 2024`;
+
+  return command
+    .option('--dynamodb-storage-price <dollars>', help('DynamoDB'), nonNegativeOption, dynamodbStoragePrice)
+    .option('--s3-storage-price <dollars>', help('S3'), nonNegativeOption, s3StoragePrice);
+};
+
 const addRun = (archive: Command, context: CliContext, ports: ArchivePorts): void => {
   const selecting = (command: Command): Command =>
     command
@@ -78,8 +90,8 @@ const addRun = (archive: Command, context: CliContext, ports: ArchivePorts): voi
       .option('--area <id>', 'only this area')
       .option('--scan', 'scan the whole table, even if it has an index')
       .option(...jsonOption);
-  selecting(archive.command('plan'))
-    .description('preview a run: orders, bytes, objects, capacity units and cost')
+  withStoragePrices(selecting(archive.command('plan')))
+    .description('preview a run: orders, bytes, objects, capacity units, cost and monthly saving')
     .option('--read-price <dollars>', 'price of a million on-demand read units', nonNegativeOption)
     .option('--write-price <dollars>', 'price of a million on-demand write units', nonNegativeOption)
     .action(async (options) => (await load()).planCommand(context, options));
@@ -103,9 +115,10 @@ const days = integerOption(1, 99_999);
 const repeated = (value: string, before: string[] = []): string[] => [...before, value];
 
 const addProofs = (archive: Command, context: CliContext): void => {
-  archive
-    .command('status')
-    .description('show the last run, pending deletions, holes and the size of the table')
+  withStoragePrices(archive.command('status'))
+    .description(
+      'show the last run and scan, pending deletions, holes, the size of the table and the monthly saving',
+    )
     .option(
       '--check',
       'exit with 1 if the last run failed, the ledger has holes, or a restore is not reconciled',

@@ -1,7 +1,7 @@
 import { type Config, parseConfig } from '../platform/config.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import type { OrdersTable } from './dynamodb/orders-table.ts';
-import { findOrders, selectOrders } from './dynamodb/scan.ts';
+import { findOrders, scanOrders } from './dynamodb/scan.ts';
 import { type Item, itemHash, textOf } from './items/item.ts';
 import { type OrderRow, rowOf } from './items/row-codec.ts';
 import { sourceOf } from './journal/runs.ts';
@@ -50,9 +50,9 @@ const currentRow = (item: Item): CurrentOrderRow => {
 };
 
 async function* scan(table: OrdersTable, signal: AbortSignal | undefined): AsyncGenerator<readonly Item[]> {
-  const facts = { ...(await table.describe()), index: null };
-  const request = { facts, createdBefore: new Date(8.64e15), segments, isWanted: () => true, signal };
-  for await (const { items } of selectOrders(table, request)) yield items;
+  // Fails if the table has another key than the mapping expects.
+  await table.describe();
+  for await (const { items } of scanOrders(table, { segments, signal })) yield items;
 }
 
 export type CurrentOrdersReader = {

@@ -77,9 +77,16 @@ export const unfitCause = (item: Item): string => {
   return isDated ? 'ordem_id cannot be stored' : 'the format of data_atualizacao cannot be read';
 };
 
-/** Whether an order's index entry shows that the full item must be read, to be archived or reported. */
-export const isCandidate = (item: Item, cutoff: Date): boolean =>
-  !['open', 'young'].includes(eligibilityOf(item, cutoff));
+/**
+ * Whether an order must be read, to be archived or reported, judging by those of its attributes that an index projects.
+ */
+export const isCandidate = (entry: Item, cutoff: Date): boolean => {
+  const status = textOf(entry.status_ordem);
+  if (status !== undefined && !finalStatuses.has(status)) return !openStatuses.has(status);
+
+  const time = instantOf(textOf(entry.data_atualizacao ?? entry.data_criacao) ?? '');
+  return time === undefined || time < cutoff;
+};
 
 /** Returns the start of the date's UTC month and the start of the next month. */
 export const monthOf = (at: Date): { from: Date; to: Date } => ({

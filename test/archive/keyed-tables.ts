@@ -1,4 +1,5 @@
 import {
+  BatchWriteItemCommand,
   CreateTableCommand,
   DeleteItemCommand,
   DescribeTableCommand,
@@ -46,9 +47,22 @@ const wireOf = (item: Plain) =>
 export const sortedTexts = (items: readonly object[]): string[] =>
   items.map((item) => JSON.stringify(Object.entries(item).sort())).sort();
 
+export type TestIndex = { readonly name: string; readonly keys: readonly string[] };
+
+const keySchema = (keys: readonly string[]) =>
+  keys.map((AttributeName, at) => ({ AttributeName, KeyType: at === 0 ? 'HASH' : 'RANGE' }) as const);
+
+export const indexDefinition = ({ name, keys }: TestIndex) => ({
+  IndexName: name,
+  KeySchema: keySchema(keys),
+  Projection: { ProjectionType: 'KEYS_ONLY' as const },
+});
+
 /** A DynamoDB stand-in with tables of any key, as the bank's own programs use it. */
-export const startKeyedTables = async () => {
-  const standIn = await startOrdersTable();
+export const startKeyedTables = async (
+  start: () => Promise<{ url: string; close: () => Promise<void> }> = startOrdersTable,
+) => {
+  const standIn = await start();
   const credentials = { accessKeyId: 'a', secretAccessKey: 'b' };
   const connection = { endpoint: standIn.url, region: 'us-east-1', credentials };
   const client = new DynamoDBClient(connection);
@@ -61,16 +75,20 @@ export const startKeyedTables = async () => {
     TableName: string,
     keys: readonly string[],
     items: readonly Plain[],
+    indexes: readonly TestIndex[] = [],
   ): Promise<void> => {
     await client.send(
       new CreateTableCommand({
         TableName,
         BillingMode: 'PAY_PER_REQUEST',
-        KeySchema: keys.map((AttributeName, at) => ({ AttributeName, KeyType: at === 0 ? 'HASH' : 'RANGE' })),
-        AttributeDefinitions: keys.map((AttributeName) => ({
-          AttributeName,
-          AttributeType: typeof items[0]?.[AttributeName] === 'number' ? 'N' : 'S',
-        })),
+        KeySchema: keySchema(keys),
+        GlobalSecondaryIndexes: indexes.length > 0 ? indexes.map(indexDefinition) : undefined,
+        AttributeDefinitions: [...new Set([...keys, ...indexes.flatMap((index) => index.keys)])].map(
+          (AttributeName) => ({
+            AttributeName,
+            AttributeType: typeof items[0]?.[AttributeName] === 'number' ? 'N' : 'S',
+          }),
+        ),
       }),
     );
     const describeTable = new DescribeTableCommand({ TableName });
@@ -78,7 +96,11 @@ export const startKeyedTables = async () => {
       async () => (await client.send(describeTable)).Table?.TableStatus === 'ACTIVE',
       30_000,
     );
-    await put(TableName, ...items);
+
+    for (let at = 0; at < items.length; at += 25) {
+      const puts = items.slice(at, at + 25).map((item) => ({ PutRequest: { Item: wireOf(item) } }));
+      await client.send(new BatchWriteItemCommand({ RequestItems: { [TableName]: puts } }));
+    }
   };
 
   const contents = async (TableName: string): Promise<string[]> => {
@@ -92,6 +114,7 @@ export const startKeyedTables = async () => {
   };
 
   return {
+    client,
     connection,
     create,
     put,

@@ -1,9 +1,19 @@
+import type { OrderIndex } from '../../src/archive/dynamodb/indexes.ts';
 import type { Condition, OrdersTable, Page, PagePosition } from '../../src/archive/dynamodb/orders-table.ts';
 import { type AttributeValue, canonicalItem, type Item, textOf } from '../../src/archive/items/item.ts';
 
 export type MemoryOrders = OrdersTable & {
   readonly items: Map<string, Item>;
   readonly set: (item: Item) => void;
+};
+
+const byArea: Omit<OrderIndex, 'items'> = {
+  name: 'por_area_data',
+  status: 'ACTIVE',
+  by: 'area',
+  partitionKey: { name: 'area_id', type: 'S' },
+  sortKey: { name: 'data_criacao', type: 'S' },
+  tableKeys: [{ name: 'ordem_id', type: 'S' }],
 };
 
 const same = (one: AttributeValue | undefined, other: AttributeValue | undefined): boolean =>
@@ -61,8 +71,6 @@ export const memoryOrders = (
     [...items.values()].filter(({ area_id: area, data_criacao: created }) =>
       [area, created].every((key) => key !== undefined && 'S' in key),
     );
-  const positionKey = (at: PagePosition): string =>
-    `${at.area_id?.S}\n${at.data_criacao?.S}\n${at.ordem_id?.S}`;
   const segmentOf = (id: string, of: number): number =>
     [...id].reduce((sum, each) => sum + (each.codePointAt(0) ?? 0), 0) % of;
   return {
@@ -72,29 +80,29 @@ export const memoryOrders = (
       name: 'ordens',
       items: items.size,
       bytes: items.size * 1_200,
-      index: options.index ? { whole: true, items: indexed().length } : null,
+      index: options.index ? { ...byArea, items: indexed().length } : null,
     }),
     page: async (request) => {
       if (request.kind === 'scan') {
         const ids = [...items.keys()].filter((id) => segmentOf(id, request.of) === request.segment).sort();
-        const after = request.from?.ordem_id?.S;
+        const after = textOf(request.from?.ordem_id);
         const found = ids
           .filter((id) => after === undefined || id > after)
           .map((id) => items.get(id) as Item);
         return page(found, (item) => ({ ordem_id: { S: textOf(item.ordem_id) ?? '' } }));
       }
       const sorted = indexed().sort((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1));
-      if (request.kind === 'next area') {
+      if (request.kind === 'index scan') {
         const found = sorted
-          .filter((item) => !request.after || keyOf(item) > positionKey(request.after))
+          .filter((item) => !request.after || keyOf(item) > keyOf(request.after))
           .slice(0, 1);
         return { items: found, units: 0.5, ...(found[0] ? { next: indexPosition(found[0]) } : {}) };
       }
       const found = sorted.filter(
         (item) =>
-          textOf(item.area_id) === request.areaId &&
-          (textOf(item.data_criacao) ?? '') < request.createdBefore &&
-          (!request.from || keyOf(item) > positionKey(request.from)),
+          textOf(item.area_id) === request.partition &&
+          (textOf(item.data_criacao) ?? '') <= request.range.to &&
+          (!request.from || keyOf(item) > keyOf(request.from)),
       );
       return page(found, indexPosition);
     },

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
+import { listAreas } from '../../src/archive/dynamodb/index-query.ts';
 import {
   type OrdersTable,
   type PagePosition,
   unchangedCondition,
 } from '../../src/archive/dynamodb/orders-table.ts';
-import { areasOf, selectOrders } from '../../src/archive/dynamodb/scan.ts';
+import { selectOrders } from '../../src/archive/dynamodb/scan.ts';
 import { canonicalItem, type Item } from '../../src/archive/items/item.ts';
 import { order } from './test-archive.ts';
 
@@ -41,7 +42,7 @@ const allOf = async (
 ): Promise<Item[]> => {
   const facts = await archive.table.describe();
   const found: Item[] = [];
-  const whole = { createdBefore: new Date('2026-01-01'), segments: 3, isWanted: () => true, facts };
+  const whole = { latestCutoff: new Date('2026-01-01'), segments: 3, isWanted: () => true, facts };
   for await (const { items } of selectOrders(archive.table, { ...whole, ...request })) found.push(...items);
   return found;
 };
@@ -139,9 +140,8 @@ export const portSuite = (open: () => PortSetup): void => {
         (item) => 'S' in (item.area_id ?? {}) && (item.area_id as { S: string }).S.startsWith('SEL'),
       );
     const facts = await table.describe();
-    expect(facts.index).toMatchObject({ whole: true });
-    const areas: string[] = [];
-    for await (const area of areasOf(table)) areas.push(area);
+    expect(facts.index).toMatchObject({ name: 'por_area_data', by: 'area' });
+    const areas = facts.index ? await Array.fromAsync(listAreas(table, facts.index)) : [];
     expect(areas.filter((area) => area.startsWith('SEL')).sort()).toEqual(
       Array.from({ length: 7 }, (_, at) => `SEL${at}`),
     );

@@ -11,6 +11,7 @@ import { openEmptyKinds, reportRowsOf } from '../mapping/report-rows.ts';
 import { valueAt } from '../mapping/values.ts';
 import { doubtsOf } from './doubts.ts';
 import { overviewOf } from './example.ts';
+import { assessIndexes } from './indexes.ts';
 import { entriesIn, nowhere, placesIn } from './places.ts';
 
 const count = (counts: Record<string, number>, name: string): void => {
@@ -179,7 +180,7 @@ export const assessMapping = (
 
   const items = orders.map(({ item }) => item);
   const { example, emptyKinds } = reportsOf(orders);
-  const isStandard = needsNoMapping(table, orders);
+  const isStandard = mapping.index === undefined && needsNoMapping(table, orders);
   const obstacle =
     !usesItemKeys(mapping) && mapping.sortKey?.value.includes('*') && orders.length === 0
       ? `the sort key ${mapping.sortKey.name} cannot be derived from the order id, so this mapping cannot archive the table`
@@ -214,6 +215,7 @@ export const assessMapping = (
       const as = mapping.statuses[status] ?? status;
       return { status, orders: total, as: isKnownStatus(as) ? as : null };
     }),
+    indexes: assessIndexes(table, mapping, items),
     /** The date formats found, with their counts. */
     dates,
     /**

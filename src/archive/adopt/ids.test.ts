@@ -12,6 +12,7 @@ const propose = (fields: Fields) => {
     name: 't',
     items: 1,
     keys: [{ name: 'id', type: 'S' }],
+    indexes: [],
     ttl: null,
     sample,
   });

@@ -7,7 +7,14 @@ import { proposeMapping } from './propose.ts';
 
 const propose = (item: Item) => {
   const sample = [{ id: { S: '1' }, ...item }];
-  const table: InspectedTable = { name: 't', items: 1, keys: [{ name: 'id', type: 'S' }], ttl: null, sample };
+  const table: InspectedTable = {
+    name: 't',
+    items: 1,
+    keys: [{ name: 'id', type: 'S' }],
+    indexes: [],
+    ttl: null,
+    sample,
+  };
   const mapping = proposeMapping(table);
   return { ...mapping.attributes, doubts: doubtsOf(sample, mapping) };
 };
@@ -59,6 +66,7 @@ const proposeKeyed = (rows: readonly (readonly [id: string, sort: string, status
     name: 't',
     items: rows.length,
     keys: ['PK', 'SK'].map((name) => ({ name, type: 'S' })),
+    indexes: [],
     ttl: null,
     sample: rows.map(([id, sort, S = 'DONE']) => ({ PK: { S: `o#${id}` }, SK: { S: sort }, status: { S } })),
   });

@@ -28,6 +28,7 @@ import { versionsOf } from '../journal/versions.ts';
 import { receiptShape, type Statement, verifyReceipt } from '../receipts/receipt.ts';
 import { restoreOrders } from '../run/restore.ts';
 import { archiveStatus } from '../run/status.ts';
+import { type StoragePrices, savingText } from '../saving.ts';
 import { readVersions } from '../table/read-versions.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import { compactArchive } from '../writing/compact.ts';
@@ -53,12 +54,16 @@ const leftText = ({ unknown, unfit, unindexed }: Counts): string[] => {
 /** Implements `lastro archive status`. */
 export const statusCommand = (
   context: CliContext,
-  { json, check }: Json & { check?: boolean },
+  { json, check, ...prices }: Json & Partial<StoragePrices> & { check?: boolean },
 ): Promise<void> =>
   withArchive(context, async (archive) => {
-    const status = await archiveStatus({ db: archive.pool, lake: archive.lake }, archive.request.table);
+    const status = await archiveStatus(
+      { db: archive.pool, lake: archive.lake },
+      archive.request.table,
+      prices,
+    );
     const databaseBehind = await isBehind(archive.journal);
-    const { lastRun, batches, orders, waiting, holes, table, desk } = status;
+    const { lastRun, batches, orders, waiting, holes, table, desk, lastScan, saving } = status;
     const counted = (counts: object): string =>
       Object.entries(counts)
         .map(
@@ -78,6 +83,10 @@ export const statusCommand = (
         ? `table      ${plainCount(table.rows, 'row')} in ${plainCount(table.files, 'file')} (${(table.bytes / 1e6).toFixed(1)} MB), ${table.smallFiles} below 128 KB`
         : 'table      not created yet',
       `desk       ${plainCount(desk.orders, 'order')} in ${plainCount(desk.files, 'file')} (${(desk.bytes / 1e6).toFixed(1)} MB), ${desk.waiting} waiting for removal`,
+      `last scan  ${lastScan ?? 'none recorded'}`,
+      saving.since
+        ? `saving     ${savingText(saving)}; ${plainCount(saving.orders, 'order')} deleted since ${saving.since.slice(0, 10)}`
+        : 'saving     none recorded',
       ...holes.map((hole) => `hole       ${hole.source} ${hole.from.slice(0, 7)}: ${hole.error}`),
       ...(databaseBehind ? ['database   older than the object store: run `lastro database restored`'] : []),
     ];

@@ -10,19 +10,20 @@ import { inspectTable } from '../dynamodb/inspect.ts';
 import { before, parseAge } from '../eligibility.ts';
 import { attributeKeys, participantKeys, readMapping, type TableKey } from '../mapping/mapping.ts';
 
-export type AdoptOptions = { sample: number; mapping?: string; out?: string; json?: boolean };
+export type AdoptOptions = { sample: number; mapping?: string; index?: string; out?: string; json?: boolean };
 
 /** Implements `lastro archive adopt TABLE`. It writes nothing except the `--out` file. */
 export const adoptCommand = async (
   context: CliContext,
   table: string,
-  { sample, mapping, out, json }: AdoptOptions,
+  { sample, mapping, index, out, json }: AdoptOptions,
 ): Promise<void> => {
   const config = context.config();
   const pacing = configuredPacing(config, { signal: context.signal });
   const inspected = await inspectTable({ ...dynamoDbOptions(config), table, pacing }, sample);
   const cutoff = before(new Date(), parseAge(config.ARCHIVE_OLDER_THAN));
-  const chosen = mapping === undefined ? proposeMapping(inspected) : await readMapping(mapping);
+  const given = mapping === undefined ? proposeMapping(inspected) : await readMapping(mapping);
+  const chosen = index === undefined ? given : { ...given, index };
   const adoption = assessMapping(inspected, chosen, { cutoff, isProposed: mapping === undefined });
   // Never overwrite an existing mapping, which an operator may have reviewed.
   if (out !== undefined)
@@ -42,7 +43,11 @@ export const adoptCommand = async (
       ? 'write the mapping with --out FILE, review it, and try it with --mapping FILE'
       : `to use it: LASTRO_ORDERS_TABLE=${table} LASTRO_ORDERS_MAPPING=${resolve(file)}\n` +
         'for reports to include the orders that stay in DynamoDB: REPORT_CURRENT_ORDERS=dynamodb';
-  await writeOutput(context, json, adoption, `${textOf(adoption)}\n${next}`);
+  const isIndexUnsaved = mapping !== undefined && out === undefined && chosen.index !== given.index;
+  const unsaved = isIndexUnsaved
+    ? [`${mapping} is unchanged: add "index": "${index}" to it, or write a new file with --out FILE`]
+    : [];
+  await writeOutput(context, json, adoption, [textOf(adoption), ...unsaved, next].join('\n'));
 };
 
 const keyAdvice =
@@ -59,6 +64,19 @@ const keyLines = ({ key, sortKey, orderId, relatedItems = {} }: TableKey): [name
       `items whose ${sortKey?.name} starts with ${JSON.stringify(prefix)}  CHECK: they are deleted with their order`,
     ]);
   return lines;
+};
+
+const indexLines = ({ indexes, mapping }: Adoption): string[] => {
+  if (indexes.length === 0) return ['indexes: none by status or area and time, so each run scans the table'];
+
+  const lines = indexes.map(({ name, partitionKey, sortKey, orders, missed, error }) => {
+    const use = name === mapping.index ? 'in the mapping' : `to use it: --index ${name}`;
+    const verdict = error
+      ? `cannot be used: ${error}`
+      : `would miss ${missed} of ${plainCount(orders, 'sampled order')}; ${use}`;
+    return `  ${name.padEnd(26)} by ${partitionKey} and ${sortKey}; ${verdict}`;
+  });
+  return ['indexes:', ...lines];
 };
 
 const textOf = (adoption: Adoption): string => {
@@ -90,6 +108,7 @@ const textOf = (adoption: Adoption): string => {
     ...statuses.map(({ status, orders, as }) =>
       line(status, `${as ?? 'unknown status, not archived'} (${orders})`),
     ),
+    ...indexLines(adoption),
     ...(example ? [`order ${example.orderId} in a report:`] : []),
     ...Object.entries(example?.overview ?? {}).map(([title, value]) => line(title, value ?? '-')),
     ...(example ? [`report rows of order ${example.orderId}:`] : []),

@@ -11,6 +11,7 @@ import { type ArchivePlan, defaultPrices, planArchive } from '../run/plan.ts';
 import { openProgress } from '../run/progress.ts';
 import { archiveOrders } from '../run/run.ts';
 import { archiveStatus } from '../run/status.ts';
+import { type StoragePrices, savingText } from '../saving.ts';
 import { compactArchive } from '../writing/compact.ts';
 import type { ArchiveRequest, OrderStore } from '../writing/dependencies.ts';
 
@@ -34,7 +35,7 @@ const requestOf = async (
 /** Implements `lastro archive plan`. */
 export const planCommand = (
   context: CliContext,
-  options: SelectOptions & { readPrice?: number; writePrice?: number },
+  options: SelectOptions & Partial<StoragePrices> & { readPrice?: number; writePrice?: number },
 ): Promise<void> =>
   withArchive(context, async (archive) => {
     const { config } = archive;
@@ -42,10 +43,12 @@ export const planCommand = (
     const request = await requestOf(context, archive, options);
     const plan = await planArchive(archive, request, {
       prices: { readUnits: readPrice, writeUnits: writePrice },
+      storagePrices: options,
       pace: { readUnits: config.ARCHIVE_READ_UNITS, writeUnits: config.ARCHIVE_WRITE_UNITS },
     });
     const lines = [
-      ...(request.withoutTable ? [] : [planText(plan)]),
+      ...(request.withoutTable ? [] : [planText(plan), `saving: ${savingText(plan.saving)}`]),
+      ...(plan.index === null ? [] : [`index: ${plan.index}`]),
       `desk: ${plainCount(plan.deskDue, 'order is', 'orders are')} due`,
     ];
     await writeOutput(context, options.json, plan, lines.join('\n'));

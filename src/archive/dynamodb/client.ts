@@ -8,13 +8,13 @@ import {
   ResourceNotFoundException,
   ScanCommand,
   type ScanCommandOutput,
-  type TableDescription,
 } from '@aws-sdk/client-dynamodb';
 import { awsRequests } from '../../platform/proxy.ts';
 import type { Item } from '../items/item.ts';
 import { asOrder } from '../mapping/as-order.ts';
 import { keyText, splitOrder } from '../mapping/item-keys.ts';
 import { keyOf, type TableMapping, usesItemKeys } from '../mapping/mapping.ts';
+import { chooseIndex, type KeyAttribute, keysOf, listIndexes, standardIndexName } from './indexes.ts';
 import { itemRequests, type PacedClient, rawItems, wire, withUnits } from './item-requests.ts';
 import { joinedOrders } from './joined-orders.ts';
 import {
@@ -45,7 +45,6 @@ export type DynamoDbOptions = {
 /** The partition key of the standard orders table. */
 const ownKey = { name: 'ordem_id', type: 'S' };
 
-const indexName = 'por_area_data';
 const throttled = ['ProvisionedThroughputExceededException', 'ThrottlingException', 'RequestLimitExceeded'];
 
 /** Creates the SDK client, and a wrapper (`known`) that translates its failures into the archive's errors. */
@@ -95,6 +94,7 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
       next: response.LastEvaluatedKey as unknown as PagePosition | undefined,
       units: response.units,
     };
+    if (request.kind !== 'scan') return stored;
     return withOrders(joined ? await joined.inPage(stored) : stored);
   };
 
@@ -127,6 +127,7 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
         hasRelated: joined.hasRelated,
         keyOf: (item) => keyText(item, mapping),
         read: joined.read,
+        fetch: async (entries) => withOrders(await joined.byEntries(entries)),
         remove: requests.remove,
         put: requests.put,
       },
@@ -174,7 +175,7 @@ const describe = async (
     ...(await client.send(new DescribeTableCommand({ TableName }))),
     units: 0,
   }));
-  const schemaText = (keys: readonly { name: string; type: string }[]): string =>
+  const schemaText = (keys: readonly KeyAttribute[]): string =>
     keys.map(({ name, type }) => `${name} (${type})`).join(' and ');
   const { key = ownKey, sortKey } = mapping ?? {};
   const expected = schemaText([key, ...(sortKey ? [{ ...sortKey, type: sortKey.type ?? 'S' }] : [])]);
@@ -183,69 +184,50 @@ const describe = async (
     throw new OrdersTableError(
       `expected the key of table ${TableName} to be ${expected}, found ${found}; run \`lastro archive adopt ${TableName}\` to generate a mapping`,
     );
-  const index = Table?.GlobalSecondaryIndexes?.find((each) => each.IndexName === indexName);
-  const { ProjectionType, NonKeyAttributes = [] } = index?.Projection ?? {};
-  const isUsable =
-    mapping === undefined && index !== undefined && (index.IndexStatus ?? 'ACTIVE') === 'ACTIVE';
-  return {
-    name: TableName,
-    items: Table?.ItemCount ?? 0,
-    bytes: Table?.TableSizeBytes ?? 0,
-    index: isUsable
-      ? {
-          items: index.ItemCount ?? Table?.ItemCount ?? 0,
-          whole:
-            ProjectionType === 'ALL' ||
-            ['data_atualizacao', 'status_ordem'].every((name) => NonKeyAttributes.includes(name)),
-        }
-      : null,
-  };
+
+  const size = { name: TableName, items: Table?.ItemCount ?? 0, bytes: Table?.TableSizeBytes ?? 0 };
+  const indexes = listIndexes(Table);
+  if (!mapping) return { ...size, index: chooseIndex(indexes, standardIndexName).index };
+  if (mapping.index === undefined) return { ...size, index: null };
+  return { ...size, ...chooseIndex(indexes, mapping.index, mapping.attributes) };
 };
 
-/** Returns the table's partition key, followed by its sort key if it has one. */
-export const keysOf = (table: TableDescription | undefined): { name: string; type: string }[] =>
-  (table?.KeySchema ?? []).map(({ AttributeName: name = '' }) => ({
-    name,
-    type: table?.AttributeDefinitions?.find((each) => each.AttributeName === name)?.AttributeType ?? '',
-  }));
+const keyValue = ({ type }: KeyAttribute, text: string) => (type === 'N' ? { N: text } : { S: text });
 
 const readPage = (
   client: DynamoDBClient,
   TableName: string,
   request: PageRequest,
 ): Promise<QueryCommandOutput | ScanCommandOutput> => {
-  if (request.kind === 'area')
-    return client.send(
-      new QueryCommand({
-        TableName,
-        IndexName: indexName,
-        KeyConditionExpression: 'area_id = :area AND data_criacao < :before',
-        ExpressionAttributeValues: {
-          ':area': { S: request.areaId },
-          ':before': { S: request.createdBefore },
-        },
-        ReturnConsumedCapacity: 'TOTAL',
-        ExclusiveStartKey: request.from,
-      }),
-    );
+  const start = request.kind === 'index scan' ? request.after : request.from;
+  const common = {
+    TableName,
+    ReturnConsumedCapacity: 'TOTAL',
+    ExclusiveStartKey: start && wire(start),
+  } as const;
+
+  if (request.kind === 'scan') {
+    const segment = request.of > 1 && { Segment: request.segment, TotalSegments: request.of };
+    return client.send(new ScanCommand({ ...common, ...segment, ConsistentRead: true }));
+  }
+
+  const { name: IndexName, partitionKey, sortKey } = request.index;
+  if (request.kind === 'index scan')
+    return client.send(new ScanCommand({ ...common, IndexName, Limit: request.limit }));
+
+  const { from, to } = request.range;
   return client.send(
-    new ScanCommand(
-      request.kind === 'scan'
-        ? {
-            TableName,
-            ConsistentRead: true,
-            ReturnConsumedCapacity: 'TOTAL',
-            ...(request.of > 1 ? { Segment: request.segment, TotalSegments: request.of } : {}),
-            ExclusiveStartKey: request.from,
-          }
-        : {
-            TableName,
-            IndexName: indexName,
-            Limit: 1,
-            ReturnConsumedCapacity: 'TOTAL',
-            ExclusiveStartKey: request.after,
-          },
-    ),
+    new QueryCommand({
+      ...common,
+      IndexName,
+      KeyConditionExpression: `#key = :key AND #time ${from === undefined ? '<= :to' : 'BETWEEN :from AND :to'}`,
+      ExpressionAttributeNames: { '#key': partitionKey.name, '#time': sortKey.name },
+      ExpressionAttributeValues: {
+        ':key': keyValue(partitionKey, request.partition),
+        ':to': keyValue(sortKey, to),
+        ...(from !== undefined && { ':from': keyValue(sortKey, from) }),
+      },
+    }),
   );
 };
 

@@ -4,7 +4,8 @@ import {
   DynamoDBServiceException,
   ScanCommand,
 } from '@aws-sdk/client-dynamodb';
-import { type DynamoDbOptions, keysOf, openClient } from './client.ts';
+import { type DynamoDbOptions, openClient } from './client.ts';
+import { keysOf, listIndexes } from './indexes.ts';
 import { rawItems, withUnits } from './item-requests.ts';
 
 /** Number of scan segments that the sample is drawn from. */
@@ -31,6 +32,7 @@ export const inspectTable = async (options: DynamoDbOptions, size: number) => {
       return {
         name: TableName,
         keys: keysOf(Table),
+        indexes: listIndexes(Table),
         /** DynamoDB's own count, up to six hours old. */
         items: Table?.ItemCount ?? 0,
         /** The TTL attribute; null if TTL is disabled, undefined if that could not be determined. */

@@ -1,3 +1,5 @@
+import { mapSettled } from '../../platform/concurrency.ts';
+import { sum } from '../../shared/sum.ts';
 import type { Item } from '../items/item.ts';
 import {
   identify,
@@ -11,6 +13,8 @@ import {
 import { keyOf, type TableKey } from '../mapping/mapping.ts';
 import type { ItemRequests } from './item-requests.ts';
 import { OrdersTableError, type Page } from './orders-table.ts';
+
+const readsAtOnce = 16;
 
 const commonPrefix = (texts: readonly string[]): string => {
   const letters = [...(texts[0] ?? '')];
@@ -73,6 +77,28 @@ export const joinedOrders = (requests: Pick<ItemRequests, 'get' | 'query'>, mapp
     return { ...page, items: page.items.filter(belongs) };
   };
 
+  /** Reads the order whose main item has this one's key. */
+  const readJoined = async (main: Item, query = requests.query): Promise<Page> => {
+    const { items, units } = await read(main, query);
+    const key = keyText(main, mapping);
+    return { items: joinItems(items, mapping).filter((order) => keyText(order, mapping) === key), units };
+  };
+
+  const byEntry = async (entry: Item): Promise<Page> => {
+    if (!hasRelated || identify(entry, mapping)) return readJoined(entry);
+
+    // The index does not project the order's id, which the keys of its related items may contain.
+    const found = await requests.get(entry);
+    const main = found.items.find((item) => identify(item, mapping));
+    const whole = main ? await readJoined(main) : { items: [], units: 0 };
+    return { items: whole.items, units: found.units + whole.units };
+  };
+
+  const byEntries = async (entries: readonly Item[]): Promise<Page> => {
+    const pages = await mapSettled(entries, readsAtOnce, byEntry);
+    return { items: pages.flatMap(({ items }) => items), units: sum(pages.map(({ units }) => units)) };
+  };
+
   /**
    * Joins the items of a scan's page, and reads again the orders that may continue on another. Deletion checks each
    * order's items once more.
@@ -87,9 +113,8 @@ export const joinedOrders = (requests: Pick<ItemRequests, 'get' | 'query'>, mapp
     const query = cachedQuery(requests.query, mapping);
     let { units } = page;
     for (const main of crossing) {
-      const whole = await read(main, query);
-      const key = keyText(main, mapping);
-      items.push(...joinItems(whole.items, mapping).filter((order) => keyText(order, mapping) === key));
+      const whole = await readJoined(main, query);
+      items.push(...whole.items);
       units += whole.units;
     }
     return { ...page, items, units };
@@ -109,5 +134,5 @@ export const joinedOrders = (requests: Pick<ItemRequests, 'get' | 'query'>, mapp
     return { items, units };
   };
 
-  return { isIdInPartitionKey, hasRelated, read, inPage, byId };
+  return { isIdInPartitionKey, hasRelated, read, inPage, byId, byEntries };
 };

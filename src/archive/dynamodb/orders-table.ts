@@ -1,36 +1,42 @@
 import { ExpectedError } from '../../platform/errors.ts';
 import { type Attributes, type AttributeValue, type Item, storedItem } from '../items/item.ts';
+import type { OrderIndex, TimeRange } from './indexes.ts';
 
 /** Table metadata for planning and selection. The counts are DynamoDB's own, and up to six hours old. */
 export type TableFacts = {
   readonly name: string;
   readonly items: number;
   readonly bytes: number;
-  /**
-   * The index by area and creation date, if any. `whole` means that it projects all attributes needed to
-   * select the orders to archive.
-   */
-  readonly index: { readonly whole: boolean; readonly items: number } | null;
+  /** The mapping's index or, without a mapping, the standard one. */
+  readonly index: OrderIndex | null;
+  /** Why the index that the mapping names cannot be used. */
+  readonly indexError?: string;
 };
 
 /** An opaque, JSON-serialisable pagination cursor. */
-export type PagePosition = Record<string, { S: string }>;
+export type PagePosition = Item;
 
 export type PageRequest =
   /** A strongly consistent scan of one segment of a parallel scan. `of` is the total number of segments. */
   | { readonly kind: 'scan'; readonly segment: number; readonly of: number; readonly from?: PagePosition }
-  /**
-   * An index query for an area's orders by creation date. It is eventually consistent, and may lack
-   * attributes.
-   */
+  /** The index entries of one status or area, as DynamoDB stores them. They are eventually consistent. */
   | {
-      readonly kind: 'area';
-      readonly areaId: string;
-      readonly createdBefore: string;
+      readonly kind: 'index query';
+      readonly index: OrderIndex;
+      readonly partition: string;
+      readonly range: TimeRange;
       readonly from?: PagePosition;
     }
-  /** The first index entry after the key `after`, used to list areas without reading all their orders. */
-  | { readonly kind: 'next area'; readonly after?: PagePosition };
+  /** The first index entries after the key `after`. */
+  | {
+      readonly kind: 'index scan';
+      readonly index: OrderIndex;
+      readonly limit: number;
+      readonly after?: PagePosition;
+    };
+
+/** DynamoDB's limit for one BatchGetItem request. */
+export const maxKeysPerGet = 100;
 
 export type Page = {
   readonly items: readonly Item[];
@@ -59,6 +65,8 @@ export type ItemsByKey = {
   readonly keyOf: (item: Item) => string;
   /** Reads the items that belong to an order now, with strong consistency, even if its main item is gone. */
   readonly read: (order: Item) => Promise<Page>;
+  /** Reads the whole orders that index entries point to, with strong consistency. Missing ones are omitted. */
+  readonly fetch: (entries: readonly Item[]) => Promise<Page>;
   readonly remove: (item: Item, condition: Condition) => Promise<Removal>;
   /** Writes an item unless its key exists. */
   readonly put: (item: Item) => Promise<Put>;

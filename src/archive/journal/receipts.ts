@@ -88,7 +88,12 @@ export const insertReceipts = async (
   }
 };
 
-export type Move = { readonly position: number; readonly outcome: Outcome };
+export type Move = {
+  readonly position: number;
+  readonly outcome: Outcome;
+  /** The size that a removed order had in DynamoDB. */
+  readonly removedBytes?: number;
+};
 
 /**
  * Updates the deletion outcomes in a batch's receipts, skipping receipts whose current outcome is not in
@@ -101,10 +106,16 @@ export const moveReceipts = async (
   from: readonly Outcome[] = openOutcomes,
 ): Promise<void> => {
   await db.query(
-    `UPDATE archive_receipts r SET outcome = o.outcome, outcome_at = clock_timestamp()
-     FROM unnest($2::int[], $3::text[]) AS o (position, outcome)
+    `UPDATE archive_receipts r SET outcome = o.outcome, outcome_at = clock_timestamp(), removed_bytes = o.bytes
+     FROM unnest($2::int[], $3::text[], $5::bigint[]) AS o (position, outcome, bytes)
      WHERE r.batch_id = $1 AND r.position = o.position AND r.outcome = ANY ($4)`,
-    [batchId, moves.map(({ position }) => position), moves.map(({ outcome }) => outcome), from],
+    [
+      batchId,
+      moves.map(({ position }) => position),
+      moves.map(({ outcome }) => outcome),
+      from,
+      moves.map(({ removedBytes }) => removedBytes ?? null),
+    ],
   );
 };
 

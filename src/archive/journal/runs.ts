@@ -14,11 +14,10 @@ export const noCounts = () => ({
    */
   open: 0,
   unknown: 0,
-  /**
-   * Estimated number of orders that were never read, because they have no area or creation date and so are
-   * missing from the DynamoDB index.
-   */
+  /** Estimated number of orders that were never read, because they lack a key of the DynamoDB index. */
   unindexed: 0,
+  /** 1 if the run finished a scan of the table, for all areas. */
+  fullScans: 0,
   /** Orders skipped because they are too recent, invalid, recently restored, or awaiting deletion. */
   young: 0,
   unfit: 0,
@@ -35,6 +34,8 @@ export const noCounts = () => ({
   batches: 0,
   bytes: 0,
   removed: 0,
+  /** The size that the removed orders had in DynamoDB. */
+  removedBytes: 0,
   /** Orders that someone else deleted from DynamoDB before the archive could. */
   gone: 0,
   /** Orders that changed after they were read. They stay in DynamoDB and are archived again. */

@@ -112,26 +112,30 @@ const withLists = (
   return { [mark]: markOf({}, []), ...order, participantes: { L: listed.value.L.map(entry) } };
 };
 
-const mappedOrder = (item: Item, mapping: TableMapping): Item | null => {
+/** Finds the required attributes that an item has, with a standard status and ISO 8601 times. */
+const findRequired = (item: Item, mapping: TableMapping): [name: string, found: Found][] => {
   const { attributes, statuses, version = 1 } = mapping;
-  const identity = identify(item, mapping);
-  if (!identity) return null;
-
   const convert = (name: string, text: string): string => {
     if (name === 'status_ordem') return (Object.hasOwn(statuses, text) ? statuses[text] : null) ?? text;
     return name.startsWith('data_') ? (instantText(text, mapping) ?? text) : text;
   };
-  const found = new Map([['ordem_id', textValue(identity, () => identity.id)]]);
-  for (const name of requiredKeys) {
+
+  return requiredKeys.flatMap((name): [string, Found][] => {
     const from = attributes[name];
     const value = valueAt(item, from, version === 1);
-    if (value)
-      found.set(
-        name,
-        textValue({ from, value }, (text) => convert(name, text)),
-      );
-  }
+    return value ? [[name, textValue({ from, value }, (text) => convert(name, text))]] : [];
+  });
+};
 
+const mappedOrder = (item: Item, mapping: TableMapping): Item | null => {
+  const { attributes } = mapping;
+  const identity = identify(item, mapping);
+  if (!identity) return null;
+
+  const found = new Map([
+    ['ordem_id', textValue(identity, () => identity.id)],
+    ...findRequired(item, mapping),
+  ]);
   const contract = findAttribute(item, attributes, 'contrato_id');
   const counter = attributes.versao && findAttribute(item, attributes, 'versao');
   if (contract) found.set('contrato_id', textValue(contract));
@@ -187,3 +191,9 @@ const unmappedOrder = (item: Item): Item => {
  */
 export const asOrder = (item: Item, mapping: TableMapping | undefined): Item | null =>
   mapping ? mappedOrder(item, mapping) : unmappedOrder(item);
+
+/** Reads those of an order's area, status and times that an index projects, under their standard names. */
+export const asIndexEntry = (entry: Item, mapping: TableMapping | undefined): Item =>
+  mapping
+    ? Object.fromEntries(findRequired(entry, mapping).map(([name, { value }]) => [name, value]))
+    : unmappedOrder(entry);

@@ -2,6 +2,8 @@ import { instantOf } from '../items/instant.ts';
 
 type Form = readonly [name: string, shape: RegExp, read: (found: string[], zone: string) => number];
 
+export const dayFirstForm = 'day/month/year';
+
 /** The timestamp formats other than ISO 8601 that every mapping reads. */
 const firstForms: readonly Form[] = [
   ['seconds since 1970', /^(\d{9,10})$/, ([seconds]) => Number(seconds) * 1_000],
@@ -12,7 +14,7 @@ const firstForms: readonly Form[] = [
     ([date, time = '00:00'], zone) => localInstant(`${date}T${time}`, zone),
   ],
   [
-    'day/month/year',
+    dayFirstForm,
     /^(\d\d)\/(\d\d)\/(\d{4})(?:,? (\d\d:\d\d(?::\d\d)?))?$/,
     ([day, month, year, time = '00:00'], zone) => localInstant(`${year}-${month}-${day}T${time}`, zone),
   ],

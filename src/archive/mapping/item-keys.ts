@@ -1,6 +1,8 @@
+import { sum } from '../../shared/sum.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
 import { plainDocument, readDocument } from '../../shared/written/document.ts';
 import { type AttributeValue, type Item, storedItem, textOf } from '../items/item.ts';
+import { itemBytes } from '../items/item-size.ts';
 import { sortValueOf, type TableKey, usesItemKeys } from './mapping.ts';
 import type { Found } from './rename.ts';
 import { valueAt } from './values.ts';
@@ -42,6 +44,18 @@ export const identify = (item: Item, mapping: TableKey): (Found & { readonly id:
   const [sort, expected] = [textOf(item[sortKey.name]), sortValueOf(sortKey, id)];
   const isMain = sort !== undefined && (usesItemKeys(mapping) ? fits(sort, expected) : sort === expected);
   return isMain ? { id, from, value } : undefined;
+};
+
+/** Whether an index entry may be that of an order's main item. It has the table's key, but may lack the order's id. */
+export const mayBeOrder = (entry: Item, mapping: TableKey | undefined): boolean => {
+  if (!mapping) return true;
+
+  const lacksId = mapping.orderId !== undefined && valueAt(entry, mapping.orderId) === undefined;
+  if (!lacksId) return identify(entry, mapping) !== undefined;
+
+  const [sortPrefix = ''] = mapping.sortKey?.value.split(/\{id\}|\*/) ?? [];
+  const partition = partitionOf(entry, mapping) ?? '';
+  return partition.startsWith(mapping.key.prefix) && sortOf(entry, mapping).startsWith(sortPrefix);
 };
 
 export const partitionOf = (item: Item, { key }: TableKey): string | undefined => textOf(item[key.name]);
@@ -108,6 +122,9 @@ export const splitOrder = (order: Item): [main: Item, ...related: Item[]] => {
   const own = Object.entries(joined).filter(([name]) => name !== joinedMark && !names.includes(name));
   return [Object.fromEntries(own), ...related];
 };
+
+/** The size of all of an order's items in DynamoDB. */
+export const storedBytes = (order: Item): number => sum(splitOrder(order).map(itemBytes));
 
 /** Says why an order's keys do not allow archiving it. An order id is in receipts and is never masked. */
 export const keyFault = (order: Item, mapping: TableKey | undefined): string | undefined => {

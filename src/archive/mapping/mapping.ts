@@ -97,6 +97,8 @@ const mappingShape = z.strictObject({
   orderId: place.optional(),
   /** The other items of an order, in its partition: a name for each kind, and the start of its sort keys. */
   relatedItems: z.record(z.string().regex(/^[\p{L}\p{N}_-]+$/u), z.string()).optional(),
+  /** The secondary index in which a run finds the due orders. Without one, it scans the table. */
+  index: z.string().min(1).optional(),
   attributes: z
     .preprocess(withStandardKeys, attributesShape)
     .refine(

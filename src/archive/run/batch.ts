@@ -244,7 +244,7 @@ const removeBatch = async (context: RunContext, batch: Batch): Promise<void> => 
       );
       return;
     }
-    for (const name of ['removed', 'gone', 'changed', 'unprovable'] as const)
+    for (const name of ['removed', 'removedBytes', 'gone', 'changed', 'unprovable'] as const)
       counts[name] += outcomes[name] ?? 0;
     deps.report?.removed?.(orders.length);
   }

@@ -2,16 +2,15 @@ import { mapSettled } from '../../platform/concurrency.ts';
 import { runLease } from '../../platform/jobs/run-lease.ts';
 import { isHeld } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
-import { type ScanPosition, type Selected, selectOrders, unindexedOf } from '../dynamodb/scan.ts';
+import { type ScanPosition, type Selected, selectOrders } from '../dynamodb/scan.ts';
 import type { Item } from '../items/item.ts';
 import { findBatch, openBatches, reopenRemoval } from '../journal/batches.ts';
 import { closeEmptyWindows, pipeline, readScan, saveScan, sourceOf, tableOf } from '../journal/runs.ts';
 import { usesItemKeys } from '../mapping/mapping.ts';
-import type { ArchiveRequest } from '../writing/dependencies.ts';
 import { removeStage } from '../writing/staging.ts';
 import { archiveWindow, type RunContext, resumeBatch } from './batch.ts';
 import { type AlreadyArchived, type Chunk, openSink } from './classify.ts';
-import { selectionOf } from './selection.ts';
+import type { Selection } from './selection.ts';
 
 /**
  * Awaits the archiving of one area and month, and records a verification failure instead of throwing, so that
@@ -32,35 +31,42 @@ const windowsAtOnce = 3;
  */
 export const selectAndArchive = async (
   context: RunContext,
-  request: ArchiveRequest & { signal: AbortSignal },
+  selection: Selection,
   folder: string,
   collect: Collect,
 ): Promise<void> => {
   const { deps, run } = context;
   // If archiving one chunk of orders fails, the selection of the next is aborted.
   const failed = new AbortController();
-  const signal = AbortSignal.any([request.signal, failed.signal]);
-  const { cutoff, ...selection } = await selectionOf(deps.table, { ...request, signal }, run.at);
-  const { facts } = selection;
-  context.counts.unindexed = unindexedOf(facts);
-  if (context.counts.unindexed > 0)
+  const signal = AbortSignal.any([context.signal, failed.signal]);
+  const { facts, cutoff, areaId, unindexed } = selection;
+
+  context.counts.unindexed = unindexed;
+  if (facts.index && unindexed > 0) {
+    const { partitionKey, sortKey } = facts.index;
+    const keys = deps.mapping
+      ? `${partitionKey.name} or ${sortKey.name} of its type`
+      : 'area or creation date';
     deps.report?.notice?.(
-      `about ${context.counts.unindexed} orders are missing from the index because they have no area or creation date; use \`--scan\` to list them`,
+      `about ${unindexed} orders are missing from the index because they have no ${keys}; use \`--scan\` to list them`,
     );
+  }
+
   // A run limited to one area must not read or save the whole table's scan position.
-  const isWhole = request.areaId === undefined;
+  const isWhole = areaId === undefined;
   // A position is an item's key, and one such as `CUSTOMER#<CPF>` must not be stored.
   const isResumable = isWhole && !usesItemKeys(deps.mapping);
   const from = isResumable && !facts.index ? await readScan(deps.pool, run.table) : undefined;
-  const orders = selectOrders(deps.table, { ...selection, segments: deps.segments, from });
+  const orders = selectOrders(deps.table, { ...selection, segments: deps.segments, from, signal });
   await inChunks(context, orders, { cutoff, folder, failed }, async (chunk, position) => {
     await archiveChunk(context, chunk, collect);
     if (isResumable && position !== undefined) await saveScan(deps.pool, run.table, position);
   });
   if (isWhole) await saveScan(deps.pool, run.table, null);
+  if (isWhole && !facts.index) context.counts.fullScans++;
   // A resumed scan has not seen the earlier orders, so it cannot tell which areas and months have nothing to
   // archive.
-  if (from === undefined) await transaction(deps.pool, (tx) => closeEmptyWindows(tx, run, request.areaId));
+  if (from === undefined) await transaction(deps.pool, (tx) => closeEmptyWindows(tx, run, areaId));
 };
 
 type ChunkOptions = {

@@ -2,10 +2,12 @@ import type { Pool } from 'pg';
 import { mapSettled } from '../../platform/concurrency.ts';
 import type { Fence } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
+import { sum } from '../../shared/sum.ts';
 import { type OrdersTable, OrdersTableError, unchangedCondition } from '../dynamodb/orders-table.ts';
 import { type Item, itemHash } from '../items/item.ts';
 import { markRemoving } from '../journal/batches.ts';
-import { moveReceipts, type Outcome } from '../journal/receipts.ts';
+import { type Move, moveReceipts, type Outcome } from '../journal/receipts.ts';
+import { storedBytes } from '../mapping/item-keys.ts';
 import type { VerifiedOrder } from '../writing/verify.ts';
 import { removeItems } from './order-items.ts';
 
@@ -49,13 +51,16 @@ export const removeVerified = async (
   );
   if (!(await deps.isLogCopied())) return undefined;
   await deps.failpoint?.('before-remove');
-  const outcomes = await mapSettled(orders, callsAtOnce, async (order) => ({
-    position: order.position,
-    outcome: await removeOne(deps, order),
-  }));
+  const outcomes = await mapSettled(orders, callsAtOnce, async (order): Promise<Move> => {
+    const outcome = await removeOne(deps, order);
+    const removedBytes = outcome === 'removed' ? storedBytes(order.item) : undefined;
+    return { position: order.position, outcome, removedBytes };
+  });
   await deps.failpoint?.('after-remove');
   await moveReceipts(deps.pool, batchId, outcomes);
-  const counts: Record<string, number> = {};
+  const counts: Record<string, number> = {
+    removedBytes: sum(outcomes.map(({ removedBytes = 0 }) => removedBytes)),
+  };
   for (const { outcome } of outcomes) counts[outcome] = (counts[outcome] ?? 0) + 1;
   return counts;
 };

@@ -1,11 +1,13 @@
+import { sum } from '../../shared/sum.ts';
 import { countDueDeskOrders } from '../desk/due.ts';
-import { selectOrders, unindexedOf } from '../dynamodb/scan.ts';
+import { selectOrders } from '../dynamodb/scan.ts';
 import { monthOf, monthText } from '../eligibility.ts';
 import { openReturns } from '../erasure/traces.ts';
 import { textOf } from '../items/item.ts';
 import { itemBytes } from '../items/item-size.ts';
 import type { OrderRow } from '../items/row-codec.ts';
-import { splitOrder } from '../mapping/item-keys.ts';
+import { splitOrder, storedBytes } from '../mapping/item-keys.ts';
+import { monthlySaving, type StoragePrices } from '../saving.ts';
 import type { ArchiveDeps, ArchiveRequest } from '../writing/dependencies.ts';
 import { classifyOrders } from './classify.ts';
 import { defaultLimits } from './run.ts';
@@ -31,14 +33,20 @@ type PlanDeps = Pick<
   readonly notice?: (message: string) => void;
 };
 
+type PlanOptions = {
+  readonly prices?: typeof defaultPrices;
+  readonly storagePrices?: Partial<StoragePrices>;
+  readonly pace: typeof defaultPrices;
+};
+
 /** Previews what a run would do now. It reads the orders, but changes nothing and takes no lease. */
 export const planArchive = async (
   { pool, lake, journal, table, mapping, clock, segments, notice = () => {} }: PlanDeps,
   request: ArchiveRequest,
-  { prices = defaultPrices, pace }: { prices?: typeof defaultPrices; pace: typeof defaultPrices },
+  { prices = defaultPrices, storagePrices, pace }: PlanOptions,
 ) => {
   const now = clock();
-  const selection = request.withoutTable ? undefined : await selectionOf(table, request, now);
+  const selection = request.withoutTable ? undefined : await selectionOf({ table, mapping }, request, now);
   const found = new Map<string, Window>();
   const total = {
     read: 0,
@@ -50,7 +58,7 @@ export const planArchive = async (
     restored: 0,
     waiting: 0,
     erased: 0,
-    unindexed: selection ? unindexedOf(selection.facts) : 0,
+    unindexed: selection?.unindexed ?? 0,
   };
   /** Order counts by status, for unknown statuses: those that mean neither finished nor in progress. */
   const unknownStatuses: Record<string, number> = {};
@@ -62,14 +70,13 @@ export const planArchive = async (
       const { cutoff, facts } = selection;
       const judging = { cutoff, now, table: request.table, isErased: returns.refuses };
       for (const order of await classifyOrders({ pool, lake, mapping }, items, judging)) {
-        const bytes = itemBytes(order.item);
+        const bytes = storedBytes(order.item);
         readUnits += Math.ceil(bytes / 4_096) * (facts.index ? 1.5 : 1);
         total.read++;
         warnings.add(order);
         if (order.verdict === 'due' || order.verdict === 'again') {
           total.due++;
-          const stored = table.byKey ? splitOrder(order.item) : [order.item];
-          for (const item of stored) writeUnits += Math.ceil(itemBytes(item) / 1_024);
+          for (const item of splitOrder(order.item)) writeUnits += Math.ceil(itemBytes(item) / 1_024);
           add(found, order.row, bytes);
         } else total[order.verdict === 'unprovable' ? 'waiting' : order.verdict]++;
         const status = textOf(order.item.status_ordem) ?? '';
@@ -88,14 +95,20 @@ export const planArchive = async (
         Math.max(window.orders / defaultLimits.batchOrders, window.bytes / defaultLimits.batchBytes),
       ),
     }));
+  const dynamodbBytes = sum(windows.map(({ bytes }) => bytes));
+  const lakeBytes = sum(windows.map(({ expectedBytesOut }) => expectedBytesOut));
+
   return {
+    /** The index that the run would query. Null if it would scan. */
+    index: selection?.facts.index?.name ?? null,
     windows,
     total,
     /** The desk's own orders that are due. The other figures are about DynamoDB. */
     deskDue: await countDueDeskOrders(pool, request, now),
     unknownStatuses,
-    bytes: windows.reduce((sum, each) => sum + each.bytes, 0),
-    objects: windows.reduce((sum, each) => sum + each.objects, 0),
+    bytes: dynamodbBytes,
+    objects: sum(windows.map(({ objects }) => objects)),
+    saving: monthlySaving({ dynamodbBytes, lakeBytes }, storagePrices),
     /** The capacity units, on-demand cost and minimum duration of the run. */
     expected: {
       readUnits,

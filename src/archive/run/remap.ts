@@ -21,8 +21,11 @@ type Window = { readonly areaId: string; readonly month: Date };
 /** Raise this when `asOrder` reads an item differently, so that the next run computes archived rows again. */
 const readingVersion = 3;
 
-const fingerprintOf = (mapping: TableMapping | undefined): string =>
-  hash('sha256', canonicalJson([readingVersion, JSON.parse(JSON.stringify(mapping ?? null))]), 'hex');
+const fingerprintOf = (mapping: TableMapping | undefined): string => {
+  // The index only finds orders, and changes no row.
+  const reading = mapping ? { ...mapping, index: undefined } : null;
+  return hash('sha256', canonicalJson([readingVersion, JSON.parse(JSON.stringify(reading))]), 'hex');
+};
 
 /**
  * Returns the row that the mapping gives for an archived order, `same` if that is the stored one, or `unreadable`.

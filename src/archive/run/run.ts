@@ -22,6 +22,7 @@ import { type RunContext, resumeBatch } from './batch.ts';
 import { selectAndArchive } from './chunks.ts';
 import { archiveDeskOrders } from './desk-orders.ts';
 import { remapArchived } from './remap.ts';
+import { selectionOf } from './selection.ts';
 
 /**
  * Default sizes of a batch (one file and one commit) and of a chunk (the orders staged on disk before they
@@ -167,9 +168,11 @@ const archiveAll = async (
     }
   };
   try {
+    // An index that cannot be used stops the run before the pending deletions of earlier runs.
+    const selection = await selectionOf(deps, request, run.at);
     for (const batch of await openBatches(deps.pool, sourceOf(run.table)))
       await collect(resumeBatch(context, batch));
-    await selectAndArchive(context, request, folder, collect);
+    await selectAndArchive(context, selection, folder, collect);
     if (deps.mapping) await recordTableKey(deps.pool, run.table, deps.mapping);
     if (counts.changed > 0 && counts.removed === 0) deps.report?.notice?.(everyDeletionRefused);
     await remapArchived(context);

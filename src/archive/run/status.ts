@@ -5,6 +5,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { deskSource } from '../journal/batches.ts';
 import { type Outcome, openOutcomes } from '../journal/receipts.ts';
 import { type Counts, pipeline, sourceOf } from '../journal/runs.ts';
+import { monthlySaving, type StoragePrices } from '../saving.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 
 /**
@@ -14,7 +15,11 @@ import { archivedOrdersTable } from '../table/schema.ts';
 const minColdBytes = 128 * 1024;
 
 /** Returns the status of a table's archive, as `lastro archive status --json` prints it. */
-export const archiveStatus = async ({ db, lake }: { db: Db; lake: Lake }, table: string) => {
+export const archiveStatus = async (
+  { db, lake }: { db: Db; lake: Lake },
+  table: string,
+  prices?: Partial<StoragePrices>,
+) => {
   const source = sourceOf(table);
   const [run] = await listRuns(db, { kinds: [pipeline], subject: table, limit: 1 });
   const { rows: batches } = await db.query<{ state: string; batches: number; orders: number }>(
@@ -31,6 +36,11 @@ export const archiveStatus = async ({ db, lake }: { db: Db; lake: Lake }, table:
   const holes = (await findHoles(db, { pipeline })).filter(
     (hole) => hole.interval !== undefined && hole.source.startsWith(`${source} `),
   );
+
+  const size = await tableSize(lake);
+  const { dynamodbBytes, orders, since } = await removedOrders(db, source);
+  const lakeBytes = size?.rows ? Math.round(size.bytes * Math.min(1, orders / size.rows)) : 0;
+
   return {
     lastRun: run
       ? {
@@ -58,9 +68,39 @@ export const archiveStatus = async ({ db, lake }: { db: Db; lake: Lake }, table:
       to: to.toISOString(),
       error: interval?.error ?? null,
     })),
-    table: await tableSize(lake),
+    /** The start of the last run that finished a scan of the whole table. */
+    lastScan: await lastScan(db, table),
+    /** What the `orders` that were deleted `since` that time save. */
+    saving: {
+      ...monthlySaving({ dynamodbBytes, lakeBytes }, prices),
+      orders,
+      since: since?.toISOString() ?? null,
+    },
+    table: size,
     desk: await deskSize(db),
   };
+};
+
+const lastScan = async (db: Db, table: string): Promise<string | null> => {
+  const { rows } = await db.query<{ at: Date | null }>(
+    `SELECT max(started_at) AS at FROM runs WHERE kind = $1 AND subject = $2 AND counts->>'fullScans' = '1'`,
+    [pipeline, table],
+  );
+  return rows[0]?.at?.toISOString() ?? null;
+};
+
+type RemovedOrders = { orders: number; dynamodbBytes: number; since: Date | null };
+
+/** Adds up the deletions whose size is recorded, except those of orders that were restored afterwards. */
+const removedOrders = async (db: Db, source: string): Promise<RemovedOrders> => {
+  const { rows } = await db.query<RemovedOrders>(
+    `SELECT count(*)::int AS orders, coalesce(sum(r.removed_bytes), 0)::float8 AS "dynamodbBytes", min(r.outcome_at) AS since
+     FROM archive_receipts r JOIN archive_batches b USING (batch_id)
+     WHERE b.source = $1 AND r.removed_bytes IS NOT NULL
+       AND NOT EXISTS (SELECT FROM archive_restores s WHERE s.ordem_id = r.ordem_id AND s.put_at > r.outcome_at)`,
+    [source],
+  );
+  return rows[0] as RemovedOrders;
 };
 
 type DeskSize = { orders: number; waiting: number; files: number; bytes: number };

@@ -93,7 +93,7 @@ export type ArchiveDeps = {
    * it has.
    */
   readonly isLogCopied: () => Promise<boolean>;
-  /** Number of parallel scan segments, used if the DynamoDB table has no index by area and creation date. */
+  /** Number of parallel scan segments. */
   readonly segments: number;
   readonly report?: Report;
   /** Test hook called at each named point. If it throws, the run stops as in a crash. */
