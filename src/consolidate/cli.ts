@@ -6,6 +6,7 @@ import { alwaysJsonOption, jsonOption } from '../platform/cli/json-option.ts';
 import { positiveOption } from '../platform/cli/numbers.ts';
 import type { RunOptions } from './commands/options.ts';
 import type { ScheduleOptions } from './commands/schedules.ts';
+import { inputFormats } from './input-format.ts';
 
 /** Loads the implementation of `lastro quarantine` for consolidation's quarantine tables. */
 export const loadConsolidateQuarantine = () => import('./commands/quarantine.ts');
@@ -22,6 +23,12 @@ const tableOption = '--table <namespace.name>';
 const runOptions = (command: Command): Command =>
   command
     .option(tableOption, 'target table; created if it does not exist')
+    .addOption(
+      new Option(
+        '--format <name>',
+        'read log events as Firehose delivers them; a new table remembers this',
+      ).choices(inputFormats),
+    )
     .option(
       '--partition <columns>',
       'partitioning of a new table: day(ingested_at), topic, kafka_partition, …',

@@ -10,14 +10,17 @@ import {
   setProperties,
   type Table,
 } from '../lake/lake.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { markIncomplete } from '../platform/jobs/outcomes/outcome.ts';
 import { type Assistance, removeTasks, taskResults, workOnTasks } from '../platform/jobs/run-tasks.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { type Tx, transaction } from '../platform/postgres/pool.ts';
+import { forbidRollbackTo } from '../platform/postgres/upgrade/rollback-guard.ts';
 import { type BuiltDomain, refreshDomains } from './domains/refresh.ts';
 import { staleDomainNotices, staleDomains } from './domains/stale.ts';
 import { emptySourceNotices, ignoredNotices } from './ignored-files.ts';
 import { type BatchDeps, type BatchTools, ingestBatch, type Report } from './ingest-batch.ts';
+import { formatProperty, type InputFormat, storedFormat } from './input-format.ts';
 import type { Source } from './listing/source.ts';
 import type { Plan } from './plan.ts';
 import { openReaders, type Readers } from './reading/pool.ts';
@@ -48,6 +51,8 @@ export type ConsolidateRequest = {
   readonly partitionBy?: readonly PartitionBy[];
   /** Makes an existing table read Kafka Connect's `.bin` files from now on, as a new one does. */
   readonly readBin?: boolean;
+  /** The format of a new table's input. Default: the one that the table remembers. */
+  readonly format?: InputFormat | undefined;
   /** Defers input smaller than `bytes` to a later run, until its oldest file is `forMs` old. */
   readonly wait?: { readonly bytes: number; readonly forMs: number };
   /** Input needed to restart the run; see `consolidateRun`. */
@@ -206,12 +211,35 @@ const runHeld = async (
   };
 };
 
+/** @throws ExpectedError if the request's format differs from the one in which the table's files were read */
+const chooseFormat = async (
+  pool: ConsolidateDeps['pool'],
+  { table: name, format }: ConsolidateRequest,
+  table: Table | null,
+): Promise<InputFormat | undefined> => {
+  const stored = storedFormat(table);
+  if (format === undefined || format === stored) return stored;
+
+  const { rowCount } = await pool.query('SELECT FROM consolidated_objects WHERE table_name = $1 LIMIT 1', [
+    name,
+  ]);
+  if (!rowCount) return format;
+  throw new ExpectedError(
+    `${name} has files that were read without --format; use another table, or roll back its runs first`,
+  );
+};
+
+/** Logs arrive compressed, at about a tenth of the size that a batch has to stage. */
+const logCompression = 10;
+
 async function* plan(
   { pool, limits, clock, report }: Pick<ConsolidateDeps, 'pool' | 'limits' | 'clock' | 'report'>,
-  { source, table: name, partitionBy = defaultPartitionBy, readBin, wait, signal }: ConsolidateRequest,
+  request: ConsolidateRequest,
   readers: Readers,
   table: Table | null,
 ): AsyncGenerator<Round> {
+  const { source, table: name, partitionBy = defaultPartitionBy, readBin, wait, signal } = request;
+  const format = await chooseFormat(pool, request, table);
   const columns = table ? partitionColumns(table) : partitionBy.map(({ column }) => column);
   const listing = await readers.listing;
   signal?.throwIfAborted();
@@ -219,7 +247,8 @@ async function* plan(
   yield* planRounds({ pool, table: name, sourceUrl: source.url }, listing, {
     split: { topic: columns.includes('topic'), kafkaPartition: columns.includes('kafka_partition') },
     readBin: readBin || !table || readsBin(table),
-    batchBytes: limits.batchBytes,
+    format,
+    batchBytes: format ? limits.batchBytes / logCompression : limits.batchBytes,
     batchFiles: limits.batchFiles,
     wait: wait && { ...wait, now: clock() },
   });
@@ -233,9 +262,10 @@ const sharedBatchFiles = 100_000;
 
 /** Creates the events table and its quarantine if they do not exist, and returns the former. */
 const prepareTables = async (
-  { lake }: ConsolidateDeps,
-  { table: name, partitionBy = defaultPartitionBy, readBin }: ConsolidateRequest,
+  { lake, pool }: ConsolidateDeps,
+  request: ConsolidateRequest,
 ): Promise<Table> => {
+  const { table: name, partitionBy = defaultPartitionBy, readBin } = request;
   const events = await ensureTable(lake, name, {
     owner: 'consolidation',
     columns: eventColumns,
@@ -248,6 +278,9 @@ const prepareTables = async (
     partitionBy: [{ column: 'quarantined_at', transform: 'month' }],
   });
 
+  const format = await chooseFormat(pool, request, events);
+  if (format) await forbidRollbackTo(pool, '0.8.0');
+  if (format && !storedFormat(events)) return setProperties(lake, name, { [formatProperty]: format });
   return readBin && !readsBin(events) ? setProperties(lake, name, { [readBinProperty]: 'true' }) : events;
 };
 

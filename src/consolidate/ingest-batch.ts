@@ -13,6 +13,7 @@ import type { Tx } from '../platform/postgres/pool.ts';
 import { openScreening } from '../platform/privacy/screening.ts';
 import { nounFor, plainCount } from '../shared/wording/counted.ts';
 import type { Domain } from './domains/models.ts';
+import { logsAdvice } from './input-format.ts';
 import { type Limits, watchLimits } from './limits.ts';
 import type { Batch, Plan } from './plan.ts';
 import type { BatchReading, Readers } from './reading/pool.ts';
@@ -110,6 +111,7 @@ const attempt = async (
   try {
     const reading = await readers.read(batch, {
       folder,
+      format: batch.format,
       signal: AbortSignal.any([signal, watch.signal]),
       onProgress: (files, bytes) => deps.report?.progress?.(files, bytes),
     });
@@ -163,7 +165,7 @@ const keptRowsText = ({ table }: TableRun, keys: readonly string[]): string =>
 
 const reportProblems = (
   { report, domains = [] }: BatchDeps,
-  { unread, wrapped }: BatchReading,
+  { unread, wrapped, logFiles }: BatchReading,
   counts: BatchCounts,
   keptRows: string,
 ): void => {
@@ -176,6 +178,11 @@ const reportProblems = (
   if (wrapped > 0 && !domains.some(({ unwrap }) => unwrap)) {
     notice(
       `${plainCount(wrapped, 'document is a JSON string or array', 'documents are JSON strings or arrays')}, and each is stored as one row; to read the events inside them, use a domain with the line \`-- unwrap: true\` (docs/data/consolidate.md)`,
+    );
+  }
+  if (logFiles > 0) {
+    notice(
+      `${plainCount(logFiles, 'file was', 'files were')} read as plain JSON; ${logsAdvice}, with a new table`,
     );
   }
   if (counts.rewritten > 0) {

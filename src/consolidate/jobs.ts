@@ -7,12 +7,14 @@ import {
   workOnRuns,
 } from '../platform/jobs/run-kinds.ts';
 import { assistKind } from '../platform/jobs/run-tasks.ts';
+import { inputFormats } from './input-format.ts';
 
 /** Stored input of a consolidation run: its command-line arguments and options. */
 const consolidateInput = z.strictObject({
   /** A URL or an absolute path, because the worker has a different working directory. */
   source: z.string(),
   table: z.string(),
+  format: z.enum(inputFormats).optional(),
   partition: z.string().optional(),
   /** Absolute path of the folder of SQL models. */
   domains: z.string().optional(),

@@ -1,9 +1,11 @@
 import { sumOf } from '../shared/sum.ts';
+import type { InputFormat } from './input-format.ts';
 import { type ListedFolder, versionAt } from './listing/listing.ts';
 import {
   type IgnoredKind,
   ignoredKindOf,
   isBin,
+  isFirehoseErrorFolder,
   isKeysOrHeaders,
   type KafkaPosition,
   parseObjectName,
@@ -50,6 +52,7 @@ export type Batch = {
   /** The partition values shared by all files of the batch. */
   readonly group: { readonly topic: string | null; readonly kafkaPartition: number | null };
   readonly files: PlannedFiles;
+  readonly format?: InputFormat | undefined;
   readonly bytes: number;
 };
 
@@ -81,6 +84,7 @@ export type PlanOptions = {
   readonly split: { readonly topic: boolean; readonly kafkaPartition: boolean };
   /** Whether Kafka Connect's `.bin` files are input. */
   readonly readBin?: boolean;
+  readonly format?: InputFormat | undefined;
   /** Max input bytes per batch. */
   readonly batchBytes: number;
   readonly batchFiles: number;
@@ -105,9 +109,15 @@ export const openPlanner = (options: PlanOptions) => {
   return {
     /** Adds the files of a folder that are new or changed, compared with those already ingested from it. */
     add: (folder: ListedFolder, taken?: IngestedObjects): void => {
+      if (options.format && folder.sizes.length > 0 && isFirehoseErrorFolder(folder.path)) {
+        ignored += folder.sizes.length;
+        ignoredKinds.add('firehoseErrors');
+        return;
+      }
+
       for (let index = 0; index < folder.sizes.length; index++) {
         const name = textAt(folder.names, index);
-        const parsed = parseObjectName(name);
+        const parsed = parseObjectName(name, options.format);
         if (!parsed || (!options.readBin && isBin(name))) {
           const kind = ignoredKindOf(name);
           if (kind) ignoredKinds.add(kind);
@@ -334,13 +344,13 @@ const cutGroup = (
   kept: KeptFiles,
   group: Batch['group'],
   indexes: Uint32Array,
-  { batchBytes, batchFiles }: PlanOptions,
+  { batchBytes, batchFiles, format }: PlanOptions,
 ): Batch[] => {
   const batches: Batch[] = [];
   let from = 0;
   let bytes = 0;
   const close = (to: number): void => {
-    batches.push({ group, files: viewFiles(kept, indexes.subarray(from, to)), bytes });
+    batches.push({ group, format, files: viewFiles(kept, indexes.subarray(from, to)), bytes });
     from = to;
     bytes = 0;
   };

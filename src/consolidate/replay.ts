@@ -1,6 +1,13 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { commit, type DataFile, loadTable, openSession, requireTransactions } from '../lake/lake.ts';
+import {
+  commit,
+  type DataFile,
+  findTable,
+  loadTable,
+  openSession,
+  requireTransactions,
+} from '../lake/lake.ts';
 import type { DuckSession } from '../platform/duckdb/session.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { runLeaseFor } from '../platform/jobs/run-lease.ts';
@@ -10,11 +17,13 @@ import { openScreening } from '../platform/privacy/screening.ts';
 import type { ConsolidateDeps } from './consolidate.ts';
 import { changedDay } from './domains/events.ts';
 import { refreshDomains } from './domains/refresh.ts';
+import { type InputFormat, storedFormat } from './input-format.ts';
 import type { Limits } from './limits.ts';
 import { parseObjectName } from './listing/object-name.ts';
-import { createDocumentCutter } from './parsing/documents.ts';
+import { createDocumentCutter, type PieceWithBytes } from './parsing/documents.ts';
+import { createLogEventCutter } from './parsing/log-events.ts';
 import type { Batch } from './plan.ts';
-import { unpack } from './reading/stage-contents.ts';
+import { unpack, unpackLogs } from './reading/stage-contents.ts';
 import { openStage } from './reading/staging.ts';
 import { batchCommitId, failDay, finishIngestion, startDay, type TableRun } from './runs.ts';
 import { type BatchCounts, recordBatch, summarize } from './writing/batch.ts';
@@ -44,7 +53,7 @@ export type Replayed = {
 type Piece = {
   readonly row: QuarantinedWithBytes;
   readonly bytes: Buffer;
-  readonly documents: readonly { from: number; to: number }[];
+  readonly documents: readonly PieceWithBytes[];
 };
 
 /**
@@ -75,7 +84,8 @@ const replayUnderLease = async (
       `expected one quarantined record to correct, found ${rows.length}: pass the id of one record that has not been replayed`,
     );
   }
-  const read = rows.map((row) => readPiece(deps.limits, row, replacement));
+  const format = storedFormat(await findTable(deps.lake, table));
+  const read = rows.map((row) => readPiece(deps.limits, format, row, replacement));
   const stillBad = read.filter((each) => 'reason' in each);
   const pieces = read.filter((each) => 'documents' in each);
   if (pieces.length === 0) return { runId: null, pieces: 0, rows: 0, stillBad, snapshotId: null };
@@ -103,6 +113,7 @@ const replayUnderLease = async (
 
 const readPiece = (
   limits: Limits,
+  format: InputFormat | undefined,
   row: QuarantinedWithBytes,
   replacement: Buffer | undefined,
 ): Piece | { id: string; reason: string } => {
@@ -113,12 +124,20 @@ const readPiece = (
     };
   }
   const kept = replacement ?? row.raw;
+  if (format && kept.length === 0)
+    return { id: row.id, reason: `${row.reason}: pass the complete file with --file` };
+
   const content = { bytes: Buffer.concat([kept, Buffer.alloc(1)]), length: kept.length };
-  const unpacked = unpack(content, limits.read.maxFileBytes);
+  const unpacked = (format ? unpackLogs : unpack)(content, limits.read.maxFileBytes);
   if ('reason' in unpacked) return { id: row.id, reason: unpacked.reason };
   const { bytes, length } = unpacked;
-  const format = parseObjectName(row.objectKey.slice(row.objectKey.lastIndexOf('/') + 1))?.format ?? 'json';
-  const cut = createDocumentCutter(limits.read)(bytes, length, format);
+  const name = parseObjectName(row.objectKey.slice(row.objectKey.lastIndexOf('/') + 1));
+  const cut = format
+    ? [...createLogEventCutter(limits.read)(bytes, length)]
+    : createDocumentCutter(limits.read)(bytes, length, name?.format ?? 'json').map((piece) => ({
+        ...piece,
+        bytes,
+      }));
   const fault = cut.find((piece) => piece.fault)?.fault;
   return fault ? { id: row.id, reason: fault.reason } : { row, bytes, documents: cut };
 };
@@ -201,14 +220,14 @@ const commitPieces = async (
 const stagePieces = (path: string, pieces: readonly Piece[]): StagedDocuments => {
   const stage = openStage(path);
   let documents = 0;
-  for (const { row, bytes, documents: cut } of pieces) {
+  for (const { row, documents: cut } of pieces) {
     const { topic, kafkaPartition: partition, kafkaOffset } = row;
     const known = topic !== null && partition !== null && kafkaOffset !== null;
     // Recover the Kafka offset of the source object's first document, because the staging writer adds each
     // document's position to it.
     const kafka = known ? { topic, partition, offset: kafkaOffset - row.position } : undefined;
     const object = { key: row.objectKey, kafka, hash: row.contentHash };
-    for (const [nth, { from, to }] of cut.entries()) {
+    for (const [nth, { bytes, from, to }] of cut.entries()) {
       stage.document(object, row.position + nth, bytes, from, to);
       documents++;
     }

@@ -13,7 +13,7 @@ import { type BatchReading, openReaders, readingThreads } from './reading/pool.t
 import type { TableRun } from './runs.ts';
 
 /** A batch serialised as a task of its run, with everything that another process needs to ingest it. */
-export type BatchTask = Pick<Batch, 'group' | 'bytes'> & {
+export type BatchTask = Pick<Batch, 'group' | 'bytes' | 'format'> & {
   readonly table: string;
   readonly source: string;
   readonly at: string;
@@ -32,7 +32,7 @@ export const addBatchTask = (
   { pool, limits, feedbackTopic }: BatchDeps,
   run: TableRun,
   index: number,
-  { group, bytes, files }: Batch,
+  { group, bytes, format, files }: Batch,
 ): Promise<void> => {
   const listed = Array.from(
     enumerate(files),
@@ -46,19 +46,21 @@ export const addBatchTask = (
     feedbackTopic,
     group,
     bytes,
+    format,
     files: listed,
   };
   return addTask(pool, run, index, task);
 };
 
-const batchOf = ({ group, bytes, files }: BatchTask): Batch => ({
+const batchOf = ({ group, bytes, format, files }: BatchTask): Batch => ({
+  format,
   group,
   bytes,
   files: {
     length: files.length,
     at: (index) => {
       const [folder, name, size, version, ...knownHashes] = files[index] as BatchTask['files'][number];
-      return { folder, name, size, version, knownHashes, kafka: parseObjectName(name)?.kafka };
+      return { folder, name, size, version, knownHashes, kafka: parseObjectName(name, format)?.kafka };
     },
   },
 });

@@ -9,6 +9,7 @@ export {
   totalText,
 } from './assumptions-text.ts';
 export { csv } from './formats/csv.ts';
+export { dynamodbJson } from './formats/dynamodb.ts';
 export { extensionGroups } from './formats/extensions.ts';
 export {
   type Assumptions,
@@ -20,7 +21,15 @@ export {
 } from './reading/table.ts';
 export { columnsOf, type TypedOptions } from './reading/typed-table.ts';
 export { type Inspected, type InspectOptions, inspect } from './staging/inspect.ts';
-export { type DataFile, type LocalFile, type Scratch, spool, unpack } from './staging/local-files.ts';
+export {
+  type DataFile,
+  gunzipChunks,
+  type LocalFile,
+  maxUnpacked,
+  type Scratch,
+  spool,
+  unpack,
+} from './staging/local-files.ts';
 export { requireOneTable, splitMemberPath } from './staging/members.ts';
 export { isPartitionFolder, partitionsOf } from './staging/partitions.ts';
 export { noteJsonRecords, stageAsUtf8, stageForQuery } from './staging/query-files.ts';

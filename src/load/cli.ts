@@ -42,6 +42,11 @@ export const register: RegisterCommands = (program, context) => {
     )
     .option('--key <columns>', 'upsert: replace the rows that have the same values in these columns', list)
     .option('--dry-run', 'read and check everything, show a preview, and change nothing')
+    .addOption(
+      new Option('--format <name>', 'dynamodb: the source is the folder of a full DynamoDB export')
+        .choices(['dynamodb'])
+        .conflicts(['sourceTable', 'query', 'list']),
+    )
     .option('--source-table <name>', 'the table to read from postgres://… or mysql://…')
     .option('--query <sql>', 'the query to read from postgres://… or mysql://…')
     .option(

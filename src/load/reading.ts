@@ -18,6 +18,7 @@ import { findOldRows, type OldRows } from './replacing/old-rows.ts';
 import { withoutOutdated } from './replacing/outdated.ts';
 import { type Replacement, requireValues, selectReplacing } from './replacing/select.ts';
 import { copyFromDatabase } from './sources/copy-database.ts';
+import { exportNotices, fetchDynamoDbExport } from './sources/dynamodb-export.ts';
 import { filesOf, hashOf, recordedName, versionOf } from './sources/files.ts';
 import type { Work } from './work.ts';
 import { withoutErased } from './writing/erased-rows.ts';
@@ -51,7 +52,9 @@ export const selectFiles = async (work: Work): Promise<Selection> => {
   const found = [];
   if ('url' in from)
     found.push(await copyFromDatabase(scratch, from, { loaded: target.loaded, replace: request.replace }));
+  else if (request.format) for (const source of from) found.push(await fetchDynamoDbExport(scratch, source));
   else for (const source of from) found.push(...(await filesOf(scratch, source)));
+  notices.push(...exportNotices(found));
   const files: (SourceFile & { version: string })[] = [];
   const partitioned = await withPartitions(
     work,
@@ -89,6 +92,13 @@ export const selectFiles = async (work: Work): Promise<Selection> => {
     : { ...splitRepeated(request, target.loaded, current), replacement: undefined };
   const selected = { recipe: partitioned, files, fresh, replacement };
   notices.push(...(await earlierFileNotices(work, selected)));
+
+  const appends = !request.replace && !request.replaceBy && !request.key;
+  if (request.format && appends && fresh.length > 0 && target.loaded.length > 0) {
+    notices.push(
+      'a full export repeats the items of earlier ones, whose rows stay; to keep only this one, load it with --replace',
+    );
+  }
 
   const checkUnchanged = async (): Promise<void> => {
     for (const { name, path, version } of fresh)

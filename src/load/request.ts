@@ -25,6 +25,8 @@ export type LoadDeps = {
 export type LoadRequest = OriginOptions & {
   /** Files, folders, patterns, `s3://` addresses or `-`; or a database's table or query. */
   readonly from: readonly string[] | DatabaseSource;
+  /** Each source is the folder of a DynamoDB export. Default: each file's format is detected. */
+  readonly format?: 'dynamodb';
   readonly table: string;
   /** Replace the table's rows instead of appending. */
   readonly replace?: boolean;

@@ -1,10 +1,8 @@
 // @module-tag slow
-import { mkdtemp, rm, readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { afterAll, afterEach, beforeEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { openTestArchive } from '../../../test/archive/test-archive.ts';
-import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import {
   type KeyedTables,
   type Plain,
@@ -12,7 +10,9 @@ import {
   sortedTexts,
   startKeyedTables,
 } from '../../../test/archive/keyed-tables.ts';
+import { openTestArchive } from '../../../test/archive/test-archive.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { orderStore } from '../../orders/store/archived.ts';
 import { registerWith } from '../cli.ts';
 import type { TableMapping } from '../mapping/mapping.ts';
@@ -27,12 +27,12 @@ beforeAll(async () => {
 });
 afterAll(() => tables.close());
 beforeEach(async () => {
-database = await testDatabase();
-home = await mkdtemp(join(tmpdir(), 'lastro-index-'));
+  database = await testDatabase();
+  home = await mkdtemp(join(tmpdir(), 'lastro-index-'));
 });
 afterEach(async () => {
-await database.drop();
-await rm(home, { recursive: true });
+  await database.drop();
+  await rm(home, { recursive: true });
 });
 
 const old = '2024-03-01T12:00:00Z';
@@ -150,8 +150,8 @@ describe("a mapping's index", () => {
       const mapping: TableMapping = { ...severalItemsMapping, orderId, index: 'byStatus' };
       const orders = openDynamoDb({ ...tables.connection, table: name, mapping });
       const archive = await openTestArchive(database.pool, orders.table);
-onTestFinished(orders.close);
-onTestFinished(archive.close);
+      onTestFinished(orders.close);
+      onTestFinished(archive.close);
       const reopened = { ...main('3', 1_709_294_400), status: 'pendente' };
       const table: OrdersTable = {
         ...orders.table,

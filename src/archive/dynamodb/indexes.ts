@@ -1,4 +1,4 @@
-import type { KeySchemaElement, TableDescription } from '@aws-sdk/client-dynamodb';
+import type { GlobalSecondaryIndexDescription, KeySchemaElement, TableDescription } from '@aws-sdk/client-dynamodb';
 import { type Item, textOf } from '../items/item.ts';
 import { dayFirstForm, formOf } from '../mapping/dates.ts';
 import type { TableMapping } from '../mapping/mapping.ts';
@@ -33,11 +33,11 @@ export const keysOf = (
   }));
 
 export const listIndexes = (table: TableDescription | undefined): SecondaryIndex[] =>
-  [...(table?.GlobalSecondaryIndexes ?? []), ...(table?.LocalSecondaryIndexes ?? [])].map((index) => ({
+  [...(table?.GlobalSecondaryIndexes ?? []), ...(table?.LocalSecondaryIndexes ?? [])].map((index: GlobalSecondaryIndexDescription) => ({
     name: index.IndexName ?? '',
     keys: keysOf(table, index.KeySchema),
     tableKeys: keysOf(table),
-    status: ('IndexStatus' in index && index.IndexStatus) || 'ACTIVE',
+    status: index.IndexStatus ?? 'ACTIVE',
     items: index.ItemCount ?? table?.ItemCount ?? 0,
   }));
 

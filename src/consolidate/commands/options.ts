@@ -18,10 +18,11 @@ export type RunOptions = Partial<ConsolidateInput> & {
 export const inputOf = (
   source: string,
   table: string,
-  { partition, domains, waitMb, waitMinutes, batchMb, maxMemoryMb, maxBatchSeconds }: RunOptions,
+  { format, partition, domains, waitMb, waitMinutes, batchMb, maxMemoryMb, maxBatchSeconds }: RunOptions,
 ): ConsolidateInput => ({
   source,
   table,
+  format,
   partition,
   domains: domains && resolve(domains),
   waitMb,

@@ -27,6 +27,7 @@ const buildRequest = (options: RunOptions, started: Started): ConsolidateRequest
   return {
     ...started,
     readBin: options.readBin,
+    format: options.format,
     input: inputOf(started.source.url, started.table, options),
     partitionBy: partition === undefined ? undefined : parsePartitionBy(partition),
     wait: waitMb === undefined ? undefined : { bytes: waitMb * 1e6, forMs: waitMinutes * 60_000 },
@@ -93,7 +94,7 @@ const showPlan = (context: CliContext, planned: Plan, { json }: RunOptions): Pro
   const shown = batches.map((batch) => ({
     files: batch.files.length,
     bytes: batch.bytes,
-    expectedBytesOut: Math.round(batch.bytes * outputPerInput),
+    expectedBytesOut: Math.round(batch.format ? batch.bytes : batch.bytes * outputPerInput),
     ...batch.group,
   }));
   const lines = shown.map(({ topic, kafkaPartition, expectedBytesOut, ...batch }, index) => {

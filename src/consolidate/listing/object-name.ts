@@ -1,3 +1,5 @@
+import type { InputFormat } from '../input-format.ts';
+
 /** The Kafka position of a file's first document, from the object name that Kafka Connect's S3 sink gave it. */
 export type KafkaPosition = {
   readonly topic: string;
@@ -51,12 +53,20 @@ const isHidden = (name: string): boolean => name.startsWith('_') || name.startsW
 /** Whether a file has the extension of Kafka Connect's ByteArrayFormat, which writes each record's bytes and a line break. */
 export const isBin = (name: string): boolean => name.endsWith('.bin') || name.endsWith('.bin.gz');
 
-export type IgnoredKind = 'bin' | 'parquet' | 'other';
+/** Firehose names an object `<stream>-<version>-<year>-<month>-<day>-<hour>-<minute>-<second>-<uuid>`. */
+const firehose = /-\d+-\d{4}(-\d\d){5}-[\da-f-]{36}(\.gz)?$/;
+
+/** Whether a folder is one in which Firehose puts the records that it could not deliver, in Base64. */
+export const isFirehoseErrorFolder = (path: string): boolean =>
+  /(processing|decompression|format-conversion)-failed\//.test(path);
+
+export type IgnoredKind = 'bin' | 'firehose' | 'firehoseErrors' | 'parquet' | 'other';
 
 /** Classifies a file that a run ignores. Undefined if it is known to hold no events. */
 export const ignoredKindOf = (name: string): IgnoredKind | undefined => {
   if (isHidden(name) || isKeysOrHeaders(name)) return undefined;
   if (isBin(name) && parseObjectName(name)) return 'bin';
+  if (firehose.test(name)) return 'firehose';
   return name.endsWith('.parquet') ? 'parquet' : 'other';
 };
 
@@ -77,10 +87,11 @@ const parseKafkaPosition = (stem: string): KafkaPosition | undefined => {
 /**
  * Parses the last segment of an object key. Returns undefined if the object is not input: its name starts
  * with `_` or `.` (Hive's convention, incomplete files), or it has no JSON extension (`.json`, `.jsonl`,
- * `.ndjson`, optionally with `.gz`) and is not a Kafka Connect data file.
+ * `.ndjson`, optionally with `.gz`) and is not a Kafka Connect data file. With a `format`, any extension will do.
  */
-export const parseObjectName = (name: string): ObjectName | undefined => {
+export const parseObjectName = (name: string, format?: InputFormat): ObjectName | undefined => {
   if (isHidden(name) || isKeysOrHeaders(name)) return undefined;
+  if (format) return { format: 'json', kafka: undefined };
 
   if (name.endsWith('.avro') || isBin(name)) {
     // Accept only Kafka Connect's files. Others, such as Iceberg manifests, contain no events.

@@ -3,7 +3,15 @@ import type { DocumentFormat } from '../listing/object-name.ts';
 import { createJsonScanner, type JsonFailureReason } from './json-scan.ts';
 
 /** Quarantine reasons. They are stored in tables and messages, so they must never be renamed. */
-export type Reason = JsonFailureReason | 'empty' | 'bom' | 'bad_utf8' | 'too_large' | 'bad_gzip' | 'bad_avro';
+export type Reason =
+  | JsonFailureReason
+  | 'empty'
+  | 'bom'
+  | 'bad_utf8'
+  | 'too_large'
+  | 'bad_gzip'
+  | 'bad_avro'
+  | 'not_log_record';
 
 /** Why a byte range of the input is not a valid document, and the position of the error. */
 export type ParseFailure = {
@@ -22,6 +30,9 @@ export type DocumentLimits = {
 /** The byte range `[from, to)` of a source file: a JSON document, or invalid input if `fault` is set. */
 export type Piece = { readonly from: number; readonly to: number; readonly fault?: ParseFailure };
 
+/** A piece with the buffer that its range refers to. */
+export type PieceWithBytes = Piece & { readonly bytes: Buffer };
+
 /**
  * Splits an object's bytes into documents and invalid pieces, in order. Every non-whitespace byte is in
  * exactly one piece; a blank object gives one `empty` piece. A document is verbatim, without surrounding
@@ -38,7 +49,7 @@ const openArray = 0x5b;
 const isSpace = (byte: number): boolean =>
   byte === 0x20 || byte === newline || byte === 0x0d || byte === 0x09;
 
-const skipSpace = (bytes: Uint8Array, from: number, end: number): number => {
+export const skipSpace = (bytes: Uint8Array, from: number, end: number): number => {
   let at = from;
   while (at < end && isSpace(bytes[at] as number)) at++;
   return at;

@@ -3,10 +3,10 @@ import { closeSync, createReadStream, createWriteStream, openSync, readSync } fr
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip } from 'node:zlib';
+import { createGunzip, type ZlibOptions } from 'node:zlib';
 import { codeOf } from '../../shared/errors.ts';
 import { hashBytes } from '../parsing/content-hash.ts';
-import type { CutDocuments, ParseFailure, Piece } from '../parsing/documents.ts';
+import type { CutDocuments, ParseFailure, Piece, PieceWithBytes } from '../parsing/documents.ts';
 import type { ReadLimits } from './protocol.ts';
 
 /** A local, unpacked copy of an object, or the reason why it cannot be unpacked. Disposing removes the copy. */
@@ -30,6 +30,28 @@ const limited = (maxBytes: number) =>
       yield chunk;
     }
   };
+
+export const startsLikeGzip = (bytes: Uint8Array): boolean => bytes[0] === 0x1f && bytes[1] === 0x8b;
+
+export const gunzipFile = (
+  from: string,
+  to: string,
+  limits: ReadLimits,
+  options?: ZlibOptions,
+): Promise<void> =>
+  pipeline(
+    createReadStream(from),
+    createGunzip(options),
+    limited(largeFactor * limits.maxFileBytes),
+    createWriteStream(to, { mode: 0o600 }),
+  );
+
+/** The quarantine reason for an error that an object's content caused. Undefined for any other error. */
+export const unpackingFault = (error: unknown, limits: ReadLimits): ParseFailure | undefined => {
+  if (error instanceof TooLargeError)
+    return { reason: 'too_large', position: largeFactor * limits.maxFileBytes };
+  return codeOf(error).startsWith('Z_') ? { reason: 'bad_gzip', position: 0 } : undefined;
+};
 
 /**
  * Copies a large object to disk before it is parsed, because staged rows cannot be withdrawn if the download
@@ -55,17 +77,10 @@ export const copyLargeObject = async (
   let fault: ParseFailure | undefined;
   try {
     await pipeline(hashed, limited(maxBytes), createWriteStream(packed, { mode: 0o600 }));
-    if (isGzip)
-      await pipeline(
-        createReadStream(packed),
-        createGunzip(),
-        limited(maxBytes),
-        createWriteStream(path, { mode: 0o600 }),
-      );
+    if (isGzip) await gunzipFile(packed, path, limits);
   } catch (error) {
-    if (error instanceof TooLargeError) fault = { reason: 'too_large', position: maxBytes };
-    else if (codeOf(error).startsWith('Z_')) fault = { reason: 'bad_gzip', position: 0 };
-    else return remove().then(() => Promise.reject(error));
+    fault = unpackingFault(error, limits);
+    if (!fault) return remove().then(() => Promise.reject(error));
   }
   return { hash: hash.digest().subarray(0, hashBytes), path, fault, [Symbol.asyncDispose]: remove };
 };
@@ -79,7 +94,7 @@ export function* cutLargeObject(
   path: string,
   cut: CutDocuments,
   limits: ReadLimits,
-): Generator<Piece & { bytes: Buffer }> {
+): Generator<PieceWithBytes> {
   const blockBytes = limits.maxDocumentBytes + 65_536;
   const bytes = Buffer.allocUnsafeSlow(blockBytes + 1);
   const file = openSync(path, 'r');

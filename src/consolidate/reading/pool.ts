@@ -4,6 +4,7 @@ import type { Worker } from 'node:worker_threads';
 import { openOnce } from '../../platform/concurrency.ts';
 import type { AwsCredentials } from '../../platform/store/sigv4.ts';
 import { sum } from '../../shared/sum.ts';
+import type { InputFormat } from '../input-format.ts';
 import { listObjects } from '../listing/bucket.ts';
 import type { ListedFolder } from '../listing/listing.ts';
 import type { Source } from '../listing/source.ts';
@@ -11,7 +12,14 @@ import { openSpool } from '../listing/spool.ts';
 import { hashBytes } from '../parsing/content-hash.ts';
 import { type Batch, enumerate, type PlannedFile, type PlannedFiles } from '../plan.ts';
 import { listDirectory } from './list-directory.ts';
-import { type ChunkResult, fileStates, type ReadChunk, type ReadLimits, type ToWorker } from './protocol.ts';
+import {
+  type ChunkResult,
+  fileStates,
+  type ReadChunk,
+  type ReadLimits,
+  type StageRequest,
+  type ToWorker,
+} from './protocol.ts';
 import { exchange, startReadingThread, unexpected } from './thread.ts';
 
 /** The result of reading a batch. The per-file arrays are indexed like the batch's files. */
@@ -33,6 +41,8 @@ export type BatchReading = {
   readonly reasons: Readonly<Record<string, number>>;
   /** Number of documents that are JSON strings or arrays. */
   readonly wrapped: number;
+  /** Number of CloudWatch Logs files that were read as plain JSON. */
+  readonly logFiles: number;
   readonly unread: readonly UnreadFile[];
 };
 
@@ -54,6 +64,7 @@ export type Readers = {
     batch: Batch,
     options: {
       folder: string;
+      format?: InputFormat;
       onProgress?: (files: number, bytes: number) => void;
       signal?: AbortSignal;
     },
@@ -136,12 +147,13 @@ const readBatch = async (
     currentCredentials,
   }: { workers: readonly Worker[]; currentCredentials: (() => Promise<AwsCredentials>) | undefined },
   batch: Batch,
-  { folder, onProgress, signal }: Parameters<Readers['read']>[1],
+  { folder, format, onProgress, signal }: Parameters<Readers['read']>[1],
 ): Promise<BatchReading> => {
   const chunks = cutChunks(batch.files);
   const gathered = gather(batch);
   const stages = workers.map((worker, index) => ({
     worker,
+    format,
     events: join(folder, `events-${index}`),
     quarantine: join(folder, `quarantine-${index}`),
   }));
@@ -175,12 +187,12 @@ const readBatch = async (
 
 /** Sends chunks of files to one worker thread until none is left. */
 const serve = ({
-  stage: { worker, events, quarantine },
+  stage: { worker, ...request },
   takeChunk,
   onResult,
   signal,
 }: {
-  stage: { worker: Worker; events: string; quarantine: string };
+  stage: StageRequest & { worker: Worker };
   takeChunk: () => ToWorker | undefined;
   onResult: (result: ChunkResult) => void;
   signal?: AbortSignal;
@@ -196,7 +208,7 @@ const serve = ({
       }
       if (underWay === 0) post({ kind: 'finish' });
     };
-    post({ kind: 'stage', events, quarantine });
+    post({ kind: 'stage', ...request });
     feed();
     return (message) => {
       if (message.kind === 'finished') end(message);
@@ -257,6 +269,7 @@ const gather = ({ files }: Batch) => {
   const hashes = new Uint8Array(files.length * hashBytes);
   const unread: UnreadFile[] = [];
   let wrapped = 0;
+  let logFiles = 0;
   const reasons: Record<string, number> = {};
   let quarantined = 0;
   return {
@@ -266,6 +279,7 @@ const gather = ({ files }: Batch) => {
       hashes.set(result.hashes, from * hashBytes);
       quarantined += sum(result.quarantined);
       wrapped += result.wrapped;
+      logFiles += result.logFiles;
       for (const [reason, count] of Object.entries(result.reasons)) {
         reasons[reason] = (reasons[reason] ?? 0) + count;
       }
@@ -281,6 +295,7 @@ const gather = ({ files }: Batch) => {
       quarantined,
       reasons,
       wrapped,
+      logFiles,
       unread,
     }),
   };

@@ -1,4 +1,5 @@
 import type { AwsCredentials } from '../../platform/store/sigv4.ts';
+import type { InputFormat } from '../input-format.ts';
 import type { FolderListing } from '../listing/folder.ts';
 import type { Source } from '../listing/source.ts';
 import type { DocumentLimits } from '../parsing/documents.ts';
@@ -32,8 +33,15 @@ export type ReadChunk = {
   readonly known: ReadonlyMap<number, readonly string[]>;
 };
 
+/** The paths of a thread's staging files for one batch, and the format of that batch's input. */
+export type StageRequest = {
+  readonly events: string;
+  readonly quarantine: string;
+  readonly format?: InputFormat;
+};
+
 export type ToWorker =
-  | { readonly kind: 'stage'; readonly events: string; readonly quarantine: string }
+  | ({ readonly kind: 'stage' } & StageRequest)
   | {
       readonly kind: 'read';
       readonly id: number;
@@ -58,6 +66,8 @@ export type ChunkResult = {
   readonly bytes: number;
   /** Number of documents that are JSON strings or arrays. */
   wrapped: number;
+  /** Number of CloudWatch Logs files that were read as plain JSON. */
+  logFiles: number;
   readonly reasons: Record<string, number>;
   readonly problems: { readonly index: number; readonly message: string; isRefused: boolean }[];
 };

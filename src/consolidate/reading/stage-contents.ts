@@ -2,16 +2,20 @@ import { dirname } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { avroFileToJsonLines, isAvroFile } from '../../platform/avro/avro-file.ts';
 import { codeOf, messageOf } from '../../shared/errors.ts';
+import type { InputFormat } from '../input-format.ts';
 import { type ObjectName, parseObjectName } from '../listing/object-name.ts';
 import { contentHash, hashBytes } from '../parsing/content-hash.ts';
 import { createDocumentCutter, type ParseFailure, type Piece } from '../parsing/documents.ts';
-import { copyLargeObject, cutLargeObject } from './large-object.ts';
+import { createLogEventCutter, startsLikeLogRecord } from '../parsing/log-events.ts';
+import { copyLargeObject, cutLargeObject, startsLikeGzip } from './large-object.ts';
+import { copyLogObject, cutLogObject } from './log-object.ts';
 import {
   type ChunkResult,
   type FromWorker,
   fileStates,
   type ReadChunk,
   type ReadLimits,
+  type StageRequest,
 } from './protocol.ts';
 import { maxRawBytes, openStage, type StagedObject, type StageFile } from './staging.ts';
 
@@ -40,7 +44,7 @@ const fromAvro = (file: Buffer, maxBytes: number): Content | ParseFailure => {
 export const unpack = (content: Content, maxBytes: number): Content | ParseFailure => {
   const packed = content.bytes.subarray(0, content.length);
   if (isAvroFile(packed)) return fromAvro(packed, maxBytes);
-  if (packed[0] !== 0x1f || packed[1] !== 0x8b) return content;
+  if (!startsLikeGzip(packed)) return content;
   try {
     const plain = gunzipSync(packed, { maxOutputLength: maxBytes });
     const bytes = Buffer.allocUnsafeSlow(plain.length + 1);
@@ -52,8 +56,14 @@ export const unpack = (content: Content, maxBytes: number): Content | ParseFailu
   }
 };
 
-const nameOf = (key: string): ObjectName => {
-  const name = parseObjectName(key.slice(key.lastIndexOf('/') + 1));
+/** Unpacks an object of Firehose, which may be compressed twice. */
+export const unpackLogs = (content: Content, maxBytes: number): Content | ParseFailure => {
+  const outer = unpack(content, maxBytes);
+  return 'reason' in outer ? outer : unpack(outer, maxBytes);
+};
+
+const nameOf = (key: string, format?: InputFormat): ObjectName => {
+  const name = parseObjectName(key.slice(key.lastIndexOf('/') + 1), format);
   if (!name) throw new Error(`${key} is not the name of a JSON file`);
   return name;
 };
@@ -61,15 +71,17 @@ const nameOf = (key: string): ObjectName => {
 /** Creates one thread's pipeline, which splits file contents into documents and stages them. */
 export const createReadWork = (limits: ReadLimits) => {
   const cut = createDocumentCutter(limits);
+  const cutLogs = createLogEventCutter(limits);
   let events: StageFile | undefined;
   let quarantine: StageFile | undefined;
 
   let folder = '';
-  /**
-   * JSON lines files that are too large to read into memory, grouped by chunk, for `takeLarge` to stream
-   * later.
-   */
+  let format: InputFormat | undefined;
+  /** The files that cannot be read in memory, by chunk, for `takeLarge` to stream later. */
   const postponed = new WeakMap<ChunkResult, { index: number; start: Buffer }[]>();
+  const postpone = (result: ChunkResult, index: number, start: Buffer): void => {
+    postponed.set(result, [...(postponed.get(result) ?? []), { index, start }]);
+  };
 
   /** Records the content's hash. Returns undefined if this content was already ingested. */
   const identify = (
@@ -129,49 +141,78 @@ export const createReadWork = (limits: ReadLimits) => {
       ? unpack(content, limits.maxFileBytes)
       : { reason: isAvro ? 'bad_avro' : 'too_large', position: limits.maxFileBytes };
     if (isLines && 'reason' in unpacked && unpacked.reason === 'too_large') {
-      postponed.set(result, [
-        ...(postponed.get(result) ?? []),
-        { index, start: Buffer.from(own.subarray(0, maxRawBytes + 1)) },
-      ]);
-      return;
-    }
-    if ('reason' in unpacked)
+      postpone(result, index, Buffer.from(own.subarray(0, maxRawBytes + 1)));
+    } else if ('reason' in unpacked) {
       stage(result, index, object, content.bytes, { from: 0, to: content.length, fault: unpacked });
-    else
-      for (const piece of cut(unpacked.bytes, unpacked.length, name.format))
-        stage(result, index, object, unpacked.bytes, piece);
+    } else {
+      const { bytes, length } = unpacked;
+      if (startsLikeLogRecord(bytes, length)) result.logFiles++;
+      for (const piece of cut(bytes, length, name.format)) stage(result, index, object, bytes, piece);
+    }
   };
 
-  /**
-   * Reads, line by line, the JSON lines files that were postponed as too large for memory. `open` streams the
-   * file at the given index of the chunk.
-   */
+  /** Like `take`, for an object of Firehose. One that is large or cannot be unpacked whole is postponed. */
+  const takeLogs: typeof take = (result, index, key, content, known) => {
+    const own = content.bytes.subarray(0, content.length);
+    const unpacked = own.length <= limits.maxFileBytes ? unpackLogs(content, limits.maxFileBytes) : undefined;
+    if (!unpacked || 'reason' in unpacked) return postpone(result, index, Buffer.alloc(0));
+
+    const object = identify(result, index, key, nameOf(key, format), contentHash(own), known);
+    if (!object) return;
+
+    const { bytes, length } = unpacked;
+    if (length === 0)
+      stage(result, index, object, bytes, { from: 0, to: 0, fault: { reason: 'empty', position: 0 } });
+    for (const piece of cutLogs(bytes, length)) stage(result, index, object, piece.bytes, piece);
+  };
+
+  /** Copies a postponed file to disk. Its pieces are read from there while they are iterated. */
+  const copyPostponed = async (content: AsyncIterable<Buffer>, start: Buffer) => {
+    if (format) {
+      const copy = await copyLogObject(folder, content, limits);
+      return { ...copy, pieces: cutLogObject(copy, cutLogs, limits) };
+    }
+
+    const copy = await copyLargeObject(folder, content, { isGzip: startsLikeGzip(start), limits });
+    const { fault, path } = copy;
+    const pieces = fault
+      ? [{ bytes: start, from: 0, to: start.length, fault }]
+      : cutLargeObject(path, cut, limits);
+    return { ...copy, pieces };
+  };
+
+  /** Reads the files that were postponed. `open` streams the file at the given index of the chunk. */
   const takeLarge = async (
     chunk: ReadChunk,
     result: ChunkResult,
     open: (index: number) => AsyncIterable<Buffer>,
   ): Promise<void> => {
     for (const { index, start } of postponed.get(result) ?? []) {
-      const options = { isGzip: start[0] === 0x1f && start[1] === 0x8b, limits };
-      await using large = await copyLargeObject(folder, open(index), options).catch(
+      await using large = await copyPostponed(open(index), start).catch(
         (error: unknown) => void deferFile(result, index, error),
       );
+      if (!large) continue;
+
       const key = keyAt(chunk, index);
-      const object =
-        large && identify(result, index, key, nameOf(key), large.hash, chunk.known.get(index) ?? []);
-      if (!large || !object) continue;
-      if (large.fault) stage(result, index, object, start, { from: 0, to: start.length, fault: large.fault });
-      else
-        for (const piece of cutLargeObject(large.path, cut, limits))
-          stage(result, index, object, piece.bytes, piece);
+      const object = identify(
+        result,
+        index,
+        key,
+        nameOf(key, format),
+        large.hash,
+        chunk.known.get(index) ?? [],
+      );
+      if (!object) continue;
+      for (const piece of large.pieces) stage(result, index, object, piece.bytes, piece);
     }
   };
 
   return {
-    openStage: (paths: { events: string; quarantine: string }): void => {
-      folder = dirname(paths.events);
-      events = openStage(paths.events);
-      quarantine = openStage(paths.quarantine, 256 * 1024);
+    openStage: (request: StageRequest): void => {
+      format = request.format;
+      folder = dirname(request.events);
+      events = openStage(request.events);
+      quarantine = openStage(request.quarantine, 256 * 1024);
     },
     finish: (): FromWorker => {
       const longestLine = events?.longestLine() ?? 0;
@@ -182,7 +223,7 @@ export const createReadWork = (limits: ReadLimits) => {
       quarantine = undefined;
       return { kind: 'finished', longestLine, longestRaw };
     },
-    take,
+    take: (...file: Parameters<typeof take>): void => (format ? takeLogs : take)(...file),
     takeLarge,
     limits,
   };

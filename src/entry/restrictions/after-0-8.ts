@@ -3,6 +3,13 @@ import { openOrders, type Restriction } from './restriction.ts';
 /** Kinds of stored data, added in the release after 0.8.0, that 0.8.0 would ignore or misread after a downgrade. */
 export const addedAfterEighthRelease: Restriction[] = [
   {
+    what: 'Tables consolidated with --format cloudwatch-logs',
+    advice: 'Remove their schedules, and drop them',
+    sql: `SELECT DISTINCT subject AS name FROM runs r WHERE kind = 'consolidate' AND input->>'format' IS NOT NULL
+      AND (state = 'done' OR EXISTS (SELECT FROM consolidate_objects o WHERE o.run_id = r.run_id))
+      AND EXISTS (SELECT FROM consolidate_objects WHERE table_name = subject)`,
+  },
+  {
     what: 'Orders that the upgrade from 0.8.0 put on hold',
     advice: 'Review or withdraw them',
     sql: `${openOrders} AND recorded_hold->>'heldBy' NOT IN ('0.6.0', '0.7.0', '0.8.0')`,

@@ -26,7 +26,10 @@ const isTooDeep = (text: string): boolean => {
   return depth > tableLimits.depth;
 };
 
-const membersOf = (text: string): [string, Cell][] => {
+/** Parses one record into its named cells. @throws Error if it is invalid */
+export type ReadMembers = (text: string) => [string, Cell][];
+
+const membersOf: ReadMembers = (text) => {
   if (!text.startsWith('{')) throw new Error('expected an object');
   if (isTooDeep(text)) throw new Error(`nested deeper than ${tableLimits.depth} levels`);
   // The JSON parser would treat a `__proto__` member as the object's prototype and drop it.
@@ -38,14 +41,14 @@ const membersOf = (text: string): [string, Cell][] => {
  * Turns JSON objects into rows. Each top-level key is a column, so `header` grows while the rows are read. Numbers keep
  * their digits, and nested values become JSON text.
  */
-export const openJsonRows = (name: string) => {
+export const openJsonRows = (name: string, readMembers = membersOf) => {
   const header: string[] = [];
   const positions = new Map<string, number>();
   /** @throws FileError if there are too many columns */
   const rowOf = (text: string, line: number): Row => {
     let members: [string, Cell][];
     try {
-      members = membersOf(text);
+      members = readMembers(text);
     } catch (error) {
       return {
         line,

@@ -4,12 +4,16 @@ import { chunksOf, type Source } from '../../platform/io/source.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import { type Row, tableLimits } from '../tables/rows.ts';
 import type { FileFormat } from './format.ts';
-import { openJsonRows } from './json-rows.ts';
+import { openJsonRows, type ReadMembers } from './json-rows.ts';
 
 /** Opens a file with one JSON object per line as a table. @throws FileError while the batches are read */
-export const openJsonLines = async (source: Source, { encoding }: RecordOptions): Promise<Records> => {
+export const openJsonLines = async (
+  source: Source,
+  { encoding }: RecordOptions,
+  readMembers?: ReadMembers,
+): Promise<Records> => {
   const decoder = openDecoder(source.name, encoding);
-  const { header, rowOf } = openJsonRows(source.name);
+  const { header, rowOf } = openJsonRows(source.name, readMembers);
   let line = 0;
   const toRows = (written: string): Row[] => {
     line++;

@@ -30,7 +30,7 @@ export type Scratch = MemberChoice & {
 };
 
 /** An archive may unpack to 1 GB, or to 200 times its size if that is more. Tables compress about tenfold. */
-const maxUnpacked = (packed: number): number => Math.max(2 ** 30, 200 * packed);
+export const maxUnpacked = (packed: number): number => Math.max(2 ** 30, 200 * packed);
 const maxArchiveDepth = 2;
 
 /** Matches archive entries that are not data, such as READMEs, images and hidden files. */
@@ -48,14 +48,19 @@ export const spool = async (
   return { name, path };
 };
 
-const tooLarge = (file: LocalFile): FileError =>
+const tooLarge = (file: Pick<LocalFile, 'name'>): FileError =>
   new FileError('too-large', file, 'the archive unpacks to more than 200 times its size; unpack it first');
 
-async function* gunzip(file: LocalFile, limit: number): AsyncGenerator<Buffer> {
+/** Unpacks a gzip stream to at most `limit` bytes. @throws FileError */
+export async function* gunzipChunks(
+  file: Pick<LocalFile, 'name'>,
+  packed: AsyncIterable<Uint8Array>,
+  limit: number,
+): AsyncGenerator<Buffer> {
   let size = 0;
   try {
     for await (const chunk of pipeline(
-      Readable.from(chunksOf(file)),
+      Readable.from(packed),
       createGunzip({ chunkSize: 1 << 18 }),
       () => {},
     )) {
@@ -94,7 +99,10 @@ export const unpack = async (
   if (depth >= maxArchiveDepth)
     throw new FileError('too-large', file, 'archives are nested too deeply; unpack it first');
   const limit = outerLimit ?? maxUnpacked((await stat(file.path)).size);
-  if (!zip) return unpack(scratch, await spool(scratch, file.name, gunzip(file, limit)), depth + 1, limit);
+  if (!zip) {
+    const unpacked = await spool(scratch, file.name, gunzipChunks(file, chunksOf(file), limit));
+    return unpack(scratch, unpacked, depth + 1, limit);
+  }
 
   const chosen = new Set(
     chooseMembers(

@@ -65,6 +65,7 @@ type Flag =
   | 'code'
   | 'quoted'
   | 'stored'
+  | 'exact'
   | 'currency'
   | 'exponent'
   | 'tiny'
@@ -190,7 +191,7 @@ const addDate = (profile: Profile, text: string, line: number): boolean => {
   return true;
 };
 
-const addTyped = (profile: Profile, { kind, text, places }: TypedCell, line: number): void => {
+const addTyped = (profile: Profile, { kind, text, places, isExact }: TypedCell, line: number): void => {
   if (kind === 'error') profile.first.error ??= { line, text };
   else if (kind === 'number') {
     const value = readNumber(text)?.['.'] ?? '0.00000000000000000000';
@@ -198,6 +199,7 @@ const addTyped = (profile: Profile, { kind, text, places }: TypedCell, line: num
     for (const digits of Object.values(profile.digits))
       addDigits(digits, places ? shown.padEnd(shown.indexOf('.') + 1 + places, '0') : value);
     profile.flags.stored = true;
+    if (isExact) profile.flags.exact = true;
     if (/e/i.test(text)) profile.flags.exponent = true;
     count(profile, 'number', text, line);
   } else if (kind === 'boolean') count(profile, 'boolean', text, line);

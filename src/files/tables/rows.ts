@@ -11,6 +11,8 @@ export type TypedCell = {
   readonly text: string;
   /** Decimal places that the cell's format shows. */
   readonly places?: number;
+  /** The source stores this number as a decimal, so it must not become a double. */
+  readonly isExact?: boolean;
 };
 
 /**

@@ -11,6 +11,27 @@ const maxMoneyScale = 20;
 export const typeForScale = (title: string, scale: number): ColumnType =>
   scale > (namesMoney(title) ? maxMoneyScale : maxScale) ? 'double' : `decimal(38,${scale})`;
 
+/** The decimal type for numbers that must stay exact, or text if 38 digits cannot hold them all. */
+const exactType = ({ digits, flags }: Profile, minScale: number): ColumnType => {
+  const { whole, usedScale = 0 } = digits['.'];
+  const scale = Math.max(minScale, usedScale, usedScale > 0 ? 2 : 0);
+  return flags.exponent || whole + scale > 38 ? 'string' : `decimal(38,${scale})`;
+};
+
+const integerDigits: Partial<Record<ColumnType, { precision: number; scale: number }>> = {
+  int: { precision: 9, scale: 0 },
+  long: { precision: 18, scale: 0 },
+};
+
+const widerExact = (type: ColumnType, profile: Profile): ColumnType => {
+  const room = integerDigits[type] ?? decimalDigits(type);
+  if (!room) return type;
+
+  const { whole, usedScale = 0 } = profile.digits['.'];
+  const fits = !profile.flags.exponent && usedScale <= room.scale && whole <= room.precision - room.scale;
+  return fits ? type : exactType(profile, room.scale);
+};
+
 /** The significant digits that a 32-bit float always keeps. */
 const floatDigits = 6;
 
@@ -49,7 +70,9 @@ export const widerType = (
   profile: Profile,
   mark: DecimalMark = '.',
 ): ColumnType => {
-  if (!isTemporal(type)) return widerNumber(title, type, profile, mark);
+  if (!isTemporal(type)) {
+    return profile.flags.exact ? widerExact(type, profile) : widerNumber(title, type, profile, mark);
+  }
   if (profile.flags.zone) return 'timestamptz';
   return type === 'date' && profile.flags.timeOfDay ? 'timestamp' : type;
 };

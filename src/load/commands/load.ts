@@ -20,6 +20,7 @@ export type LoadFlags = ReaderFlags &
   PersonalFlags &
   Pick<
     LoadRequest,
+    | 'format'
     | 'replace'
     | 'replaceBy'
     | 'key'
@@ -126,6 +127,7 @@ const buildRequest = (context: CliContext, sources: readonly string[], flags: Lo
     ...{ from, table, replace, key, evolve, force, maxQuarantined, readers },
     personal: personalOf(flags),
     retain: parseRetain(flags),
+    format: flags.format,
     replaceBy: flags.replaceBy,
     partitions: flags.partitions,
     ignoreTotals: flags.ignoreTotals,

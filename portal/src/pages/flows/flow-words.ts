@@ -140,6 +140,7 @@ const reasons: Record<string, string> = {
   too_large: 'Grande demais',
   empty: 'Arquivo vazio',
   bad_gzip: 'Gzip ilegível',
+  not_log_record: 'Não é um registro do CloudWatch Logs',
   bad_avro: 'Avro ilegível',
 };
 
