@@ -4,9 +4,11 @@
  */
 export const benchmarks: Record<string, string | null> = {
   'archive/archive.ts': '--items 500 --dynalite 100',
+  'archive/archive-bytes.ts': '--orders 200',
   'archive/desk-archive.ts': '--orders 100',
+  'aws-files.ts': '--sizes 10000',
   'consolidate/consolidate.ts':
-    '--files 200 --runs 1 --sizes 100,200 --s3-files 200 --shared-sizes 250000 --parts compare,linear,s3,shared',
+    '--files 200 --runs 1 --sizes 100,200 --s3-files 200 --shared-sizes 250000 --parts compare,linear,s3,shared,parquet',
   'dashboards.ts': '--rows 2000 --runs 1',
   'erase-links.ts': '--payments 1000 --runs 1',
   'erase.ts': '--sizes 1000',

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Admin, Consumer, MessagesStreamModes, Producer, stringSerializers } from '@platformatic/kafka';
+import { definePipeline } from '../src/pipelines/definition/define.ts';
 import { consumeStream } from '../src/pipelines/streams/consume-stream.ts';
 import { openKafkaTopic } from '../src/pipelines/streams/kafka-source.ts';
 import { startEmbeddedPostgres } from '../src/platform/postgres/embedded.ts';
@@ -16,12 +17,24 @@ import { machine, quantile } from './machine.ts';
 
 // npm run bench -- streams [--seconds 60 --rate 1000]
 // Measures the latency from sending a Kafka event to its commit in the bronze table. The baseline is the
-// latency of the same events to a consumer that discards them.
+// latency of the same events to a consumer that discards them. A pipeline takes them to silver at the start of each
+// minute, as a worker does with `cron: '* * * * *'`.
 const { values } = parseArgs({
   options: { seconds: { type: 'string', default: '60' }, rate: { type: 'string', default: '1000' } },
 });
 const [seconds, rate] = [Number(values.seconds), Number(values.rate)];
 const topic = 'events';
+
+const pipeline = definePipeline({
+  name: 'latest',
+  about: 'the latest event of each key',
+  source: { kind: 'stream', name: topic },
+  windows: [{ every: 'minute', from: new Date().toISOString().slice(0, 10), catchUpSpan: 1_440 }],
+  silver: {
+    columns: { id: { type: 'string', from: 'chave' }, sent_at: { type: 'long', from: 'documento.at' } },
+    key: ['id'],
+  },
+});
 
 const scratch = await mkdtemp(join(tmpdir(), 'lastro-bench-'));
 const [broker, postgres] = await Promise.all([
@@ -63,6 +76,24 @@ try {
     ended.signal,
   );
 
+  const inSilver = new Map<unknown, number>();
+  const runEachMinute = async (): Promise<void> => {
+    while (inSilver.size < seconds * rate) {
+      await sleep(60_010 - (Date.now() % 60_000));
+      const { windows } = await fixture.run(pipeline, {}, { clock });
+      assert.deepEqual(
+        windows.flatMap(({ error }) => error ?? []),
+        [],
+      );
+
+      const now = Date.now();
+      for (const row of await fixture.rows('silver.latest', 'id, sent_at')) {
+        if (!inSilver.has(row['id'])) inSilver.set(row['id'], now - Number(row['sent_at']));
+      }
+    }
+  };
+  const scheduled = runEachMinute();
+
   const begun = Date.now();
   let sent = 0;
   while (sent < seconds * rate) {
@@ -77,6 +108,7 @@ try {
     await sleep(20);
   }
   while (committed < sent || alone.length < sent) await sleep(50);
+  await scheduled;
   ended.abort();
   await following;
 
@@ -92,6 +124,7 @@ try {
   console.log(machine());
   console.log(`${sent} events, ${rate} a second, of one Kafka broker; ${commits.length} commits`);
   console.log(line('in bronze', delays));
+  console.log(line('in silver', [...inSilver.values()]));
   console.log(line('a consumer alone', alone));
 } finally {
   await consumer.close(true);

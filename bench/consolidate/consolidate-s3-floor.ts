@@ -1,4 +1,4 @@
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { isMainThread, Worker, workerData } from 'node:worker_threads';
 import { Client, type Dispatcher } from 'undici';
 
@@ -33,8 +33,9 @@ const fetchAll = async ({ origin, paths, connections }: Share): Promise<void> =>
 
 if (isMainThread) {
   const [origin = '', folder = '', threads = '2', connections = '96'] = process.argv.slice(2);
-  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter((key) => statSync(`${folder}/${key}`).isFile())
+  const paths = readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => `${parentPath.slice(folder.length + 1)}/${name}`)
     .map((key) => `/bucket/${key.replaceAll('+', '%2B').replaceAll('=', '%3D')}`);
   for (let thread = 0; thread < Number(threads); thread++) {
     const share: Share = {

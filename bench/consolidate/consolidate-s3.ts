@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 
 // A minimal S3 server for <folder> that responds after <latency> ms and supports only paginated LIST and GET.
 // Objects and headers are in memory, so a response costs only node:http's overhead. Prints its port.
+// `/requests` returns and resets the request counts, and `/next-day` adds as many objects again.
 const [folder = '', latency = '10'] = process.argv.slice(2);
 const page = 1_000;
 
@@ -63,14 +64,36 @@ const listing = (query: URLSearchParams): string => {
   return `<?xml version="1.0" encoding="UTF-8"?>\n<ListBucketResult xmlns="http://s3.amazonaws.com/doc/2006-03-01/"><IsTruncated>${more}</IsTruncated>${token}${entries.slice(from, from + page).join('')}</ListBucketResult>`;
 };
 
+const addNextDay = (): void => {
+  const perPartition = Math.ceil(objects.length / 6);
+  const later = (offset: string): string => String(Number(offset) + perPartition).padStart(10, '0');
+
+  for (const object of objects.slice()) {
+    const key = object.key.replace('day=21', 'day=22').replace(/\d{10}/, later);
+    const added = { ...object, key, listed: object.listed.replace(object.key, key) };
+    objects.push(added);
+    byPath.set(encoded(key), added);
+  }
+  shown.clear();
+};
+
+let requests = { gets: 0, lists: 0 };
+
 const answer = (path: string, response: ServerResponse): void => {
   const object = byPath.get(path);
+  requests[object ? 'gets' : 'lists']++;
   if (object) response.writeHead(200, object.head).end(object.body);
   else if (path.includes('list-type=2')) response.end(listing(new URL(path, 'http://stand-in').searchParams));
   else response.writeHead(404).end();
 };
 
 const server = createServer((request, response) => {
-  setTimeout(answer, Number(latency), request.url ?? '/', response);
+  if (request.url === '/requests') {
+    response.end(JSON.stringify(requests));
+    requests = { gets: 0, lists: 0 };
+  } else if (request.url === '/next-day') {
+    addNextDay();
+    response.end();
+  } else setTimeout(answer, Number(latency), request.url ?? '/', response);
 });
 server.listen(0, '127.0.0.1', () => process.stdout.write(`${(server.address() as AddressInfo).port}\n`));

@@ -1,14 +1,17 @@
+import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
-import { startFauxqs } from 'fauxqs';
+import { readingThreads } from '../../src/consolidate/reading/pool.ts';
+import { loadTable, openConfiguredLake, tableFiles } from '../../src/lake/lake.ts';
+import { parseConfig } from '../../src/platform/config.ts';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
+import { showBytes } from '../../src/shared/bytes.ts';
 import { besideRelease } from '../beside-release.ts';
 import { machine } from '../machine.ts';
 import { cpuSecondsOf, type Measured, measure, median } from '../processes.ts';
@@ -17,6 +20,7 @@ import { smallFiles } from './consolidate-data.ts';
 // npm run bench -- consolidate [--files 70000 --runs 3 --sizes 7000,70000,280000 --cap 120 --parts
 // compare,linear,s3]
 // [-- --parts shared --shared-sizes 500000,1000000]: two processes share one consolidation
+// [-- --parts parquet --files 1000000]: the sizes of the files that are written
 // [-- --parts release --release 0.6.0]: compares this checkout with a release
 const { values } = parseArgs({
   options: {
@@ -25,6 +29,7 @@ const { values } = parseArgs({
     sizes: { type: 'string', default: '7000,70000,280000' },
     cap: { type: 'string', default: '120' },
     's3-files': { type: 'string', default: '70000' },
+    latency: { type: 'string', default: '20' },
     'shared-sizes': { type: 'string', default: '500000,1000000' },
     release: { type: 'string', default: '0.6.0' },
     parts: { type: 'string', default: 'compare,linear,s3' },
@@ -61,9 +66,13 @@ const duckdb = (how: string, folder: string): Promise<Measured> =>
   );
 
 let table = 0;
-const lastro = async (source: string, env: NodeJS.ProcessEnv): Promise<Measured & { summary: Summary }> => {
+const lastro = async (
+  source: string,
+  env: NodeJS.ProcessEnv,
+  into = ++table,
+): Promise<Measured & { summary: Summary }> => {
   const entry = join(root, 'src/entry/lastro.ts');
-  const args = [entry, 'consolidate', source, '--table', `bench.events_${++table}`, '--json'];
+  const args = [entry, 'consolidate', source, '--table', `bench.events_${into}`, '--json'];
   const measured = await measure(process.execPath, args, { env });
   return { ...measured, summary: JSON.parse(measured.stdout) as Summary };
 };
@@ -129,13 +138,21 @@ const linear = async (): Promise<void> => {
   }
 };
 
+// S3 Standard's list prices in us-east-1, as of November 2024.
+const dollarsPerGet = 0.0004 / 1_000;
+const dollarsPerList = 0.005 / 1_000;
+
 const fromS3 = async (): Promise<void> => {
   const s3Files = Number(values['s3-files']);
   const place = smallFiles(dataFolder, s3Files);
   console.log(
-    `\nS3: ${s3Files} objects from a stand-in on node:http, 10 ms per response, on the same cores; median of ${runs}`,
+    `\nS3: ${s3Files} objects from a stand-in on node:http, ${values.latency} ms per response, on the same cores; median of ${runs}`,
   );
-  const standIn = spawn(process.execPath, [join(import.meta.dirname, 'consolidate-s3.ts'), place, '10']);
+  using standIn = spawn(process.execPath, [
+    join(import.meta.dirname, 'consolidate-s3.ts'),
+    place,
+    values.latency,
+  ]);
   const [port] = (await once(standIn.stdout, 'data')) as [Buffer];
   const origin = `http://127.0.0.1:${String(port).trim()}`;
   const keysOf = { AWS_ACCESS_KEY_ID: 'test', AWS_SECRET_ACCESS_KEY: 'test', AWS_REGION: 'us-east-1' };
@@ -152,39 +169,55 @@ const fromS3 = async (): Promise<void> => {
     row(name, measured, `CPU ${measured.cpuSeconds.toFixed(1)} s, the stand-in's ${served.toFixed(1)} s`);
     return measured;
   };
-  await lastro('s3://bucket', s3Env);
-  const floorArgs = [join(import.meta.dirname, 'consolidate-s3-floor.ts'), origin, place];
+  await lastro('s3://bucket/topics/orders/year=2026/month=11/day=21/hour=00', s3Env);
+  const floorArgs = [
+    join(import.meta.dirname, 'consolidate-s3-floor.ts'),
+    origin,
+    place,
+    String(readingThreads()),
+  ];
   const floor = await beside("  GETs alone by undici's dispatch (the floor)", () =>
     measure(process.execPath, floorArgs),
   );
+  const takeRequests = async () =>
+    (await (await fetch(`${origin}/requests`)).json()) as { gets: number; lists: number };
+  await takeRequests();
   const whole = await beside('  lastro consolidate, whole', () => lastro('s3://bucket', s3Env));
   const each = ((whole.cpuSeconds / s3Files) * 1e6).toFixed(0);
   console.log(
     `  ${(whole.seconds / floor.seconds).toFixed(2)} x the floor's time, ${(whole.cpuSeconds / floor.cpuSeconds).toFixed(2)} x its CPU; ${each} µs of CPU per object`,
   );
-  standIn.kill();
-  const few = 2_000;
-  const fauxqs = await startFauxqs({ port: 0, logger: false, init: { buckets: ['bucket'] } });
-  const endpoint = `http://127.0.0.1:${fauxqs.port}`;
-  const client = new S3Client({
-    endpoint,
-    region: 'us-east-1',
-    forcePathStyle: true,
-    credentials: { accessKeyId: 'test', secretAccessKey: 'test' },
-  });
-  const fewFolder = smallFiles(dataFolder, few);
-  for (let index = 0; index < few; index++) {
-    const hour = String(Math.floor((index * 24) / few)).padStart(2, '0');
-    const key = `topics/orders/year=2026/month=11/day=21/hour=${hour}/orders+${index % 6}+${String(Math.floor(index / 6)).padStart(10, '0')}.json`;
-    await client.send(
-      new PutObjectCommand({ Bucket: 'bucket', Key: key, Body: await readFile(join(fewFolder, key)) }),
-    );
-  }
+
+  const showRequests = async (times: number): Promise<void> => {
+    const { gets, lists } = await takeRequests();
+    const dollars = (gets * dollarsPerGet + lists * dollarsPerList) / times;
+    console.log(`    ${gets / times} GET and ${lists / times} LIST requests: US$ ${dollars.toFixed(4)}`);
+  };
+  await showRequests(runs);
+
+  await fetch(`${origin}/next-day`);
+  const nextDay = await lastro('s3://bucket', s3Env, table);
+  assert.equal(nextDay.summary.rows, s3Files);
   row(
-    `  ${few} objects, fauxqs`,
-    await lastro('s3://bucket', { ...env, ...keysOf, AWS_ENDPOINT_URL: endpoint }),
+    '  the next day, with as many new objects',
+    nextDay,
+    `${(nextDay.seconds / floor.seconds).toFixed(2)} x the floor's time`,
   );
-  await fauxqs.stop();
+  await showRequests(1);
+  row('  again, with nothing new', await lastro('s3://bucket', s3Env, table));
+  await showRequests(1);
+};
+
+const parquetSizes = async (): Promise<void> => {
+  const { summary } = await lastro(smallFiles(dataFolder, Number(values.files)), env);
+  const pool = openPool({ url: started.url, max: 1 });
+  const { lake, close } = await openConfiguredLake({ config: parseConfig(env), pool });
+  const files = await tableFiles(lake, await loadTable(lake, `bench.events_${table}`));
+  await close();
+  await pool.end();
+
+  const sizes = files.map(({ bytes }) => showBytes(bytes)).join(', ');
+  console.log(`${summary.rows} files of ${showBytes(summary.bytesIn)} give Parquet files of ${sizes}`);
 };
 
 /**
@@ -239,9 +272,10 @@ try {
     if (part === 'compare') await compare();
     else if (part === 'linear') await linear();
     else if (part === 's3') await fromS3();
+    else if (part === 'parquet') await parquetSizes();
     else if (part === 'shared') await shared();
     else if (part === 'release') await release();
-    else throw new Error(`--parts: expected compare, linear, s3, shared, release, found ${part}`);
+    else throw new Error(`--parts: expected compare, linear, s3, parquet, shared, release, found ${part}`);
   }
 } finally {
   await started.stop();

@@ -52,7 +52,7 @@ export type TestIndex = { readonly name: string; readonly keys: readonly string[
 const keySchema = (keys: readonly string[]) =>
   keys.map((AttributeName, at) => ({ AttributeName, KeyType: at === 0 ? 'HASH' : 'RANGE' }) as const);
 
-export const indexDefinition = ({ name, keys }: TestIndex) => ({
+const indexDefinition = ({ name, keys }: TestIndex) => ({
   IndexName: name,
   KeySchema: keySchema(keys),
   Projection: { ProjectionType: 'KEYS_ONLY' as const },
@@ -114,7 +114,6 @@ export const startKeyedTables = async (
   };
 
   return {
-    client,
     connection,
     create,
     put,

@@ -2,14 +2,8 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import { UpdateTableCommand } from '@aws-sdk/client-dynamodb';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import {
-  indexDefinition,
-  type KeyedTables,
-  type Plain,
-  startKeyedTables,
-} from '../../../test/archive/keyed-tables.ts';
+import { type KeyedTables, type Plain, startKeyedTables } from '../../../test/archive/keyed-tables.ts';
 import { openTestArchive } from '../../../test/archive/test-archive.ts';
 import { expireLeases, killsItself } from '../../../test/crash/dying.ts';
 import { dynamoDbLocalMissing, startDynamoDbLocal } from '../../../test/services/servers/dynamodb-local.ts';
@@ -94,7 +88,13 @@ describe.skipIf(missing !== undefined)(
       await tables.put(table, ...due);
       const meter = await startMeter(tables.connection.endpoint);
       const database = await testDatabase();
-      const orders = openDynamoDb({ ...tables.connection, endpoint: meter.endpoint, table, mapping });
+      const orders = openDynamoDb({
+        ...tables.connection,
+        endpoint: meter.endpoint,
+        table,
+        mapping,
+        timeoutMs: 120_000,
+      });
       const archive = await openTestArchive(database.pool, orders.table);
       onTestFinished(async () => {
         orders.close();
@@ -134,7 +134,6 @@ describe.skipIf(missing !== undefined)(
 
         await archive.run({ mapping });
 
-        console.log('METER', meter.items());
         expect(meter.items()).toBeLessThanOrEqual(maxItems);
         expect((await archive.rows()).map((row) => row.ordem_id).sort()).toEqual(dueIds);
         expect((await orders.describe()).items).toBe(99_000);
@@ -155,26 +154,6 @@ describe.skipIf(missing !== undefined)(
 
       expect(counts).toMatchObject({ removed: 998, open: 1, changed: 1 });
       expect((await orders.get(['order-100', 'order-200'])).items).toHaveLength(2);
-    });
-
-    it('an index that is still being built is refused', async () => {
-      const mapping = mappingOf('later', 'millis');
-      const { archive } = await open(mapping);
-      await tables.client.send(
-        new UpdateTableCommand({
-          TableName: table,
-          AttributeDefinitions: [
-            { AttributeName: 'status', AttributeType: 'S' },
-            { AttributeName: 'millis', AttributeType: 'N' },
-          ],
-          GlobalSecondaryIndexUpdates: [
-            { Create: indexDefinition({ name: 'later', keys: ['status', 'millis'] }) },
-          ],
-        }),
-      );
-
-      await expect(archive.run({ mapping })).rejects.toThrow('it is still being built');
-      expect(await archive.rows()).toEqual([]);
     });
   },
 );

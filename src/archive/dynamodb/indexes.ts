@@ -1,4 +1,8 @@
-import type { GlobalSecondaryIndexDescription, KeySchemaElement, TableDescription } from '@aws-sdk/client-dynamodb';
+import type {
+  GlobalSecondaryIndexDescription,
+  KeySchemaElement,
+  TableDescription,
+} from '@aws-sdk/client-dynamodb';
 import { type Item, textOf } from '../items/item.ts';
 import { dayFirstForm, formOf } from '../mapping/dates.ts';
 import type { TableMapping } from '../mapping/mapping.ts';
@@ -33,13 +37,15 @@ export const keysOf = (
   }));
 
 export const listIndexes = (table: TableDescription | undefined): SecondaryIndex[] =>
-  [...(table?.GlobalSecondaryIndexes ?? []), ...(table?.LocalSecondaryIndexes ?? [])].map((index: GlobalSecondaryIndexDescription) => ({
-    name: index.IndexName ?? '',
-    keys: keysOf(table, index.KeySchema),
-    tableKeys: keysOf(table),
-    status: index.IndexStatus ?? 'ACTIVE',
-    items: index.ItemCount ?? table?.ItemCount ?? 0,
-  }));
+  [...(table?.GlobalSecondaryIndexes ?? []), ...(table?.LocalSecondaryIndexes ?? [])].map(
+    (index: GlobalSecondaryIndexDescription) => ({
+      name: index.IndexName ?? '',
+      keys: keysOf(table, index.KeySchema),
+      tableKeys: keysOf(table),
+      status: index.IndexStatus ?? 'ACTIVE',
+      items: index.ItemCount ?? table?.ItemCount ?? 0,
+    }),
+  );
 
 type Places = Pick<
   TableMapping['attributes'],

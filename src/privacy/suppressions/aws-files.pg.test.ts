@@ -53,7 +53,10 @@ it('an erased person stays out of a DynamoDB export and of CloudWatch logs, and 
   expect(await site.lines('SELECT reason FROM app.logs_quarantine')).toEqual(['truncated']);
 
   const { stdout } = await site.attempt('erase', zilda, '--reference', 'R1');
-  console.log(stdout);
+  for (const table of ['app.items', 'app.logs', 'app.logs_quarantine']) {
+    expect(stdout).toContain(`remains: lake ${table} (1 row)`);
+  }
+
   await deliver(2);
 
   expect(await site.lines('SELECT id FROM app.items')).toEqual(['other']);
@@ -61,7 +64,11 @@ it('an erased person stays out of a DynamoDB export and of CloudWatch logs, and 
     'other,1709294400123',
     'text,1709294400123',
   ]);
+
+  await site.lastro('table', 'delete', 'app.logs', '--where', "(document ->> '$.id') = 'text'");
+  await site.erase(zilda, 'R1');
   expect(await site.lines('SELECT reason FROM app.logs_quarantine')).toEqual([]);
+
   await expect(prepareRollback(parseConfig(site.env), site.pool(), '0.8.0')).rejects.toThrow(
     'cloudwatch-logs: app.logs',
   );
