@@ -214,6 +214,27 @@ tests:
               summary: Nenhum worker está em execução
               description: Ordens novas são aceitas, mas nenhuma é decidida.
               runbook: docs/runbooks/worker-gone.md
+  - name: a data worker alone misses no desk, and is missed itself
+    interval: 15s
+    input_series:
+      - series: 'lastro_role_used{role="desk",instance="d1"}'
+        values: '0x40'
+      - series: 'lastro_role_used{role="data",instance="d1"}'
+        values: '1x40'
+      - series: 'lastro_running{part="data",instance="d1"}'
+        values: '1x16 0x24'
+    alert_rule_test:
+      - { eval_time: 3m, alertname: WorkerGone, exp_alerts: [] }
+      - { eval_time: 3m, alertname: ApiGone, exp_alerts: [] }
+      - { eval_time: 3m, alertname: DataWorkerGone, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: DataWorkerGone
+        exp_alerts:
+          - exp_labels: { type: infrastructure, severity: warning }
+            exp_annotations:
+              summary: Nenhum worker de dados está em execução
+              description: As tabelas do lake não são atualizadas nem mantidas.
+              runbook: docs/runbooks/data-worker-gone.md
   - name: a standby is silent until the active region stops renewing the lease
     interval: 15s
     input_series:

@@ -11,14 +11,17 @@ import { watchBlocked } from './actions/blocked.ts';
 import type { DeliverDeps, SendDeps } from './deliver.ts';
 import { noRoutes, type Routes, readRoutes } from './routing/routes-file.ts';
 import { type RuleSet, readRules, readSettingFile } from './rules/rule-file.ts';
+import { alertOnce, evaluateOnce, type PassAlerts } from './single-pass.ts';
 import { openStandbyWatch } from './standby-watch.ts';
 import { openWatch, type WatchDeps } from './watch.ts';
 import { evaluationIntervalMs } from './watch-evaluator.ts';
 
+export { forgetReporters } from './data-worker.ts';
 export { liveAlerts } from './live.ts';
 export { replayEndedSilences } from './routing/ended-silences.ts';
 export { routeWarnings } from './routing/match-warnings.ts';
-export { addressProblems } from './routing/routes-file.ts';
+export { addressProblems, signsWebhooks } from './routing/routes-file.ts';
+export { ruleRoles } from './rules/roles.ts';
 
 const shipped = (name: string): string => fileURLToPath(new URL(`../../monitoring/${name}`, import.meta.url));
 
@@ -75,7 +78,23 @@ export const watchStandby = async (
   return refreshPeriodically(() => watch.tick(new Date()), timing).close;
 };
 
-type AlertsDeps = Pick<WatchDeps, 'db' | 'jobs' | 'log' | 'clock' | 'metrics' | 'service'> &
+/**
+ * Returns the function that evaluates and sends a single pass's alerts. With `ALERT_RULES=off` it stores and sends
+ * nothing, but still returns what the built-in rules find, for `--check`.
+ * @throws ExpectedError for invalid rules or routes
+ */
+export const openPassAlerts = async (
+  deps: Sending & Pick<WatchDeps, 'db' | 'log' | 'clock' | 'metrics'>,
+): Promise<() => Promise<PassAlerts>> => {
+  const { config, env } = deps;
+  const isOff = config.ALERT_RULES === 'off';
+  const rules = await configuredRules(isOff ? { ALERT_RULES: undefined } : config);
+  const pass = { ...deps, ...sendDepsOf(deps), rules, routes: await configuredRoutes(config, env) };
+
+  return () => (isOff ? evaluateOnce(pass) : alertOnce(pass));
+};
+
+type AlertsDeps = Pick<WatchDeps, 'db' | 'jobs' | 'log' | 'clock' | 'metrics' | 'service' | 'role'> &
   Sending & {
     /** The connection that evaluates and notifies: see `openProbe`. */
     readonly probe: Pool;

@@ -15,7 +15,7 @@ import { findingOf } from './findings.ts';
 import { acknowledgeAlert, type HandlingDeps, silenceAlerts, unsilenceAlerts } from './handling.ts';
 import { listAlertViews } from './reading.ts';
 import { routeWarnings, silenceWarnings } from './routing/match-warnings.ts';
-import { onCall, type Routes } from './routing/routes-file.ts';
+import { onCall, type Routes, signsWebhooks } from './routing/routes-file.ts';
 import { failedDeliveries, silencesAt } from './store.ts';
 import { type AlertView, actionView } from './view.ts';
 
@@ -198,7 +198,9 @@ export const testCommand = async (context: CliContext, receiver: string, { json 
       `unknown receiver ${receiver}; the receivers in ALERT_ROUTES are: ` +
         `${[...routes.receivers.keys()].join(', ') || 'none'}`,
     );
-  const webhookSecret = await installationSecret(config, db, 'WEBHOOK_SECRET');
+  const webhookSecret = signsWebhooks(routes)
+    ? await installationSecret(config, db, 'WEBHOOK_SECRET')
+    : undefined;
   const opening = Promise.resolve(openSenders(config, { webhookSecret, clock }));
   const sent = await withOpened(opening, (senders) =>
     sendTest(sendDepsOf({ config, env: context.env, senders }), routes, receiver, clock()),

@@ -15,6 +15,7 @@ import { findAlerts, recordAttempt, unsentMessage } from './store.ts';
 /** Retries a notification whose first delivery failed, for about five hours. */
 export const alertMessageQueue: Queue<{ messageId: string }> = {
   name: 'alert_messages',
+  role: 'any',
   retryLimit: 12,
   retryDelaySeconds: 10,
   retryDelayMaxSeconds: 3_600,

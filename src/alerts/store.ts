@@ -168,6 +168,14 @@ export const failedDeliveries = async (db: Db, alertIds: readonly string[]): Pro
 export const unsentMessage = async (db: Db, id: string): Promise<StoredMessage | undefined> =>
   (await readMessages(db, `WHERE message_id = $1 AND state <> 'sent'`, id))[0];
 
+/** The messages that wait for delivery, oldest first, each with the number of its next attempt. */
+export const pendingMessages = async (db: Db): Promise<{ messageId: string; attempt: number }[]> => {
+  const { rows } = await db.query<{ messageId: string; attempt: number }>(
+    `SELECT message_id AS "messageId", attempts AS attempt FROM alert_messages WHERE state = 'pending' ORDER BY message_id`,
+  );
+  return rows;
+};
+
 /** Records the outcome of an attempt to send a message. */
 export const recordAttempt = async (
   db: Db,

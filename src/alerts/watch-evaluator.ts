@@ -1,9 +1,10 @@
 import type { Jobs } from '../platform/jobs/jobs.ts';
+import { hasPart, type WorkerRole } from '../platform/jobs/roles.ts';
 import { assertFence } from '../platform/ledger/leases.ts';
 import type { Metrics } from '../platform/metrics.ts';
 import { type Tx, transaction } from '../platform/postgres/pool.ts';
 import { planActions } from './actions/run.ts';
-import type { Alert, Message } from './contract.ts';
+import type { ActiveAlert, Alert, Message } from './contract.ts';
 import { activeAlertsOf, evaluateCycle, type Outcome } from './cycle.ts';
 import { alertMessageQueue, type DeliverDeps, type SendDeps, sendMessage } from './deliver.ts';
 import { operationsLookback } from './operations.ts';
@@ -12,6 +13,7 @@ import type { Known } from './routing/plan.ts';
 import type { Routes } from './routing/routes-file.ts';
 import { openEvaluation } from './rules/evaluate.ts';
 import { keepUnanswered } from './rules/reporters.ts';
+import { isLakeMetric, ruleRoles } from './rules/roles.ts';
 import type { RuleSet } from './rules/rule-file.ts';
 import { openFreshness, silentMs } from './samples/freshness.ts';
 import { openHistory, type Reading } from './samples/history.ts';
@@ -39,6 +41,7 @@ export type EvaluatorDeps = DeliverDeps & {
   readonly metrics: Metrics;
   /** The `service` label on all of this process's metrics, such as `api` or `worker`. */
   readonly service: string;
+  readonly role?: WorkerRole | undefined;
   /** Unique name of this process. */
   readonly instance: string;
   readonly rules: RuleSet;
@@ -47,7 +50,7 @@ export type EvaluatorDeps = DeliverDeps & {
   readonly allowed: ReadonlySet<string>;
 };
 
-const pending = (message: Message): StoredMessage => ({ ...message, state: 'pending', sentAt: null });
+export const pending = (message: Message): StoredMessage => ({ ...message, state: 'pending', sentAt: null });
 
 /** Logs an alert that is firing or resolved, whether or not a notification route matches it. */
 export const logAlert = (
@@ -137,9 +140,31 @@ export const notifyDirectly = async (
   };
 };
 
+/**
+ * Without a desk, the rules about it stay silent. With one, a data worker only stands in for it, and keeps the alerts of
+ * the rules that it does not have.
+ */
+const asDataWorker = (
+  { rules }: RuleSet,
+  { hasDesk, before, found }: { hasDesk: boolean; before: ActiveAlert[]; found: ActiveAlert[] },
+): ActiveAlert[] => {
+  if (!hasDesk) return found.filter(({ name }) => !ruleRoles.desk.includes(name));
+
+  return [...found, ...before.filter(({ name }) => !rules.some((rule) => rule.name === name))];
+};
+
+/**
+ * Whether a worker lacks a metric because of its role, and so cannot say that a problem has ended. A data worker without
+ * streams can: their setting has been removed.
+ */
+const isLeftToOthers = ({ role, metrics }: EvaluatorDeps, name: string): boolean => {
+  if (role === undefined || !isLakeMetric(name) || metrics.getSingleMetric(name)) return false;
+  return role === 'desk' || !name.startsWith('lastro_stream_');
+};
+
 /** Keeps the recent metrics of all processes in memory, and evaluates the rules over them. */
 export const openEvaluator = (deps: EvaluatorDeps) => {
-  const { db, log, metrics, service, instance, rules, routes } = deps;
+  const { db, log, metrics, service, instance, role, rules, routes } = deps;
   const reach = maxLookbacks([rules.reach, operationsLookback]);
   const keepMs = Math.max(...reach.values()) + evaluationIntervalMs;
   const history = openHistory(reach);
@@ -152,14 +177,14 @@ export const openEvaluator = (deps: EvaluatorDeps) => {
     freshness.add(reading);
   };
   let loadedUntilMs = 0;
+  let hasDesk = true;
 
   return {
-    readOwnMetrics: async (now: Date): Promise<Reading> => ({
-      instance,
-      ms: now.getTime(),
-      service,
-      ...(await readRegistry(metrics, reach, service)),
-    }),
+    readOwnMetrics: async (now: Date): Promise<Reading> => {
+      const { samples, unread } = await readRegistry(metrics, reach, service);
+      const unseen = [...reach.keys()].filter((name) => isLeftToOthers(deps, name));
+      return { instance, ms: now.getTime(), service, samples, unread: [...unread, ...unseen] };
+    },
     add,
     /**
      * Loads the other processes' new metric snapshots, and periodically prunes old snapshots and alerts from
@@ -171,6 +196,7 @@ export const openEvaluator = (deps: EvaluatorDeps) => {
       // Rule queries ignore metric readings dated after `now`, so leave those readings for the next evaluation.
       for (const reading of await readingsSince(db, since, instance)) if (reading.ms <= ms) add(reading);
       loadedUntilMs = ms;
+      hasDesk = role !== 'data' || (await hasPart(db, 'desk'));
       if (ms % pruneIntervalMs < evaluationIntervalMs) {
         await downsampleReadings(db, { before: new Date(ms - keepMs), now });
         await pruneAlerts(db, now);
@@ -186,11 +212,12 @@ export const openEvaluator = (deps: EvaluatorDeps) => {
     evaluate: (known: Known, now: Date): Outcome => {
       const moment = { ms: now.getTime(), series: history.series };
       const before = activeAlertsOf(known.alerts);
-      const active = keepUnanswered(
+      const found = keepUnanswered(
         { rules: rules.rules, moment, freshness },
         before,
         evaluate(moment, before),
       );
+      const active = role === 'data' ? asDataWorker(rules, { hasDesk, before, found }) : found;
 
       const outcome = evaluateCycle(routes, known, active, now);
       for (const alert of outcome.alerts) logAlert(deps, alert);

@@ -3,6 +3,7 @@ import { acquireLease, releaseLease, renewLease } from '../platform/ledger/lease
 import { isDatabaseUnavailable } from '../platform/postgres/connection.ts';
 import { type FirewallDeps, openFirewallSync } from './actions/firewall-sync.ts';
 import type { Message } from './contract.ts';
+import { mayNotify } from './data-worker.ts';
 import { deliverMessage } from './deliver.ts';
 import type { Sample } from './promql/values.ts';
 import { saveReading } from './store.ts';
@@ -24,7 +25,7 @@ import {
 } from './watch-state.ts';
 
 /** Lease duration, and so the failover delay when the evaluating process dies. */
-const leaseTtlMs = 20_000;
+export const leaseTtlMs = 20_000;
 
 const maxConcurrentDeliveries = 4;
 
@@ -57,6 +58,11 @@ const openStateMachine = (deps: WatchDeps, deliver: (messages: readonly Message[
   // Update `state` after each transition, because the database can fail before the next transition.
   const stepWithDatabase = async (now: Date): Promise<void> => {
     if (state.name === 'isolated') state = await saveBacklog(deps, state);
+    if (deps.role === 'data' && !(await mayNotify(deps, now))) {
+      if (state.name === 'leading') await releaseLease(deps.db, state.fence);
+      state = following;
+      return;
+    }
     if (state.name === 'leading') state = await renew(deps, state);
     if (state.name === 'following') state = await acquire(deps, now);
     if (state.name !== 'leading') return;

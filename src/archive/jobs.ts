@@ -5,6 +5,7 @@ import {
   type RunKind,
   type RunWorkDeps,
   runQueue,
+  type ScheduleSettings,
   scheduledRuns,
   scheduleRun,
   unscheduleRun,
@@ -25,6 +26,7 @@ export type ArchiveInput = z.output<typeof archiveInput>;
 
 export const archiveRun: RunKind<ArchiveInput> = {
   name: 'archive',
+  role: 'any',
   input: archiveInput,
   subject: ({ table }) => table,
   command: (input) => ['archive', 'run', ...commandOptions(input), '--compact', '--check', '--json'],
@@ -40,12 +42,17 @@ const crons = { daily: '0 3 * * *', weekly: '0 3 * * 0' } as const;
 
 /** Starts the archive's worker, schedules runs according to the settings, and removes outdated schedules. */
 export const workOnArchive = async (
-  deps: RunWorkDeps & { readonly config: Pick<Config, 'ARCHIVE_SCHEDULE' | 'LASTRO_ORDERS_TABLE'> },
+  deps: RunWorkDeps &
+    ScheduleSettings & { readonly config: Pick<Config, 'ARCHIVE_SCHEDULE' | 'LASTRO_ORDERS_TABLE'> },
 ): Promise<void> => {
-  const { config, jobs } = deps;
+  const { config, jobs, isLeftToOthers } = deps;
   const { ARCHIVE_SCHEDULE: pace, LASTRO_ORDERS_TABLE: table } = config;
+  if (isLeftToOthers?.('ARCHIVE_SCHEDULE')) return;
+
   await workOnRuns(deps, archiveRun);
-  for (const { input } of await scheduledRuns(jobs, archiveRun))
-    if (pace === 'off' || input.table !== table) await unscheduleRun(jobs, archiveRun, input.table);
+  for (const { input } of await scheduledRuns(jobs, archiveRun)) {
+    const isReplaced = input.table !== table && !isLeftToOthers?.('LASTRO_ORDERS_TABLE');
+    if (pace === 'off' || isReplaced) await unscheduleRun(jobs, archiveRun, input.table);
+  }
   if (pace !== 'off') await scheduleRun(jobs, archiveRun, { cron: crons[pace], input: { table } });
 };

@@ -4,6 +4,7 @@ import {
   type RunKind,
   type RunWorkDeps,
   runQueue,
+  scheduledRuns,
   workOnRuns,
 } from '../platform/jobs/run-kinds.ts';
 import { assistKind } from '../platform/jobs/run-tasks.ts';
@@ -30,6 +31,7 @@ export type ConsolidateInput = z.output<typeof consolidateInput>;
 /** Defines how a worker runs a consolidation job. The next run ingests any files that a failed run left. */
 export const consolidateRun: RunKind<ConsolidateInput> = {
   name: 'consolidate',
+  role: 'data',
   input: consolidateInput,
   subject: ({ table }) => table,
   source: ({ source }) => source,
@@ -49,4 +51,17 @@ export const consolidateQueues = [runQueue(consolidateRun), runQueue(consolidate
 export const workOnConsolidation = async (deps: RunWorkDeps): Promise<void> => {
   await workOnRuns(deps, consolidateRun);
   await workOnRuns(deps, consolidateAssist);
+};
+
+/** Sends the feedback that Kafka did not accept after its run. Returns a sentence if some of it still waits. */
+export const sendWaitingFeedback = async (
+  { db, jobs, runLastro }: RunWorkDeps,
+  signal: AbortSignal,
+): Promise<string[]> => {
+  const waiting = await db.query(`SELECT FROM consolidate_feedback WHERE state = 'pending' LIMIT 1`);
+  if (waiting.rowCount === 0) return [];
+
+  const [domains] = (await scheduledRuns(jobs, consolidateRun)).flatMap(({ input }) => input.domains ?? []);
+  const { code } = await runLastro(['consolidate', 'feedback', ...commandOptions({ domains })], { signal });
+  return code === 0 ? [] : ['feedback messages are waiting for Kafka; see lastro consolidate feedback'];
 };

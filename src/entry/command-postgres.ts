@@ -96,7 +96,8 @@ export const openCommandPostgres = async (
  * @throws ExpectedError if migrations or the job queue's tables are missing
  */
 const checkSchema = async (pool: Pool): Promise<void> => {
-  const missing = await pendingMigrations(pool);
+  const pending = await pendingMigrations(pool);
+  const missing = pending.length > 3 ? [`${pending.length} migrations`] : pending;
   // Imported lazily, because the job queue library is large.
   const { hasJobTables } = await import('../platform/jobs/open-jobs.ts');
   if (!(await hasJobTables(pool))) missing.push('the job queue tables');

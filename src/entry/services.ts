@@ -1,4 +1,3 @@
-import type { Pool } from 'pg';
 import { type OpenAlerts, openAlerts } from '../alerts/alerts.ts';
 import { archivedOrder } from '../archive/archive.ts';
 import { openCallCounter } from '../insights/insights.ts';
@@ -15,23 +14,15 @@ import {
 } from '../partners/partners.ts';
 import { workFolder } from '../platform/cli/temp-dir.ts';
 import type { Config } from '../platform/config.ts';
-import { type ConnectionBudget, connectionBudget } from '../platform/connection-budget.ts';
 import { type Authenticate, openAuthentication } from '../platform/http/auth.ts';
 import { type Identity, readIdentity } from '../platform/http/identity-file.ts';
 import type { RateLimits } from '../platform/http/rate-limits.ts';
 import { watchWithdrawals } from '../platform/http/withdrawals.ts';
-import type { Jobs } from '../platform/jobs/jobs.ts';
-import { openJobs } from '../platform/jobs/open-jobs.ts';
-import { type Log, openLog } from '../platform/log.ts';
-import { watchDisk } from '../platform/machine-metrics.ts';
+import { recordPart } from '../platform/jobs/roles.ts';
 import { subscribersOf } from '../platform/messaging/outbox.ts';
 import { openSenders, type Senders } from '../platform/messaging/senders.ts';
 import { callbackProblem, webhookPolicy } from '../platform/messaging/webhooks.ts';
-import { type Metrics, openMetrics } from '../platform/metrics.ts';
-import { openDatabaseClock } from '../platform/postgres/clock.ts';
 import { checkWritable } from '../platform/postgres/connection.ts';
-import { openProbe, watchDatabase } from '../platform/postgres/database-metrics.ts';
-import { openPool } from '../platform/postgres/pool.ts';
 import { personIdsFromKeys } from '../platform/privacy/person-ids.ts';
 import { publicUrl } from '../platform/public-url.ts';
 import { requireSetting } from '../platform/real-systems.ts';
@@ -46,27 +37,22 @@ import { openConfiguredStore } from '../platform/store/configured-store.ts';
 import type { LinkKeys } from '../platform/store/links.ts';
 import type { OpenedStore } from '../platform/store/store.ts';
 import { measuredStore } from '../platform/store/store-metrics.ts';
-import { startTelemetry } from '../platform/telemetry.ts';
 import type { SubjectDeps } from '../privacy/privacy.ts';
 import { keepJournal } from '../recovery/jobs.ts';
 import { type BackupSummary, registerWalMetrics, watchBackups } from '../recovery/recovery.ts';
 import type { ReportRoutesDeps } from '../reports/http.ts';
 import { openReportMaker, type ReportMaker, reportLimits } from '../reports/reports.ts';
+import {
+  type BaseParts,
+  openBaseParts,
+  type ProcessDeps,
+  type ProcessKind,
+  watchProcess,
+} from './base-services.ts';
 import { compatibilitySettings } from './compatibility.ts';
-import { watchSizes } from './installation/sizes.ts';
-import { allQueues } from './queues.ts';
 
-/** The inputs of a process: its settings and the URL of the configured or embedded database. */
-export type ProcessDeps = { config: Config; databaseUrl: string };
-
-/** The services that make up a Lastro process. They are wired only here and in `api.ts` and `worker.ts`. */
-export type Parts = {
-  config: Config;
-  log: Log;
-  metrics: Metrics;
-  db: Pool;
-  budget: ConnectionBudget;
-  jobs: Jobs;
+/** The services that make up a process of the desk. They are wired only here and in `api.ts` and `worker.ts`. */
+export type Parts = BaseParts & {
   partners: OpenPartners;
   keys: SigningKeys;
   store: OpenedStore;
@@ -83,64 +69,27 @@ export type Parts = {
   /** The keys that sign download links for a directory store. Undefined for S3, which signs its own. */
   links: LinkKeys | undefined;
   senders: Senders;
-  /** The database's time, which all processes share. */
-  clock: () => Date;
   /** Registers a listener for state changes of the partners' circuit breakers. */
   onPartnerState: (listener: (partner: PartnerName, state: BreakerState) => void) => void;
-  close: () => Promise<void>;
 };
 
 /**
  * Opens the services that the API and the worker need, once per process even if it runs both. On failure,
- * closes those already opened. `works` is true if the process runs jobs, and so also supervises the job
- * queue. `resilience` lets tests shorten the partners' timeouts and retries.
+ * closes those already opened. `resilience` lets tests shorten the partners' timeouts and retries.
  */
 export const openParts = async (
   { config, databaseUrl }: ProcessDeps,
-  { service, works, resilience }: { service: string; works: boolean } & Pick<PartnersDeps, 'resilience'>,
+  { service, works, role, resilience }: ProcessKind & Pick<PartnersDeps, 'resilience'>,
 ): Promise<Parts> => {
   const identity = readIdentity(config, requireSetting(config, 'OIDC_ISSUER'));
   await using opening = new AsyncDisposableStack();
-  const log = openLog({ level: config.LASTRO_LOG_LEVEL, service });
-  const metrics = openMetrics(service);
-  if (config.OTEL_EXPORTER_OTLP_ENDPOINT) {
-    const telemetry = await startTelemetry({
-      endpoint: config.OTEL_EXPORTER_OTLP_ENDPOINT,
-      service: `lastro-${service}`,
-    });
-    opening.defer(telemetry.close);
-  }
-  const budget = connectionBudget(config, { api: service !== 'worker', worker: works });
-  if (service !== 'lastro' && budget.total > config.DATABASE_POOL)
-    log.warn(`DATABASE_POOL is too small for this process, which uses up to ${budget.total} connections`);
-  const db = openPool({
-    url: databaseUrl,
-    max: budget.main,
-    // A new connection plans each prepared statement five times, which would slow every burst after a short pause.
-    idleSeconds: 60,
-    name: `lastro-${service}`,
-    // Requests must not wait long for a locked row. Workers get more time, because their statements do more
-    // work.
-    statementSeconds: works ? 600 : 60,
-  });
-  opening.defer(() => db.end());
-  const probe = openProbe(databaseUrl, service);
-  opening.defer(() => probe.end());
-  opening.defer(watchDatabase({ db, probe, metrics, log }));
+  const base = await openBaseParts({ config, databaseUrl }, { service, works, role });
+  opening.defer(base.close);
+  const { log, metrics, db, jobs, clock } = base;
+  const { probe, close: stopWatching } = watchProcess(base, databaseUrl, service);
+  opening.defer(stopWatching);
   registerWalMetrics({ db, metrics, log });
-  watchDisk(metrics, config.LASTRO_HOME);
-  opening.defer(watchSizes({ config, db, metrics }));
-  const { now: clock, close: closeClock } = await openDatabaseClock(db);
-  opening.defer(closeClock);
-  const jobs = await openJobs({
-    url: databaseUrl,
-    queues: allQueues,
-    works,
-    connections: budget.jobs,
-    log,
-    metrics,
-  });
-  opening.defer(() => jobs.close());
+
   const listeners: ((partner: PartnerName, state: BreakerState) => void)[] = [];
   const calls = openCallCounter({ db, clock, log, prices: config.PARTNER_PRICES });
   opening.defer(calls.close);
@@ -173,6 +122,8 @@ export const openParts = async (
   // Start the recovery journal first: after a restore, it replays the access withdrawals and secret rotations
   // that the next lines check.
   opening.defer(await keepJournal(config, { db, store: store.store, jobs, clock, metrics, log }));
+  // Check LINK_SECRET again: the object store was opened with it before the replay could reveal a rotation.
+  await openConfiguredLinks(config, db);
   const access = await watchWithdrawals(openAuthentication(...identity.issuers), { db, log });
   opening.defer(access.close);
   const idOf = personIdsFromKeys(
@@ -195,6 +146,7 @@ export const openParts = async (
     clock,
     metrics,
     service,
+    role,
     senders,
   });
   opening.defer(alerts.close);
@@ -202,14 +154,12 @@ export const openParts = async (
   // outage or recovery within seconds.
   listeners.push(alerts.look);
   const keys = await installationKeys(config, db);
+  await recordPart(db, 'desk');
+
   const opened = opening.move();
   return {
+    ...base,
     config: { ...config, ...compatibility },
-    log,
-    metrics,
-    db,
-    budget,
-    jobs,
     partners,
     keys,
     senders,
@@ -245,7 +195,6 @@ export const openParts = async (
     alerts,
     backups: watchBackups({ config, db, metrics, log }),
     links,
-    clock,
     onPartnerState: (listener) => listeners.push(listener),
     close: () => opened.disposeAsync(),
   };

@@ -5,11 +5,11 @@ import { ExpectedError } from '../platform/errors.ts';
 import { makeHome } from '../platform/home-dir.ts';
 import { requireSetting, usesSandbox } from '../platform/real-systems.ts';
 import { enterRegion } from '../recovery/recovery.ts';
+import type { ProcessDeps } from './base-services.ts';
 import { openCommandPostgres } from './command-postgres.ts';
 import { lockHome, readUpRecord, removeUpRecord, type UpRecord, writeUpRecord } from './home-lock.ts';
 import { describePortError, listenError, servesPort } from './ports.ts';
 import { type SandboxProcess, startSandboxProcess } from './sandbox-process.ts';
-import type { ProcessDeps } from './services.ts';
 
 export type UpDeps = {
   config: Config;

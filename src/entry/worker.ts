@@ -1,23 +1,14 @@
 import { workOnAlerts } from '../alerts/jobs.ts';
-import { workOnArchive } from '../archive/jobs.ts';
-import { workOnConsolidation } from '../consolidate/jobs.ts';
 import { workOnInsights } from '../insights/jobs.ts';
-import { workOnLake } from '../lake/jobs.ts';
-import { type ConfiguredLake, openConfiguredLake } from '../lake/lake.ts';
-import { workOnLoads } from '../load/jobs.ts';
 import { workOnMandates } from '../mandates/jobs.ts';
-import { workOnMigrations } from '../migrate/jobs.ts';
-import { workOnModels } from '../models/jobs.ts';
+import { workOnDecisions } from '../models/jobs.ts';
 import { workOnOrders } from '../orders/jobs.ts';
 import { resumeWaiting } from '../orders/orders.ts';
-import { recordChanges } from '../partners/partners.ts';
-import { workOnPipelines } from '../pipelines/jobs.ts';
-import { missingAddressOf, workOnStreams } from '../pipelines/pipelines.ts';
+import { partnerNames, recordChanges } from '../partners/partners.ts';
+import { workOnStreams } from '../pipelines/pipelines.ts';
 import { removeDeadWorkFolders, workFolder } from '../platform/cli/temp-dir.ts';
 import { connectionsOf } from '../platform/connections/connections.ts';
-import { openRunLastro } from '../platform/jobs/child-process.ts';
-import { configuredServiceNow } from '../platform/jobs/incidents.ts';
-import { watchRuns } from '../platform/jobs/run-metrics.ts';
+import { hasPart } from '../platform/jobs/roles.ts';
 import { watchStuckJobs } from '../platform/jobs/stuck-jobs.ts';
 import { holderName } from '../platform/ledger/leases.ts';
 import { watchUnsentMail } from '../platform/messaging/mail-metrics.ts';
@@ -26,37 +17,34 @@ import { subscribersOf } from '../platform/messaging/outbox.ts';
 import { openSqs } from '../platform/messaging/sqs.ts';
 import { reportRunning } from '../platform/metrics.ts';
 import { workOnAuditChecks } from '../platform/security/audit-check.ts';
-import { workOnPublications } from '../publish/jobs.ts';
 import { openDecisions } from '../quorum/quorum.ts';
-import { workOnRecovery } from '../recovery/jobs.ts';
 import { setRegionActiveMetric } from '../recovery/recovery.ts';
 import { workOnReports } from '../reports/jobs.ts';
-import { workOnTables } from '../tables/jobs.ts';
-import { workOnTransforms } from '../transforms/jobs.ts';
+import type { BaseParts } from './base-services.ts';
 import { runRetries } from './queues.ts';
 import type { Parts } from './services.ts';
+import { type JobDeps, openJobDeps, workOnDataJobs, workOnSharedJobs } from './worker/data-jobs.ts';
 
 type ReachedPoint = (point: string) => void | Promise<void>;
 
 export type RunningWorker = { close: () => Promise<void> };
 
-/**
- * Starts a worker on the shared services (`parts`), which must have been opened with `works: true`. Any
- * number of workers may run. `close` waits for running jobs and closes the job queue, but leaves the other
- * services open. `reached` is called at each named failpoint, so that tests can interrupt a job there.
- */
-export const startWorker = async (
-  parts: Parts,
-  { reached, hasSandbox }: { reached?: ReachedPoint; hasSandbox?: boolean } = {},
-): Promise<RunningWorker> => {
-  const { config, db, jobs, partners, clock, log, keys, store, senders } = parts;
+/** All that a permanent data worker has. Other workers have the desk's `Parts`. */
+export type WorkerParts = BaseParts & Pick<Parts, 'alerts'>;
 
-  // On `close`, or if start-up fails, shutdown runs in this order: `atOnce`, `beforeJobs`, the job queue, `afterJobs`.
-  await using starting = new AsyncDisposableStack();
-  const afterJobs = starting.use(new AsyncDisposableStack());
-  starting.defer(() => jobs.close());
-  const beforeJobs = starting.use(new AsyncDisposableStack());
-  const atOnce = starting.use(new DisposableStack());
+/** On `close`, or if start-up fails, shutdown runs in this order: `atOnce`, `beforeJobs`, the job queue, `afterJobs`. */
+type Shutdown = {
+  atOnce: DisposableStack;
+  beforeJobs: AsyncDisposableStack;
+  afterJobs: AsyncDisposableStack;
+};
+
+const workOnDeskJobs = async (
+  parts: Parts & Pick<JobDeps, 'openLake'>,
+  { atOnce, beforeJobs, afterJobs }: Shutdown,
+  reached: ReachedPoint | undefined,
+): Promise<void> => {
+  const { config, db, jobs, partners, clock, log, keys, store, senders } = parts;
 
   const sqs = openSqs({ region: config.AWS_REGION, endpoint: config.AWS_ENDPOINT_URL, store: store.store });
   afterJobs.defer(sqs.close);
@@ -90,7 +78,6 @@ export const startWorker = async (
     );
   });
 
-  await removeDeadWorkFolders(config.LASTRO_HOME);
   const orders = await workOnOrders(desk);
   beforeJobs.defer(orders.close);
   await workOnMandates({
@@ -119,71 +106,72 @@ export const startWorker = async (
     connections: config.SMTP_CONNECTIONS,
     reached,
   });
-  const stopping = new AbortController();
-  // Long-running jobs stop between two commits, and resume when a worker next starts.
-  atOnce.defer(() => stopping.abort());
-  const runLastro = openRunLastro({ home: config.LASTRO_HOME, stopping: stopping.signal });
-  const runDeps = { jobs, db, log, runLastro, serviceNow: configuredServiceNow(config) };
-  await workOnConsolidation(runDeps);
-  await workOnLoads(runDeps);
-  await workOnTables(runDeps);
-  const openLake = (): Promise<ConfiguredLake> => openConfiguredLake({ config, pool: db, clock });
-  const lake = await workOnLake({ ...runDeps, openLake });
-  afterJobs.defer(lake.close);
-  const insights = await workOnInsights({
-    ...runDeps,
-    metrics: parts.metrics,
-    openLake,
-    workFolder: () => workFolder(config.LASTRO_HOME),
-  });
+  if (senders.sendMail) watchUnsentMail(parts);
+
+  const insights = await workOnInsights({ ...parts, workFolder: () => workFolder(config.LASTRO_HOME) });
   atOnce.defer(insights.stop);
   afterJobs.defer(insights.close);
-  await workOnPublications({ ...runDeps, config, clock, openLake });
-  await workOnTransforms({ ...runDeps, config, clock, openLake, metrics: parts.metrics });
-  await workOnArchive({ ...runDeps, config });
-  await workOnRecovery({ ...runDeps, config });
-  await workOnMigrations(runDeps);
-  await workOnPipelines({
-    ...runDeps,
-    metrics: parts.metrics,
-    clock,
-    openLake,
-    env: process.env,
-    folder: config.LASTRO_PIPELINES,
-    home: config.LASTRO_HOME,
-    missingAddress: missingAddressOf(config, process.env, hasSandbox),
-    concurrency: config.PIPELINE_CONCURRENCY,
-  });
+  await workOnAuditChecks({ ...parts, ...desk.seal });
+  await workOnDecisions(parts);
+};
+
+/**
+ * Starts a permanent worker on services that were opened with `works: true`. Any number of workers may run. `close` waits
+ * for running jobs and closes the job queue, but leaves the other services open. `reached` is called at each named
+ * failpoint, so that tests can interrupt a job there.
+ */
+export const startWorker = async (
+  parts: Parts | WorkerParts,
+  { reached, hasSandbox }: { reached?: ReachedPoint; hasSandbox?: boolean } = {},
+): Promise<RunningWorker> => {
+  const { config, role, db, jobs, log, metrics, alerts } = parts;
+
+  await using starting = new AsyncDisposableStack();
+  const afterJobs = starting.use(new AsyncDisposableStack());
+  starting.defer(() => jobs.close());
+  const beforeJobs = starting.use(new AsyncDisposableStack());
+  const atOnce = starting.use(new DisposableStack());
+
+  const stopping = new AbortController();
+  atOnce.defer(() => stopping.abort());
+  const deps = openJobDeps(parts, stopping.signal);
+  await removeDeadWorkFolders(config.LASTRO_HOME);
+
+  if ('orders' in parts)
+    await workOnDeskJobs({ ...parts, openLake: deps.openLake }, { atOnce, beforeJobs, afterJobs }, reached);
+  await workOnSharedJobs(deps);
+  if (role !== 'desk') {
+    const { lacking, close } = await workOnDataJobs(deps, { hasSandbox });
+    afterJobs.defer(close);
+    if (lacking.length > 0) log.info(`not configured here: ${lacking.join(', ')}`);
+  }
+
   const streams = workOnStreams({
-    db,
-    log,
-    clock,
-    openLake,
-    metrics: parts.metrics,
+    ...deps,
     streams: config.LASTRO_STREAMS ?? [],
+    // A partner's stream announces revoked powers, which must reach open orders even if no data worker runs.
+    consumes: (name) => role !== 'desk' || partnerNames.some((partner) => partner === name),
     kafka: connectionsOf(config).kafka,
     inCommit: recordChanges,
   });
   beforeJobs.defer(streams.close);
-  watchRuns(parts);
+
   watchStuckJobs(parts);
-  if (senders.sendMail) watchUnsentMail(parts);
-  await workOnAuditChecks({ ...desk.seal, db, jobs, clock, log, metrics: parts.metrics });
-  await workOnAlerts({ ...parts.alerts.deliver, jobs, retries: runRetries, services: parts.alerts.services });
-  reportRunning(parts.metrics, 'worker');
-  setRegionActiveMetric(parts.metrics, true);
-  await workOnModels({
-    ...runDeps,
-    partners,
-    clock,
-    metrics: parts.metrics,
-    folder: config.LASTRO_MODELS,
-    home: config.LASTRO_HOME,
-  });
-  log.info('worker started');
+  // A data worker may lack the settings of the desk's channels and actions.
+  if (role !== 'data' || !(await hasPart(db, 'desk'))) {
+    await workOnAlerts({ ...alerts.deliver, jobs, retries: runRetries, services: alerts.services });
+  }
+
+  const report = (isRunning: boolean): void => {
+    if (role !== 'data') reportRunning(metrics, 'worker', isRunning);
+    if (role !== 'desk') reportRunning(metrics, 'data', isRunning);
+  };
+  report(true);
+  setRegionActiveMetric(metrics, true);
+  log.info({ role }, 'worker started');
 
   atOnce.defer(jobs.beginShutdown);
-  atOnce.defer(() => reportRunning(parts.metrics, 'worker', false));
+  atOnce.defer(() => report(false));
   const started = starting.move();
   return { close: () => started.disposeAsync() };
 };

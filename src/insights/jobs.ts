@@ -14,6 +14,7 @@ import { type ExportDeskDeps, exportDeskChanges, hasPendingChanges } from './exp
  */
 const exportQueue: Queue<object> = {
   name: 'lake-export',
+  role: 'desk',
   retryLimit: 0,
   retryDelaySeconds: 1,
   retryDelayMaxSeconds: 1,

@@ -15,6 +15,7 @@ import type { ConfiguredLake } from './open-lake.ts';
  */
 const publishQueue: Queue<object> = {
   name: 'catalog',
+  role: 'data',
   retryLimit: 0,
   retryDelaySeconds: 1,
   retryDelayMaxSeconds: 1,
@@ -28,6 +29,7 @@ export const maintenanceInput = z.strictObject({ scope: z.enum(['metadata', 'fil
 /** The scheduled job that runs `lastro table maintain`; see `maintainTable`. */
 export const maintenanceRun: RunKind<z.output<typeof maintenanceInput>> = {
   name: 'maintenance',
+  role: 'data',
   input: maintenanceInput,
   subject: ({ scope }) => scope,
   command: ({ scope }) => ['table', 'maintain', '--scope', scope, '--json'],

@@ -10,6 +10,7 @@ const loadInput = z.strictObject({
 /** Lets `lastro runs retry` start a load again. */
 export const loadRun: RunKind<z.output<typeof loadInput>> = {
   name: 'load',
+  role: 'data',
   input: loadInput,
   subject: ({ table }) => table,
   command: (input) => ['load', '--json', ...input.arguments],

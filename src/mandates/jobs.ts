@@ -17,6 +17,7 @@ import { planWeeklyMail } from './worklist/subscriptions.ts';
 /** Queue of the hourly retention job. A failed job is not retried, because it runs again the next hour. */
 export const mandateRetentionQueue: Queue<object> = {
   name: 'mandate-retention',
+  role: 'desk',
   retryLimit: 0,
   retryDelaySeconds: 1,
   retryDelayMaxSeconds: 1,
@@ -30,6 +31,7 @@ export const mandateRetentionQueue: Queue<object> = {
 export const workListQueue: Queue<object> = {
   ...mandateRetentionQueue,
   name: 'mandate-work-list',
+  role: 'desk',
   expireInSeconds: 300,
 };
 

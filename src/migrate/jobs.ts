@@ -9,6 +9,7 @@ const migrateInput = z.strictObject({ name: z.string(), plan: z.string() });
 
 export const migrateRun: RunKind<z.output<typeof migrateInput>> = {
   name: 'migrate',
+  role: 'data',
   input: migrateInput,
   subject: ({ name }) => name,
   command: ({ plan }) => ['migrate', 'run', plan, '--json'],

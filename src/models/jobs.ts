@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { registeredFiles } from '../platform/cli/registered-files.ts';
 import type { Queue } from '../platform/jobs/jobs.ts';
 import {
   enqueueRun,
@@ -9,13 +10,13 @@ import {
   workOnRuns,
 } from '../platform/jobs/run-kinds.ts';
 import { withoutDrafts } from '../platform/jobs/runs.ts';
-import type { Metrics } from '../platform/metrics.ts';
 import { type Db, transaction } from '../platform/postgres/pool.ts';
 import { type RetentionDeps, removeExpiredDecisions } from './decisions/retention.ts';
 import { type Catalogue, loadModels } from './definition/registry.ts';
 import { trainKind } from './lifecycle/train.ts';
-import { openModelMetrics } from './monitoring/metrics.ts';
 import { monitorKind, readMonitoringResult } from './monitoring/monitor.ts';
+
+export { openModelMetrics } from './monitoring/metrics.ts';
 
 const docs = 'docs/data/models.md';
 const input = z.strictObject({
@@ -30,6 +31,7 @@ const asOfOption = ({ asOf }: Input): string[] => (asOf === undefined ? [] : ['-
 /** Trains a new version, or rewords the champion. */
 export const trainRun: RunKind<Input & { rewords?: number | undefined }> = {
   name: trainKind,
+  role: 'data',
   input: input.extend({ rewords: z.int().optional() }),
   subject: ({ model }) => model,
   command: (one) =>
@@ -50,6 +52,7 @@ export const trainRun: RunKind<Input & { rewords?: number | undefined }> = {
 /** Monitors a model, and queues retraining if the monitoring result asks for it. */
 export const monitorRun: RunKind<Input> = {
   name: monitorKind,
+  role: 'data',
   input,
   subject: ({ model }) => model,
   command: (one) => ['model', 'monitor', one.model, '--json', ...asOfOption(one)],
@@ -64,13 +67,24 @@ export const monitorRun: RunKind<Input> = {
 /** The daily job that queues monitoring runs. It is scheduled after the nightly data have arrived. */
 const dueQueue: Queue<object> = {
   name: 'models_due',
+  role: 'data',
   retryLimit: 3,
   retryDelaySeconds: 30,
   retryDelayMaxSeconds: 300,
   expireInSeconds: 600,
 };
 
-export const modelQueues: readonly Queue<object>[] = [dueQueue, runQueue(trainRun), runQueue(monitorRun)];
+/** Decisions expire after a period that the desk's partners know. */
+const retentionQueue: Queue<object> = { ...dueQueue, name: 'decision-retention', role: 'desk' };
+
+const daily = '0 9 * * *';
+
+export const modelQueues: readonly Queue<object>[] = [
+  dueQueue,
+  retentionQueue,
+  runQueue(trainRun),
+  runQueue(monitorRun),
+];
 
 export const modelRetries = { [trainKind]: retryOf(trainRun), [monitorKind]: retryOf(monitorRun) };
 
@@ -89,16 +103,21 @@ export const scheduledModels = async (db: Db, { listed, broken }: Catalogue): Pr
   return [...new Set([...names, ...rows.map(({ model }) => model)])];
 };
 
-/** Starts the workers that train models, monitor them daily, and delete expired decisions. */
-export const workOnModels = async (
-  deps: RunWorkDeps &
-    RetentionDeps & {
-      readonly folder: string | undefined;
-      readonly home?: string;
-      readonly metrics: Metrics;
-    },
-): Promise<void> => {
-  openModelMetrics(deps);
+type ModelFiles = { readonly folder: string | undefined; readonly home: string };
+
+export const hasModelFiles = async ({ folder, home }: ModelFiles): Promise<boolean> =>
+  folder !== undefined || (await registeredFiles(home, 'models')).length > 0;
+
+/** Deletes expired credit decisions daily. */
+export const workOnDecisions = async (deps: RetentionDeps & Pick<RunWorkDeps, 'jobs'>): Promise<void> => {
+  await deps.jobs.work(retentionQueue, 1, async () => {
+    await removeExpiredDecisions(deps);
+  });
+  await deps.jobs.schedule({ queue: retentionQueue, cron: daily });
+};
+
+/** Starts the workers that train models and monitor them daily. */
+export const workOnModels = async (deps: RunWorkDeps & ModelFiles): Promise<void> => {
   const { jobs, db, log, folder, home } = deps;
   await jobs.work(dueQueue, 1, async () => {
     const { listed, broken } = await loadModels(folder, home);
@@ -107,9 +126,8 @@ export const workOnModels = async (
       for (const model of await scheduledModels(tx, { listed, broken }))
         await enqueueRun(jobs, tx, monitorRun, { model });
     });
-    await removeExpiredDecisions(deps);
   });
   await workOnRuns(deps, trainRun);
   await workOnRuns(deps, monitorRun);
-  await jobs.schedule({ queue: dueQueue, cron: '0 9 * * *' });
+  await jobs.schedule({ queue: dueQueue, cron: daily });
 };

@@ -28,11 +28,11 @@ const once = { retryLimit: 0, retryDelaySeconds: 1, retryDelayMaxSeconds: 1, exp
  * Queue for time-critical housekeeping: deadlines and the audit seal. Concurrent runs are safe, because each
  * locks the rows that it processes.
  */
-export const housekeepingQueue: Queue<object> = { ...once, name: 'housekeeping' };
+export const housekeepingQueue: Queue<object> = { ...once, name: 'housekeeping', role: 'desk' };
 export const housekeepingCron = '* * * * *';
 
 /** Queue for the slower job that deletes data past its retention period. */
-export const retentionQueue: Queue<object> = { ...once, name: 'retention' };
+export const retentionQueue: Queue<object> = { ...once, name: 'retention', role: 'desk' };
 export const retentionCron = '17 * * * *';
 
 export type HousekeepingDeps = {

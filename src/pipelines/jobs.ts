@@ -23,14 +23,15 @@ import { watchPipelines } from './monitoring/metrics.ts';
 import { retireRemoved } from './monitoring/removed-pipelines.ts';
 import { type Catalogue, type Listed, type PipelineFiles, scheduledPipelines } from './registry.ts';
 import { goldKind, goldRefreshKind, pipelineAssist, pipelineKind } from './runs.ts';
+import { lacksFolder, recordFolder } from './worker-folder.ts';
 
 const often = { retryLimit: 3, retryDelaySeconds: 30, retryDelayMaxSeconds: 300, expireInSeconds: 600 };
 const docs = 'docs/data/pipelines.md';
 
 /** Runs every minute to queue the pipelines that are due. */
-const dueQueue: Queue<object> = { name: 'pipelines_due', ...often };
+const dueQueue: Queue<object> = { name: 'pipelines_due', role: 'data', ...often };
 /** Runs hourly to alert on stale data and log broken pipeline files. */
-const alertQueue: Queue<object> = { name: 'pipelines_alerts', ...often };
+const alertQueue: Queue<object> = { name: 'pipelines_alerts', role: 'data', ...often };
 
 const pipelineInput = z.strictObject({
   pipeline: z.string(),
@@ -41,6 +42,7 @@ const pipelineInput = z.strictObject({
 /** Loads a pipeline's due windows into bronze and silver. Gold is refreshed in a separate run. */
 export const pipelineRun: RunKind<z.output<typeof pipelineInput>> = {
   name: pipelineKind,
+  role: 'data',
   input: pipelineInput,
   subject: ({ pipeline }) => pipeline,
   command: ({ pipeline, cadence, rebuild }) => [
@@ -64,6 +66,7 @@ export const pipelineRun: RunKind<z.output<typeof pipelineInput>> = {
 /** Refreshes the gold tables that depend on a pipeline. Each table has its own lease and run record. */
 export const goldRun: RunKind<{ pipeline: string }> = {
   name: goldRefreshKind,
+  role: 'data',
   input: z.strictObject({ pipeline: z.string() }),
   subject: ({ pipeline }) => pipeline,
   command: ({ pipeline }) => ['pipeline', 'run', pipeline, '--layer', 'gold', '--json'],
@@ -113,6 +116,7 @@ export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => 
   const loaded: Listed[] = [];
   const queued: Queued = new Map();
   const catalogue = await scheduledPipelines(deps);
+  await recordFolder(deps);
   await completeTables(deps, catalogue).catch((error: unknown) =>
     deps.log.error({ err: error }, "could not check earlier releases' tables; each pipeline's next run does"),
   );
@@ -120,6 +124,7 @@ export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => 
   await jobs.work(dueQueue, 1, async () => {
     await startDue(deps, checkedAt, loaded);
     await startStale(deps, queued);
+    await recordFolder(deps);
     await retireRemoved(deps);
   });
   await jobs.work(alertQueue, 1, () => alertOnAll(deps));
@@ -135,7 +140,16 @@ export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => 
     if (setting)
       deps.log.info({ pipeline: pipeline.name }, `pipeline is not scheduled until ${setting} is set`);
   }
-  watchPipelines(deps, () => scheduledPipelines(deps));
+  watchPipelines({ ...deps, isPartial: () => lacksFolder(deps) }, () => scheduledPipelines(deps));
+};
+
+/** Whether a worker has the installation's pipelines: its folder or, if there is none, a built-in or registered one. */
+export const hasPipelines = async (deps: PipelineWorkDeps): Promise<boolean> => {
+  if (deps.folder !== undefined) return true;
+  if (await lacksFolder(deps)) return false;
+
+  const { listed } = await scheduledPipelines(deps);
+  return listed.some(({ pipeline }) => !deps.missingAddress?.(pipeline));
 };
 
 const completeTables = async ({ db, openLake }: PipelineWorkDeps, { listed }: Catalogue): Promise<void> => {

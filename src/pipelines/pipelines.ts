@@ -7,7 +7,7 @@ export { type GoldNode, goldGraph } from './gold/gold-graph.ts';
 export { impersonalTables } from './impersonal-tables.ts';
 export { type PipelineHealth, pipelineHealth } from './monitoring/health.ts';
 export { loadPipelines } from './registry.ts';
-export { missingAddressOf } from './sandbox-sources.ts';
+export { missingAddressOf, missingRealAddress } from './sandbox-sources.ts';
 export { silverTable } from './schema/silver-tables.ts';
 export { probeKinesisStream, workOnStreams } from './streams/work.ts';
 export { withholdingPipelines } from './withholding.ts';

@@ -13,13 +13,15 @@ export const missingAddressOf = (
   config: Config,
   env: NodeJS.ProcessEnv,
   hasSandbox?: boolean,
-): ((pipeline: Pipeline) => string | undefined) => {
-  if (hasSandbox || usesSandbox(config)) return () => undefined;
+): ((pipeline: Pipeline) => string | undefined) =>
+  hasSandbox || usesSandbox(config) ? () => undefined : missingRealAddress(config, env);
 
-  return ({ source }) => {
+/** As `missingAddressOf`, for a process that never uses the sandbox. */
+export const missingRealAddress =
+  (config: Config, env: NodeJS.ProcessEnv): ((pipeline: Pipeline) => string | undefined) =>
+  ({ source }) => {
     if (source.kind !== 'http' || env[source.base.env]) return undefined;
     return isSandboxUrl(config, Reflect.get(config, source.base.env) ?? source.base.default)
       ? source.base.env
       : undefined;
   };
-};

@@ -37,8 +37,8 @@ export const openMetrics = (service: string): Metrics => {
   return registry;
 };
 
-/** Sets the gauge that shows whether this process runs the API or the worker. `lastro up` runs both. */
-export const reportRunning = (metrics: Metrics, part: 'api' | 'worker', isRunning = true): void => {
+/** Sets the gauge that shows whether this process runs the API, the desk's jobs (`worker`) or the lake's (`data`). */
+export const reportRunning = (metrics: Metrics, part: 'api' | 'worker' | 'data', isRunning = true): void => {
   const name = 'lastro_running';
   const known = metrics.getSingleMetric(name) as Gauge<'part'> | undefined;
   const help = 'Components that this process runs.';

@@ -72,6 +72,8 @@
     run_tasks: { kept: result, plain: run_id lease_name input }
     intervals: { redacted: error, kept: output watermark, plain: pipeline source state run_id lease_name input_hash }
     interval_history: { redacted: detail, kept: output, plain: from_state to_state run_id }
+    installation_parts: { plain: part }
+    schedule_passes: { plain: queue key }
     leases: { plain: name holder }
 
 - name: journal

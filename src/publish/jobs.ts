@@ -18,6 +18,7 @@ import { listPublications } from './publications.ts';
 
 export const publishRun: RunKind<{ name: string }> = {
   name: 'publish',
+  role: 'data',
   input: z.strictObject({ name: z.string() }),
   subject: ({ name }) => name,
   command: ({ name }) => ['publish', 'refresh', name, '--json'],
@@ -29,6 +30,7 @@ export const publishRun: RunKind<{ name: string }> = {
 
 const dueQueue: Queue<object> = {
   name: 'publish-due',
+  role: 'data',
   retryLimit: 0,
   retryDelaySeconds: 1,
   retryDelayMaxSeconds: 1,
@@ -41,11 +43,14 @@ const pauseAfterFailureMs = 5 * 60_000;
 
 type DueDeps = Pick<RunWorkDeps, 'jobs' | 'db'> & {
   readonly config: Config;
+  readonly ignoresPauses?: boolean | undefined;
   readonly clock: () => Date;
   readonly openLake: () => Promise<ConfiguredLake>;
 };
 
-const isPaused = async ({ db, clock }: DueDeps, name: string): Promise<boolean> => {
+const isPaused = async ({ db, clock, ignoresPauses }: DueDeps, name: string): Promise<boolean> => {
+  if (ignoresPauses) return false;
+
   const [last] = await listRuns(db, { kinds: [publishRun.name], subject: name, limit: 1 });
   const hasFailed = last?.state === 'failed' || last?.state === 'cancelled';
 

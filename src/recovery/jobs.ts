@@ -4,6 +4,7 @@ import {
   type RunKind,
   type RunWorkDeps,
   runQueue,
+  type ScheduleSettings,
   scheduleRun,
   unscheduleRun,
   workOnRuns,
@@ -18,6 +19,7 @@ const ofDatabase = { input: noInput, subject: () => 'database', docs: 'docs/oper
 export const backupRun: RunKind<NoInput> = {
   ...ofDatabase,
   name: 'backup',
+  role: 'any',
   command: () => ['backup', 'base', '--json'],
   failure: () => 'Backup of the database failed',
 };
@@ -25,6 +27,7 @@ export const backupRun: RunKind<NoInput> = {
 export const drillRun: RunKind<NoInput> = {
   ...ofDatabase,
   name: 'drill',
+  role: 'any',
   command: () => ['drill', '--json'],
   failure: () => 'The database could not be restored in a drill',
   retry: { retryLimit: 1 },
@@ -49,13 +52,17 @@ export const recoverySchedules = ({ BACKUP_SCHEDULE, DRILL_SCHEDULE }: Paces) =>
  * the database is embedded. Otherwise `lastro backup` runs them, since it has the rights and the PostgreSQL binaries.
  */
 export const workOnRecovery = async (
-  deps: RunWorkDeps & { readonly config: Paces & Pick<Config, 'DATABASE_URL'> },
+  deps: RunWorkDeps & ScheduleSettings & { readonly config: Paces & Pick<Config, 'DATABASE_URL'> },
 ): Promise<void> => {
-  const { config, db, jobs } = deps;
-  if ((await readBackupRole(db)).mayBackUp) await workOnRuns(deps, backupRun);
-  if (config.DATABASE_URL === undefined) await workOnRuns(deps, drillRun);
+  const { config, db, jobs, isLeftToOthers } = deps;
 
   for (const { kind, cron } of recoverySchedules(config)) {
+    const isBackup = kind === backupRun;
+    if (isLeftToOthers?.(isBackup ? 'BACKUP_SCHEDULE' : 'DRILL_SCHEDULE')) continue;
+
+    const mayRun = isBackup ? (await readBackupRole(db)).mayBackUp : config.DATABASE_URL === undefined;
+    if (mayRun) await workOnRuns(deps, kind);
+
     if (cron === undefined) await unscheduleRun(jobs, kind, 'database');
     else await scheduleRun(jobs, kind, { cron, input: {} });
   }

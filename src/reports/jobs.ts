@@ -17,16 +17,16 @@ import { submitScheduledReports } from './schedules.ts';
 const once = { retryLimit: 0, retryDelaySeconds: 1, retryDelayMaxSeconds: 1, expireInSeconds: 3_000 };
 
 /** Queue for time-sensitive housekeeping: requeuing waiting reports and expiring files. */
-const housekeepingQueue: Queue<object> = { ...once, name: 'report-housekeeping' };
+const housekeepingQueue: Queue<object> = { ...once, name: 'report-housekeeping', role: 'desk' };
 
 /**
  * Queue that submits scheduled reports. It is separate because thousands may be due at once and would delay
  * housekeeping.
  */
-const schedulesQueue: Queue<object> = { ...once, name: 'report-schedules' };
+const schedulesQueue: Queue<object> = { ...once, name: 'report-schedules', role: 'desk' };
 
 /** Queue for the orphan sweep, which lists the whole reports folder. */
-const orphansQueue: Queue<object> = { ...once, name: 'report-orphans' };
+const orphansQueue: Queue<object> = { ...once, name: 'report-orphans', role: 'desk' };
 
 /** All report queues. Every process that enqueues or works on them must declare them. */
 export const reportQueues: readonly Queue<object>[] = [

@@ -12,6 +12,7 @@ const retentionInput = z.strictObject({ table: z.string().optional() });
 /** Deletes the rows whose retention period has ended, from one table or from all. */
 export const tableRetentionRun: RunKind<z.output<typeof retentionInput>> = {
   name: 'table_retention',
+  role: 'data',
   input: retentionInput,
   subject: ({ table = 'all-tables' }) => table,
   command: ({ table }) => ['retention', ...(table ? [table] : []), '--apply', '--json'],

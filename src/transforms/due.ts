@@ -12,7 +12,12 @@ const pauseMs = 5 * 60_000;
  */
 const pauseAfterFailureMs = 60 * 60_000;
 
-const mayRun = (last: Run | undefined, { definition, inputs }: Attempt, now: Date): boolean => {
+const mayRun = (
+  last: Run | undefined,
+  { definition, inputs }: Attempt,
+  now: Date,
+  ignoresPauses: boolean,
+): boolean => {
   const isNewOrEdited =
     !last || last.details['isRetired'] || (last.details['definition'] ?? definition) !== definition;
   if (isNewOrEdited) return true;
@@ -22,6 +27,7 @@ const mayRun = (last: Run | undefined, { definition, inputs }: Attempt, now: Dat
   // Do not retry a failed manual run with the same inputs: the user saw the error, and a retry would
   // only raise an alert.
   if (!isUnattended(last)) return !isRepeat;
+  if (ignoresPauses) return true;
 
   const hasFailedAlike = isRepeat && last.state === 'failed';
   return now.getTime() - last.startedAt.getTime() >= (hasFailedAlike ? pauseAfterFailureMs : pauseMs);
@@ -31,7 +37,7 @@ const mayRun = (last: Run | undefined, { definition, inputs }: Attempt, now: Dat
  * Returns the tables to refresh, in dependency order. Invalid files are included, so that their runs
  * fail and raise an alert.
  */
-export const dueTransforms = async (deps: GraphDeps): Promise<string[]> => {
+export const dueTransforms = async (deps: GraphDeps, { ignoresPauses = false } = {}): Promise<string[]> => {
   const due: string[] = [];
 
   for (const node of (await transformGraph(deps)).filter(isFile)) {
@@ -41,7 +47,7 @@ export const dueTransforms = async (deps: GraphDeps): Promise<string[]> => {
     if (state === 'current' || state === 'waiting') continue;
 
     const last = await latestRun(deps.pool, node.table);
-    if (mayRun(last, await attemptOf(deps, node), deps.clock())) due.push(node.table);
+    if (mayRun(last, await attemptOf(deps, node), deps.clock(), ignoresPauses)) due.push(node.table);
   }
   return due;
 };

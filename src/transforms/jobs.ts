@@ -20,6 +20,7 @@ import { recordFiles } from './store.ts';
 
 export const transformRun: RunKind<{ table: string }> = {
   name: transformOwner,
+  role: 'data',
   input: z.strictObject({ table: z.string() }),
   subject: ({ table }) => table,
   command: ({ table }) => ['transform', 'run', '--json', '--', table],
@@ -32,6 +33,7 @@ export const transformRun: RunKind<{ table: string }> = {
 
 const dueQueue: Queue<object> = {
   name: 'transform-due',
+  role: 'data',
   retryLimit: 0,
   retryDelaySeconds: 1,
   retryDelayMaxSeconds: 1,
@@ -43,6 +45,7 @@ export const transformQueues: readonly Queue<object>[] = [dueQueue, runQueue(tra
 type DueDeps = Pick<RunWorkDeps, 'db'> & {
   readonly jobs: Pick<RunWorkDeps['jobs'], 'enqueue'>;
   readonly config: Pick<Config, 'LASTRO_TRANSFORMS' | 'LASTRO_PIPELINES' | 'LASTRO_HOME'>;
+  readonly ignoresPauses?: boolean | undefined;
   readonly clock: () => Date;
   readonly openLake: () => Promise<ConfiguredLake>;
 };
@@ -54,8 +57,12 @@ export const enqueueDueTransforms = async ({
   config,
   clock,
   openLake,
+  ignoresPauses,
 }: DueDeps): Promise<string[]> => {
   const folder = config.LASTRO_TRANSFORMS;
+  // Other workers may have the folder, so its absence here does not mean that the files were deleted.
+  if (folder === undefined) return [];
+
   const files = await loadTransforms(folder);
   await recordFiles(db, { folder, files, isWorker: true });
   if (files.length === 0) return [];
@@ -64,7 +71,7 @@ export const enqueueDueTransforms = async ({
   const pipelines = listed.map(({ pipeline }) => pipeline);
   await using session = await openDuckDb({ threads: 1 });
   const due = await withOpened(openLake(), ({ lake }) =>
-    dueTransforms({ lake, pool: db, session, folder, pipelines, clock }),
+    dueTransforms({ lake, pool: db, session, folder, pipelines, clock }, { ignoresPauses }),
   );
 
   for (const table of due) await transaction(db, (tx) => enqueueRun(jobs, tx, transformRun, { table }));
@@ -84,8 +91,7 @@ export const watchTransformAlerts = (deps: GaugeDeps): void =>
   );
 
 /** Checks each minute which transforms are due, and refreshes each in a child process. */
-export const workOnTransforms = async (deps: RunWorkDeps & DueDeps & GaugeDeps): Promise<void> => {
-  watchTransformAlerts(deps);
+export const workOnTransforms = async (deps: RunWorkDeps & DueDeps): Promise<void> => {
   await workOnRuns(deps, transformRun);
   await deps.jobs.work(dueQueue, 1, async () => {
     await enqueueDueTransforms(deps);

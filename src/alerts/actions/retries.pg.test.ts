@@ -16,6 +16,7 @@ import { type Actions, openActions } from './actions.ts';
 
 const copy: RunKind<{ table: string }> = {
   name: 'copy',
+  role: 'any',
   input: z.strictObject({ table: z.string() }),
   subject: ({ table }) => table,
   command: ({ table }) => [table],

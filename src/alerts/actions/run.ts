@@ -12,6 +12,7 @@ import type { Actions } from './actions.ts';
 
 export const alertActionQueue: Queue<{ actionId: string }> = {
   name: 'alert_actions',
+  role: 'any',
   retryLimit: 3,
   retryDelaySeconds: 10,
   retryDelayMaxSeconds: 60,

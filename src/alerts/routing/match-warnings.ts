@@ -73,8 +73,15 @@ const unroutedWarnings = (rules: readonly Rule[], { routes }: Routes): string[] 
   return [`these critical alerts reach no receiver${unless}: ${[...names].join(', ')}`];
 };
 
-/** Returns warnings about the matchers of a routes file that no rule can match, and about unrouted critical alerts. */
-export const routeWarnings = (rules: readonly Rule[], routes: Routes): string[] => {
+/**
+ * Returns warnings about the matchers of a routes file that no rule can match, and about unrouted critical alerts.
+ * The rules named in `optional` need no route.
+ */
+export const routeWarnings = (
+  rules: readonly Rule[],
+  routes: Routes,
+  optional: readonly string[] = [],
+): string[] => {
   const warningsAt = (place: string, match: Match): string[] => {
     // If Lastro has no rules, all alerts come from an Alertmanager. Their names are unknown here, so accept any name.
     const names = rules.length > 0 ? rules.map(({ name }) => name) : [match['name'] ?? []].flat();
@@ -86,6 +93,9 @@ export const routeWarnings = (rules: readonly Rule[], routes: Routes): string[] 
     ...routes.inhibit.flatMap(({ by, match }, index) =>
       [by, match].flatMap((each) => warningsAt(`inhibit ${index + 1}`, each)),
     ),
-    ...unroutedWarnings(rules, routes),
+    ...unroutedWarnings(
+      rules.filter(({ name }) => !optional.includes(name)),
+      routes,
+    ),
   ];
 };

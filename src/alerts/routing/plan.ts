@@ -8,7 +8,7 @@ import { isRouteActive, personOf, type Route, type Routes } from './routes-file.
  * Minimum interval between messages to one receiver about one alert name, so that a flapping alert cannot
  * flood them.
  */
-const pauseMs = 60_000;
+const defaultPauseMs = 60_000;
 
 export type Known = {
   /** Alerts that may still need a notification. */
@@ -36,7 +36,7 @@ export const planMessages = (routes: Routes, known: Known, now: Date): Message[]
     if (!first) return [];
     const { receiver, alert } = first;
     const last = known.messages.findLast((each) => each.receiver === receiver && each.group === alert.name);
-    if (last && now.getTime() - last.at.getTime() < pauseMs) return [];
+    if (last && now.getTime() - last.at.getTime() < (routes.pauseMs ?? defaultPauseMs)) return [];
     const begun = group.filter(({ reason }) => reason !== 'ended');
     const worst = begun.find(({ alert }) => alert.severity === 'critical') ?? first;
     const told = {

@@ -35,6 +35,8 @@ export type Routes = {
   readonly receivers: ReadonlyMap<string, Person | Rota>;
   readonly routes: readonly Route[];
   readonly inhibit: readonly Inhibition[];
+  /** Replaces the usual pause between two messages to one receiver about one alert name. */
+  readonly pauseMs?: number;
 };
 
 const dayNames = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'] as const;
@@ -204,3 +206,9 @@ export const isRouteActive = (hours: Hours | undefined, now: Date): boolean => {
   const isDay = days.includes(parts['weekday']?.toLowerCase() ?? '');
   return isDay && (from <= to ? time >= from && time < to : time >= from || time < to);
 };
+
+/** Whether a receiver has a webhook, whose messages are signed with WEBHOOK_SECRET. */
+export const signsWebhooks = ({ receivers }: Routes): boolean =>
+  [...receivers.values()].some(
+    (receiver) => 'addresses' in receiver && receiver.addresses.some(({ channel }) => channel === 'webhook'),
+  );

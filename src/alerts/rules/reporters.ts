@@ -3,8 +3,9 @@
 
 import type { ActiveAlert } from '../contract.ts';
 import type { EvaluationContext } from '../promql/values.ts';
-import { type Freshness, servicesOf } from '../samples/freshness.ts';
+import { type Freshness, servicesOf, workerServices } from '../samples/freshness.ts';
 import { activeAlertKey, matchesOf } from './evaluate.ts';
+import { isLakeMetric } from './roles.ts';
 import type { Rule } from './rule-file.ts';
 
 type Evaluation = {
@@ -38,7 +39,12 @@ const keepOfOneName = (
 
   const { rules, moment, freshness } = evaluation;
   const metrics = rules.flatMap((rule) => rule.metrics);
-  const isSilent = (service: string): boolean => !freshness.hasAnswered(service, metrics, moment.ms);
+  const isSilent = (service: string): boolean => {
+    // A worker of another role can answer for the lake, so that a change of roles leaves no alert open for ever.
+    const hasDeputies = workerServices.includes(service) && metrics.every(isLakeMetric);
+    const asked = hasDeputies ? workerServices : [service];
+    return !asked.some((each) => freshness.hasAnswered(each, metrics, moment.ms));
+  };
   const reportersOf = findReporters(evaluation, metrics);
 
   const active = [...found].map(([key, alert]) => {

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
+import { ruleRoles } from './roles.ts';
 import { readRules } from './rule-file.ts';
 
 const file = (rule: string): string => `groups: [{ name: test, rules: [${rule}] }]`;
@@ -16,6 +17,15 @@ describe('the rules file', () => {
       const text = await readFile(new URL(`../../../${page}`, import.meta.url), 'utf8');
       expect(text).toMatch(new RegExp(`^# ${name}: `));
     }
+  });
+
+  it('gives each shipped rule one role', async () => {
+    const path = new URL('../../../monitoring/rules.yml', import.meta.url);
+    const { rules } = readRules(await readFile(path, 'utf8'), 'rules.yml');
+
+    expect(Object.values(ruleRoles).flat().sort()).toEqual(
+      [...new Set(rules.map(({ name }) => name))].sort(),
+    );
   });
 
   it.each([

@@ -1,3 +1,4 @@
+import { dataService } from '../../platform/jobs/roles.ts';
 import type { Reading } from './history.ts';
 
 /** A process that has stored no metrics for this long is considered stopped. */
@@ -12,6 +13,8 @@ const graceMs = 30_000;
 /** Returns the services that a process stands for. `lastro up` runs both the API and the worker. */
 export const servicesOf = (service: string): string[] =>
   service === 'lastro' ? ['api', 'worker'] : [service];
+
+export const workerServices: readonly string[] = ['worker', dataService];
 
 type Process = Omit<Reading, 'samples' | 'instance'> & { missedAtMs?: number };
 

@@ -8,7 +8,7 @@ import type { Reading } from './history.ts';
  * Timeout for collecting a metric, so that one that queries an unavailable database does not delay the
  * others.
  */
-const timeoutMs = 4_000;
+const defaultTimeoutMs = 4_000;
 
 /** A metric value. A histogram's values also have a `metricName`, which the library's types omit. */
 type Value = {
@@ -29,6 +29,7 @@ export const readRegistry = async (
   metrics: Metrics,
   names: Lookbacks,
   service: string,
+  timeoutMs = defaultTimeoutMs,
 ): Promise<Pick<Reading, 'samples' | 'unread'>> => {
   const asked = new Set([...names.keys()].flatMap((name) => registered(metrics, name) ?? []));
   const failed = new Set<unknown>();

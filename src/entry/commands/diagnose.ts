@@ -21,6 +21,7 @@ import { checkBackup, checkServerSettings } from '../doctor/backup-check.ts';
 import { backupStoreChecks } from '../doctor/backup-store-checks.ts';
 import { configFileChecks } from '../doctor/config-files.ts';
 import { connectionChecks } from '../doctor/connection-checks.ts';
+import { checkDataSecrets, checkMaintenance } from '../doctor/data-checks.ts';
 import { checkDocumentCertificate } from '../doctor/document-certificate.ts';
 import { extensionCheck } from '../doctor/extension-check.ts';
 import { type Checks, type Finding, fail, ok, warn } from '../doctor/finding.ts';
@@ -88,7 +89,7 @@ export const diagnoseConfigFolder = async (config: Config, env: NodeJS.ProcessEn
  * that throws is reported as `fail` with the error's message, and the others still run.
  */
 export const diagnose = async (config: Config): Promise<Diagnosis[]> => {
-  const checks = checksFor(config);
+  const checks = config.WORKER_ROLE === 'data' ? dataChecks(config) : checksFor(config);
   const schema = checkSchemaVersion(config);
   checks.data.schema = () => schema;
   // Finish the schema check first: it may start and stop the embedded server, which would disturb the other
@@ -98,7 +99,7 @@ export const diagnose = async (config: Config): Promise<Diagnosis[]> => {
   const started = await startIfStopped(config);
   if (started) {
     checks.reachable.database = () => embeddedStopped;
-    checks.data.backup = () => ok('the database is stopped, so there are no new orders to copy');
+    checks.data.backup &&= () => ok('the database is stopped, so there are no new orders to copy');
   }
   const found = await Promise.all(
     groups.flatMap((group) =>
@@ -160,6 +161,36 @@ const checksFor = (config: Config): Record<Group, Checks> => {
       ...withPartnerAlerts(config, externalChecks(config, sandbox)),
       ...(config.MESSAGES_SQS_URL === undefined ? {} : { 'messages queue': () => checkQueue(config) }),
       ...(config.REDIS_URL === undefined ? {} : { redis: () => checkRedis(config) }),
+    },
+  };
+};
+
+const dataChecks = (config: Config): Record<Group, Checks> => {
+  const { configuration, installed, data, reachable } = checksFor(config);
+  const only = (checks: Checks, ...names: string[]): Checks =>
+    Object.fromEntries(Object.entries(checks).filter(([name]) => names.includes(name)));
+
+  return {
+    configuration,
+    installed: only(installed, 'node', 'postgres binaries', 'machine'),
+    data: {
+      ...only(
+        data,
+        'home',
+        'disk',
+        'data version',
+        'table readers',
+        'alerts',
+        'legal holds',
+        'personal data',
+      ),
+      secrets: () => checkDataSecrets(config),
+      maintenance: () => checkMaintenance(config),
+    },
+    // `connections` is there only if their file is invalid.
+    reachable: {
+      ...only(reachable, 'database', 'object store', 'connections'),
+      ...(reachable['connections'] ? {} : connectionChecks(config)),
     },
   };
 };

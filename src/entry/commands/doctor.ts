@@ -1,5 +1,8 @@
+import { Option } from 'commander';
 import { type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import type { WorkerRole } from '../../platform/jobs/roles.ts';
+import { workerRoles } from '../../platform/settings/process.ts';
 import { type Diagnosis, diagnose, diagnoseConfigFolder, groups } from './diagnose.ts';
 
 /** Formats the findings for a terminal, by group, with advice under each warning and failure. */
@@ -22,6 +25,11 @@ export const register: RegisterCommands = (program, context) => {
     .command('doctor')
     .description('check the installation and its connections, and suggest fixes')
     .option('--config-only', 'check only the configuration folder (LASTRO_CONFIG), as before a deployment')
+    .addOption(
+      new Option('--role <role>', 'data: check only what a data worker needs (default: WORKER_ROLE)').choices(
+        workerRoles,
+      ),
+    )
     .option('--json', 'print a JSON array of { group, name, status, found, advice? }')
     .addHelpText(
       'after',
@@ -35,13 +43,15 @@ Examples:
   LASTRO_CONFIG=./config lastro doctor --config-only
   lastro doctor --json | jq '.[] | select(.status != "ok")'`,
     )
-    .action(async ({ json, configOnly }: { json?: boolean; configOnly?: boolean }) => {
-      const config = context.config();
-      if (configOnly && !config.LASTRO_CONFIG)
-        throw new ExpectedError('--config-only needs LASTRO_CONFIG, the path or S3 URL of the folder');
-      const diagnoses = await diagnoseConfigFolder(config, context.env);
-      if (!configOnly) diagnoses.push(...(await diagnose(config)));
-      await writeOutput(context, json, diagnoses, report(diagnoses));
-      if (diagnoses.some(({ status }) => status === 'fail')) context.setExitCode(1);
-    });
+    .action(
+      async ({ json, configOnly, role }: { role?: WorkerRole; json?: boolean; configOnly?: boolean }) => {
+        const config = { ...context.config(), ...(role && { WORKER_ROLE: role }) };
+        if (configOnly && !config.LASTRO_CONFIG)
+          throw new ExpectedError('--config-only needs LASTRO_CONFIG, the path or S3 URL of the folder');
+        const diagnoses = await diagnoseConfigFolder(config, context.env);
+        if (!configOnly) diagnoses.push(...(await diagnose(config)));
+        await writeOutput(context, json, diagnoses, report(diagnoses));
+        if (diagnoses.some(({ status }) => status === 'fail')) context.setExitCode(1);
+      },
+    );
 };

@@ -146,8 +146,8 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
       load: async () => ({ register: (await import('./service.ts')).registerApi }),
     },
     worker: {
-      about: 'run a worker',
-      load: async () => ({ register: (await import('./service.ts')).registerWorker }),
+      about: 'run a worker, permanently or for one pass',
+      load: () => import('../worker/cli.ts'),
     },
     runs: { about: 'list, cancel and retry runs', load: () => import('./runs.ts') },
     schedules: { about: 'list and remove schedules', load: () => import('./schedules.ts') },

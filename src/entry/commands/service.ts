@@ -1,10 +1,14 @@
 import { once } from 'node:events';
 import { type CliContext, type RegisterCommands, write } from '../../platform/cli/context.ts';
+import type { WorkerRole } from '../../platform/jobs/roles.ts';
 import { enterRegion } from '../../recovery/recovery.ts';
 import { startApi } from '../api.ts';
+import type { ProcessDeps } from '../base-services.ts';
 import { openCommandPostgres } from '../command-postgres.ts';
 import { openStandby, serveStandby } from '../recovery/standby.ts';
 import { openParts, type Parts } from '../services.ts';
+import { requireDataSecrets } from '../worker/data-secrets.ts';
+import { openDataWorker } from '../worker/data-worker.ts';
 import { startWorker } from '../worker.ts';
 import { serveWorkerHealth } from '../worker-http.ts';
 import { startShutdownTimeout } from './shutdown-timeout.ts';
@@ -16,10 +20,11 @@ type Running = {
 };
 
 /** Runs one service until SIGINT or SIGTERM, then finishes the running requests and jobs. */
-const run = async (
+const run = async <Opened extends Pick<Parts, 'alerts' | 'close'>>(
   { config: configOf, stdout, stderr, signal }: CliContext,
   service: 'api' | 'worker',
-  start: (parts: Parts) => Promise<Running>,
+  open: (deps: ProcessDeps) => Promise<Opened>,
+  start: (parts: Opened) => Promise<Running>,
 ): Promise<void> => {
   const config = configOf();
   await using closing = new AsyncDisposableStack();
@@ -35,10 +40,7 @@ const run = async (
   closing.defer(postgres.close);
   // This pool was needed only for the schema upgrade. The service opens its own.
   await postgres.pool.end();
-  const parts = await openParts(
-    { config, databaseUrl: postgres.url },
-    { service, works: service === 'worker' },
-  );
+  const parts = await open({ config, databaseUrl: postgres.url });
   closing.defer(parts.close);
   await stopServing();
   const { line, closers } = await start(parts);
@@ -50,42 +52,47 @@ const run = async (
   startShutdownTimeout(stderr);
 };
 
-const notes = (service: string): string => `
+const notes = `
 Needs OIDC_ISSUER. Without PARTNERS_URL, orders are decided from stored mandates (lastro mandates).
 Without DATABASE_URL, the embedded PostgreSQL of LASTRO_HOME is used.
 When it is ready it prints one line of JSON. Any number of processes may run on one database.
 
 Examples:
-  PARTNERS_URL=https://partners.example OIDC_ISSUER=https://id.example lastro ${service}
-  DATABASE_URL=postgres://… OBJECT_STORE=s3://lake/desk LASTRO_HOST=0.0.0.0 lastro ${service}`;
+  PARTNERS_URL=https://partners.example OIDC_ISSUER=https://id.example lastro api
+  DATABASE_URL=postgres://… OBJECT_STORE=s3://lake/desk LASTRO_HOST=0.0.0.0 lastro api`;
 
 export const registerApi: RegisterCommands = (program, context) => {
   program
     .command('api')
     .description('run only the API, for production')
-    .addHelpText('after', notes('api'))
+    .addHelpText('after', notes)
     .action(() =>
-      run(context, 'api', async (parts) => {
-        const api = await startApi(parts);
-        return { line: { url: api.url }, closers: [api.close, api.endConnections] };
-      }),
+      run(
+        context,
+        'api',
+        (deps) => openParts(deps, { service: 'api', works: false }),
+        async (parts) => {
+          const api = await startApi(parts);
+          return { line: { url: api.url }, closers: [api.close, api.endConnections] };
+        },
+      ),
     );
 };
 
-export const registerWorker: RegisterCommands = (program, context) => {
-  program
-    .command('worker')
-    .description('run only a worker, for production')
-    .addHelpText('after', notes('worker'))
-    .action(() =>
-      run(context, 'worker', async (parts) => {
-        const worker = await startWorker(parts);
-        if (parts.config.LASTRO_WORKER_PORT === 0) return { line: {}, closers: [worker.close] };
-        const health = await serveWorkerHealth(parts).catch(async (error: unknown) => {
-          await worker.close();
-          throw error;
-        });
-        return { line: { port: health.port }, closers: [health.close, worker.close] };
-      }),
-    );
+/** `lastro worker`, without `--once`. */
+export const runWorker = async (context: CliContext, role: WorkerRole | undefined): Promise<void> => {
+  if (role === 'data') await requireDataSecrets(context.config());
+  const open = (deps: ProcessDeps): ReturnType<typeof openDataWorker> =>
+    role === 'data' ? openDataWorker(deps) : openParts(deps, { service: 'worker', works: true, role });
+
+  await run(context, 'worker', open, async (parts) => {
+    const worker = await startWorker(parts);
+    if (parts.config.LASTRO_WORKER_PORT === 0) return { line: { role }, closers: [worker.close] };
+
+    const health = await serveWorkerHealth(parts).catch(async (error: unknown) => {
+      await worker.close();
+      throw error;
+    });
+    return { line: { role, port: health.port }, closers: [health.close, worker.close] };
+  });
 };

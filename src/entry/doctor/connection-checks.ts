@@ -285,14 +285,17 @@ const checksOf = (config: Config, connections: Connections): Checks => {
     return [[name, () => (url.startsWith('http') ? checkHttp({ url }) : checkPort(url))]];
   });
   const { LASTRO_PARTNERS: folder } = config;
-  return {
+  const deskChecks = (): Checks => ({
     ...partnerChecks(config, connections.partners),
     ...(folder && { adapters: async () => ok(Object.keys(await loadAdapters(folder)).join(', ') || 'none') }),
-    ...each('source', sources, checkHttp),
     ...each('webhook', webhooks, async (receiver) => {
       signersOf(receiver);
       return checkHttp(receiver);
     }),
+  });
+  return {
+    ...(config.WORKER_ROLE !== 'data' && deskChecks()),
+    ...each('source', sources, checkHttp),
     ...each('alerts', alerts, checkHttp),
     ...(config.ALERT_ROUTES && { 'alert routes': () => checkAlertRoutes(config, connections) }),
     ...((config.SERVICENOW_URL || connections.servicenow) && { servicenow: () => checkServiceNow(config) }),

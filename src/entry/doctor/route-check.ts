@@ -1,4 +1,4 @@
-import { configuredRoutes, configuredRules, routeWarnings } from '../../alerts/alerts.ts';
+import { configuredRoutes, configuredRules, routeWarnings, ruleRoles } from '../../alerts/alerts.ts';
 import type { Config } from '../../platform/config.ts';
 import { usesSandbox } from '../../platform/real-systems.ts';
 import { messageOf } from '../../shared/errors.ts';
@@ -11,7 +11,7 @@ export const checkRouting = async (config: Config, env: NodeJS.ProcessEnv): Prom
   if (typeof loaded === 'string') return unchecked(loaded, advice);
 
   const [{ rules }, routes] = loaded;
-  const warnings = routeWarnings(rules, routes);
+  const warnings = routeWarnings(rules, routes, config.WORKER_ROLE === 'data' ? ruleRoles.desk : []);
   return warnings.length === 0 ? ok('valid') : warn(warnings.join('; '), advice);
 };
 

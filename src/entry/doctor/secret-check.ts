@@ -2,13 +2,21 @@ import type { Config } from '../../platform/config.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { storeSignsLinks } from '../../platform/security/configured-links.ts';
-import { hasSecret, secretNames, verifySecret } from '../../platform/security/installation-secrets.ts';
+import {
+  hasSecret,
+  type SecretName,
+  secretNames,
+  verifySecret,
+} from '../../platform/security/installation-secrets.ts';
 import { type Finding, fail, ok, warn } from './finding.ts';
 import { checkAnySchema } from './stored-data.ts';
 
 /** Checks that an API or worker would accept this machine's secrets. Nothing is written. */
-export const checkSecrets = (config: Config): Promise<Finding> => {
-  const names = secretNames.filter((name) => name !== 'LINK_SECRET' || !storeSignsLinks(config));
+export const checkSecrets = (
+  config: Config,
+  needed: readonly SecretName[] = secretNames,
+): Promise<Finding> => {
+  const names = needed.filter((name) => name !== 'LINK_SECRET' || !storeSignsLinks(config));
 
   const check = async (db?: Db): Promise<Finding> => {
     const refusals: string[] = [];

@@ -32,6 +32,7 @@ const creating = new Set([
   'sandbox consorcio',
   'sandbox customers',
   'sandbox sqlserver',
+  'worker',
 ]);
 
 /** Whether a command, such as `mandates apply`, may create the database of a new installation. */

@@ -36,7 +36,13 @@ export const withRunningDatabase = async <Result>(
 };
 
 /** The number of long-running processes of each kind that are connected to the database, on any machine. */
-export type Connected = { readonly api: number; readonly worker: number; readonly backup: number };
+export type Connected = {
+  readonly api: number;
+  readonly worker: number;
+  readonly backup: number;
+  /** Permanent data workers, if there are any. `worker` counts only those that take orders. */
+  readonly dataWorker?: number;
+};
 
 /**
  * Counts the connected processes. Each API and worker keeps one probe connection, and `lastro backup` keeps
@@ -46,9 +52,11 @@ export const connectedProcesses = async (db: Db): Promise<Connected> => {
   const { rows } = await db.query<Connected>(
     `SELECT count(*) FILTER (WHERE application_name IN ('lastro-probe api', 'lastro-probe lastro'))::int AS api,
        count(*) FILTER (WHERE application_name IN ('lastro-probe worker', 'lastro-probe lastro'))::int AS worker,
+       count(*) FILTER (WHERE application_name = 'lastro-probe data-worker')::int AS "dataWorker",
        (SELECT count(*)::int FROM pg_replication_slots WHERE slot_name = $1 AND active) AS backup
      FROM pg_stat_activity WHERE datname = current_database()`,
     [receiverName],
   );
-  return rows[0] ?? { api: 0, worker: 0, backup: 0 };
+  const { dataWorker, ...others }: Connected = rows[0] ?? { api: 0, worker: 0, backup: 0 };
+  return dataWorker ? { ...others, dataWorker } : others;
 };

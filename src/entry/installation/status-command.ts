@@ -103,7 +103,9 @@ const statusText = ({
       `backups ${sizeText(sizes.backups)} (compressed, kept for ${counted(backupKeepDays, 'day')})`,
     `lastro up  ${up ? `process ${up.pid} at ${up.api}, since ${up.startedAt}` : 'not running'}`,
     ...(processes
-      ? [`connected  ${processes.api} API, ${processes.worker} worker, ${processes.backup} backup`]
+      ? [
+          `connected  ${processes.api} API, ${processes.worker} worker, ${processes.backup} backup${processes.dataWorker ? `, ${processes.dataWorker} data worker` : ''}`,
+        ]
       : []),
   ].join('\n');
 

@@ -9,6 +9,7 @@ import { newId } from '../../shared/ids.ts';
  */
 export const arrivalsQueue: Queue<object> = {
   name: 'arrivals',
+  role: 'desk',
   retryLimit: 0,
   retryDelaySeconds: 1,
   retryDelayMaxSeconds: 1,

@@ -47,6 +47,7 @@ export type AssemblyJob = { orderKey: string; requestId: string; attempt?: numbe
  */
 export const assemblyQueue: Queue<AssemblyJob> = {
   name: 'assembly',
+  role: 'desk',
   retryLimit: 8,
   retryDelaySeconds: 1,
   retryDelayMaxSeconds: 60,
@@ -61,6 +62,7 @@ export const assemblyQueue: Queue<AssemblyJob> = {
 export const largeAssemblyQueue: Queue<AssemblyJob> = {
   ...assemblyQueue,
   name: 'assembly-large',
+  role: 'desk',
   maxPerGroup: 2,
 };
 

@@ -29,6 +29,7 @@ export type NotificationJob = {
  */
 export const notificationQueue: Queue<NotificationJob> = {
   name: 'notification',
+  role: 'desk',
   retryLimit: 40,
   retryDelaySeconds: 5,
   retryDelayMaxSeconds: 900,

@@ -14,6 +14,8 @@ export type GaugeDeps = {
   readonly metrics: Metrics;
   readonly clock: () => Date;
   readonly log: Log;
+  /** Whether the installation has pipelines that this process cannot see. */
+  readonly isPartial?: () => Promise<boolean>;
   readonly env: NodeJS.ProcessEnv;
 };
 

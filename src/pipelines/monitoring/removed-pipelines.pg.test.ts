@@ -1,4 +1,5 @@
 // @module-tag slow
+
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import { watchRuns } from '../../platform/jobs/run-metrics.ts';
 import { silentLog } from '../../platform/log.ts';
 import { openMetrics } from '../../platform/metrics.ts';
 import { register } from '../cli.ts';
+import { recordFolder } from '../worker-folder.ts';
 import { retireRemoved } from './removed-pipelines.ts';
 
 let database: TestDatabase;
@@ -118,4 +120,18 @@ it('removing a failed gold model from its pipeline resolves its alert', async ()
 
   await writeFile(file, definition('somas', { body }));
   expect(await isFailing('somas_total')).toBe(false);
+});
+
+it('a worker without the folder does not take its pipelines for removed, but an empty folder does', async () => {
+  const db = database.pool;
+  await fail('workers', 'alheio');
+  await db.query(`UPDATE runs SET trigger = 'schedule' WHERE subject = 'alheio'`);
+  await recordFolder({ db, folder: join(home, 'workers') });
+
+  await retireRemoved({ db, folder: undefined, home });
+  expect(await isFailing('alheio')).toBe(true);
+
+  await mkdir(join(home, 'empty'));
+  await retireRemoved({ db, folder: join(home, 'empty'), home });
+  expect(await isFailing('alheio')).toBe(false);
 });

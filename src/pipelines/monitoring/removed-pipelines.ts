@@ -2,6 +2,7 @@
  * A pipeline or gold model that was removed never runs again, so no later run would resolve the alerts of its
  * failures. Its failed runs are marked `isRetired`, which the gauges of runs and holes leave out.
  */
+
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isUnattended } from '../../platform/jobs/retry-policy.ts';
@@ -9,6 +10,7 @@ import type { Run, RunOrigin } from '../../platform/jobs/runs.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { type Catalogue, loadPipelines, type PipelineFiles } from '../registry.ts';
 import { goldKind, goldRefreshKind, pipelineKind } from '../runs.ts';
+import { lacksFolder } from '../worker-folder.ts';
 
 /** `file` is null if the run failed before it began, or is from an earlier release. */
 type Failure = Pick<Run, 'runId' | 'kind' | 'subject'> & RunOrigin & { readonly file: string | null };
@@ -46,7 +48,7 @@ export const retireRemoved = async ({
   home,
 }: PipelineFiles & { readonly db: Db }): Promise<void> => {
   const failures = await latestFailures(db);
-  if (failures.length === 0) return;
+  if (failures.length === 0 || (await lacksFolder({ db, folder }))) return;
 
   const catalogue = await loadPipelines(folder, home);
   for (const { runId, kind, subject } of failures.filter((each) => isRemoved(each, catalogue)))

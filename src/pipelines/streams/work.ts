@@ -18,6 +18,8 @@ export type StreamWorkDeps = StreamGaugeDeps & {
   readonly db: Pool;
   readonly clock: () => Date;
   readonly openLake: () => Promise<ConfiguredLake>;
+  /** Whether this worker may consume a stream. It reports on all of them. Default: yes. */
+  readonly consumes?: (name: string) => boolean;
   readonly inCommit?: InCommit;
   readonly kafka?: Connections['kafka'];
 };
@@ -89,7 +91,7 @@ export const workOnStreams = (deps: StreamWorkDeps): { close: () => Promise<void
       await sleep(retryMs, undefined, { signal }).catch(() => {});
     }
   };
-  const following = streams.map(keepConsuming);
+  const following = streams.filter(({ name }) => deps.consumes?.(name) ?? true).map(keepConsuming);
   return {
     close: async () => {
       stopping.abort();

@@ -4,6 +4,7 @@ import { mkdir, readdir, rm, stat, utimes } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { codeOf } from '../../shared/errors.ts';
+import { ExpectedError } from '../errors.ts';
 
 // A process removes its temporary files on exit, but cannot if it is killed. Each process therefore uses a
 // folder whose name identifies it, and later processes remove the folders of dead ones.
@@ -127,7 +128,14 @@ const removeAtExit = (folder: string): void => {
 
 const makeFolder = async (home: string): Promise<string> => {
   const folder = join(home, 'tmp', processName());
-  await mkdir(folder, { recursive: true });
+  await mkdir(folder, { recursive: true }).catch((cause: unknown) => {
+    if (!['EACCES', 'EPERM', 'EROFS', 'ENOTDIR', 'ENOENT'].includes(codeOf(cause))) throw cause;
+    throw new ExpectedError(
+      `cannot write to ${home} (${codeOf(cause)}); set LASTRO_HOME to a writable folder`,
+      1,
+      { cause },
+    );
+  });
   removeAtExit(folder);
   setInterval(() => {
     const now = new Date();

@@ -9,6 +9,7 @@ import { openJobs } from './open-jobs.ts';
 
 const queue: Queue<{ name: string; orderKey?: string }> = {
   name: 'single_attempt',
+  role: 'any',
   retryLimit: 0,
   retryDelaySeconds: 60,
   retryDelayMaxSeconds: 60,

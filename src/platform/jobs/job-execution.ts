@@ -6,7 +6,7 @@ import type { Log } from '../log.ts';
 import { traced } from '../telemetry.ts';
 import { type JobContext, PermanentJobError, type Queue, RetryLaterError } from './jobs.ts';
 
-const errorOutput = (error: unknown): { message: string; name: string } => ({
+export const errorOutput = (error: unknown): { message: string; name: string } => ({
   name: error instanceof Error ? error.name : 'Error',
   // Personal data is masked, because the message stays in the dead-letter queue for a year and operators read
   // it.

@@ -14,6 +14,7 @@ type Work = { name: string };
 
 const queueOf = (name: string): Queue<Work> => ({
   name,
+  role: 'any',
   retryLimit: 1,
   retryDelaySeconds: 1,
   retryDelayMaxSeconds: 1,

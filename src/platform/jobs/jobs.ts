@@ -1,8 +1,12 @@
-import type { Tx } from '../postgres/pool.ts';
+import type { Db, Tx } from '../postgres/pool.ts';
+import type { PrintedOutcome } from './outcomes/outcome.ts';
+import type { Role } from './roles.ts';
 
 /** A kind of job. Its jobs must be idempotent: one may run again after a crash, late, or concurrently with a duplicate. */
 export type Queue<Data extends object> = {
   readonly name: string;
+  /** The workers that may take its jobs. */
+  readonly role: Role;
   /** Retries after the first attempt; then the job moves to the dead-letter queue with its last error. */
   readonly retryLimit: number;
   readonly retryDelaySeconds: number;
@@ -35,6 +39,22 @@ export type JobContext = {
   readonly signal: AbortSignal;
   /** Names the job's order in the log line of a failure, if the payload has no `orderKey`. */
   readonly setOrder: (orderKey: string) => void;
+  /** Tells a single pass how the job's run ended. */
+  readonly report?: (report: JobReport) => void;
+};
+
+export type JobReport = PrintedOutcome & {
+  readonly kind: string;
+  readonly subject: string;
+  readonly error?: string;
+};
+
+/** One pass over the queues; see pass/pass.ts. */
+export type Pass = {
+  /** The job system with which to register handlers. They wait for `run`. */
+  readonly jobs: Jobs;
+  /** Does what is due, until `signal` aborts. */
+  readonly run: (signal: AbortSignal) => Promise<JobReport[]>;
 };
 
 /** Thrown by a handler whose job can never succeed: it moves to the dead-letter queue without retries. */
@@ -100,6 +120,7 @@ export type Jobs = {
   /** Lists those schedules of a queue that were created with a `key`. */
   schedules: (queueName: string) => Promise<{ key: string; cron: string; data: unknown }[]>;
   unschedule: (queueName: string, key: string) => Promise<void>;
+  openPass: (db: Db) => Pass;
   /** Rejects if the job system's own connections cannot reach the database. */
   ping: () => Promise<void>;
   overview: () => Promise<QueueOverview[]>;

@@ -8,9 +8,11 @@ import { connectionOptions } from '../postgres/connection.ts';
 import { type Db, openPool, type PreparedStatement, prepared, type Tx } from '../postgres/pool.ts';
 import { allowRetry, type Execution, workOn } from './job-execution.ts';
 import type { Jobs, Queue } from './jobs.ts';
+import { openPass } from './pass/pass.ts';
 import { deadLetterOf, declareQueues } from './queue.ts';
 import { startMaintenance } from './queue-maintenance.ts';
 import { deadJobs, jobDuration, queueOverview, repeatableJobs, watchDepth } from './queue-status.ts';
+import type { WorkerRole } from './roles.ts';
 
 // pg-boss orders a key's jobs by the start of their transactions, and at random within one transaction.
 const orderSql = prepared(
@@ -66,6 +68,7 @@ export const openJobs = async ({
   url,
   queues,
   works,
+  role,
   connections = works ? 6 : commandJobConnections,
   log,
   metrics,
@@ -73,6 +76,7 @@ export const openJobs = async ({
   url: string;
   queues: readonly Queue<object>[];
   works: boolean;
+  role?: WorkerRole | undefined;
   /** Size of pg-boss's connection pool. A worker opens one more connection for LISTEN. */
   connections?: number;
   log: Log;
@@ -114,7 +118,7 @@ export const openJobs = async ({
   if (metrics && works) watchDepth(boss, queues, metrics, log);
   const stopMaintenance = works ? startMaintenance(boss, log) : undefined;
 
-  return {
+  const jobs: Jobs = {
     enqueue: async (tx, queue, data, options = {}) => {
       const id = await boss.send(queue.name, data, {
         db: within(tx),
@@ -129,7 +133,12 @@ export const openJobs = async ({
       const jobs = data.map((item, index) => ({ data: item, priority: priorities[index] ?? 0 }));
       await boss.insert(queue.name, jobs, { db: within(tx) });
     },
-    work: (queue, concurrency, handler) => workOn(execution, queue, concurrency, handler),
+    work: (queue, concurrency, handler) => {
+      const isOwn = role === undefined || queue.role === role || queue.role === 'any';
+      if (!isOwn) throw new Error(`a ${role} worker must not take the jobs of ${queue.name}`);
+      return workOn(execution, queue, concurrency, handler);
+    },
+    openPass: (db) => openPass(boss, jobs, db),
     schedule: async ({ queue, cron, key, data = {} }) => {
       const options = { tz: 'UTC', missed: 'once', key } as const;
       await boss.schedule(queue.name, cron, data, options);
@@ -161,4 +170,5 @@ export const openJobs = async ({
       return closed;
     },
   };
+  return jobs;
 };

@@ -25,7 +25,7 @@ const wakeFetchers = async (boss: PgBoss): Promise<void> => {
  * dead-lettered job is kept, until the schedule succeeds; that job's `start_after` is the time of the first
  * failure.
  */
-const tidyDead = async (boss: PgBoss): Promise<void> => {
+export const tidyDead = async (boss: PgBoss): Promise<void> => {
   await boss.getDb().executeSql(
     `DELETE FROM pgboss.job WHERE state = 'failed' AND policy = 'key_strict_fifo';
      UPDATE pgboss.job dead SET start_after = earlier.start_after FROM pgboss.schedule s, pgboss.job earlier
@@ -71,12 +71,23 @@ const removeObsolete = async (boss: PgBoss): Promise<void> => {
  * Lets pg-boss release the jobs that have timed out or lost their worker. Only their queues are supervised,
  * so that an idle installation writes nothing.
  */
-const releaseOverdue = async (boss: PgBoss): Promise<void> => {
+export const releaseOverdue = async (boss: PgBoss): Promise<void> => {
   const { rows } = await boss.getDb().executeSql(
     `SELECT DISTINCT name FROM pgboss.job WHERE state = 'active'
        AND least(heartbeat_on + heartbeat_seconds * interval '1s', started_on + expire_seconds * interval '1s') < now()`,
   );
   for (const { name } of rows as { name: string }[]) await boss.supervise(name);
+};
+
+/** Keeps one waiting job of each schedule. They would pile up while only workers of the other role are running. */
+export const collapseMissed = async (boss: Pick<PgBoss, 'getDb'>): Promise<void> => {
+  await boss.getDb().executeSql(
+    `DELETE FROM pgboss.job later USING pgboss.schedule s
+     WHERE later.name = s.name AND later.data = s.data AND later.state = 'created' AND EXISTS (
+       SELECT FROM pgboss.job earlier
+       WHERE earlier.name = s.name AND earlier.data = s.data AND earlier.state = 'created'
+         AND earlier.start_after < later.start_after)`,
+  );
 };
 
 /** Starts a worker's periodic queue tasks, and returns the function that stops them. */
@@ -93,6 +104,7 @@ export const startMaintenance = (boss: PgBoss, log: Log): (() => void) => {
     every(2_000, tidyDead, 'could not clean up dead jobs; later jobs with the same key are delayed'),
     every(2_000, yieldToRequests, 'could not move a requested retry to the front of its queue'),
     every(5_000, releaseOverdue, 'could not release the jobs of lost workers'),
+    every(30_000, collapseMissed, 'could not remove the repeated jobs of schedules'),
     every(30_000, removeObsolete, 'could not remove obsolete dead jobs'),
   ];
   return () => {

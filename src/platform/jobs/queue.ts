@@ -8,7 +8,7 @@ export const deadLetterOf = (queueName: string): string => `${queueName}_dead`;
  * The shortest heartbeat interval that pg-boss allows. Since heartbeats are checked every 5 s, the jobs of a
  * dead process are released within about 15 s.
  */
-const heartbeatSeconds = 10;
+export const heartbeatSeconds = 10;
 
 /** The pg-boss options of a queue and of its dead-letter queue. */
 const declarationsOf = (queue: Queue<object>) => {

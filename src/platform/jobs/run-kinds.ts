@@ -12,6 +12,7 @@ import { beginAttempt, recordFailure, recordRecovery } from './outcomes/job-outc
 import { printedOutcome } from './outcomes/outcome.ts';
 import { updateIncident } from './outcomes/run-incident.ts';
 import { automatic, hasFailedRun, supersedingRun } from './retry-policy.ts';
+import type { Role } from './roles.ts';
 import { runLease } from './run-lease.ts';
 import { listRuns, type Run, type RunOrigin } from './runs.ts';
 
@@ -22,6 +23,7 @@ import { listRuns, type Run, type RunOrigin } from './runs.ts';
 export type RunKind<Input extends object> = {
   /** The kind's name in `lastro runs`, and the name of its queue. */
   readonly name: string;
+  readonly role: Role;
   readonly input: z.ZodType<Input>;
   /** Returns the resource, such as a table, that only one run at a time may work on. */
   readonly subject: (input: Input) => string;
@@ -85,10 +87,12 @@ type RunJob<Input extends object> = {
 
 export const runQueue = <Input extends object>({
   name,
+  role,
   retry,
   ordered = false,
 }: RunKind<Input>): Queue<RunJob<Input>> => ({
   name,
+  role,
   ...defaultRetry,
   ...retry,
   orderedByKey: ordered,
@@ -190,6 +194,12 @@ export const retryRules = <Input extends object>(kind: RunKind<Input>): RetryRul
   overwrites: (run) => kind.overwrites?.(kind.input.parse(run.input)) ?? false,
 });
 
+/** For the runs that a setting schedules. */
+export type ScheduleSettings = {
+  /** Whether this worker has a role and lacks a setting. It then neither takes those jobs nor changes their schedule. */
+  readonly isLeftToOthers?: (setting: string) => boolean;
+};
+
 export type RunWorkDeps = {
   readonly jobs: Jobs;
   readonly db: Pool;
@@ -231,7 +241,7 @@ const runOnce = async <Input extends object>(
   deps: RunWorkDeps,
   kind: RunKind<Input>,
   job: RunJob<Input>,
-  { id: jobId, signal }: JobContext,
+  { id: jobId, signal, report }: JobContext,
 ): Promise<void> => {
   const { db, jobs, log, runLastro } = deps;
   const { success, data: input, error } = kind.input.safeParse(job.input);
@@ -246,6 +256,7 @@ const runOnce = async <Input extends object>(
   // The resource's lease is held by a manually started run, or by a process that just died. In an ordered queue every
   // job must run, so this one is retried. Otherwise it is redundant.
   const yieldToOther = (): void => {
+    report?.({ ...about, runId: null, outcome: 'busy' });
     if (kind.ordered) throw new Error(`another run is in progress for ${subject}; will retry`);
     log.info(about, 'run skipped: another run is in progress for the same subject');
   };
@@ -266,17 +277,19 @@ const runOnce = async <Input extends object>(
   }));
 
   const answer = jsonOr(stdout);
-  const { outcome } = printedOutcome(answer, code);
+  const ended = { ...about, ...printedOutcome(answer, code) };
+  const { outcome } = ended;
   if (outcome === 'busy') return yieldToOther();
   if (code === 0) {
     if (outcome === 'done') await recordRecovery(db, attempt);
     log[outcome === 'done' ? 'info' : 'warn']({ ...about, answer }, `run ${outcome}`);
     await updateIncident(incidents, kind, { subject, outcome });
     await transaction(db, async (tx) => kind.onDone?.(tx, jobs, input));
-    return;
+    return report?.(ended);
   }
 
   const reason = lastError(stderr) || `the run exited with ${code}`;
+  if (!isStopped) report?.({ ...ended, error: reason });
   // Exit code 3 means that the run was cancelled, so it is not retried.
   if (code === 3) return log.info({ ...about, reason }, 'run cancelled');
   if (isStopped) throw new Error('interrupted; the next run resumes from the last commit');

@@ -158,6 +158,7 @@ const claimTask = async <Input>(
  */
 export const assistKind = (command: string, docs: string): RunKind<{ runId: string; slot: number }> => ({
   name: `${command}_assist`,
+  role: 'data',
   input: z.strictObject({ runId: z.string(), slot: z.int() }),
   // `subject` also identifies the ServiceNow incident of a failed job. It omits the run id, so that a later
   // successful job resolves that incident.

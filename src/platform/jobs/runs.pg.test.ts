@@ -16,6 +16,7 @@ import { cancelRun, listRuns, type Run, runUnderLease } from './runs.ts';
 // stands in for the command.
 const idle: RunKind<{ table: string }> = {
   name: 'idle',
+  role: 'any',
   input: z.strictObject({ table: z.string() }),
   subject: ({ table }) => table,
   command: ({ table }) => ['idle', table],

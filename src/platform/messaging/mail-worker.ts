@@ -11,6 +11,7 @@ const retentionDays = 90;
 
 const retentionQueue: Queue<object> = {
   name: 'mail-retention',
+  role: 'desk',
   retryLimit: 0,
   retryDelaySeconds: 1,
   retryDelayMaxSeconds: 1,

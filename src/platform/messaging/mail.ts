@@ -15,6 +15,7 @@ export type SendMail = (mail: Mail) => Promise<void>;
 
 export const mailQueue: Queue<{ mailId: string; orderKey?: string | undefined }> = {
   name: 'mail',
+  role: 'desk',
   retryLimit: 12,
   retryDelaySeconds: 5,
   retryDelayMaxSeconds: 3_600,

@@ -17,6 +17,7 @@ export const deliveryTables = { webhook: 'entregas', area: 'entregas_area', sqs:
  */
 export const deliveryQueue: Queue<{ messageId: string; channel: Channel }> = {
   name: 'delivery',
+  role: 'desk',
   // Three days: the delay doubles ten times, and then the retries are hourly.
   retryLimit: 82,
   retryDelaySeconds: 5,

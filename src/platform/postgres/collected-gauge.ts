@@ -19,10 +19,15 @@ export const isOutdated = (gauge: object): boolean => outdatedGauges.has(gauge);
 
 /**
  * Registers a gauge that calls `read` on each scrape. If `read` throws or returns undefined, the gauge is marked as
- * outdated but keeps its last values, so that a failed read does not clear a firing alert.
+ * outdated but keeps its last values, so that a failed read does not clear a firing alert. It is also marked
+ * while `isPartial`, which says that this process cannot see all of its series.
  */
 export const collectedGauge = (
-  { metrics, log }: { readonly metrics: Metrics; readonly log: Log },
+  {
+    metrics,
+    log,
+    isPartial,
+  }: { readonly metrics: Metrics; readonly log: Log; readonly isPartial?: () => Promise<boolean> },
   { name, help, labelNames = [] }: GaugeDefinition,
   read: () => Promise<readonly GaugeRow[] | undefined>,
 ): void => {
@@ -33,7 +38,8 @@ export const collectedGauge = (
     });
     if (!rows) return void outdatedGauges.add(gauge);
 
-    outdatedGauges.delete(gauge);
+    if (await isPartial?.().catch(() => true)) outdatedGauges.add(gauge);
+    else outdatedGauges.delete(gauge);
     clear();
     for (const { labels = {}, value } of rows) if (value !== null) gauge.set(labels, value);
   };

@@ -9,6 +9,7 @@ import { publicJwks, type SigningKeys } from './signing-keys.ts';
 
 export const auditCheckQueue: Queue<object> = {
   name: 'audit-check',
+  role: 'desk',
   retryLimit: 3,
   retryDelaySeconds: 60,
   retryDelayMaxSeconds: 3_600,

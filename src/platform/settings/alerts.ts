@@ -35,7 +35,7 @@ export const alertsTopic = {
     },
     ALERT_ECS_SERVICES: {
       about:
-        'ECS cluster and service names for `restart` and `scale`: `desk/lastro-{service}`, with `api` or `worker` as the service.',
+        'ECS cluster and service names for `restart` and `scale`: `desk/lastro-{service}`, with `api`, `worker` or `data-worker` as the service.',
       schema: z
         .string()
         .regex(

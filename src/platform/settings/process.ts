@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { count, port, type Topic } from '../setting-schemas.ts';
 
+export const workerRoles = ['desk', 'data'] as const;
+
 export const processTopic = {
   title: 'Process',
   settings: {
@@ -36,6 +38,10 @@ export const processTopic = {
     LASTRO_LOG_LEVEL: {
       about: 'Minimum level of the JSON logs on standard error.',
       schema: z.enum(['trace', 'debug', 'info', 'warn', 'error', 'fatal']).default('info'),
+    },
+    WORKER_ROLE: {
+      about: "The jobs that `lastro worker` takes: the desk's or the lake's. If not set, it takes all.",
+      schema: z.enum(workerRoles).optional(),
     },
     WORKER_CONCURRENCY: {
       about: 'Number of orders that a worker process assembles concurrently.',

@@ -66,14 +66,19 @@ export const openS3Store = (url: string, options: S3Options): OpenedStore => {
   const bucketOf = { client, bucket, prefix, storeUrl };
   const store: Store = {
     url: storeUrl,
-    put: (key, body, put) => putObject(bucketOf, checkKey(key), body, put?.ifNoneMatch ?? false),
+    put: (key, body, put) =>
+      putObject(bucketOf, checkKey(key), body, put?.ifNoneMatch ?? false).catch(
+        nameRequest('PutObject', storeUrl),
+      ),
     get: (key, get) => {
       if (get?.range) checkRange(key, get.range);
       return reader.get(checkKey(key), get);
     },
     list: (under) => listObjects(reader, under),
     remove: async (key) => {
-      await client.send(new DeleteObjectCommand({ Bucket: bucket, Key: `${prefix}${checkKey(key)}` }));
+      await client
+        .send(new DeleteObjectCommand({ Bucket: bucket, Key: `${prefix}${checkKey(key)}` }))
+        .catch(nameRequest('DeleteObject', storeUrl));
     },
   };
   return {
@@ -94,6 +99,15 @@ export const openS3Store = (url: string, options: S3Options): OpenedStore => {
     },
   };
 };
+
+/** S3's own message, such as "Access Denied", names neither the bucket nor the operation. */
+const nameRequest =
+  (operation: string, storeUrl: string) =>
+  (error: unknown): never => {
+    if (error instanceof S3ServiceException)
+      error.message = `${operation} in ${storeUrl} failed: ${error.message}`;
+    throw error;
+  };
 
 type Bucket = Pick<S3Location, 'bucket' | 'prefix' | 'storeUrl'> & { readonly client: S3Client };
 

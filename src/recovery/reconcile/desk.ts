@@ -18,7 +18,6 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { type GaugeDeps, queriedGauge } from '../../platform/postgres/queried-gauge.ts';
 import { importJournalledErasures } from '../../platform/privacy/journalled-erasures.ts';
 import { personIdsFromKeys } from '../../platform/privacy/person-ids.ts';
-import { openConfiguredLinks } from '../../platform/security/configured-links.ts';
 import { replayDroppedMail } from '../../privacy/privacy.ts';
 import { replayPublications } from '../../publish/publish.ts';
 import { replayUnshared } from '../../queries/queries.ts';
@@ -77,7 +76,6 @@ type ProcessParts = GaugeDeps & Pick<DeskReplayDeps, 'jobs' | 'clock'> & Pick<Jo
 /**
  * Starts publishing and replaying the recovery journal in an API or worker process, and returns a function
  * that stops it.
- * @throws ExpectedError if the process uses a LINK_SECRET that was replaced after the restore point
  */
 export const keepJournal = async (config: Config, parts: ProcessParts): Promise<() => Promise<void>> => {
   const { db, store, jobs, clock } = parts;
@@ -100,14 +98,6 @@ export const keepJournal = async (config: Config, parts: ProcessParts): Promise<
       );
     },
   });
-  try {
-    // Check LINK_SECRET again: the object store was opened with it before the journal replay could reveal
-    // that the secret had been rotated.
-    await openConfiguredLinks(config, db);
-  } catch (error) {
-    await close();
-    throw error;
-  }
 
   // A long journal must not delay the start.
   void importJournalledErasures(journal).catch((error: unknown) =>

@@ -81,6 +81,7 @@ back:
   - former_code_searches
   - former_codes
   - held_row_searches
+  - installation_parts
   - linked_tables
   - open_codes
   - iceberg_namespace_properties
@@ -143,6 +144,7 @@ back:
   - revisoes_decisao
   - run_tasks
   - runs
+  - schedule_passes
   - selos_auditoria
   - sql_model_stale
   - sql_models

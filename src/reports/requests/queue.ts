@@ -12,6 +12,7 @@ import { type Report, reportColumns, reportKind } from '../report.ts';
  */
 export const reportQueue: Queue<object> = {
   name: reportKind,
+  role: 'desk',
   retryLimit: 10,
   retryDelaySeconds: 2,
   retryDelayMaxSeconds: 60,

@@ -24,25 +24,22 @@ export const outcomeOf = ({ error, incomplete = [] }: Ending): Outcome => {
   return firstError(error) instanceof LeaseHeldError ? 'busy' : 'failed';
 };
 
-export const worstOutcome = (found: readonly Outcome[]): Outcome =>
-  outcomes.findLast((outcome) => found.includes(outcome)) ?? 'done';
+const printedSchema = z.object({
+  runId: z.string().nullable(),
+  outcome: z.enum(outcomes),
+  incomplete: z.array(z.string()).optional(),
+});
 
-const printedResults = z.array(
-  z.object({ outcome: z.enum(outcomes), incomplete: z.array(z.string()).default([]) }),
-);
+export type PrintedOutcome = z.output<typeof printedSchema>;
 
-/** Reads the outcome from a command's `--json` result. A command that prints none is judged by its exit code. */
-export const printedOutcome = (
-  result: unknown,
-  exitCode: number,
-): { outcome: Outcome; incomplete: string[] } => {
-  const printed = printedResults.safeParse([result].flat()).data ?? [];
-  const worst = worstOutcome(printed.map(({ outcome }) => outcome));
+/** Reads the worst outcome in a command's `--json` result. A command that prints none is judged by its exit code. */
+export const printedOutcome = (result: unknown, exitCode: number): PrintedOutcome => {
+  const printed = printedSchema.array().safeParse([result].flat()).data ?? [];
+  const [worst = { runId: null, outcome: 'done' }] = printed.sort(
+    (one, other) => outcomes.indexOf(other.outcome) - outcomes.indexOf(one.outcome),
+  );
 
-  return {
-    outcome: exitCode === 0 || worst === 'busy' ? worst : 'failed',
-    incomplete: printed.flatMap(({ incomplete }) => incomplete),
-  };
+  return exitCode === 0 || worst.outcome === 'busy' ? worst : { ...worst, outcome: 'failed' };
 };
 
 /**

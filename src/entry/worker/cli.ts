@@ -1,0 +1,87 @@
+import { Option } from 'commander';
+import { checkOption } from '../../platform/cli/check-option.ts';
+import { type CliContext, type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
+import { jsonOption } from '../../platform/cli/json-option.ts';
+import { positiveOption } from '../../platform/cli/numbers.ts';
+import { ExpectedError } from '../../platform/errors.ts';
+import { forgetPart, type WorkerRole } from '../../platform/jobs/roles.ts';
+import { workerRoles } from '../../platform/settings/process.ts';
+import type { OnceFlags } from './once.ts';
+
+type Flags = OnceFlags & { readonly role?: WorkerRole; readonly once?: boolean };
+
+const weekMinutes = 7 * 24 * 60;
+
+const workerCommand = async (context: CliContext, flags: Flags): Promise<void> => {
+  const { role = context.config().WORKER_ROLE, once, check, maxMinutes = 0 } = flags;
+  if (!once) {
+    if (check || maxMinutes > 0) throw new ExpectedError('--check and --max-minutes need --once');
+    return (await import('../commands/service.ts')).runWorker(context, role);
+  }
+
+  if (role !== 'data') throw new ExpectedError('--once needs --role data: orders need a permanent worker');
+  if (maxMinutes > weekMinutes)
+    throw new ExpectedError(`--max-minutes: expected at most ${weekMinutes}, found ${maxMinutes}`);
+  return (await import('./once.ts')).onceCommand(context, flags);
+};
+
+const forgetCommand = async (context: CliContext, role: WorkerRole, { json }: Flags): Promise<void> => {
+  const { forgetReporters } = await import('../../alerts/alerts.ts');
+  const { connectedProcesses } = await import('../installation/running.ts');
+  const db = await context.postgres();
+
+  const { api, worker, dataWorker = 0 } = await connectedProcesses(db);
+  const running = role === 'desk' ? api + worker : dataWorker;
+  if (running > 0)
+    throw new ExpectedError(`a process of the role ${role} is still running; stop it first`, 1);
+
+  await forgetPart(db, role);
+  await forgetReporters(db, role);
+  await writeOutput(
+    context,
+    json,
+    { role },
+    `No alert misses the role ${role} now, until such a process starts again.`,
+  );
+};
+
+export const register: RegisterCommands = (program, context) => {
+  const worker = program
+    .command('worker')
+    .description('run only a worker, for production')
+    .addOption(
+      new Option(
+        '--role <role>',
+        "take only the desk's jobs or the lake's (default: WORKER_ROLE, or all)",
+      ).choices(workerRoles),
+    )
+    .option('--once', 'with --role data: do what is due, send its alerts, and exit')
+    .option(
+      '--max-minutes <minutes>',
+      'with --once: stop between two commits after this long',
+      positiveOption,
+    )
+    .option(...checkOption)
+    .option(...jsonOption)
+    .addHelpText(
+      'after',
+      `
+Needs OIDC_ISSUER, unless its role is data. Without PARTNERS_URL, orders are decided from stored mandates.
+Without DATABASE_URL, the embedded PostgreSQL of LASTRO_HOME is used.
+A permanent worker prints one line of JSON when it is ready. Any number of them may run on one database.
+
+Examples:
+  PARTNERS_URL=https://partners.example OIDC_ISSUER=https://id.example lastro worker
+  DATABASE_URL=postgres://… OBJECT_STORE=s3://lake/desk lastro worker --role data
+  lastro worker --role data --once --check --max-minutes 50`,
+    )
+    .action((flags: Flags) => workerCommand(context, flags));
+
+  worker
+    .command('forget')
+    .description('end the alerts about a role whose permanent processes you have removed')
+    .addArgument(worker.createArgument('<role>', 'the role').choices(workerRoles))
+    .option(...jsonOption)
+    .addHelpText('after', '\nExample:\n  lastro worker forget data')
+    .action((role: WorkerRole) => forgetCommand(context, role, worker.opts()));
+};
