@@ -46,6 +46,7 @@ export const benchmarks: Record<string, string | null> = {
   'streams.ts': '--seconds 3 --rate 50',
   'transforms/transforms.ts': '--rows 2000 --runs 1',
   'transforms/incremental-gold.ts': '--rows 2000 --runs 1',
+  'worker-once.ts': '--tables 3 --runs 1',
   'idle.ts': null,
   'load/load-upgrade.ts': null,
   'orders/order-plans.ts': null,

@@ -15,7 +15,7 @@ const prices = {
 const hours = 730;
 const endpoints = 8 * 3;
 
-const ofTasks = ({ tasks, cpu, memoryMiB }: TaskSize): number =>
+const ofTasks = ({ tasks, cpu, memoryMiB }: Pick<TaskSize, 'tasks' | 'cpu' | 'memoryMiB'>): number =>
   tasks * ((cpu / 1024) * prices.processor + (memoryMiB / 1024) * prices.memoryGiB);
 
 /** The monthly cost when idle: at minimum capacity, without storage, traffic, logs and metrics. */
@@ -33,3 +33,7 @@ const monthly = ({ api, worker, database, natGateways }: Size): Record<string, n
 
 for (const [name, size] of Object.entries(sizes))
   process.stdout.write(`${name}: ${JSON.stringify(monthly(size))}\n`);
+
+// The example scheduled-task at its default size, for half an hour a day. The network and the database exist already.
+const scheduled = ofTasks({ tasks: 1, cpu: 2048, memoryMiB: 8192 }) * (hours / 48);
+process.stdout.write(`scheduled-task: ${scheduled.toFixed(2)}\n`);

@@ -26,7 +26,7 @@ locals {
 
       environment = concat(
         [
-          { name = "AOT_CONFIG_CONTENT", value = replace(local.collector_config, "127.0.0.1:8080", "127.0.0.1:${local.deployment.tasks[name].port}") },
+          { name = "AOT_CONFIG_CONTENT", value = replace(local.collector_config, "127.0.0.1:8080", "127.0.0.1:${local.tasks[name].port}") },
           { name = "AWS_REGION", value = local.region },
         ],
         [for workspace in aws_prometheus_workspace.this : { name = "AMP_REMOTE_WRITE_URL", value = "${workspace.prometheus_endpoint}api/v1/remote_write" }],

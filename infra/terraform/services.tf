@@ -1,6 +1,14 @@
 locals {
   scaled_services = toset([for name in local.services : name if var.features.autoscaling])
   backlog         = local.deployment.metrics.scaling
+  spot_services   = [for workers in var.data_workers[*] : "data-worker" if workers.spot]
+}
+
+resource "aws_ecs_cluster_capacity_providers" "this" {
+  count = length(var.data_workers[*])
+
+  cluster_name       = aws_ecs_cluster.this.name
+  capacity_providers = ["FARGATE", "FARGATE_SPOT"]
 }
 
 # Without autoscaling there are no limits to change, so starting or stopping replaces the services.
@@ -14,8 +22,8 @@ resource "aws_ecs_service" "this" {
   name                               = each.key
   cluster                            = aws_ecs_cluster.this.arn
   task_definition                    = aws_ecs_task_definition.this[each.key].arn
-  launch_type                        = "FARGATE"
-  desired_count                      = var.services_running ? local.capacity[each.key].min_tasks : 0
+  launch_type                        = contains(local.spot_services, each.key) ? null : "FARGATE"
+  desired_count                      = var.services_running ? local.tasks[each.key].min_tasks : 0
   deployment_minimum_healthy_percent = 100
   deployment_maximum_percent         = 200
   availability_zone_rebalancing      = "ENABLED"
@@ -25,6 +33,19 @@ resource "aws_ecs_service" "this" {
 
   # Otherwise `apply` reports success before the new tasks have started.
   wait_for_steady_state = var.services_running
+
+  # The provider requires this for a change of capacity provider.
+  force_new_deployment = each.key == "data-worker" ? true : null
+
+  # An interruption sends SIGTERM, so a run stops between two commits and resumes in the next task.
+  dynamic "capacity_provider_strategy" {
+    for_each = setintersection(local.spot_services, [each.key])
+
+    content {
+      capacity_provider = "FARGATE_SPOT"
+      weight            = 1
+    }
+  }
 
   deployment_circuit_breaker {
     enable   = true
@@ -54,6 +75,7 @@ resource "aws_ecs_service" "this" {
   }
 
   depends_on = [
+    aws_ecs_cluster_capacity_providers.this,
     aws_elasticache_user_group_association.lastro,
     aws_lb_listener.https,
     aws_rds_cluster_instance.this,
@@ -68,8 +90,8 @@ resource "aws_appautoscaling_target" "this" {
   service_namespace  = "ecs"
   scalable_dimension = "ecs:service:DesiredCount"
   resource_id        = "service/${aws_ecs_cluster.this.name}/${aws_ecs_service.this[each.key].name}"
-  min_capacity       = var.services_running ? local.capacity[each.key].min_tasks : 0
-  max_capacity       = var.services_running ? local.capacity[each.key].max_tasks : 0
+  min_capacity       = var.services_running ? local.tasks[each.key].min_tasks : 0
+  max_capacity       = var.services_running ? local.tasks[each.key].max_tasks : 0
   tags               = local.tags
 }
 

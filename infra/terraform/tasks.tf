@@ -1,12 +1,12 @@
 locals {
-  services   = toset(["api", "worker"])
+  services   = toset(concat(["api", "worker"], [for _ in var.data_workers[*] : "data-worker"]))
   task_names = setunion(local.services, ["command", "upgrade"])
   container  = local.deployment.container
 
   api_sql_memory = [for step in local.deployment.api_sql_memory : step.value if local.capacity.api.memory >= step.from_mib][0]
 
   application_task = { image_tag = var.image_tag, environment = local.environment, secrets = local.secrets }
-  tasks = {
+  base_tasks = {
     api = merge(local.application_task, local.capacity.api, local.deployment.tasks.api, {
       environment = merge({ SQL_MEMORY = local.api_sql_memory }, local.environment)
     })
@@ -28,6 +28,13 @@ locals {
       secrets     = { PGPASSWORD = "${local.owner_secret_arn}:password::" }
     })
   }
+
+  tasks = merge(local.base_tasks, [
+    for size in var.data_workers[*] : {
+      worker      = merge(local.base_tasks.worker, { command = ["worker", "--role", "desk"] })
+      data-worker = merge(local.base_tasks.worker, size, { command = ["worker", "--role", "data"] })
+    }
+  ]...)
 
   log_configuration = {
     for name in local.task_names : name => {
@@ -94,7 +101,7 @@ resource "aws_ecs_task_definition" "this" {
   cpu                      = local.tasks[each.key].cpu
   memory                   = local.tasks[each.key].memory
   execution_role_arn       = module.execution_role[each.key].arn
-  task_role_arn            = each.key == "upgrade" ? null : module.task_role[each.key].arn
+  task_role_arn            = each.key == "upgrade" ? null : module.task_role[trimprefix(each.key, "data-")].arn
   tags                     = local.tags
 
   # A failed deployment rolls back to the previous revision, which must still be active.

@@ -143,6 +143,23 @@ variable "size" {
   }
 }
 
+variable "data_workers" {
+  description = "Moves the lake's jobs from the workers to a service of their own, with the same IAM role. `spot` runs it on Fargate Spot."
+  type = object({
+    min_tasks = optional(number, 1)
+    max_tasks = optional(number, 2)
+    cpu       = optional(number, 2048)
+    memory    = optional(number, 8192)
+    spot      = optional(bool, false)
+  })
+  default = null
+
+  validation {
+    condition     = try(var.data_workers.min_tasks >= 1 && var.data_workers.max_tasks >= var.data_workers.min_tasks, true)
+    error_message = "Expected 1 <= min_tasks <= max_tasks."
+  }
+}
+
 variable "capacity" {
   description = "Overrides parts of the preset. `cpu` is in Fargate units (1024 per vCPU), `memory` in MiB. Commands get the size of a worker."
   type = object({

@@ -44,7 +44,13 @@ describe.skipIf(tofuMissing !== undefined)(`the Terraform module (${tofuMissing 
     );
   });
 
-  it.each(['new-installation', 'existing-resources', 'two-regions'])(
+  it('the Terraform example scheduled-task passes its own tests', async () => {
+    const example = join(tofu.module, 'examples', 'scheduled-task');
+    await tofu.init(example);
+    expect(await tofu.run(example, 'test')).toMatch(/Success! [1-9]\d* passed, 0 failed\./);
+  });
+
+  it.each(['new-installation', 'existing-resources', 'two-regions', 'scheduled-task'])(
     'the Terraform example %s validates without warnings',
     async (name) => {
       const example = join(tofu.module, 'examples', name);

@@ -41,6 +41,33 @@ variables {
   network         = { cidr = "10.96.0.0/16", zones = ["sa-east-1a", "sa-east-1b"] }
 }
 
+run "without_data_workers" {
+  command = plan
+
+  assert {
+    condition     = join(" ", keys(aws_ecs_task_definition.this)) == "api command upgrade worker" && length(aws_ecs_cluster_capacity_providers.this) == 0 && join(" ", local.tasks.worker.command) == "worker"
+    error_message = "By default, the workers do everything."
+  }
+}
+
+run "data_workers_on_spot" {
+  command = plan
+
+  variables {
+    data_workers = { spot = true, memory = 16384 }
+  }
+
+  assert {
+    condition     = join(" ", local.tasks.worker.command) == "worker --role desk" && join(" ", local.tasks.data-worker.command) == "worker --role data" && aws_ecs_task_definition.this["data-worker"].memory == "16384"
+    error_message = "Each service must have its role and size."
+  }
+
+  assert {
+    condition     = one(aws_ecs_service.this["data-worker"].capacity_provider_strategy).capacity_provider == "FARGATE_SPOT" && aws_ecs_service.this["worker"].launch_type == "FARGATE"
+    error_message = "Only data workers may be interrupted."
+  }
+}
+
 run "new_installation" {
   command = plan
 

@@ -24,6 +24,16 @@ type Passed = {
   readonly incomplete: readonly string[];
 };
 
+/** A pipeline has no run in a pass if its file is broken, or its window has used up its attempts. Its alert tells. */
+const stalledPipelines = ({ name, labels: { kind, subject } }: ActiveAlert): string[] => {
+  if (name === 'PipelineFileBroken') return ['a pipeline file does not load; see lastro pipeline list'];
+
+  const hasFailed = name === 'RunFailed' && kind === 'pipeline';
+  return hasFailed
+    ? [`pipeline ${subject} has not recovered; to try again now: lastro pipeline run ${subject}`]
+    : [];
+};
+
 const doDueWork = async (
   parts: DataParts,
   interrupted: AbortSignal,
@@ -43,8 +53,9 @@ const doDueWork = async (
   const stopped = timeUp.aborted;
   const unsent = parts.config.KAFKA_BROKERS && !stopped ? await sendWaitingFeedback(deps, stopping) : [];
   const { firing, incomplete } = await sendAlerts();
-  const hasBrokenFiles = firing.some(({ name }) => name === 'PipelineFileBroken');
-  const broken = hasBrokenFiles ? ['a pipeline file does not load; see lastro pipeline list'] : [];
+
+  // The Terraform example's alarm counts these lines.
+  parts.log.info({ runs: runs.length, stopped }, 'pass finished');
 
   const notices: string[] = [];
   if (stopped) notices.push('Stopped at --max-minutes. The next pass continues.');
@@ -52,7 +63,13 @@ const doDueWork = async (
     notices.push('Streams (LASTRO_STREAMS) were not read: they need a permanent worker.');
   if (lacking.length > 0) notices.push(`Not configured here: ${lacking.join(', ')}.`);
 
-  return { runs, alerts: firing, stopped, notices, incomplete: [...broken, ...unsent, ...incomplete] };
+  return {
+    runs,
+    alerts: firing,
+    stopped,
+    notices,
+    incomplete: [...firing.flatMap(stalledPipelines), ...unsent, ...incomplete],
+  };
 };
 
 const nameRun = ({ kind, subject }: JobReport): string => `${kind} ${subject}`.trim();

@@ -54,8 +54,14 @@ export const ownPostgres = async (folder: string, bin = installed ?? '') => {
   const data = join(folder, 'data');
   await writeConfiguration(folder, port);
 
+  let serverEnv: NodeJS.ProcessEnv = {};
   const program = async (name: string, ...args: string[]): Promise<void> => {
-    const env = { PATH: process.env['PATH'], OWNER_PASSWORD: password, DESK_PASSWORD: password };
+    const env = {
+      PATH: process.env['PATH'],
+      OWNER_PASSWORD: password,
+      DESK_PASSWORD: password,
+      ...serverEnv,
+    };
     await run(join(bin, name), args, { ...serverUser, cwd: folder, env });
   };
   const giveToServer = async (): Promise<void> => {
@@ -79,7 +85,8 @@ export const ownPostgres = async (folder: string, bin = installed ?? '') => {
       await writeFile(join(folder, 'roles.sql'), await deployed('roles.sql'));
       await program('psql', `host=${folder} port=${port} user=postgres`, '-vON_ERROR_STOP=1', '-froles.sql');
     },
-    start: async (): Promise<void> => {
+    start: async (env: NodeJS.ProcessEnv = {}): Promise<void> => {
+      serverEnv = env;
       await giveToServer();
       await program('pg_ctl', 'start', '-D', folder, '-l', 'server.log');
     },

@@ -12,8 +12,10 @@ export const hasSeaweed = (): boolean => spawnSync('weed', ['version']).status =
 
 export const seaweedKeys = { accessKeyId: 'lastro-test', secretAccessKey: 'lastro-test-secret' };
 
-/** Starts SeaweedFS as an S3 server that checks signatures, with the bucket `lake`. */
-export const startSeaweed = async (): Promise<{ endpoint: string; stop: () => Promise<void> }> => {
+/** Starts SeaweedFS as an S3 server, with the bucket `lake`. */
+export const startSeaweed = async ({
+  checksSignatures = true,
+} = {}): Promise<{ endpoint: string; stop: () => Promise<void> }> => {
   const home = await mkdtemp(join(tmpdir(), 'lastro-seaweed-'));
   const credentials = [{ accessKey: seaweedKeys.accessKeyId, secretKey: seaweedKeys.secretAccessKey }];
   const identities = [{ name: 'test', credentials, actions: ['Admin', 'Read', 'Write', 'List'] }];
@@ -30,7 +32,11 @@ export const startSeaweed = async (): Promise<{ endpoint: string; stop: () => Pr
     '-master.volumeSizeLimitMB=512',
     '-master.telemetry=false',
   ];
-  const s3 = ['-s3', `-s3.config=${join(home, 's3.json')}`, '-s3.port.iceberg=0'];
+  const s3 = [
+    '-s3',
+    '-s3.port.iceberg=0',
+    checksSignatures ? `-s3.config=${join(home, 's3.json')}` : '-s3.iam=false',
+  ];
   const server = spawn('weed', ['server', ...options, ...s3, ...[...ports].map((pair) => pair.join('='))], {
     cwd: home,
     stdio: 'ignore',

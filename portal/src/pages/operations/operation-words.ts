@@ -48,6 +48,7 @@ const queues: Record<string, string> = {
   pipeline_gold: 'Tabelas gold',
   gold: 'Tabelas gold',
   models_due: 'Agenda dos modelos',
+  'decision-retention': 'Retenção de decisões de crédito',
   model_watch: 'Medição de modelos',
   'lake-export': 'Cópia para o lake',
   transform: 'Transformações em SQL',
