@@ -59,7 +59,7 @@ const openIncidents = (): unknown[] =>
     .filter(({ state }) => state !== '6')
     .map(({ correlation_id }) => correlation_id);
 const runId = expect.stringMatching(/^run_/);
-const consolidate = 'consolidate s3://in/topics --table raw.events';
+const consolidate = 'consolidate s3://inbox/topics --table raw.events';
 
 describe('a consolidation', () => {
   it('is busy, and opens no incident, while another run has its table', async () => {
@@ -73,7 +73,7 @@ describe('a consolidation', () => {
 
   it('fails if it may read no file, and is not resolved until it has read them all', async () => {
     const runFailed = () => metrics.getSingleMetricAsString('lastro_run_failed');
-    for (const name of ['a', 'b']) s3.objects.set(`in/topics/${name}.json`, Buffer.from('{}'));
+    for (const name of ['a', 'b']) s3.objects.set(`inbox/topics/${name}.json`, Buffer.from('{}'));
 
     refused = /GET .*\.json/;
     expect(await lastro(consolidate)).toMatchObject({
@@ -105,7 +105,7 @@ describe('a consolidation', () => {
   });
 
   it('says that a source has never had a file', async () => {
-    const { result } = await lastro('consolidate s3://in/topicz --table raw.events');
+    const { result } = await lastro('consolidate s3://inbox/topicz --table raw.events');
 
     expect(result).toMatchObject({
       outcome: 'done',
@@ -143,12 +143,12 @@ it("a script's failed pipeline opens an incident, and --check fails for its crit
 });
 
 it('a transform whose source is missing is incomplete, which only --check turns into exit code 1', async () => {
-  await put('sql/gold/later.sql', 'SELECT * FROM raw.later');
+  await put('sql/gold/later.sql', 'SELECT * FROM silver.bcb_sgs');
   const env = { LASTRO_TRANSFORMS: 'sql' };
 
   expect(await lastro('transform run', env)).toMatchObject({
     exitCode: 0,
-    result: { outcome: 'incomplete', incomplete: ['gold.later waits for raw.later'] },
+    result: { outcome: 'incomplete', incomplete: ['gold.later waits for silver.bcb_sgs'] },
   });
   expect(await lastro('transform run --check', env)).toMatchObject({ exitCode: 1 });
 });
