@@ -34,15 +34,23 @@ groups:
     interval: 30s
     rules:
       - alert: WorkerGone
-        expr: absent(lastro_running{part="worker"} == 1) unless max(lastro_region_active) == 0
+        expr: absent(lastro_running{part="worker"} == 1) unless max(lastro_region_active) == 0 unless max(lastro_role_used{role="desk"}) == 0
         for: 15s
         labels: { type: infrastructure, severity: critical }
         annotations:
           summary: Nenhum worker está em execução
           description: Ordens novas são aceitas, mas nenhuma é decidida.
           runbook: docs/runbooks/worker-gone.md
+      - alert: DataWorkerGone
+        expr: max(lastro_role_used{role="data"}) == 1 unless max(lastro_running{part="data"}) == 1
+        for: 2m
+        labels: { type: infrastructure, severity: warning }
+        annotations:
+          summary: Nenhum worker de dados está em execução
+          description: As tabelas do lake não são atualizadas nem mantidas.
+          runbook: docs/runbooks/data-worker-gone.md
       - alert: ApiGone
-        expr: absent(lastro_running{part="api"} == 1) unless max(lastro_region_active) == 0
+        expr: absent(lastro_running{part="api"} == 1) unless max(lastro_region_active) == 0 unless max(lastro_role_used{role="desk"}) == 0
         for: 15s
         labels: { type: infrastructure, severity: critical }
         annotations:
