@@ -125,7 +125,7 @@ const checkOrders = async (lastro: Lastro, check: Check, work: Work, version: Ve
       assert.equal((await lastro.decided(work[name])).status, 'completed'),
     );
   // Skip reviews about an unknown spouse, which need an answer of the kind `relative` since 0.3.0; see
-  // docs/operations/upgrading-earlier.md.
+  // the notes in releases/.
   const reviews = work.reviews.filter(
     ({ doubts }) => doubts.length > 0 && !doubts.some(({ text }) => /cônjuge/i.test(text ?? '')),
   );
@@ -150,7 +150,7 @@ const checkOrders = async (lastro: Lastro, check: Check, work: Work, version: Ve
     for (const { request } of cases) keys.push(await place(lastro, request));
     for (const [index, { name, expect, request }] of cases.entries()) {
       // Since 0.4.0 a guarantor company needs the power `sign_guarantee`, which the sandbox partners of
-      // earlier releases grant to nobody; see docs/operations/upgrading-earlier.md.
+      // earlier releases grant to nobody; see the notes in releases/.
       const lacksPower =
         ['0.1.0', '0.2.0', '0.3.0'].includes(version) &&
         request.guarantors?.some(({ type }) => type === 'company');

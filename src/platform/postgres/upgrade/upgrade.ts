@@ -79,7 +79,7 @@ export const upgradeDatabase = async (pool: pg.Pool, options: UpgradeOptions): P
     if (!converts) return;
     await convertFirstRelease(client, migrations, { settings: config, progress });
     converted.push(conversionMarker.name);
-    progress('upgrade from 0.1.0: converted; see docs/operations/upgrading-earlier.md for what changed');
+    progress('upgrade from 0.1.0: converted; see releases/0.2.0.md for what changed');
   });
   return [...converted, ...applied];
 };
