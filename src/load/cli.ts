@@ -4,6 +4,7 @@ import { checkOption } from '../platform/cli/check-option.ts';
 import type { RegisterCommands } from '../platform/cli/context.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
+import { acceptsOut } from '../platform/cli/output-option.ts';
 import { readersOption } from '../platform/cli/readers-option.ts';
 import type { LoadFlags } from './commands/load.ts';
 import type { AlterFlags } from './commands/table.ts';
@@ -138,7 +139,7 @@ export const registerTableChanges: RegisterCommands = (program, context) => {
       .addHelpText('after', `\nExample:\n  lastro table ${name} credito.posicao ${example}`)
       .argument('<name>', 'table name, as namespace.table')
       .option(...jsonOption);
-  subcommand('recipe', "show how a loaded table's files are read", '--output recipe.yaml')
+  acceptsOut(subcommand('recipe', "show how a loaded table's files are read", '--output recipe.yaml'))
     .option('--output <file>', 'save it as YAML, for --recipe')
     .action(async (name: string, flags: { output?: string; json?: boolean }) =>
       (await tableCommands()).recipeCommand(context, name, flags),

@@ -3,6 +3,7 @@ import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
 import { writesJournal } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
+import { acceptsOut } from '../platform/cli/output-option.ts';
 
 // Each command's implementation is loaded only when it runs.
 const training = () => import('./commands/train.ts');
@@ -144,8 +145,7 @@ const addShowing = (model: Command, context: CliContext): void => {
     .argument('[version]', versionHelp)
     .option(...jsonOption)
     .action(async (name, version, options) => (await showing()).showCommand(context, name, version, options));
-  model
-    .command('report')
+  acceptsOut(model.command('report'))
     .description("write a version's validation report as one HTML file")
     .argument('<name>', 'model name')
     .argument('[version]', `${versionHelp} (default: the latest)`)

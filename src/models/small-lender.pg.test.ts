@@ -42,7 +42,8 @@ test('a small lender is calibrated on every month, and told how uncertain that i
     /defaults, over 23 months.*95 % confidence interval/s,
   );
 
-  const { file } = await desk.model('report', 'pequeno', '--output', join(desk.home, 'r.html'));
+  const file = join(desk.home, 'r.html');
+  await desk.model('report', 'pequeno', '--out', file);
   expect(await readFile(file, 'utf8')).toMatch(/intervalo de confiança.*de 23 meses.*são incertas/s);
 });
 

@@ -160,6 +160,7 @@ it("only a correction of a deletion's own day warns about it, and blocks its und
   await deliver(23, '2,Bia');
   const deleted = await t.delete('d.partes', "nome = 'Ana'");
   const listed = await t.site.attempt('runs', '--kind', 'delete', '--subject', 'd.partes');
+  expect(await t.site.attempt('runs', 'list', '--kind', 'delete', '--subject', 'd.partes')).toEqual(listed);
   expect(listed.stdout).toMatch(/deleted 1 row by a condition on nome$/m);
 
   expect((await deliver(23, '3,Bia')).notices).toEqual([]);

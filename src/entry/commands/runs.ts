@@ -1,5 +1,7 @@
+import type { Command } from 'commander';
 import { type CliContext, type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
+import { addListCommand } from '../../platform/cli/list-command.ts';
 import { integerOption } from '../../platform/cli/numbers.ts';
 import { table } from '../../platform/cli/table.ts';
 import { ExpectedError } from '../../platform/errors.ts';
@@ -22,6 +24,27 @@ const states: readonly RunState[] = ['running', 'done', 'failed', 'cancelled', '
 
 type ListOptions = { kind?: string; subject?: string; state?: RunState; limit: number; json?: boolean };
 
+const listCommand = async (
+  context: CliContext,
+  { kind, subject, state, limit, json }: ListOptions,
+): Promise<void> => {
+  if (state !== undefined && !states.includes(state))
+    throw new ExpectedError(`--state: expected one of ${states.join(', ')}, found ${state}`);
+  const pool = await context.postgres();
+  const found = await listRuns(pool, { kinds: kind ? [kind] : undefined, subject, state, limit });
+  const rows = found.map((run) => ({
+    run: run.runId,
+    kind: run.kind,
+    subject: run.subject,
+    state: run.state,
+    started: run.startedAt.toISOString().slice(0, 19).replace('T', ' '),
+    duration: duration(run),
+    by: run.trigger === 'schedule' ? 'schedule' : run.startedBy,
+    details: run.error ?? detailsText(run),
+  }));
+  await writeOutput(context, json, found, rows.length > 0 ? table(rows) : 'No runs.');
+};
+
 /**
  * Registers `lastro runs`, which manages long-running work of every kind. For queues and dead letters, see
  * `lastro jobs`.
@@ -29,6 +52,7 @@ type ListOptions = { kind?: string; subject?: string; state?: RunState; limit: n
 export const register: RegisterCommands = (program, context) => {
   const runs = program
     .command('runs')
+    .enablePositionalOptions(false)
     .description('list runs of every kind, newest first')
     .option('--kind <kind>', `filter by kind: ${kinds.join(', ')}`)
     .option('--subject <name>', 'filter by table or pipeline')
@@ -39,23 +63,11 @@ export const register: RegisterCommands = (program, context) => {
       'after',
       '\nExamples:\n  lastro runs --state running\n  lastro runs show run_01K…\n  lastro runs cancel run_01K…\n  lastro runs retry run_01K…',
     )
-    .action(async ({ kind, subject, state, limit, json }: ListOptions) => {
-      if (state !== undefined && !states.includes(state))
-        throw new ExpectedError(`--state: expected one of ${states.join(', ')}, found ${state}`);
-      const pool = await context.postgres();
-      const found = await listRuns(pool, { kinds: kind ? [kind] : undefined, subject, state, limit });
-      const rows = found.map((run) => ({
-        run: run.runId,
-        kind: run.kind,
-        subject: run.subject,
-        state: run.state,
-        started: run.startedAt.toISOString().slice(0, 19).replace('T', ' '),
-        duration: duration(run),
-        by: run.trigger === 'schedule' ? 'schedule' : run.startedBy,
-        details: run.error ?? detailsText(run),
-      }));
-      await writeOutput(context, json, found, rows.length > 0 ? table(rows) : 'No runs.');
-    });
+    .action((options: ListOptions) => listCommand(context, options));
+  addListCommand(runs).action((_: unknown, command: Command) =>
+    listCommand(context, command.optsWithGlobals()),
+  );
+
   const withRunId = (name: string, about: string, act: (id: string, json?: boolean) => Promise<void>): void =>
     void runs
       .command(name)

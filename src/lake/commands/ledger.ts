@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
+import { addListCommand } from '../../platform/cli/list-command.ts';
 import { integerOption } from '../../platform/cli/numbers.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { listLeases } from '../../platform/ledger/leases.ts';
@@ -66,6 +67,9 @@ Examples:
   lastro ledger leases                              list leases and their holders`,
     )
     .action((options: Options) => showLedger(context, options));
+  addListCommand(ledger).action((_: unknown, command: Command) =>
+    showLedger(context, command.optsWithGlobals()),
+  );
   ledger
     .command('refill')
     .argument('<id>', 'interval id')

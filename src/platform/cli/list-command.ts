@@ -1,0 +1,11 @@
+import type { Command } from 'commander';
+
+/** Adds `list`, with the same options, to a noun that lists without a verb. Read them with `optsWithGlobals`. */
+export const addListCommand = (noun: Command): Command => {
+  const list = noun.command('list').description(noun.description());
+
+  for (const option of noun.options) {
+    list.addOption(option);
+  }
+  return list;
+};
