@@ -16,7 +16,7 @@ const blocksOf = (command: Command, path: string): string[] => {
     return each.required ? `<${name}>` : `[${name}]`;
   });
   return [
-    `### ${code([path, ...usage].join(' '))}`,
+    `## ${code([path, ...usage].join(' '))}`,
     `${command
       .description()
       .replace(/^./, (first) => first.toUpperCase())
@@ -26,17 +26,32 @@ const blocksOf = (command: Command, path: string): string[] => {
   ];
 };
 
-export const commandsPage = async (): Promise<string> => {
-  // A stub CLI context is enough, because registering a command does not run its action.
+const fileName = (heading: string): string => `${heading.toLowerCase().replaceAll(/[^a-z]+/g, '-')}.md`;
+
+/** Returns an index, and one page for each section of `lastro --help`, by their paths. */
+export const commandPages = async (): Promise<Record<string, string>> => {
+  // An empty CLI context is enough, because registering a command does not run its action.
   const commands = await loadAllCommands({ env: {} } as CliContext);
-  return page(
+  const pages: Record<string, string> = {};
+  const index: string[][] = [];
+
+  for (const [heading, groups] of Object.entries(commandSections)) {
+    const members = commands.filter((each) => each.name() in groups);
+    const path = `commands/${fileName(heading)}`;
+    const blocks = members.flatMap((each) => blocksOf(each, `lastro ${each.name()}`));
+
+    pages[`docs/reference/${path}`] = page(
+      `Commands: ${heading}`,
+      'See also [all commands](../commands.md).',
+      blocks,
+    );
+    index.push([`[${heading}](${path})`, members.map((each) => code(each.name())).join(', ')]);
+  }
+
+  pages['docs/reference/commands.md'] = page(
     'Commands',
     'Results go to standard output; progress and logs go to standard error. Exit codes: 0 success, 1 failure or a negative result, 2 invalid usage or input. `--help` adds examples.',
-    Object.entries(commandSections).flatMap(([heading, groups]) => [
-      `## ${heading}`,
-      ...commands
-        .filter((each) => each.name() in groups)
-        .flatMap((each) => blocksOf(each, `lastro ${each.name()}`)),
-    ]),
+    [table(['Page', 'Commands'], index)],
   );
+  return pages;
 };

@@ -2,7 +2,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { configurationDocs } from '../../src/entry/commands/config-docs.ts';
-import { commandsPage } from './commands.ts';
+import { commandPages } from './commands.ts';
 import { errorsPage, httpApiPage } from './http-api.ts';
 import { reportKindsPage } from './report-kinds.ts';
 import { schemaPage } from './schema.ts';
@@ -10,7 +10,7 @@ import { tablesPage } from './tables.ts';
 
 const pages = {
   'docs/reference/configuration.md': configurationDocs(),
-  'docs/reference/commands.md': await commandsPage(),
+  ...(await commandPages()),
   'docs/reference/errors.md': errorsPage(),
   'docs/reference/http-api.md': await httpApiPage(),
   'docs/reference/report-kinds.md': reportKindsPage(),

@@ -1,6 +1,7 @@
-import { chmod, mkdtemp, rm } from 'node:fs/promises';
+import { chmod, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { parse } from 'yaml';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { migrate, readMigrations } from '../../src/platform/postgres/migrations.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
@@ -10,7 +11,7 @@ const header = `-- The tables, views and functions that the migrations produce, 
 
 // The embedded PostgreSQL has no pg_dump, so the definitions are read from the catalog.
 const tables = String.raw`
-  SELECT format(E'CREATE TABLE %I (\n  %s\n);', relname, concat_ws(E',\n  ',
+  SELECT relname AS name, format(E'CREATE TABLE %I (\n  %s\n);', relname, concat_ws(E',\n  ',
     (SELECT string_agg(concat_ws(' ', quote_ident(attname), format_type(atttypid, atttypmod),
         CASE WHEN attnotnull THEN 'NOT NULL' END,
         CASE WHEN attidentity = 'a' THEN 'GENERATED ALWAYS AS IDENTITY'
@@ -38,6 +39,32 @@ const functions = String.raw`
     AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = pg_proc.oid AND deptype = 'e')
   ORDER BY proname, oid`;
 
+type Table = { name: string; definition: string };
+
+/** Puts each table's owner and description above its definition. */
+const describeTables = async (found: readonly Table[]): Promise<string[]> => {
+  const file = join(import.meta.dirname, 'schema-tables.yaml');
+  const byOwner: Record<string, Record<string, string>> = parse(await readFile(file, 'utf8'));
+  const comments = new Map(
+    Object.entries(byOwner).flatMap(([owner, descriptions]) =>
+      Object.entries(descriptions).map(([name, text]) => [name, `-- src/${owner}: ${text}`]),
+    ),
+  );
+
+  const names = found.map(({ name }) => name);
+  const unmatched = [
+    ...names.filter((name) => !comments.has(name)),
+    ...comments.keys().filter((name) => !names.includes(name)),
+  ];
+  if (unmatched.length > 0) {
+    throw new Error(
+      `${file} must list exactly the tables that exist. Add or remove: ${unmatched.join(', ')}`,
+    );
+  }
+
+  return found.map(({ name, definition }) => `${comments.get(name)}\n${definition}`);
+};
+
 /** Applies all migrations to a temporary database, and returns its schema as SQL. */
 export const schemaPage = async (): Promise<string> => {
   await using stack = new AsyncDisposableStack();
@@ -50,8 +77,8 @@ export const schemaPage = async (): Promise<string> => {
   const pool = stack.adopt(openPool({ url: server.url, max: 1 }), (own) => own.end());
   await migrate(pool, await readMigrations());
 
-  const sections = [header];
-  for (const query of [tables, views, functions]) {
+  const sections = [header, ...(await describeTables((await pool.query<Table>(tables)).rows))];
+  for (const query of [views, functions]) {
     const { rows } = await pool.query<{ definition: string }>(query);
     sections.push(...rows.map(({ definition }) => definition));
   }
