@@ -1,8 +1,10 @@
 // `npm run test:release`: runs the release jobs one at a time, and records each result with its commit.
+
 import { execFileSync } from 'node:child_process';
 import { matchesGlob } from 'node:path';
 import { Command } from 'commander';
 import { messageOf } from '../../src/shared/errors.ts';
+import { recordDurations } from './durations.ts';
 import { type Job, releaseJobs } from './jobs.ts';
 import { type Check, logFile, resultOf, runJob } from './run-jobs.ts';
 
@@ -11,6 +13,7 @@ const program = new Command('npm run test:release --')
   .argument('[jobs...]', "names or patterns, such as 'crash-*' (default: all)")
   .option('--list', 'show the jobs and their results, and run nothing')
   .option('--names', "print the jobs' names as JSON, and run nothing")
+  .option('--record', 'write the durations to test/release/durations.md, once all jobs have passed')
   .option('--seed <number>', 'the seed of property tests that name none', '1')
   .parse();
 const options = program.opts();
@@ -55,6 +58,11 @@ const chosen = program.args.length > 0 ? [...new Set(program.args.flatMap(jobsMa
 
 if (options.names) {
   console.log(JSON.stringify(chosen.map(({ name }) => name)));
+} else if (options.record) {
+  if (!all.every(hasPassed))
+    program.error('--record: not every job has passed on this commit; --list shows them');
+
+  await recordDurations(check.commit, new Map(all.map((job) => [job.name, resultOf(check, job)])));
 } else {
   for (const job of chosen) {
     process.stdout.write(job.name.padEnd(24));
