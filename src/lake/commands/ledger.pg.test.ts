@@ -31,6 +31,7 @@ it("shows the ledger's planned and missing intervals, as a table and as JSON", a
     ['hole', '2026-01-03T00:00:00.000Z', 'never planned'],
   ]);
   const table = await lastro('--state', 'hole');
+  expect(await lastro('list', '--state', 'hole')).toBe(table);
   expect(table).toMatch(/id +pipeline +source/);
   expect(table.split('\n')).toHaveLength(5);
   expect(await lastro('--source', 'nothing', '--json')).toBe('[]\n');
