@@ -55,7 +55,7 @@ const platform = [
   ...['networks.ts', 'proxy.ts', 'setting-schemas.ts', 'settings', 'config.ts', 'connection-budget.ts'],
   ...['log.ts', 'metrics.ts', 'telemetry.ts', 'public-url.ts', 'cli'],
   ...['duckdb', 'io', 'yaml-nesting.ts', 'yaml-file.ts', 'avro', 'columns'],
-  ...['egress.ts', 'periodic-refresh.ts', 'store', 'postgres', 'databases', 'connections', 'kafka'],
+  ...['egress.ts', 'rds.ts', 'periodic-refresh.ts', 'store', 'postgres', 'databases', 'connections', 'kafka'],
   ...['ledger', 'jobs', 'security', 'identity', 'journal', 'privacy'],
   ...['event-loop.ts', 'sandbox.ts', 'http', 'messaging'],
 ];

@@ -6,6 +6,7 @@ import type { Log } from '../log.ts';
 import type { Metrics } from '../metrics.ts';
 import { connectionOptions } from '../postgres/connection.ts';
 import { type Db, openPool, type PreparedStatement, prepared, type Tx } from '../postgres/pool.ts';
+import { withChosenTls } from '../postgres/tls-client.ts';
 import { allowRetry, type Execution, workOn } from './job-execution.ts';
 import type { Jobs, Queue } from './jobs.ts';
 import { openPass } from './pass/pass.ts';
@@ -83,7 +84,7 @@ export const openJobs = async ({
   metrics?: Metrics;
 }): Promise<Jobs> => {
   const boss = new PgBoss({
-    ...connectionOptions(url),
+    ...(await withChosenTls(connectionOptions(url))),
     application_name: 'lastro-jobs',
     createSchema: !(await hasJobSchema(url)),
     max: connections,

@@ -4,6 +4,7 @@ import { codeOf } from '../../shared/errors.ts';
 import { withFallbackHosts } from './hosts.ts';
 import { watchConnections } from './lost-connections.ts';
 import { passwordFrom } from './password.ts';
+import { TlsClient } from './tls-client.ts';
 
 /** PostgreSQL's error code (SQLSTATE) for a write in a read-only transaction, as on a replica. */
 const readOnlyCode = '25006';
@@ -98,6 +99,7 @@ export const connectionOptions = (
   const watch = watchConnections(options, idleCheckMs);
   return {
     ...options,
+    Client: TlsClient,
     onConnect: async (client) => {
       watch(client);
       const { rows } = await client.query<{ read_only: boolean }>(openingSql, [

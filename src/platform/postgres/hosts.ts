@@ -1,7 +1,8 @@
 import { Socket } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
-import pg from 'pg';
+import type pg from 'pg';
 import { codeOf, messageOf } from '../../shared/errors.ts';
+import { TlsClient } from './tls-client.ts';
 
 type Host = { readonly host: string; readonly port: number };
 
@@ -12,7 +13,7 @@ const lastWritable = new Map<string, Host>();
 
 /** Returns why a host cannot be written to, or undefined if it accepts writes. */
 const whyNotWritable = async (options: pg.ClientConfig, host: Host): Promise<string | undefined> => {
-  const client = new pg.Client({
+  const client = new TlsClient({
     ...options,
     ...host,
     connectionTimeoutMillis: probeMs,

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import pg from 'pg';
+import { TlsClient } from './tls-client.ts';
 
 // A lost machine closes no connections, and a firewall may drop one silently. A client waiting for a response
 // then hangs until TCP gives up, after about 15 minutes. (TCP_USER_TIMEOUT would shorten that, but Node
@@ -94,7 +95,7 @@ const activeAmong = async (
   pids: readonly number[],
   server: string | undefined,
 ): Promise<Set<number>> => {
-  const client = new pg.Client({ ...options, connectionTimeoutMillis: 5_000, query_timeout: 5_000 });
+  const client = new TlsClient({ ...options, connectionTimeoutMillis: 5_000, query_timeout: 5_000 });
   client.on('error', () => {});
   try {
     await client.connect();

@@ -1,5 +1,6 @@
-import pg from 'pg';
+import type pg from 'pg';
 import { connectionOptions } from './connection.ts';
+import { TlsClient } from './tls-client.ts';
 
 // The parts of PostgreSQL's streaming replication protocol that the driver does not implement (see the
 // manual, "Streaming Replication Protocol").
@@ -26,7 +27,7 @@ export const withReplication = async <T>(
 ): Promise<T> => {
   // The driver passes the `replication` option to the server, but its typings omit it.
   const options = { ...connectionOptions(url), replication: 'true', application_name: name };
-  const client = new pg.Client(options as pg.ClientConfig);
+  const client = new TlsClient(options as pg.ClientConfig);
   client.on('error', onError);
   await client.connect();
   const wire = wireOf(client);

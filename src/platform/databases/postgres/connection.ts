@@ -1,8 +1,8 @@
 import pg from 'pg';
 import { clientOptions } from '../../postgres/connection.ts';
 import { serverSql, watchConnections } from '../../postgres/lost-connections.ts';
+import { connectWithTls } from '../../postgres/tls.ts';
 import type { ConnectionContext } from '../relation.ts';
-import { connectWithTls } from './tls.ts';
 
 type SourceOptions = pg.ClientConfig & { readonly idleCheckMs?: number };
 

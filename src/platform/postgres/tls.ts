@@ -1,10 +1,9 @@
-/** Chooses the TLS settings of a PostgreSQL source, and explains the errors that they cause. */
-import { getCACertificates } from 'node:tls';
+/** Chooses the TLS settings of a PostgreSQL connection, and explains the errors that they cause. */
 import type pg from 'pg';
-import { codeOf, messageOf } from '../../../shared/errors.ts';
-import { rdsAuthorities } from '../rds.ts';
+import { codeOf, messageOf } from '../../shared/errors.ts';
+import { trustedForRds } from '../rds.ts';
 
-type Tls = pg.ClientConfig['ssl'];
+export type Tls = pg.ClientConfig['ssl'];
 
 const unverified = { rejectUnauthorized: false };
 
@@ -13,21 +12,17 @@ const verifyingModes = ['prefer', 'require', 'verify-ca', 'verify-full'];
 
 /** Returns the TLS settings to try first, and whether to retry without TLS if that attempt fails. */
 export const tlsPlan = async (
-  url: string,
   { ssl, host = '' }: pg.ClientConfig,
   { PGSSLMODE }: NodeJS.ProcessEnv = process.env,
 ): Promise<{ ssl: Tls; mayFallBack: boolean }> => {
-  // The driver knows this value, but its URL parser drops it.
-  if (ssl === undefined && new URL(url).searchParams.get('ssl') === 'no-verify')
-    return { ssl: unverified, mayFallBack: false };
   if (ssl === undefined && !PGSSLMODE && !host.startsWith('/')) return { ssl: unverified, mayFallBack: true };
 
   const stated = ssl ?? verifyingModes.includes(PGSSLMODE ?? '');
   const options = typeof stated === 'object' ? stated : {};
-  const authorities = stated && !options.ca && (await rdsAuthorities(host));
-  // RDS Proxy's certificate comes from a public CA, so keep trusting the default CAs too.
+  const authorities = stated && !options.ca && (await trustedForRds(host));
+  // The driver makes `key` non-enumerable, so it is copied by name.
   return {
-    ssl: authorities ? { ...options, ca: [...getCACertificates(), ...authorities] } : ssl,
+    ssl: authorities ? { ...options, key: options.key, ca: authorities } : ssl,
     mayFallBack: false,
   };
 };
@@ -62,16 +57,25 @@ const remedies: readonly (readonly [symptom: RegExp, remedy: string])[] = [
 ];
 
 /** Extends a TLS error's message with the URL parameter that fixes it. Other errors are returned unchanged. */
-const withRemedy = (cause: unknown): unknown => {
+export const withRemedy = (cause: unknown): unknown => {
   const [, remedy] = remedies.find(([symptom]) => symptom.test(`${codeOf(cause)} ${messageOf(cause)}`)) ?? [];
-  return remedy
-    ? Object.assign(new Error(`${messageOf(cause)}; ${remedy}`, { cause }), { code: codeOf(cause) })
-    : cause;
+  if (remedy && cause instanceof Error && !cause.message.includes(remedy)) cause.message += `; ${remedy}`;
+  return cause;
 };
 
-const isUnreachable = (error: unknown): boolean =>
-  /^(ECONNREFUSED|E\w+UNREACH|ENOTFOUND|EAI_AGAIN|ETIMEDOUT)$/.test(codeOf(error)) ||
+export const offersNoTls = (error: unknown): boolean => noTls.test(messageOf(error));
+
+/** Whether no server was reached, so that an attempt without TLS would fail too. */
+export const isUnreachable = (error: unknown): boolean =>
+  /^(ECONNREFUSED|E\w+UNREACH|ENOTFOUND|EAI_AGAIN|ETIMEDOUT|08001)$/.test(codeOf(error)) ||
   messageOf(error) === 'timeout expired';
+
+/** Chooses the error to report if a connection failed both with and without TLS. */
+export const errorOfBoth = (encrypted: unknown, clear: unknown): unknown => {
+  // If the server requires TLS, the TLS attempt's error has the real cause, such as a wrong password.
+  const requiresTls = !offersNoTls(encrypted) && needsTls.test(messageOf(clear));
+  return requiresTls ? withRemedy(encrypted) : clear;
+};
 
 /** Connects with a URL's TLS settings. If it has none, TLS is tried first and then clear text, as `psql` does. */
 export const connectWithTls = async <Client>(
@@ -79,7 +83,9 @@ export const connectWithTls = async <Client>(
   options: pg.ClientConfig,
   connect: (options: pg.ClientConfig) => Promise<Client>,
 ): Promise<Client> => {
-  const { ssl, mayFallBack } = await tlsPlan(url, options);
+  // The driver knows this value, but its URL parser drops it.
+  const isUnverified = options.ssl === undefined && new URL(url).searchParams.get('ssl') === 'no-verify';
+  const { ssl, mayFallBack } = await tlsPlan(isUnverified ? { ssl: unverified } : options);
 
   try {
     return await connect({ ...options, ssl });
@@ -87,9 +93,7 @@ export const connectWithTls = async <Client>(
     if (!mayFallBack || isUnreachable(first)) throw withRemedy(first);
 
     return connect({ ...options, ssl: false }).catch((second: unknown) => {
-      if (noTls.test(messageOf(first))) throw second;
-      // If the server requires TLS, report the TLS attempt's error, which has the real cause, such as a wrong password.
-      throw needsTls.test(messageOf(second)) ? withRemedy(first) : second;
+      throw errorOfBoth(first, second);
     });
   }
 };
