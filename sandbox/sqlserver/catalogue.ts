@@ -145,8 +145,10 @@ export const catalogueAdditionsSql = `
   CREATE TABLE IF NOT EXISTS sys.memory_optimized (object_id integer);
   CREATE OR REPLACE VIEW sys.tables AS
     SELECT *, (object_id IN (TABLE sys.memory_optimized))::integer AS is_memory_optimized FROM sys.objects WHERE type = 'U';
-  CREATE OR REPLACE VIEW sys.databases AS SELECT sys.db_id() AS database_id, allows_snapshots::integer AS snapshot_isolation_state,
-    is_read_only::integer, 0 AS is_in_standby, NULL::integer AS source_database_id, compatibility_level FROM sys.state;
+  -- As on Azure SQL Database, database_id differs from DB_ID().
+  CREATE OR REPLACE VIEW sys.databases AS SELECT sys.db_id() + 1 AS database_id, allows_snapshots::integer AS snapshot_isolation_state,
+    is_read_only::integer, 0 AS is_in_standby, NULL::integer AS source_database_id, compatibility_level,
+    sys.db_name() AS name FROM sys.state;
   CREATE OR REPLACE FUNCTION sys.store_bits() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
     RETURN jsonb_populate_record(new, (SELECT jsonb_object_agg(lower(c.name), 1) FROM sys.columns c
       WHERE c.object_id = TG_RELID::integer AND c.declared = 'bit' AND to_jsonb(new) ->> lower(c.name) <> '0'));

@@ -1,7 +1,10 @@
 // @module-tag slow
+
 import { expect, it } from 'vitest';
 import { withCutover } from '../../../test/services/builders/cutover.ts';
 import { withMigration } from '../../../test/services/builders/sqlserver.ts';
+import { readModel } from '../sqlserver/catalogue.ts';
+import { withSqlServer } from '../sqlserver/connection.ts';
 
 const accounts = `
 CREATE TABLE dbo.Conta (Id int PRIMARY KEY, Uf varchar(5) NULL, Tipo varchar(5) NULL, Saldo money NOT NULL);
@@ -99,3 +102,23 @@ EXEC sys.sp_addextendedproperty @name = N'MS_Description', @value = N'Número, s
       ]);
     },
   ));
+
+it('masks are found on Azure SQL Database, and a server that does not identify itself is refused', () => {
+  let rewrite = (sql: string): string =>
+    sql.replace('@@VERSION', "'Microsoft SQL Azure (RTM) - 12.0.2000.8'");
+
+  return withMigration(
+    "CREATE TABLE dbo.Conta (Id int PRIMARY KEY, Cpf char(11) MASKED WITH (FUNCTION = 'default()') NULL)",
+    async ({ server }) => {
+      const read = () => withSqlServer(server.url, undefined, readModel);
+      expect((await read()).tables[0]?.columns[1]).toMatchObject({ name: 'Cpf', isMasked: true });
+
+      rewrite = (sql) => sql.replace('@@VERSION', "'A gateway'");
+      await expect(read()).rejects.toThrow('unknown version');
+
+      rewrite = (sql) => `${sql} AND 1 = 0`;
+      await expect(read()).rejects.toThrow('does not list its own database');
+    },
+    { recorded: async (sql, ask) => (sql.includes('@@VERSION') ? ask(rewrite(sql)) : undefined) },
+  );
+});

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { ConnectionConfiguration } from 'tedious';
 import { ExpectedError } from '../../platform/errors.ts';
+import { trustedForRds } from '../../platform/rds.ts';
 import { messageOf } from '../../shared/errors.ts';
 
 /** The supported URL parameters, each with its allowed values if they are restricted. */
@@ -64,11 +65,14 @@ const readAuthority = (path: string): Buffer => {
 };
 
 /** The driver's configuration for an address. @throws ExpectedError */
-export const configurationOf = (address: string): ConnectionConfiguration => {
+export const configurationOf = async (address: string): Promise<ConnectionConfiguration> => {
   const { url, database, instanceName, ...login } = parseAddress(address);
   const is = (name: string, value: string): boolean => url.searchParams.get(name)?.toLowerCase() === value;
   const encrypt = !is('encrypt', 'false');
-  const [ca, domain] = [url.searchParams.get('ca'), url.searchParams.get('domain')];
+  const domain = url.searchParams.get('domain');
+  const authorityFile = url.searchParams.get('ca');
+  const ca = authorityFile === null ? await trustedForRds(url.hostname) : readAuthority(authorityFile);
+
   return {
     server: url.hostname,
     authentication:
@@ -82,7 +86,7 @@ export const configurationOf = (address: string): ConnectionConfiguration => {
       // An Always On listener has an address in each subnet, and only one answers. Trying them in turn can time out.
       multiSubnetFailover: !is('multiSubnetFailover', 'false'),
       trustServerCertificate: is('trustServerCertificate', 'true'),
-      ...(ca === null ? {} : { cryptoCredentialsDetails: { ca: readAuthority(ca) } }),
+      ...(ca && { cryptoCredentialsDetails: { ca } }),
       // The largest packet sizes that SQL Server allows ("network packet size"), since fewer packets cost
       // less CPU.
       packetSize: encrypt ? 16_383 : 32_767,

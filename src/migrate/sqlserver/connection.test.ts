@@ -171,7 +171,7 @@ describe('a TLS connection', () => {
 
   it('rejects a server with an untrusted certificate', async () => {
     await expect(openSqlServer(`sqlserver://sa:x@localhost:${front.port}/vendas`)).rejects.toThrow(
-      /Cannot connect .*self.signed/,
+      /Cannot connect .*self.signed.*ca=FILE.*trustServerCertificate/,
     );
   });
 });
@@ -182,9 +182,19 @@ it.each([
   ['?multiSubnetFailover=false', false],
 ])(
   "tries all of a listener's addresses at once, unless the URL forbids it: %j",
-  (query, multiSubnetFailover) => {
-    expect(configurationOf(`sqlserver://a:b@listener/erp${query}`).options).toMatchObject({
+  async (query, multiSubnetFailover) => {
+    expect((await configurationOf(`sqlserver://a:b@listener/erp${query}`)).options).toMatchObject({
       multiSubnetFailover,
     });
   },
 );
+
+it("the settings for an RDS host verify it with Amazon's authorities", async () => {
+  const { ca } = (await import('aws-ssl-profiles')).default;
+  const { options } = await configurationOf('sqlserver://a:b@erp.example.rds.amazonaws.com/erp');
+
+  expect(options).toMatchObject({
+    trustServerCertificate: false,
+    cryptoCredentialsDetails: { ca: expect.arrayContaining(ca) },
+  });
+});

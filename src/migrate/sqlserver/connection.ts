@@ -31,18 +31,26 @@ export class SourceUnavailableError extends ExpectedError {
   }
 }
 
-/** Words tedious's refusal to log in without TLS in terms of the address, not of its own options. */
-const causeOf = ({ message }: Error): string =>
-  message.includes('did not negotiate encryption')
-    ? 'the server offers no TLS, so the login was not sent. Add ?encrypt=false to connect unencrypted'
-    : message;
+/** Adds to a TLS error the URL parameter that fixes it. */
+const causeOf = ({ message }: Error): string => {
+  if (message.includes('did not negotiate encryption')) {
+    return 'the server offers no TLS, so the login was not sent. Add ?encrypt=false to connect unencrypted';
+  }
+  if (!/certificate/i.test(message)) return message;
+
+  return (
+    `${message}. Use the certificate's host name, and add ?ca=FILE with its authority; ` +
+    'trustServerCertificate=true encrypts without verifying the server'
+  );
+};
 
 const logIn = async (address: string): Promise<Connection> => {
   // Imported lazily, because tedious would be a sixth of the code that `lastro up` loads.
   const { Connection } = await import('tedious');
+  const configuration = await configurationOf(address);
 
   return new Promise((resolve, reject) => {
-    const connection = new Connection(configurationOf(address));
+    const connection = new Connection(configuration);
     connection.once('connect', (error) => {
       if (!error) return resolve(connection);
       reject(

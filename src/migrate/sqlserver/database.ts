@@ -1,12 +1,27 @@
+import { ExpectedError } from '../../platform/errors.ts';
 import type { SourceAccess, SourceSequence, SourceState } from '../plan/model.ts';
 import type { SqlServer } from './connection.ts';
 import { isTrue, select } from './select.ts';
 
 // Reads database-wide information from the SQL Server catalog.
 
-/** The major version of `@@VERSION`: 13 is SQL Server 2016. Azure SQL reports 12 and has every feature. */
-export const majorVersion = (version: string): number =>
-  version.includes('Azure') ? Number.POSITIVE_INFINITY : Number(/(\d+)\.\d+\.\d+/.exec(version)?.[1] ?? 0);
+const unknownSource = (problem: string): ExpectedError =>
+  new ExpectedError(
+    `The source ${problem}, so masked columns and filtered rows cannot be ruled out. Connect directly to SQL Server or Azure SQL, as a user of the database`,
+    1,
+  );
+
+/**
+ * The major version of `@@VERSION`: 13 is SQL Server 2016. Azure SQL reports 12 and has every feature.
+ * @throws ExpectedError if the text has no version
+ */
+export const majorVersion = (version: string): number => {
+  if (version.includes('Azure')) return Number.POSITIVE_INFINITY;
+
+  const [, major] = /(\d+)\.\d+\.\d+/.exec(version) ?? [];
+  if (major === undefined) throw unknownSource(`reports an unknown version, ${JSON.stringify(version)}`);
+  return Number(major);
+};
 
 /** SQL Server returns NULL for a property that it does not know. */
 const property = (name: string): string =>
@@ -31,22 +46,25 @@ export const readDatabase = async (
       ...{ setReadOnly: 'd.is_read_only', standby: 'd.is_in_standby', snapshotOf: 'd.source_database_id' },
       ...{ snapshot: 'd.snapshot_isolation_state', level: 'd.compatibility_level' },
     },
-    'FROM sys.databases d WHERE d.database_id = DB_ID()',
+    // On Azure SQL Database, DB_ID() may differ from `database_id`.
+    'FROM sys.databases d WHERE d.name = DB_NAME()',
   );
-  const isReadOnly = row?.updateability === 'READ_ONLY';
+  if (!row) throw unknownSource('does not list its own database in sys.databases');
+
+  const isReadOnly = row.updateability === 'READ_ONLY';
   // A secondary replica is read-only without having been set to READ_ONLY.
-  const isSecondary = isReadOnly && !isTrue(row?.setReadOnly);
+  const isSecondary = isReadOnly && !isTrue(row.setReadOnly);
   return {
-    server: row?.version.split('\n')[0] ?? '',
-    database: row?.database ?? '',
-    collation: row?.collation ?? '',
-    caveats: row?.caveats ? row.caveats.split('\n') : [],
+    server: row.version.split('\n')[0] ?? '',
+    database: row.database,
+    collation: row.collation,
+    caveats: row.caveats ? row.caveats.split('\n') : [],
     state: {
       isReadOnly,
-      isReplica: isSecondary || isTrue(row?.standby) || Boolean(row?.snapshotOf),
-      allowsSnapshots: isTrue(row?.snapshot),
-      compatibilityLevel: Number(row?.level),
-      utcOffset: Number(row?.offset ?? 0),
+      isReplica: isSecondary || isTrue(row.standby) || Boolean(row.snapshotOf),
+      allowsSnapshots: isTrue(row.snapshot),
+      compatibilityLevel: Number(row.level),
+      utcOffset: Number(row.offset),
     },
   };
 };

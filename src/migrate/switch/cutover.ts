@@ -156,7 +156,12 @@ const proveFrozen = async (
   const { name } = request.plan;
   await advance(held, 'freeze', { also: (tx) => recordStage(tx, name, 'freeze', 'from') });
   const guard = guardThaw(request.thaw, held.lock());
+
+  const sessions = new AbortController();
+  const run = { ...held.run, signal: AbortSignal.any([held.run.signal, sessions.signal]) };
   const thaw = async (reason: unknown): Promise<void> => {
+    // Close the sessions on the source first: making it writable again needs exclusive access.
+    sessions.abort(reason);
     await guard.thaw().catch((cause: unknown) => {
       const before = messageOf(reason).replace('The source was thawed and nothing', 'Nothing');
       throw new ExpectedError(`${messageOf(cause)}. It was run after this failure: ${before}`, 1, { cause });
@@ -165,8 +170,8 @@ const proveFrozen = async (
   };
   // Opens a new SQL Server session, because the command that froze the source may have ended all others.
   const lastChanges = (): Promise<Frozen> =>
-    withSqlServer(deps.source, held.run.signal, (server) =>
-      proveLastChanges(deps, held, { request, before, server }),
+    withSqlServer(deps.source, run.signal, (server) =>
+      proveLastChanges(deps, { ...held, run }, { request, before, server }),
     );
   try {
     await guard.freeze(request.freeze);

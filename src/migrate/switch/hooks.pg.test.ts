@@ -20,6 +20,17 @@ it('a cutover rejects an empty hook, and reports the original error if the thaw 
     );
   }));
 
+it('a cutover that exceeds --max-freeze ends its session on the source, even if that hangs', () =>
+  withCutover(script, async ({ cutover, when, hooks }) => {
+    const answered = Promise.withResolvers<void>();
+    when('freeze', /@@VERSION/, () => answered.promise);
+
+    await expect(cutover('--max-freeze', '0.3').finally(answered.resolve)).rejects.toThrow(
+      'longer than 0.3 s',
+    );
+    expect(await hooks()).toEqual(['freeze', 'thaw']);
+  }));
+
 it(
   'another installation is locked out until a killed cutover has thawed the source',
   { tags: ['long'] },

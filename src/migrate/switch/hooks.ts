@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import type { Writable } from 'node:stream';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { RecordLock } from '../state/record.ts';
 
@@ -20,12 +21,34 @@ const succeeded = async (what: string, child: ChildProcess): Promise<void> => {
   if (code !== 0) throw new ExpectedError(`${what} failed with ${code ?? signal}`, 1);
 };
 
+const slowSeconds = 15;
+
+/** Says on standard error, beside the hook's own output, that it is still running. Only the operator can safely end it. */
+const reportingDelay = (what: string, running: Promise<void>): Promise<void> => {
+  let seconds = 0;
+  const timer = setInterval(() => {
+    seconds += slowSeconds;
+    process.stderr.write(
+      `lastro: ${what} is still running after ${seconds} s, and the source may be refusing writes. ` +
+        'An ALTER DATABASE waits for all other sessions, unless it has WITH ROLLBACK IMMEDIATE\n',
+    );
+  }, slowSeconds * 1_000);
+
+  return running.finally(() => clearInterval(timer));
+};
+
 /**
  * Runs a hook; its output goes to standard error. Errors do not repeat the command, which may contain a password.
  * @throws ExpectedError if its exit code is not 0
  */
-export const runHook = (what: string, command: string, lock?: RecordLock): Promise<void> =>
-  succeeded(what, spawn('sh', ['-c', holding, 'sh', command], { stdio: ['ignore', 2, 2, lock ?? 'ignore'] }));
+export const runHook = (
+  what: string,
+  command: string,
+  lock?: RecordLock | Writable | null,
+): Promise<void> => {
+  const hook = spawn('sh', ['-c', holding, 'sh', command], { stdio: ['ignore', 2, 2, lock ?? 'ignore'] });
+  return reportingDelay(what, succeeded(what, hook));
+};
 
 /**
  * Starts a watchdog process that outlives this one and thaws the source if its standard input closes without
@@ -49,14 +72,10 @@ export const guardThaw = (command: string, lock?: RecordLock) => {
   };
   return {
     /** Runs the hook that freezes the source. @throws ExpectedError if it fails */
-    freeze: (hook: string) =>
-      succeeded(
-        'The --freeze command',
-        spawn('sh', ['-c', holding, 'sh', hook], { stdio: ['ignore', 2, 2, guard.stdin] }),
-      ),
+    freeze: (hook: string) => runHook('The --freeze command', hook, guard.stdin),
     /** Stops the watchdog without thawing, so that the source stays frozen whatever happens next. */
     keepFrozen: () => end('keep\n'),
     /** Thaws the source, and waits for it. @throws ExpectedError if the hook fails */
-    thaw: () => end(''),
+    thaw: () => reportingDelay('The --thaw command', end('')),
   };
 };
