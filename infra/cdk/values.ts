@@ -80,6 +80,7 @@ export const arnsOf = (
   source_keys: [],
   ...configFolderOf({ configFolders, region }).arns,
   orders: [orders.tableArn],
+  current_orders: settings['REPORT_CURRENT_ORDERS'] === 'dynamodb' ? [orders.tableArn] : [],
   glue: [`arn:${stack.partition}:glue:${region}:${account}`],
   workgroup: [stack.formatArn({ service: 'athena', resource: 'workgroup', resourceName: workgroup })],
   queue: [messages.queueArn],

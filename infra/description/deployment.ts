@@ -113,8 +113,8 @@ export const deployment = {
   balancer: {
     // Not /readyz: no process is ready during a database failover, and ECS would replace them all.
     health_path: '/livez',
-    // Shorter than the API's keep-alive timeout, and longer than the heartbeat of GET /v1/events.
-    idle_timeout_seconds: 120,
+    // Shorter than the API's keep-alive timeout, and longer than its longest silence during a request.
+    idle_timeout_seconds: 910,
   },
   database: {
     ...database,

@@ -11,6 +11,7 @@ export const arnKinds = {
   config_objects: 'The objects below its prefix.',
   config_keys: 'Its KMS key.',
   orders: 'The DynamoDB table of LASTRO_ORDERS_TABLE.',
+  current_orders: 'The same table, if REPORT_CURRENT_ORDERS is dynamodb.',
   glue: 'The common start of Glue ARNs: arn:PARTITION:glue:REGION:ACCOUNT.',
   workgroup: 'The Athena workgroup.',
   queue: 'The SQS queue of MESSAGES_SQS_URL.',
@@ -65,6 +66,7 @@ const targets = {
   ConfigObjects: { on: 'config_objects' },
   ConfigKeys: { on: 'config_keys' },
   Orders: { on: 'orders', suffixes: ['', '/index/*'] },
+  CurrentOrders: { on: 'current_orders', suffixes: ['', '/index/*'] },
   Catalog: { on: 'glue', suffixes: [':catalog', ':database/*', ':table/*/*'] },
   Workgroup: { on: 'workgroup' },
   Queue: { on: 'queue' },
@@ -168,6 +170,13 @@ const apiCalls = [
   'UpdateIPSetCommand',
 ];
 
+/** With REPORT_CURRENT_ORDERS, the API also reads DynamoDB, to list a customer's orders and to answer data subjects. */
+const apiOrderReads: Needs = {
+  CurrentOrders: ['BatchGetItem', 'DescribeTable', 'GetItem', 'Query', 'Scan'].map(
+    (name) => `dynamodb:${name}`,
+  ),
+};
+
 /**
  * The IAM permissions that every Lastro process needs, besides those derived from the AWS SDK commands that
  * it sends.
@@ -220,7 +229,12 @@ const statementsFor = (needs: readonly Needs[]): Statement[] =>
 
 /** The IAM policy of each ECS task role. The task that upgrades the schema has none. */
 export const policies = {
-  api: statementsFor([...apiCalls.map((name) => calls[name] ?? {}), ...everyProcess, collector]),
+  api: statementsFor([
+    ...apiCalls.map((name) => calls[name] ?? {}),
+    apiOrderReads,
+    ...everyProcess,
+    collector,
+  ]),
   worker: statementsFor([...dataProcess, collector]),
   command: statementsFor(dataProcess),
 } as const;

@@ -8,7 +8,8 @@ locals {
     lease             = [for _ in var.multi_region[*] : "arn:${local.partition}:s3:::${local.lease_bucket}"]
     sources           = concat(module.sources[*].arn, [for name in var.source_buckets.names : "arn:${local.partition}:s3:::${name}"])
     source_keys       = var.source_buckets.key_arns
-    orders            = ["arn:${local.partition}:dynamodb:${local.region}:${local.account}:table/${local.orders_table_name}"]
+    orders            = [local.orders_table_arn]
+    current_orders    = lookup(var.settings, "REPORT_CURRENT_ORDERS", "") == "dynamodb" ? [local.orders_table_arn] : []
     glue              = ["arn:${local.partition}:glue:${local.region}:${local.account}"]
     workgroup         = aws_athena_workgroup.this[*].arn
     queue             = [aws_sqs_queue.results.arn]

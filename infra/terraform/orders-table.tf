@@ -5,6 +5,7 @@ locals {
     var.existing_orders_table != null ? var.existing_orders_table.name :
     local.is_standby ? var.primary.orders_table_name : aws_dynamodb_table.orders[0].name
   )
+  orders_table_arn = "arn:${local.partition}:dynamodb:${local.region}:${local.account}:table/${local.orders_table_name}"
 }
 
 # The orders of the service behind the desk, which the archive moves to the lake. With two regions it is a global table.

@@ -62,6 +62,16 @@ output "network" {
   }
 }
 
+output "migration_machine" {
+  description = "What a machine needs to run `lastro migrate`: `subnet_ids`, `security_group_id`, its role's `policy`, and a shell `script` with the settings."
+  value = {
+    subnet_ids        = local.service_subnet_ids
+    security_group_id = aws_security_group.tasks.id
+    policy            = local.machine_policy
+    script            = local.machine_script
+  }
+}
+
 output "key_arn" {
   description = "The KMS key of the data."
   value       = local.key_arn

@@ -273,6 +273,12 @@ variable "source_database_users" {
   }
 }
 
+variable "database_alarms" {
+  description = "Add CloudWatch alarms on Aurora's CPU, memory, storage and latency, and on DynamoDB's throttling."
+  type        = bool
+  default     = false
+}
+
 variable "manage_database_logs" {
   description = "Whether the module creates each Aurora cluster's log group, with the data key and a retention of one year. Set it for a new installation. An existing one must first import the group that Aurora created."
   type        = bool

@@ -8,6 +8,7 @@ import { operationsOf } from '../platform/http/operation.ts';
 import { checkedCursor } from '../platform/http/problem.ts';
 import { principalOf, type Routes, whileConnected } from '../platform/http/server.ts';
 import { storableText } from '../platform/http/text-schema.ts';
+import { searchTimeoutMs } from '../platform/http/timeouts.ts';
 import { openJournal } from '../platform/journal/journal.ts';
 import { isMessageCursor } from '../platform/messaging/outbox.ts';
 import { recordAudit } from '../platform/security/audit.ts';
@@ -79,9 +80,6 @@ const sendPdf = async (
     .header('content-disposition', `attachment; filename="${name}.pdf"`)
     .send(pdf) as never;
 };
-
-/** Searching a large lake can outlast the server's limit for a silent connection. */
-const searchTimeoutMs = 15 * 60_000;
 
 const addAccessAnswer = (app: App, deps: Deps): void => {
   const answer = async (request: FastifyRequest, reply: FastifyReply) => {

@@ -6,6 +6,7 @@ import { collectorConfig, managedRules } from '../../infra/description/monitorin
 import { arnKinds, calls } from '../../infra/description/permissions.ts';
 import { type Arns, renderPolicy, renderSettings, type Values } from '../../infra/description/render.ts';
 import { parseConfig } from '../../src/platform/config.ts';
+import { keepAliveTimeoutMs, searchTimeoutMs } from '../../src/platform/http/timeouts.ts';
 import { isTest, isTypeScript, readTree } from '../tree/source-tree.ts';
 
 const { policies } = deployment;
@@ -32,26 +33,62 @@ describe('the generated files of the Terraform module', () => {
   });
 });
 
+/** Each AWS SDK command in the source code, with the file that sends it. */
+const sentCommands = (await readTree(['src']))
+  .filter((file) => isTypeScript(file) && !isTest(file.path) && file.text.includes('@aws-sdk/client-'))
+  .flatMap(({ path, text }) =>
+    [...text.matchAll(/new (?:\w+\.)?(\w+)Command\(|\bpaginate([A-Z]\w+)\(/g)].map(([, sent, paginated]) => ({
+      path,
+      command: `${sent ?? paginated}Command`,
+    })),
+  );
+
+/** The calls that the API never sends, as `FILE` or `FILE COMMAND`. Every other call counts as the API's too. */
+const outsideApi = [
+  'src/alerts/actions/ecs.ts',
+  'src/archive/dynamodb/inspect.ts',
+  'src/archive/dynamodb/item-requests.ts DeleteItemCommand',
+  'src/archive/dynamodb/item-requests.ts PutItemCommand',
+  'src/archive/table/bucket-lifecycle.ts',
+  'src/entry/commands/diagnose.ts',
+  'src/lake/catalog/glue.ts',
+  'src/pipelines/streams/kinesis-source.ts',
+  'src/platform/messaging/sqs.ts',
+];
+
 describe('IAM policies', () => {
-  it('the table of IAM actions needed per AWS SDK command lists exactly the commands that the source code uses', async () => {
-    const source = (await readTree()).filter(
-      (file) => file.path.startsWith('src/') && isTypeScript(file) && !isTest(file.path),
+  it('the table of IAM actions needed per AWS SDK command lists exactly the commands that the source code uses', () => {
+    expect(Object.keys(calls).sort()).toEqual(
+      [...new Set(sentCommands.map(({ command }) => command))].sort(),
     );
-    const used = source
-      .filter(({ text }) => text.includes('@aws-sdk/client-'))
-      .flatMap(({ text }) => [...text.matchAll(/new (?:\w+\.)?(\w+)Command\(|\bpaginate([A-Z]\w+)\(/g)])
-      .map(([, sent, paginated]) => `${sent ?? paginated}Command`);
-    expect(Object.keys(calls).sort()).toEqual([...new Set(used)].sort());
   });
+
+  it.each(['api', 'worker', 'command'] as const)(
+    'the role %s allows every call that its process sends',
+    (role) => {
+      const allowed = new Set(policies[role].flatMap(({ actions }) => actions));
+      const denied = sentCommands.filter(({ path, command }) => {
+        const isOutsideApi = outsideApi.includes(path) || outsideApi.includes(`${path} ${command}`);
+        if (role === 'api' && isOutsideApi) return false;
+
+        return Object.values(calls[command] ?? {})
+          .flat()
+          .some((action) => !allowed.has(action));
+      });
+
+      expect(denied).toEqual([]);
+    },
+  );
 
   it('the IAM policies grant no wildcard action', () => {
     const actions = Object.values(policies).flatMap((policy) => policy.flatMap(({ actions }) => actions));
     expect(actions.filter((action) => !/^[a-z\d-]+:\w+$/.test(action))).toEqual([]);
   });
 
-  it('the IAM policies give the API no access to the queue, DynamoDB or other buckets, and no Glue writes', () => {
+  it('the IAM policies give the API no access to the queue or other buckets, and no Glue or DynamoDB writes', () => {
     for (const kind of ['queue', 'orders', 'replicas', 'sources']) expect(actionsOn('api', kind)).toEqual([]);
     expect(actionsOn('api', 'glue').filter((action) => !action.startsWith('glue:Get'))).toEqual([]);
+    expect(actionsOn('api', 'current_orders').join()).not.toMatch(/Put|Delete|Update|Write/);
     expect(actionsOn('api', 'store')).not.toContain('s3:DeleteObjectVersion');
   });
 
@@ -139,4 +176,11 @@ it("the bucket's lifecycle rules expire only temporary objects, and keep old ver
   expect(store.find(({ prefix }) => prefix === '')?.noncurrent_days).toBeGreaterThan(
     deployment.database.backup_keep_days,
   );
+});
+
+it('the load balancer outwaits a slow search, and closes an idle connection before the API does', () => {
+  const idleMs = deployment.balancer.idle_timeout_seconds * 1_000;
+
+  expect(idleMs).toBeGreaterThan(searchTimeoutMs);
+  expect(idleMs).toBeLessThan(keepAliveTimeoutMs);
 });

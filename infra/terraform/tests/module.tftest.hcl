@@ -134,6 +134,49 @@ run "new_installation" {
     condition     = aws_cloudwatch_metric_alarm.backlog[0].metric_name == "lastro_worker_backlog_seconds" && strcontains(local.collector_containers.worker.environment[0].value, "127.0.0.1:8082")
     error_message = "Workers must scale by the jobs that wait for a worker, read from the worker's port."
   }
+
+  assert {
+    condition     = length(aws_cloudwatch_metric_alarm.aurora) + length(aws_cloudwatch_metric_alarm.throttling) == 0
+    error_message = "Database alarms must be asked for."
+  }
+}
+
+run "database_options" {
+  command = plan
+
+  variables {
+    database_alarms         = true
+    command_secret_settings = ["MIGRATE_SOURCE"]
+    settings                = { REPORT_CURRENT_ORDERS = "dynamodb", BANK_NAME = "Banco d'Oeste" }
+  }
+
+  assert {
+    condition     = strcontains(output.task_role_policies.api, "dynamodb:Scan") && !can(regex("dynamodb:(Put|Delete)", output.task_role_policies.api))
+    error_message = "With REPORT_CURRENT_ORDERS, the API reads DynamoDB and does not write it."
+  }
+
+  assert {
+    condition     = aws_cloudwatch_metric_alarm.aurora["memory"].comparison_operator == "LessThanThreshold" && aws_cloudwatch_metric_alarm.aurora["cpu"].dimensions.DBClusterIdentifier == "lastro"
+    error_message = "The alarms must watch the active cluster."
+  }
+
+  assert {
+    condition     = toset(keys(aws_cloudwatch_metric_alarm.throttling)) == toset(["index-read", "index-write", "table-read", "table-write"])
+    error_message = "Throttling must be watched on the table and on its index."
+  }
+
+  assert {
+    condition = !can(regex("/app/|/var/lib/", output.migration_machine.script)) && alltrue([
+      for text in ["?sslmode=verify-full&passwordfrom=aws-iam'", "export BANK_NAME='Banco d'\\''Oeste'", "export MIGRATE_SOURCE="] :
+      strcontains(output.migration_machine.script, text)
+    ])
+    error_message = "The migration machine gets quoted settings that verify Aurora, without the image's paths."
+  }
+
+  assert {
+    condition     = strcontains(output.migration_machine.policy, "rds-db:connect") && strcontains(output.migration_machine.policy, "secretsmanager:GetSecretValue")
+    error_message = "The migration machine must reach Aurora and the secret settings."
+  }
 }
 
 run "existing_resources" {

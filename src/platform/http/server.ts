@@ -23,6 +23,7 @@ import { observeRequests, traceRequests } from './hooks/telemetry.ts';
 import { describeApi } from './openapi.ts';
 import { Problem } from './problem.ts';
 import { openBodyPacer, openClientSerializer } from './rate-limits.ts';
+import { keepAliveTimeoutMs } from './timeouts.ts';
 
 /**
  * Who may call a route. `public`: anyone. `probe`: anyone, without a rate limit. `loopback`: local callers, or others
@@ -88,9 +89,7 @@ const createApp = ({ log, trustedProxies, bodyLimit = 1_048_576 }: HttpDeps) =>
     // Time out idle callers, so that they cannot hold a connection forever.
     connectionTimeout: 60_000,
     requestTimeout: 30_000,
-    // Keep idle connections longer than the load balancer does (120 s): if it reuses a connection that this
-    // server is just closing, the client gets 502.
-    keepAliveTimeout: 130_000,
+    keepAliveTimeout: keepAliveTimeoutMs,
     forceCloseConnections: 'idle',
     clientErrorHandler: refuseConnection,
     // `refuseUnsupported` rejects a missing Host header (RFC 9112, section 3.2) instead, since Node's own

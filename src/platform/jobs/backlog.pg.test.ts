@@ -6,9 +6,9 @@ it('an idle server exports the active-region and worker backlog gauges, and only
   onTestFinished(desk.close);
   const gauge = async (name: string): Promise<number | undefined> =>
     (await desk.parts.metrics.getSingleMetric(name)?.get())?.values[0]?.value;
-  // A load balancer keeps idle connections for 120 s, and answers 502 if the server closes one first.
+  // A load balancer keeps idle connections for 910 s, and answers 502 if the server closes one first.
   const keepAlive = (await desk.call('GET', '/livez')).headers.get('keep-alive');
-  expect(Number(keepAlive?.match(/timeout=(\d+)/)?.[1])).toBeGreaterThan(120);
+  expect(Number(keepAlive?.match(/timeout=(\d+)/)?.[1])).toBeGreaterThan(910);
   expect(await gauge('lastro_region_active')).toBe(1);
   expect(await gauge('lastro_worker_backlog_seconds')).toBe(0);
 

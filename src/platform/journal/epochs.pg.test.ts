@@ -98,3 +98,12 @@ describe('a database that is copied to another server', () => {
     expect(found.toSorted()).toEqual([7, undefined, undefined]);
   });
 });
+
+it("starts on a server that refuses the control functions with Aurora's error", async () => {
+  await old.pool.query(`CREATE SCHEMA aurora;
+    CREATE FUNCTION aurora.pg_control_recovery(OUT min_recovery_end_timeline integer) LANGUAGE plpgsql
+      AS $$ BEGIN RAISE SQLSTATE '55000'; END $$`);
+  const aurora = openPool({ url: old.url, setUp: 'SET search_path = public, aurora, pg_catalog' });
+
+  expect(await ensureEpoch(aurora).finally(() => aurora.end())).toBeUndefined();
+});

@@ -94,7 +94,8 @@ const serverOf = async (db: Db): Promise<string | null> => {
     return rows[0]?.server ?? null;
   } catch (error) {
     // SQLSTATE class 0A: the server does not support these functions. Class 42: the role may not call them.
-    if (error instanceof pg.DatabaseError && /^(0A|42)/.test(error.code ?? '')) return null;
+    // Aurora refuses them with 55000.
+    if (error instanceof pg.DatabaseError && /^(0A|42|55000)/.test(error.code ?? '')) return null;
     throw error;
   }
 };

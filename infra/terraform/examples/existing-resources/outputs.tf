@@ -12,3 +12,8 @@ output "load_balancer_dns_name" {
   description = "Target of the DNS record for the public URL."
   value       = module.lastro.load_balancer_dns_name
 }
+
+output "migration_machine" {
+  description = "What a machine needs to run `lastro migrate`."
+  value       = module.lastro.migration_machine
+}

@@ -24,6 +24,7 @@ module "lastro" {
   settings        = { ALERT_ACTIONS = "redrive,retry,block", MAIL_FROM = "desk@bank.example" }
 
   manage_database_logs = true
+  database_alarms      = true
 
   source_buckets = { create = true }
 

@@ -45,6 +45,7 @@ module "lastro" {
   alert_emails        = local.alert_emails
 
   manage_database_logs = true
+  database_alarms      = true
 }
 
 module "standby" {
@@ -72,4 +73,5 @@ module "standby" {
   alert_emails        = local.alert_emails
 
   manage_database_logs = true
+  database_alarms      = true
 }

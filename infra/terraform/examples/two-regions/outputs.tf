@@ -12,3 +12,8 @@ output "standby_repository_url" {
   description = "Where to push an image that is older than the replication."
   value       = module.standby.repository_url
 }
+
+output "migration_machine" {
+  description = "What a machine needs to run `lastro migrate`."
+  value       = module.lastro.migration_machine
+}
