@@ -7,6 +7,7 @@ import { shardOf } from '../test/services/runner/shard.ts';
 import { chromiumMissing } from '../test/services/servers/chromium.ts';
 import { npmStart } from '../test/services/servers/lastro-process.ts';
 import { mariadbMissing } from '../test/services/servers/mysql.ts';
+import { ownPostgresMissing } from '../test/services/servers/own-postgres.ts';
 import { hasSeaweed } from '../test/services/servers/seaweed.ts';
 import { installRelease } from '../test/upgrade/releases.ts';
 import { benchmarks } from './benchmarks.ts';
@@ -17,6 +18,7 @@ const checkout = join(import.meta.dirname, '..');
 const tinyRuns = Object.entries(benchmarks).filter(([, args]) => args !== null);
 
 const missingParts: Record<string, () => string | undefined> = {
+  'failover.ts': () => ownPostgresMissing,
   'portal.ts': chromiumMissing,
   'load/load-mysql.ts': mariadbMissing,
   'pipelines/database-first-read.ts': mariadbMissing,

@@ -12,6 +12,7 @@ export const benchmarks: Record<string, string | null> = {
   'dashboards.ts': '--rows 2000 --runs 1',
   'erase-links.ts': '--payments 1000 --runs 1',
   'erase.ts': '--sizes 1000',
+  'failover.ts': '--lease 10',
   'insights.ts': '--orders 1000',
   'load/load.ts': '--sizes 1',
   'load/load-corrections.ts': '--rows 2000 --days 4 --runs 1',

@@ -32,6 +32,21 @@ groups:
           summary: Backups do banco de dados desapareceram
           description: Há arquivos ausentes ou danificados, e pode não ser mais possível restaurar alguns momentos.
           runbook: docs/runbooks/backup-lost.md
+      - alert: RecoveryGap
+        expr: max by (from, to) (lastro_backup_gap_seconds)
+        labels: { type: infrastructure, severity: warning, lastro_repeat: never }
+        annotations:
+          summary: 'Não é possível restaurar o período de {{ $labels.from }} a {{ $labels.to }}'
+          description: O WAL desse período não está nos backups. O alerta termina quando o período sair da janela de recuperação.
+          runbook: docs/runbooks/recovery-gap.md
+      - alert: RecoveryOverdue
+        expr: max by (kind) (lastro_recovery_overdue) == 1
+        for: 15m
+        labels: { type: infrastructure, severity: warning }
+        annotations:
+          summary: 'As execuções agendadas de {{ $labels.kind }} deixaram de ter sucesso'
+          description: Uma restauração pode demorar mais que o previsto, ou falhar.
+          runbook: docs/runbooks/recovery-overdue.md
   - name: infrastructure
     interval: 15s
     rules:

@@ -149,6 +149,12 @@ export const openAlerts = async (deps: AlertsDeps) => {
     look: (): void => {
       if (timer) void watch.refresh();
     },
+    isIsolated: watch.isIsolated,
+    /** Stops evaluating, and resolves the alerts that only this process knows. */
+    resolveUnstored: (): Promise<void> => {
+      clearInterval(timer);
+      return watch.resolveUnstored();
+    },
     close: async (): Promise<void> => {
       clearInterval(timer);
       // Unsetting `timer` also disables on-demand evaluations (`look`). Otherwise a partner outage during

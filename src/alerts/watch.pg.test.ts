@@ -162,6 +162,26 @@ it('notifies during a database outage, and does not repeat the notification afte
   await proxy.close();
 });
 
+it('before another region takes over, resolves the alerts of a database outage and leaves stored ones open', async () => {
+  const proxy: TcpProxy = await startTcpProxy(database.url);
+  const api = startProcess('api', proxy.url);
+  await rounds(2, api);
+  expect(api.isIsolated()).toBe(false);
+  proxy.stop();
+  await rounds(2, api);
+  expect(api.isIsolated()).toBe(true);
+
+  await api.resolveUnstored();
+
+  expect(subjects()).toEqual([
+    '[Crítico] WorkerGone',
+    '[Crítico] O banco de dados não responde',
+    '[Resolvido] O banco de dados não responde',
+  ]);
+  await api.end();
+  await proxy.close();
+});
+
 it("still sends an alert's notification, exactly once, if the database goes down while the notification is being queued", async () => {
   const proxy: TcpProxy = await startTcpProxy(database.url);
   const worker = startProcess('worker', proxy.url, { jobs: { enqueue: async () => proxy.stop() } });

@@ -7,6 +7,7 @@ import { mayNotify } from './data-worker.ts';
 import { deliverMessage } from './deliver.ts';
 import type { Sample } from './promql/values.ts';
 import { saveReading } from './store.ts';
+import { resolveUnstored } from './unstored-alerts.ts';
 import {
   type EvaluatorDeps,
   loadKnown,
@@ -102,6 +103,7 @@ const openStateMachine = (deps: WatchDeps, deliver: (messages: readonly Message[
 
   return {
     step,
+    state: (): WatchState => state,
     saveOwnMetrics: async (): Promise<void> =>
       saveReading(deps.db, await evaluator.readOwnMetrics(deps.clock())),
     resign: async (): Promise<void> => {
@@ -158,6 +160,16 @@ export const openWatch = (deps: WatchDeps) => {
       await runningStep;
       // Do not evaluate the rules after `close`: that would reacquire the lease that `close` released.
       if (!isClosed) await tick();
+    },
+    /** Whether this process evaluates the rules without the database. */
+    isIsolated: (): boolean => machine.state().name === 'isolated',
+    /** Resolves the alerts that only this process knows. No evaluation may follow. */
+    resolveUnstored: async (): Promise<void> => {
+      isClosed = true;
+      await runningStep;
+
+      const state = machine.state();
+      if (state.name === 'isolated') await resolveUnstored(deps, state);
     },
     close: async (): Promise<void> => {
       isClosed = true;

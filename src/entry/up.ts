@@ -4,11 +4,12 @@ import type { Config } from '../platform/config.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { makeHome } from '../platform/home-dir.ts';
 import { requireSetting, usesSandbox } from '../platform/real-systems.ts';
-import { enterRegion } from '../recovery/recovery.ts';
+import { type EnteredRegion, enterRegion } from '../recovery/recovery.ts';
 import type { ProcessDeps } from './base-services.ts';
 import { openCommandPostgres } from './command-postgres.ts';
 import { lockHome, readUpRecord, removeUpRecord, type UpRecord, writeUpRecord } from './home-lock.ts';
 import { describePortError, listenError, servesPort } from './ports.ts';
+import { handOverAlerts } from './recovery/hand-over.ts';
 import { type SandboxProcess, startSandboxProcess } from './sandbox-process.ts';
 
 export type UpDeps = {
@@ -51,7 +52,8 @@ export const up = async ({
   await makeHome(home);
 
   await using starting = new AsyncDisposableStack();
-  starting.use(await waitForRegion(config, signal, notice));
+  const region = await waitForRegion(config, signal, notice);
+  starting.defer(() => region?.close());
   // Load the modules while PostgreSQL and the sandbox start in their own processes.
   const code = Promise.all([
     import('./services.ts'),
@@ -105,6 +107,7 @@ export const up = async ({
   };
   const desk = await openParts(deps, { service: 'lastro', works: true });
   starting.defer(desk.close);
+  region?.onTakeover(handOverAlerts(desk));
   const worker = await startWorker(desk, { hasSandbox: sandbox });
   starting.defer(worker.close);
   notice('worker started');
@@ -198,13 +201,16 @@ const waitForRegion = async (
   config: Config,
   signal: AbortSignal,
   notice: (line: string) => void,
-): Promise<AsyncDisposable> => {
-  if (config.REGION_LEASE === undefined) return new AsyncDisposableStack();
+): Promise<EnteredRegion | undefined> => {
+  if (config.REGION_LEASE === undefined) return undefined;
 
   await using opened = new AsyncDisposableStack();
   const standby = await (await import('./recovery/standby.ts')).openStandby(config, 'lastro');
   opened.defer(() => standby?.close());
-  opened.defer((await enterRegion(config, { signal, notice, onStandby: standby?.onStandby })).close);
+  const region = await enterRegion(config, { signal, notice, onStandby: standby?.onStandby });
+  opened.defer(region.close);
   standby?.onActive();
-  return opened.move();
+
+  const kept = opened.move();
+  return { ...region, close: () => kept.disposeAsync() };
 };

@@ -9,7 +9,7 @@ import type { Store } from '../platform/store/store.ts';
 import { type BaseBackup, hasAllVolumes, leadsTo, listBaseBackups, takeBaseBackup } from './base-backup.ts';
 import { readHomeFiles } from './home-files.ts';
 import { backupRun } from './jobs.ts';
-import { segmentsAfter } from './restore-plan.ts';
+import { unbrokenSegmentsAfter } from './restore-plan.ts';
 import { removeExpired } from './retention.ts';
 import { readBackupRole } from './server.ts';
 import { isSegmentStored, listWal, type WalArchive } from './wal/archive.ts';
@@ -79,7 +79,7 @@ export const isCovered = async ({ archive, timeline, from: present }: WalStart):
     return false;
   const current = { timeline, number: segmentOf(present, segmentBytes) };
   const wal = { ...stored, segments: [...stored.segments, current] };
-  if (segmentsAfter({ wal, timeline, history }, backup).missing) return false;
+  if (unbrokenSegmentsAfter({ wal, timeline, history }, backup).missing) return false;
   if (present % BigInt(segmentBytes) === 0n || present <= parseLsn(backup.endLsn)) return true;
   return isSegmentStored(archive, current);
 };

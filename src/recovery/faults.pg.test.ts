@@ -104,6 +104,10 @@ it('the WAL is streamed unless another region is known to hold the lease', async
   await server.untilCopied();
   await giveTo('there');
   await expectNoWrites();
+  expect(await runCommandLine(env, async () => server.db, ['backup', 'base'])).toMatchObject({
+    exitCode: 1,
+    error: expect.stringContaining('there holds the region lease'),
+  });
 
   await receiver.stop();
   receiver = start();

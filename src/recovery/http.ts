@@ -14,6 +14,7 @@ const example: BackupSummary = {
     bytes: 912_000_000,
   },
   restorable: { from: '2026-12-11T01:31:05.000Z', to: '2026-12-18T15:08:59.000Z' },
+  gaps: [],
   lastDrill: null,
   otherSystems: [],
 };

@@ -36,7 +36,7 @@ export const drillRun: RunKind<NoInput> = {
 export const recoveryQueues = [runQueue(backupRun), runQueue(drillRun)];
 
 /** Schedules in UTC; 01:30 is 22:30 in Brasília. */
-const crons = { hourly: '30 * * * *', daily: '30 1 * * *', weekly: '0 4 * * 0' } as const;
+export const crons = { hourly: '30 * * * *', daily: '30 1 * * *', weekly: '0 4 * * 0' } as const;
 
 type Paces = Pick<Config, 'BACKUP_SCHEDULE' | 'DRILL_SCHEDULE'>;
 

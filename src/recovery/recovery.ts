@@ -1,7 +1,6 @@
 // The public interface of the recovery module.
 
 export { openBackupStore } from './backup-store.ts';
-export { findServerPrograms } from './drill/programs.ts';
 export { readLastDrill } from './drill/results.ts';
 export {
   findEarlierDatabase,
@@ -10,7 +9,8 @@ export {
   markDatabaseCreated,
   requireDatabaseOrFirstStart,
 } from './first-start.ts';
-export { enterRegion, openRegion } from './region/enter.ts';
+export { findServerPrograms } from './programs.ts';
+export { type EnteredRegion, enterRegion, type HandOver, openRegion } from './region/enter.ts';
 export { registerStandbyMetrics, setRegionActiveMetric } from './region/metrics.ts';
 export { identifyServer, ifReachable, openInspectionPool, readBackupRole } from './server.ts';
 export { leftoverRecoveryResets, resetRecoverySettings } from './server-settings.ts';

@@ -1,16 +1,18 @@
 import { ExpectedError } from '../platform/errors.ts';
 import { parseLsn } from '../platform/postgres/lsn.ts';
 import type { Store } from '../platform/store/store.ts';
+import { codeOf } from '../shared/errors.ts';
 import { type BaseBackup, leadsTo, listBaseBackups } from './base-backup.ts';
 import type { ServerIdentity } from './server.ts';
 import { systemsOf, systemText } from './systems.ts';
 import { listWal, type StoredWal, type WalArchive } from './wal/archive.ts';
-import { DamagedWalError } from './wal/records.ts';
+import { DamagedWalError, openWalReader } from './wal/records.ts';
 import {
   type Branch,
   parseHistory,
   planReplay,
   type Replay,
+  type Segment,
   segmentName,
   segmentOf,
 } from './wal/segments.ts';
@@ -76,6 +78,19 @@ export const segmentsAfter = (
 };
 
 /**
+ * Like `segmentsAfter`, but the replay also ends in a partial segment that later ones follow, which is then `missing`.
+ * A stream that resumes on a new replication slot leaves such a segment.
+ */
+export const unbrokenSegmentsAfter: typeof segmentsAfter = (chain, backup) => {
+  const replay = segmentsAfter(chain, backup);
+  const cut = replay.segments
+    .slice(0, -1)
+    .findIndex((segment) => chain.wal.partial.has(segmentName(segment, backup.segmentBytes)));
+
+  return cut < 0 ? replay : { segments: replay.segments.slice(0, cut + 1), missing: replay.segments[cut] };
+};
+
+/**
  * Chooses the newest base backup before the time `at`, and the segments to replay on it.
  * @throws ExpectedError if all backups are later
  */
@@ -114,4 +129,27 @@ export const requireNoGap = ({ store, segmentBytes }: WalArchive, { missing }: R
 export const branchLimit = ({ timeline, history }: BackupChain, { segments }: Replay): bigint | undefined => {
   const last = segments.at(-1)?.timeline;
   return last === timeline ? undefined : history.find(({ parent }) => parent === last)?.at;
+};
+
+/** Returns the time of the last commit in a replay's segments, if they have one that can be read. */
+export const findLastCommit = async (
+  chain: BackupChain,
+  replay: Replay,
+  read: (segment: Segment) => Promise<Buffer>,
+): Promise<Date | undefined> => {
+  for (let first = replay.segments.length - 1; first >= 0; first--) {
+    const reader = openWalReader(chain.archive, branchLimit(chain, replay));
+    try {
+      // A commit record can continue in the next segment.
+      for (const segment of replay.segments.slice(first, first + 2))
+        reader.read(segment, await read(segment));
+    } catch (error) {
+      // `--incomplete` leaves out a damaged segment and all later ones.
+      if (!(error instanceof DamagedWalError) && codeOf(error) !== 'ENOENT') throw error;
+    }
+
+    const { lastCommit } = reader.end();
+    if (lastCommit) return lastCommit;
+  }
+  return undefined;
 };

@@ -6,7 +6,6 @@ import { makeHome } from '../platform/home-dir.ts';
 import { makeDatabaseFolder } from '../platform/postgres/embedded-cluster.ts';
 import { parseLsn } from '../platform/postgres/lsn.ts';
 import type { Db } from '../platform/postgres/pool.ts';
-import { codeOf } from '../shared/errors.ts';
 import { type BaseBackup, listBaseBackups, readHome } from './base-backup.ts';
 import { fillEmptyFolder } from './empty-folder.ts';
 import { writeHomeFiles } from './home-files.ts';
@@ -14,6 +13,7 @@ import {
   type BackupChain,
   branchLimit,
   findChain,
+  findLastCommit,
   planRestore,
   type RestoreTarget,
   requireNoGap,
@@ -66,7 +66,8 @@ const writeData = async (request: RestoreRequest, data: string): Promise<Restore
   const lsn = at || incomplete ? undefined : await findLastRecord(chain, replay, pgWal);
   await writeRecoverySettings(data, { timeline, at, lsn });
 
-  const walEndsAt = (await findLastCommit(chain, replay, pgWal)) ?? new Date(backup.finishedAt);
+  const readFetched = (segment: Segment) => readFile(join(pgWal, segmentName(segment, backup.segmentBytes)));
+  const walEndsAt = (await findLastCommit(chain, replay, readFetched)) ?? new Date(backup.finishedAt);
   return { backup, timeline, walEndsAt };
 };
 
@@ -176,29 +177,6 @@ const findLastRecord = async (
       reader.read(segment, await readFile(join(pgWal, segmentName(segment, archive.segmentBytes))));
     const { lastRecord } = reader.end();
     if (lastRecord !== undefined) return lastRecord;
-  }
-  return undefined;
-};
-
-/** Returns the time of the last commit in the fetched segments, if they have one that can be read. */
-const findLastCommit = async (
-  chain: BackupChain,
-  replay: Replay,
-  pgWal: string,
-): Promise<Date | undefined> => {
-  for (let first = replay.segments.length - 1; first >= 0; first--) {
-    const reader = openWalReader(chain.archive, branchLimit(chain, replay));
-    try {
-      // A commit record can continue in the next segment.
-      for (const segment of replay.segments.slice(first, first + 2))
-        reader.read(segment, await readFile(join(pgWal, segmentName(segment, chain.archive.segmentBytes))));
-    } catch (error) {
-      // `--incomplete` leaves out a damaged segment and all later ones.
-      if (!(error instanceof DamagedWalError) && codeOf(error) !== 'ENOENT') throw error;
-    }
-
-    const { lastCommit } = reader.end();
-    if (lastCommit) return lastCommit;
   }
   return undefined;
 };

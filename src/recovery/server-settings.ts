@@ -5,9 +5,10 @@
 //   synchronous_standby_names   the WAL supervisor   the supervisor, a region's takeover, a restore
 //   the recovery target         a restore            PostgreSQL itself, when the recovery ends
 //   archive_mode = off          a restore            the operator, once the copy replaces the original
+//   a replica's catch-up        a promotion          that promotion, or its repetition after a kill
 //   a drill's configuration     the drill            the drill, with its whole copy
 
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { formatLsn } from '../platform/postgres/lsn.ts';
 import type { Db } from '../platform/postgres/pool.ts';
@@ -95,6 +96,47 @@ export const writeRecoverySettings = async (data: string, target: RecoveryTarget
     linesOf({ ...recoverySettings(target), recovery_end_command: removeRecoveryFile }),
   );
   await writeLines(data, 'recovery.signal', []);
+};
+
+const catchUpFile = 'lastro-promotion.conf';
+const includeCatchUp = `\ninclude_if_exists = '${catchUpFile}'\n`;
+const catchUpRetryInterval = '100ms';
+
+type DataFolder = { readonly data: string; readonly write: (file: string, content: string) => Promise<void> };
+
+/**
+ * Makes a replica replay what is in `pg_wal`, from its next reload. It stops streaming, because it would otherwise wait
+ * for a lost primary for minutes before it looks there.
+ */
+export const writeCatchUpSettings = async ({ data, write }: DataFolder): Promise<void> => {
+  const settings = {
+    primary_conninfo: '',
+    recovery_min_apply_delay: 0,
+    wal_retrieve_retry_interval: catchUpRetryInterval,
+  };
+  await write(catchUpFile, `${linesOf(settings).join('\n')}\n`);
+
+  const original = await readFile(join(data, autoFile), 'utf8');
+  await write(autoFile, `${original.replace(includeCatchUp, '')}${includeCatchUp}`);
+};
+
+/** Tests the retry interval, because most roles may not read `primary_conninfo`. */
+export const areCatchUpSettingsLoaded = async (db: Db): Promise<boolean> => {
+  const { rowCount } = await db.query("SELECT WHERE current_setting('wal_retrieve_retry_interval') = $1", [
+    catchUpRetryInterval,
+  ]);
+  return rowCount === 1;
+};
+
+/** Undoes `writeCatchUpSettings`. Returns whether there was anything to undo. */
+export const removeCatchUpSettings = async ({ data, write }: DataFolder): Promise<boolean> => {
+  await rm(join(data, catchUpFile), { force: true });
+
+  const changed = await readFile(join(data, autoFile), 'utf8');
+  if (!changed.includes(includeCatchUp)) return false;
+
+  await write(autoFile, changed.replace(includeCatchUp, ''));
+  return true;
 };
 
 /**

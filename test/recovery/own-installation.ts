@@ -8,7 +8,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { expect, vi } from 'vitest';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { startSandbox } from '../../sandbox/sandbox.ts';
 import { mintToken } from '../../sandbox/token.ts';
 import { newSecrets } from '../../src/platform/security/installation-secrets.ts';
@@ -24,10 +24,19 @@ const program = join(import.meta.dirname, '../../src/entry/lastro.ts');
 /** `expect.poll` options with a long timeout, for waiting on background work in real Lastro processes. */
 export const patiently = { interval: 1_000, timeout: 240_000 };
 
+/** Polls without the test runner, so that benchmarks can use it too. */
+export const until = async (what: string, isDone: () => Promise<boolean>): Promise<void> => {
+  const deadline = Date.now() + patiently.timeout;
+  while (!(await isDone().catch(() => false))) {
+    if (Date.now() > deadline) throw new Error(`timed out waiting for ${what}`);
+    await sleep(patiently.interval);
+  }
+};
+
 export const untilOrdersWaitForBackup = (server: OwnPostgres): Promise<void> =>
-  vi.waitFor(
-    async () => expect(await server.query('SHOW synchronous_standby_names')).toEqual(['lastro_wal']),
-    patiently,
+  until(
+    'the wait for the backup',
+    async () => (await server.query('SHOW synchronous_standby_names'))[0] === 'lastro_wal',
   );
 
 /** Receives all alerts by webhook. `pages` has one entry for each, such as `firing RunFailed`. */
@@ -94,12 +103,16 @@ export const installOnOwnServer = async (opened: AsyncDisposableStack) => {
     LASTRO_PORT: '0',
     LASTRO_WORKER_PORT: '0',
   };
-  const lastro = (command: string, changes: Settings = {}): Promise<Ended> =>
+  const lastro = (command: string, changes: Settings = {}, kill?: AbortSignal): Promise<Ended> =>
     new Promise((resolve) => {
       const options = { env: { ...process.env, ...env, ...changes } };
-      execFile(process.execPath, [program, ...command.split(' ')], options, (error, stdout, stderr) =>
-        resolve({ code: error?.code ?? 0, stdout, stderr }),
+      const child = execFile(
+        process.execPath,
+        [program, ...command.split(' ')],
+        options,
+        (error, stdout, stderr) => resolve({ code: error?.code ?? 0, stdout, stderr }),
       );
+      kill?.addEventListener('abort', () => child.kill('SIGKILL'));
     });
   const start = async (service: 'api' | 'worker' | 'backup', changes: Settings = {}) => {
     const started = await startService(service, { ...env, ...changes });
@@ -108,7 +121,7 @@ export const installOnOwnServer = async (opened: AsyncDisposableStack) => {
   };
 
   const upgraded = await lastro('schema upgrade --grant-to lastro_desk', { DATABASE_URL: server.ownerUrl });
-  expect(upgraded.code, upgraded.stderr).toBe(0);
+  if (upgraded.code !== 0) throw new Error(`the schema upgrade failed: ${upgraded.stderr}`);
 
   const placeOrder = await orderPlacer(sandbox.issuer);
   return { root, env, server, newServer, lastro, start, placeOrder, pages: pager.pages };

@@ -54,7 +54,7 @@ export const orderBody = ({ cnpj }: Company, amountCents = 100) => ({
 
 export type AreaClient = {
   /** Places an order, and waits until it is decided or has to wait. */
-  readonly order: (company: Company, amountCents?: number) => Promise<OrderView>;
+  readonly order: (company: Company, amountCents?: number, contractId?: string) => Promise<OrderView>;
   readonly place: (company: Company) => Promise<OrderView>;
   readonly read: (orderKey: string) => Promise<ApiResponse<OrderView>>;
   readonly post: (orderKey: string, action: string, body?: object) => Promise<ApiResponse<OrderView>>;
@@ -75,8 +75,8 @@ export const areaClient = async (desk: Desk): Promise<AreaClient> => {
     desk.call('POST', `/v1/orders/${key}/${action}`, { as, body });
   return {
     place: (company) => desk.place(orderBody(company), { as }),
-    order: async (company, amountCents) => {
-      const { orderKey } = await desk.place(orderBody(company, amountCents), { as });
+    order: async (company, amountCents, contractId) => {
+      const { orderKey } = await desk.place({ ...orderBody(company, amountCents), contractId }, { as });
       return desk.until(orderKey, (order) => isDecided(order) || isWaiting(order), { as });
     },
     read: (key) => desk.call('GET', `/v1/orders/${key}`, { as }),

@@ -67,6 +67,11 @@ describe('notification routing', () => {
     ]);
   });
 
+  it('an alert that asks for no repetition is still escalated', () => {
+    const alert = alertOf('RecoveryGap', { lastro_repeat: 'never' });
+    expect(notifiedAt([0, 15, 60, 600], () => [alert])).toEqual(['0 renata new 1', '15 chefe escalated 1']);
+  });
+
   it('an acknowledged alert is no longer repeated, but its resolution notice is still sent', () => {
     const alert = alertOf('PartnerAway');
     const taken = { ...alert, acknowledged: { by: 'renata', at: new Date(morning) } };

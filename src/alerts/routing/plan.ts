@@ -67,7 +67,8 @@ const dueOfFiring = (routes: Routes, { alerts, messages, silences }: Known, now:
     const before = told(receiver);
     if (before.length === 0) return [{ receiver, alert, reason: 'new' }];
     if (alert.acknowledged) return [];
-    const again = route.repeatMs !== undefined && age(before.at(-1)) >= route.repeatMs;
+    const repeatMs = alert.labels['lastro_repeat'] === 'never' ? undefined : route.repeatMs;
+    const again = repeatMs !== undefined && age(before.at(-1)) >= repeatMs;
     const repeated: Due[] = again ? [{ receiver, alert, reason: 'again' }] : [];
     if (!route.escalate || age(before[0]) < route.escalate.afterMs) return repeated;
     const next = personOf(routes, route.escalate.to, now).id;

@@ -5,6 +5,7 @@ import { enterRegion } from '../../recovery/recovery.ts';
 import { startApi } from '../api.ts';
 import type { ProcessDeps } from '../base-services.ts';
 import { openCommandPostgres } from '../command-postgres.ts';
+import { handOverAlerts } from '../recovery/hand-over.ts';
 import { openStandby, serveStandby } from '../recovery/standby.ts';
 import { openParts, type Parts } from '../services.ts';
 import { requireDataSecrets } from '../worker/data-secrets.ts';
@@ -33,7 +34,8 @@ const run = async <Opened extends Pick<Parts, 'alerts' | 'close'>>(
   closing.defer(() => standby?.close());
   const stopServing = await serveStandby(config, service, standby);
   closing.defer(stopServing);
-  closing.defer((await enterRegion(config, { signal, notice, onStandby: standby?.onStandby })).close);
+  const region = await enterRegion(config, { signal, notice, onStandby: standby?.onStandby });
+  closing.defer(region.close);
   standby?.onActive();
 
   const postgres = await openCommandPostgres(config, stderr, undefined, { isService: true });
@@ -42,6 +44,7 @@ const run = async <Opened extends Pick<Parts, 'alerts' | 'close'>>(
   await postgres.pool.end();
   const parts = await open({ config, databaseUrl: postgres.url });
   closing.defer(parts.close);
+  region.onTakeover(handOverAlerts(parts));
   await stopServing();
   const { line, closers } = await start(parts);
   for (const close of closers) closing.defer(close);

@@ -61,7 +61,11 @@ const checkStore = async (config: Config, summary: BackupSummary): Promise<Findi
       `The newest backup is older than BACKUP_KEEP_DAYS: run \`lastro backup base\`. ${guide}`,
     );
 
-  return otherSystems.length > 0 ? warn(found, otherSystems.map(otherSystemText).join(' ')) : ok(found);
+  const advice = otherSystems.map(otherSystemText);
+  if (summary.gaps.length > 0) {
+    advice.unshift('The recovery window has a gap. See docs/runbooks/recovery-gap.md.');
+  }
+  return advice.length > 0 ? warn(found, advice.join(' ')) : ok(found);
 };
 
 const checkDrill = async (db: Db): Promise<Finding> => {

@@ -7,8 +7,11 @@ import { restoreUses, usesEntry } from './limit-uses.ts';
 import { listLostEvidence } from './lost-evidence.ts';
 import { removeSignaturesAgain } from './removed-signatures.ts';
 
-/** The recovery journal entry for newly placed orders: the area id of each, by order key. */
-const placedEntry = z.object({ orders: z.record(z.string(), z.string()) });
+/** The recovery journal entry for newly placed orders: the area and the contract of each, by order key. */
+const placedEntry = z.object({
+  orders: z.record(z.string(), z.string()),
+  contracts: z.record(z.string(), z.string()).optional(),
+});
 
 const lostText = (ended: Ended | undefined, usesLimits: boolean): string => {
   if (ended?.event === 'signed')
@@ -32,8 +35,8 @@ export const replayOrders = async (deps: ReplayDeps, backlog: Backlog): Promise<
       .toReversed()
       .map((entry) => [entry.order, entry]),
   );
-  const placed = entriesOf(backlog, 'desk.placed', placedEntry).flatMap(({ orders, at }) =>
-    Object.entries(orders).map(([id, area]) => ({ id, area, at })),
+  const placed = entriesOf(backlog, 'desk.placed', placedEntry).flatMap(({ orders, contracts, at }) =>
+    Object.entries(orders).map(([id, area]) => ({ id, area, at, contractId: contracts?.[id] })),
   );
   const { rows } = await deps.db.query<{ id: string }>(
     'SELECT envelope_id AS id FROM envelopes WHERE envelope_id = ANY ($1)',

@@ -14,7 +14,8 @@ export class SlotLostError extends ExpectedError {
     super(
       `replication slot ${slot}: ${found}. Changes since the last run are lost. To reload the ` +
         `table, drop the slot if it still exists (SELECT pg_drop_replication_slot('${slot}')), ` +
-        'roll the pipeline back to before its first window, and run it',
+        'roll the pipeline back to before its first window, and run it. ' +
+        'If Patroni manages the server, list the slot under ignore_slots, or Patroni drops it again',
       1,
     );
     this.name = 'SlotLostError';

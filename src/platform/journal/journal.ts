@@ -3,6 +3,7 @@ import { promisify } from 'node:util';
 import { gunzipSync, gzip } from 'node:zlib';
 import type { Pool } from 'pg';
 import { z } from 'zod';
+import { cpfsIn } from '../../shared/cpf-mentions.ts';
 import { newId } from '../../shared/ids.ts';
 import type { Config } from '../config.ts';
 import { ExpectedError } from '../errors.ts';
@@ -103,13 +104,25 @@ export const subjectPads = async (journal: Journal): Promise<{ inner: Buffer; ou
 const entrySql = `json_build_object(
   'at', to_char(created_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"'), 'kind', kind, 'body', body)`;
 
+/** Whether a text has a CPF, or two words in a row, which could be a name. */
+const mayNamePerson = (text: string): boolean => cpfsIn(text).length > 0 || /\p{L}{2}\s+\p{L}{2}/u.test(text);
+
+/** A contract id is free text, and an erasure cannot change the published journal. */
+const withoutPersonalContracts = (entry: JournalEntry): JournalEntry => {
+  const { contracts } = entry.body;
+  if (entry.kind !== 'desk.placed' || !contracts) return entry;
+
+  const impersonal = Object.entries(contracts).filter(([, id]) => !mayNamePerson(String(id)));
+  return { ...entry, body: { ...entry.body, contracts: Object.fromEntries(impersonal) } };
+};
+
 /**
  * Replaces each `cpf` in the entries' `records` with its keyed hash before publishing. Triggers write the
  * plain CPF, because they do not have the key.
  */
 const withoutCpfs = async (journal: Journal, entries: readonly JournalEntry[]): Promise<JournalEntry[]> => {
   const hashOf = await subjectHasher(journal);
-  return entries.map((entry) => {
+  return entries.map(withoutPersonalContracts).map((entry) => {
     const { records } = entry.body;
     if (!Array.isArray(records)) return entry;
     const hashed = records.map(({ cpf, ...record }: { cpf?: string }) =>

@@ -5,6 +5,8 @@ export type Undone = {
   readonly kind: 'order' | 'mandate' | 'approval' | 'secret' | 'readers' | 'model' | 'table';
   /** An order key, a CNPJ, or the name of a setting, table or model. Never a CPF. */
   readonly id: string;
+  /** Only for a lost order whose contract the journal has. */
+  readonly contractId?: string | undefined;
   /** When the change was made, in ISO 8601. */
   readonly at: string;
   /**
@@ -14,6 +16,11 @@ export type Undone = {
   readonly text: string;
 };
 
+const changeLine = ({ at, area, kind, id, contractId, reapplied, text }: Undone): string => {
+  const contract = contractId === undefined ? '' : ` (area ${area}, contract ${JSON.stringify(contractId)})`;
+  return `  ${at.slice(0, 19)}Z  ${reapplied ? 'reapplied' : 'LOST     '}  ${kind} ${id}: ${text}${contract}`;
+};
+
 /** Formats the changes as one section per bank department (area), oldest first. */
 export const undoneText = (undone: readonly Undone[]): string[] =>
   [...Map.groupBy(undone, ({ area }) => area ?? '')]
@@ -21,10 +28,5 @@ export const undoneText = (undone: readonly Undone[]): string[] =>
     .flatMap(([area, changes]) => [
       '',
       `Changes after the restored time, for ${area === '' ? 'all areas' : `area ${area}`}:`,
-      ...changes
-        .toSorted((one, next) => one.at.localeCompare(next.at))
-        .map(
-          ({ at, kind, id, reapplied, text }) =>
-            `  ${at.slice(0, 19)}Z  ${reapplied ? 'reapplied' : 'LOST     '}  ${kind} ${id}: ${text}`,
-        ),
+      ...changes.toSorted((one, next) => one.at.localeCompare(next.at)).map(changeLine),
     ]);

@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { type CliContext, withOpened, write, writeOutput } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { runOrigin } from '../../platform/jobs/runs.ts';
 import { openLog } from '../../platform/log.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
@@ -12,6 +13,7 @@ import { requireBackupRole, runBackup } from '../backup.ts';
 import { openBackupStore } from '../backup-store.ts';
 import { type BaseBackup, listBaseBackups, removeBaseBackup } from '../base-backup.ts';
 import { requireDiscardable } from '../discard.ts';
+import { watchLease } from '../region/watch.ts';
 import { findChain } from '../restore-plan.ts';
 import { identifyServer, ifReachable } from '../server.ts';
 import { clearLoss, recordLoss } from '../service-state.ts';
@@ -47,21 +49,7 @@ Examples:
     .command('base')
     .description('take a base backup now, and delete those that BACKUP_KEEP_DAYS no longer needs')
     .option(...jsonOption)
-    .action(async ({ json }: Json) => {
-      const config = context.config();
-      const pool = await context.postgres();
-      await requireBackupRole(pool);
-      await withOpened(openBackupStore(config), async ({ store }) => {
-        const taken = await runBackup({ pool, store, config, signal: context.signal });
-        await writeOutput(
-          context,
-          json,
-          taken,
-          `${taken.id}: ${Math.round(taken.bytes / 1e6)} MB in ${store.url}`,
-        );
-      });
-      noteFolderStore(context);
-    });
+    .action((options: Json) => takeBase(context, options));
   backup
     .command('list')
     .description('list the base backups in the store')
@@ -110,21 +98,57 @@ const noteFolderStore = ({ config, stderr }: CliContext): void => {
   );
 };
 
-const streamToStore = async (context: CliContext): Promise<void> => {
-  const { env, signal, stdout, stderr } = context;
+/**
+ * Backups pause while another region is active, so they must know their own region. If AWS_REGION is unset, this drops
+ * the lease from the settings: the default region may be wrong, and the active region would then go without a backup.
+ */
+const backupConfig = (context: CliContext, warn: (line: string) => void): Config => {
   const config = context.config();
-  const log = openLog({ level: config.LASTRO_LOG_LEVEL, service: 'backup', destination: stderr });
+  if (config.REGION_LEASE === undefined || context.env['AWS_REGION']) return config;
 
-  // The backup pauses while another region is active, so it must know its own region. If AWS_REGION is unset, never
-  // pause: the default region may be wrong, and the active region would then go without a backup.
-  const isRegionUnknown = config.REGION_LEASE !== undefined && !env['AWS_REGION'];
-  if (isRegionUnknown)
-    log.warn('AWS_REGION is not set, so this backup keeps writing after a failover; set it as for the API');
+  warn('AWS_REGION is not set, so this backup keeps writing after a failover; set it as for the API');
+  return { ...config, REGION_LEASE: undefined };
+};
+
+const takeBase = async (context: CliContext, { json }: Json): Promise<void> => {
+  const notice = (line: string): void => void context.stderr.write(`lastro: ${line}\n`);
+  const config = backupConfig(context, notice);
+
+  const leaseLost = new AbortController();
+  const onReading = (holder: string | undefined): void => {
+    if (holder === undefined) return;
+    const problem = `${holder} holds the region lease, and AWS_REGION is ${config.AWS_REGION}`;
+    leaseLost.abort(new ExpectedError(`${problem}. Take the backup in the active region`, 1));
+  };
+  await using _ = await watchLease(config, { notice, onReading });
+  const signal = AbortSignal.any([context.signal, leaseLost.signal]);
+  signal.throwIfAborted();
+
+  const pool = await context.postgres();
+  await requireBackupRole(pool);
+  await withOpened(openBackupStore(config), async ({ store }) => {
+    const taken = await runBackup({ pool, store, config, signal }).catch((error: unknown) => {
+      throw leaseLost.signal.reason ?? error;
+    });
+    await writeOutput(
+      context,
+      json,
+      taken,
+      `${taken.id}: ${Math.round(taken.bytes / 1e6)} MB in ${store.url}`,
+    );
+  });
+  noteFolderStore(context);
+};
+
+const streamToStore = async (context: CliContext): Promise<void> => {
+  const { signal, stdout, stderr } = context;
+  const log = openLog({ level: context.config().LASTRO_LOG_LEVEL, service: 'backup', destination: stderr });
+  const config = backupConfig(context, (line) => log.warn(line));
 
   const { runBackupService } = await import('../service/service.ts');
   await withOpened(openBackupStore(config), ({ store }) =>
     runBackupService({
-      config: isRegionUnknown ? { ...config, REGION_LEASE: undefined } : config,
+      config,
       store,
       signal,
       log,

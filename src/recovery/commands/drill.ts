@@ -17,9 +17,9 @@ import { openBackupStore } from '../backup-store.ts';
 import type { Reconcile } from '../contract.ts';
 import { ownServerCopies, startEmbeddedCopy } from '../drill/copies.ts';
 import { type DrillDeps, drill } from '../drill/drill.ts';
-import { findServerPrograms } from '../drill/programs.ts';
 import { type DrillResult, listDrills } from '../drill/results.ts';
 import { drillRun } from '../jobs.ts';
+import { findServerPrograms } from '../programs.ts';
 import { identifyServer } from '../server.ts';
 import { jsonOption, parseTime } from './options.ts';
 

@@ -1,14 +1,55 @@
+import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { openPool } from '../../platform/postgres/pool.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
+import { openBackupStore } from '../backup-store.ts';
 import { acceptOrderLoss, type Holder, readHolder } from '../lease-store/records.ts';
 import { systemClock } from '../lease-store/timing.ts';
+import { type Promotion, promoteReplica } from '../promotion/promote.ts';
+import { openReplica } from '../promotion/replica.ts';
 import { type OpenedRegion, openRegion } from '../region/enter.ts';
 
 const describeHolder = ({ region, at, alone }: Holder, hasExternalDatabase: boolean): string => {
   const copies = alone ? 'Its latest orders have no second copy.' : 'Every order has a second copy.';
   // Lastro does not know how far an external database has replicated.
   return `Active region: ${region}. Lease last renewed at ${at}.${hasExternalDatabase ? '' : ` ${copies}`}`;
+};
+
+const describePromotion = ({ promoted, replayedBytes, lastCommitAt, lastStoredAt }: Promotion): string => {
+  if (!promoted) return 'This server is already a primary. Nothing was changed.';
+
+  return [
+    `Replayed ${plainCount(replayedBytes, 'byte')} of WAL. The backup store last received WAL at ${lastStoredAt?.toISOString()}.`,
+    `The replica is promoted${lastCommitAt ? `, with the commits up to ${lastCommitAt.toISOString()}` : ''}.`,
+    'Once its region is active, run `lastro database restored --reason "failover"` there.',
+  ].join('\n');
+};
+
+type PromoteOptions = { data: string; json?: boolean };
+
+const promote = async (context: CliContext, { data, json }: PromoteOptions): Promise<void> => {
+  const config = context.config();
+  const url = config.DATABASE_URL;
+  if (url === undefined) {
+    throw new ExpectedError(
+      "Set DATABASE_URL to the replica's address. The embedded database fails over by itself",
+    );
+  }
+
+  const db = openPool({ url, max: 1, name: 'lastro promote', acceptsReplica: true });
+  try {
+    const promotion = await promoteReplica({
+      replica: await openReplica(db, resolve(data), config.LASTRO_POSTGRES_BIN),
+      openStore: () => openBackupStore(config),
+      signal: context.signal,
+      notice: (line) => context.stderr.write(`lastro: ${line}\n`),
+    });
+    await writeOutput(context, json, promotion, describePromotion(promotion));
+  } finally {
+    await db.end();
+  }
 };
 
 /** Registers the `lastro region` commands. */
@@ -37,6 +78,23 @@ Examples:
           : 'No region has been active yet.';
         await writeOutput(context, json, holder ?? null, text);
       }),
+    );
+  region
+    .command('promote')
+    .description('have a PostgreSQL replica replay the stored WAL that it lacks, and promote it')
+    .requiredOption('--data <folder>', "the replica's data folder")
+    .option('--json', 'print JSON')
+    .addHelpText(
+      'after',
+      `
+Run it on the replica's machine, as the folder's owner or root, with BACKUP_STORE and the replica's DATABASE_URL.
+If it is interrupted, run it again.
+
+Example:
+  lastro region promote --data /var/lib/postgresql/17/main`,
+    )
+    .action((_options: unknown, command: Command) =>
+      promote(context, command.optsWithGlobals<PromoteOptions>()),
     );
   region
     .command('give-up')

@@ -20,6 +20,7 @@ import { parseConfig } from '../../platform/config.ts';
 import { expireSegments } from '../../platform/journal/expiry.ts';
 import { openJournal, readSegment } from '../../platform/journal/journal.ts';
 import { isBehind, segmentFolder } from '../../platform/journal/state.ts';
+import { undoneText } from '../../platform/journal/undone.ts';
 import { hasUnpublishedEntries } from '../../platform/journal/watch.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { installationSecret, newSecrets } from '../../platform/security/installation-secrets.ts';
@@ -94,7 +95,7 @@ beforeAll(async () => {
   await start();
   await eventually('a decision', async () => (await area.read(undecided.orderKey)).body.verdict ?? undefined);
   for (const { orderKey } of [withdrawn, undecided]) await area.withdraw(orderKey);
-  const lostSigned = await area.order(limited, 60_000);
+  const lostSigned = await area.order(limited, 60_000, `CCB-${limited.cpf}`);
   await area.sign(lostSigned.orderKey, limited);
   await stop();
   // Rotate PERSON_ID_KEY, which changes both the person ids and the journal's key.
@@ -108,7 +109,7 @@ beforeAll(async () => {
     UPDATE saved_analyses SET shared_with = NULL;
     UPDATE publications SET changed_at = now(), removed_at = now();
     DELETE FROM relatorios_programados; DELETE FROM sessoes_portal`);
-  const lostOpen = await area.order(limited, 30_000);
+  const lostOpen = await area.order(limited, 30_000, 'CCB 2026/17');
   await applyMandates(site, mandatesOf({ suspended: true }));
   await applyMandates(site, { people: [{ cpf: other.cpf, name: 'Helena Prado', deceased: true }] });
   await revokeAnswer(site.pool(), {
@@ -243,6 +244,11 @@ describe('the reconciliation', () => {
       ].sort(),
     );
     expect(reconciliation).toMatchObject({ finished: true, unconfirmedMandates: 1 });
+
+    // The other lost order's contract has a CPF, which the journal must not keep.
+    expect(undoneText(reconciliation.undone).filter((line) => line.includes('CCB'))).toEqual([
+      expect.stringMatching(`LOST .*${keys.lostOpen}.*area JUR01, contract "CCB 2026/17"`),
+    ]);
   });
 
   it('after a restore, reconciliation reapplies a lost change that narrowed who may read a table, but not one that widened it', async () => {

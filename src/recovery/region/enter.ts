@@ -1,5 +1,6 @@
 import { rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { withOpened } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
 import { ExpectedError } from '../../platform/errors.ts';
@@ -28,6 +29,17 @@ export type EnterRegion = Pick<RegionLeaseOptions, 'signal' | 'notice' | 'onStan
   readonly onLost?: (reason: string) => void;
 };
 
+/** Returns undefined if it has nothing to do. Otherwise it must stop the process's database work before it returns. */
+export type HandOver = () => Promise<void> | undefined;
+
+export type EnteredRegion = {
+  /** Sets the process's last task, for when another region takes over. */
+  readonly onTakeover: (handOver: HandOver) => void;
+  readonly close: () => Promise<void>;
+};
+
+const handOverMs = 15_000;
+
 /**
  * Waits until this region is the active one. If another region was active last, the embedded database is
  * restored from the backups, and the old database folder is kept under another name. An external database
@@ -38,15 +50,21 @@ export type EnterRegion = Pick<RegionLeaseOptions, 'signal' | 'notice' | 'onStan
 export const enterRegion = async (
   config: Config,
   { onLost, ...options }: EnterRegion,
-): Promise<{ readonly close: () => Promise<void> }> => {
+): Promise<EnteredRegion> => {
   const region = await openRegion(config);
-  if (!region) return { close: async () => {} };
+  if (!region) return { onTakeover: () => {}, close: async () => {} };
   await using opened = new AsyncDisposableStack();
   opened.defer(region.close);
-  const exit = (reason: string): void => {
+
+  let handOver: HandOver | undefined;
+  const exit = (reason: string, successor?: string): void => {
     options.notice(`${region.name} is no longer the active region, so this process exits: ${reason}`);
-    process.exit(1);
+    const handingOver = successor === undefined ? undefined : handOver?.();
+    if (!handingOver) process.exit(1);
+
+    void Promise.race([handingOver, sleep(handOverMs)]).finally(() => process.exit(1));
   };
+
   const url = config.DATABASE_URL;
   const pool = url === undefined ? undefined : openPool({ url, max: 2, name: 'lastro-region' });
   opened.defer(() => pool?.end());
@@ -65,7 +83,12 @@ export const enterRegion = async (
     await renewLease(region, { data: region.name });
   }
   const kept = opened.move();
-  return { close: () => kept.disposeAsync() };
+  return {
+    onTakeover: (task) => {
+      handOver = task;
+    },
+    close: () => kept.disposeAsync(),
+  };
 };
 
 /**

@@ -5,8 +5,11 @@ import type { DatabaseFence } from './database-fence.ts';
 
 export type RenewalOptions = LeaseTiming & {
   readonly notice: (line: string) => void;
-  /** Called when the lease is lost. This process must then stop accepting orders at once. */
-  readonly onLost: (reason: string) => void;
+  /**
+   * Called when the lease is lost. This process must then stop accepting orders at once.
+   * @param successor the region that has taken over, if one is known
+   */
+  readonly onLost: (reason: string, successor?: string) => void;
   /**
    * Records in an external database which region may use it. Absent with the embedded database, where only
    * the region lease keeps two regions from being active.
@@ -40,10 +43,10 @@ const missedPollsToStepIn = 2;
 export const startLeaseRenewal = (region: Region, view: LeaseView, options: RenewalOptions): (() => void) => {
   const { ttlMs, clock, database } = options;
   const closing = new AbortController();
-  const lose = (reason: string): void => {
+  const lose: RenewalOptions['onLost'] = (reason, successor) => {
     if (closing.signal.aborted) return;
     closing.abort();
-    options.onLost(reason);
+    options.onLost(reason, successor);
   };
   const repeat = async (step: () => void | Promise<void>): Promise<void> => {
     for (;;) {
@@ -65,7 +68,8 @@ export const startLeaseRenewal = (region: Region, view: LeaseView, options: Rene
   const checkDatabase = async (fence: DatabaseFence): Promise<void> => {
     try {
       const claim = await withTimeout(options, fence.read());
-      if (claim && claim.region !== region.name) return lose(`${claim.region} has taken over the database`);
+      if (claim && claim.region !== region.name)
+        return lose(`${claim.region} has taken over the database`, claim.region);
       if (!claim || claim.ageMs > ttlMs / 3) await withTimeout(options, fence.renew());
       [isWritable, writableAt] = [true, clock.now()];
     } catch {
@@ -90,7 +94,7 @@ export const startLeaseRenewal = (region: Region, view: LeaseView, options: Rene
 };
 
 type PollOptions = RenewalOptions & {
-  readonly lose: (reason: string) => void;
+  readonly lose: RenewalOptions['onLost'];
   readonly mayRenew: () => boolean;
 };
 
@@ -106,7 +110,8 @@ const openPoll = ({ name, store }: Region, view: LeaseView, options: PollOptions
     const startedAt = clock.now();
     const recent = startedAt - view.newestAt < ttlMs ? view.last : undefined;
     const last = await withTimeout(options, readHolder(store, recent));
-    if (last && last.holder.region !== name) return lose(`${last.holder.region} holds the lease now`);
+    if (last && last.holder.region !== name)
+      return lose(`${last.holder.region} holds the lease now`, last.holder.region);
     if (!last && !database) return lose('the lease has been deleted');
     if (last?.number === view.last?.number) missedPolls++;
     else {

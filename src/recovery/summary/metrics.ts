@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Config } from '../../platform/config.ts';
 import { collectedGauge } from '../../platform/postgres/collected-gauge.ts';
 import type { GaugeDeps } from '../../platform/postgres/queried-gauge.ts';
+import { registerOverdueMetric } from './overdue.ts';
 import { type BackupSummary, readBackupSummary } from './summary.ts';
 
 /** How long the backup summary is cached. Building it lists the backup bucket, which is slow and costs money. */
@@ -52,10 +53,11 @@ export const watchBackups = (
   let cached: { at: number; summary: Promise<BackupSummary> } | undefined;
   let latest: BackupSummary | undefined;
   let lastListed: BackupSummary | undefined;
+  const gapStarts = new Map<string, string>();
 
   const read = async (): Promise<BackupSummary> => {
     if (!cached || performance.now() - cached.at > refreshMs)
-      cached = { at: performance.now(), summary: readBackupSummary(deps.config, deps.db) };
+      cached = { at: performance.now(), summary: readBackupSummary(deps.config, deps.db, gapStarts) };
 
     try {
       latest = await cached.summary;
@@ -79,6 +81,24 @@ export const watchBackups = (
       return lastListed && [{ value: secondsSince(lastListed.newestBackup?.finishedAt) }];
     },
   );
+
+  collectedGauge(
+    deps,
+    {
+      name: 'lastro_backup_gap_seconds',
+      help: 'Length of a period in the recovery window that cannot be restored.',
+      labelNames: ['from', 'to'],
+    },
+    async () => {
+      const summary = await readForScrape();
+      if (summary?.problem !== null) return undefined;
+      return summary.gaps.map((gap) => ({
+        labels: gap,
+        value: (Date.parse(gap.to) - Date.parse(gap.from)) / 1_000,
+      }));
+    },
+  );
+  registerOverdueMetric(deps);
 
   for (const { value, ...gauge } of gauges)
     collectedGauge(deps, gauge, async () => {

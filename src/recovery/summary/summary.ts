@@ -12,9 +12,10 @@ import { codeOf, messageOf } from '../../shared/errors.ts';
 import { openBackupStore } from '../backup-store.ts';
 import { listBaseBackups } from '../base-backup.ts';
 import { drillResultSchema, readLastDrill } from '../drill/results.ts';
-import { type BackupChain, findChain, segmentsAfter } from '../restore-plan.ts';
+import { type BackupChain, findChain, unbrokenSegmentsAfter } from '../restore-plan.ts';
 import { identifyServer } from '../server.ts';
 import { systemsOf } from '../systems.ts';
+import { findGaps, type GapSearch } from './gaps.ts';
 
 const instant = z.string().describe('RFC 3339, UTC.');
 
@@ -32,6 +33,9 @@ export const backupSummarySchema = z.object({
     .describe(
       'The latest period without a gap, by the names and times of the stored files. Their content is not read.',
     ),
+  gaps: z
+    .array(z.object({ from: instant, to: instant }))
+    .describe('The periods in the recovery window that cannot be restored, because their WAL is missing.'),
   lastDrill: drillResultSchema.nullable(),
   otherSystems: z
     .array(z.object({ system: z.string(), version: z.string(), backups: z.number(), newestAt: instant }))
@@ -43,9 +47,11 @@ export const backupSummarySchema = z.object({
 /** The state of the backups, as `lastro status`, `lastro doctor`, the portal and the metrics show it. */
 export type BackupSummary = z.output<typeof backupSummarySchema>;
 
-type Listed = Pick<BackupSummary, 'newestBackup' | 'restorable' | 'otherSystems'> & { store?: string };
+type Listed = Pick<BackupSummary, 'newestBackup' | 'restorable' | 'gaps' | 'otherSystems'> & {
+  store?: string;
+};
 
-const nothing: Listed = { newestBackup: null, restorable: null, otherSystems: [] };
+const nothing: Listed = { newestBackup: null, restorable: null, gaps: [], otherSystems: [] };
 
 const listingSeconds = 15;
 
@@ -53,7 +59,7 @@ const restorableOf = (chain: BackupChain): BackupSummary['restorable'] => {
   const newest = chain.backups.at(-1)?.finishedAt;
   if (newest === undefined) return null;
 
-  const oldest = chain.backups.find((backup) => !segmentsAfter(chain, backup).missing);
+  const oldest = chain.backups.find((backup) => !unbrokenSegmentsAfter(chain, backup).missing);
   if (!oldest) return { from: newest, to: newest };
 
   // Without streamed WAL after it, a base backup restores only to the time at which it ended.
@@ -66,7 +72,7 @@ const restorableOf = (chain: BackupChain): BackupSummary['restorable'] => {
 };
 
 /** Lists the backups of the running database or, without one, of the database that was backed up last. */
-const listBackups = async (store: Store, db: Db | undefined): Promise<Listed> => {
+const listBackups = async (store: Store, db: Db | undefined, search: GapSearch): Promise<Listed> => {
   const all = await listBaseBackups(store);
   if (all.length === 0) return { ...nothing, store: store.url };
 
@@ -79,11 +85,16 @@ const listBackups = async (store: Store, db: Db | undefined): Promise<Listed> =>
   const chain = await findChain({ store, system }, running);
   const { id, finishedAt, bytes } = chain.backups.at(-1) ?? newest;
   const restorable = restorableOf(chain);
-  return { store: store.url, newestBackup: { id, finishedAt, bytes }, restorable, otherSystems };
+  const gaps = await findGaps(chain, search);
+  return { store: store.url, newestBackup: { id, finishedAt, bytes }, restorable, gaps, otherSystems };
 };
 
 /** Lists the backup store and reads the last drill. An error of the store is returned as `problem`. */
-export const readBackupSummary = async (config: Config, db: Db | undefined): Promise<BackupSummary> => {
+export const readBackupSummary = async (
+  config: Config,
+  db: Db | undefined,
+  gapStarts: GapSearch['starts'] = new Map(),
+): Promise<BackupSummary> => {
   const url = config.BACKUP_STORE ?? configuredStoreUrl(config);
   const lastDrill = db ? await readLastDrill(db) : null;
   const store = withoutCredentials(url);
@@ -94,7 +105,8 @@ export const readBackupSummary = async (config: Config, db: Db | undefined): Pro
     // Do not open a missing backup folder: that would create it, on the wrong disk if the backup disk is not mounted.
     if (url.startsWith('file:') && !existsSync(fileURLToPath(url))) return known;
 
-    const listing = withOpened(openBackupStore(config), (opened) => listBackups(opened.store, db));
+    const search = { since: new Date(Date.now() - config.BACKUP_KEEP_DAYS * 86_400_000), starts: gapStarts };
+    const listing = withOpened(openBackupStore(config), (opened) => listBackups(opened.store, db, search));
     return { ...known, ...(await unlessAborted(listing, timeout)) };
   } catch (error) {
     const problem = timeout.aborted

@@ -10,13 +10,20 @@ const withAge = (at: string, now: string): string => {
   return `${at} (${hours >= 2 ? plainCount(hours, 'hour') : plainCount(minutes, 'minute')} ago)`;
 };
 
-/** Describes the newest base backup and the restorable period, one line each. */
-export const backupLines = ({ problem, newestBackup, restorable, checkedAt }: BackupSummary): string[] => {
+/** Describes the newest base backup, the restorable period and the gaps, one line each. */
+export const backupLines = ({
+  problem,
+  newestBackup,
+  restorable,
+  gaps,
+  checkedAt,
+}: BackupSummary): string[] => {
   if (problem !== null) return [`cannot be read: ${problem}`];
   if (!newestBackup) return ['no backup of this database'];
 
   const period = restorable ? [`restorable from ${restorable.from} to ${restorable.to}`] : [];
-  return [`newest base backup ${withAge(newestBackup.finishedAt, checkedAt)}`, ...period];
+  const lost = gaps.map(({ from, to }) => `NOT restorable from ${from} to ${to}`);
+  return [`newest base backup ${withAge(newestBackup.finishedAt, checkedAt)}`, ...period, ...lost];
 };
 
 export const drillLine = ({

@@ -98,6 +98,8 @@ export type TimelineEnd = { readonly lsn: bigint; readonly writtenAt: Date };
 export type StoredWal = {
   /** All stored segments, including partial ones. */
   readonly segments: readonly Segment[];
+  /** The names of the segments of which only parts are stored. */
+  readonly partial: ReadonlySet<string>;
   /** History files by timeline. */
   readonly histories: ReadonlyMap<number, StoredHistory>;
   readonly ends: ReadonlyMap<number, TimelineEnd>;
@@ -109,11 +111,15 @@ export type StoredHistory = { readonly text: string; readonly writtenAt: Date };
 export const listWal = async (archive: WalArchive): Promise<StoredWal> => {
   const segments = new Map<string, Segment>();
   const histories = new Map<number, StoredHistory>();
+  const partial = new Set<string>();
   const ends = new Map<number, TimelineEnd>();
   const add = (name: string, bytes: number, writtenAt: Date): void => {
     const segment = parseSegmentName(name, archive.segmentBytes);
     if (!segment) return;
     segments.set(name, segment);
+    if (bytes < archive.segmentBytes) partial.add(name);
+    else partial.delete(name);
+
     const lsn = segment.number * BigInt(archive.segmentBytes) + BigInt(bytes);
     if (lsn > (ends.get(segment.timeline)?.lsn ?? 0n)) ends.set(segment.timeline, { lsn, writtenAt });
   };
@@ -128,7 +134,7 @@ export const listWal = async (archive: WalArchive): Promise<StoredWal> => {
     if (!name.endsWith('.history')) add(name, archive.segmentBytes, writtenAt);
     else histories.set(Number.parseInt(name, 16), { text: await readText(archive.store, key), writtenAt });
   }
-  return { segments: [...segments.values()], histories, ends };
+  return { segments: [...segments.values()], partial, histories, ends };
 };
 
 /** The key of a timeline's history file. */

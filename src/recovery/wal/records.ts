@@ -14,6 +14,9 @@ const continuesRecord = 0x0001;
 
 /** A stored WAL segment is missing, damaged or stored under the wrong name. */
 export class DamagedWalError extends ExpectedError {
+  /** The message without the advice for a restore. */
+  readonly problem: string;
+
   constructor(problem: string, options?: ErrorOptions) {
     super(
       `${problem}. Recover it from a version or replica of the backup store, or pass --incomplete to restore only ` +
@@ -22,6 +25,7 @@ export class DamagedWalError extends ExpectedError {
       options,
     );
     this.name = 'DamagedWalError';
+    this.problem = problem;
   }
 }
 

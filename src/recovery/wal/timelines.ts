@@ -8,7 +8,7 @@ import { historyKey, listWal, type StoredHistory, type StoredWal, type WalArchiv
  * How long a timeline must receive no WAL before it counts as no longer written. A running installation
  * writes WAL at least every 15 seconds, even without orders, because it records its metrics.
  */
-const defaultQuietMs = 20_000;
+export const defaultQuietMs = 20_000;
 
 /**
  * This server must not write its WAL to this backup store, because another server of the same database does.

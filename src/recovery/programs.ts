@@ -1,21 +1,22 @@
 import { delimiter } from 'node:path';
-import { ExpectedError } from '../../platform/errors.ts';
-import { findPostgresBinaries, type PostgresBinaries } from '../../platform/postgres/embedded-binaries.ts';
+import { ExpectedError } from '../platform/errors.ts';
+import { findPostgresBinaries, type PostgresBinaries } from '../platform/postgres/embedded-binaries.ts';
 
 /**
- * Finds the programs that can start a copy of a server of this major version. Unless `LASTRO_POSTGRES_BIN` names their
+ * Finds the programs of a server of this major version. Unless `LASTRO_POSTGRES_BIN` names their
  * folder, it looks where Debian and Red Hat install them, then on the PATH, and last in Lastro's own package.
  * @throws ExpectedError if this machine has none
  */
 export const findServerPrograms = async (
   version: string,
   configured: string | undefined,
+  purpose = 'a drill',
 ): Promise<PostgresBinaries> => {
   if (configured) {
     const found = await findPostgresBinaries(configured);
     if (found.version === version) return found;
     throw new ExpectedError(
-      `LASTRO_POSTGRES_BIN has PostgreSQL ${found.version}, but a drill needs the server's version, ${version}`,
+      `LASTRO_POSTGRES_BIN has PostgreSQL ${found.version}, but ${purpose} needs the server's version, ${version}`,
     );
   }
 
@@ -30,6 +31,6 @@ export const findServerPrograms = async (
     if (found?.version === version) return found;
   }
   throw new ExpectedError(
-    `a drill needs the server programs of PostgreSQL ${version}, and this machine has none. Install them (Debian: postgresql-${version}), or set LASTRO_POSTGRES_BIN to their folder`,
+    `${purpose} needs the server programs of PostgreSQL ${version}, and this machine has none. Install them (Debian: postgresql-${version}), or set LASTRO_POSTGRES_BIN to their folder`,
   );
 };
