@@ -2287,6 +2287,7 @@ export type BackupSummary = {
   problem: string | null;
   newestBackup: { id: string; finishedAt: string; bytes: number } | null;
   restorable: { from: string; to: string } | null;
+  gaps: { from: string; to: string }[];
   lastDrill: {
     runId: string;
     at: string;
