@@ -39,6 +39,8 @@ export const ruleRoles: Readonly<Record<Role, readonly string[]>> = {
   ],
   any: [
     'BackupLost',
+    'RecoveryGap',
+    'RecoveryOverdue',
     'CommitsBlocked',
     'ConnectionsShort',
     'DatabaseAway',

@@ -21,7 +21,7 @@ type Running = {
 };
 
 /** Runs one service until SIGINT or SIGTERM, then finishes the running requests and jobs. */
-const run = async <Opened extends Pick<Parts, 'alerts' | 'close'>>(
+const run = async <Opened extends Pick<Parts, 'alerts' | 'db' | 'close'>>(
   { config: configOf, stdout, stderr, signal }: CliContext,
   service: 'api' | 'worker',
   open: (deps: ProcessDeps) => Promise<Opened>,
