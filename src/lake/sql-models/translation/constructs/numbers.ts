@@ -1,0 +1,113 @@
+import { cast } from './casts.ts';
+import type { Call, FunctionEntry } from './construct.ts';
+import { roundDouble } from './floats.ts';
+import { as, bind, constantText, guard, isDecimal, isFloat, refuse, type Value } from './value.ts';
+
+/** An operand keeps its own scale in decimal arithmetic, and otherwise takes the result's type. */
+const operand = (call: Call, value: Value): string => (isDecimal(call.type) ? value.sql : cast(call, value, call.type));
+
+const round = (call: Call, value: Value, digits?: Value): string => {
+  const places = digits ? Number(constantText(digits, 'a number of digits')) : 0;
+  if (Math.abs(places) > 18) return refuse(`round to ${places} digits`);
+  if (!isFloat(call.type)) return `round(${value.sql}, ${places})`;
+
+  const unit = `1e${Math.abs(places)}`;
+  return bind([cast(call, value, 'DOUBLE')], (x) =>
+    places < 0
+      ? `IF(NOT is_finite(${x}), 0, ${roundDouble(`${x} / ${unit}`)} * ${unit})`
+      : `IF(is_finite(${x} * ${unit}), ${roundDouble(`${x} * ${unit}`)} / ${unit}, ${x})`,
+  );
+};
+
+/** `exp`, `ln` and `power` have no entry, because the last digit of their results depends on the engine's library. */
+export const numberFunctions: readonly FunctionEntry[] = [
+  {
+    name: 'arithmetic',
+    spellings: ['+', '-', '*'],
+    takes: ['number', 'number?'],
+    print: (call, a, b?: Value) => (b ? `${operand(call, a)} ${call.called} ${operand(call, b)}` : `${call.called}${a.sql}`),
+    examples: [
+      ['a * 1.15 - -b', '(100.10, 1)', '116.1150'],
+      ['a * b + b', '(1.0000000001::DECIMAL(38,10), 0.0000000003::DECIMAL(20,10))', '0.00000000060000000003'],
+    ],
+  },
+  {
+    name: 'division',
+    spellings: ['/'],
+    takes: ['number', 'number'],
+    print: (call, a, b) => `${operand(call, a)} / ${operand(call, b)}`,
+    examples: [['a / b', '(1, 8), (1, 0), (0, 0)', 0.125, 'Infinity', 'NaN']],
+  },
+  {
+    name: 'integer division',
+    spellings: ['//'],
+    takes: ['integer', 'integer'],
+    print: (call, a, b) => bind([operand(call, a), `nullif(${operand(call, b)}, 0)`], (x, y) => `(${x} - ${x} % ${y}) / ${y}`),
+    examples: [['a // b', '(-7::HUGEINT, 2), (1, 0)', '-3', null]],
+  },
+  {
+    name: 'remainder',
+    spellings: ['%', 'mod'],
+    takes: ['number', 'number'],
+    print: (call, a, b) => {
+      const divisor = cast(call, b, call.type);
+      return `${cast(call, a, call.type)} % ${isFloat(call.type) ? divisor : `nullif(${divisor}, 0)`}`;
+    },
+    examples: [['a % b', '(-7.5, 2), (1, 0)', '-1.5', null]],
+  },
+  {
+    name: 'abs, floor and ceil',
+    spellings: ['abs', 'floor', 'ceil', 'ceiling'],
+    takes: ['number'],
+    print: (call, a) => `${call.called}(${operand(call, a)})`,
+    examples: [['abs(floor(a)) * 10 + ceil(a)', '(-2.5)', '28']],
+  },
+  {
+    name: 'trunc',
+    takes: ['number'],
+    print: ({ type }, a) => (isFloat(type) || isDecimal(type) ? `truncate(${a.sql})` : a.sql),
+    examples: [['trunc(a)', '(-2.7)', '-2']],
+  },
+  {
+    name: 'sign',
+    takes: ['number'],
+    print: (_, a) => (isFloat(a.type) ? bind([a.sql], (x) => `IF(is_nan(${x}), 0, sign(${x}))`) : `sign(${a.sql})`),
+    examples: [['sign(a)', "('NaN'::DOUBLE), (-2)", 0, -1]],
+  },
+  {
+    name: 'round',
+    takes: ['number', 'integer?'],
+    print: round,
+    examples: [
+      ['round(a, 2)', "(1.005::DOUBLE), (-0.125), ('inf')", 1, -0.13, 'Infinity'],
+      ['round(a, 1) + round(b, -1)', '(-2.25, 15)', '17.7'],
+    ],
+  },
+  {
+    name: 'sqrt',
+    takes: ['number'],
+    print: (call, a) => bind([operand(call, a)], (x) => `IF(${x} < 0, ${guard('report the root of a negative number')}, sqrt(${x}))`),
+    examples: [['sqrt(a)', '(6.25)', 2.5]],
+  },
+  {
+    name: 'isnan and isfinite',
+    spellings: ['isnan', 'isfinite'],
+    takes: ['number'],
+    print: ({ called }, a) => `is_${called.slice(2)}(${as(a.sql, 'DOUBLE')})`,
+    examples: [['isnan(a) OR isfinite(a)', "('NaN'::DOUBLE), ('inf')", true, false]],
+  },
+  {
+    name: 'greatest and least',
+    spellings: ['greatest', 'least'],
+    takes: ['any*'],
+    unifiesFrom: 0,
+    // Trino's own functions give null for a null argument, and pass over NaN.
+    print: (call, ...args) => {
+      const values = `filter(ARRAY[${args.map((arg) => cast(call, arg, call.type)).join(', ')}], x -> x IS NOT NULL)`;
+      const [low, high] = call.called === 'least' ? ['x', 'best'] : ['best', 'x'];
+      const isBetter = `${low} < ${high}${isFloat(call.type) ? ` OR is_nan(${high})` : ''}`;
+      return `reduce(${values}, ${as('NULL', call.type)}, (best, x) -> IF(best IS NULL OR ${isBetter}, x, best), best -> best)`;
+    },
+    examples: [['greatest(a, least(b, 5))', "(NULL::DOUBLE, 1), ('NaN', 2), (0, NULL)", 1, 'NaN', 5]],
+  },
+];
