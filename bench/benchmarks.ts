@@ -48,6 +48,7 @@ export const benchmarks: Record<string, string | null> = {
   'transforms/transforms.ts': '--rows 2000 --runs 1',
   'transforms/incremental-gold.ts': '--rows 2000 --runs 1',
   'worker-once.ts': '--tables 3 --runs 1',
+  'transforms/transforms-on-trino.ts': '--rows 2000,4000',
   'idle.ts': null,
   'load/load-upgrade.ts': null,
   'orders/order-plans.ts': null,

@@ -270,9 +270,10 @@ export {
   claimModelTable,
   requireLineage,
 } from './sql-models/build.ts';
-export { onBothEngines } from './sql-models/choose-engine.ts';
+export { describePlacement, type Placement, placeModel } from './sql-models/choose-engine.ts';
 export { readsClock } from './sql-models/clock.ts';
 export { changedColumns } from './sql-models/columns.ts';
+export { checkEngine, type EngineCheck, type TableCheck } from './sql-models/engine-check.ts';
 export { describeCycle, downstream, inDependencyOrder, upstream } from './sql-models/graph.ts';
 export { inLakeTypes, isDuckDbError } from './sql-models/on-duckdb.ts';
 export { describePartitions, type PartitionReport } from './sql-models/partitions.ts';
@@ -281,6 +282,7 @@ export { compareEngines, type Preview, previewModel } from './sql-models/preview
 export { firstProtected, impersonalColumns } from './sql-models/protection.ts';
 export { type RefreshOutcome, refreshAsRun, refreshInOrder, refreshModel } from './sql-models/refresh.ts';
 export type { ModelDeps } from './sql-models/result.ts';
+export { onBothEngines, selectOnCluster } from './sql-models/run-model.ts';
 export { showTables } from './sql-models/session-tables.ts';
 export { sourceTables } from './sql-models/sources.ts';
 export {

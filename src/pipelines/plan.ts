@@ -5,6 +5,8 @@ import {
   loadTable,
   ModelError,
   onBothEngines,
+  type Placement,
+  placeModel,
   scan,
   sourceTables,
   type Table,
@@ -79,8 +81,21 @@ export const planPipeline = (
       changes: await modelChanges(deps, session, pipeline, graph, { sets, goldChanged }),
       // With TRANSFORM_ENGINE: how the rows of each gold table differ between DuckDB and that engine.
       engines: await compareEngines({ ...deps, session }, own),
+      // Where each gold table is built, if an engine besides DuckDB is configured.
+      runsOn: await placeGold({ ...deps, session }, own),
     };
   });
+
+const placeGold = async (
+  deps: PipelineDeps & { session: DuckSession },
+  nodes: readonly GoldNode[],
+): Promise<(Placement & { table: string })[]> => {
+  const placed = await Array.fromAsync(nodes, async ({ model }) => {
+    const placement = await placeModel(deps, model);
+    return placement ? [{ table: model.table, ...placement }] : [];
+  });
+  return placed.flat();
+};
 
 /**
  * A comparison of a gold table on two SQL engines. `difference` lists the changes from DuckDB's rows to the

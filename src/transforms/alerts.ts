@@ -5,6 +5,7 @@ import {
   type ModelDeps,
   ModelError,
   QueryError,
+  selectOnCluster,
   showTables,
   subquery,
   throwReadFailure,
@@ -79,7 +80,10 @@ const evaluate = async (deps: ModelDeps, transform: Transform, alert: AlertQuery
 
   await using held = new AsyncDisposableStack();
   if (deps.signal) held.defer(interruptOn(deps.signal, connection));
-  const select = await showTables(deps, { sql, zone: model.zone }, { held });
+  const label = `${model.label}:${alert.line}: the alert`;
+  const select =
+    (await selectOnCluster(deps, model, { sql: alert.sql, label, held })) ??
+    (await showTables(deps, { sql, zone: model.zone }, { held }));
 
   return await inTimeZone(connection, model.zone, async () => {
     await connection.run(`CREATE OR REPLACE TABLE alert_rows AS ${select}`).catch(throwReadFailure);
@@ -98,7 +102,7 @@ export type AlertResults = {
   readonly errors: Map<string, string>;
 };
 
-/** Evaluates a transform's alerts on DuckDB, in the file's time zone. One that fails does not stop the others. */
+/** Evaluates a transform's alerts in the file's time zone. One that fails does not stop the others. */
 export const evaluateAlerts = async (deps: ModelDeps, transform: Transform): Promise<AlertResults> => {
   const path = transform.model.label;
   const results: AlertResults = { firing: [], errors: new Map() };

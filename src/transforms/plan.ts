@@ -1,4 +1,12 @@
-import { compareEngines, type Preview, previewModel, readStaleness, refreshInOrder } from '../lake/lake.ts';
+import {
+  compareEngines,
+  type Placement,
+  type Preview,
+  placeModel,
+  previewModel,
+  readStaleness,
+  refreshInOrder,
+} from '../lake/lake.ts';
 import { evaluateAlerts } from './alerts.ts';
 import { type GraphNode, isFile, selectNodes, transformGraph } from './graph.ts';
 import type { RunRequest, TransformDeps } from './run.ts';
@@ -19,6 +27,8 @@ export type TablePlan = {
   readonly change?: Preview;
   /** The alerts that would fire. */
   readonly alerts?: readonly FiringAlert[];
+  /** Where the model runs, if an engine besides DuckDB is configured. */
+  readonly runsOn?: Placement | undefined;
   /** With TRANSFORM_ENGINE: whether that engine gives the same rows as DuckDB. */
   readonly engines?: string | undefined;
   /** Set if the table depends on a table whose SQL file was removed. */
@@ -83,12 +93,14 @@ export const planTransforms = async (
     refresh: (node) => planNode(planDeps, node),
   });
 
-  return nodes.map((node) => {
+  return Array.fromAsync(nodes, async (node) => {
     const { table, path } = isFile(node) ? node : { ...node.model, path: node.model.label };
     const step: Step = outcomes.get(node) ?? {
       state: 'failed',
       error: locateError(path, failed.get(node)?.message ?? ''),
     };
-    return { table, isRequested: targets.has(node), warning: warnings.get(table), ...step };
+    const model = isFile(node) ? node.transform?.model : node.model;
+    const runsOn = model && (await placeModel(planDeps, model));
+    return { table, isRequested: targets.has(node), warning: warnings.get(table), runsOn, ...step };
   });
 };

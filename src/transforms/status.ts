@@ -4,7 +4,10 @@ import {
   builtHashes,
   findTable,
   isTableName,
+  type ModelDeps,
   ownerProperty,
+  type Placement,
+  placeModel,
   readStaleness,
   registeredModels,
   sourceTables,
@@ -102,6 +105,8 @@ export type ListedTransform = TransformState & {
   readonly file: string;
   readonly sources: readonly string[];
   readonly every: Period | null;
+  /** Where the model runs, if an engine besides DuckDB is configured. */
+  readonly runsOn?: Placement | undefined;
   readonly refreshedAt: string | null;
   readonly alerts: readonly FiringAlert[];
 };
@@ -158,7 +163,7 @@ export const removedSourceWarnings = async (
 };
 
 /** Lists the folder's tables in dependency order, and then the tables that have no file there. */
-export const listTransforms = async (deps: GraphDeps): Promise<ListedTransform[]> => {
+export const listTransforms = async (deps: GraphDeps & ModelDeps): Promise<ListedTransform[]> => {
   const { pool } = deps;
   const graph = await transformGraph(deps);
   const outdated = new Set((await staleModels(pool)).keys());
@@ -183,6 +188,7 @@ export const listTransforms = async (deps: GraphDeps): Promise<ListedTransform[]
       ...state,
       sources: reads,
       every: node.transform?.every ?? null,
+      runsOn: node.transform && (await placeModel(deps, node.transform.model)),
     });
   }
 

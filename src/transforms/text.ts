@@ -1,5 +1,5 @@
 /** What the `lastro transform` commands print. */
-import { describePartitions, type Preview } from '../lake/lake.ts';
+import { describePartitions, describePlacement, type Preview } from '../lake/lake.ts';
 import { printable, printableTable } from '../platform/cli/table.ts';
 import { counted } from '../shared/wording/counted.ts';
 import { maxKeys, otherKeys } from './alerts.ts';
@@ -66,6 +66,7 @@ export const planText = ({
   reason,
   change,
   alerts = [],
+  runsOn,
   engines,
   warning,
 }: TablePlan): string => {
@@ -79,22 +80,31 @@ export const planText = ({
   return block(`${table}: ${summary}`, [
     ...(change ? changeLines(change) : []),
     ...alerts.map((alert) => `would fire ${alertText(alert)}`),
+    runsOn && describePlacement(runsOn),
     engines,
     warning,
   ]);
 };
 
 export const listText = (listed: readonly ListedTransform[]): string => {
-  const rows = listed.map(({ table, state, refreshedAt, every, sources }) => ({
+  const hasEngines = listed.some(({ runsOn }) => runsOn);
+  const rows = listed.map(({ table, state, refreshedAt, every, sources, runsOn }) => ({
     table,
     state,
     'refreshed (UTC)': refreshedAt?.slice(0, 16).replace('T', ' ') ?? 'never',
     every: every ?? '-',
     sources: sources.join(', '),
+    ...(hasEngines && { engine: runsOn?.engine ?? '-' }),
   }));
   const notes = listed
-    .filter(({ reason, alerts }) => reason !== null || alerts.length > 0)
-    .map(({ table, reason, alerts }) => block(table, [reason ?? undefined, ...alerts.map(alertText)]));
+    .filter(({ reason, runsOn, alerts }) => reason !== null || runsOn?.reason || alerts.length > 0)
+    .map(({ table, reason, runsOn, alerts }) =>
+      block(table, [
+        reason ?? undefined,
+        runsOn?.reason && describePlacement(runsOn),
+        ...alerts.map(alertText),
+      ]),
+    );
 
   return [printableTable(rows), ...notes].join('\n\n');
 };

@@ -56,6 +56,7 @@ const peerGroups: Group[] = [
     files: ['src/lake/cluster/**'],
     apart: { name: 'athena', title: 'a stand-in of Athena' },
   },
+  { name: 'translation', files: ['src/lake/sql-models/**'] },
   {
     name: 'engines',
     files: ['**/{*trino*,engines,views,quality,gold,spark,partitions,replace-by}.peers.*'],

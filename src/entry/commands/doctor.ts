@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
+import { type CliContext, type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { WorkerRole } from '../../platform/jobs/roles.ts';
 import { workerRoles } from '../../platform/settings/process.ts';
@@ -20,6 +20,11 @@ const report = (diagnoses: Diagnosis[]): string =>
     })
     .join('\n\n');
 
+const diagnoseEngine = async (context: CliContext): Promise<Diagnosis[]> => {
+  const { engineFindings } = await import('../doctor/engine-checks.ts');
+  return (await engineFindings(context)).map((finding) => ({ group: 'reachable', ...finding }));
+};
+
 export const register: RegisterCommands = (program, context) => {
   program
     .command('doctor')
@@ -29,6 +34,10 @@ export const register: RegisterCommands = (program, context) => {
       new Option('--role <role>', 'data: check only what a data worker needs (default: WORKER_ROLE)').choices(
         workerRoles,
       ),
+    )
+    .option(
+      '--engine',
+      'check only the engine of TRANSFORM_ENGINE, and store which SQL may be translated for it',
     )
     .option('--json', 'print a JSON array of { group, name, status, found, advice? }')
     .addHelpText(
@@ -44,12 +53,25 @@ Examples:
   lastro doctor --json | jq '.[] | select(.status != "ok")'`,
     )
     .action(
-      async ({ json, configOnly, role }: { role?: WorkerRole; json?: boolean; configOnly?: boolean }) => {
+      async ({
+        json,
+        engine,
+        configOnly,
+        role,
+      }: {
+        role?: WorkerRole;
+        json?: boolean;
+        engine?: boolean;
+        configOnly?: boolean;
+      }) => {
         const config = { ...context.config(), ...(role && { WORKER_ROLE: role }) };
+        if (configOnly && engine) throw new ExpectedError('use either --config-only or --engine');
         if (configOnly && !config.LASTRO_CONFIG)
           throw new ExpectedError('--config-only needs LASTRO_CONFIG, the path or S3 URL of the folder');
-        const diagnoses = await diagnoseConfigFolder(config, context.env);
-        if (!configOnly) diagnoses.push(...(await diagnose(config)));
+        const diagnoses = await (engine
+          ? diagnoseEngine(context)
+          : diagnoseConfigFolder(config, context.env));
+        if (!configOnly && !engine) diagnoses.push(...(await diagnose(config)));
         await writeOutput(context, json, diagnoses, report(diagnoses));
         if (diagnoses.some(({ status }) => status === 'fail')) context.setExitCode(1);
       },

@@ -16,7 +16,7 @@ import { type LakeCluster, startLakeCluster } from '../../../test/services/serve
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { hasSeaweed } from '../../../test/services/servers/seaweed.ts';
 import { athenaSuite } from '../../../test/services/suites/athena-suite.ts';
-import { transformsOnCluster } from '../../../test/services/suites/transforms-on-cluster.ts';
+import { checkedEngine, transformsOnCluster } from '../../../test/services/suites/transforms-on-cluster.ts';
 import { parseDomain } from '../../consolidate/domains/models.ts';
 import type { Gold, Pipeline, PipelineDeclaration } from '../../pipelines/definition/declaration.ts';
 import { openTransport } from '../../pipelines/extract/http.ts';
@@ -231,21 +231,29 @@ describe.skipIf(!hasSeaweed()).each([
       expect(await fixture.rows('gold.parte_trino', 'pct')).toEqual([{ pct: '66.00' }]);
       expect(await fixture.rows('gold.so_trino')).toEqual([{ n: '1' }]);
       expect(await fixture.rows('gold.por_id')).toHaveLength(230);
-      expect(notices.filter((message) => message.includes('DuckDB'))).toEqual([
-        expect.stringContaining('gold.parte runs on DuckDB: /, CAST may'),
-      ]);
+      expect(notices.filter((message) => message.includes('DuckDB'))).toEqual(
+        isAthena
+          ? [expect.stringContaining('gold.parte runs on DuckDB: Athena gets translated SQL only after')]
+          : [],
+      );
       const { engines } = await planPipeline(
         { ...fixture.deps, pipelines: [table.pipeline] },
         table.pipeline,
       );
       expect(engines).toMatchObject([
-        { table: 'gold.parte', difference: { changed: 1 } },
+        { table: 'gold.parte', difference: { changed: isAthena ? 1 : 0 } },
         { table: 'gold.so_trino', error: expect.stringContaining('approx_distinct') },
         { table: 'gold.por_id', difference: { changed: 0, same: 230 } },
       ]);
     });
 
     it('gives SQL files with portable SQL the same rows as DuckDB', () => transformsOnCluster(fixture));
+
+    it(
+      'passes `doctor --engine`, and then builds translated models on a source larger than the cache',
+      () => checkedEngine(fixture, { ...cluster.env, LASTRO_HOME: home }),
+      600_000,
+    );
 
     it("refreshes a SQL model written in Trino's dialect", async () => {
       const inbox = await consolidateFixture(database.pool);

@@ -8,7 +8,7 @@ import { append, createTable, loadTable, tableFiles } from '../iceberg/tables.ts
 import { compactTable } from '../maintenance/compact.ts';
 import type { SqlModel } from '../model-registry/model.ts';
 import { writeDataFiles } from '../parquet/writer.ts';
-import { runModel } from '../sql-models/choose-engine.ts';
+import { runModel } from '../sql-models/run-model.ts';
 import { alteredColumns } from './altered-columns.ts';
 
 let fixture: LakeFixture;

@@ -31,6 +31,10 @@ export const openCluster = async (
   let engine: Promise<LakeEngine> | undefined;
   return {
     name,
+    address:
+      name === 'trino'
+        ? URL.parse(config.TRINO_URL ?? '')?.origin
+        : `${config.AWS_REGION}/${config.ATHENA_WORKGROUP}`,
     catalog: glue ?? jdbc,
     engine: () => {
       engine ??= openRemoteEngine(name, config, { writable: true });

@@ -8,6 +8,8 @@ type ClusterClient = {
 /** Trino or Athena as the writer of the lake's data files (`TRANSFORM_ENGINE`). Lastro still commits them. */
 export type Cluster = {
   readonly name: 'trino' | 'athena';
+  /** Tells this cluster from others of its kind: Trino's origin, or Athena's region and workgroup. */
+  readonly address?: string | undefined;
   /**
    * Returns a client for the cluster. Unlike the read-only engine used for users' queries, it accepts INSERT
    * and MERGE.

@@ -35,12 +35,9 @@ export type SqlModel = {
   readonly declassify?: string | undefined;
   readonly descriptions?: Descriptions | undefined;
   readonly sql: string;
-  /** The time zone in which the SQL and its tests cut days. Default: UTC. A model with a zone runs on DuckDB. */
+  /** The time zone in which the SQL and its tests cut days. Default: UTC. */
   readonly zone?: string | undefined;
-  /**
-   * The model's SQL dialect. By default it runs on the configured engine if the SQL is portable (see
-   * `engineSpecific`), otherwise on DuckDB.
-   */
+  /** By default the SQL is DuckDB's, and is translated for the configured engine; see `chooseEngine`. */
   readonly dialect?: Dialect | undefined;
   /** Hash of the model's definition. If it changes, the table is rebuilt. */
   readonly hash: string;

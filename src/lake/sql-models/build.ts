@@ -22,7 +22,6 @@ import { builtHashes, markModel } from '../model-registry/staleness.ts';
 import { claimTable, ensureTable, findTableToWrite } from '../privacy/ownership.ts';
 import { scanRanges } from '../scan.ts';
 import { checkResult } from './check-result.ts';
-import { runModel } from './choose-engine.ts';
 import { changedColumns, floatingPointNotice, keptColumns } from './columns.ts';
 import { declareProtection } from './declarations.ts';
 import { whyComputeAll } from './partition-safety.ts';
@@ -38,6 +37,7 @@ import {
   within,
 } from './partitions.ts';
 import type { ModelColumn, ModelDeps, ModelResult, Part } from './result.ts';
+import { runModel, withFallback } from './run-model.ts';
 import { sourceTables } from './sources.ts';
 
 /**
@@ -69,7 +69,10 @@ export type Comparison = {
  * @throws ModelError
  * @throws TableOwnerError
  */
-export const buildModel = async (
+export const buildModel: typeof buildOnce = (deps, model, ...rest) =>
+  withFallback(deps, model, (placed) => buildOnce(deps, placed, ...rest));
+
+const buildOnce = async (
   deps: ModelDeps,
   model: SqlModel,
   groups: Groups,
@@ -93,7 +96,7 @@ export const buildModel = async (
   // values for the new columns.
   if (part && schema.length > 0) {
     await result[Symbol.asyncDispose]();
-    return await buildModel(deps, model, null, onChange);
+    return await buildOnce(deps, model, null, onChange);
   }
 
   const lineage = await traceBuild(deps, model, result, found);
@@ -112,6 +115,8 @@ export const buildModel = async (
   }
 
   const table = withSchemaChanges(await prepareTable(deps, model, columns, found), schema);
+  // The files come first: if the cluster fails to write them, the build is repeated, and `onChange` must not be.
+  const files = await writeFiles(model, result, table, writing);
   const properties = lineageProperties(table, lineage, table.metadata['last-sequence-number']);
   if (onChange) {
     using old = found ? await scanRanges(deps, table, { filter: part?.filter }) : undefined;
@@ -122,7 +127,6 @@ export const buildModel = async (
     }).catch(throwReadFailure);
   }
 
-  const files = await writeFiles(model, result, table, writing);
   const inexact = floatingPointNotice(model, columns, found);
   if (inexact) deps.notice?.(inexact);
 

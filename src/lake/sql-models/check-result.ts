@@ -46,7 +46,7 @@ const checkKey = async (model: SqlModel, { relation, rows }: ModelResult): Promi
 
 const runTests = async (
   model: SqlModel,
-  { rows, relation }: ModelResult,
+  { rows, relation, tests = model.tests }: ModelResult,
   only?: Selection,
 ): Promise<void> => {
   if (only?.partitions.length === 0) return;
@@ -56,7 +56,7 @@ const runTests = async (
     : '';
   const failures: { label: string; text: string; key: string }[] = [];
 
-  for (const { name, sql, reads, label = model.label } of model.tests ?? []) {
+  for (const { name, sql, reads, label = model.label } of tests ?? []) {
     const test = only ? `${scope}SELECT * FROM ${subquery(sql)} AS scoped` : sql;
     const [row] = await rows(`SELECT * FROM ${subquery(test)} AS test LIMIT 1`, reads).catch(
       (error: unknown) => {

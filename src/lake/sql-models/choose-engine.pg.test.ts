@@ -2,8 +2,12 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
 import { openTransforms } from '../../../test/services/builders/transforms.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
+import { planTransforms } from '../../transforms/plan.ts';
+import { listTransforms } from '../../transforms/status.ts';
+import { listText, planText } from '../../transforms/text.ts';
 import type { Cluster } from '../iceberg/cluster.ts';
 import { QueryError } from '../query/engine.ts';
+import { constructs } from './translation/constructs/constructs.ts';
 
 let database: TestDatabase;
 let fixture: PipelineFixture;
@@ -72,4 +76,65 @@ it('rebuilds once the models that an earlier release may have computed wrongly o
     expect.stringContaining('a NULL in an IN list'),
     expect.stringContaining('NaN'),
   ]);
+});
+
+it('builds a translated model on DuckDB if the cluster fails, and quotes no value in the notice', async () => {
+  const files = {
+    'falha/media.sql': 'SELECT avg(id)::INT AS n FROM banco.taxas\n-- alert: um\nSELECT n FROM result',
+  };
+  await using folder = await onFailingCluster(
+    'trino',
+    files,
+    new QueryError("no memory for 'Ana'", { fault: 'engine' }),
+  );
+
+  expect(await folder.run()).toMatchObject([{ state: 'done', alerts: [{ values: 'n = 1' }] }]);
+  expect(folder.notices).toEqual([
+    'falha/media.sql runs on DuckDB: trino failed (no memory for …)',
+    'falha/media.sql:2: the alert is evaluated on DuckDB: trino failed (no memory for …)',
+  ]);
+});
+
+it('sends a portable model as it is written if its translation fails, and never to DuckDB', async () => {
+  const sql = 'SELECT sum(id) AS n FROM banco.taxas';
+  await using folder = await onFailingCluster('trino', { 'falha/soma.sql': sql });
+
+  expect(await folder.run()).toMatchObject([{ state: 'failed' }]);
+  expect(folder.inserts.map((insert) => insert.includes(sql))).toEqual([false, true]);
+});
+
+it('says in the list and in the plan where each model runs, and names the construct that keeps one on DuckDB', async () => {
+  await using folder = await onFailingCluster('trino', {
+    'onde/a.sql': '-- zone: America/Sao_Paulo\n-- dialect: portable\nSELECT id / 2 AS n FROM banco.taxas',
+    'onde/b.sql': 'SELECT id FROM banco.taxas\n-- test: log\nFROM result WHERE exp(id) < 0',
+    'onde/c.sql': 'SELECT round(n) AS n FROM onde.a',
+  });
+  const stays = 'runs on DuckDB: there is no exact translation for exp, in the test "log"';
+  const plans = await planTransforms(folder.deps, { names: [], signal: new AbortController().signal });
+  const list = listText(await listTransforms(folder.deps));
+
+  expect(plans.map(planText)).toEqual(
+    ['runs on Trino', stays, 'runs on Trino'].map((text) => expect.stringContaining(text)),
+  );
+  expect(list).toMatch(/onde\.a .* trino/);
+  expect(list).toContain(stays);
+});
+
+it('sends Athena new constructs only after its check, and none that differed', async () => {
+  await using folder = await onFailingCluster('athena', {
+    'athena/a.sql': 'SELECT id * 1.15 AS n FROM banco.taxas',
+    'athena/b.sql': 'SELECT avg(id) AS n FROM banco.taxas',
+    'athena/c.sql': 'SELECT round(taxa) AS n FROM banco.taxas',
+  });
+  const places = async () =>
+    (await listTransforms(folder.deps)).flatMap(({ runsOn }) => runsOn?.reason ?? runsOn?.engine ?? []);
+  const unchecked = expect.stringContaining('only after `lastro doctor --engine`');
+
+  expect(await places()).toEqual(['athena', unchecked, unchecked]);
+  await folder.run('athena.a');
+  expect(folder.inserts).toEqual([expect.stringContaining("DECIMAL '1.15'")]);
+
+  const passed = constructs.map(({ name }) => name).filter((name) => name !== 'round');
+  await database.pool.query("INSERT INTO engine_checks VALUES ('athena ', $1, '{round}')", [passed]);
+  expect(await places()).toEqual(['athena', 'athena', expect.stringContaining('round differed on athena')]);
 });

@@ -25,6 +25,9 @@ const storedAs: Readonly<Record<string, ModelColumn['type']>> = {
   TIMESTAMP_S: 'timestamp',
 };
 
+export const storedType = (given: string): ModelColumn['type'] | undefined =>
+  icebergType(given) ?? storedAs[given.replace(/\(.*/s, '')];
+
 /**
  * Returns a SELECT that casts the query's columns to types that Iceberg supports, and the columns with those
  * types.
@@ -37,7 +40,7 @@ export const inLakeTypes = async (
   const select = `SELECT * FROM ${subquery(sql)}`;
   const columns = (await allRows(connection, `DESCRIBE ${select}`)).map((row): ModelColumn => {
     const [name, given] = [String(row['column_name']), String(row['column_type'])];
-    const type = icebergType(given) ?? storedAs[given.replace(/\(.*/s, '')];
+    const type = storedType(given);
     if (type) return { name, type };
     throw new ModelError(
       model,

@@ -5,8 +5,9 @@ import type { DataFile, PartitionValue } from '../iceberg/manifests/data-file.ts
 import { currentSchema, defaultSpec } from '../iceberg/metadata.ts';
 import type { Field } from '../iceberg/schema/schema.ts';
 import type { Table } from '../iceberg/table.ts';
-import { parseValue } from '../iceberg/values.ts';
+import { microsOf, parseValue } from '../iceberg/values.ts';
 import type { SqlModel } from '../model-registry/model.ts';
+import { isoTimestamp } from '../query/values.ts';
 import type { ModelResult, Part } from './result.ts';
 
 const partitionField = ({ incremental }: SqlModel, { metadata }: Table): Field | undefined =>
@@ -30,7 +31,10 @@ const literals: Readonly<Record<string, (text: string) => string>> = {
   boolean: (text) => String(text === 'true'),
   date: (text) => `DATE ${quoteText(text)}`,
   timestamp: (text) => `TIMESTAMP ${quoteText(text)}`,
-  timestamptz: (text) => `CAST(${quoteText(text)} AS TIMESTAMP WITH TIME ZONE)`,
+  timestamptz: (text) => {
+    const utc = isoTimestamp(microsOf(text)?.micros ?? 0n, '').replace('T', ' ');
+    return `(TIMESTAMP ${quoteText(utc)} AT TIME ZONE 'UTC')`;
+  },
 };
 
 export type Selection = Pick<Part, 'condition' | 'partitions'>;
@@ -97,8 +101,13 @@ export const comparePartitions = async (
      GROUP BY lastro_part`,
   );
 
+  // Trino ends an instant with ` UTC`, and DuckDB with its offset.
+  const isInstant = columns.some(({ name, type }) => name === by && type === 'timestamptz');
+  const asText = (value: unknown): string =>
+    isInstant ? String(value).replace(/\.?0* UTC$/, '+00') : String(value);
+
   return found.map((row) => ({
-    value: row['part'] === null ? null : String(row['part']),
+    value: row['part'] === null ? null : asText(row['part']),
     rows: Number(row['n']),
     added: Number(row['added']),
     removed: Number(row['removed']),

@@ -24,8 +24,12 @@ const isFilled = (list: unknown): boolean => Array.isArray(list) && list.length 
 
 const isInList = ({ type }: Node): boolean => type === 'COMPARE_IN' || type === 'COMPARE_NOT_IN';
 
+const comparesWithNull = ({ type, right }: Node): boolean =>
+  type === 'COMPARE_EQUAL' && isNode(right) && isNode(right.value) && right.value.is_null === true;
+
 const compares = (node: Node): boolean =>
   lower(node.type).startsWith('compare_') ||
+  lower(node.null_order).includes('first') ||
   node.subquery_type === 'ANY' ||
   isFilled(node.using_columns) ||
   ['max', 'nullif'].includes(lower(node.function_name));
@@ -72,6 +76,7 @@ export const findPitfall = async (
 ): Promise<string | undefined> => {
   const listsNull = has(tree, (node) => isInList(node) && has(node, (each) => each.is_null === true));
   if (listsNull) return 'a NULL in an IN list';
+  if (has(tree, comparesWithNull)) return 'a comparison with NULL';
   if (engine === 'athena' && hasDecimalLiteral(tree)) return 'a decimal literal';
 
   const tables = await Promise.all(sources.map((name) => findTable(lake, name)));

@@ -48,8 +48,8 @@ const constructOf = (node: Node): string | undefined => {
 };
 
 /**
- * The constructs in a query (a tree of `parseStatement`) that are not known to mean the same on DuckDB and Trino. This is
- * an allow-list because a translator cannot be complete: sqlglot 30 still changes the average of decimals.
+ * The constructs in a query (a tree of `parseStatement`) that are not known to mean the same on DuckDB and Trino. A query
+ * without any may be sent untranslated, unless `findPitfall` objects. This list is closed: add constructs to `translation/`.
  */
 export const engineSpecific = (tree: Node): string[] => {
   const found = new Set<string>();

@@ -7,11 +7,11 @@ import { findTable } from '../iceberg/tables.ts';
 import { ModelError, type SqlModel } from '../model-registry/model.ts';
 import { scanRanges } from '../scan.ts';
 import { checkResult } from './check-result.ts';
-import { onBothEngines, runModel } from './choose-engine.ts';
 import { changedColumns } from './columns.ts';
 import { runOnDuckDb } from './on-duckdb.ts';
 import { comparePartitions, differs, isPartitioned, type PartitionReport } from './partitions.ts';
 import type { ModelColumn, ModelDeps, ModelResult } from './result.ts';
+import { onBothEngines, runModel } from './run-model.ts';
 
 export type Preview = {
   readonly isNew: boolean;

@@ -4,6 +4,7 @@ import type { Predicate } from '../iceberg/scan/predicate.ts';
 import type { PrimitiveType } from '../iceberg/schema/schema.ts';
 import type { Table } from '../iceberg/table.ts';
 import type { RewriteDeps } from '../maintenance/compact.ts';
+import type { SqlModel } from '../model-registry/model.ts';
 import type { LakeEngine } from '../query/engine.ts';
 
 export type ModelDeps = RewriteDeps & {
@@ -40,6 +41,8 @@ export type Part = {
 /** A model's result, held on the engine that computed it until disposal. */
 export type ModelResult = AsyncDisposable & {
   readonly columns: readonly ModelColumn[];
+  /** The model's tests as this engine must get them. Default: as they are written. */
+  readonly tests?: SqlModel['tests'];
   /** The relation that holds the result, for use in queries passed to `rows`. */
   readonly relation: string;
   /** Runs a small query on the model's engine. It may refer to `result`, to the model's input, and to the lake tables in `reads`. */

@@ -1,4 +1,4 @@
-import { ancestry, loadTable } from '../../lake/lake.ts';
+import { ancestry, describePlacement, loadTable } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
@@ -107,7 +107,8 @@ const showPlan = (
           : `DIFFERENT rows: ${showDifference(each.difference)}`;
     lines.push(`  ${each.table} on DuckDB and on ${each.engine}: ${found}`);
   }
-  return [`${pipeline}${lines.length === 0 ? ': nothing to do' : ''}`, ...lines].join('\n');
+  const placements = plan.runsOn.map((each) => `  ${each.table} ${describePlacement(each)}`);
+  return [`${pipeline}${lines.length === 0 ? ': nothing to do' : ''}`, ...lines, ...placements].join('\n');
 };
 
 const showDifference = ({ added, changed, removed, same, examples }: Difference): string => {

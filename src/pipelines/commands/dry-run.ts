@@ -20,7 +20,7 @@ export const previewRun = async (
   const plan = firstWindows(whole, pipeline, limit);
   if (layer === undefined) return plan;
   const changes = plan.changes.filter(({ table }) => table === silverTable(pipeline.name));
-  return { ...plan, goldChanged: [], changes, engines: [] };
+  return { ...plan, goldChanged: [], changes, engines: [], runsOn: [] };
 };
 
 const firstWindows = (plan: PipelinePlan, pipeline: Pipeline, limit: number | undefined): PipelinePlan => {

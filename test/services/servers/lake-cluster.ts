@@ -11,12 +11,13 @@ export type LakeCluster = Pick<TrinoServer, 'killWorker' | 'ask' | 'stop'> & {
 };
 
 /**
- * A real Trino over a real S3 server, with the lake's catalog in this database. For `trino` it has two nodes. For
+ * A real Trino over a real S3 server, with the lake's catalog in this database. For `trino` it has two nodes by default. For
  * `athena` it has one, behind stand-ins of Athena and Glue.
  */
 export const startLakeCluster = async (
   databaseUrl: string,
   engine: 'trino' | 'athena' = 'trino',
+  workers = engine === 'trino' ? 1 : 0,
 ): Promise<LakeCluster> => {
   await using opened = new AsyncDisposableStack();
   const s3 = await startSeaweed();
@@ -31,7 +32,7 @@ export const startLakeCluster = async (
   ];
   const trino = await startTrinoServer(databaseUrl, 's3://lake/desk/warehouse', undefined, {
     storage,
-    workers: engine === 'trino' ? 1 : 0,
+    workers,
   });
   opened.defer(trino.stop);
   const athena = engine === 'athena' ? await startAthenaOnTrino(trino.url, s3.endpoint, storage) : undefined;

@@ -7,8 +7,8 @@ import { append, changePartitioning, createTable, loadTable } from '../../../src
 import { compactTable, openSession } from '../../../src/lake/lake.ts';
 import type { SqlModel } from '../../../src/lake/model-registry/model.ts';
 import { writeDataFiles } from '../../../src/lake/parquet/writer.ts';
-import { runModel } from '../../../src/lake/sql-models/choose-engine.ts';
 import type { ModelDeps } from '../../../src/lake/sql-models/result.ts';
+import { runModel } from '../../../src/lake/sql-models/run-model.ts';
 import { parseConfig } from '../../../src/platform/config.ts';
 import type { PipelineFixture } from '../builders/pipelines.ts';
 

@@ -1,5 +1,9 @@
 import { expect } from 'vitest';
+import { register } from '../../../src/entry/commands/doctor.ts';
+import { workNamespace } from '../../../src/lake/iceberg/catalog.ts';
+import { register as transformCommands } from '../../../src/transforms/cli.ts';
 import { planTransforms } from '../../../src/transforms/plan.ts';
+import { runCommand } from '../builders/command-line.ts';
 import type { PipelineFixture } from '../builders/pipelines.ts';
 import { openTransforms } from '../builders/transforms.ts';
 
@@ -42,4 +46,41 @@ export const transformsOnCluster = async (fixture: PipelineFixture): Promise<voi
     signal: new AbortController().signal,
   });
   expect(plan?.engines).toContain('give the same rows');
+};
+
+/** Checks which models the cluster builds before and after `lastro doctor --engine`, on a source that exceeds LAKE_CACHE. */
+export const checkedEngine = async (
+  fixture: PipelineFixture,
+  settings: Record<string, string>,
+): Promise<void> => {
+  await using folder = await openTransforms(fixture, {
+    'grande/decimal.sql': 'SELECT count(*) AS n FROM grande.contas WHERE saldo > limite * 1.15',
+    'grande/lista.sql': 'SELECT count(*) AS n FROM grande.contas WHERE id NOT IN (1, 2, NULL)',
+    'grande/nan.sql': 'SELECT count(*) AS n FROM grande.contas WHERE taxa > 5',
+    'grande/sem_traducao.sql': 'SELECT count(*) AS n FROM grande.contas WHERE id < ALL (SELECT 3)',
+  });
+  await folder.put(
+    'grande.contas',
+    `SELECT range AS id, range / range AS taxa, range * 0.2 AS limite, limite * 1.15 AS saldo,
+    sha256(range::TEXT) AS enchimento FROM range(100000)`,
+  );
+
+  const context = {
+    pool: fixture.deps.pool,
+    env: { ...settings, LASTRO_TRANSFORMS: folder.folder, LAKE_CACHE: '1MB' },
+  };
+  const build = async (...names: string[]) => {
+    const { stderr } = await runCommand(transformCommands, ['transform', 'run'], context);
+    expect(stderr).not.toContain('DuckDB');
+    return Array.fromAsync(names, async (name) => (await fixture.rows(`grande.${name}`))[0]?.['n']);
+  };
+  expect(await build('decimal', 'lista', 'nan', 'sem_traducao')).toEqual(['0', '0', '1', '3']);
+
+  const { stdout, exitCode } = await runCommand(register, ['doctor', '--engine'], context);
+  expect(stdout.match(/^ {2}\w+/gm), stdout).toEqual(Array(5).fill('  ok'));
+  expect(exitCode).toBe(0);
+  expect(await fixture.lake.cluster?.catalog.list(workNamespace)).toEqual([]);
+
+  await folder.write({ 'grande/media.sql': 'SELECT round(avg(limite) / 7, 2) AS n FROM grande.contas' });
+  expect(await build('media')).toEqual([1428.56]);
 };

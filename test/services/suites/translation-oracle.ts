@@ -29,12 +29,16 @@ const translated = ({ connection, zone }: Engines, sql: string) =>
     zone,
     findTable: async (namespace, table) => {
       const { names, types } = await duckDbRows(connection, `FROM ${namespace}.${table} LIMIT 0`);
-      return { sql: `${namespace}.${table}`, fields: names.map((name, at) => ({ name, type: types[at] ?? '' })) };
+      return {
+        sql: `${namespace}.${table}`,
+        fields: names.map((name, at) => ({ name, type: types[at] ?? '' })),
+      };
     },
   });
 
 const lines = (rows: readonly SqlValue[][], types: readonly string[]): string[] => {
-  const cell = (value: SqlValue, at: number) => value === null ? null : String(types[at] === 'FLOAT' ? Math.fround(Number(value)) : value);
+  const cell = (value: SqlValue, at: number) =>
+    value === null ? null : String(types[at] === 'FLOAT' ? Math.fround(Number(value)) : value);
   return rows.map((row) => JSON.stringify(row.map(cell))).sort();
 };
 
@@ -42,31 +46,50 @@ export const compareQuery = async (engines: Engines, sql: string): Promise<Verdi
   const { rows, types } = await duckDbRows(engines.connection, sql, engines.zone);
   try {
     const relation = await translated(engines, sql);
-    const batches = await Array.fromAsync(engines.engine.query(relation.sql));
+    const batches = await Array.fromAsync(engines.engine.query(`SELECT * FROM ${relation.sql}`));
     const foundTypes = relation.fields.map(({ type }, at) => (type === '"NULL"' ? types[at] : type));
-    const found = [foundTypes.join(), ...lines(batches.flatMap((batch) => batch.rows), types), 'end'];
+    const found = [
+      foundTypes.join(),
+      ...lines(
+        batches.flatMap((batch) => batch.rows),
+        types,
+      ),
+      'end',
+    ];
     const expected = [types.join(), ...lines(rows, types), 'end'];
 
     const at = expected.findIndex((line, index) => line !== found[index]);
     if (at < 0) return { sql, outcome: 'equal' };
-    return { sql, outcome: 'different', detail: `expected ${expected[at]} in ${engines.zone}, found ${found[at]}` };
+    return {
+      sql,
+      outcome: 'different',
+      detail: `expected ${expected[at]} in ${engines.zone}, found ${found[at]}`,
+    };
   } catch (error) {
     if (!(error instanceof Untranslatable || error instanceof QueryError)) throw error;
     return { sql, outcome: 'refused', detail: error.message };
   }
 };
 
-export const expressionQuery = (...expressions: string[]): string => `SELECT id, ${expressions.join(', ')} FROM probe.t`;
+export const expressionQuery = (...expressions: string[]): string =>
+  `SELECT id, ${expressions.join(', ')} FROM probe.t`;
 
 /** Compares several expressions in each query, and halves a query that is not equal. */
-export const compareExpressions = async (engines: Engines, expressions: readonly string[]): Promise<Verdict[]> => {
+export const compareExpressions = async (
+  engines: Engines,
+  expressions: readonly string[],
+): Promise<Verdict[]> => {
   if (expressions.length <= 16) {
     const verdict = await compareQuery(engines, expressionQuery(...expressions));
-    if (verdict.outcome === 'equal' || expressions.length === 1) return expressions.map((sql) => ({ ...verdict, sql }));
+    if (verdict.outcome === 'equal' || expressions.length === 1)
+      return expressions.map((sql) => ({ ...verdict, sql }));
   }
 
   const half = Math.ceil(expressions.length / 2);
-  return [...(await compareExpressions(engines, expressions.slice(0, half))), ...(await compareExpressions(engines, expressions.slice(half)))];
+  return [
+    ...(await compareExpressions(engines, expressions.slice(0, half))),
+    ...(await compareExpressions(engines, expressions.slice(half))),
+  ];
 };
 
 /** Takes the first `count` distinct candidates whose queries give rows on DuckDB rather than an error. */

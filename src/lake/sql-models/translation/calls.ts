@@ -5,20 +5,37 @@ import { clauses } from './constructs/clauses.ts';
 import { compare, sortKey } from './constructs/comparisons.ts';
 import { accepts, type Call, type FunctionEntry } from './constructs/construct.ts';
 import { scalarFunctions } from './constructs/constructs.ts';
-import { as, bind, isExact, isInteger, nullType, nullValue, refuse, timestamptz, type Value } from './constructs/value.ts';
+import {
+  as,
+  bind,
+  isExact,
+  isInteger,
+  nullType,
+  nullValue,
+  refuse,
+  timestamptz,
+  type Value,
+} from './constructs/value.ts';
 import { windowFunctions } from './constructs/windows.ts';
 import { clause, condition, operand, operands, orderBy } from './operands.ts';
 import type { Scope } from './scope.ts';
 import type { Expression, FunctionNode, WindowNode } from './syntax.ts';
 import { comparable, describeTypes, evaluate, resultType, unify } from './typing.ts';
 
-const spelled = <Details extends Call>(entries: readonly FunctionEntry<Details>[], called: string): FunctionEntry<Details>[] =>
-  entries.filter(({ name, spellings = [name] }) => spellings.includes(called));
+const spelled = <Details extends Call>(
+  entries: readonly FunctionEntry<Details>[],
+  called: string,
+): FunctionEntry<Details>[] => entries.filter(({ name, spellings = [name] }) => spellings.includes(called));
 
 const printCall = async <Details extends object>(
   scope: Scope,
   entries: readonly FunctionEntry<Call & Details>[],
-  { called, args: given, details, suffix }: { called: string; args: readonly Value[]; details: Details; suffix?: string },
+  {
+    called,
+    args: given,
+    details,
+    suffix,
+  }: { called: string; args: readonly Value[]; details: Details; suffix?: string },
 ): Promise<Value> => {
   const candidates = spelled(entries, called);
   const { unifiesFrom = given.length, returns } = candidates[0] ?? refuse(called);
@@ -26,21 +43,27 @@ const printCall = async <Details extends object>(
   if (type === nullType) return nullValue;
 
   const args = [...given.slice(0, unifiesFrom), ...(await unify(scope, given.slice(unifiesFrom)))];
-  const entry = candidates.find((each) => accepts(each, args)) ?? refuse(`${called} of ${describeTypes(args)}`);
+  const entry =
+    candidates.find((each) => accepts(each, args)) ?? refuse(`${called} of ${describeTypes(args)}`);
   scope.use(entry);
 
   const printed = entry.print({ zone: scope.zone, use: scope.use, called, type, ...details }, ...args);
   return typeof printed === 'string' ? { sql: as(printed, type), type } : printed;
 };
 
-export const scalarCall = async (scope: Scope, called: string, nodes: readonly Expression[]): Promise<Value> => {
+export const scalarCall = async (
+  scope: Scope,
+  called: string,
+  nodes: readonly Expression[],
+): Promise<Value> => {
   const entry = spelled(scalarFunctions, called)[0] ?? refuse(called);
   const args = await Array.fromAsync(nodes, (node) => scope.expression(scope, node));
 
   if (args.length === 0) scope.use(entry);
 
   const sources = args.flatMap(({ constant }) => constant?.source ?? []);
-  if (sources.length === args.length && !entry.returns) return evaluate(scope, `${quoteName(called)}(${sources.join(', ')})`);
+  if (sources.length === args.length && !entry.returns)
+    return evaluate(scope, `${quoteName(called)}(${sources.join(', ')})`);
   return printCall(scope, scalarFunctions, { called, args, details: {} });
 };
 
@@ -52,7 +75,10 @@ const nullIf = async (scope: Scope, nodes: readonly Expression[]): Promise<Value
   const [left, right] = await comparable(scope, [value, other]);
   const print = (result: string, a: string, b: string): string =>
     `IF(${compare(scope, { ...left, sql: a }, '=', { ...right, sql: b })}, NULL, ${result})`;
-  const sql = left.sql === value.sql ? bind([left.sql, right.sql], (a, b) => print(a, a, b)) : print(value.sql, left.sql, right.sql);
+  const sql =
+    left.sql === value.sql
+      ? bind([left.sql, right.sql], (a, b) => print(a, a, b))
+      : print(value.sql, left.sql, right.sql);
   return { sql, type: value.type };
 };
 
@@ -73,13 +99,17 @@ const aggregateCall = async (grouped: Scope, called: string, node: FunctionNode)
   const isWithinGroup = called.startsWith('quantile') && node.children.length === 1;
   if (isWithinGroup && orders[0]?.type === 'DESCENDING') return refuse('a descending percentile');
   if (order && /^arg|_by$/.test(called)) return refuse(`${called} with ORDER BY`);
-  const args = await operands(scope, [...(isWithinGroup ? orders.map(({ expression }) => expression) : []), ...node.children]);
+  const args = await operands(scope, [
+    ...(isWithinGroup ? orders.map(({ expression }) => expression) : []),
+    ...node.children,
+  ]);
 
   const apply: Aggregation['apply'] = (name, inputs, only) => {
     const filter = [...filters, ...(only ? [only] : [])].join(' AND ');
     return `${name}(${node.distinct ? 'DISTINCT ' : ''}${inputs.join(', ')})${filter && ` FILTER (WHERE ${filter})`}`;
   };
-  const inOrder = (sql: string): string => (order ? apply('array_agg', [`${sql}${order}`]) : refuse(`${called} without ORDER BY`));
+  const inOrder = (sql: string): string =>
+    order ? apply('array_agg', [`${sql}${order}`]) : refuse(`${called} without ORDER BY`);
   return printCall(scope, aggregates, { called, args, details: { apply, inOrder, isSliding: false } });
 };
 
@@ -124,13 +154,21 @@ export const windowCall = async (scope: Scope, node: WindowNode): Promise<Value>
   scope.use(clauses.windows);
   scope.seen?.add('window');
 
-  const args = await operands(scope, [...node.children, node.offset_expr, node.default_expr].filter((each) => each !== null));
-  const window = clause('PARTITION BY', (await operands(scope, node.partitions)).map(sortKey)) + (await orderBy(scope, node.orders));
+  const args = await operands(
+    scope,
+    [...node.children, node.offset_expr, node.default_expr].filter((each) => each !== null),
+  );
+  const window =
+    clause('PARTITION BY', (await operands(scope, node.partitions)).map(sortKey)) +
+    (await orderBy(scope, node.orders));
   const nulls = node.ignore_nulls ? 'IGNORE NULLS ' : '';
   const overFrame = `${nulls}OVER (${window} ${await frame(scope, node)})`;
   const call = { called, args, suffix: 'OVER ()' };
   if (spelled(windowFunctions, called).length > 0) {
-    return printCall(scope, windowFunctions, { ...call, details: { over: `${nulls}OVER (${window})`, overFrame } });
+    return printCall(scope, windowFunctions, {
+      ...call,
+      details: { over: `${nulls}OVER (${window})`, overFrame },
+    });
   }
 
   // Trino has no FILTER on a window, so the arguments of a filtered row become null.
@@ -140,5 +178,8 @@ export const windowCall = async (scope: Scope, node: WindowNode): Promise<Value>
     return `${name}(${inputs.map((sql) => (filter ? `IF(${filter}, ${sql})` : sql)).join(', ')}) ${overFrame}`;
   };
   const inOrder = (): string => refuse(`${called} over a window`);
-  return printCall(scope, aggregates, { ...call, details: { apply, inOrder, isSliding: node.start !== 'UNBOUNDED_PRECEDING' } });
+  return printCall(scope, aggregates, {
+    ...call,
+    details: { apply, inOrder, isSliding: node.start !== 'UNBOUNDED_PRECEDING' },
+  });
 };

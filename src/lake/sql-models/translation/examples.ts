@@ -16,9 +16,17 @@ export const exampleQuery = ([sql, rows]: Example): string =>
 
 /** Writes values so that two results are equal if their texts are. */
 export const resultText = (values: readonly SqlValue[]): string =>
-  values.map((value) => (value === null ? 'NULL' : JSON.stringify(String(value)))).sort().join(', ');
+  values
+    .map((value) => (value === null ? 'NULL' : JSON.stringify(String(value))))
+    .sort()
+    .join(', ');
 
-export type DifferingExample = { readonly construct: string; readonly sql: string; readonly expected: string; readonly found: string };
+export type DifferingExample = {
+  readonly construct: string;
+  readonly sql: string;
+  readonly expected: string;
+  readonly found: string;
+};
 
 /**
  * Runs every example's translation with `rows`, and returns those that did not give their expected values.
@@ -28,22 +36,32 @@ export const differingExamples = async (
   connection: DuckDBConnection,
   rows: (sql: string) => Promise<Record<string, SqlValue>[]>,
 ): Promise<DifferingExample[]> => {
-  const examples = constructs.flatMap(({ name, examples: own }) => own.map((example) => ({ construct: name, example })));
+  const examples = constructs.flatMap(({ name, examples: own }) =>
+    own.map((example) => ({ construct: name, example })),
+  );
   const statements = await Array.fromAsync(examples, async ({ construct, example }) => {
     const [sql, , ...expected] = example;
-    const relation = await translate(exampleQuery(example), { connection, zone: exampleZone, findTable: (_, name) => refuse(name) });
+    const relation = await translate(exampleQuery(example), {
+      connection,
+      zone: exampleZone,
+      findTable: (_, name) => refuse(name),
+    });
     return { construct, sql, expected: resultText(expected), translation: selectAs(relation, ['v']) };
   });
 
-  const results = await mapSettled(statements, 4, async ({ translation, ...example }): Promise<DifferingExample> => {
-    try {
-      return { ...example, found: resultText((await rows(translation)).map((row) => row['v'] ?? null)) };
-    } catch (error) {
-      if (!(error instanceof QueryError)) throw error;
-      // An internal error counts against the construct only if the engine still runs other statements.
-      if (error.fault !== 'query') await rows('SELECT 1');
-      return { ...example, found: error.message };
-    }
-  });
+  const results = await mapSettled(
+    statements,
+    4,
+    async ({ translation, ...example }): Promise<DifferingExample> => {
+      try {
+        return { ...example, found: resultText((await rows(translation)).map((row) => row['v'] ?? null)) };
+      } catch (error) {
+        if (!(error instanceof QueryError)) throw error;
+        // An internal error counts against the construct only if the engine still runs other statements.
+        if (error.fault !== 'query') await rows('SELECT 1');
+        return { ...example, found: error.message };
+      }
+    },
+  );
   return results.filter(({ expected, found }) => expected !== found);
 };

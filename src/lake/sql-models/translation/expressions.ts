@@ -1,3 +1,4 @@
+import { constantOf } from '../../query/duckdb-statement.ts';
 import { functionCall, scalarCall, windowCall } from './calls.ts';
 import { clauses } from './constructs/clauses.ts';
 import { compare, equalityKey, isAmong } from './constructs/comparisons.ts';
@@ -40,7 +41,8 @@ const reference = async (scope: Scope, path: readonly string[]): Promise<Value> 
     scope.seen?.add('column');
     return column.value;
   }
-  if (item) return translateExpression({ ...scope, aliases: scope.aliases.slice(0, at), isHaving: false }, item);
+  if (item)
+    return translateExpression({ ...scope, aliases: scope.aliases.slice(0, at), isHaving: false }, item);
   if (scope.outer) return reference(scope.outer, path);
 
   const clock = clockKeywords.get(foldCase(path.join('.')));
@@ -75,6 +77,15 @@ const operator = async (scope: Scope, type: string, children: readonly Expressio
   }
 };
 
+/** Trino turns `a = 1 OR a = b` into an IN list, which must not hold a null (see `isAmong`). The CASE prevents that. */
+const alternative = async (scope: Scope, node: Expression): Promise<string> => {
+  const sql = await condition(scope, node);
+  const isEquality = node.class === 'COMPARISON' && node.type === 'COMPARE_EQUAL';
+  return isEquality && !constantOf(node.right)
+    ? `CASE ${sql} WHEN true THEN true WHEN false THEN false END`
+    : sql;
+};
+
 const subquery = async (scope: Scope, node: Subquery): Promise<Value> => {
   scope.use(clauses.subqueries);
   const relation = await scope.query(innerScope(scope), node.subquery.node);
@@ -96,22 +107,39 @@ const print = async (scope: Scope, node: Expression): Promise<Value> => {
     case 'CONSTANT':
       return evaluate(scope, constantSource(node.value));
     case 'CAST':
-      return convert(scope, await translateExpression(scope, node.child), writtenType(node.cast_type), node.try_cast);
+      return convert(
+        scope,
+        await translateExpression(scope, node.child),
+        writtenType(node.cast_type),
+        node.try_cast,
+      );
     case 'COMPARISON': {
-      const [left, right] = await comparable(scope, [await operand(scope, node.left), await operand(scope, node.right)]);
+      const [left, right] = await comparable(scope, [
+        await operand(scope, node.left),
+        await operand(scope, node.right),
+      ]);
       return boolean(compare(scope, left, comparisonOperators[node.type] ?? refuse(node.type), right));
     }
     case 'BETWEEN': {
-      const [value, low, high] = await comparable(scope, [await operand(scope, node.input), await operand(scope, node.lower), await operand(scope, node.upper)]);
+      const [value, low, high] = await comparable(scope, [
+        await operand(scope, node.input),
+        await operand(scope, node.lower),
+        await operand(scope, node.upper),
+      ]);
       return boolean(`${compare(scope, low, '<=', value)} AND ${compare(scope, value, '<=', high)}`);
     }
     case 'CONJUNCTION': {
-      const conditions = await Array.fromAsync(node.children, (child) => condition(scope, child));
-      return boolean(conditions.join(node.type === 'CONJUNCTION_AND' ? ' AND ' : ' OR '));
+      const isAnd = node.type === 'CONJUNCTION_AND';
+      const conditions = await Array.fromAsync(node.children, (child) =>
+        (isAnd ? condition : alternative)(scope, child),
+      );
+      return boolean(conditions.join(isAnd ? ' AND ' : ' OR '));
     }
     case 'CASE': {
       scope.use(clauses.conditionals);
-      const conditions = await Array.fromAsync(node.case_checks, (check) => condition(scope, check.when_expr));
+      const conditions = await Array.fromAsync(node.case_checks, (check) =>
+        condition(scope, check.when_expr),
+      );
       const written = await Array.fromAsync(node.case_checks, (check) => operand(scope, check.then_expr));
       const [otherwise, ...results] = await unify(scope, [await operand(scope, node.else_expr), ...written]);
       const branches = results.map(({ sql }, at) => `WHEN ${conditions[at]} THEN ${sql}`);

@@ -2,20 +2,40 @@ import { clauses } from './constructs/clauses.ts';
 import { compare } from './constructs/comparisons.ts';
 import { nullValue, refuse } from './constructs/value.ts';
 import { condition, operands } from './operands.ts';
-import { aliased, type Column, type From, findColumn, foldCase, innerScope, type Relation, renamed, type Scope } from './scope.ts';
+import {
+  aliased,
+  type Column,
+  type From,
+  findColumn,
+  foldCase,
+  innerScope,
+  type Relation,
+  renamed,
+  type Scope,
+} from './scope.ts';
 import type { Expression, Join, Source } from './syntax.ts';
 import { comparable, unify } from './typing.ts';
 
 const valuesList = async (scope: Scope, nodes: readonly Expression[][]): Promise<Relation> => {
   const rows = await Array.fromAsync(nodes, (row) => operands(scope, row));
-  const columns = await Array.fromAsync(rows[0] ?? [], (first, at) => unify(scope, [first, ...rows.slice(1).map((row) => row[at] ?? nullValue)]));
+  const columns = await Array.fromAsync(rows[0] ?? [], (first, at) =>
+    unify(scope, [first, ...rows.slice(1).map((row) => row[at] ?? nullValue)]),
+  );
 
   const printed = rows.map((_, at) => `ROW(${columns.map((values) => values[at]?.sql).join(', ')})`);
-  return { sql: `(VALUES ${printed.join(', ')})`, fields: columns.map(([{ type }], at) => ({ name: `col${at}`, type })) };
+  return {
+    sql: `(VALUES ${printed.join(', ')})`,
+    fields: columns.map(([{ type }], at) => ({ name: `col${at}`, type })),
+  };
 };
 
 /** After USING, Trino forbids `t.key`, so the join is printed with ON, and the keys are merged here. */
-const usingKeys = async (scope: Scope, node: Join, left: From, right: From): Promise<{ conditions: string[]; columns: Column[] }> => {
+const usingKeys = async (
+  scope: Scope,
+  node: Join,
+  left: From,
+  right: From,
+): Promise<{ conditions: string[]; columns: Column[] }> => {
   const conditions: string[] = [];
   const replacements = new Map<Column, Column[]>();
 
@@ -30,10 +50,16 @@ const usingKeys = async (scope: Scope, node: Join, left: From, right: From): Pro
       const [first, second] = await unify(scope, [a.value, b.value]);
       value = { sql: `coalesce(${first.sql}, ${second.sql})`, type: first.type };
     }
-    replacements.set(a, [{ name: a.name, value }, { ...a, isHidden: true }]);
+    replacements.set(a, [
+      { name: a.name, value },
+      { ...a, isHidden: true },
+    ]);
     replacements.set(b, [{ ...b, isHidden: true }]);
   }
-  return { conditions, columns: [...left.columns, ...right.columns].flatMap((column) => replacements.get(column) ?? column) };
+  return {
+    conditions,
+    columns: [...left.columns, ...right.columns].flatMap((column) => replacements.get(column) ?? column),
+  };
 };
 
 const join = async (scope: Scope, node: Join): Promise<From> => {
@@ -51,13 +77,15 @@ const join = async (scope: Scope, node: Join): Promise<From> => {
   if (node.condition) conditions.push(await condition({ ...scope, columns }, node.condition));
 
   const joined = `JOIN ${lateral}${right.sql}`;
-  const sql = conditions.length > 0 ? `${node.join_type} ${joined} ON ${conditions.join(' AND ')}` : `CROSS ${joined}`;
+  const sql =
+    conditions.length > 0 ? `${node.join_type} ${joined} ON ${conditions.join(' AND ')}` : `CROSS ${joined}`;
   return { sql: `(${left.sql} ${sql})`, columns };
 };
 
 export const translateFrom = async (scope: Scope, node: Source): Promise<From> => {
   if (node.sample) return refuse('SAMPLE');
-  const named = (relation: Relation, name?: string): From => aliased(scope, renamed(relation, node.column_name_alias), node.alias || name);
+  const named = (relation: Relation, name?: string): From =>
+    aliased(scope, renamed(relation, node.column_name_alias), node.alias || name);
 
   switch (node.type) {
     case 'EMPTY':

@@ -40,17 +40,28 @@ export type Scope = Typing & {
 /** DuckDB ignores the case of ASCII letters only. */
 export const foldCase = (name: string): string => name.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
 
-export const isSameName = (a: string | undefined, b: string): boolean => a !== undefined && foldCase(a) === foldCase(b);
+export const isSameName = (a: string | undefined, b: string): boolean =>
+  a !== undefined && foldCase(a) === foldCase(b);
 
 export const findColumn = (columns: readonly Column[], name: string, table?: string): Column | undefined => {
   const found = columns.filter(
-    (column) => isSameName(column.name, name) && (table === undefined ? !column.isHidden : isSameName(column.table, table)),
+    (column) =>
+      isSameName(column.name, name) &&
+      (table === undefined ? !column.isHidden : isSameName(column.table, table)),
   );
   return found.length > 1 ? refuse(`the ambiguous name ${name}`) : found[0];
 };
 
 /** The scope of a subquery, which sees its parent's columns only if its own tables lack a name. */
-export const innerScope = (outer: Scope): Scope => ({ ...outer, outer, columns: [], aliases: [], keys: undefined, isHaving: false, seen: new Set() });
+export const innerScope = (outer: Scope): Scope => ({
+  ...outer,
+  outer,
+  columns: [],
+  aliases: [],
+  keys: undefined,
+  isHaving: false,
+  seen: new Set(),
+});
 
 /** A part of a FROM clause. */
 export type From = { readonly sql: string; readonly columns: readonly Column[] };
@@ -59,7 +70,11 @@ export type From = { readonly sql: string; readonly columns: readonly Column[] }
 export const aliased = ({ newName }: Scope, { sql, fields }: Relation, table?: string): From => {
   const columns = fields.map(({ name, type }, at): Column => {
     const isRepeated = fields.findIndex((field) => isSameName(field.name, name)) < at;
-    return { name: isRepeated ? '' : name, table, value: { ...(type === nullType && nullValue), sql: newName('c'), type } };
+    return {
+      name: isRepeated ? '' : name,
+      table,
+      value: { ...(type === nullType && nullValue), sql: newName('c'), type },
+    };
   });
   return { sql: `${sql} AS ${newName('t')} (${columns.map(({ value }) => value.sql).join(', ')})`, columns };
 };

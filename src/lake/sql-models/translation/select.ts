@@ -21,7 +21,9 @@ const expandStar = (columns: readonly Column[], star: Star): Item[] => {
     return refuse('COLUMNS, RENAME or a qualified EXCLUDE');
   }
 
-  const matched = columns.filter(({ table, isHidden }) => (star.relation_name ? isSameName(table, star.relation_name) : !isHidden));
+  const matched = columns.filter(({ table, isHidden }) =>
+    star.relation_name ? isSameName(table, star.relation_name) : !isHidden,
+  );
   if (matched.length === 0) return refuse(`${star.relation_name}.*`);
 
   return matched
@@ -48,7 +50,10 @@ const selectItems = (columns: readonly Column[], list: readonly Expression[]): I
 
 const groupKeys = async (scope: Scope, node: Select, items: readonly Item[]): Promise<Value[]> => {
   if (node.aggregate_handling !== 'FORCE_AGGREGATES') {
-    return Array.fromAsync(node.group_expressions, (key) => itemAt(items, key)?.translate(scope) ?? operand(scope, key));
+    return Array.fromAsync(
+      node.group_expressions,
+      (key) => itemAt(items, key)?.translate(scope) ?? operand(scope, key),
+    );
   }
 
   const keys: Value[] = [];
@@ -87,12 +92,16 @@ export const translateSelect = async (outer: Scope, node: Select): Promise<Body>
   if (computed.length > 0) source = `(SELECT *, ${computed.join(', ')} FROM ${source})`;
 
   const scope: Scope = { ...input, keys: keyColumns };
-  const columns = await Array.fromAsync(items, async ({ name, translate }) => ({ name, value: await translate(scope) }));
+  const columns = await Array.fromAsync(items, async ({ name, translate }) => ({
+    name,
+    value: await translate(scope),
+  }));
   const having = node.having ? ` HAVING ${await condition({ ...scope, isHaving: true }, node.having)}` : '';
   const qualify = node.qualify ? await condition(scope, node.qualify) : undefined;
 
   // An aggregate may vanish from the translation, as in `sum(x) + NULL`, and the query must still give one row.
-  const isGrouped = keys.length > 0 || node.group_sets.length > 0 || having !== '' || scope.seen?.has('aggregate');
+  const isGrouped =
+    keys.length > 0 || node.group_sets.length > 0 || having !== '' || scope.seen?.has('aggregate');
   if (isGrouped) {
     outer.use(clauses.groups);
     source += `${groupBy(scope, node, keys) || ' GROUP BY ()'}${having}`;

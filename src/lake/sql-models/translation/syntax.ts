@@ -12,7 +12,12 @@ export type Order = { type: string; null_order: string; expression: Expression }
 
 type Invocation = { function_name: string; schema: string; children: Expression[]; distinct: boolean };
 
-export type FunctionNode = Invocation & { class: 'FUNCTION'; filter: Expression | null; order_bys: { orders: Order[] }; export_state: boolean };
+export type FunctionNode = Invocation & {
+  class: 'FUNCTION';
+  filter: Expression | null;
+  order_bys: { orders: Order[] };
+  export_state: boolean;
+};
 
 export type WindowNode = Invocation & {
   class: 'WINDOW';
@@ -41,7 +46,13 @@ export type Star = {
   rename_list: unknown[];
 };
 
-export type Subquery = { class: 'SUBQUERY'; subquery_type: string; subquery: { node: Query }; child: Expression | null; comparison_type: string };
+export type Subquery = {
+  class: 'SUBQUERY';
+  subquery_type: string;
+  subquery: { node: Query };
+  child: Expression | null;
+  comparison_type: string;
+};
 
 export type Expression = { type: string; alias: string } & (
   | { class: 'COLUMN_REF'; column_names: string[] }
@@ -58,7 +69,15 @@ export type Expression = { type: string; alias: string } & (
   | Subquery
 );
 
-export type Join = { type: 'JOIN'; left: Source; right: Source; join_type: string; ref_type: string; condition: Expression | null; using_columns: string[] };
+export type Join = {
+  type: 'JOIN';
+  left: Source;
+  right: Source;
+  join_type: string;
+  ref_type: string;
+  condition: Expression | null;
+  using_columns: string[];
+};
 
 export type Source = { alias: string; sample: unknown; column_name_alias?: string[] } & (
   | { type: 'BASE_TABLE'; schema_name: string; table_name: string; at_clause: unknown }
@@ -88,7 +107,13 @@ export type Select = {
   sample: unknown;
 };
 
-export type SetOperation = { type: 'SET_OPERATION_NODE'; setop_type: string; setop_all: boolean; left: Query; right: Query };
+export type SetOperation = {
+  type: 'SET_OPERATION_NODE';
+  setop_type: string;
+  setop_all: boolean;
+  left: Query;
+  right: Query;
+};
 
 export type Query = {
   modifiers: Modifier[];

@@ -22,18 +22,24 @@ const translated = (sql: string, use?: TranslationOptions['use']) =>
   });
 
 describe('the translator', () => {
-  it.each(constructs)("has examples of $name that use the entry, and expect DuckDB's values", async (construct) => {
-    for (const example of construct.examples) {
-      const [sql, , ...expected] = example;
-      const used: string[] = [];
-      const { fields } = await translated(exampleQuery(example), ({ name }) => used.push(name));
-      const { rows, types } = await duckDbRows(session.connection, exampleQuery(example), exampleZone);
+  it.each(constructs)(
+    "has examples of $name that use the entry, and expect DuckDB's values",
+    async (construct) => {
+      for (const example of construct.examples) {
+        const [sql, , ...expected] = example;
+        const used: string[] = [];
+        const { fields } = await translated(exampleQuery(example), ({ name }) => used.push(name));
+        const { rows, types } = await duckDbRows(session.connection, exampleQuery(example), exampleZone);
 
-      expect(resultText(rows.flat()), sql).toBe(resultText(expected));
-      expect(fields.map(({ type }) => type), sql).toEqual(types);
-      expect(used, sql).toContain(construct.name);
-    }
-  });
+        expect(resultText(rows.flat()), sql).toBe(resultText(expected));
+        expect(
+          fields.map(({ type }) => type),
+          sql,
+        ).toEqual(types);
+        expect(used, sql).toContain(construct.name);
+      }
+    },
+  );
 
   it.each([
     ['SELECT ln(x) FROM t', 'ln'],
@@ -50,7 +56,8 @@ describe('the translator', () => {
   });
 
   it('prints nested calls in linear size', async () => {
-    const nested = (depth: number): string => (depth === 0 ? 'x' : `round(nullif(${nested(depth - 1)}, 0), 2)`);
+    const nested = (depth: number): string =>
+      depth === 0 ? 'x' : `round(nullif(${nested(depth - 1)}, 0), 2)`;
     const size = async (depth: number) => (await translated(`SELECT ${nested(depth)} FROM t`)).sql.length;
 
     expect(await size(12)).toBeLessThan(2.5 * (await size(6)));

@@ -12,7 +12,16 @@ import type { Context } from './constructs/construct.ts';
 import { nullValue, refuse, type Value } from './constructs/value.ts';
 import { translateExpression } from './expressions.ts';
 import { applyModifiers, type Body } from './modifiers.ts';
-import { aliased, type Field, type From, findColumn, foldCase, type Relation, renamed, type Scope } from './scope.ts';
+import {
+  aliased,
+  type Field,
+  type From,
+  findColumn,
+  foldCase,
+  type Relation,
+  renamed,
+  type Scope,
+} from './scope.ts';
 import { translateSelect } from './select.ts';
 import type { Query, SetOperation } from './syntax.ts';
 import { openProbe, unify } from './typing.ts';
@@ -23,14 +32,18 @@ const setOperation = async (scope: Scope, node: SetOperation): Promise<Body> => 
   const right = aliased(scope, await translateQuery(scope, node.right));
 
   const isByName = node.setop_type === 'UNION_BY_NAME';
-  if (isByName && [...left.columns, ...right.columns].some(({ name }) => name === '')) return refuse('UNION BY NAME of unnamed columns');
+  if (isByName && [...left.columns, ...right.columns].some(({ name }) => name === ''))
+    return refuse('UNION BY NAME of unnamed columns');
   const added = isByName ? right.columns.filter(({ name }) => !findColumn(left.columns, name)) : [];
   const merged = await Array.fromAsync([...left.columns, ...added], async ({ name }, at) => {
-    const pick = ({ columns }: From): Value => (isByName ? findColumn(columns, name) : columns[at])?.value ?? nullValue;
+    const pick = ({ columns }: From): Value =>
+      (isByName ? findColumn(columns, name) : columns[at])?.value ?? nullValue;
     return { name, sides: await unify(scope, [pick(left), pick(right)]) };
   });
 
-  const selects = [left, right].map(({ sql }, side) => `SELECT ${merged.map(({ sides }) => sides[side]?.sql).join(', ')} FROM ${sql}`);
+  const selects = [left, right].map(
+    ({ sql }, side) => `SELECT ${merged.map(({ sides }) => sides[side]?.sql).join(', ')} FROM ${sql}`,
+  );
   const operator = `${isByName ? 'UNION' : node.setop_type}${node.setop_all ? ' ALL' : ''}`;
   const fields = merged.map(({ name, sides: [{ type }] }) => ({ name, type }));
   const { sql, columns } = aliased(scope, { sql: `(${selects.join(` ${operator} `)})`, fields });
@@ -50,7 +63,8 @@ const translateQuery = async (outer: Scope, node: Query, isNumbered = false): Pr
     ctes.set(foldCase(key), { sql: name, fields });
   }
 
-  const body = node.type === 'SELECT_NODE' ? await translateSelect(scope, node) : await setOperation(scope, node);
+  const body =
+    node.type === 'SELECT_NODE' ? await translateSelect(scope, node) : await setOperation(scope, node);
   const { sql, fields } = await applyModifiers(body, node.modifiers, isNumbered);
   return { sql: definitions.length > 0 ? `(WITH ${definitions.join(',\n')}\n${sql})` : sql, fields };
 };
@@ -72,10 +86,15 @@ export type TranslationOptions = {
 /** Narrows a table to the columns that a statement may read, which keeps the translation short. */
 const narrowed = ({ tree, tables }: Statement, name: string, { sql, fields }: Relation): Relation => {
   const reads = tables.filter(({ table }) => table === name).map((mention) => columnsRead(tree, mention));
-  const kept = fields.filter((field) => reads.length === 0 || reads.some((read) => read === 'all' || read.has(lower(field.name))));
+  const kept = fields.filter(
+    (field) => reads.length === 0 || reads.some((read) => read === 'all' || read.has(lower(field.name))),
+  );
 
   if (kept.length === 0) return { sql: `(SELECT 0 FROM ${sql})`, fields: [{ name: '', type: 'INTEGER' }] };
-  return { sql: `(SELECT ${kept.map((field) => quoteName(field.name)).join(', ')} FROM ${sql})`, fields: kept };
+  return {
+    sql: `(SELECT ${kept.map((field) => quoteName(field.name)).join(', ')} FROM ${sql})`,
+    fields: kept,
+  };
 };
 
 /**
@@ -101,7 +120,16 @@ export const translate = (sql: string, options: TranslationOptions): Promise<Rel
     };
 
     const printers = { table, query: translateQuery, expression: translateExpression };
-    const scope: Scope = { ...printers, zone, use, probe, newName, ctes: new Map(), columns: [], aliases: [] };
+    const scope: Scope = {
+      ...printers,
+      zone,
+      use,
+      probe,
+      newName,
+      ctes: new Map(),
+      columns: [],
+      aliases: [],
+    };
     const [{ node }] = statement.tree.statements as [{ node: Query }];
     return translateQuery(scope, node, isNumbered);
   };

@@ -5,7 +5,20 @@ import { textLiteral } from '../../query/trino-types.ts';
 import { cast } from './constructs/casts.ts';
 import type { Context } from './constructs/construct.ts';
 import { intervalValue } from './constructs/intervals.ts';
-import { as, decimal, isDecimal, isExact, isFloat, isTime, nullType, nullValue, refuse, timestamptz, type Value } from './constructs/value.ts';
+import {
+  as,
+  decimal,
+  isDecimal,
+  isExact,
+  isFloat,
+  isInteger,
+  isTime,
+  nullType,
+  nullValue,
+  refuse,
+  timestamptz,
+  type Value,
+} from './constructs/value.ts';
 import type { Constant, TypeNode } from './syntax.ts';
 
 export type Typing = Context & {
@@ -19,7 +32,10 @@ export const openProbe = (connection: DuckDBConnection): Typing['probe'] => {
   return async (sql) => {
     if (!known.has(sql)) {
       const result = await connection.runAndReadAll(sql).catch(() => undefined);
-      known.set(sql, result?.getRows()[0]?.map((value) => value?.toString() ?? null));
+      known.set(
+        sql,
+        result?.getRows()[0]?.map((value) => value?.toString() ?? null),
+      );
     }
     return known.get(sql);
   };
@@ -28,12 +44,21 @@ export const openProbe = (connection: DuckDBConnection): Typing['probe'] => {
 export const describeTypes = (values: readonly Value[]): string => values.map(({ type }) => type).join(', ');
 
 /** Returns the type of a call. Constants are passed as they are, because a literal's type adapts to its context. */
-export const resultType = async ({ probe }: Typing, name: string, args: readonly Value[], suffix = ''): Promise<string> => {
+export const resultType = async (
+  { probe }: Typing,
+  name: string,
+  args: readonly Value[],
+  suffix = '',
+): Promise<string> => {
   const columns = args.map(({ type, constant }, at) => `NULL${constant ? '' : `::${type}`} AS c${at}`);
   const list = args.map(({ constant }, at) => constant?.source ?? `c${at}`);
 
-  const row = await probe(`SELECT typeof(${name}(${list.join(', ')}) ${suffix}) FROM (SELECT ${columns.join(', ') || '1'})`);
-  return row?.[0] ?? refuse(`${name === 'coalesce' ? 'mixing the types' : `${name} of`} ${describeTypes(args)}`);
+  const row = await probe(
+    `SELECT typeof(${name}(${list.join(', ')}) ${suffix}) FROM (SELECT ${columns.join(', ') || '1'})`,
+  );
+  return (
+    row?.[0] ?? refuse(`${name === 'coalesce' ? 'mixing the types' : `${name} of`} ${describeTypes(args)}`)
+  );
 };
 
 const literal = (text: string | null, type: string): string => {
@@ -54,7 +79,10 @@ const constantInterval = async ({ probe }: Typing, source: string): Promise<Valu
       FROM (SELECT ${source} AS i) WHERE microsecond(i) % 1000000 = 0`)) ?? refuse('this interval');
 
   const parts = Object.entries({ month, day, second }).filter(([, amount]) => amount !== '0');
-  return { ...intervalValue(parts.length > 0 ? Object.fromEntries(parts) : { second: '0' }), constant: { source, text: '' } };
+  return {
+    ...intervalValue(parts.length > 0 ? Object.fromEntries(parts) : { second: '0' }),
+    constant: { source, text: '' },
+  };
 };
 
 /** Evaluates an expression without columns on DuckDB, and returns it as a literal. */
@@ -66,7 +94,8 @@ export const evaluate = async (typing: Typing, source: string): Promise<Value> =
   if (type === 'INTERVAL') return constantInterval(typing, source);
 
   if (type === timestamptz && text !== null) {
-    const [utc = null] = (await typing.probe(`SELECT timezone('UTC', ${source})::VARCHAR`)) ?? refuse('this timestamp');
+    const [utc = null] =
+      (await typing.probe(`SELECT timezone('UTC', ${source})::VARCHAR`)) ?? refuse('this timestamp');
     return { sql: literal(utc, type), type, constant: { source: `'${utc}Z'::TIMESTAMPTZ`, text } };
   }
   return { sql: literal(text, type), type, constant: { source, text } };
@@ -94,19 +123,21 @@ export const constantSource = ({ type, is_null: isNull, value }: Constant): stri
 
 export const convert = async (typing: Typing, value: Value, type: string, isTry = false): Promise<Value> => {
   if (type === nullType) return value;
-  if (value.constant) return evaluate(typing, `${isTry ? 'TRY_' : ''}CAST(${value.constant.source} AS ${type})`);
+  if (value.constant)
+    return evaluate(typing, `${isTry ? 'TRY_' : ''}CAST(${value.constant.source} AS ${type})`);
   return value.type === type ? value : { sql: cast(typing, value, type, isTry), type };
 };
 
-/** Converts values to their common type. */
+/** Converts values to `target`, which by default is their common type. */
 export const unify = async <const Values extends readonly Value[]>(
   typing: Typing,
   values: Values,
+  target?: string,
 ): Promise<{ -readonly [at in keyof Values]: Value }> => {
   const types = new Set(values.map(({ type }) => type));
   let unified: readonly Value[] = values;
   if (types.size > 1) {
-    const type = await resultType(typing, 'coalesce', values);
+    const type = target ?? (await resultType(typing, 'coalesce', values));
     unified = await Array.fromAsync(values, (value) => convert(typing, value, type));
   }
   return unified as { -readonly [at in keyof Values]: Value };
@@ -116,5 +147,11 @@ export const unify = async <const Values extends readonly Value[]>(
 export const comparable = async <const Values extends readonly Value[]>(
   typing: Typing,
   values: Values,
-): Promise<Values | { readonly [at in keyof Values]: Value }> =>
-  values.every(({ type }) => isExact(type) || type === nullType) ? values : unify(typing, values);
+): Promise<Values | { readonly [at in keyof Values]: Value }> => {
+  if (values.every(({ type }) => isExact(type) || type === nullType)) return values;
+
+  // Only in a comparison does DuckDB read a text column as the other side's type, as in `agencia = 1`.
+  const [target, ...others] = new Set(values.map(({ type }) => type).filter((type) => type !== 'VARCHAR'));
+  const isParsed = target !== undefined && others.length === 0 && (isInteger(target) || isTime(target));
+  return unify(typing, values, isParsed ? target : undefined);
+};

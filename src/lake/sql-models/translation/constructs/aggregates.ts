@@ -2,7 +2,19 @@ import { cast } from './casts.ts';
 import { sortKey } from './comparisons.ts';
 import type { Call, FunctionEntry } from './construct.ts';
 import { unscaled } from './floats.ts';
-import { as, bind, constantText, guard, isDecimal, isFloat, lastPlace, precision, refuse, scale, type Value } from './value.ts';
+import {
+  as,
+  bind,
+  constantText,
+  guard,
+  isDecimal,
+  isFloat,
+  lastPlace,
+  precision,
+  refuse,
+  scale,
+  type Value,
+} from './value.ts';
 
 export type Aggregation = Call & {
   /** Prints one of Trino's aggregates with the call's DISTINCT, FILTER and OVER. `only` is a further filter. */
@@ -24,15 +36,25 @@ const sum = (call: Aggregation, value: Value): string => {
   return `reduce(${withoutNulls(call.apply('array_agg', doubles))}, CAST(NULL AS DOUBLE), (s, x) -> coalesce(s, 0) + x, s -> s)`;
 };
 
-/** Trino rounds the average of decimals to their scale. DuckDB divides the unscaled sum once. */
+/** Trino rounds the average of decimals to their scale. This divides the sum, padded to 38 digits, and rounds once. */
 const average = (call: Aggregation, value: Value): string => {
-  const total = isDecimal(value.type) ? unscaled(sum(call, value)) : sum(call, value);
-  return `${as(total, 'DOUBLE')} / (${call.apply('count', [value.sql])} * 1e${scale(value.type)})`;
+  const count = call.apply('count', [value.sql]);
+  if (isFloat(value.type)) return `${sum(call, value)} / ${count}`;
+
+  return bind([unscaled(sum(call, value)), count], (total, n) => {
+    const digits = as(`abs(${total})`, 'VARCHAR');
+    const quotient = `${as(`rpad(${digits}, 38, '0')`, 'HUGEINT')} / ${n} * sign(${total})`;
+    const exponent = `length(${digits}) - ${38 + scale(value.type)}`;
+    return `${as(quotient, 'VARCHAR')} || 'E' || ${as(exponent, 'VARCHAR')}`;
+  });
 };
 
 /** Lets `body` read the sorted values, if there are any. Trino's own percentiles are approximate. */
 const withSorted = ({ apply }: Aggregation, { sql }: Value, body: (values: string) => string): string =>
-  bind([`array_sort(${withoutNulls(apply('array_agg', [sql]))})`], (values) => `IF(cardinality(${values}) > 0, ${body(values)})`);
+  bind(
+    [`array_sort(${withoutNulls(apply('array_agg', [sql]))})`],
+    (values) => `IF(cardinality(${values}) > 0, ${body(values)})`,
+  );
 
 const checkedFraction = (fraction: Value): Value =>
   Number(constantText(fraction, 'a quantile')) >= 0 ? fraction : refuse('a negative quantile');
@@ -43,12 +65,16 @@ const continuousQuantile = (call: Aggregation, value: Value, fraction?: Value): 
 
   const interpolate = (low: string, high: string, weight: string): string => {
     const weighted = (a: string, b: string): string => `${a} * (1 - ${weight}) + ${b} * ${weight}`;
-    if (!isDecimal(type)) return weighted(low, high);
+    if (type === 'DOUBLE') return weighted(low, high);
+    if (!isDecimal(type)) return refuse(`${call.called} of ${type}`);
 
+    // DuckDB has one formula for decimals that it stores in 128 bits, and another for shorter ones.
     const units = (sql: string): string => as(unscaled(sql), 'DOUBLE');
-    const between = precision(type) > 18
-        ? cast(call, { sql: `(${weighted(units(low), units(high))})`, type: 'DOUBLE' }, 'BIGINT')
-        : as(`${units(low)} + truncate((${units(high)} - ${units(low)}) * ${weight})`, 'BIGINT');
+    const fromLow = `${units(low)} + truncate((${units(high)} - ${units(low)}) * ${weight})`;
+    const between = as(
+      precision(type) > 18 ? `truncate(${weighted(units(low), units(high))})` : fromLow,
+      'BIGINT',
+    );
     const isLong = `abs(${units(low)}) + abs(${units(high)}) > 9e15`;
     return `IF(${isLong}, ${guard('interpolate between long decimals')}, ${as(`${between} * ${lastPlace(scale(type))}`, type)})`;
   };
@@ -56,7 +82,10 @@ const continuousQuantile = (call: Aggregation, value: Value, fraction?: Value): 
   return withSorted(call, { sql: cast(call, value, type), type }, (values) => {
     const position = `(cardinality(${values}) - 1) * ${share}`;
     const at = (rounding: string): string => `${values}[CAST(${rounding}(${position}) AS BIGINT) + 1]`;
-    return bind([at('floor'), at('ceil'), `${position} % 1`], (low, high, weight) => `IF(${weight} = 0, ${low}, ${interpolate(low, high, weight)})`);
+    return bind(
+      [at('floor'), at('ceil'), `${position} % 1`],
+      (low, high, weight) => `IF(${weight} = 0, ${low}, ${interpolate(low, high, weight)})`,
+    );
   });
 };
 
@@ -94,7 +123,8 @@ export const aggregates: readonly FunctionEntry<Aggregation>[] = [
   {
     name: 'product',
     takes: ['number'],
-    print: (call, value) => call.apply('reduce_agg', [cast(call, value, 'DOUBLE'), '1e0', '(p, x) -> p * x', '(p, x) -> p * x']),
+    print: (call, value) =>
+      call.apply('reduce_agg', [cast(call, value, 'DOUBLE'), '1e0', '(p, x) -> p * x', '(p, x) -> p * x']),
     examples: [['SELECT product(b) FROM t GROUP BY a', '(1, 1.5), (1, -2), (1, NULL), (2, NULL)', -3, null]],
   },
   {
@@ -102,7 +132,9 @@ export const aggregates: readonly FunctionEntry<Aggregation>[] = [
     spellings: ['min', 'max'],
     takes: ['any'],
     print: ({ called, apply }, { sql, type }) =>
-      called === 'max' && isFloat(type) ? `IF(${apply('bool_or', [`is_nan(${sql})`])}, nan(), ${apply('max', [sql])})` : apply(called, [sql]),
+      called === 'max' && isFloat(type)
+        ? `IF(${apply('bool_or', [`is_nan(${sql})`])}, nan(), ${apply('max', [sql])})`
+        : apply(called, [sql]),
     examples: [['SELECT max(a) FROM t UNION ALL SELECT min(a) FROM t', "('NaN'::DOUBLE), (1)", 'NaN', 1]],
   },
   {
@@ -117,7 +149,10 @@ export const aggregates: readonly FunctionEntry<Aggregation>[] = [
     spellings: ['stddev', 'stddev_samp', 'stddev_pop', 'variance', 'var_samp', 'var_pop'],
     takes: ['number'],
     print: (call, value) =>
-      bind([call.apply(call.called, [cast(call, value, 'DOUBLE')])], (x) => `IF(NOT is_finite(${x}), ${guard('report an infinite variance')}, ${x})`),
+      bind(
+        [call.apply(call.called, [cast(call, value, 'DOUBLE')])],
+        (x) => `IF(NOT is_finite(${x}), ${guard('report an infinite variance')}, ${x})`,
+      ),
     examples: [['SELECT stddev(b) FROM t GROUP BY a', '(1, 1), (1, 3), (1, 5), (2, 1)', 2, null]],
   },
   {
@@ -125,8 +160,14 @@ export const aggregates: readonly FunctionEntry<Aggregation>[] = [
     spellings: ['arg_max', 'argmax', 'max_by', 'arg_min', 'argmin', 'min_by'],
     takes: ['any', 'any'],
     print: (call, value, by) => {
-      const key = isFloat(by.type) ? bind([sortKey(by)], (x) => `IF(${x} IS NOT NULL, ROW(is_nan(${x}), ${x}))`) : by.sql;
-      return call.apply(call.called.includes('max') ? 'max_by' : 'min_by', [cast(call, value, call.type), key], `${value.sql} IS NOT NULL`);
+      const key = isFloat(by.type)
+        ? bind([sortKey(by)], (x) => `IF(${x} IS NOT NULL, ROW(is_nan(${x}), ${x}))`)
+        : by.sql;
+      return call.apply(
+        call.called.includes('max') ? 'max_by' : 'min_by',
+        [cast(call, value, call.type), key],
+        `${value.sql} IS NOT NULL`,
+      );
     },
     examples: [['arg_max(a, b) || arg_min(a, b)', "('x', 'NaN'::DOUBLE), ('y', 2), (NULL, 1)", 'xy']],
   },
@@ -137,6 +178,7 @@ export const aggregates: readonly FunctionEntry<Aggregation>[] = [
     print: continuousQuantile,
     examples: [
       ['median(a)', '(-1.25), (-1.28), (NULL)', '-1.27'],
+      ['median(a::DECIMAL(38,2))', '(-1.25), (-1.28)', '-1.26'],
       ['percentile_cont(0.75) WITHIN GROUP (ORDER BY a)', '(1), (2), (5)', 3.5],
     ],
   },
@@ -145,7 +187,12 @@ export const aggregates: readonly FunctionEntry<Aggregation>[] = [
     spellings: ['quantile_disc', 'quantile'],
     takes: ['any', 'decimal'],
     print: (call, value, fraction) =>
-      withSorted(call, value, (values) => `${values}[greatest(CAST(ceil(cardinality(${values}) * ${checkedFraction(fraction).sql}) AS BIGINT), 1)]`),
+      withSorted(
+        call,
+        value,
+        (values) =>
+          `${values}[greatest(CAST(ceil(cardinality(${values}) * ${checkedFraction(fraction).sql}) AS BIGINT), 1)]`,
+      ),
     examples: [['quantile_disc(a, 0.5)', '(4), (3), (2), (1)', 2]],
   },
   {
@@ -153,7 +200,10 @@ export const aggregates: readonly FunctionEntry<Aggregation>[] = [
     spellings: ['string_agg', 'listagg', 'group_concat'],
     takes: ['any', 'text?'],
     print: (call, value, separator?: Value) =>
-      bind([withoutNulls(call.inOrder(cast(call, value, 'VARCHAR')))], (texts) => `IF(cardinality(${texts}) > 0, array_join(${texts}, ${separator?.sql ?? "','"}))`),
+      bind(
+        [withoutNulls(call.inOrder(cast(call, value, 'VARCHAR')))],
+        (texts) => `IF(cardinality(${texts}) > 0, array_join(${texts}, ${separator?.sql ?? "','"}))`,
+      ),
     examples: [["string_agg(DISTINCT a, '; ' ORDER BY a)", "('b'), (''), ('b'), (NULL)", '; b']],
   },
   {
@@ -167,7 +217,11 @@ export const aggregates: readonly FunctionEntry<Aggregation>[] = [
     name: 'any_value',
     takes: ['any'],
     print: ({ apply }, { sql }) =>
-      bind([apply('min', [sql]), apply('max', [sql])], (low, high) => `IF(${low} IS DISTINCT FROM ${high}, ${guard('choose among the values of any_value')}, ${low})`),
+      bind(
+        [apply('min', [sql]), apply('max', [sql])],
+        (low, high) =>
+          `IF(${low} IS DISTINCT FROM ${high}, ${guard('choose among the values of any_value')}, ${low})`,
+      ),
     examples: [['any_value(a)', '(NULL), (5), (5)', 5]],
   },
 ];

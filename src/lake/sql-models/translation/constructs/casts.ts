@@ -1,7 +1,25 @@
 /** DuckDB's conversions between types, whether written as a cast or implied. */
 import type { Construct, Context } from './construct.ts';
 import { doubleToDecimal, doubleToText, exactToDouble, wholeToExact } from './floats.ts';
-import { as, bind, guard, isDecimal, isExact, isFloat, isInteger, isNumber, isTime, matches, nullType, precision, refuse, scale, timestamptz, typeName, type Value } from './value.ts';
+import {
+  as,
+  bind,
+  guard,
+  isDecimal,
+  isExact,
+  isFloat,
+  isInteger,
+  isNumber,
+  isTime,
+  matches,
+  nullType,
+  precision,
+  refuse,
+  scale,
+  timestamptz,
+  typeName,
+  type Value,
+} from './value.ts';
 import { instant, wallClock } from './zones.ts';
 
 type Conversion = Context & { readonly to: string; readonly isTry: boolean };
@@ -83,7 +101,10 @@ export const casts: readonly CastEntry[] = [
       if (scale(type) > 10) return refuse(`a cast of ${type} to FLOAT`);
 
       const limit = isFloat(type) ? '3e38' : `${2 ** 24}e-${scale(type)}`;
-      return bind([sql], (x) => `IF(abs(${x}) >= ${limit}, ${guard('convert a long number to FLOAT')}, ${as(x, 'FLOAT')})`);
+      return bind(
+        [sql],
+        (x) => `IF(abs(${x}) >= ${limit}, ${guard('convert a long number to FLOAT')}, ${as(x, 'FLOAT')})`,
+      );
     },
     examples: [['a::FLOAT::DOUBLE', '(0.1)', 0.10000000149011612]],
   },
@@ -91,7 +112,10 @@ export const casts: readonly CastEntry[] = [
     name: 'casts of doubles to integers',
     applies: (from, to) => isFloat(from) && isInteger(to),
     print: (conversion, { sql }) => {
-      const halfToEven = bind([as(sql, 'DOUBLE')], (x) => `IF(abs(${x} - truncate(${x})) = 5e-1, 2 * round(${x} / 2), round(${x}))`);
+      const halfToEven = bind(
+        [as(sql, 'DOUBLE')],
+        (x) => `IF(abs(${x} - truncate(${x})) = 5e-1, 2 * round(${x} / 2), round(${x}))`,
+      );
       return plain(conversion, wholeToExact(halfToEven, conversion.to));
     },
     examples: [['a::INT', '(2.5::DOUBLE), (3.5), (-0.6)', 2, 4, -1]],
@@ -112,7 +136,11 @@ export const casts: readonly CastEntry[] = [
       if (isInteger(value.type)) return `(${value.sql} <> 0)`;
 
       const read = (text: string): string => `lower(substr(${text}, 1, 1)) IN ('t', 'y', '1')`;
-      return parse(conversion, value, { usual: '(?i)true|false|yes|no|[tfyn01]', invalid: '[A-Za-z]*|.{6,}', read });
+      return parse(conversion, value, {
+        usual: '(?=[ -z]+\\z)(?i:true|false|yes|no|[tfyn01])',
+        invalid: '(?s).*',
+        read,
+      });
     },
     examples: [['a::BOOLEAN AND b::BOOLEAN', "(2, 'Yes'), (1, 'f')", true, false]],
   },
@@ -128,7 +156,9 @@ export const casts: readonly CastEntry[] = [
   },
   {
     name: 'casts to text',
-    applies: (from, to) => to === 'VARCHAR' && (isExact(from) || ['BOOLEAN', 'DATE', 'TIMESTAMP', 'DOUBLE', 'UUID', 'JSON'].includes(from)),
+    applies: (from, to) =>
+      to === 'VARCHAR' &&
+      (isExact(from) || ['BOOLEAN', 'DATE', 'TIMESTAMP', 'DOUBLE', 'UUID', 'JSON'].includes(from)),
     print: (_, { sql, type }) => {
       const text = as(sql, 'VARCHAR');
       if (type === 'DOUBLE') return doubleToText(sql);
@@ -137,7 +167,11 @@ export const casts: readonly CastEntry[] = [
     },
     examples: [
       ['a::VARCHAR', '(100::DOUBLE), (0.1), (12345678.9)', '100.0', '0.1', '12345678.9'],
-      ["a || ' ' || b || ' ' || c", "(0.5::DECIMAL(2,2), TIMESTAMP '2024-01-02 10:00', true)", '.50 2024-01-02 10:00:00 true'],
+      [
+        "a || ' ' || b || ' ' || c",
+        "(0.5::DECIMAL(2,2), TIMESTAMP '2024-01-02 10:00', true)",
+        '.50 2024-01-02 10:00:00 true',
+      ],
     ],
   },
   {
@@ -170,7 +204,12 @@ export const casts: readonly CastEntry[] = [
       });
     },
     examples: [
-      ['a::TIMESTAMPTZ', "('2024-03-01T10:00:00.1230009-04'), ('2024-03-01')", '2024-03-01T14:00:00.123Z', '2024-03-01T03:00:00Z'],
+      [
+        'a::TIMESTAMPTZ',
+        "('2024-03-01T10:00:00.1230009-04'), ('2024-03-01')",
+        '2024-03-01T14:00:00.123Z',
+        '2024-03-01T03:00:00Z',
+      ],
       ['TRY_CAST(a AS DATE)', "('2024-02-29 23:00:00'), ('2023-02-29'), ('n/a')", '2024-02-29', null, null],
     ],
   },
@@ -178,7 +217,15 @@ export const casts: readonly CastEntry[] = [
     name: 'casts to JSON',
     applies: (from, to) => from === 'VARCHAR' && to === 'JSON',
     print: readJson,
-    examples: [['TRY_CAST(a AS JSON)', `('{"b": 1.10, "a": 2}'), ('{"a": 1} x'), ('')`, '{"b": 1.10, "a": 2}', null, null]],
+    examples: [
+      [
+        'TRY_CAST(a AS JSON)',
+        `('{"b": 1.10, "a": 2}'), ('{"a": 1} x'), ('')`,
+        '{"b": 1.10, "a": 2}',
+        null,
+        null,
+      ],
+    ],
   },
 ];
 
@@ -187,7 +234,8 @@ export const cast = (context: Context, value: Value, to: string, isTry = false):
   if (value.type === to) return value.sql;
   if (value.type === nullType) return `CAST(NULL AS ${typeName(to)})`;
 
-  const entry = casts.find(({ applies }) => applies(value.type, to)) ?? refuse(`a cast of ${value.type} to ${to}`);
+  const entry =
+    casts.find(({ applies }) => applies(value.type, to)) ?? refuse(`a cast of ${value.type} to ${to}`);
   context.use(entry);
   return entry.print({ ...context, to, isTry }, value);
 };

@@ -6,7 +6,13 @@ export const comparisons: Construct = {
   name: 'comparisons',
   examples: [
     ['a > 0.05', "('NaN'::DOUBLE), (0.05), (NULL)", true, false, null],
-    ['a = b AND a BETWEEN b AND b', "('NaN'::DOUBLE, 'NaN'::DOUBLE), (0, '-0'), (1, 'NaN')", true, true, false],
+    [
+      'a = b AND a BETWEEN b AND b',
+      "('NaN'::DOUBLE, 'NaN'::DOUBLE), (0, '-0'), (1, 'NaN')",
+      true,
+      true,
+      false,
+    ],
     ['a < b', "('Z', 'a'), ('é', 'z'), ('a', 'a ')", true, false, true],
   ],
 };
@@ -15,17 +21,21 @@ export const inLists: Construct = {
   name: 'IN',
   examples: [
     ['a NOT IN (1, 2, NULL)', '(1), (3)', false, null],
+    ['a = 1 OR a = 2 OR a = b OR a IN (1)', '(1, NULL::INT), (3, NULL)', true, null],
     ['a IN (b, 1)', "('NaN'::DOUBLE, 'NaN'::DOUBLE), (2, NULL), (2, 3)", true, null, false],
   ],
 };
 
-const mayBeNan = ({ type, constant }: Value): boolean => isFloat(type) && (constant?.text?.includes('nan') ?? true);
+const mayBeNan = ({ type, constant }: Value): boolean =>
+  isFloat(type) && (constant?.text?.includes('nan') ?? true);
 
 /** Prints a value for sorting or grouping. Adding zero turns a negative zero, which Trino sorts first, into zero. */
-export const sortKey = ({ sql, type }: Value): string => (isFloat(type) ? `(${sql} + ${as('0', type)})` : sql);
+export const sortKey = ({ sql, type }: Value): string =>
+  isFloat(type) ? `(${sql} + ${as('0', type)})` : sql;
 
 /** Prints a value for a test of equality, in a form that Trino can still use as the key of a hash join. */
-export const equalityKey = (value: Value): string => (isFloat(value.type) ? `to_ieee754_64(${sortKey(value)})` : value.sql);
+export const equalityKey = (value: Value): string =>
+  isFloat(value.type) ? `to_ieee754_64(${sortKey(value)})` : value.sql;
 
 export const compare = (context: Context, left: Value, operator: string, right: Value): string => {
   context.use(comparisons);
@@ -33,7 +43,8 @@ export const compare = (context: Context, left: Value, operator: string, right: 
   if (operator.startsWith('>')) return compare(context, right, operator.replace('>', '<'), left);
 
   const isEquality = operator === '=' || operator === '<>';
-  if (isEquality && mayBeNan(left) && mayBeNan(right)) return `(${equalityKey(left)} ${operator} ${equalityKey(right)})`;
+  if (isEquality && mayBeNan(left) && mayBeNan(right))
+    return `(${equalityKey(left)} ${operator} ${equalityKey(right)})`;
   if (operator === '<' && mayBeNan(right)) {
     return bind([left.sql, right.sql], (a, b) => `${a} < ${b} OR (is_nan(${b}) AND NOT is_nan(${a}))`);
   }
@@ -49,5 +60,7 @@ export const isAmong = (context: Context, value: Value, list: readonly Value[]):
   const constants = list.filter(({ constant }) => typeof constant?.text === 'string');
   const items = list.map(equalityKey).join(', ');
 
-  return constants.length === list.length ? `(${equalityKey(value)} IN (${items}))` : `contains(ARRAY[${items}], ${equalityKey(value)})`;
+  return constants.length === list.length
+    ? `(${equalityKey(value)} IN (${items}))`
+    : `contains(ARRAY[${items}], ${equalityKey(value)})`;
 };

@@ -12,6 +12,21 @@ import { textFunctions } from './text.ts';
 import { windowFunctions } from './windows.ts';
 import { timeZones } from './zones.ts';
 
-export const scalarFunctions: readonly FunctionEntry[] = [...numberFunctions, ...textFunctions, ...dateFunctions, ...intervalFunctions, ...jsonFunctions];
+export const scalarFunctions: readonly FunctionEntry[] = [
+  ...numberFunctions,
+  ...textFunctions,
+  ...dateFunctions,
+  ...intervalFunctions,
+  ...jsonFunctions,
+];
 
-export const constructs: readonly Construct[] = [...Object.values(clauses), comparisons, inLists, timeZones, ...casts, ...scalarFunctions, ...aggregates, ...windowFunctions];
+export const constructs: readonly Construct[] = [
+  ...Object.values(clauses),
+  comparisons,
+  inLists,
+  timeZones,
+  ...casts,
+  ...scalarFunctions,
+  ...aggregates,
+  ...windowFunctions,
+];

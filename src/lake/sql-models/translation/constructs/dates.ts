@@ -6,7 +6,9 @@ import { instant, microsText, wallClock } from './zones.ts';
 
 /** Trino's SQL for each part of a date, with `#` for the wall-clock time. */
 const dateParts: ReadonlyMap<string, string> = new Map([
-  ...['year', 'quarter', 'month', 'week', 'day', 'hour', 'minute', 'second'].map((part) => [part, `${part}(#)`] as const),
+  ...['year', 'quarter', 'month', 'week', 'day', 'hour', 'minute', 'second'].map(
+    (part) => [part, `${part}(#)`] as const,
+  ),
   ['dayofmonth', 'day(#)'],
   ['weekofyear', 'week(#)'],
   ['isoyear', 'year_of_week(#)'],
@@ -25,10 +27,15 @@ const epoch = "TIMESTAMP '1970-01-01 00:00:00'";
 
 /** Prints the microseconds from 1970 to a wall-clock time. */
 export const epochMicros = (wall: string): string =>
-  bind([wall], (time) => `date_diff('second', ${epoch}, date_trunc('second', ${time})) * 1000000 + ${as(microsText(time), 'BIGINT')}`);
+  bind(
+    [wall],
+    (time) =>
+      `date_diff('second', ${epoch}, date_trunc('second', ${time})) * 1000000 + ${as(microsText(time), 'BIGINT')}`,
+  );
 
 /** The name of a date's part, in the singular. */
-export const partName = (part: Value): string => constantText(part, 'a date part').toLowerCase().replace(/s$/, '');
+export const partName = (part: Value): string =>
+  constantText(part, 'a date part').toLowerCase().replace(/s$/, '');
 
 const datePart = (call: Call, part: string, time: Value): string => {
   if (part === 'epoch') return `${epochMicros(as(time.sql, 'TIMESTAMP'))} / 1e6`;
@@ -41,7 +48,9 @@ const clockUnits = ['hour', 'minute', 'second'];
 
 const unitName = (part: Value): string => {
   const unit = partName(part);
-  return ['year', 'quarter', 'month', 'week', 'day', ...clockUnits].includes(unit) ? unit : refuse(`the unit ${unit}`);
+  return ['year', 'quarter', 'month', 'week', 'day', ...clockUnits].includes(unit)
+    ? unit
+    : refuse(`the unit ${unit}`);
 };
 
 const truncate = (call: Call, unit: string, time: Value): string => {
@@ -51,7 +60,9 @@ const truncate = (call: Call, unit: string, time: Value): string => {
 
   // For these units DuckDB keeps the offset, even in a repeated hour.
   return bind([`date_trunc('second', ${time.sql})`], (sql) =>
-    unit === 'second' ? sql : `date_add('second', -second(${wallClock(call, { sql, type: timestamptz })}), ${sql})`,
+    unit === 'second'
+      ? sql
+      : `date_add('second', -second(${wallClock(call, { sql, type: timestamptz })}), ${sql})`,
   );
 };
 
@@ -64,16 +75,39 @@ const dateDiff = (call: Call, part: Value, start: Value, end: Value): string => 
 
   // A day whose midnight was skipped begins at 01:00, and DuckDB counts complete units from then.
   const local = (time: Value): string => wallClock(call, { sql: boundary(time), type: timestamptz });
-  return bind([local(start), local(end)], (from, to) => `date_diff('${unit}', ${from}, IF(${to} < ${from}, date_trunc('day', ${to}), ${to}))`);
+  return bind(
+    [local(start), local(end)],
+    (from, to) => `date_diff('${unit}', ${from}, IF(${to} < ${from}, date_trunc('day', ${to}), ${to}))`,
+  );
 };
 
 const specifiers: Readonly<Record<string, string>> = {
-  '%Y': '%Y', '%y': '%y', '%m': '%m', '%-m': '%c', '%d': '%d', '%-d': '%e', '%j': '%j', '%H': '%H', '%M': '%i', '%S': '%s',
-  '%B': '%M', '%b': '%b', '%A': '%W', '%a': '%a', '%V': '%v', '%G': '%x', '%%': '%%',
+  '%Y': '%Y',
+  '%y': '%y',
+  '%m': '%m',
+  '%-m': '%c',
+  '%d': '%d',
+  '%-d': '%e',
+  '%j': '%j',
+  '%H': '%H',
+  '%M': '%i',
+  '%S': '%s',
+  '%B': '%M',
+  '%b': '%b',
+  '%A': '%W',
+  '%a': '%a',
+  '%V': '%v',
+  '%G': '%x',
+  '%%': '%%',
 };
 
 const dateFormat = (format: Value): string =>
-  textLiteral(constantText(format, 'a date format').replace(/%-?.?/g, (each) => specifiers[each] ?? refuse(`the date format ${each}`)));
+  textLiteral(
+    constantText(format, 'a date format').replace(
+      /%-?.?/g,
+      (each) => specifiers[each] ?? refuse(`the date format ${each}`),
+    ),
+  );
 
 const strptime = ({ called }: Call, text: Value, format: Value): string => {
   const isNumeric = /^(?=.*%Y)(%[YmdHMS]|[-/.: T])+$/.test(constantText(format, 'a date format'));
@@ -102,7 +136,11 @@ export const dateFunctions: readonly FunctionEntry[] = [
     takes: ['time'],
     print: (call, time) => datePart(call, call.called, time),
     examples: [
-      ["concat_ws(' ', year(a), week(a), isoyear(a), dayofweek(a), dayname(a), monthname(a), last_day(a))", "(DATE '2023-01-01')", '2023 52 2022 0 Sunday January 2023-01-31'],
+      [
+        "concat_ws(' ', year(a), week(a), isoyear(a), dayofweek(a), dayname(a), monthname(a), last_day(a))",
+        "(DATE '2023-01-01')",
+        '2023 52 2022 0 Sunday January 2023-01-31',
+      ],
     ],
   },
   {
@@ -130,7 +168,11 @@ export const dateFunctions: readonly FunctionEntry[] = [
     print: dateDiff,
     examples: [
       ["date_diff('month', a, '2024-02-01')", "(DATE '2024-01-31')", 1],
-      ["date_diff('day', a, b)", "(TIMESTAMPTZ '2024-01-02 02:59:00Z', TIMESTAMPTZ '2024-01-02 03:00:00Z')", 1],
+      [
+        "date_diff('day', a, b)",
+        "(TIMESTAMPTZ '2024-01-02 02:59:00Z', TIMESTAMPTZ '2024-01-02 03:00:00Z')",
+        1,
+      ],
     ],
   },
   {
@@ -158,7 +200,9 @@ export const dateFunctions: readonly FunctionEntry[] = [
     spellings: ['epoch_ms', 'to_timestamp'],
     takes: ['integer'],
     print: ({ called }, { sql }) =>
-      called === 'epoch_ms' ? `date_add('millisecond', ${sql}, ${as(epoch, 'TIMESTAMP')})` : `with_timezone(date_add('second', ${sql}, ${epoch}), 'UTC')`,
+      called === 'epoch_ms'
+        ? `date_add('millisecond', ${sql}, ${as(epoch, 'TIMESTAMP')})`
+        : `with_timezone(date_add('second', ${sql}, ${epoch}), 'UTC')`,
     examples: [
       ['epoch_ms(a)', '(1500)', '1970-01-01T00:00:01.500'],
       ['to_timestamp(a)', '(60)', '1970-01-01T00:01:00Z'],
@@ -175,14 +219,27 @@ export const dateFunctions: readonly FunctionEntry[] = [
       if (call.type === timestamptz) return instant({ ...call, zone }, wallClock(call, time));
       return wallClock({ ...call, zone }, { sql: cast(call, time, timestamptz), type: timestamptz });
     },
-    examples: [["a AT TIME ZONE 'UTC' AT TIME ZONE 'America/Manaus'", "(TIMESTAMP '2024-01-01 03:00')", '2023-12-31T23:00:00']],
+    examples: [
+      [
+        "a AT TIME ZONE 'UTC' AT TIME ZONE 'America/Manaus'",
+        "(TIMESTAMP '2024-01-01 03:00')",
+        '2023-12-31T23:00:00',
+      ],
+    ],
   },
   {
     name: 'strftime',
     takes: ['time', 'text'],
     // Trino would round 23:59:59.999999 into the next day.
-    print: (call, time, format) => `date_format(date_trunc('second', ${wallClock(call, time)}), ${dateFormat(format)})`,
-    examples: [["strftime(a, '%d/%m/%Y %H:%M:%S %a %b')", "(TIMESTAMP '2024-01-31 23:59:59.999999')", '31/01/2024 23:59:59 Wed Jan']],
+    print: (call, time, format) =>
+      `date_format(date_trunc('second', ${wallClock(call, time)}), ${dateFormat(format)})`,
+    examples: [
+      [
+        "strftime(a, '%d/%m/%Y %H:%M:%S %a %b')",
+        "(TIMESTAMP '2024-01-31 23:59:59.999999')",
+        '31/01/2024 23:59:59 Wed Jan',
+      ],
+    ],
   },
   {
     name: 'strptime',

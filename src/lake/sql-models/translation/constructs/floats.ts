@@ -36,7 +36,10 @@ export const wholeToExact = (sql: string, type: string): string => {
   if (precision(type) <= 18 || type === 'BIGINT') return digits(sql);
 
   const word = 2n ** 62n;
-  return bind([sql], (x) => `${digits(`truncate(${x} / ${word}e0)`)} * ${decimal(word)} + ${digits(`${x} % ${word}e0`)}`);
+  return bind(
+    [sql],
+    (x) => `${digits(`truncate(${x} / ${word}e0)`)} * ${decimal(word)} + ${digits(`${x} % ${word}e0`)}`,
+  );
 };
 
 export const doubleToDecimal = (sql: string, type: string): string =>

@@ -20,8 +20,13 @@ const units: Readonly<Record<string, Interval>> = {
 const multiply = (interval: Interval | undefined, { sql, type }: Value): Value => {
   if (!interval || interval.elapsedMicros) return refuse('a multiple of this interval');
 
-  const factor = isFloat(type) ? bind([sql], (n) => `IF(${n} <> truncate(${n}), ${guard('add a fraction of a second')}, ${n})`) : sql;
-  const parts = Object.entries(interval).map(([unit, amount]) => [unit, `(${amount} * ${as(factor, 'BIGINT')})`]);
+  const factor = isFloat(type)
+    ? bind([sql], (n) => `IF(${n} <> truncate(${n}), ${guard('add a fraction of a second')}, ${n})`)
+    : sql;
+  const parts = Object.entries(interval).map(([unit, amount]) => [
+    unit,
+    `(${amount} * ${as(factor, 'BIGINT')})`,
+  ]);
   return intervalValue(Object.fromEntries(parts));
 };
 
@@ -29,11 +34,13 @@ const multiply = (interval: Interval | undefined, { sql, type }: Value): Value =
 const add = (call: Call, time: Value, { interval = {} }: Value): string => {
   const parts = Object.entries(interval);
   const isZoned = time.type === timestamptz;
-  if (interval.elapsedMicros || (isZoned && parts.length > 1)) return refuse('adding an interval of several units');
+  if (interval.elapsedMicros || (isZoned && parts.length > 1))
+    return refuse('adding an interval of several units');
 
   const sign = call.called === '-' ? '-' : '';
   const step = (start: string, [unit, amount]: [string, string]): string => {
-    if (!isZoned || unit === 'second' || call.zone === 'UTC') return `date_add('${unit}', ${sign}(${amount}), ${start})`;
+    if (!isZoned || unit === 'second' || call.zone === 'UTC')
+      return `date_add('${unit}', ${sign}(${amount}), ${start})`;
 
     return bind([start, amount], (sql, n) => {
       const moved = `date_add('${unit}', ${sign}(${n}), ${wallClock(call, { sql, type: timestamptz })})`;
@@ -95,7 +102,9 @@ export const intervalFunctions: readonly FunctionEntry[] = [
       const isZoned = call.zone !== 'UTC' && times.some(({ type }) => type === timestamptz);
       if (isZoned) return refuse('subtracting timestamps in a time zone (date_diff has one)');
 
-      return intervalValue({ elapsedMicros: `(${times.map((time) => epochMicros(wallClock(call, time))).join(' - ')})` });
+      return intervalValue({
+        elapsedMicros: `(${times.map((time) => epochMicros(wallClock(call, time))).join(' - ')})`,
+      });
     },
     examples: [['day(b - a)', twoTimes, -1]],
   },

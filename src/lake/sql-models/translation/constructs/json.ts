@@ -21,7 +21,13 @@ const locate = (call: Call, from: Value, step: Value): Location => {
   if (!full.includes('[')) return { document: start.document, path };
 
   const ambiguous = guard('tell an index from a numeric key');
-  return { path, document: bind([start.document], (text) => `IF(regexp_like(${text}, '"[0-9]+"\\s*:'), ${ambiguous}, ${text})`) };
+  return {
+    path,
+    document: bind(
+      [start.document],
+      (text) => `IF(regexp_like(${text}, '"[0-9]+"\\s*:'), ${ambiguous}, ${text})`,
+    ),
+  };
 };
 
 /** Lets `body` read a location as JSON, and as the text of a scalar. A number's text is as the document has it. */
@@ -61,7 +67,9 @@ const connectDecimal = (encoded: string, scale: string): string =>
 const jsonDecimal = (call: Call, document: Value, path: Value, scale?: Value): string =>
   read(locate(call, document, path), (json, scalar) => {
     const member = (name: string): string => `json_extract_scalar(${json}, '$.${name}')`;
-    const encoded = scale ? `WHEN ${json} LIKE '"%' THEN ${connectDecimal(scalar, constantText(scale, 'a scale'))}` : '';
+    const encoded = scale
+      ? `WHEN ${json} LIKE '"%' THEN ${connectDecimal(scalar, constantText(scale, 'a scale'))}`
+      : '';
     return `CASE WHEN ${json} LIKE '{%' THEN ${connectDecimal(member('value'), member('scale'))} ${encoded}
       WHEN ${matches(scalar, '-?[0-9]+([.][0-9]+)?|-?[0-9]([.][0-9]{1,9})?[eE][+-]?[0-9]')} THEN ${as(scalar, connectType)}
       WHEN ${json} <> 'null' THEN ${guard('decode one of the decimals')} END`;
@@ -74,7 +82,14 @@ export const jsonFunctions: readonly FunctionEntry[] = [
     takes: ['json', 'any'],
     print: (call, document, path) => extractText(locate(call, document, path)),
     examples: [
-      ["a ->> '$.n'", `('{"n": 1.10}'), ('{"n": "1.10", "n": 2}'), ('{"n": null}'), ('{"n": {"b": [1], "a": true}}')`, '1.1', '1.10', null, '{"b":[1],"a":true}'],
+      [
+        "a ->> '$.n'",
+        `('{"n": 1.10}'), ('{"n": "1.10", "n": 2}'), ('{"n": null}'), ('{"n": {"b": [1], "a": true}}')`,
+        '1.1',
+        '1.10',
+        null,
+        '{"b":[1],"a":true}',
+      ],
     ],
   },
   {
@@ -93,7 +108,14 @@ export const jsonFunctions: readonly FunctionEntry[] = [
     returns: connectType,
     print: jsonDecimal,
     examples: [
-      ["json_decimal(a, '$.n', 2)::DECIMAL(20,2)", `('{"n": 12345678901234567.89}'), ('{"n": "MDk="}'), ('{"n": {"scale": 1, "value": "/w=="}}'), ('{}')`, '12345678901234567.89', '123.45', '-0.10', null],
+      [
+        "json_decimal(a, '$.n', 2)::DECIMAL(20,2)",
+        `('{"n": 12345678901234567.89}'), ('{"n": "MDk="}'), ('{"n": {"scale": 1, "value": "/w=="}}'), ('{}')`,
+        '12345678901234567.89',
+        '123.45',
+        '-0.10',
+        null,
+      ],
     ],
   },
   {

@@ -4,7 +4,8 @@ import { roundDouble } from './floats.ts';
 import { as, bind, constantText, guard, isDecimal, isFloat, refuse, type Value } from './value.ts';
 
 /** An operand keeps its own scale in decimal arithmetic, and otherwise takes the result's type. */
-const operand = (call: Call, value: Value): string => (isDecimal(call.type) ? value.sql : cast(call, value, call.type));
+const operand = (call: Call, value: Value): string =>
+  isDecimal(call.type) ? value.sql : cast(call, value, call.type);
 
 const round = (call: Call, value: Value, digits?: Value): string => {
   const places = digits ? Number(constantText(digits, 'a number of digits')) : 0;
@@ -25,7 +26,8 @@ export const numberFunctions: readonly FunctionEntry[] = [
     name: 'arithmetic',
     spellings: ['+', '-', '*'],
     takes: ['number', 'number?'],
-    print: (call, a, b?: Value) => (b ? `${operand(call, a)} ${call.called} ${operand(call, b)}` : `${call.called}${a.sql}`),
+    print: (call, a, b?: Value) =>
+      b ? `${operand(call, a)} ${call.called} ${operand(call, b)}` : `${call.called}${a.sql}`,
     examples: [
       ['a * 1.15 - -b', '(100.10, 1)', '116.1150'],
       ['a * b + b', '(1.0000000001::DECIMAL(38,10), 0.0000000003::DECIMAL(20,10))', '0.00000000060000000003'],
@@ -42,7 +44,8 @@ export const numberFunctions: readonly FunctionEntry[] = [
     name: 'integer division',
     spellings: ['//'],
     takes: ['integer', 'integer'],
-    print: (call, a, b) => bind([operand(call, a), `nullif(${operand(call, b)}, 0)`], (x, y) => `(${x} - ${x} % ${y}) / ${y}`),
+    print: (call, a, b) =>
+      bind([operand(call, a), `nullif(${operand(call, b)}, 0)`], (x, y) => `(${x} - ${x} % ${y}) / ${y}`),
     examples: [['a // b', '(-7::HUGEINT, 2), (1, 0)', '-3', null]],
   },
   {
@@ -71,7 +74,8 @@ export const numberFunctions: readonly FunctionEntry[] = [
   {
     name: 'sign',
     takes: ['number'],
-    print: (_, a) => (isFloat(a.type) ? bind([a.sql], (x) => `IF(is_nan(${x}), 0, sign(${x}))`) : `sign(${a.sql})`),
+    print: (_, a) =>
+      isFloat(a.type) ? bind([a.sql], (x) => `IF(is_nan(${x}), 0, sign(${x}))`) : `sign(${a.sql})`,
     examples: [['sign(a)', "('NaN'::DOUBLE), (-2)", 0, -1]],
   },
   {
@@ -86,7 +90,11 @@ export const numberFunctions: readonly FunctionEntry[] = [
   {
     name: 'sqrt',
     takes: ['number'],
-    print: (call, a) => bind([operand(call, a)], (x) => `IF(${x} < 0, ${guard('report the root of a negative number')}, sqrt(${x}))`),
+    print: (call, a) =>
+      bind(
+        [operand(call, a)],
+        (x) => `IF(${x} < 0, ${guard('report the root of a negative number')}, sqrt(${x}))`,
+      ),
     examples: [['sqrt(a)', '(6.25)', 2.5]],
   },
   {

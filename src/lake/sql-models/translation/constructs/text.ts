@@ -9,7 +9,10 @@ const trim = ({ called }: Call, text: Value, characters?: Value): string => {
   if (characters) return `"${called}"(${text.sql}, ${characters.sql})`;
 
   // DuckDB removes Unicode's spaces, including the no-break space, but no tabs or line ends.
-  const ends = [...(called === 'rtrim' ? [] : ['\\A\\p{Zs}+']), ...(called === 'ltrim' ? [] : ['\\p{Zs}+\\z'])];
+  const ends = [
+    ...(called === 'rtrim' ? [] : ['\\A\\p{Zs}+']),
+    ...(called === 'ltrim' ? [] : ['\\p{Zs}+\\z']),
+  ];
   return `regexp_replace(${text.sql}, '${ends.join('|')}')`;
 };
 
@@ -51,7 +54,8 @@ const regexpReplace = (_: Call, text: Value, pattern: Value, replacement: Value,
   const source = regularExpression(pattern);
   const written = constantText(replacement, 'a replacement');
   const isGlobal = options?.constant?.text === 'g';
-  if ((options && !isGlobal) || /\\(?![1-9](?!\d))/.test(written)) return refuse('these options of regexp_replace');
+  if ((options && !isGlobal) || /\\(?![1-9](?!\d))/.test(written))
+    return refuse('these options of regexp_replace');
 
   const withGroups = (shift: number): string =>
     written.replaceAll('$', '\\$').replace(/\\(\d)/g, (_all, group) => `$${Number(group) + shift}`);
@@ -62,7 +66,9 @@ const regexpReplace = (_: Call, text: Value, pattern: Value, replacement: Value,
 
   // The engines continue differently after an empty match.
   const replaced = `regexp_replace(${text.sql}, ${textLiteral(source)}, ${textLiteral(withGroups(0))})`;
-  return written === '' ? replaced : `IF(regexp_like('', ${textLiteral(source)}), ${guard('replace an empty match')}, ${replaced})`;
+  return written === ''
+    ? replaced
+    : `IF(regexp_like('', ${textLiteral(source)}), ${guard('replace an empty match')}, ${replaced})`;
 };
 
 export const textFunctions: readonly FunctionEntry[] = [
@@ -89,8 +95,12 @@ export const textFunctions: readonly FunctionEntry[] = [
     spellings: ['~~', '!~~', '~~*', '!~~*'],
     takes: ['text', 'text'],
     print: ({ called }, ...args) =>
-      args.map(({ sql }) => (called.endsWith('*') ? `lower(${sql})` : sql)).join(called.startsWith('!') ? ' NOT LIKE ' : ' LIKE '),
-    examples: [["a ILIKE 'SÃ_%' AND a NOT LIKE '%\\%'", "('São Paulo'), ('são\\'), ('Sao')", true, false, false]],
+      args
+        .map(({ sql }) => (called.endsWith('*') ? `lower(${sql})` : sql))
+        .join(called.startsWith('!') ? ' NOT LIKE ' : ' LIKE '),
+    examples: [
+      ["a ILIKE 'SÃ_%' AND a NOT LIKE '%\\%'", "('São Paulo'), ('são\\'), ('Sao')", true, false, false],
+    ],
   },
   {
     name: 'length',
@@ -103,7 +113,8 @@ export const textFunctions: readonly FunctionEntry[] = [
     name: 'upper and lower',
     spellings: ['upper', 'lower'],
     takes: ['text'],
-    print: ({ called }, { sql }) => (called === 'upper' ? `upper(replace(${sql}, 'ß', 'ẞ'))` : `lower(${sql})`),
+    print: ({ called }, { sql }) =>
+      called === 'upper' ? `upper(replace(${sql}, 'ß', 'ẞ'))` : `lower(${sql})`,
     examples: [['upper(a) || lower(a)', "('Çãß')", 'ÇÃẞçãß']],
   },
   {
@@ -149,28 +160,34 @@ export const textFunctions: readonly FunctionEntry[] = [
     name: 'replace',
     takes: ['text', 'text', 'text'],
     print: (_, text, search, by) =>
-      bind([text.sql, search.sql, by.sql], (s, from, to) => `replace(${s}, ${from}, IF(${from} = '', substr(${to}, 1, 0), ${to}))`),
+      bind(
+        [text.sql, search.sql, by.sql],
+        (s, from, to) => `replace(${s}, ${from}, IF(${from} = '', substr(${to}, 1, 0), ${to}))`,
+      ),
     examples: [["replace(a, b, '-')", "('1.2', '.'), ('12', '')", '1-2', '12']],
   },
   {
     name: 'strpos and contains',
     spellings: ['strpos', 'position', 'instr', 'contains'],
     takes: ['text', 'text'],
-    print: ({ called }, text, search) => `strpos(${text.sql}, ${search.sql})${called === 'contains' ? ' > 0' : ''}`,
+    print: ({ called }, text, search) =>
+      `strpos(${text.sql}, ${search.sql})${called === 'contains' ? ' > 0' : ''}`,
     examples: [['position(b IN a)', "('ação', 'o'), ('a', ''), ('a', 'b')", 4, 1, 0]],
   },
   {
     name: 'starts_with and ends_with',
     spellings: ['starts_with', 'ends_with'],
     takes: ['text', 'text'],
-    print: ({ called }, ...args) => `starts_with(${args.map(({ sql }) => (called === 'ends_with' ? `reverse(${sql})` : sql)).join(', ')})`,
+    print: ({ called }, ...args) =>
+      `starts_with(${args.map(({ sql }) => (called === 'ends_with' ? `reverse(${sql})` : sql)).join(', ')})`,
     examples: [["starts_with(a, 'a') AND ends_with(a, 'ão')", "('ação'), ('aço')", true, false]],
   },
   {
     name: 'split_part',
     takes: ['text', 'text', 'integer'],
     print: (_, text, separator, index) => {
-      if (!separator.constant?.text || !Number(index.constant?.text)) return refuse('split_part with these arguments');
+      if (!separator.constant?.text || !Number(index.constant?.text))
+        return refuse('split_part with these arguments');
 
       const part = (s: string): string => `element_at(split(${s}, ${separator.sql}), ${index.sql})`;
       return bind([text.sql], (s) => `IF(${s} IS NOT NULL, coalesce(${part(s)}, ''))`);
@@ -199,7 +216,10 @@ export const textFunctions: readonly FunctionEntry[] = [
     takes: ['text', 'text', 'integer?'],
     print: (_, text, pattern, group?: Value) => {
       const args = `${textLiteral(regularExpression(pattern))}, ${group ? constantText(group, 'a group') : 0}`;
-      return bind([as(text.sql, 'VARCHAR')], (s) => `IF(${s} IS NOT NULL, coalesce(regexp_extract(${s}, ${args}), ''))`);
+      return bind(
+        [as(text.sql, 'VARCHAR')],
+        (s) => `IF(${s} IS NOT NULL, coalesce(regexp_extract(${s}, ${args}), ''))`,
+      );
     },
     examples: [["regexp_extract(a, '-(\\d+)', 1)", "('1-23'), ('x')", '23', '']],
   },
@@ -207,6 +227,8 @@ export const textFunctions: readonly FunctionEntry[] = [
     name: 'regexp_replace',
     takes: ['text', 'text', 'text', 'text?'],
     print: regexpReplace,
-    examples: [["regexp_replace(regexp_replace(a, '[^\\d]', '', 'g'), '([23])', '$\\1')", "('1.2-3')", '1$23']],
+    examples: [
+      ["regexp_replace(regexp_replace(a, '[^\\d]', '', 'g'), '([23])', '$\\1')", "('1.2-3')", '1$23'],
+    ],
   },
 ];

@@ -31,7 +31,13 @@ export const timestamptz = 'TIMESTAMP WITH TIME ZONE';
 export const nullType = '"NULL"';
 export const nullValue: Value = { sql: 'NULL', type: nullType, constant: { source: 'NULL', text: null } };
 
-const integerDigits: Readonly<Record<string, number>> = { TINYINT: 3, SMALLINT: 5, INTEGER: 10, BIGINT: 19, HUGEINT: 38 };
+const integerDigits: Readonly<Record<string, number>> = {
+  TINYINT: 3,
+  SMALLINT: 5,
+  INTEGER: 10,
+  BIGINT: 19,
+  HUGEINT: 38,
+};
 
 export const isInteger = (type: string): boolean => type in integerDigits;
 export const isDecimal = (type: string): boolean => /^DECIMAL\(\d+,\d+\)$/.test(type);
@@ -59,7 +65,8 @@ const trinoTypes: Readonly<Record<string, string>> = {
 };
 
 /** Trino's name for a DuckDB type. */
-export const typeName = (type: string): string => trinoTypes[type] ?? (isNumber(type) ? type : refuse(`the type ${type}`));
+export const typeName = (type: string): string =>
+  trinoTypes[type] ?? (isNumber(type) ? type : refuse(`the type ${type}`));
 
 /** Prints Trino's own cast to a DuckDB type. For DuckDB's conversion rules, see `cast`. */
 export const as = (sql: string, type: string): string => `CAST(${sql} AS ${typeName(type)})`;
@@ -68,7 +75,8 @@ export const as = (sql: string, type: string): string => `CAST(${sql} AS ${typeN
 export const decimal = (digits: string | bigint): string => `DECIMAL '${digits}'`;
 
 /** Prints 10 to the power of `-places` as a decimal. */
-export const lastPlace = (places: number): string => decimal(places === 0 ? '1' : `0.${'1'.padStart(places, '0')}`);
+export const lastPlace = (places: number): string =>
+  decimal(places === 0 ? '1' : `0.${'1'.padStart(places, '0')}`);
 
 const maxRepeatedLength = 40;
 
@@ -81,7 +89,8 @@ export const bind = <const Inputs extends readonly string[]>(
   body: (...names: { [at in keyof Inputs]: string }) => string,
 ): string => {
   const print = (names: readonly string[]): string => body(...(names as { [at in keyof Inputs]: string }));
-  const isSimple = (sql: string): boolean => sql.length <= maxRepeatedLength && /^(CAST\(.* AS [\w(),]+\)|[\w[\]]+)$/.test(sql);
+  const isSimple = (sql: string): boolean =>
+    sql.length <= maxRepeatedLength && /^(CAST\(.* AS [\w(),]+\)|[\w[\]]+)$/.test(sql);
   if (inputs.every(isSimple)) return `(${print(inputs)})`;
 
   // Equal expressions must print alike, and a nested lambda must not hide an outer one's parameter.
@@ -96,10 +105,12 @@ export const bind = <const Inputs extends readonly string[]>(
 export const guard = (action: string): string => `fail(${textLiteral(`only DuckDB can ${action}.`)})`;
 
 /** Finds a guard's text in the engine's error message. */
-export const firedGuard = (message: string): string | undefined => /only DuckDB can [^.']+(?=\.(?!'))/.exec(message)?.[0];
+export const firedGuard = (message: string): string | undefined =>
+  /only DuckDB can [^.']+(?=\.(?!'))/.exec(message)?.[0];
 
 /** Prints whether a whole text matches a regular expression. */
-export const matches = (sql: string, pattern: string): string => `regexp_like(${sql}, ${textLiteral(`\\A(?:${pattern})\\z`)})`;
+export const matches = (sql: string, pattern: string): string =>
+  `regexp_like(${sql}, ${textLiteral(`\\A(?:${pattern})\\z`)})`;
 
 export const constantText = (value: Value, construct: string): string =>
   value.constant?.text ?? refuse(`${construct} that is not a constant`);

@@ -13,7 +13,16 @@ export const windowFunctions: readonly FunctionEntry<WindowCall>[] = [
     spellings: ['row_number', 'rank', 'dense_rank', 'percent_rank', 'cume_dist', 'ntile'],
     takes: ['integer?'],
     print: ({ called, over }, ...args) => `${called}(${list(args)}) ${over}`,
-    examples: [['b * rank() OVER (ORDER BY a DESC)', "('NaN'::DOUBLE, 1), (0, 10), ('-0', 10), (NULL, 100)", 1, 20, 20, 400]],
+    examples: [
+      [
+        'b * rank() OVER (ORDER BY a DESC)',
+        "('NaN'::DOUBLE, 1), (0, 10), ('-0', 10), (NULL, 100)",
+        1,
+        20,
+        20,
+        400,
+      ],
+    ],
   },
   {
     name: 'lag and lead',

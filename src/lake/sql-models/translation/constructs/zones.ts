@@ -9,8 +9,18 @@ import { as, bind, timestamptz, type Value } from './value.ts';
 export const timeZones: Construct = {
   name: 'time zones',
   examples: [
-    ['a::DATE', "(TIMESTAMPTZ '2024-03-02 02:59:59.999999Z'), ('2018-01-02 02:30:00Z')", '2024-03-01', '2018-01-02'],
-    ['a::TIMESTAMPTZ', "(TIMESTAMP '2018-02-17 23:30'), ('2018-11-04 00:30')", '2018-02-18T02:30:00Z', '2018-11-04T03:30:00Z'],
+    [
+      'a::DATE',
+      "(TIMESTAMPTZ '2024-03-02 02:59:59.999999Z'), ('2018-01-02 02:30:00Z')",
+      '2024-03-01',
+      '2018-01-02',
+    ],
+    [
+      'a::TIMESTAMPTZ',
+      "(TIMESTAMP '2018-02-17 23:30'), ('2018-11-04 00:30')",
+      '2018-02-18T02:30:00Z',
+      '2018-11-04T03:30:00Z',
+    ],
   ],
 };
 
@@ -36,7 +46,10 @@ export const instant = (context: Context, wall: string): string => {
 
   return inUtc(
     bind([wall], (time) =>
-      bind([byNearbyOffset(time, 1)], (later) => `IF(${local(later)} = ${time}, ${later}, ${byNearbyOffset(time, -1)})`),
+      bind(
+        [byNearbyOffset(time, 1)],
+        (later) => `IF(${local(later)} = ${time}, ${later}, ${byNearbyOffset(time, -1)})`,
+      ),
     ),
   );
 };
