@@ -145,7 +145,7 @@ SELECT inicio FROM result ORDER BY inicio DESC`;
       await inbox.run({
         lake: deps.lake,
         files: deps.files,
-        notice: deps.notice,
+        report: { notice: deps.notice },
         domains: files.map(([file, sql]) => parseDomain(file, sql)),
       });
     }
@@ -198,7 +198,7 @@ SELECT inicio FROM result ORDER BY inicio DESC`;
 describe('random SQL on a real Trino', { timeout: 1_200_000 }, () => {
   const expectEqualOrRefused = (verdicts: readonly Verdict[]): void => {
     const refused = verdicts.filter(({ outcome }) => outcome === 'refused');
-    console.info(`${refused.length} of ${verdicts.length} refused`);
+    process.stdout.write(`${refused.length} of ${verdicts.length} refused\n`);
 
     expect(verdicts.filter(({ outcome }) => outcome === 'different')).toEqual([]);
     expect(refused.length, JSON.stringify(refused.slice(0, 10))).toBeLessThanOrEqual(verdicts.length / 5);

@@ -400,8 +400,8 @@ export type Gold = {
   /** A SELECT over any tables of the lake. It is run again whenever one of them changes. */
   readonly sql: string;
   /**
-   * Where the SQL may run: `duckdb`, `trino` (also Athena), or `portable` for both. Default: on Trino or Athena only if the
-   * SQL is known to mean the same there as on DuckDB.
+   * Where the SQL may run: `duckdb`, `trino` (also Athena), or `portable` for both. Default: the SQL is DuckDB's, and
+   * is translated for Trino or Athena where that gives the same rows.
    */
   readonly dialect?: Dialect;
   /** Columns that identify a row, used to compare two versions of the table row by row. */
