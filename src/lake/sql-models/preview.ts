@@ -1,6 +1,7 @@
 /** Computes what a build of a SQL model would change, and writes nothing. */
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { throwReadFailure } from '../cache/range-server.ts';
+import { CacheLimitError } from '../cache/whole-files.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import { isSameType } from '../iceberg/schema/replace-columns.ts';
 import { findTable } from '../iceberg/tables.ts';
@@ -35,13 +36,24 @@ const inSession = (
   rows: (sql) => allRows(session.connection, sql).catch(throwReadFailure),
 });
 
+/** A preview runs on DuckDB, which alone can read other previews, unless only the cluster can compute the model. */
+const compute = async (deps: PreviewDeps, model: SqlModel): Promise<ModelResult> => {
+  if (model.dialect === 'trino') return runModel(deps, model, undefined);
+
+  return runOnDuckDb(deps, model, undefined).catch((error: unknown) => {
+    const readsPreview = model.reads.some((table) => deps.previews.has(table));
+    if (!(error instanceof CacheLimitError) || !deps.lake.cluster || readsPreview) throw error;
+    return runModel(deps, model, undefined);
+  });
+};
+
 /**
  * Computes a model, checks its key and tests, and compares it with its table. The rows are added to
  * `deps.previews`, so that the models previewed after it read them instead of the table.
  * @throws ModelError
  */
 export const previewModel = async (deps: PreviewDeps, model: SqlModel): Promise<Preview> => {
-  await using result = await (model.dialect === 'trino' ? runModel : runOnDuckDb)(deps, model, undefined);
+  await using result = await compute(deps, model);
   const rows = await checkResult(model, result, undefined);
   const after = quoteName(`preview of ${model.table}`);
   await deps.session.connection.run(`CREATE OR REPLACE TABLE ${after} AS FROM ${await result.local()}`);

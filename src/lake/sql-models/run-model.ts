@@ -2,6 +2,7 @@
 import { quoteName } from '../../platform/duckdb/session.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
+import { CacheLimitError } from '../cache/whole-files.ts';
 import { ModelError, type SqlModel } from '../model-registry/model.ts';
 import { parseStatement } from '../query/duckdb-statement.ts';
 import { QueryError } from '../query/engine.ts';
@@ -71,7 +72,7 @@ const runChoice = async (
   };
 };
 
-/** Runs a model. Call it within `withFallback`, unless the model declares its dialect. @throws ModelError */
+/** Runs a model. @throws ModelError, or a QueryError that `withFallback` handles if its translation fails */
 export const runModel = async (
   deps: ModelDeps,
   model: SqlModel,
@@ -171,7 +172,10 @@ export const onBothEngines = async <T>(
   const { translated } = await chooseEngine(deps, model);
   if (model.zone !== undefined && !translated) return undefined;
 
-  await using local = await runOnDuckDb(deps, model, undefined);
+  await using local = await runOnDuckDb(deps, model, undefined).catch((error: unknown) => {
+    if (!(error instanceof CacheLimitError)) throw error;
+    throw new ModelError(model, 'the engines were not compared, because its sources exceed LAKE_CACHE');
+  });
   const { columns } = local;
   await using remote = await runChoice(deps, model, { engine, columns, translated }).catch(
     (error: unknown) => {

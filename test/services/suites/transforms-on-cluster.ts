@@ -82,5 +82,7 @@ export const checkedEngine = async (
   expect(await fixture.lake.cluster?.catalog.list(workNamespace)).toEqual([]);
 
   await folder.write({ 'grande/media.sql': 'SELECT round(avg(limite) / 7, 2) AS n FROM grande.contas' });
+  const plan = await runCommand(transformCommands, ['transform', 'plan', 'grande.media'], context);
+  expect(plan.stdout).toMatch(/a new table with 1 row\s+runs on (Trino|Athena)/);
   expect(await build('media')).toEqual([1428.56]);
 };

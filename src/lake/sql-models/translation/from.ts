@@ -1,5 +1,6 @@
 import { clauses } from './constructs/clauses.ts';
 import { compare } from './constructs/comparisons.ts';
+import { printSeries } from './constructs/series.ts';
 import { nullValue, refuse } from './constructs/value.ts';
 import { condition, operands } from './operands.ts';
 import {
@@ -102,8 +103,15 @@ export const translateFrom = async (scope: Scope, node: Source): Promise<From> =
       return named(await valuesList(scope, node.values));
     case 'JOIN':
       return join(scope, node);
-    case 'TABLE_FUNCTION':
-      return refuse(node.function.function_name);
+    case 'TABLE_FUNCTION': {
+      const name = node.function.function_name.toLowerCase();
+      if (name !== 'generate_series' && name !== 'range') return refuse(name);
+      if (node.with_ordinality !== 'WITHOUT_ORDINALITY') return refuse('WITH ORDINALITY');
+
+      const args = await Array.fromAsync(node.function.children, (child) => scope.expression(scope, child));
+      const { sql, type } = printSeries(scope, name, args);
+      return named({ sql, fields: [{ name, type }] }, name);
+    }
     default:
       return refuse(node.type);
   }

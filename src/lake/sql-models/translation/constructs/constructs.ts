@@ -8,6 +8,7 @@ import { dateFunctions } from './dates.ts';
 import { intervalFunctions } from './intervals.ts';
 import { jsonFunctions } from './json.ts';
 import { numberFunctions } from './numbers.ts';
+import { series } from './series.ts';
 import { textFunctions } from './text.ts';
 import { windowFunctions } from './windows.ts';
 import { timeZones } from './zones.ts';
@@ -25,6 +26,7 @@ export const constructs: readonly Construct[] = [
   comparisons,
   inLists,
   timeZones,
+  series,
   ...casts,
   ...scalarFunctions,
   ...aggregates,

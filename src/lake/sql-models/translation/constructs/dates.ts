@@ -109,6 +109,10 @@ const dateFormat = (format: Value): string =>
     ),
   );
 
+/** The time is cut to seconds, because Trino would round 23:59:59.999999 into the next day. */
+const strftime = (call: Call, time: Value, format: Value): string =>
+  `date_format(date_trunc('second', ${wallClock(call, time)}), ${dateFormat(format)})`;
+
 const strptime = ({ called }: Call, text: Value, format: Value): string => {
   const isNumeric = /^(?=.*%Y)(%[YmdHMS]|[-/.: T])+$/.test(constantText(format, 'a date format'));
   if (!isNumeric) return refuse(`${called} with this format`);
@@ -230,9 +234,7 @@ export const dateFunctions: readonly FunctionEntry[] = [
   {
     name: 'strftime',
     takes: ['time', 'text'],
-    // Trino would round 23:59:59.999999 into the next day.
-    print: (call, time, format) =>
-      `date_format(date_trunc('second', ${wallClock(call, time)}), ${dateFormat(format)})`,
+    print: strftime,
     examples: [
       [
         "strftime(a, '%d/%m/%Y %H:%M:%S %a %b')",
@@ -240,6 +242,13 @@ export const dateFunctions: readonly FunctionEntry[] = [
         '31/01/2024 23:59:59 Wed Jan',
       ],
     ],
+  },
+  {
+    name: 'strftime with the format first',
+    spellings: ['strftime'],
+    takes: ['text', 'time'],
+    print: (call, format, time) => strftime(call, time, format),
+    examples: [["strftime('%B', a)", "(DATE '2024-01-31')", 'January']],
   },
   {
     name: 'strptime',
