@@ -78,7 +78,8 @@ export const decimal = (digits: string | bigint): string => `DECIMAL '${digits}'
 export const lastPlace = (places: number): string =>
   decimal(places === 0 ? '1' : `0.${'1'.padStart(places, '0')}`);
 
-const maxRepeatedLength = 40;
+/** Matches a name or a short literal, perhaps in a cast. */
+const repeatable = /^(CAST\(([\w-]+|(DECIMAL )?'[^']{0,30}') AS \w+(\([\d,]+\))?\)|[\w[\]]+)$/;
 
 /**
  * Lets `body` use expressions several times, although each is printed once. Nested translations would otherwise grow
@@ -89,9 +90,7 @@ export const bind = <const Inputs extends readonly string[]>(
   body: (...names: { [at in keyof Inputs]: string }) => string,
 ): string => {
   const print = (names: readonly string[]): string => body(...(names as { [at in keyof Inputs]: string }));
-  const isSimple = (sql: string): boolean =>
-    sql.length <= maxRepeatedLength && /^(CAST\(.* AS [\w(),]+\)|[\w[\]]+)$/.test(sql);
-  if (inputs.every(isSimple)) return `(${print(inputs)})`;
+  if (inputs.every((sql) => repeatable.test(sql))) return `(${print(inputs)})`;
 
   // Equal expressions must print alike, and a nested lambda must not hide an outer one's parameter.
   const name = `v${hash('sha1', inputs.join()).slice(0, 6)}`;
