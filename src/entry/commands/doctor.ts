@@ -20,6 +20,8 @@ const report = (diagnoses: Diagnosis[]): string =>
     })
     .join('\n\n');
 
+type Options = { role?: WorkerRole; json?: boolean; engine?: boolean; configOnly?: boolean };
+
 const diagnoseEngine = async (context: CliContext): Promise<Diagnosis[]> => {
   const { engineFindings } = await import('../doctor/engine-checks.ts');
   return (await engineFindings(context)).map((finding) => ({ group: 'reachable', ...finding }));
@@ -52,28 +54,14 @@ Examples:
   LASTRO_CONFIG=./config lastro doctor --config-only
   lastro doctor --json | jq '.[] | select(.status != "ok")'`,
     )
-    .action(
-      async ({
-        json,
-        engine,
-        configOnly,
-        role,
-      }: {
-        role?: WorkerRole;
-        json?: boolean;
-        engine?: boolean;
-        configOnly?: boolean;
-      }) => {
-        const config = { ...context.config(), ...(role && { WORKER_ROLE: role }) };
-        if (configOnly && engine) throw new ExpectedError('use either --config-only or --engine');
-        if (configOnly && !config.LASTRO_CONFIG)
-          throw new ExpectedError('--config-only needs LASTRO_CONFIG, the path or S3 URL of the folder');
-        const diagnoses = await (engine
-          ? diagnoseEngine(context)
-          : diagnoseConfigFolder(config, context.env));
-        if (!configOnly && !engine) diagnoses.push(...(await diagnose(config)));
-        await writeOutput(context, json, diagnoses, report(diagnoses));
-        if (diagnoses.some(({ status }) => status === 'fail')) context.setExitCode(1);
-      },
-    );
+    .action(async ({ json, engine, configOnly, role }: Options) => {
+      const config = { ...context.config(), ...(role && { WORKER_ROLE: role }) };
+      if (configOnly && engine) throw new ExpectedError('use either --config-only or --engine');
+      if (configOnly && !config.LASTRO_CONFIG)
+        throw new ExpectedError('--config-only needs LASTRO_CONFIG, the path or S3 URL of the folder');
+      const diagnoses = await (engine ? diagnoseEngine(context) : diagnoseConfigFolder(config, context.env));
+      if (!configOnly && !engine) diagnoses.push(...(await diagnose(config)));
+      await writeOutput(context, json, diagnoses, report(diagnoses));
+      if (diagnoses.some(({ status }) => status === 'fail')) context.setExitCode(1);
+    });
 };

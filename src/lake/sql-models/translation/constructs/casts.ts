@@ -1,6 +1,13 @@
 /** DuckDB's conversions between types, whether written as a cast or implied. */
 import type { Construct, Context } from './construct.ts';
-import { doubleToDecimal, doubleToText, exactToDouble, wholeToExact } from './floats.ts';
+import {
+  doubleToDecimal,
+  doubleToFloat,
+  doubleToText,
+  exactToDouble,
+  exactToFloat,
+  wholeToExact,
+} from './floats.ts';
 import {
   as,
   bind,
@@ -100,11 +107,7 @@ export const casts: readonly CastEntry[] = [
       if (isInteger(type) && type !== 'HUGEINT') return as(sql, 'FLOAT');
       if (scale(type) > 10) return refuse(`a cast of ${type} to FLOAT`);
 
-      const limit = isFloat(type) ? '3e38' : `${2 ** 24}e-${scale(type)}`;
-      return bind(
-        [sql],
-        (x) => `IF(abs(${x}) >= ${limit}, ${guard('convert a long number to FLOAT')}, ${as(x, 'FLOAT')})`,
-      );
+      return isFloat(type) ? doubleToFloat(sql) : exactToFloat({ sql, type });
     },
     examples: [['a::FLOAT::DOUBLE', '(0.1)', 0.10000000149011612]],
   },

@@ -30,6 +30,22 @@ export const exactToDouble = ({ sql, type }: Value): string => {
   });
 };
 
+/** As `exactToDouble`, with the limit of 2^24 units. A 128-bit integer becomes a double first. */
+export const exactToFloat = ({ sql, type }: Value): string =>
+  bind([sql], (x) => {
+    const convert = (whole: string): string =>
+      as(as(whole, precision(type) > 18 ? 'DOUBLE' : 'BIGINT'), 'FLOAT');
+    const divided = (part: string): string => `${convert(unscaled(part))} / REAL '1e${scale(type)}'`;
+    const large = `${convert(`truncate(${x})`)} + ${divided(`${x} - truncate(${x})`)}`;
+    return `IF(abs(${unscaled(x)}) > ${2 ** 24}, ${large}, ${divided(x)})`;
+  });
+
+export const doubleToFloat = (sql: string): string =>
+  bind(
+    [sql],
+    (x) => `IF(abs(${x}) >= 3e38, ${guard('convert a very large number to FLOAT')}, ${as(x, 'FLOAT')})`,
+  );
+
 /** Converts a double without a fraction exactly. Trino's own cast to a decimal keeps only 17 digits. */
 export const wholeToExact = (sql: string, type: string): string => {
   const digits = (whole: string): string => as(as(whole, 'BIGINT'), 'DECIMAL(19,0)');
