@@ -163,6 +163,7 @@ export {
   mergePersonal,
   namedColumns,
   ownPolicy,
+  restrictsRows,
   statedProcessing,
 } from './policies/table-policy.ts';
 export { isNode, lower, type Node, parseStatement, text } from './query/duckdb-statement.ts';

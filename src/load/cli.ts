@@ -19,6 +19,8 @@ const assignment = (text: string, before: Record<string, string> = {}): Record<s
   return { ...before, [text.slice(0, at).trim()]: text.slice(at + 1) };
 };
 
+const percentage = (text: string): number => integerOption(0, 100)(text.replace(/%$/, ''));
+
 const list = (text: string): string[] => text.split(',').map((name) => name.trim());
 
 /** `lastro load`: loads files or a database's rows into a lake table. */
@@ -40,6 +42,11 @@ export const register: RegisterCommands = (program, context) => {
       )
         .argParser(list)
         .conflicts(['replace', 'key']),
+    )
+    .option(
+      '--max-shrink <percent>',
+      'with --replace-by, hold back a day that would lose more than this share of its rows, such as 50%',
+      percentage,
     )
     .option('--key <columns>', 'upsert: replace the rows that have the same values in these columns', list)
     .option('--dry-run', 'read and check everything, show a preview, and change nothing')
@@ -64,6 +71,11 @@ export const register: RegisterCommands = (program, context) => {
       '--recipe <file>',
       "how to read the files, in place of the table's recipe; see lastro table recipe",
     )
+    .option(
+      '--rename <old=new>',
+      'read a column that has had two titles as one column; repeatable',
+      assignment,
+    )
     .option('--origin', 'add the columns source_file, source_line and source_run')
     .option(
       '--from-name <pattern>',
@@ -85,7 +97,7 @@ export const register: RegisterCommands = (program, context) => {
       integerOption(0),
     )
     .option('--ignore-totals', 'load the rows of a file whose total disagrees with them')
-    .option('--force', 'load files that were loaded before, and let --replace empty the table')
+    .option('--force', 'load files that were loaded before or held back, and let --replace empty the table')
     .option(...readersOption)
     .option(
       '--personal <columns>',

@@ -19,6 +19,8 @@ export type LoadedFile = {
   readonly copies: readonly string[] | null;
   /** For each column in the file, in order, the Iceberg field id of its table column. Null if not recorded. */
   readonly columnIds: readonly number[] | null;
+  /** Whether the last row had no line ending and was quarantined. Null if not recorded. */
+  readonly endsMidRow: boolean | null;
   readonly runId: string;
   /**
    * The time zone in which the source database evaluated the view or query. `none` if the source was an ordinary
@@ -47,7 +49,7 @@ export const pathsOf = ({ name, copies }: Pick<LoadedFile, 'name' | 'copies'>): 
 /** The files that were loaded into the table, oldest first, including those that were replaced since. */
 export const recordedFiles = async (db: Db, { metadata }: Table): Promise<RecordedFile[]> => {
   const { rows } = await db.query<RecordedFile>(
-    `SELECT seq, file_values AS "values", copies, column_ids AS "columnIds",
+    `SELECT seq, file_values AS "values", copies, column_ids AS "columnIds", ends_mid_row AS "endsMidRow",
        replaced_by AS "replacedBy", replaced_by_choice AS "isReplacedByChoice",
        fingerprint, name, run_id AS "runId", snapshot_id AS "snapshotId", source_zone AS "sourceZone",
        (SELECT snapshot_id FROM loaded_files r WHERE r.run_id = f.replaced_by LIMIT 1) AS "replacedIn"
@@ -125,9 +127,10 @@ export const recordFiles = async (
     ],
   );
   await tx.query(
-    `INSERT INTO loaded_files (table_uuid, run_id, snapshot_id, fingerprint, name, source_zone, file_values, column_ids)
-     SELECT $1, $2, $3, fingerprint, name, zone, file_values, string_to_array(ids, ',')::int[]
-     FROM unnest($4::text[], $5::text[], $6::text[], $7::jsonb[], $8::text[]) f (fingerprint, name, zone, file_values, ids)`,
+    `INSERT INTO loaded_files (table_uuid, run_id, snapshot_id, fingerprint, name, source_zone, file_values, column_ids, ends_mid_row)
+     SELECT $1, $2, $3, fingerprint, name, zone, file_values, string_to_array(ids, ',')::int[], ends_mid_row
+     FROM unnest($4::text[], $5::text[], $6::text[], $7::jsonb[], $8::text[], $9::boolean[])
+       f (fingerprint, name, zone, file_values, ids, ends_mid_row)`,
     [
       uuid,
       runId,
@@ -137,6 +140,7 @@ export const recordFiles = async (
       files.map(({ sourceZone }) => sourceZone),
       files.map(({ values }) => JSON.stringify(values)),
       files.map(({ columnIds }) => columnIds?.join() ?? null),
+      files.map(({ endsMidRow }) => endsMidRow),
     ],
   );
 };

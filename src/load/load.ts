@@ -8,25 +8,35 @@ import {
 } from '../lake/lake.ts';
 import { allRows } from '../platform/duckdb/session.ts';
 import { ExpectedError } from '../platform/errors.ts';
+import { markIncomplete } from '../platform/jobs/outcomes/outcome.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { openScreening } from '../platform/privacy/screening.ts';
 import { counted } from '../shared/wording/counted.ts';
+import { checkDeliveries, type Delivered, describeDelivered } from './deliveries.ts';
 import { findColumn } from './inputs/schema.ts';
 import { loadKind } from './journal.ts';
 import { noteDuplicateKeys } from './notices/duplicate-keys.ts';
 import { addPersonal, noteLinkChanges, noteUndeclared, withPersonalColumns } from './personal.ts';
 import { openSteps } from './progress.ts';
-import { countRows, inspectFiles, type Reading, readParts, type Selection, selectFiles } from './reading.ts';
+import {
+  countRows,
+  fetchFiles,
+  inspectFiles,
+  type Reading,
+  readParts,
+  type Selection,
+  selectFiles,
+} from './reading.ts';
 import { recordCopies } from './replacing/copies.ts';
+import { BrokenDeliveryError, type HeldBack, heldBackText } from './replacing/held-back.ts';
 import type { LoadDeps, LoadRequest } from './request.ts';
 import { openLoadSession } from './session.ts';
 import { databaseName } from './sources/database.ts';
 import { checkTypedFile } from './sources/typed-files.ts';
 import { summaryOf } from './summarise.ts';
-import { type FileSummary, fileSummary, type LoadSummary } from './summary.ts';
+import type { LoadSummary } from './summary.ts';
 import type { Work } from './work.ts';
 import { planOf, writeAndCommit } from './write.ts';
-import { rejectsOf } from './writing/quarantine.ts';
 import { applyReaders, readersText } from './writing/readers.ts';
 import type { Part } from './writing/relations.ts';
 import { retypedRows } from './writing/retype.ts';
@@ -53,26 +63,33 @@ const withWork = async <Result>(
   const target = await findTarget(deps, request);
   await using session = await openLoadSession(deps, run.signal, onPercent);
   const { signal, runId } = run;
-  const screening = await openScreening(deps.lake.erasures);
-  const work = {
-    deps,
-    request,
-    target,
-    session,
-    screening,
-    signal,
-    runId,
-    notices: [],
+  const startWork = async (notices: readonly string[]): Promise<Work> => ({
+    ...{ deps, request, target, session, signal, runId, step },
+    screening: await openScreening(deps.lake.erasures),
+    notices: [...notices],
     spellings: new Map(),
-    step,
-  };
-  const selection = await selectFiles(work);
-  try {
-    return await act(work, selection);
-  } catch (error) {
-    if (error instanceof ExpectedError || signal.aborted) throw error;
-    for (const file of selection.fresh) if ('format' in file) await checkTypedFile(session, file);
-    throw error;
+  });
+
+  let work = await startWork([]);
+  const fetched = await fetchFiles(work);
+  const fetchNotices = [...work.notices];
+  const heldBack: HeldBack[] = [];
+
+  while (true) {
+    const selection = await selectFiles(work, fetched, heldBack);
+    try {
+      return await act(work, selection);
+    } catch (error) {
+      if (error instanceof BrokenDeliveryError) {
+        heldBack.push(...error.heldBack);
+        work = await startWork(fetchNotices);
+        continue;
+      }
+
+      if (error instanceof ExpectedError || signal.aborted) throw error;
+      for (const file of selection.fresh) if ('format' in file) await checkTypedFile(session, file);
+      throw error;
+    }
   }
 };
 
@@ -102,18 +119,19 @@ export const previewLoad = (deps: LoadDeps, request: LoadRequest): Promise<LoadS
       await checkRetyping(asked, reading);
       const work = await withPersonalColumns(asked, schema.columns);
 
-      const files: FileSummary[] = [];
+      const delivered: Delivered[] = [];
       const preview: Record<string, string | null>[] = [];
       const parts: Part[] = [];
       for await (const part of readParts(work, reading)) {
         parts.push(part);
-        files.push(fileSummary(part, await countRows(session, part), await rejectsOf(session, part)));
+        delivered.push(await describeDelivered(work, part, await countRows(session, part)));
         const first = `SELECT COLUMNS(*)::VARCHAR FROM ${part.rows} LIMIT ${previewRows - preview.length}`;
         preview.push(...((await allRows(session.connection, first)) as typeof preview));
         const present = schema.columns.filter(({ name }) => part.names.includes(name));
-        if (files.length === 1) await noteUndeclared(work, part.rows, present);
+        if (parts.length === 1) await noteUndeclared(work, part.rows, present);
       }
 
+      await checkDeliveries(work, selection, reading, delivered);
       await noteDuplicateKeys(work, parts);
       if (reading.oldRows?.counts.some((count) => count > 0)) {
         // Imported only here, to keep the start of an ordinary load short.
@@ -121,6 +139,7 @@ export const previewLoad = (deps: LoadDeps, request: LoadRequest): Promise<LoadS
         work.notices.push(...followerLines(await followersOf(deps.pool, request.table)));
       }
       work.notices.push(...work.screening.notices());
+      const files = delivered.map(({ file }) => file);
       return { ...summaryOf(work, selection, reading, files), preview };
     },
   );
@@ -144,10 +163,14 @@ const declareKey = async (
 };
 
 /**
- * Finishes a load whose files were all loaded before. It writes no rows, but still sets the table's read
+ * Finishes a load whose files were all loaded before, or held back. It writes no rows, but still sets the table's read
  * permissions, key and personal-data columns.
  */
 const loadNothing = async (asked: Work, selection: Selection, run: LeasedRun): Promise<LoadSummary> => {
+  await markIncomplete(asked.deps.pool, run.runId, selection.heldBack.map(heldBackText));
+  const summary = { ...summaryOf(asked, selection, {}, []), runId: run.runId, updated: 0 };
+  if (asked.target.columns.length === 0) return summary;
+
   const work = await withPersonalColumns(asked, asked.target.columns);
   const { deps, request, notices } = work;
   if (request.personal) {
@@ -169,7 +192,7 @@ const loadNothing = async (asked: Work, selection: Selection, run: LeasedRun): P
     notices.push(`changed the readers of ${request.table} to ${readersText(request.readers)}`);
 
   await recordCopies(deps.pool, work, selection, run.runId);
-  return { ...summaryOf(work, selection, {}, []), runId: run.runId, updated: 0 };
+  return { ...summary, notices };
 };
 
 /**

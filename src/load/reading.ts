@@ -1,3 +1,4 @@
+import { stat } from 'node:fs/promises';
 import { requireOneTable, type StageRowsOptions } from '../files/files.ts';
 import { uuidNotices } from '../platform/columns/glue-notice.ts';
 import { allRows, type DuckSession } from '../platform/duckdb/session.ts';
@@ -6,14 +7,16 @@ import { FileError } from '../platform/io/file-error.ts';
 import { describeInput, type Input, type SourceFile } from './inputs/input.ts';
 import { learnFrom, withTypes } from './inputs/learn.ts';
 import { withPartitions } from './inputs/partitions.ts';
+import { planRenames, renameNotices, withRenames } from './inputs/renames.ts';
 import { type Repeated, splitRepeated } from './inputs/repeated.ts';
 import { planSchema, type Schema, zoneIn } from './inputs/schema.ts';
 import { earlierFileNotices, readAgainNotices } from './notices/earlier-files.ts';
-import { followRecipe, readableType } from './recipe/follow.ts';
+import { followRecipe, namerOf, readableType } from './recipe/follow.ts';
 import { followedNotices, optionsFor, withOptions } from './recipe/options.ts';
 import { originOf } from './recipe/origin.ts';
 import type { Recipe } from './recipe/recipe.ts';
 import { fingerprintSuffix } from './replacing/file-values.ts';
+import { BrokenDeliveryError, type HeldBack } from './replacing/held-back.ts';
 import { findOldRows, type OldRows } from './replacing/old-rows.ts';
 import { withoutOutdated } from './replacing/outdated.ts';
 import { type Replacement, requireValues, selectReplacing } from './replacing/select.ts';
@@ -32,12 +35,19 @@ export type Selection = {
   readonly repeated: readonly Repeated[];
   /** The groups of files, such as days, whose rows `--replace-by` replaces. Undefined without that option. */
   readonly replacement: Replacement | undefined;
+  readonly heldBack: readonly HeldBack[];
   /** @throws ExpectedError if a file was written to since it was selected */
   readonly checkUnchanged: () => Promise<void>;
 };
 
-/** Fetches the sources and separates new files from those already loaded. */
-export const selectFiles = async (work: Work): Promise<Selection> => {
+/** A load's input files, and the recipe with their partition columns. */
+type Fetched = {
+  readonly files: readonly (SourceFile & { readonly version: string })[];
+  readonly recipe: Recipe;
+};
+
+/** Downloads and unpacks the sources, and fingerprints their files. */
+export const fetchFiles = async (work: Work): Promise<Fetched> => {
   const { deps, request, target, session, signal, runId, notices, step } = work;
   const { from, reader: stated = {} } = request;
   const scratch = {
@@ -85,12 +95,21 @@ export const selectFiles = async (work: Work): Promise<Selection> => {
       fingerprint: isKnown ? content : content + fingerprintSuffix(origin),
     });
   }
+  return { files, recipe: partitioned };
+};
 
+/** Separates new files from those that are already loaded or held back. */
+export const selectFiles = async (
+  work: Work,
+  { files, recipe }: Fetched,
+  heldBack: readonly HeldBack[],
+): Promise<Selection> => {
+  const { request, target, notices } = work;
   const { current, skipped } = withoutOutdated(work, files);
   const { fresh, repeated, replacement } = request.replaceBy
-    ? selectReplacing(work, partitioned, current)
+    ? selectReplacing(work, recipe, current, heldBack)
     : { ...splitRepeated(request, target.loaded, current), replacement: undefined };
-  const selected = { recipe: partitioned, files, fresh, replacement };
+  const selected = { recipe, files, fresh, replacement };
   notices.push(...(await earlierFileNotices(work, selected)));
 
   const appends = !request.replace && !request.replaceBy && !request.key;
@@ -105,7 +124,7 @@ export const selectFiles = async (work: Work): Promise<Selection> => {
       if ((await versionOf(path)) !== version)
         throw new ExpectedError(`${name} changed while it was read; nothing was loaded`, 1);
   };
-  return { fresh, repeated: [...repeated, ...skipped], replacement, recipe: partitioned, checkUnchanged };
+  return { fresh, repeated: [...repeated, ...skipped], replacement, recipe, heldBack, checkUnchanged };
 };
 
 const readingOptions = (
@@ -124,6 +143,9 @@ const readingOptions = (
     target.columns.some(({ type }) => readableType(type) !== type);
   return {
     ...followRecipe(recipe, file.reader, target.keepsTypes),
+    ...(request.rename && {
+      aliases: withRenames(namerOf(recipe, file.reader), planRenames(request, target), file.name),
+    }),
     ignoreTotals: request.ignoreTotals,
     signal,
     stage: { folder: session.folder, withLines },
@@ -144,23 +166,45 @@ export type Reading = {
   readonly oldRows: OldRows | undefined;
 };
 
+const inspectFile = async (work: Work, recipe: Recipe, file: SourceFile): Promise<Input> => {
+  const input = await describeInput(work.session, file, readingOptions(work, recipe, file, 'inspecting'));
+  if (input.columns.length === input.file.origin.length)
+    throw new FileError('header', file, 'the file is empty');
+  return input;
+};
+
+const groupsWithBlank = ({ groups }: Replacement, blank: ReadonlySet<SourceFile>): HeldBack[] =>
+  groups.flatMap(({ values, files }) => {
+    const file = files.find((each) => blank.has(each));
+    return file
+      ? [{ values, files: files.map(({ name }) => name), reason: `${file.name} has zero bytes` }]
+      : [];
+  });
+
 /** Decides the table's columns from all rows of the files. Nothing is written. @throws ExpectedError */
 export const inspectFiles = async (work: Work, selection: Selection): Promise<Reading> => {
-  const { request, target, session, notices } = work;
+  const { request, target, notices } = work;
+  const blank = new Set<SourceFile>();
   const inputs: Reading['inputs'][number][] = [];
   const contradictions = new Set<string>();
   const { replacement } = selection;
   let { recipe } = selection;
   for (const file of selection.fresh) {
-    const input = await describeInput(session, file, readingOptions(work, recipe, file, 'inspecting'));
-    if (input.columns.length === input.file.origin.length)
-      throw new FileError('header', file, 'the file is empty');
+    const input = await inspectFile(work, recipe, file).catch(async (error: unknown) => {
+      const isBlank = replacement && error instanceof FileError && (await stat(file.path)).size === 0;
+      if (!isBlank) throw error;
+      blank.add(file);
+    });
+    if (!input) continue;
+
     if (replacement) requireValues(input.file, replacement.columns);
     inputs.push({ input, recipe });
     recipe = learnFrom(recipe, input, request.reader ?? {}, contradictions);
   }
+  if (replacement && blank.size > 0) throw new BrokenDeliveryError(groupsWithBlank(replacement, blank));
 
-  if (!request.evolve)
+  // With `--rename`, the members of an archive differ on purpose. `planSchema` still compares their columns.
+  if (!request.evolve && !request.rename)
     requireOneTable(
       inputs.map(({ input }) => input),
       '--evolve',
@@ -170,7 +214,7 @@ export const inspectFiles = async (work: Work, selection: Selection): Promise<Re
     target,
     inputs.map(({ input }) => input),
   );
-  notices.push(...contradictions, ...schema.notices);
+  notices.push(...contradictions, ...renameNotices(request, target), ...schema.notices);
 
   const newColumns = target.columns.length === 0 ? schema.columns : schema.added;
   if (work.deps.usesGlue) notices.push(...uuidNotices(newColumns, 'pass --type COLUMN=string'));

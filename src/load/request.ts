@@ -36,6 +36,10 @@ export type LoadRequest = OriginOptions & {
    * Replace the rows that have the input's values in these columns, which come from file names, folders or constants.
    */
   readonly replaceBy?: readonly string[];
+  /** With `replaceBy`: hold back a day or partition that would lose more than this percentage of its rows. */
+  readonly maxShrink?: number;
+  /** Maps a column's old title to its new one. Files with either title fill the same column. */
+  readonly rename?: Readonly<Record<string, string>>;
   /** A recipe to use instead of the table's stored one. */
   readonly recipe?: Recipe;
   /** Whether to add columns for `name=value` folders. Default: only to a new table. */
@@ -45,7 +49,7 @@ export type LoadRequest = OriginOptions & {
    * has no stored recipe.
    */
   readonly evolve?: boolean;
-  /** Load files even if they were loaded before, and allow a `replace` load that leaves the table empty. */
+  /** Load files even if they were loaded before or would be held back, and let `replace` empty the table. */
   readonly force?: boolean;
   /** Fail the load if more rows than this would be quarantined. Default: half of a file's rows. */
   readonly maxQuarantined?: number;

@@ -11,6 +11,7 @@ import {
 import { ExpectedError } from '../platform/errors.ts';
 import { runLeaseFor } from '../platform/jobs/run-lease.ts';
 import { findRun, type Run } from '../platform/jobs/runs.ts';
+import { journalTableChange } from '../platform/journal/table-changes.ts';
 import { type Fence, withLease } from '../platform/ledger/leases.ts';
 import { deleteAdvice } from './changes/delete-advice.ts';
 import { planUndo } from './changes/undo.ts';
@@ -105,9 +106,15 @@ const undo = async (deps: LoadDeps, runId: string, fence?: Fence): Promise<Rolle
   if (quarantined > 0)
     changes.push({ table: quarantineOf(run.subject), deleteWhere, using: { ...deps, session } });
   try {
-    await commit(deps, { fence, id: `${runId}-rollback` }, changes, (tx) =>
-      recordRollback(tx, { runId, fence }),
-    );
+    await commit(deps, { fence, id: `${runId}-rollback` }, changes, async (tx) => {
+      await recordRollback(tx, { runId, fence });
+      await journalTableChange(tx, {
+        table: run.subject,
+        runId,
+        action: 'undo',
+        text: `the load ${runId} was undone; repeat that with \`lastro load rollback\``,
+      });
+    });
   } catch (error) {
     throw error instanceof TableConflictError ? conflict : error;
   }

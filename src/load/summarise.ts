@@ -12,7 +12,7 @@ import { checkRejects } from './writing/quarantine.ts';
  */
 export const summaryOf = (
   { request, target, notices }: Work,
-  { repeated, replacement }: Selection,
+  { repeated, replacement, heldBack }: Selection,
   { schema, oldRows }: Partial<Reading>,
   files: readonly FileSummary[],
 ): LoadSummary => {
@@ -46,6 +46,7 @@ export const summaryOf = (
     table: request.table,
     mode: modeOf(request),
     ...(replaced && { replaced }),
+    ...(heldBack.length > 0 && { heldBack }),
     rows,
     updated: null,
     quarantined: sum(files.map((file) => file.quarantined)),

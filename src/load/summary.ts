@@ -1,6 +1,7 @@
 import { type Assumptions, conventionText } from '../files/files.ts';
 import type { FileValues } from './journal.ts';
 import type { NamedColumn } from './recipe/recipe.ts';
+import type { HeldBack } from './replacing/held-back.ts';
 import type { LoadRequest } from './request.ts';
 import type { Reject, Rejects } from './writing/quarantine.ts';
 import type { Part } from './writing/relations.ts';
@@ -56,6 +57,8 @@ export type LoadSummary = {
   readonly mode: 'append' | 'replace' | 'upsert' | 'replace-by';
   /** The file and row counts for each value of the `--replace-by` columns that was loaded, such as each day. */
   readonly replaced?: readonly ReplacedValue[];
+  /** The values whose files were not loaded, because they look broken. Absent if there are none. */
+  readonly heldBack?: readonly HeldBack[];
   /** Rows written, including the `updated` ones. */
   readonly rows: number;
   /** Rows that replaced one with the same key. Null in a dry run. */

@@ -15,26 +15,31 @@ import {
   TableConflictError,
 } from '../lake/lake.ts';
 import { ExpectedError } from '../platform/errors.ts';
+import { markIncomplete } from '../platform/jobs/outcomes/outcome.ts';
 import type { LeasedRun } from '../platform/jobs/runs.ts';
+import { journalTableChange } from '../platform/journal/table-changes.ts';
 import { messageOf } from '../shared/errors.ts';
 import { sum } from '../shared/sum.ts';
+import { plainCount } from '../shared/wording/counted.ts';
+import { checkDeliveries, type Delivered, describeDelivered } from './deliveries.ts';
 import { zoneIn } from './inputs/schema.ts';
-import { recordFiles, recordInterval } from './journal.ts';
+import { type LoadedFile, recordFiles, recordInterval } from './journal.ts';
 import { noteDuplicateKeys } from './notices/duplicate-keys.ts';
 import { addPersonal, noteLinkChanges, noteUndeclaredIn, withPersonalColumns } from './personal.ts';
 import { countRows, inspectFiles, type Reading, readParts, type Selection } from './reading.ts';
 import { recipeProperties } from './recipe/recipe.ts';
 import { recordCopies } from './replacing/copies.ts';
 import { fileValues } from './replacing/file-values.ts';
+import { heldBackText } from './replacing/held-back.ts';
 import { isInListing } from './replacing/outdated.ts';
 import { supersededFiles } from './replacing/select.ts';
 import { recordedName } from './sources/files.ts';
 import { summaryOf } from './summarise.ts';
-import { type FileSummary, fileSummary, type LoadSummary } from './summary.ts';
+import type { LoadSummary } from './summary.ts';
 import type { Work } from './work.ts';
 import { tableChanges } from './writing/changes.ts';
 import { keepComments } from './writing/comments.ts';
-import { quarantineChange, rejectsOf } from './writing/quarantine.ts';
+import { quarantineChange } from './writing/quarantine.ts';
 import { applyReaders, narrowReaders } from './writing/readers.ts';
 import type { Part } from './writing/relations.ts';
 import { planColumns, type SchemaPlan } from './writing/retype.ts';
@@ -49,7 +54,7 @@ export const planOf = ({ request, target }: Work, basis: Table, { schema, recipe
   );
 };
 
-type Written = { readonly part: Part; readonly file: FileSummary; readonly data: readonly DataFile[] };
+type Written = Delivered & { readonly part: Part; readonly data: readonly DataFile[] };
 
 const writeFiles = async (work: Work, reading: Reading, table: Table): Promise<Written[]> => {
   const { deps, request, session } = work;
@@ -58,7 +63,7 @@ const writeFiles = async (work: Work, reading: Reading, table: Table): Promise<W
     if (!request.key) work.step(`writing ${part.input.file.name}`, 'statement');
     const data = request.key ? [] : await streamDataFiles({ lake: deps.lake, session }, table, part.rows);
     const rows = request.key ? await countRows(session, part) : sum(data.map(({ records }) => records));
-    results.push({ part, data, file: fileSummary(part, rows, await rejectsOf(session, part)) });
+    results.push({ part, data, ...(await describeDelivered(work, part, rows)) });
   }
   return results;
 };
@@ -92,8 +97,8 @@ type Staged = {
   /** True if the load may replace rows or read a file again, which can prevent undoing an earlier deletion. */
   readonly supersedes: boolean;
   readonly unrelatedDeletions: readonly string[] | undefined;
-  /** For each file that was read, the Iceberg field ids of the columns in that file. */
-  readonly columnIds: readonly (readonly number[])[];
+  /** What the journal records about the content of each file that was read. */
+  readonly contents: readonly Pick<LoadedFile, 'columnIds' | 'endsMidRow'>[];
 };
 
 const ownColumnIds = ({ metadata }: Table, { names, input }: Part): number[] => {
@@ -112,6 +117,7 @@ const stage = async (
 
   const prepared = await prepareTable(deps, request.table, target, schema);
   const results = await writeFiles(work, reading, planOf(work, prepared, reading).table);
+  await checkDeliveries(work, selection, reading, results);
   const summary = summaryOf(
     work,
     selection,
@@ -152,7 +158,10 @@ const stage = async (
     recipe: isNewRecipe ? recipe : undefined,
     supersedes: removes || Boolean(request.key || request.force),
     unrelatedDeletions: oldRows?.unrelatedDeletions,
-    columnIds: parts.map((part) => ownColumnIds(plan.table, part)),
+    contents: results.map(({ part, cutReason }) => ({
+      columnIds: ownColumnIds(plan.table, part),
+      endsMidRow: cutReason !== undefined,
+    })),
   };
 };
 
@@ -171,7 +180,8 @@ const commitLoad = (
     fingerprint: file.fingerprint,
     sourceZone: 'sourceZone' in file ? file.sourceZone : null,
     values: fileValues(selection.recipe, file),
-    columnIds: staged.columnIds[at] ?? null,
+    columnIds: staged.contents[at]?.columnIds ?? null,
+    endsMidRow: staged.contents[at]?.endsMidRow ?? null,
   }));
   const counts = { files: files.length, rows, updated, quarantined };
 
@@ -189,6 +199,13 @@ const commitLoad = (
     work.notices.push(...(await work.screening.record(tx, table)));
 
     await recordInterval(tx, table, run, { ...counts, snapshotId: snapshotId ?? null });
+    await journalTableChange(tx, {
+      table,
+      runId,
+      action: work.target.columns.length === 0 ? 'create' : 'load',
+      text: `${runId} loaded ${plainCount(rows, 'row')}; load its files again`,
+    });
+    await markIncomplete(tx, runId, selection.heldBack.map(heldBackText));
     await run.finish(tx, {
       counts,
       details: { mode, snapshotId, tableUuid: basis.metadata['table-uuid'], recipe, key: work.request.key },

@@ -290,6 +290,10 @@ const addNew = (pipeline: Command, context: CliContext): void => {
       "header for --from URL, such as 'authorization: Bearer $API_TOKEN'; repeatable",
       (header: string, earlier: string[] = []) => [...earlier, header],
     )
+    .option(
+      '--keep-dates',
+      "request the URL's dates in every run, instead of turning them into daily windows",
+    )
     .option('--print', 'print the template instead of writing a file')
     .option(...jsonOption)
     .action(async (name: string, options: NewOptions) =>

@@ -4,10 +4,11 @@ import { type CliContext, type RegisterCommands, withOpened, writeOutput } from 
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { localUser } from '../platform/cli/local-user.ts';
 import { ExpectedError } from '../platform/errors.ts';
+import { shellWord } from '../shared/shell-word.ts';
 import { isCpf } from '../shared/wording/check-digits.ts';
 import { plainDocument } from '../shared/written/document.ts';
 import { erasePerson } from './erase.ts';
-import { erasureText, shellWord } from './erasure-text.ts';
+import { erasureText } from './erasure-text.ts';
 
 type EraseOptions = {
   client?: string;

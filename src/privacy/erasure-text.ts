@@ -50,7 +50,3 @@ export const erasureText = (result: PersonErased): string => {
     'database backups and older snapshots of the lake keep the person until they expire; see docs/desk/erasure.md',
   ].join('\n');
 };
-
-/** Quotes a reference for a suggested command, if the shell would misread it. */
-export const shellWord = (text: string): string =>
-  /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;

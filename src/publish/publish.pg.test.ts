@@ -226,7 +226,7 @@ describe('the copy', () => {
 
     await read(`CREATE VIEW analises.novas AS SELECT nova FROM ${copyOf('t')}`);
     await inLake((lake) => changeSchema(lake, table, [{ widen: 'nova', to: 'long' }]));
-    await expect(refresh()).rejects.toThrow(/nova is now bigint, but .*view analises.novas/);
+    await expect(refresh()).rejects.toThrow(/nova is now bigint, but the view analises.novas/);
     expect(await rowsOf('t')).toHaveLength(1);
     expect([await due(), await due(16)]).toEqual([[], [name]]);
   });

@@ -27,8 +27,11 @@ const changeType = async (target: Target, table: string, { name, type }: TargetC
     );
   } catch (error) {
     if (!(error instanceof DatabaseError) || !error.detail) throw error;
+
+    // PostgreSQL names a view by the rule that implements it.
+    const dependency = error.detail.replace('rule _RETURN on ', 'the ');
     throw new ExpectedError(
-      `${table}.${name} is now ${type}, but ${error.detail}; drop that, refresh, and create it again`,
+      `${table}.${name} is now ${type}, but ${dependency}; drop that, refresh, and create it again`,
       1,
     );
   }

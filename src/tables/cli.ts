@@ -42,6 +42,7 @@ export const registerTableRemovals: RegisterCommands = (program, context) => {
     .argument(...tableArgument)
     .option('--yes', 'confirm')
     .option('--force', "allow a consolidated table or a SQL model's table")
+    .option('--keep-models', 'allow a table that SQL models read; they keep their rows until it is back')
     .option(...jsonOption)
     .addHelpText('after', '\nExample:\n  lastro table drop credito.posicao --yes')
     .action(async (name: string, flags: DropFlags) =>

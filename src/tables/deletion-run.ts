@@ -14,9 +14,9 @@ import {
   type Table,
 } from '../lake/lake.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
+import { journalTableChange } from '../platform/journal/table-changes.ts';
 import type { Tx } from '../platform/postgres/pool.ts';
 import { plainCount } from '../shared/wording/counted.ts';
-import { journalChange } from './journal.ts';
 import { overrulingRuns } from './undelete.ts';
 
 /** The rows to delete from a table or from its quarantine. */
@@ -71,7 +71,12 @@ const stageAndCommit = async (
   const text = `${deleted} ${deletion.description}`;
   const changed = await commit(deps, { fence, id: runId, runId }, changes, async (tx, { snapshots }) => {
     await deletion.check?.(tx);
-    await journalChange(tx, deletion.table, `${runId} ${text}; ${afterRestore[deletion.source]}`);
+    await journalTableChange(tx, {
+      table: deletion.table,
+      runId,
+      action: 'delete',
+      text: `${runId} ${text}; ${afterRestore[deletion.source]}`,
+    });
     const overruling = (await overrulingRuns(tx, deletion.table, runId)).length;
     await run.finish(tx, {
       counts,

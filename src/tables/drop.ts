@@ -1,28 +1,33 @@
 import {
   commit,
+  configuredPolicies,
   deletionAfter,
+  dependentModels,
   dropTable,
   findTable,
   formatTableName,
   type HeldCopy,
   type Lake,
   type LakeDeps,
+  markModel,
   modelsReading,
   periodOf,
   periodText,
   planFiles,
+  policyOfTable,
   purgeDroppedTable,
   requireTransactions,
+  restrictsRows,
   type Table,
 } from '../lake/lake.ts';
 import type { Config } from '../platform/config.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { runLeaseTtlMs } from '../platform/jobs/run-lease.ts';
+import { journalTableChange } from '../platform/journal/table-changes.ts';
 import { type Fence, holderName, withLease } from '../platform/ledger/leases.ts';
 import { counted } from '../shared/wording/counted.ts';
 import { countAll } from './delete.ts';
 import { dropRuleOf } from './drop-rules.ts';
-import { journalChange } from './journal.ts';
 import { forgetPeriod } from './retention/periods.ts';
 import { findQuarantine, requireTable } from './writers.ts';
 
@@ -32,6 +37,8 @@ export type DropRequest = {
   readonly table: string;
   readonly yes?: boolean;
   readonly force?: boolean;
+  /** Drop the table although SQL models read it. They keep their rows until it exists again. */
+  readonly keepModels?: boolean;
   readonly signal?: AbortSignal;
 };
 
@@ -40,23 +47,37 @@ export type Dropped = {
   readonly tables: readonly string[];
   /** The time until which the files are kept for a restore. Null if there is no recovery window. */
   readonly filesKeptUntil: string | null;
+  /** The SQL models that wait for a new table of this name. Absent if there are none. */
+  readonly waiting?: readonly string[];
   /** The rows that stay under a legal hold. */
   readonly held: readonly HeldCopy[];
 };
 
-/**
- * Throws if a SQL model reads the table. A model that was never built is ignored: it has no table, so the user could
- * not remove it with `lastro table drop` as the error advises.
- */
-const requireNoReaders = async ({ lake, pool }: DropDeps, name: string): Promise<void> => {
+/** Returns the SQL models that read a table. One that was never built has no rows to lose, and is left out. */
+const builtReaders = async ({ lake, pool }: DropDeps, name: string): Promise<string[]> => {
   const models: string[] = [];
   for (const model of await modelsReading(pool, name)) if (await findTable(lake, model)) models.push(model);
+  return models;
+};
 
-  if (models.length > 0)
-    throw new ExpectedError(
-      `the SQL models ${models.join(', ')} read ${name}; change or remove them first. \`lastro table drop ${models[0]} --yes --force\` removes a model's table`,
-      1,
-    );
+/** A model's masks, row filter and erasure all depend on its source, so a protected source must outlive its models. */
+const requireModelsMayWait = async (
+  { lake, pool, config }: DropDeps,
+  { table, keepModels }: DropRequest,
+  models: readonly string[],
+): Promise<void> => {
+  const policy = await policyOfTable(lake, await configuredPolicies(config), await requireTable(lake, table));
+  const isProtected = policy.personal.size > 0 || restrictsRows(policy);
+  if (keepModels && !isProtected) return;
+
+  const toRebuild = isProtected
+    ? '--keep-models does not apply, because the table has personal columns or a row filter, on which they depend. To rebuild a loaded table, load it with --replace'
+    : 'To rebuild the table, pass --keep-models: they keep their rows until it is back';
+  const dependants = (await dependentModels(pool, table)).join(', ');
+  throw new ExpectedError(
+    `the SQL models ${models.join(', ')} read ${table}; change or remove them first. ${toRebuild}. To remove it for good, remove the definitions of ${dependants}, and drop their tables with --yes --force, each before those that it reads`,
+    1,
+  );
 };
 
 /** Describes what dropping the table would lose, for the message that asks for confirmation. */
@@ -82,7 +103,9 @@ const dropUnderLease = async (deps: DropDeps, request: DropRequest, fence: Fence
 
   const activeWriter = await rule.activeWriter?.();
   if (activeWriter) throw new ExpectedError(`${name} was not dropped: ${activeWriter}`, 1);
-  await requireNoReaders(deps, name);
+
+  const waiting = await builtReaders(deps, name);
+  if (waiting.length > 0) await requireModelsMayWait(deps, request, waiting);
 
   const quarantine = await findQuarantine(lake, name);
   const tables = quarantine ? [name, formatTableName(quarantine.name)] : [name];
@@ -101,7 +124,12 @@ const dropUnderLease = async (deps: DropDeps, request: DropRequest, fence: Fence
     for (const each of tables) gone.push(await dropTable(lake, each, { tx }));
     await rule.forget(tx);
     await forgetPeriod(tx, name);
-    await journalChange(tx, name, 'it was dropped; repeat that with `lastro table drop`');
+    for (const model of waiting) await markModel(tx, model);
+    await journalTableChange(tx, {
+      table: name,
+      action: 'drop',
+      text: 'it was dropped; unless it was then built again, repeat that with `lastro table drop`',
+    });
 
     // Schedule the table's files for deletion in the same transaction, so that a killed process cannot
     // leave orphaned files.
@@ -114,7 +142,7 @@ const dropUnderLease = async (deps: DropDeps, request: DropRequest, fence: Fence
   if (!recovery) for (const one of dropped) await purgeDroppedTable(lake, one);
 
   const filesKeptUntil = recovery ? new Date(lake.clock().getTime() + recovery.windowMs).toISOString() : null;
-  return { tables, held, filesKeptUntil };
+  return { tables, held, filesKeptUntil, ...(waiting.length > 0 && { waiting }) };
 };
 
 /**

@@ -172,3 +172,34 @@ it("only a correction of a deletion's own day warns about it, and blocks its und
   await undelete(deleted);
   expect(await t.values('d.partes')).toEqual([1, 3]);
 });
+
+it("a correction does not warn of another day's deletion after a column has changed its type", async () => {
+  const day = (n: number): string[] => ['--constant', `dia=${n}`, '--replace-by', 'dia'];
+  await t.load('d.tipos', 'n\n1\n', ...day(1));
+  await t.load('d.tipos', 'n\n2\n', ...day(2));
+  await t.delete('d.tipos', 'n = 1');
+  await t.lastro('table', 'alter', 'd.tipos', '--type', 'n=double');
+
+  expect((await t.load('d.tipos', 'n\n3\n', ...day(2))).notices).toEqual([]);
+});
+
+it('a restore lists only the net changes of each table', async () => {
+  await t.load('r.refeita', 'n\n1\n2\n');
+  await t.load('r.diaria', 'n\n1\n');
+  const restore = await t.snapshots.take();
+
+  await t.delete('r.refeita', 'n = 1');
+  await drop('r.refeita');
+  await t.load('r.refeita', 'n\n3\n');
+  const { runId } = await t.load('r.diaria', 'n\n2\n');
+  await undelete(await t.delete('r.diaria', 'n = 1'));
+  await t.load('r.breve', 'n\n1\n');
+  await drop('r.breve');
+  await restore();
+
+  const { stdout } = await t.site.attempt('database', 'restored', '--reason', 'test');
+  expect(stdout.match(/(?<=LOST +table ).*/g)).toEqual([
+    expect.stringContaining('r.refeita: it was rebuilt'),
+    `r.diaria: ${runId} loaded 1 row; load its files again`,
+  ]);
+});

@@ -12,9 +12,9 @@ import {
 import { ExpectedError } from '../platform/errors.ts';
 import { runLeaseFor } from '../platform/jobs/run-lease.ts';
 import { findRun } from '../platform/jobs/runs.ts';
+import { journalTableChange } from '../platform/journal/table-changes.ts';
 import { type Fence, withLease } from '../platform/ledger/leases.ts';
 import type { Db } from '../platform/postgres/pool.ts';
-import { journalChange } from './journal.ts';
 import { requireTable } from './writers.ts';
 
 export type Undeleted = { readonly runId: string; readonly table: string; readonly rows: number };
@@ -97,11 +97,12 @@ const undo = async (deps: CommitDeps, runId: string, fence: Fence): Promise<Unde
       throw new TableConflictError(`rows of ${table} were changed after ${runId}`);
 
     await tx.query(`UPDATE runs SET state = 'rolled_back' WHERE run_id = $1`, [runId]);
-    await journalChange(
-      tx,
+    await journalTableChange(tx, {
       table,
-      `the deletion ${runId} was undone; if its rows are missing, repeat \`lastro table undelete\``,
-    );
+      runId,
+      action: 'undo',
+      text: `the deletion ${runId} was undone; if its rows are missing, repeat \`lastro table undelete\``,
+    });
   }).catch(async (error: unknown) => {
     if (!(error instanceof TableConflictError)) throw error;
     throw refusal(runId, overruledText(table, await overrulingRuns(deps.pool, table, runId)));

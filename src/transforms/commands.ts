@@ -54,14 +54,17 @@ const workerHint = async ({ pool }: TransformDeps): Promise<string[]> => {
 };
 
 const judgeTable = ({ cause, runId, ...fields }: TableOutcome): RunResult => {
-  const { table, error, state, waitingFor = [], alerts } = fields;
+  const { table, error, state, waitingFor = [], warning, alerts } = fields;
   const critical = new Set(alerts.filter(({ severity }) => severity === 'critical').map(({ name }) => name));
 
   return {
     fields,
     runId,
     error: cause ?? error,
-    incomplete: state === 'waiting' ? [`${table} waits for ${waitingFor.join(', ') || 'its sources'}`] : [],
+    incomplete: [
+      ...(state === 'waiting' ? [`${table} waits for ${waitingFor.join(', ') || 'its sources'}`] : []),
+      ...(warning ? [`${table} is stale: ${warning}`] : []),
+    ],
     critical: [...critical].map((name) => `${table} has the critical alert "${name}"`),
   };
 };

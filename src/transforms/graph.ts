@@ -114,7 +114,11 @@ export const transformGraph = async (deps: GraphDeps): Promise<GraphNode[]> => {
   const views = (await lake.catalog.views?.()) ?? [];
   const reserved = await reservedNames(deps, gold, views);
 
-  const known = [...new Set([...tables, ...reserved.keys(), ...files.map(({ table }) => table)])];
+  // A source that was dropped with `--keep-models` is no typing error: its models wait for it.
+  const registered = await registeredModels(pool);
+  const sources = registered.filter(({ table }) => tables.includes(table)).flatMap(({ reads }) => reads);
+
+  const known = [...new Set([...tables, ...sources, ...reserved.keys(), ...files.map(({ table }) => table)])];
   const names = { connection: session.connection, known, views };
   const nodes = await Array.fromAsync(files, async (file) =>
     nodeOf(names, file, await whyTaken(deps, file.table, tables, reserved)),
@@ -123,7 +127,7 @@ export const transformGraph = async (deps: GraphDeps): Promise<GraphNode[]> => {
   // A dependency may pass through a model defined outside this folder, such as a consolidation's SQL model. The model
   // registry says which tables those read. Its entries for transforms are ignored, because the files are more recent.
   const formerFiles = new Set((await knownFiles(pool)).map(({ table }) => table));
-  const others = (await registeredModels(pool)).filter(({ table }) => !formerFiles.has(table));
+  const others = registered.filter(({ table }) => !formerFiles.has(table));
   const goldNodes = gold.filter((each) => !nodes.some(({ model }) => model.table === each.model.table));
 
   return inDependencyOrder<GraphNode>(

@@ -120,6 +120,11 @@ const numberNote = (
   if (first.percentage) return 'percentages read as fractions';
   if (type === 'double' && mayLoseCents(profile, digits[mark]))
     return `a sum may lose cents; for exact amounts, pass --type '${snakeCase(title)}=decimal(38,2)'`;
+
+  const areWhole = type === 'double' && !flags.exponent && !digits[mark].usedScale;
+  if (areWhole && hasWord(title, 'code', 'numbered'))
+    return `whole numbers written with decimals; if they are ids, pass --type ${snakeCase(title)}=long`;
+
   const mayBeDates = type === 'long' && [5, 8].includes(digits['.'].whole) && hasWord(title, 'date');
   return mayBeDates ? `may be dates; see --type ${snakeCase(title)}=date` : undefined;
 };

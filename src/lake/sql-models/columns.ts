@@ -25,8 +25,8 @@ export const changedColumns = (columns: readonly Column[], table: Table): Schema
 };
 
 /**
- * Returns the columns for a model whose definition is unchanged. Readers rely on the table, so existing
- * columns keep their order, and only new columns and types come from the inputs. Releases up to 0.3 stored a
+ * Returns the columns for a model whose definition is unchanged. They are exactly the query's, but
+ * existing columns keep their order, because readers rely on it. Releases up to 0.3 stored a
  * sum of integers as a double; that type is kept while a double represents every value exactly.
  */
 export const keptColumns = async (result: ModelResult, table: Table): Promise<ModelColumn[]> => {
@@ -35,7 +35,9 @@ export const keptColumns = async (result: ModelResult, table: Table): Promise<Mo
   );
   const columns: ModelColumn[] = [];
   for (const old of stored) {
-    const column = result.columns.find(({ name }) => name === old.name) ?? old;
+    const column = result.columns.find(({ name }) => name === old.name);
+    if (!column) continue;
+
     const wasSum = old.type === 'double' && isSameType(column.type, 'decimal(38,0)');
     columns.push(wasSum && (await fitsDouble(result, old.name)) ? old : column);
   }

@@ -20,7 +20,7 @@ import type { ModelNode } from './graph.ts';
 import { describePartitions, type PartitionReport } from './partitions.ts';
 import { reviewEarlierBuild } from './pitfalls.ts';
 import type { ModelDeps } from './result.ts';
-import { sourceTables } from './sources.ts';
+import { awaitsFirstLoad, sourceTables } from './sources.ts';
 
 /** The outcome of a build. `rows` counts the computed rows, which may be those of some partitions only. */
 export type Refreshed = {
@@ -127,9 +127,9 @@ export const refreshAsRun = async (
   if (!rebuild && !(await readStaleness(pool, model))) return { state: 'current', rows: 0 };
 
   const sources = await sourceTables(deps, model);
-  if (!sources) {
+  if (!sources || (await awaitsFirstLoad(deps, sources))) {
     // Register the model, so that the first commit to its missing source triggers the build.
-    await registerModel(pool, model, model.reads);
+    await registerModel(pool, model, sources ?? model.reads);
     return { state: 'waiting', rows: 0 };
   }
 

@@ -1,5 +1,6 @@
 import { formatTableName } from '../iceberg/catalog.ts';
-import { listTables } from '../iceberg/tables.ts';
+import { ownerProperty, recipeProperty } from '../iceberg/governance.ts';
+import { findTable, listTables } from '../iceberg/tables.ts';
 import type { SqlModel } from '../model-registry/model.ts';
 import { parseStatement } from '../query/duckdb-statement.ts';
 import type { ModelDeps } from './result.ts';
@@ -26,4 +27,17 @@ export const sourceTables = async (
         names.add(`${each.namespace}.${each.table}`);
   }
   return [...sources];
+};
+
+/** Whether a load has created one of these tables and not yet committed. A build would then empty its model. */
+export const awaitsFirstLoad = async (
+  { lake }: Pick<ModelDeps, 'lake'>,
+  tables: readonly string[],
+): Promise<boolean> => {
+  for (const name of tables) {
+    const { properties = {}, snapshots = [] } = (await findTable(lake, name))?.metadata ?? {};
+    const isUnwritten = snapshots.length === 0 && !(recipeProperty in properties);
+    if (properties[ownerProperty] === 'load' && isUnwritten) return true;
+  }
+  return false;
 };

@@ -121,6 +121,36 @@ describe('column type widening', () => {
   });
 });
 
+describe('load --rename', () => {
+  it("fills the table's column under either title, and remembers the new one", async () => {
+    await put('n.titles', 'id,Valor (R$)\n1,10.00\n');
+
+    const { notices } = await put('n.titles', 'id,Montante\n2,20.00\n', '--rename', 'Valor (R$)=Montante');
+    await put('n.titles', 'Montante,id\n30.00,3\n');
+
+    expect(notices).toEqual([expect.stringContaining('table alter n.titles --rename valor=montante')]);
+    expect(await t.rows('SELECT sum(valor) FROM n.titles')).toEqual([['60.00']]);
+  });
+
+  it('refuses two titles that a file or the table has side by side', async () => {
+    await expect(put('n.both', 'a,b\n1,2\n', '--rename', 'a=b')).rejects.toThrow('csv has both a and b');
+    await expect(put('n.titles', 'id\n4\n', '--rename', 'valor=id')).rejects.toThrow('n.titles has both');
+  });
+});
+
+it.each([
+  ['ids.csv', 'id,peso\n1001.0,2.0\n1002.0,3.0\n'],
+  ['ids.jsonl', '{"id":1001.0,"peso":2.0}\n{"id":1002.0,"peso":3.0}\n'],
+])('names the option that makes ids with decimals whole, in %s', async (name, text) => {
+  const file = await t.file(name, text);
+
+  expect((await t.load(file, 'n.ids', '--dry-run')).files[0]?.columns).toMatchObject([
+    { note: expect.stringContaining('--type id=long') },
+    { note: '' },
+  ]);
+  expect((await t.load(file, 'n.ids', '--dry-run', '--type', 'id=long')).preview?.[0]?.['id']).toBe('1001');
+});
+
 describe('load rollback', () => {
   it('previews, and then undoes, a correction that widened a type, and keeps the later day', async () => {
     const day = (n: number): string[] => ['--constant', `dia=${n}`, '--replace-by', 'dia'];

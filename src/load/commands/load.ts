@@ -13,6 +13,8 @@ import { plainCount } from '../../shared/wording/counted.ts';
 import { type LoadDeps, type LoadRequest, load, previewLoad, rollbackLoad } from '../load.ts';
 import { type PersonalFlags, parseRetain, personalOf } from '../personal.ts';
 import { readRecipe } from '../recipe/recipe.ts';
+import { valuesText } from '../replacing/file-values.ts';
+import { heldBackText } from '../replacing/held-back.ts';
 import { listCommand } from './list.ts';
 import { progressText, summaryText } from './summary-text.ts';
 
@@ -23,6 +25,8 @@ export type LoadFlags = ReaderFlags &
     | 'format'
     | 'replace'
     | 'replaceBy'
+    | 'maxShrink'
+    | 'rename'
     | 'key'
     | 'evolve'
     | 'force'
@@ -123,12 +127,17 @@ const buildRequest = (context: CliContext, sources: readonly string[], flags: Lo
   if (table === undefined)
     throw new ExpectedError('expected --table NAMESPACE.NAME, such as --table credito.carteira');
   parseTableName(table);
+  if (flags.maxShrink !== undefined && !flags.replaceBy)
+    throw new ExpectedError('--max-shrink needs --replace-by');
+
   return {
     ...{ from, table, replace, key, evolve, force, maxQuarantined, readers },
     personal: personalOf(flags),
     retain: parseRetain(flags),
     format: flags.format,
     replaceBy: flags.replaceBy,
+    maxShrink: flags.maxShrink,
+    rename: flags.rename,
     partitions: flags.partitions,
     ignoreTotals: flags.ignoreTotals,
     ...{ origin: flags.origin, fromName: flags.fromName, constants: flags.constant },
@@ -152,7 +161,14 @@ export const loadCommand = async (
   await concludeRun(context, { flags }, async () => {
     const request = buildRequest(context, sources, flags);
     const summary = await withDeps(context, (deps) => (flags.dryRun ? previewLoad : load)(deps, request));
-    return { result: { runId: summary.runId, fields: summary }, text: summaryText(summary) };
+    const { runId, heldBack = [] } = summary;
+    const values = heldBack.map((each) => valuesText(each.values)).join('; ');
+
+    return {
+      result: { runId, fields: summary, incomplete: heldBack.map(heldBackText) },
+      text: summaryText(summary),
+      failure: heldBack.length > 0 ? new ExpectedError(`held back ${values}`, 1) : undefined,
+    };
   });
 };
 

@@ -78,6 +78,7 @@ const readAgainAdvice = ({ mode, alreadyLoaded }: LoadSummary): string => {
 
 const resultLines = (summary: LoadSummary): string[] => {
   const { runId, table: name, rows, quarantined, files } = summary;
+  if (files.length === 0 && summary.heldBack) return [`Nothing loaded into ${name}.`];
   if (files.length === 0) return [`Nothing new to load into ${name}.`, readAgainAdvice(summary)];
 
   const how = effectText(summary);

@@ -149,7 +149,7 @@ export const planSchema = (request: LoadRequest, target: Target, inputs: readonl
     if (fresh.length > 0 && mayBeRenamed.length > 0 && !request.evolve && !isSparse)
       throw new ExpectedError(
         `${file} has new columns (${listed(fresh)}) and lacks others (${listed(mayBeRenamed)}). ` +
-          'If they were renamed, name them with --columns; to add them, pass --evolve' +
+          'If they were renamed, pass --rename OLD=NEW for each, or name them with --columns; to add them, pass --evolve' +
           (hasOtherSheets(input) ? '; to read another sheet, pass --sheet' : ''),
       );
     if (missing.length > 0) notices.add(`${file} lacks the columns ${listed(missing)}`);

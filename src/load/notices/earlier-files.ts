@@ -1,4 +1,4 @@
-import { basename, dirname } from 'node:path';
+import { basename, dirname, extname } from 'node:path';
 import { deletionAfter, readAgainText } from '../../lake/lake.ts';
 import { findRun } from '../../platform/jobs/runs.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
@@ -8,7 +8,7 @@ import type { LoadedFile } from '../journal.ts';
 import { columnIn, type Recipe } from '../recipe/recipe.ts';
 import { type Replacement, supersededFiles } from '../replacing/select.ts';
 import type { LoadDeps } from '../request.ts';
-import { goneFrom, recordedName } from '../sources/files.ts';
+import { goneFrom, hiddenFolderOf, recordedName } from '../sources/files.ts';
 import type { Work } from '../work.ts';
 import { removedPartitionNotices, withRepeatedPartitions } from './partitions.ts';
 
@@ -88,13 +88,36 @@ const goneFileNotices = async (
   return notices;
 };
 
+/** Warns if `--replace` removes the rows of a hidden folder below an S3 prefix. Releases up to 0.7.0 read those. */
+const skippedFolderNotices = (
+  { request: { from }, target, runId }: Work,
+  files: readonly SourceFile[],
+): string[] => {
+  const prefixes = 'url' in from ? [] : from.filter((source) => source.startsWith('s3://'));
+  const read = new Set(files.map(({ name }) => name));
+  const removed = target.loaded.map(({ name }) => name).filter((name) => !read.has(name));
+  const undo = runId ? `run lastro load rollback ${runId}, and ` : '';
+
+  return prefixes.flatMap((source) => {
+    const prefix = source.replace(/\/?$/, '/');
+    const skipped = removed.filter((name) => name.startsWith(prefix) && hiddenFolderOf(prefix, name));
+    const [first] = skipped;
+    if (first === undefined) return [];
+
+    const folders = [...new Set(skipped.map((name) => hiddenFolderOf(prefix, name)))];
+    const listed = folders.slice(0, 5).join(', ') + (folders.length > 5 ? ', …' : '');
+    return `--replace removes the rows of ${listed}, because hidden folders are skipped. To keep them, ${undo}load '${prefix}**/*${extname(first)}' instead`;
+  });
+};
+
 /** Returns warnings about conflicts with earlier loads, such as a repeated file name or partition. */
 export const earlierFileNotices = async (
   work: Work,
   { recipe, files, fresh, replacement }: Selected,
 ): Promise<readonly string[]> => {
   const { deps, request, target } = work;
-  if (request.replace) return removedPartitionNotices(work, recipe, fresh);
+  if (request.replace)
+    return [...skippedFolderNotices(work, files), ...removedPartitionNotices(work, recipe, fresh)];
   if (request.key) return [];
 
   if (replacement) {

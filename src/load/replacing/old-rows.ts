@@ -107,7 +107,8 @@ const unrelatedDeletions = async (
   const isExact = groups.every(({ values, loaded }) =>
     loaded.every((file) => Object.keys(values).every((name) => file.values?.[name] !== undefined)),
   );
-  return isExact ? deletionsOutside({ ...deps, session }, table, condition) : [];
+  const columns = Object.keys(groups[0]?.values ?? {});
+  return isExact ? deletionsOutside({ ...deps, session }, table, condition, columns) : [];
 };
 
 /**

@@ -12,6 +12,7 @@ import { columnIn, type Recipe } from '../recipe/recipe.ts';
 import { recordedName } from '../sources/files.ts';
 import type { Work } from '../work.ts';
 import { fileValues, loadedValues, pickValues, valuesKey, valuesText } from './file-values.ts';
+import type { HeldBack } from './held-back.ts';
 
 /** The input `files` that share `values`, such as one day, and the already `loaded` files with the same values. */
 export type FileGroup<File = SourceFile> = {
@@ -146,13 +147,17 @@ const addedFileNotice = (group: FileGroup): string[] => {
 export const selectReplacing = <File extends SourceFile>(
   work: Work,
   recipe: Recipe,
-  files: readonly File[],
+  input: readonly File[],
+  heldBack: readonly HeldBack[],
 ): { fresh: File[]; repeated: Repeated[]; replacement: Replacement } => {
   const { request, target, notices } = work;
   const columns = columnsOf(recipe, request.replaceBy ?? []);
-  const { changed = [], unchanged = [] } = Object.groupBy(
-    groupFiles(work, recipe, columns, files),
-    (group) => (request.force || hasNewOrChanged(group) ? 'changed' : 'unchanged'),
+  const heldNames = new Set(heldBack.flatMap(({ files }) => files));
+  const accepted = groupFiles(work, recipe, columns, input).filter(
+    ({ files }) => !files.some(({ name }) => heldNames.has(name)),
+  );
+  const { changed = [], unchanged = [] } = Object.groupBy(accepted, (group) =>
+    request.force || hasNewOrChanged(group) ? 'changed' : 'unchanged',
   );
   const repeated = unchanged.flatMap((group) => splitRepeated(request, group.loaded, group.files).repeated);
 
@@ -182,7 +187,7 @@ export const selectReplacing = <File extends SourceFile>(
   );
 
   const read = new Set(groups.flatMap((group) => group.files));
-  const unread = files.filter((file) => !read.has(file));
+  const unread = accepted.flatMap(({ files }) => files).filter((file) => !read.has(file));
   return { fresh: [...read], repeated, replacement: { columns, groups, unread } };
 };
 

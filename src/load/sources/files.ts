@@ -76,15 +76,18 @@ const committed = (deps: SourceDeps, source: string, paths: readonly string[]): 
 /** Matches the folders that Hive and Spark skip: names starting with `.` or `_`, except partitions such as `_dt=1`. */
 const hiddenFolder = /^(\.|_[^=]*$)/;
 
+/** Returns the outermost hidden folder between a prefix and a file below it, if there is one. */
+export const hiddenFolderOf = (prefix: string, path: string): string | undefined => {
+  const folders = path.slice(prefix.length).split('/').slice(0, -1);
+  const at = folders.findIndex((name) => hiddenFolder.test(name));
+  return at < 0 ? undefined : `${prefix}${folders.slice(0, at + 1).join('/')}/`;
+};
+
 /** The keys under a prefix, without those in hidden folders below it. */
 const visibleKeys = (deps: SourceDeps, prefix: string, keys: readonly string[]): string[] => {
-  const isHidden = (key: string): boolean =>
-    key
-      .slice(prefix.length)
-      .split('/')
-      .slice(0, -1)
-      .some((name) => hiddenFolder.test(name));
-  const { visible = [], hidden = [] } = Object.groupBy(keys, (key) => (isHidden(key) ? 'hidden' : 'visible'));
+  const { visible = [], hidden = [] } = Object.groupBy(keys, (key) =>
+    hiddenFolderOf(prefix, key) ? 'hidden' : 'visible',
+  );
 
   if (hidden.length > 0)
     deps.notice?.(

@@ -148,6 +148,13 @@ describe('file formats and locations', () => {
 
     expect(await t.rows('SELECT id FROM f.visible ORDER BY id')).toEqual([[0], [1]]);
     expect(notices.join()).toContain('and 1 more: skipped, in a hidden folder');
+
+    expect((await t.load('s3://inbox/_raw/**/*.csv', 'f.visible', '--replace')).rows).toBe(3);
+    const replacing = await t.load('s3://inbox/_raw', 'f.visible', '--replace');
+    expect(replacing.notices).toContain(
+      `--replace removes the rows of s3://inbox/_raw/_backup/, because hidden folders are skipped. To keep them, run lastro load rollback ${replacing.runId}, and load 's3://inbox/_raw/**/*.csv' instead`,
+    );
+
     expect((await t.load('s3://inbox/_raw/_backup', 'f.backup')).rows).toBe(1);
     await expect(t.load('s3://inbox/only/', 'f.none')).rejects.toThrow(/no data file found\n.*hidden folder/);
   });

@@ -48,6 +48,10 @@ const definition: TableDefinition = {
   ],
 };
 
+/** SQL that matches a quarantined row's `source`, which is as the user typed it, with `/` plus a recorded path. */
+export const isOfFileSql = (pathSql: string): string =>
+  `ends_with(${pathSql}, '/' || regexp_replace(source, '^(.*/)?\\.\\.?/', ''))`;
+
 const union = ({ rejects }: Part): string =>
   `(${rejects.map((relation) => `FROM ${relation}`).join(' UNION ALL ')})`;
 
@@ -58,6 +62,21 @@ export const rejectsOf = async ({ connection }: DuckSession, part: Part): Promis
     `SELECT count(*) AS count, min_by({line: line::DOUBLE, reason: reason, message: message}, line, 5) AS first FROM ${union(part)}`,
   );
   return { count: Number(found?.['count']), first: (found?.['first'] ?? []) as Reject[] };
+};
+
+/** Returns the line on which a file's last rejected row ends, and why it was rejected. A quoted cell may span lines. */
+export const lastReject = async (
+  { connection }: DuckSession,
+  part: Part,
+): Promise<{ endLine: number; reason: string }> => {
+  const [last] = await allRows(
+    connection,
+    `SELECT line, reason, cells FROM ${union(part)} ORDER BY line DESC LIMIT 1`,
+  );
+  const escapes = String(last?.['cells']).match(/\\./g) ?? [];
+  const lineBreaks = part.assumptions?.format === 'csv' ? escapes.filter((each) => each === '\\n').length : 0;
+
+  return { endLine: Number(last?.['line']) + lineBreaks, reason: String(last?.['reason']) };
 };
 
 /**

@@ -3,6 +3,7 @@ import { quoteText } from '../../platform/duckdb/session.ts';
 import { type LoadedFile, recordedFiles } from '../journal.ts';
 import { columnIn, type Recipe, recipeOf } from '../recipe/recipe.ts';
 import { loadedValues } from '../replacing/file-values.ts';
+import { isOfFileSql } from './quarantine.ts';
 
 /** Returns SQL that parses a date. It requires a four-digit year, so that no row is deleted over an ambiguous date. */
 const dateSql = (text: string, order: Recipe['dateOrder']): string => {
@@ -22,7 +23,7 @@ const fileFactSql = (files: readonly LoadedFile[], factOf: (file: LoadedFile) =>
     (file) => `(${[file.runId, `/${file.name}`, factOf(file)].map(quoteText).join(', ')})`,
   );
   return `(SELECT if(min(fact) = max(fact), min(fact), NULL) FROM (VALUES ${rows.join(', ')}) files (file_run, file_path, fact)
-    WHERE file_run = run_id AND ends_with(file_path, '/' || regexp_replace(source, '^(.*/)?\\.\\.?/', '')))`;
+    WHERE file_run = run_id AND ${isOfFileSql('file_path')})`;
 };
 
 /**

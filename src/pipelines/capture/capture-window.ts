@@ -41,6 +41,7 @@ import { afterPause } from '../extract/pagination.ts';
 import type { FailpointHook } from '../fault-injection.ts';
 import { withoutErased } from './erased-records.ts';
 import { nextStep, sinceOf } from './next-request.ts';
+import { requireKnownNames } from './renamed-columns.ts';
 import { keyPathsOf, type RepeatedKeys, type StoredPage, watchRepeatedKeys } from './repeated-keys.ts';
 
 /**
@@ -220,6 +221,7 @@ const readWindow = async (
         knownSize: sizes?.get(at.request),
       };
       const page = await read(pageRequest, at, add, signal);
+      await requireKnownNames(deps, pipeline, page.layout, at.layout);
       const step = nextStep(source, { ...pageRequest, openedAt: reading.openedAt }, at, page);
       repeats.add(pageRequest, page);
       add(step.capture);

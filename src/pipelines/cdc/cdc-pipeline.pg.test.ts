@@ -201,12 +201,21 @@ it("a new table has the transaction's fields unless it ignores them, and no excl
 let hour = 0;
 
 /** Runs a pipeline of the table and publication `name` an hour later, and returns what the command would print. */
-const follow = async (name: string, { exclude = [] as string[], url = source.url, columns = {} } = {}) => {
+const follow = async (
+  name: string,
+  { exclude = [] as string[], readAs = {}, url = source.url, columns = {} } = {},
+) => {
   const followed = definePipeline({
     name,
     about: 'a table that changes its shape',
     windows: pipeline.windows,
-    source: pgLogicalSource({ urlFrom: 'SOURCE_URL', table: name, publication: name, exclude }),
+    source: pgLogicalSource({
+      urlFrom: 'SOURCE_URL',
+      table: name,
+      publication: name,
+      exclude,
+      readAs,
+    }),
     silver: { ...pipeline.silver, sql: undefined, columns: { ...pipeline.silver.columns, ...columns } },
   });
   fixture.setClock(new Date(Date.UTC(2024, 2, 1, ++hour, 5)).toISOString());
@@ -226,6 +235,23 @@ it('an excluded column is not stored after it is renamed or dropped', { tags: ['
 
   expect(await fixture.rows('silver.tokens', 'id')).toHaveLength(3);
   expect(JSON.stringify(await fixture.rows('bronze.tokens', 'decode(corpo)'))).not.toContain('SEGREDO');
+});
+
+it("a renamed column stops the run, and readAs joins the log's two names", { tags: ['slow'] }, async () => {
+  await source.run(`CREATE TABLE notas (id bigint PRIMARY KEY, saldo int, texto text);
+    CREATE PUBLICATION notas FOR TABLE notas; INSERT INTO notas VALUES (1, 1, 'a')`);
+  await follow('notas');
+  await source.run(`INSERT INTO notas VALUES (2, 2, 'b'); ALTER TABLE notas RENAME texto TO nota;
+    INSERT INTO notas VALUES (3, 3, 'c')`);
+
+  expect(await follow('notas')).toContain("add readAs: { 'nota': 'texto' }");
+  await follow('notas', { readAs: { nota: 'texto' } });
+
+  expect((await fixture.rows('silver.notas', 'texto')).map(({ texto }) => texto).sort()).toEqual([
+    'a',
+    'b',
+    'c',
+  ]);
 });
 
 it('names the remedy for a partitioned table, and for a dropped partition', { tags: ['slow'] }, async () => {

@@ -1,4 +1,5 @@
 import type { TableName } from '../database/pg-table.ts';
+import { recordName, type SourceDatabase } from '../database/source-table.ts';
 import {
   type ChangeRecord,
   type MissingValue,
@@ -23,10 +24,11 @@ export type LogPage = {
 };
 
 /** A table, its key, and which columns its records may have. */
-export type LoggedTable = TableName & {
-  readonly key: readonly string[];
-  readonly isKept: (column: string) => boolean;
-};
+export type LoggedTable = TableName &
+  Pick<SourceDatabase, 'readAs'> & {
+    readonly key: readonly string[];
+    readonly isKept: (column: string) => boolean;
+  };
 
 export type LogLimits = { readonly changes: number; readonly bytes: number };
 
@@ -139,12 +141,17 @@ const openPage = (table: LoggedTable, cursor: LogCursor) => {
   return page;
 };
 
-const ofTable = (relation: Relation, { schema, table }: LoggedTable): Relation => {
+const ofTable = (relation: Relation, { schema, table, readAs }: LoggedTable): Relation => {
   if (relation.schema === schema && relation.table === table && relation.identity === 'nothing') {
     throw new Error(
       `${schema}.${table} has REPLICA IDENTITY NOTHING, so its updates and deletes cannot ` +
         'be replicated; run ALTER TABLE … REPLICA IDENTITY DEFAULT (or FULL)',
     );
   }
-  return relation;
+
+  const columns = relation.columns.map((column) => ({
+    ...column,
+    name: recordName({ readAs }, column.name),
+  }));
+  return { ...relation, columns };
 };

@@ -1,7 +1,7 @@
 import { withPostgres } from '../../platform/databases/postgres/connection.ts';
 import { formatLsn, parseLsn } from '../../platform/postgres/lsn.ts';
 import { parseTable } from '../database/pg-table.ts';
-import { columnChanges } from '../database/source-columns.ts';
+import { columnChanges, tableLayout } from '../database/source-columns.ts';
 import {
   readRows,
   type SourceDatabase,
@@ -128,7 +128,7 @@ const logPage = async (
 
   const page = await readLogPage(
     { url, slot, publication: options.publication },
-    { ...parseTable(options.table), key: key.map(({ name }) => name), isKept },
+    { ...parseTable(options.table), key: key.map(({ name }) => name), isKept, readAs: options.readAs },
     { lsn: parseLsn(next.lsn), skip: next.skip },
     { upTo: parseLsn(next.upTo), limits, signal },
   );
@@ -189,7 +189,7 @@ export const pgLogicalSource = (options: LogicalSourceOptions): CustomSource => 
       const described = await reading.open(async (table) => table);
       const { columns, readsAll, notice } = columnChanges(described, knownColumns);
       const partitions = await withPostgres(reading.url, (db) => listPartitions(db, options.table));
-      const layout = { withheld: described.withheld, partitions };
+      const layout = { ...tableLayout(described), partitions };
       const notices = [notice, lostPartitionsNotice(partitions, knownLayout?.partitions)].filter(Boolean);
 
       const first: Next = before

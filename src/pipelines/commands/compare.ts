@@ -13,6 +13,7 @@ import {
 } from '../compare/compare.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { returnsChanges } from '../definition/windows.ts';
+import { passSourceChecks } from '../quality/outcomes.ts';
 import { pipelineNamed } from '../registry.ts';
 import { withSession } from '../session.ts';
 import { withDeps } from './run.ts';
@@ -90,9 +91,14 @@ export const compareCommand = (
       compareWithSource({ ...deps, session }, pipeline, context.signal),
     );
 
+    const rows = Object.values(comparison.differences).reduce((sum, { count }) => sum + count, 0);
+    const passesCheck =
+      rows === comparison.differences.pending.count && comparison.missingColumns.length === 0;
+    if (passesCheck) await passSourceChecks(deps.pool, pipeline);
+
     await writeOutput(context, json, comparison, showComparison(pipeline, comparison));
     if (comparison.isEqual) return;
-    const rows = Object.values(comparison.differences).reduce((sum, { count }) => sum + count, 0);
+
     const problems = [
       rows > 0 && `differences in ${counted(rows, 'row')}`,
       explainMissingColumns(comparison),

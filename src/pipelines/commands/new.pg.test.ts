@@ -232,3 +232,16 @@ it('points out a column of CPFs', async () => {
   const { stdout } = await create('titulares', file);
   expect(stdout.match(/\w+ has CPFs/g)).toEqual(['titular has CPFs']);
 });
+
+it("reports the proposed windows, and keeps the URL's dates on request", async () => {
+  api.handler = (_, response) => json(response, rows);
+  const path = '/vendas?start_date=2024-01-01&end_date=2024-01-02';
+  const proposed = async (...flags: string[]) =>
+    JSON.parse((await create('periodo', api.url + path, '--print', '--json', ...flags)).stdout);
+
+  expect(await proposed()).toMatchObject({ windows: [{ every: 'day', from: '2024-01-01' }] });
+  expect(await proposed('--keep-dates')).toMatchObject({
+    windows: { full: true },
+    content: expect.stringContaining(path),
+  });
+});

@@ -7,11 +7,19 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { databaseKind } from '../../shared/database-url.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
+import type { Pipeline } from '../definition/declaration.ts';
 import { openTransport } from '../extract/http.ts';
 import { personalAdvice } from '../sample/columns.ts';
 import { dateWindows, describeDates } from '../sample/date-windows.ts';
 import { probeApi } from '../sample/probe.ts';
-import { definitionFor, literal, type Proposal, propose, readSample } from '../sample/propose.ts';
+import {
+  definitionFor,
+  literal,
+  type Proposal,
+  propose,
+  proposedWindows,
+  readSample,
+} from '../sample/propose.ts';
 import { proposeForTable } from '../sample/propose-table.ts';
 import { parametersOf, parseRequest } from '../sample/request.ts';
 
@@ -99,6 +107,7 @@ export type NewOptions = {
   key?: string[];
   exclude?: string[];
   header?: string[];
+  keepDates?: boolean;
   print?: boolean;
   json?: boolean;
 };
@@ -106,7 +115,7 @@ export type NewOptions = {
 const proposeFrom = async (
   context: CliContext,
   name: string,
-  options: { from: string; header: readonly string[] },
+  options: { from: string; header: readonly string[]; keepDates?: boolean },
 ): Promise<Proposal> => {
   const scheme = /^([a-z][\w+:]+):\/\//i.exec(options.from)?.[1];
   if (scheme === undefined) return readSample(options.from);
@@ -117,12 +126,16 @@ const proposeFrom = async (
   const request = parseRequest(name, options, context.env);
   const transport = openTransport(Object.values(connectionsOf(context.config()).sources));
   return withOpened(Promise.resolve(transport), async ({ send }) =>
-    propose({ ...(await probeApi(send, request, context.signal)), request }),
+    propose({
+      ...(await probeApi(send, request, context.signal)),
+      request,
+      dates: dateWindows(request.path, options),
+    }),
   );
 };
 
 /** Says what was proposed, and what is left to do before the first run. */
-const describe = ({ request, paging, count, key }: Proposal, env: NodeJS.ProcessEnv): string[] => {
+const describe = ({ request, paging, count, key, dates }: Proposal, env: NodeJS.ProcessEnv): string[] => {
   const keyLine = key
     ? `key: ${key.map(({ name }) => name).join(', ')}, unique in ${plainCount(count, 'record')}; check that it is unique in the whole list`
     : 'no key was found: name the columns that identify a row in silver.key';
@@ -138,7 +151,7 @@ const describe = ({ request, paging, count, key }: Proposal, env: NodeJS.Process
       ? `pagination, tested on two pages: ${literal(paging.pagination)}`
       : `no second page was found: check that the list has only ${plainCount(count, 'record')}`,
     keyLine,
-    ...describeDates(dateWindows(request.path)),
+    ...(dates ? describeDates(dates) : []),
     ...unset.map(([variable]) => `credentials are not written to the file: set ${variable}, for workers too`),
     ...exposed.map(
       (name) => `the parameter ${name} is stored in the file and in bronze; if it is a secret, use --header`,
@@ -150,8 +163,8 @@ const describe = ({ request, paging, count, key }: Proposal, env: NodeJS.Process
 const draft = async (
   context: CliContext,
   name: string,
-  { from, sourceTable: table, key, exclude, header = [] }: NewOptions,
-): Promise<{ text: string; notes: string[] }> => {
+  { from, sourceTable: table, key, exclude, keepDates, header = [] }: NewOptions,
+): Promise<{ text: string; notes: string[]; windows?: Pipeline['windows'] }> => {
   const isDatabase = from !== undefined && databaseKind(from) !== undefined;
   if (isDatabase !== (table !== undefined))
     throw new ExpectedError(
@@ -168,9 +181,13 @@ const draft = async (
       { ...context, usesGlue: context.config().LAKE_CATALOG !== 'jdbc' },
     );
 
-  const proposal = await proposeFrom(context, name, { from, header });
+  const proposal = await proposeFrom(context, name, { from, header, keepDates });
   const advice = proposal.columns.flatMap((column) => personalAdvice(column.name, column.texts));
-  return { text: definitionFor(name, proposal), notes: [...describe(proposal, context.env), ...advice] };
+  return {
+    text: definitionFor(name, proposal),
+    notes: [...describe(proposal, context.env), ...advice],
+    windows: proposedWindows(proposal),
+  };
 };
 
 /** `lastro pipeline new` */
@@ -183,8 +200,8 @@ export const newCommand = async (context: CliContext, name: string, options: New
   }
 
   const target = resolve(folder ?? context.config().LASTRO_PIPELINES ?? 'pipelines');
-  const { text, notes } = await draft(context, name, options);
-  if (print) return writeOutput(context, json, { pipeline: name, content: text }, text.trimEnd());
+  const { text, notes, windows } = await draft(context, name, options);
+  if (print) return writeOutput(context, json, { pipeline: name, content: text, windows }, text.trimEnd());
 
   const file = join(target, `${name.replaceAll('_', '-')}.ts`);
   await mkdir(target, { recursive: true });
@@ -196,5 +213,5 @@ export const newCommand = async (context: CliContext, name: string, options: New
   await registerFile(context, 'pipelines', file);
 
   const lines = [`wrote ${file}`, ...notes, `next: lastro pipeline run ${name}`];
-  await writeOutput(context, json, { pipeline: name, file }, lines.join('\n'));
+  await writeOutput(context, json, { pipeline: name, file, windows }, lines.join('\n'));
 };

@@ -62,7 +62,7 @@ export const differencesTable = 'source_differences';
 export const explainMissingColumns = ({ missingColumns }: Comparison): string | undefined =>
   missingColumns.length === 0
     ? undefined
-    : `the source no longer has the ${missingColumns.length === 1 ? 'column' : 'columns'} ${missingColumns.join(', ')}; to accept that, list the name in silver.ignore and not in silver.columns`;
+    : `the source no longer has the ${missingColumns.length === 1 ? 'column' : 'columns'} ${missingColumns.join(', ')}; to accept that, list the name in silver.ignore and not in silver.columns. If it was renamed, see the source's option readAs`;
 
 const shownKeys = 10;
 

@@ -3,12 +3,13 @@ import type { SourceColumn } from '../../platform/databases/relation.ts';
 import { isSourceZone, sourceZoneExpected } from '../../platform/databases/zone.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { CustomSource, SourcePage } from '../definition/declaration.ts';
-import { columnChanges, silverType } from './source-columns.ts';
+import { columnChanges, silverType, tableLayout } from './source-columns.ts';
 import {
   columnNamed,
   hasRows,
   parseRecords,
   readJson,
+  recordName,
   type SourceDatabase,
   type SourceTable,
   tableRequest,
@@ -45,6 +46,7 @@ const optionsSchema = z
     overlap: z.string().optional(),
     pageRows: z.int().min(1).optional(),
     exclude: z.array(z.string()).optional(),
+    readAs: z.record(z.string(), z.string().min(1)).optional(),
     zone: z.string().refine(isSourceZone, sourceZoneExpected).optional(),
     nativeTypes: z.boolean().optional(),
   })
@@ -79,7 +81,7 @@ const readPage = async (
   return {
     body: json,
     address: table.address,
-    layout: { withheld: table.withheld },
+    layout: tableLayout(table),
     next: next && JSON.stringify({ after: next, start } satisfies Position),
     types: reportsTypes
       ? table.columns.map((column) => [column.name, silverType(column, records)])
@@ -134,7 +136,8 @@ const firstChangesPage = async (
 };
 
 /** Like `databaseSource`, but does not validate its options. */
-export const tableSource = (options: DatabaseSourceOptions): CustomSource => {
+export const tableSource = (stated: DatabaseSourceOptions): CustomSource => {
+  const options = { ...stated, cursor: stated.cursor && recordName(stated, stated.cursor) };
   const { table: name, cursor, overlap } = options;
   const open = (
     request: Pick<Request, 'env' | 'signal' | 'silver' | 'scope'>,

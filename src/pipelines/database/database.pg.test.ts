@@ -31,6 +31,44 @@ const readAll = async (source: CustomSource, field: string): Promise<unknown[]> 
   return values;
 };
 
+const edit = async (name: string, before: string | RegExp, after: string): Promise<void> =>
+  writeFile(join(t.folder, `${name}.ts`), (await t.definition(name)).replace(before, after));
+
+it.for([
+  ['postgres', 'by cursor', 'atualizado_em'],
+  ['mysql', 'whole', 'nascimento'],
+] as const)(
+  'a renamed column of a %s table read %s stops the run, until its remedy is applied',
+  async ([kind, , time], { skip }) => {
+    skip(sourceMissing[kind] !== undefined, sourceMissing[kind]);
+    const name = `clientes${kind}`;
+    const stored = () => t.rows(`SELECT id, cpf FROM silver.${name} ORDER BY id`);
+    await t[
+      kind
+    ].run(`CREATE TABLE ${name} (id int PRIMARY KEY, cpf text, ${time} ${kind === 'mysql' ? 'date' : 'timestamp'} NOT NULL);
+    INSERT INTO ${name} VALUES (1, '52998224725', '2020-01-01')`);
+    await t.propose(name, t[kind].url);
+    await edit(name, 'silver: {', "personal: { cpf: { shown: 'masked', erase: 'delete' } }, silver: {");
+    await t.pipeline('run', name);
+
+    await t[
+      kind
+    ].run(`ALTER TABLE ${name} RENAME COLUMN cpf TO documento; ALTER TABLE ${name} RENAME COLUMN id TO codigo;
+    INSERT INTO ${name} VALUES (2, '11144477735', '2021-01-01')`);
+    const stopped = await t.pipeline('run', name, '--refill');
+    expect(stopped).toMatch(/renamed id to codigo, cpf to documento/);
+    expect(await stored()).toEqual([[1, '52998224725']]);
+
+    await edit(name, 'urlFrom:', `${/readAs: \{.*?\}/.exec(stopped)}, urlFrom:`);
+    expect(await t.pipeline('run', name, '--refill')).toContain('1 new, 0 restated');
+    expect(await stored()).toEqual([
+      [1, '52998224725'],
+      [2, '11144477735'],
+    ]);
+    expect(String(await t.rows(`SELECT decode(corpo) FROM bronze.${name}`))).not.toContain('documento');
+  },
+);
+
 describe('PostgreSQL', () => {
   beforeEach(({ skip }) => skip(sourceMissing.postgres !== undefined, sourceMissing.postgres));
 
@@ -131,7 +169,7 @@ describe('PostgreSQL', () => {
   });
 
   it('the comparison and its check name a column that the source has lost, until the definition ignores it', async () => {
-    await t.postgres.run('ALTER TABLE filmes RENAME length TO duration');
+    await t.postgres.run('ALTER TABLE filmes DROP length, ADD duration int');
 
     expect(await t.pipeline('backfill', 'filmes', '--from', '2020-01-01')).toMatch(
       /check "source".*no longer has the column length;/,
@@ -146,6 +184,27 @@ describe('PostgreSQL', () => {
     await writeFile(join(t.folder, 'filmes.ts'), edited);
     await t.pipeline('run', 'filmes');
     expect(await t.pipeline('compare', 'filmes')).toContain('equals its source');
+  });
+
+  it('a value that outgrows its column leaves the run incomplete, and a passing comparison ends the alert', async () => {
+    await t.postgres.run(`CREATE TABLE taxas (id int PRIMARY KEY, taxa numeric(12,2));
+      INSERT INTO taxas SELECT i, 1 FROM generate_series(1, 30) i`);
+    await t.propose('taxas', t.postgres.url);
+    await t.pipeline('run', 'taxas');
+
+    await t.postgres.run(
+      'ALTER TABLE taxas ALTER taxa TYPE numeric(14,4); UPDATE taxas SET taxa = 1.2345 WHERE id = 1',
+    );
+    await edit('taxas', 'silver: {', "checks: [{ kind: 'source' }], silver: {");
+    const [{ outcome, incomplete }] = JSON.parse(await t.pipeline('run', 'taxas', '--refill', '--json'));
+    expect([outcome, ...incomplete]).toEqual(['incomplete', expect.stringContaining('keeps its old values')]);
+    expect(await t.rows('SELECT taxa FROM silver.taxas WHERE id = 1')).toEqual([['1.00']]);
+
+    await edit('taxas', /taxa: \{.*\}/, String(/taxa: \{.*\}/.exec(incomplete[0])));
+    await t.pipeline('run', 'taxas');
+    expect(await t.pipeline('status', 'taxas')).toContain('check "source" failed');
+    expect(await t.pipeline('compare', 'taxas')).toContain('equals its source');
+    expect(await t.pipeline('status', 'taxas')).not.toContain('check "source" failed');
   });
 
   it('`new` explains a missing table, key or option without showing the password', async () => {

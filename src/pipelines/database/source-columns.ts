@@ -1,7 +1,7 @@
 /** The silver types of a source table's columns, and how those columns have changed. */
 import { fittingDecimal } from '../../platform/columns/database-type.ts';
 import type { SourceColumn } from '../../platform/databases/relation.ts';
-import type { SilverColumn } from '../definition/declaration.ts';
+import type { SilverColumn, SourcePage } from '../definition/declaration.ts';
 import type { SourceRecord, SourceTable } from './source-table.ts';
 
 /** PostgreSQL gives a quotient of at least 0.0001 at most this many decimals, unless an operand has more. */
@@ -9,7 +9,7 @@ const quotientScale = 20;
 
 /** The type that `lastro load` gives, but with room for the later values of a `numeric` without a scale. */
 export const silverType = (
-  { name, type, sourceType }: SourceColumn,
+  { name, type, sourceType }: Pick<SourceColumn, 'name' | 'type' | 'sourceType'>,
   sample: readonly SourceRecord[],
 ): SilverColumn['type'] => {
   if (type !== 'numeric') return type;
@@ -42,3 +42,8 @@ export const columnChanges = (
       : undefined;
   return { columns, readsAll: changed.length > 0, notice };
 };
+
+export const tableLayout = ({ withheld, columns }: SourceTable): NonNullable<SourcePage['layout']> => ({
+  withheld,
+  columns: columns.map(({ name, identity, type }) => ({ name, identity, type })),
+});

@@ -16,9 +16,18 @@ export type SourceDatabase = {
   readonly urlFrom: string;
   /** Columns that are left at the source, and so reach neither bronze nor silver. */
   readonly exclude?: readonly string[];
+  /**
+   * Reads renamed columns under their earlier names, as in `{ montante: 'valor' }`. Bronze then has one name for each
+   * column, which erasure relies on.
+   */
+  readonly readAs?: Readonly<Record<string, string>>;
 };
 
-export type TableRequest = Pick<SourceDatabase, 'exclude'> & {
+/** Returns the name that a column of the database has in the pipeline's records. */
+export const recordName = ({ readAs = {} }: Pick<SourceDatabase, 'readAs'>, column: string): string =>
+  (Object.hasOwn(readAs, column) && readAs[column]) || column;
+
+export type TableRequest = Pick<SourceDatabase, 'exclude' | 'readAs'> & {
   readonly url: string;
   readonly table: string;
   readonly zone?: string | undefined;
@@ -67,7 +76,9 @@ export const columnNamed = (table: Relation, name: string): SourceColumn => {
   const found = table.columns.find((column) => column.name === name);
   if (found) return found;
   const names = table.columns.map((column) => column.name).join(', ');
-  throw new Error(`no column ${name} in ${table.name}; its columns are ${names}`);
+  throw new Error(
+    `no column ${name} in ${table.name}; its columns are ${names}. If it was renamed, add readAs: { NEW_NAME: '${name}' } to the source`,
+  );
 };
 
 /**
@@ -91,8 +102,29 @@ const castColumns = async ({ query, columns }: Relation): Promise<SourceColumn[]
     });
 };
 
+/** Applies `readAs`. A column's SQL still has its name in the database. */
+const withRecordNames = (relation: Relation, request: TableRequest): Relation => {
+  const rename = (column: string): string => recordName(request, column);
+  for (const [name, sharing] of Map.groupBy(relation.columns, (column) => rename(column.name))) {
+    if (sharing.length > 1) {
+      const both = sharing.map((column) => column.name).join(' and ');
+      throw new Error(
+        `${relation.name}: ${both} would both be read as ${name}; give one another name in readAs`,
+      );
+    }
+  }
+
+  return {
+    ...relation,
+    columns: relation.columns.map((column) => ({ ...column, name: rename(column.name) })),
+    primaryKey: relation.primaryKey.map(rename),
+    denied: relation.denied?.map(rename),
+  };
+};
+
 const sourceTable = async (relation: Relation, request: TableRequest): Promise<SourceTable> => {
-  const { url, exclude = [], required = [], nativeTypes } = request;
+  const { url, required = [], nativeTypes } = request;
+  const exclude = (request.exclude ?? []).map((column) => recordName(request, column));
   const { name, primaryKey, denied } = relation;
   const key = primaryKey.length > 0 ? primaryKey : (request.key ?? []);
   if (key.length === 0) throw new Error(noPrimaryKey(name));
@@ -129,7 +161,7 @@ export const withTable = async <T>(
   const { url, zone } = request;
   const table = databaseKind(url) === 'mysql' ? request.table : pgTable(parseTable(request.table));
   return withRelation({ url, table, zone }, context, async (relation) =>
-    work(await sourceTable(relation, request)),
+    work(await sourceTable(withRecordNames(relation, request), request)),
   );
 };
 

@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import type { Dialect, Personal, PrimitiveType, Readers } from '../../lake/lake.ts';
+import type { DatabaseType } from '../../platform/columns/database-type.ts';
 import type { Leniency } from '../../platform/columns/rule.ts';
 import type { Incremental, JsonBody, Pagination, ParentRequest } from './http-requests.ts';
 
@@ -109,6 +110,12 @@ export type SourcePage = {
     /** The columns that were left at the source. */
     readonly withheld: readonly string[];
     readonly partitions?: readonly string[];
+    /** The columns that were read. A renamed column keeps its `identity`. */
+    readonly columns?: readonly {
+      readonly name: string;
+      readonly identity?: string;
+      readonly type: DatabaseType;
+    }[];
   };
   /** A line for the run's report. */
   readonly notice?: string;

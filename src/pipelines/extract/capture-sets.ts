@@ -152,6 +152,29 @@ export const reportedTypes = async (db: Db, pipeline: string): Promise<Map<strin
   return new Map(rows.flatMap(({ types }) => types));
 };
 
+/** Returns the layout that a database table had at its latest merged extraction. */
+export const latestLayout = async (db: Db, pipeline: string): Promise<SourcePage['layout']> => {
+  const { rows } = await db.query<Pick<SourcePage, 'layout'>>(
+    `SELECT progress -> 'layout' AS layout FROM pipeline_sets
+     WHERE pipeline = $1 AND state = 'merged' AND NOT progress ? 'removes' ORDER BY completed_at DESC LIMIT 1`,
+    [pipeline],
+  );
+  return rows[0]?.layout ?? undefined;
+};
+
+/** Whether a database table's column had this type at any merged extraction. */
+export const hadColumn = async (
+  db: Db,
+  pipeline: string,
+  column: { name: string; type: string },
+): Promise<boolean> => {
+  const { rowCount } = await db.query(
+    `SELECT FROM pipeline_sets WHERE pipeline = $1 AND state = 'merged' AND progress #> '{layout,columns}' @> $2 LIMIT 1`,
+    [pipeline, JSON.stringify([column])],
+  );
+  return rowCount === 1;
+};
+
 /** Returns the latest merged extraction that has a watermark. */
 export const latestWatermarked = async (db: Db, pipeline: string): Promise<CaptureSet | undefined> => {
   const { rows } = await db.query<CaptureSet>(

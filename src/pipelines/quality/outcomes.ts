@@ -55,6 +55,15 @@ export const forgetSourceChecks = async (db: Db, { name, checks = [] }: Pipeline
   await db.query('DELETE FROM pipeline_checks WHERE pipeline = $1 AND check_hash = ANY ($2)', [name, hashes]);
 };
 
+/** Ends the alerts of the comparisons with the source, after one by hand has passed. */
+export const passSourceChecks = async (db: Db, { name, checks = [] }: Pipeline): Promise<void> => {
+  const hashes = checks.filter(({ kind }) => kind === 'source').map(checkHash);
+  await db.query(
+    `UPDATE pipeline_checks SET outcome = 'pass', failing_rows = 0, shown = NULL WHERE pipeline = $1 AND check_hash = ANY ($2)`,
+    [name, hashes],
+  );
+};
+
 /**
  * Hours after which a comparison with the source is repeated. It is a little less than the declared period, so that
  * a daily run which ends earlier than the day before does not skip it.

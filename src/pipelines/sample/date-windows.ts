@@ -97,7 +97,7 @@ const windowsOf = (dates: readonly DateParameter[]): Omit<DateWindows, 'fixed'> 
 const containsDate = (text: string): boolean =>
   /\b(19|20)\d\d-[01]\d\b|\b\d\d?[-/.]\d\d?[-/.](19|20)\d\d\b/.test(text);
 
-export const dateWindows = (path: string): DateWindows => {
+export const dateWindows = (path: string, { keepDates = false } = {}): DateWindows => {
   const parameters = parametersOf(path);
   const order = orderOf(parameters);
   const candidates = [...parameters].filter(([name]) => !/version/i.test(name));
@@ -106,7 +106,7 @@ export const dateWindows = (path: string): DateWindows => {
     return date && !Number.isNaN(Date.parse(date.day)) ? [{ ...date, name, words: wordsOf(name) }] : [];
   });
 
-  const { query = {}, cadence } = windowsOf(dates) ?? {};
+  const { query = {}, cadence } = windowsOf(keepDates ? [] : dates) ?? {};
   const fixed = candidates
     .filter(([name, value]) => containsDate(value) || dates.some((date) => date.name === name))
     .map(([name]) => name)
@@ -121,6 +121,7 @@ export const describeDates = ({ query, cadence, fixed }: DateWindows): string[] 
   if (cadence)
     lines.push(
       `windows: each day from ${cadence.from} on, requested through ${Object.keys(query).join(' and ')}`,
+      "to load only the URL's period instead, pass --keep-dates",
       'if the API answers 404 for days without records, add emptyOn: [404] to the source',
     );
   if (fixed.length > 0)

@@ -1,6 +1,7 @@
 import { plainCount } from '../../shared/wording/counted.ts';
+import type { Pipeline } from '../definition/declaration.ts';
 import { isObject, type SampleColumn, sampleColumns, sampleKey } from './columns.ts';
-import { dateWindows, proposedZone } from './date-windows.ts';
+import { type DateWindows, proposedZone } from './date-windows.ts';
 import { likelyPaging, type Paging } from './paging.ts';
 import { type SampleRequest, withQuery } from './request.ts';
 import { readSampleFile, type Sample } from './sample.ts';
@@ -13,13 +14,18 @@ export type Proposal = Pick<Sample, 'records'> & {
   readonly paging: Paging | undefined;
   /** Absent for a saved response. */
   readonly request?: SampleRequest;
+  /** What becomes of the dates in the request. */
+  readonly dates?: DateWindows;
 };
+
+export const proposedWindows = ({ dates }: Proposal): Pipeline['windows'] =>
+  dates?.cadence ? [dates.cadence] : { full: true, every: 'day' };
 
 /** Proposes the columns and the key for these records. */
 export const propose = ({
   rows,
   ...source
-}: Pick<Sample, 'rows'> & Pick<Proposal, 'records' | 'paging' | 'request'>): Proposal => {
+}: Pick<Sample, 'rows'> & Pick<Proposal, 'records' | 'paging' | 'request' | 'dates'>): Proposal => {
   const columns = sampleColumns(rows);
   return { ...source, count: rows.length, columns, key: sampleKey(columns) };
 };
@@ -41,12 +47,12 @@ export const literal = (value: unknown): string => {
   return typeof value === 'string' ? `'${json.slice(1, -1).replaceAll("'", "\\'")}'` : json;
 };
 
-const requestLines = (name: string, { request, paging }: Proposal): string[] => {
+const requestLines = (name: string, { request, paging, dates }: Proposal): string[] => {
   const variable = name.toUpperCase();
   const { origin = 'https://api.example.invalid', path = `/${name}` } = request ?? {};
   const address = [
     `    base: { env: '${variable}_URL', default: ${literal(origin)} },`,
-    `    path: ${literal(withQuery(path, { ...dateWindows(path).query, ...paging?.query }))},`,
+    `    path: ${literal(withQuery(path, { ...dates?.query, ...paging?.query }))},`,
   ];
   if (!request)
     return [
@@ -63,19 +69,12 @@ const requestLines = (name: string, { request, paging }: Proposal): string[] => 
   return [...address, `    headers: { ${headers.join(', ')} },`];
 };
 
-const windowLines = ({ request }: Proposal): string[] => {
-  const { cadence } = dateWindows(request?.path ?? '');
-  if (!cadence)
-    return [
-      '  // Loads the whole list each day, and removes the rows that it lacks.',
-      "  windows: { full: true, every: 'day' },",
-    ];
-
-  return [
-    '  // Loads each day once it has ended, and reloads the three days before it.',
-    `  windows: [${literal(cadence)}],`,
-  ];
-};
+const windowLines = (proposal: Proposal): string[] => [
+  proposal.dates?.cadence
+    ? '  // Loads each day once it has ended, and reloads the three days before it.'
+    : '  // Loads the whole list each day, and removes the rows that it lacks.',
+  `  windows: ${literal(proposedWindows(proposal))},`,
+];
 
 /** The text of a pipeline file. It has no value from the sample, only names and types. */
 export const definitionFor = (name: string, proposal: Proposal): string => {

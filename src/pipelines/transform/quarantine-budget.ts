@@ -19,14 +19,14 @@ const infiniteDateNotices = async ({ connection }: DuckSession, faults: string):
 };
 
 /**
- * Checks the limit on quarantined rows. `sourceNotice` joins the error, since a change at the source may be its cause.
+ * Checks the limit on quarantined rows. `sourceNotices` join the error, since a change at the source may be its cause.
  * @throws PipelineError
  */
 export const budgetNotices = async (
   { session }: SilverDeps,
   { name, silver }: Pipeline,
   { counts, faults }: MergedSilver,
-  sourceNotice: string | undefined,
+  sourceNotices: readonly string[],
 ): Promise<string[]> => {
   if (counts.quarantined === 0) return [];
   const budget = silver.budget ?? { share: 0.05 };
@@ -40,7 +40,7 @@ export const budgetNotices = async (
     session.connection,
     `SELECT concat_ws(': ', 'record ' || (_registro % ${recordsPerResponse} + 1), '"' || field || '"', detail) AS fault FROM ${faults} ORDER BY _registro LIMIT 1`,
   );
-  const causes = [maskText(String(first?.['fault'])), ...advice, ...(sourceNotice ? [sourceNotice] : [])];
+  const causes = [maskText(String(first?.['fault'])), ...advice, ...sourceNotices];
   throw new PipelineError(
     `${name}: ${shown}, and the budget allows ${maxQuarantined}; nothing was committed to silver. Correct the data or the contract, or raise the budget. First: ${causes.join('; ')}`,
   );

@@ -36,6 +36,7 @@ import { diffSnapshots, guardSnapshot } from './changes/snapshot-diff.ts';
 import { checkSilver, qualityNotices, quarantineByChecks, requireQuality } from './checks.ts';
 import { describeLostField, findLostFields, type LostField } from './lost-fields.ts';
 import { budgetNotices } from './quarantine-budget.ts';
+import { describeWidenedColumns } from './widened-columns.ts';
 import { clearWorkspace } from './workspace.ts';
 
 /** A successful response has fewer records than `silver.expects` requires. */
@@ -190,7 +191,7 @@ const merge = async (
   const tools = { ...deps, session, run: request.run, signal: request.run.signal };
   const graph = await goldGraph(session.connection, deps.pipelines);
   return withProposal(tools, pipeline, { sets, rebuild, reshape }, async (proposal) => {
-    const { merged, checks, notices, screening } = proposal;
+    const { merged, checks, notices, incomplete, screening } = proposal;
     const quality = await stageReports(tools, request, checks);
     await requireGood(deps, request, checks, quality);
     const tables = await ensureSilver(deps.lake, pipeline, merged.columns, reshape);
@@ -201,6 +202,7 @@ const merge = async (
       ...request.report,
       ...merged.counts,
       notices: [...(request.report.notices ?? []), ...late, ...notices],
+      ...(incomplete.length > 0 && { incomplete }),
     };
     const listChanges = await stageSnapshotChanges(tools, pipeline, merged, {
       runId: request.run.runId,
@@ -235,6 +237,8 @@ const merge = async (
 export type Proposal = {
   readonly merged: MergedSilver;
   readonly lostFields: readonly LostField[] | undefined;
+  /** Why some rows of silver stay behind the source. */
+  readonly incomplete: readonly string[];
   readonly checks: readonly QualityReport[];
   readonly notices: readonly string[];
   readonly screening: Screening;
@@ -260,12 +264,14 @@ export const withProposal = async <T>(
 
     const latest = scope.sets.at(-1);
     const [partial, notice] = [latest && whyIncomplete(latest), latest?.progress.notice];
-    const budget = await budgetNotices(deps, pipeline, merged, notice);
+    const incomplete = await describeWidenedColumns(deps, pipeline, scope.sets, merged);
+    const budget = await budgetNotices(deps, pipeline, merged, [...(notice ? [notice] : []), ...incomplete]);
     const ofTables = await checkSilver(deps, pipeline, merged);
     const kept = partial ? [`the list may be incomplete, so it removes no rows: ${partial}`] : [];
     const lostFields = await findLostFields(deps, pipeline, lines, merged);
     return await work({
       lostFields,
+      incomplete,
       merged,
       screening: lines.screening,
       notices: [

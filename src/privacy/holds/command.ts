@@ -10,9 +10,9 @@ import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { broadHoldScope, type Hold, type HoldKind, readHolds } from '../../platform/privacy/holds.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { maskCpf } from '../../shared/mask.ts';
+import { shellWord } from '../../shared/shell-word.ts';
 import { counted } from '../../shared/wording/counted.ts';
 import { readDocument } from '../../shared/written/document.ts';
-import { shellWord } from '../erasure-text.ts';
 import { erasuresLeftBy, type IncompleteErasure } from '../receipt/receipts.ts';
 import { placeHold, releaseHold } from './holds.ts';
 

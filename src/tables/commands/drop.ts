@@ -4,7 +4,7 @@ import { publishOrWarn } from '../../platform/journal/watch.ts';
 import { type DropRequest, dropUserTable } from '../drop.ts';
 import { withDeps } from './dependencies.ts';
 
-export type DropFlags = Pick<DropRequest, 'yes' | 'force'> & { readonly json?: boolean };
+export type DropFlags = Pick<DropRequest, 'yes' | 'force' | 'keepModels'> & { readonly json?: boolean };
 
 /** `lastro table drop` */
 export const dropCommand = async (
@@ -21,5 +21,7 @@ export const dropCommand = async (
     ? ` The files stay until ${dropped.filesKeptUntil.slice(0, 10)}, for the recovery window. Only a restore of the whole database can use them.`
     : '';
   const lines = [`Dropped ${dropped.tables.join(' and ')}.${kept}`, ...dropped.held.map(heldCopyText)];
+  if (dropped.waiting)
+    lines.push(`SQL models that keep their rows until ${table} is back: ${dropped.waiting.join(', ')}`);
   await writeOutput(context, json, dropped, lines.join('\n'));
 };

@@ -37,17 +37,25 @@ export const deletionAfter = async (
 
 /**
  * Returns the run ids of a table's earlier deletions that removed no row matching the condition. Omits a deletion that
- * cannot be checked, because the snapshot before or after it has expired or has an older schema.
+ * cannot be checked, because the snapshot before or after it has expired, or the condition's `columns` have
+ * changed since.
  */
 export const deletionsOutside = async (
   deps: RewriteDeps & { readonly pool: Db },
   table: Table,
   { sql, filter }: RowCondition,
+  columns: readonly string[],
 ): Promise<string[]> => {
   const { metadata } = table;
+  const fieldsAt = (schemaId: number | undefined): string | undefined =>
+    metadata.schemas
+      .find((schema) => schema['schema-id'] === schemaId)
+      ?.fields.filter(({ name }) => columns.includes(name))
+      .map(({ id, name, type }) => `${id} ${name} ${type}`)
+      .join();
   const parents = new Map(
     metadata.snapshots
-      .filter((snapshot) => snapshot['schema-id'] === metadata['current-schema-id'])
+      .filter((snapshot) => fieldsAt(snapshot['schema-id']) === fieldsAt(metadata['current-schema-id']))
       .map((snapshot) => [snapshot['snapshot-id'], snapshot['parent-snapshot-id']]),
   );
   const { rows: deletions } = await deps.pool.query<{ runId: string; after: string }>(

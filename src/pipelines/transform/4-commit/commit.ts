@@ -1,4 +1,5 @@
 import { type Change, commit, findTable } from '../../../lake/lake.ts';
+import { markIncomplete } from '../../../platform/jobs/outcomes/outcome.ts';
 import type { LeasedRun } from '../../../platform/jobs/runs.ts';
 import * as ledger from '../../../platform/ledger/ledger.ts';
 import { listIntervals } from '../../../platform/ledger/queries.ts';
@@ -80,6 +81,7 @@ export const commitSilver = (
       changedTo: seen.changedTo?.toISOString() ?? null,
       codeHash: seen.codeHash,
     };
+    await markIncomplete(tx, run.runId, report.incomplete ?? []);
     await run.finish(tx, { counts: report, details: { inputHash, snapshots } });
     await deps.failpoint?.('at-silver-commit');
   });

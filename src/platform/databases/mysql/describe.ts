@@ -49,6 +49,7 @@ const describeTable = async (
         collation: isView ? Collation : undefined,
         isUtcSession: isUtcZone || !isView,
       }),
+      identity: `${at + 1} ${Type}`,
       comment: Comment || null,
       isSetOnUpdate: /on update/i.test(Extra),
       isInvisible: /invisible/i.test(Extra),
