@@ -1,5 +1,4 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
-import { openWarming } from './cache/warming.ts';
 import { openOnce } from '../platform/concurrency.ts';
 import { findHttpfs, type HttpAccess } from '../platform/duckdb/httpfs.ts';
 import { directoryPath } from '../platform/store/directory.ts';
@@ -8,6 +7,7 @@ import { type DiskSpace, openDiskSpace } from './cache/disk-space.ts';
 import { serveRanges } from './cache/range-server.ts';
 import { openRangeCache, type Range } from './cache/ranges.ts';
 import { admitReader, maxRangeReaders } from './cache/reader-limit.ts';
+import { openWarming } from './cache/warming.ts';
 import {
   CacheLimitError,
   openWholeFiles,
@@ -22,9 +22,12 @@ import type { CacheSettings, Lake } from './iceberg/table.ts';
 /** If `http` is set, some paths are URLs: call `loadHttpfs` first, and pass the statement's errors to `readFailure`. */
 export type StatementFiles = PinnedFiles & { readonly http?: HttpAccess };
 
-type Reader = { readonly connection: DuckDBConnection; readonly signal?: AbortSignal | undefined;
- /** Whether other statements are running or waiting, as a dashboard's panels do. */
- readonly isConcurrent?: boolean };
+type Reader = {
+  readonly connection: DuckDBConnection;
+  readonly signal?: AbortSignal | undefined;
+  /** Whether other statements are running or waiting, as a dashboard's panels do. */
+  readonly isConcurrent?: boolean;
+};
 
 /**
  * Makes remote objects available to DuckDB, through a folder of limited size. If the store is a local directory, its
@@ -139,7 +142,7 @@ export const openFileCache = async (deps: FileCacheDeps): Promise<FileCache> => 
     const files = distinctFiles(scanned);
     const missing = files.filter((file) => !whole.isCached(file));
     const isFasterWhole = isSmall(missing) || warming?.isWorthWaiting(missing, reader.isConcurrent ?? false);
- const prefersRanges = !isFasterWhole || whole.neededBytes(files) > maxBytes;
+    const prefersRanges = !isFasterWhole || whole.neededBytes(files) > maxBytes;
 
     if (prefersRanges && extensions !== undefined && maxRangeReaders > 0) {
       const extension = await findHttpfs(reader.connection, extensions);

@@ -27,7 +27,8 @@ export const openWarming = (whole: WholeFiles, maxBytes: number, signal: AbortSi
 
   return {
     isWorthWaiting: (files, isConcurrent) =>
-      totalBytes(files) <= maxAwaitedBytes && (isConcurrent || files.some(({ path }) => paidShares.has(path))),
+      totalBytes(files) <= maxAwaitedBytes &&
+      (isConcurrent || files.some(({ path }) => paidShares.has(path))),
 
     count: (files) => {
       if (whole.neededBytes(files) > maxBytes) return;
@@ -39,7 +40,10 @@ export const openWarming = (whole: WholeFiles, maxBytes: number, signal: AbortSi
       const due = files.filter(({ path }) => (paidShares.get(path) ?? 0) >= 1);
       for (const { path } of due) paidShares.delete(path);
       // If the download fails, statements go on reading ranges, and report the store's errors themselves.
-      whole.pin(due, { signal }).then(({ release }) => release(), () => {});
+      whole.pin(due, { signal }).then(
+        ({ release }) => release(),
+        () => {},
+      );
     },
   };
 };

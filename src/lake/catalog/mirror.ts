@@ -93,7 +93,8 @@ const maxAttempts = 10;
 const foreignCommit = (table: TableName): Error =>
   new Error(
     `${formatTableName(table)} in Glue has a commit that is not in the PostgreSQL catalog: another engine wrote through Glue, ` +
-      'which only mirrors the catalog. Nothing was changed. Copy the rows of that commit into the table, then delete the Glue entry',
+      'which only mirrors the catalog. Nothing was changed. Copy the rows of that commit into the table, then delete the Glue entry ' +
+      "with `aws glue delete-table`. Do not use DROP TABLE, which also deletes the table's data",
   );
 
 /**

@@ -183,7 +183,9 @@ const prepare = async (
   const plans = views.flatMap((view) => ('plan' in view ? [view.plan] : []));
   const locations = [...new Set(plans.flatMap(scanLocations))];
   const scanned = plans.flatMap((plan) => plan.files);
-  const { localPath, http } = held.use(await cache.read(scanned, { connection, signal, isConcurrent: isConcurrent() }));
+  const { localPath, http } = held.use(
+    await cache.read(scanned, { connection, signal, isConcurrent: isConcurrent() }),
+  );
   // A new statement ends an abandoned one. Closing the connection would too, but it blocks the event loop, which
   // DuckDB's threads need for their ranges.
   if (http) held.defer(async () => void (await connection.run('SELECT 1').catch(() => {})));

@@ -7,6 +7,7 @@ import { liveFiles } from './live-files.ts';
 import type { DataFile, LiveFile } from './manifests/data-file.ts';
 import { ancestry, currentSnapshot, type Snapshot, type TableMetadata } from './metadata.ts';
 import { buildOnBranch, tableAt } from './refs.ts';
+import { withGcGuard } from './restored-files.ts';
 import { type FileToAdd, type Operation, stageFiles, TableConflictError, withSnapshot } from './snapshots.ts';
 import type { CommitOptions, Committed, Lake, Replacement, Table } from './table.ts';
 
@@ -21,6 +22,8 @@ export const toTable = (name: TableName, { entry, metadata }: CurrentTable): Tab
 export type Change = {
   readonly operation: Operation;
   readonly add: readonly FileToAdd[];
+  /** True if `add` has files that an earlier snapshot removed. */
+  readonly restoresFiles?: boolean;
   /**
    * Returns the paths of the files to remove. Called again for every commit attempt.
    * @throws TableConflictError
@@ -51,7 +54,7 @@ export const commitChange = async (
       if (committedAs(view, commitId)) return null;
       const remove = await change.remove(view);
       const { operation } = change;
-      return withSnapshot(lake, view, {
+      const next = await withSnapshot(lake, view, {
         operation,
         staged,
         remove,
@@ -59,6 +62,7 @@ export const commitChange = async (
         summary: options.summary ?? {},
         ...(options.forgetBounds ? { forgetBounds: true } : {}),
       });
+      return change.restoresFiles ? withGcGuard(next) : next;
     }),
   );
   const after = tableAt(toTable(parsed, done), options.branch);

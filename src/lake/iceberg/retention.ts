@@ -2,6 +2,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { keyOf, readMetadata } from './io.ts';
 import { ancestry, formatMetadata, type TableMetadata } from './metadata.ts';
+import { withoutSpentGcGuard } from './restored-files.ts';
 
 /**
  * The catalog is in a database that can be restored to any time within `windowMs`. Every file that the catalog referred
@@ -40,11 +41,13 @@ export const withoutOldest = (metadata: TableMetadata, now: Date): TableMetadata
 
 /** Returns the metadata with only these snapshots, and only their snapshot log entries and statistics. */
 export const withSnapshots = (metadata: TableMetadata, kept: ReadonlySet<string>): TableMetadata =>
-  withoutStaleStatistics({
-    ...metadata,
-    snapshots: metadata.snapshots.filter((snapshot) => kept.has(snapshot['snapshot-id'])),
-    'snapshot-log': keptLog(metadata, kept),
-  });
+  withoutSpentGcGuard(
+    withoutStaleStatistics({
+      ...metadata,
+      snapshots: metadata.snapshots.filter((snapshot) => kept.has(snapshot['snapshot-id'])),
+      'snapshot-log': keptLog(metadata, kept),
+    }),
+  );
 
 /** Metadata keys for statistics files, which other engines write, for example Trino's `ANALYZE`. */
 const statisticsKeys = ['statistics', 'partition-statistics'] as const;

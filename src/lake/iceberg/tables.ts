@@ -275,7 +275,7 @@ export const revertCommit = async (
       );
     return added;
   };
-  const change: Change = { operation: 'overwrite', add: back, remove };
+  const change: Change = { operation: 'overwrite', add: back, remove, restoresFiles: back.length > 0 };
   return commitChange(lake, name, change, { commitId: `revert:${commitId}`, ...options });
 };
 

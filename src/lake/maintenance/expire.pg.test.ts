@@ -5,7 +5,15 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { openFileCache } from '../file-cache.ts';
 import { commitTable } from '../iceberg/commit.ts';
 import { keyOf, writeLocation } from '../iceberg/io.ts';
-import { append, createTable, dropTable, loadTable, tableFiles } from '../iceberg/tables.ts';
+import {
+  append,
+  createTable,
+  dropTable,
+  loadTable,
+  revertCommit,
+  setProperties,
+  tableFiles,
+} from '../iceberg/tables.ts';
 import { writeDataFiles } from '../parquet/writer.ts';
 import { compactTable } from './compact.ts';
 import { expireSnapshots, purgeDroppedTable, removeOrphans } from './expire.ts';
@@ -44,6 +52,27 @@ const deps = async () => ({
 const later = (hours: number) => ({ ...desk.lake, clock: () => new Date(Date.now() + hours * 3_600_000) });
 
 describe('expiring snapshots', () => {
+  it.each([undefined, 'false'])(
+    'keeps other engines from collecting restored files, then returns gc.enabled to %s',
+    async (own) => {
+      const name = await newTable();
+      const gcEnabled = async () => (await loadTable(desk.lake, name)).metadata.properties['gc.enabled'];
+      const olderThan = new Date(8.64e15);
+      await setProperties(desk.lake, name, { 'gc.enabled': own ?? null });
+      await desk.write(name, "(SELECT 1::BIGINT AS id, 'A' AS area)");
+      await deleteRows(await deps(), name, [{ column: 'id', op: '=', value: 1 }], { commitId: 'deletion' });
+      expect(await gcEnabled()).toBe(own);
+
+      await revertCommit(desk.lake, name, 'deletion');
+      await expireSnapshots(desk.lake, name, { olderThan, keepLast: 2 });
+      expect(await gcEnabled()).toBe('false');
+
+      await expireSnapshots(desk.lake, name, { olderThan });
+      expect(await gcEnabled()).toBe(own);
+      expect(await ids(name)).toEqual([1]);
+    },
+  );
+
   it('removes the statistics entry and file that another engine wrote for an expired snapshot', async () => {
     const name = await newTable();
     const analyse = async (): Promise<string> => {
