@@ -12,6 +12,9 @@ RUN npm run build
 # If this is empty or cannot be reached, the build warns and uses only the pinned authorities.
 ARG RDS_BUNDLE=https://truststore.pki.rds.amazonaws.com/global/global-bundle.pem
 RUN NODE_USE_ENV_PROXY=1 node infra/image/rds-authorities.js "$RDS_BUNDLE" > rds.pem
+# A repository, or the file of DuckDB's httpfs extension. If it is empty or fails, the build warns and goes on.
+ARG HTTPFS_FROM=https://extensions.duckdb.org
+RUN sh infra/image/extension.sh "$HTTPFS_FROM" /build/extensions
 RUN sh infra/image/prune.sh && sh infra/image/forward.sh forwarding
 
 FROM ${NODE_IMAGE}
@@ -23,10 +26,11 @@ WORKDIR /app
 COPY --from=build /build/rds.pem ./
 COPY --from=build /build/package.json ./
 COPY --from=build /build/node_modules node_modules
+COPY --from=build /build/extensions extensions
 COPY --from=build /build/bin bin
 COPY --from=build /build/dist dist
 COPY --from=build /build/forwarding .
-ENV NODE_ENV=production LASTRO_HOME=/var/lib/lastro LASTRO_HOST=0.0.0.0
+ENV NODE_ENV=production LASTRO_HOME=/var/lib/lastro LASTRO_HOST=0.0.0.0 DUCKDB_EXTENSIONS=/app/extensions
 # With these, Fargate gives the folders to their owner here; everything else may be read-only.
 VOLUME ["/var/lib/lastro", "/tmp"]
 USER 1000:1000

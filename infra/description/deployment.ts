@@ -99,8 +99,10 @@ export const deployment = {
     collector_image: 'public.ecr.aws/aws-observability/aws-otel-collector:v0.45.0',
   },
   tasks: {
-    api: service('api', 21),
-    worker: service('worker', 100),
+    // The API has three file caches (queries, reports, searches for a person), and two queries that may spill.
+    api: service('api', 100),
+    // Half of a worker's disk holds the caches of four jobs, and the other half their spill.
+    worker: service('worker', 200),
     upgrade: { command: ['schema', 'upgrade', '--grant-to', database.role], disk_gib: 21 },
   },
   // The API's default SQL_MEMORY for each memory size of its ECS task, largest first. The API runs two

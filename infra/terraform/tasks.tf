@@ -5,18 +5,21 @@ locals {
 
   api_sql_memory = [for step in local.deployment.api_sql_memory : step.value if local.capacity.api.memory >= step.from_mib][0]
 
+  disk_gib = { for name in local.services : name => coalesce(var.disk_gib[name], local.deployment.tasks[name].disk_gib) }
+
   application_task = { image_tag = var.image_tag, environment = local.environment, secrets = local.secrets }
   base_tasks = {
     api = merge(local.application_task, local.capacity.api, local.deployment.tasks.api, {
+      disk_gib    = local.disk_gib.api
       environment = merge({ SQL_MEMORY = local.api_sql_memory }, local.environment)
     })
 
-    worker = merge(local.application_task, local.capacity.worker, local.deployment.tasks.worker)
+    worker = merge(local.application_task, local.capacity.worker, local.deployment.tasks.worker, { disk_gib = local.disk_gib.worker })
 
     # scripts/lastro-task replaces the command.
     command = merge(local.application_task, local.capacity.worker, {
       command  = ["doctor"]
-      disk_gib = local.deployment.tasks.worker.disk_gib
+      disk_gib = local.disk_gib.worker
       secrets  = local.command_secrets
     })
 

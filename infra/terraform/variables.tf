@@ -182,6 +182,17 @@ variable "capacity" {
   }
 }
 
+variable "disk_gib" {
+  description = "Disk of each task in GiB, for `LAKE_CACHE` and the spill: by default 100 for `api` and 200 for `worker`. Commands get the disk of a worker."
+  type        = object({ api = optional(number), worker = optional(number) })
+  default     = {}
+
+  validation {
+    condition     = alltrue([for size in values(var.disk_gib) : contains(range(21, 201), coalesce(size, 21))])
+    error_message = "Expected whole numbers from 21 to 200, which are Fargate's limits."
+  }
+}
+
 # Network
 
 variable "network" {

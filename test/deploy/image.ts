@@ -3,6 +3,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { chmod, cp, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { ownHttpfs } from '../services/runner/httpfs.ts';
 import type { Mount } from './compose-file.ts';
 
 /** What an image tag stands for in the stand-in for Docker. */
@@ -110,7 +111,11 @@ export const buildImage = async (checkout: string, folder: string): Promise<Imag
 
   const cache = `${await run('npm', 'config', 'get', 'cache')}:${npmCache}`;
   const offline = ['--build-arg', 'NODE_IMAGE=localhost/node', '--build-arg', 'RDS_BUNDLE='];
-  await build('localhost/lastro', ...offline, '--volume', cache, checkout);
+  const extension = await ownHttpfs();
+  const httpfs = extension
+    ? ['--volume', `${extension}:/httpfs:ro`, '--build-arg', 'HTTPFS_FROM=/httpfs']
+    : ['--build-arg', 'HTTPFS_FROM='];
+  await build('localhost/lastro', ...offline, ...httpfs, '--volume', cache, checkout);
 
   const config: ImageConfig = JSON.parse(await buildah('inspect', '--type', 'image', 'localhost/lastro'))
     .Docker.config;

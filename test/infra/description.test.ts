@@ -6,6 +6,7 @@ import { collectorConfig, managedRules } from '../../infra/description/monitorin
 import { arnKinds, calls } from '../../infra/description/permissions.ts';
 import { type Arns, renderPolicy, renderSettings, type Values } from '../../infra/description/render.ts';
 import { parseConfig } from '../../src/platform/config.ts';
+import { bytesOf } from '../../src/platform/duckdb/session.ts';
 import { keepAliveTimeoutMs, searchTimeoutMs } from '../../src/platform/http/timeouts.ts';
 import { isTest, isTypeScript, readTree } from '../tree/source-tree.ts';
 
@@ -55,6 +56,14 @@ const outsideApi = [
   'src/pipelines/streams/kinesis-source.ts',
   'src/platform/messaging/sqs.ts',
 ];
+
+it("the tasks' disks fit the default caches and spill", () => {
+  const { LAKE_CACHE, SQL_TEMPORARY } = parseConfig({});
+  const { api, worker } = deployment.tasks;
+
+  expect(api.disk_gib * 2 ** 30).toBeGreaterThan(3 * bytesOf(LAKE_CACHE) + 2 * bytesOf(SQL_TEMPORARY));
+  expect((worker.disk_gib * 2 ** 30) / 2).toBeGreaterThan(4 * bytesOf(LAKE_CACHE));
+});
 
 describe('IAM policies', () => {
   it('the table of IAM actions needed per AWS SDK command lists exactly the commands that the source code uses', () => {

@@ -44,5 +44,7 @@ describe('a table larger than the cache, without the extension', () => {
     expect(extensionCheck(parseConfig({}))).toEqual({});
   });
 
-  it('erasure, compaction, holds, deletion and retention work', { tags: ['long'] }, () => expectRewritesToWork(t));
+  it('erasure, compaction, holds, deletion and retention work', { tags: ['long'] }, () =>
+    expectRewritesToWork(t),
+  );
 });

@@ -523,3 +523,15 @@ run "started_after_restore" {
     error_message = "The services must start on the restored cluster."
   }
 }
+
+run "own_disk_size" {
+  variables {
+    database = { active = "lastro-0612", restores = { lastro-0612 = { snapshot = "lastro-final" } } }
+    disk_gib = { worker = 150 }
+  }
+
+  assert {
+    condition     = [for name in ["api", "worker", "command"] : aws_ecs_task_definition.this[name].ephemeral_storage[0].size_in_gib] == [100, 150, 150]
+    error_message = "Workers and commands must get the given disk, and the API its default."
+  }
+}
