@@ -5,7 +5,7 @@ locals {
 
   api_sql_memory = [for step in local.deployment.api_sql_memory : step.value if local.capacity.api.memory >= step.from_mib][0]
 
-  disk_gib = { for name in local.services : name => coalesce(var.disk_gib[name], local.deployment.tasks[name].disk_gib) }
+  disk_gib = { for name, size in var.disk_gib : name => coalesce(size, local.deployment.tasks[name].disk_gib) }
 
   application_task = { image_tag = var.image_tag, environment = local.environment, secrets = local.secrets }
   base_tasks = {
