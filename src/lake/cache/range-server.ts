@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { openOnce } from '../../platform/concurrency.ts';
 import { messageOf } from '../../shared/errors.ts';
@@ -75,6 +75,8 @@ const respond = async (request: IncomingMessage, response: ServerResponse): Prom
 };
 
 const startServer = openOnce(async (): Promise<string> => {
+  // An `import` would also load Node's whole fetch implementation, at the start of every lake command.
+  const { createServer } = process.getBuiltinModule('node:http');
   const server = createServer(
     { keepAliveTimeout: 0 },
     (request, response) => void respond(request, response),
