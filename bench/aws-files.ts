@@ -36,7 +36,7 @@ function* exportParts(rows: number): Generator<object[]> {
 
 const writeLogs = async (folder: string, rows: number): Promise<void> => {
   const event = (n: number): string[] => [
-    String(n).padStart(56, '3'),
+    String(n).padStart(56, '0'),
     n % 4 === 0
       ? `END RequestId: ${n}`
       : `{"level":"INFO","proposta":"${hash('md5', String(n))}","valor":${n}.25}`,

@@ -77,22 +77,27 @@ try {
   );
 
   const inSilver = new Map<unknown, number>();
+  const afterMinute: number[] = [];
   const runEachMinute = async (): Promise<void> => {
     while (inSilver.size < seconds * rate) {
-      await sleep(60_010 - (Date.now() % 60_000));
-      const { windows } = await fixture.run(pipeline, {}, { clock });
+      const minute = Math.ceil(Date.now() / 60_000) * 60_000;
+      await sleep(minute + 10 - Date.now());
+      const { windows } = await fixture.run(pipeline, {}, { clock, sleep: (ms) => sleep(ms) });
       assert.deepEqual(
         windows.flatMap(({ error }) => error ?? []),
         [],
       );
 
       const now = Date.now();
+      afterMinute.push(now - minute);
       for (const row of await fixture.rows('silver.latest', 'id, sent_at')) {
         if (!inSilver.has(row['id'])) inSilver.set(row['id'], now - Number(row['sent_at']));
       }
     }
   };
   const scheduled = runEachMinute();
+  // It is awaited below, so that a failure still stops the servers.
+  scheduled.catch(() => {});
 
   const begun = Date.now();
   let sent = 0;
@@ -125,6 +130,7 @@ try {
   console.log(`${sent} events, ${rate} a second, of one Kafka broker; ${commits.length} commits`);
   console.log(line('in bronze', delays));
   console.log(line('in silver', [...inSilver.values()]));
+  console.log(line('  after the minute ends', afterMinute));
   console.log(line('a consumer alone', alone));
 } finally {
   await consumer.close(true);
