@@ -10,9 +10,9 @@ locals {
 
   machine_script = join("\n", concat(
     [for name, value in local.machine_environment : "export ${name}='${replace(value, "'", "'\\''")}'"],
-    ["lastro_secrets=$(aws secretsmanager get-secret-value --secret-id '${local.settings_secret_arn}' --query SecretString --output text) || return"],
-    [for name in local.machine_secrets : "export ${name}=\"$(printf %s \"$lastro_secrets\" | jq -r '.${name} // empty')\""],
-    ["unset lastro_secrets"],
+    ["secret_settings=$(aws secretsmanager get-secret-value --secret-id '${local.settings_secret_arn}' --query SecretString --output text) || return"],
+    [for name in local.machine_secrets : "export ${name}=\"$(printf %s \"$secret_settings\" | jq -r '.${name} // empty')\""],
+    ["unset secret_settings"],
   ))
 
   machine_policy = jsonencode({
