@@ -205,20 +205,20 @@ it('ten days of passes, with a missed day, a kill and two at once, give the tabl
 
   // The permanent worker starts on the first day, and catches up on the tenth.
   const permanent = await install(opened, folder, 'permanent', settings);
-  const workUntil = async (condition: string): Promise<void> => {
+  await permanent.run(['consolidate', 's3://lake/empty', '--table', 'raw.events']);
+  const workUntil = async (...kinds: string[]): Promise<void> => {
+    const doneToday = `SELECT kind FROM runs WHERE state = 'done' AND started_at > current_date`;
     const worker = await permanent.start(['worker', '--role', 'data']);
     await vi.waitFor(
-      async () => expect(await permanent.server.query(`SELECT ${condition}`)).toEqual([true]),
+      async () => expect(await permanent.server.query(doneToday)).toEqual(expect.arrayContaining(kinds)),
       patience,
     );
     worker.kill();
     await worker.ended;
   };
-  await workUntil('EXISTS (SELECT FROM metric_readings)');
+  await workUntil('gold', 'transform');
   await permanent.beginDay(10);
-  await workUntil(
-    `ARRAY['table_retention', 'gold', 'transform'] <@ ARRAY (SELECT kind FROM runs WHERE state = 'done' AND started_at > current_date)`,
-  );
+  await workUntil('table_retention', 'gold', 'transform');
 
   expect(await permanent.run(query)).toBe(tables);
 });

@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url';
 import type { Config } from '../../platform/config.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { S3Options } from '../../platform/store/s3.ts';
+import { s3Location } from '../../platform/store/s3-location.ts';
 
 /** Location of the input files. It is plain data, so that each worker thread can open it itself. */
 export type Source =
@@ -22,7 +23,12 @@ export const s3Options = (config: Config): Omit<S3Options, 'clock'> => ({
  * @throws ExpectedError if the directory does not exist
  */
 export const openSource = async (location: string, s3: Omit<S3Options, 'clock'>): Promise<Source> => {
-  if (/^s3:\/\/[^/]+/.test(location)) return { kind: 's3', url: location.replace(/\/+$/, ''), s3 };
+  if (/^s3:\/\/[^/]+/.test(location)) {
+    // An invalid bucket name must throw here, before the reader threads meet it.
+    s3Location(location, s3);
+    return { kind: 's3', url: location.replace(/\/+$/, ''), s3 };
+  }
+
   const path = location.startsWith('file://')
     ? decodeURIComponent(new URL(location).pathname)
     : resolve(location);

@@ -61,6 +61,7 @@ const doDueWork = async (
   if (stopped) notices.push('Stopped at --max-minutes. The next pass continues.');
   if (parts.config.LASTRO_STREAMS?.length)
     notices.push('Streams (LASTRO_STREAMS) were not read: they need a permanent worker.');
+  if (!parts.config.DATABASE_URL) notices.push(`Used the embedded database in ${parts.config.LASTRO_HOME}.`);
   if (lacking.length > 0) notices.push(`Not configured here: ${lacking.join(', ')}.`);
 
   return {
