@@ -146,6 +146,7 @@ export {
   registeredModels,
   registerModel,
   staleModels,
+  waitingModels,
 } from './model-registry/staleness.ts';
 export { cpfColumns } from './policies/cpf-columns.ts';
 export { grantedTables } from './policies/data-access.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type ConfiguredLake, staleModels } from '../lake/lake.ts';
+import { type ConfiguredLake, staleModels, waitingModels } from '../lake/lake.ts';
 import type { Queue } from '../platform/jobs/jobs.ts';
 import { failedCommand } from '../platform/jobs/retry-policy.ts';
 import {
@@ -143,13 +143,15 @@ export const workOnPipelines = async (deps: PipelineWorkDeps): Promise<void> => 
   watchPipelines({ ...deps, isPartial: () => lacksFolder(deps) }, () => scheduledPipelines(deps));
 };
 
-/** Whether a worker has the installation's pipelines: its folder or, if there is none, a built-in or registered one. */
+/** Whether a worker has the installation's pipelines: its folder or, if there is none, a registered file or a built-in API's address. */
 export const hasPipelines = async (deps: PipelineWorkDeps): Promise<boolean> => {
   if (deps.folder !== undefined) return true;
   if (await lacksFolder(deps)) return false;
 
   const { listed } = await scheduledPipelines(deps);
-  return listed.some(({ pipeline }) => !deps.missingAddress?.(pipeline));
+  return listed.some(
+    ({ pipeline, own }) => own || (pipeline.source.kind === 'http' && !deps.missingAddress?.(pipeline)),
+  );
 };
 
 const completeTables = async ({ db, openLake }: PipelineWorkDeps, { listed }: Catalogue): Promise<void> => {
@@ -224,7 +226,9 @@ export const startStale = async (
   queued: Queued,
 ): Promise<void> => {
   const stale = await staleModels(db);
+  for (const table of await waitingModels(db)) stale.delete(table);
   if (stale.size === 0) return;
+
   for (const { pipeline } of (await scheduledPipelines({ db, folder, home })).listed) {
     const marks = (pipeline.gold ?? []).flatMap(({ name }) => stale.get(goldTable(name)) ?? []).join();
     const [last, now] = [queued.get(pipeline.name), clock().getTime()];

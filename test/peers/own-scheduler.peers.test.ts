@@ -167,8 +167,11 @@ it('ten days of passes, with a missed day, a kill and two at once, give the tabl
 
   const scheduled = await install(opened, folder, 'scheduled', { ...settings, ...paging });
   const pass = ['worker', '--role', 'data', '--once', '--json'];
-  const kindsRun = async (): Promise<string[]> =>
-    JSON.parse(await scheduled.run(pass)).runs.map(({ kind }: { kind: string }) => kind);
+  const kindsRun = async (): Promise<string[]> => {
+    const { runs }: { runs: { kind: string; subject: string }[] } = JSON.parse(await scheduled.run(pass));
+    // The built-in list of holidays needs no source, so every worker with pipelines loads it.
+    return runs.filter(({ subject }) => !subject.includes('feriados')).map(({ kind }) => kind);
+  };
   const everything = [
     'consolidate',
     'table_retention',

@@ -101,6 +101,16 @@ export const staleModels = async (db: Db): Promise<Map<string, string>> => {
   return new Map(rows.map((row) => [row.table_name, row.version]));
 };
 
+/** The models that have never been built, and read a table that does not exist yet. They stay stale until it does. */
+export const waitingModels = async (db: Db): Promise<string[]> => {
+  const { rows } = await db.query<{ table_name: string }>(
+    `SELECT DISTINCT m.table_name FROM sql_models m, unnest(m.reads) AS source
+     WHERE m.hash IS NULL AND lower(source) NOT IN (
+       SELECT lower(t.table_namespace || '.' || t.table_name) FROM iceberg_tables t UNION ALL SELECT name FROM lake_views)`,
+  );
+  return rows.map((row) => row.table_name);
+};
+
 /** Every model that has been registered, of any kind, with the tables that it reads. */
 export const registeredModels = async (db: Db): Promise<Pick<SqlModel, 'table' | 'reads'>[]> => {
   const { rows } = await db.query<{ table: string; reads: string[] }>(

@@ -212,6 +212,13 @@ it('queues one refresh of a gold model per change to its inputs, and at most one
   await addOrder(7);
   expect([await queuedAt(2), await queuedAt(10)]).toEqual([1, 2]);
   expect(inputs[0]).toMatchObject({ input: { pipeline: 'bcb_ptax' } });
+
+  // A model that waits for a missing table is not due, even for a process that has queued nothing yet.
+  await database.pool.query(
+    "UPDATE sql_models SET hash = NULL, reads = '{silver.missing}' WHERE table_name = 'gold.ptax_mensal'",
+  );
+  queued.clear();
+  expect(await queuedAt(20)).toBe(2);
 });
 
 it("cuts a model's days in its zone, also to find the groups that changed, and stores the descriptions", async () => {
