@@ -132,7 +132,7 @@ const tree = root.addChildren([
     'ordem',
     'pagina',
   ),
-  page('/minhas-ordens', 'reports:write', clientOrders, 'clientId', 'de', 'ate'),
+  page('/minhas-ordens', 'reports:write', clientOrders, 'clientId', 'contrato', 'de', 'ate'),
   page('/ordens/nova', 'orders:write', newOrder, 'cnpj', 'como', 'refazer', 'ato', 'valor', 'garantia'),
   page('/ordens/planilha', 'orders:write', orderSheet),
   page('/ordens/$orderKey', 'orders:read', order),

@@ -4,7 +4,7 @@ import { openDuckDbEngine } from '../../src/lake/engines/duckdb.ts';
 import type { QueryError } from '../../src/lake/query/engine.ts';
 import { violation } from '../../src/shared/wording/violations/violations.ts';
 import { cellText, readersWords } from '../src/pages/lake/cells.ts';
-import { chartOf, guessChart, unitText, withUnit } from '../src/pages/lake/chart.ts';
+import { chartOf, guessChart, unitText, withEveryMonth, withUnit } from '../src/pages/lake/chart.ts';
 import { exampleQuery } from '../src/pages/lake/example-query.ts';
 import { errorRange, sqlErrorWords } from '../src/pages/lake/sql-errors.ts';
 import { sqlHint } from '../src/pages/lake/sql-hints.ts';
@@ -103,6 +103,29 @@ describe('query result chart', () => {
     const choice = guessChart(result);
     return choice && chartOf(result, choice);
   };
+
+  it.each([
+    [
+      ['11/2025', '02/2026'],
+      [1, null, null, 1],
+    ],
+    [
+      ['2025-11', '2026-01'],
+      [1, null, 1],
+    ],
+    [
+      ['02/2026', '11/2025'],
+      [1, 1],
+    ],
+    [
+      ['Loja 2025', 'Loja 2027'],
+      [1, 1],
+    ],
+  ])('leaves room for the empty months between %j', (labels, expected) => {
+    const chart = guessed(answer({ mes: 'varchar', ordens: 'bigint' }, ...labels.map((label) => [label, 1])));
+
+    expect(chart && withEveryMonth(chart).points.flatMap(({ values }) => values)).toEqual(expected);
+  });
 
   it('draws one line per category over a date axis', () => {
     const types = { area: 'varchar', mes: 'date', ordens: 'bigint', parte: 'double' };

@@ -7,6 +7,7 @@ import { analystTests } from './chromium/analyst.ts';
 import { companyTests } from './chromium/companies.ts';
 import { customerTests } from './chromium/customer.ts';
 import { dataTests } from './chromium/data.ts';
+import { electionTests } from './chromium/election.ts';
 import { failureTests } from './chromium/failures.ts';
 import { findingOrderTests } from './chromium/finding-orders.ts';
 import { closeFixture, closePage, openFixture, openPage } from './chromium/fixture.ts';
@@ -75,6 +76,7 @@ describe.skipIf(missing !== undefined)(
     todayTests();
     orderPageTests();
     reachingSignerTests();
+    electionTests();
     // Late, so that the pages show what the other tests stored.
     layoutTests();
     // Late, because it starts alert evaluation, which adds load.

@@ -23,7 +23,8 @@ export type OrderSummary = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   status: 'draft' | 'processing' | 'completed' | 'failed';
   verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
   failureReason:
@@ -59,7 +60,7 @@ export type OrderSummary = {
   decideBy: string;
   decidedAt: string | null;
   archivedAt: string | null;
-  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | null;
+  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | 'not_tracked' | null;
   outdated: boolean;
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
   contradicted: boolean;
@@ -82,7 +83,7 @@ export type OrderPresentation = {
 };
 
 export type Signing = {
-  state: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired';
+  state: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | 'not_tracked';
   deadline: string | null;
   endedAt: string | null;
   withdrawal: { cause: 'requested' | 'not_signed' | 'quorum_lost'; reason: string | null } | null;
@@ -90,6 +91,7 @@ export type Signing = {
   hold: {
     reason: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable';
     cause?: 'unconfirmed_mandate';
+    rejectedOperation?: string;
     since: string;
     questions: { party: number; furtherAct?: number; fact: string; text: string }[];
     conditionalSigners?: { party: number; furtherAct?: number; people: string[] }[];
@@ -353,7 +355,8 @@ export type Order = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   status: 'draft' | 'processing' | 'completed' | 'failed';
   verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
   failureReason:
@@ -375,6 +378,7 @@ export type Order = {
     reason: 'waiting_partner' | 'needs_review';
     partner: string | null;
     cause?: 'unconfirmed_mandate';
+    rejectedOperation?: string;
     since: string;
     attempts: number;
     nextAttemptAt: string | null;
@@ -397,7 +401,7 @@ export type Order = {
   decideBy: string;
   decidedAt: string | null;
   archivedAt: string | null;
-  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | null;
+  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | 'not_tracked' | null;
   outdated: boolean;
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
   contradicted: boolean;
@@ -446,7 +450,8 @@ export type CreatedOrder = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   status: 'draft' | 'processing' | 'completed' | 'failed';
   verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
   failureReason:
@@ -568,6 +573,7 @@ export type Simulation = {
     reason: 'waiting_partner' | 'needs_review';
     partner: string | null;
     cause?: 'unconfirmed_mandate';
+    rejectedOperation?: string;
   } | null;
 };
 
@@ -998,6 +1004,7 @@ export type AreaStandards = {
   guarantors: { min: number; max: number };
   maxRepresentatives: number;
   callbackAllowed: boolean;
+  tracksSignatures?: boolean;
   notifyParticipants: boolean;
 };
 
@@ -1047,7 +1054,8 @@ export type UnsignedOrder = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   status: 'draft' | 'processing' | 'completed' | 'failed';
   verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
   failureReason:
@@ -1069,6 +1077,7 @@ export type UnsignedOrder = {
     reason: 'waiting_partner' | 'needs_review';
     partner: string | null;
     cause?: 'unconfirmed_mandate';
+    rejectedOperation?: string;
     since: string;
     attempts: number;
     nextAttemptAt: string | null;
@@ -1091,7 +1100,7 @@ export type UnsignedOrder = {
   decideBy: string;
   decidedAt: string | null;
   archivedAt: string | null;
-  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | null;
+  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | 'not_tracked' | null;
   outdated: boolean;
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
   contradicted: boolean;
@@ -1358,7 +1367,8 @@ export type WaitingReview = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   status: 'draft' | 'processing' | 'completed' | 'failed';
   verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
   failureReason:
@@ -1394,7 +1404,7 @@ export type WaitingReview = {
   decideBy: string;
   decidedAt: string | null;
   archivedAt: string | null;
-  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | null;
+  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | 'not_tracked' | null;
   outdated: boolean;
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
   contradicted: boolean;
@@ -1483,6 +1493,7 @@ export type CheckedOrders = {
         reason: 'waiting_partner' | 'needs_review';
         partner: string | null;
         cause?: 'unconfirmed_mandate';
+        rejectedOperation?: string;
       } | null;
       combinations: number | null;
       requester:
@@ -1639,7 +1650,7 @@ export type DecisionConfirmation = {
   decidedAt: string;
   stableUntil: string | null;
   keyId: string;
-  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | null;
+  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | 'not_tracked' | null;
   superseded: boolean;
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
   contradicted: boolean;
@@ -1676,10 +1687,11 @@ export type QuorumDecided = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   updatedAt?: string;
   verdict: 'quorum' | 'no_quorum';
-  signingState?: 'awaiting_signatures';
+  signingState?: 'awaiting_signatures' | 'not_tracked';
   failureReason:
     | 'no_representatives'
     | 'all_reserved'
@@ -1788,7 +1800,8 @@ export type OrderEnded = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   updatedAt?: string;
   failureReason:
     | 'no_representatives'
@@ -1851,10 +1864,11 @@ export type OrderRedecided = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   updatedAt?: string;
   verdict: 'quorum' | 'no_quorum';
-  signingState?: 'awaiting_signatures';
+  signingState?: 'awaiting_signatures' | 'not_tracked';
   failureReason:
     | 'no_representatives'
     | 'all_reserved'
@@ -1963,7 +1977,8 @@ export type OrderSigned = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   updatedAt?: string;
   endedAt: string;
   signingState: 'signed';
@@ -1990,7 +2005,8 @@ export type OrderWithdrawn = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   updatedAt?: string;
   endedAt: string;
   signingState: 'withdrawn';
@@ -2018,7 +2034,8 @@ export type OrderExpired = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   updatedAt?: string;
   endedAt: string;
   signingState: 'expired';
@@ -2044,7 +2061,8 @@ export type OrderHeld = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   updatedAt?: string;
   signingState: 'awaiting_signatures';
   reason: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable';
@@ -2086,7 +2104,8 @@ export type OrderContradicted = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   updatedAt?: string;
   signingState: 'signed';
   contradictedAt: string | null;
@@ -2112,7 +2131,8 @@ export type OrderPartiallySigned = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   updatedAt?: string;
   signingState: 'awaiting_signatures';
   signatures: { person: string; document: string; signedAt: string }[];
@@ -2139,7 +2159,8 @@ export type OrderSignaturesChanged = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   updatedAt?: string;
   signingState: 'signed';
   signatures: { person: string; document: string; signedAt: string }[];
@@ -2165,7 +2186,8 @@ export type OrderOutdated = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   updatedAt?: string;
   signingState: 'awaiting_signatures';
   outdatedAt: string;
@@ -2191,7 +2213,8 @@ export type OrderExtended = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   updatedAt?: string;
   signingState: 'awaiting_signatures';
   previousDeadline: string;
@@ -2236,7 +2259,8 @@ export type OrderWaiting = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   updatedAt?: string;
   decideBy: string;
 };
@@ -2628,6 +2652,7 @@ export type SigningTotals = {
   withdrawn: number;
   expired: number;
   refused: number;
+  notTracked: number;
   medianMs: number | null;
   p90Ms: number | null;
 };
@@ -2641,6 +2666,7 @@ export type AmountGroup = {
   withdrawn: number;
   expired: number;
   refused: number;
+  notTracked: number;
 };
 
 export type SigningInsight = {
@@ -2660,6 +2686,14 @@ export type SigningInsight = {
     olderThanWeek: number;
     onHold: number;
   }[];
+  inReview?: {
+    stage: 'awaiting_signatures' | 'needs_review' | 'waiting_partner';
+    orders: number;
+    amountCents: number;
+    oldestAt: string;
+    olderThanWeek: number;
+    onHold: number;
+  };
   expiredTerms: { reason: string; orders: number }[];
 };
 
@@ -3058,6 +3092,7 @@ export type MandatePerson = {
   phone?: string;
   born?: string;
   deceased?: boolean;
+  diedOn?: string;
   emancipated?: boolean;
   capacity?: 'full' | 'assisted' | 'represented';
   assistants?: string[];
@@ -3230,6 +3265,7 @@ export type MandateArea = {
   minGuarantors?: number;
   maxGuarantors?: number;
   decisionDeadlineDays?: number;
+  tracksSignatures?: boolean;
   signingDeadlineDays?: number;
   maxSigningDeadlineDays?: number;
   awaitPendingChanges?: boolean;
@@ -3357,6 +3393,7 @@ export type MandatePreview = {
   gains: string[];
   loses: string[];
   losesCosigner: string[];
+  officeChanges?: { name: string; before: string[]; after: string }[];
   departures: { name: string; day: string; keeps: { role: string; until: string | null }[] }[];
   acts: {
     power: string | null;
@@ -4163,8 +4200,9 @@ export type NewReport = {
       | 'expired'
       | 'refused'
       | 'cancelled'
-      | 'timed_out';
-    signingState?: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired';
+      | 'timed_out'
+      | 'not_tracked';
+    signingState?: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | 'not_tracked';
     waiting?: 'waiting_partner' | 'needs_review';
     verdict?: 'quorum' | 'no_quorum' | 'undetermined';
     failureReason?:
@@ -4331,6 +4369,7 @@ export type ClientOrderPage = {
 
 export type ClientOrderSearch = {
   clientId?: string;
+  contract?: string;
   from?: string;
   to?: string;
   purpose?: string;
@@ -4549,7 +4588,8 @@ export type OrderWithWaitingDocument = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   status: 'draft' | 'processing' | 'completed' | 'failed';
   verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
   failureReason:
@@ -4585,7 +4625,7 @@ export type OrderWithWaitingDocument = {
   decideBy: string;
   decidedAt: string | null;
   archivedAt: string | null;
-  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | null;
+  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | 'not_tracked' | null;
   outdated: boolean;
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
   contradicted: boolean;
@@ -4617,7 +4657,8 @@ export type OrderWithSignedDocument = {
     | 'expired'
     | 'refused'
     | 'cancelled'
-    | 'timed_out';
+    | 'timed_out'
+    | 'not_tracked';
   status: 'draft' | 'processing' | 'completed' | 'failed';
   verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
   failureReason:
@@ -4639,6 +4680,7 @@ export type OrderWithSignedDocument = {
     reason: 'waiting_partner' | 'needs_review';
     partner: string | null;
     cause?: 'unconfirmed_mandate';
+    rejectedOperation?: string;
     since: string;
     attempts: number;
     nextAttemptAt: string | null;
@@ -4661,7 +4703,7 @@ export type OrderWithSignedDocument = {
   decideBy: string;
   decidedAt: string | null;
   archivedAt: string | null;
-  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | null;
+  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | 'not_tracked' | null;
   outdated: boolean;
   hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
   contradicted: boolean;
@@ -4776,6 +4818,7 @@ export type Api = {
         | 'refused'
         | 'cancelled'
         | 'timed_out'
+        | 'not_tracked'
         | (
             | 'deciding'
             | 'needs_review'
@@ -4788,6 +4831,7 @@ export type Api = {
             | 'refused'
             | 'cancelled'
             | 'timed_out'
+            | 'not_tracked'
           )[]
         | string;
       contractId?: string;
@@ -4795,7 +4839,7 @@ export type Api = {
       hold?: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable';
       contradicted?: 'true' | 'false';
       status?: 'draft' | 'processing' | 'completed' | 'failed';
-      signingState?: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired';
+      signingState?: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | 'not_tracked';
       waiting?: 'waiting_partner' | 'needs_review';
       verdict?: 'quorum' | 'no_quorum' | 'undetermined';
       failureReason?:
@@ -4844,6 +4888,7 @@ export type Api = {
         | 'refused'
         | 'cancelled'
         | 'timed_out'
+        | 'not_tracked'
         | (
             | 'deciding'
             | 'needs_review'
@@ -4856,6 +4901,7 @@ export type Api = {
             | 'refused'
             | 'cancelled'
             | 'timed_out'
+            | 'not_tracked'
           )[]
         | string;
       contractId?: string;
@@ -4863,7 +4909,7 @@ export type Api = {
       hold?: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable';
       contradicted?: 'true' | 'false';
       status?: 'draft' | 'processing' | 'completed' | 'failed';
-      signingState?: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired';
+      signingState?: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | 'not_tracked';
       waiting?: 'waiting_partner' | 'needs_review';
       verdict?: 'quorum' | 'no_quorum' | 'undetermined';
       failureReason?:

@@ -186,6 +186,7 @@ const amounts = {
   withdrawn: count.describe('Those that `GET /v1/orders?state=withdrawn` lists.'),
   expired: count.describe('Those in the state `expired`: not signed by their deadline.'),
   refused: count.describe('Those in the state `refused`: ended without a quorum.'),
+  notTracked: count.describe('Those in the state `not_tracked`, whose signatures Lastro does not learn of.'),
 };
 const signingTotals = z
   .object({
@@ -196,6 +197,15 @@ const signingTotals = z
   .meta({ title: 'SigningTotals' });
 const amountGroups = z.array(z.object({ key: z.string(), ...amounts }).meta({ title: 'AmountGroup' }));
 
+const backlogStage = z.object({
+  stage: z.enum(['awaiting_signatures', 'needs_review', 'waiting_partner']),
+  orders: count,
+  amountCents: count,
+  oldestAt: z.string().describe('When the oldest was created.'),
+  olderThanWeek: count,
+  onHold: count,
+});
+
 const sums = {
   orders: 500,
   amountCents: 6_250_000_000,
@@ -204,6 +214,7 @@ const sums = {
   withdrawn: 12,
   expired: 8,
   refused: 70,
+  notTracked: 0,
 };
 const signingExample = { ...sums, medianMs: 10_800_000, p90Ms: 172_800_000 };
 
@@ -220,18 +231,12 @@ export const signingFiguresSchema = z
     byArea: amountGroups,
     byPlatform: amountGroups,
     byMethod: amountGroups,
-    backlog: z
-      .array(
-        z.object({
-          stage: z.enum(['awaiting_signatures', 'needs_review', 'waiting_partner']),
-          orders: count,
-          amountCents: count,
-          oldestAt: z.string().describe('When the oldest was created.'),
-          olderThanWeek: count,
-          onHold: count,
-        }),
-      )
-      .describe('The orders that wait now, whenever they were created.'),
+    backlog: z.array(backlogStage).describe('The orders that wait now, whenever they were created.'),
+    inReview: backlogStage
+      .optional()
+      .describe(
+        'All orders that wait for a review, if any. `backlog` counts the held ones as awaiting signatures.',
+      ),
     expiredTerms: z
       .array(z.object({ reason: z.string(), orders: count }))
       .describe(

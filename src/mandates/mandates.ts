@@ -17,6 +17,7 @@ export { openSources } from './commands/sources.ts';
 export { findWarnings } from './conversion/stored-warnings.ts';
 export { eraseFromMandates, type MandateErasure, namesErasedPerson } from './erasure/erasure.ts';
 export { approvalOfFact, covers } from './model/approval-terms.ts';
+export { isAfterDeath } from './model/deaths.ts';
 export { amount as amountSchema, centsOf, cnpj as cnpjSchema, day as daySchema } from './model/fields.ts';
 export { isSameOffice, wholeGroupOf } from './model/groups.ts';
 export { asGuarantor, withDebtor } from './model/reading/implied-acts.ts';

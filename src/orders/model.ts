@@ -114,6 +114,7 @@ export type OrderTerms = Pick<
   | 'notifyParticipants'
   | 'refusalEmail'
   | 'awaitPendingChanges'
+  | 'tracksSignatures'
 > & {
   consultsPowers: boolean;
   requiresRegistry: boolean;
@@ -209,7 +210,12 @@ export type OrderDecision = {
   failureReason: FailureReason | null;
   parties: PartyDecision[];
   /** Why the order must wait. Null unless the verdict is undetermined. */
-  wait: { reason: WaitReason; partner: PartnerName | null; cause?: WaitCause } | null;
+  wait: {
+    reason: WaitReason;
+    partner: PartnerName | null;
+    cause?: WaitCause;
+    rejectedOperation?: string;
+  } | null;
 };
 
 /** An order as loaded for the assembly job. */

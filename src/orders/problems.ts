@@ -1,4 +1,4 @@
-import type { PartnerName } from '../partners/partners.ts';
+import type { PartnerName, PartnerUnavailable } from '../partners/partners.ts';
 import { type FieldViolation, Problem } from '../platform/http/problem.ts';
 import { violation } from '../shared/wording/violations/violations.ts';
 
@@ -11,6 +11,7 @@ export type ConflictReason =
   | 'already_signed'
   | 'withdrawn'
   | 'expired'
+  | 'not_tracked'
   | 'needs_review'
   | 'on_hold'
   | 'no_deadline'
@@ -40,10 +41,18 @@ export const refused = (violations: FieldViolation[], omitted = 0): Problem =>
 /**
  * Builds the HTTP error (`partner-unavailable`) that tells a client which partner is down and when to retry.
  */
-export const partnerUnavailableProblem = (partner: PartnerName, retryAfterMs = 2_000): Problem =>
-  new Problem('partner-unavailable', `The ${partner} system is unavailable. Nothing was stored; try again.`, {
+export const partnerUnavailableProblem = (
+  partner: PartnerName,
+  { retryAfterMs = 2_000, rejectedOperation }: Partial<PartnerUnavailable> = {},
+): Problem => {
+  const detail = rejectedOperation
+    ? `The ${partner} system rejects the operation ${rejectedOperation}. Nothing was stored. An administrator must check its address, credentials and adapter.`
+    : `The ${partner} system is unavailable. Nothing was stored; try again.`;
+
+  return new Problem('partner-unavailable', detail, {
     headers: { 'retry-after': String(Math.max(1, Math.ceil(retryAfterMs / 1_000))) },
   });
+};
 
 /** Builds the HTTP error for a request that depends on a record whose latest change a restore undid. */
 export const unconfirmedProblem = (): Problem =>

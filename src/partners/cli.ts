@@ -9,6 +9,7 @@ import { codeOf, messageOf } from '../shared/errors.ts';
 import { plainCount } from '../shared/wording/counted.ts';
 import { type AdapterExample, type Operation, type PartnerAdapter, partnerOf } from './adapters/adapter.ts';
 import { type AdapterViolation, checkPartnerAdapter } from './adapters/conformance.ts';
+import { builtInNotices, siblingsOf } from './adapters/coverage.ts';
 import { loadAdapters } from './adapters/load.ts';
 import { runAdapter } from './adapters/run.ts';
 import { adapterTemplate } from './adapters/scaffold.ts';
@@ -49,9 +50,8 @@ const checkExample = async (
 
 const check = async (context: CliContext, only: Operation | undefined, { json }: Json): Promise<void> => {
   const config = context.config();
-  const adapters = Object.values(await loadAdapters(config.LASTRO_PARTNERS)).filter(
-    ({ operation }) => !only || operation === only,
-  );
+  const loaded = await loadAdapters(config.LASTRO_PARTNERS);
+  const adapters = Object.values(loaded).filter(({ operation }) => !only || operation === only);
   if (adapters.length === 0)
     throw new ExpectedError(
       `no adapter${only ? ` for ${only}` : ''} in LASTRO_PARTNERS; create one with \`lastro partner new\``,
@@ -78,6 +78,7 @@ const check = async (context: CliContext, only: Operation | undefined, { json }:
     ...violations.map(({ severity, check, message }) => `      ${severity} ${check}: ${message}`),
   ]);
   await writeOutput(context, json, results, lines.join('\n'));
+  for (const notice of builtInNotices(loaded)) context.stderr.write(`note: ${notice}\n`);
   if (results.some(({ passed }) => !passed)) context.setExitCode(1);
 };
 
@@ -93,7 +94,11 @@ const create = async (
     throw codeOf(error) === 'EEXIST' ? new ExpectedError(`${file} already exists`, 1) : error;
   });
   const next = `Edit it, then run: LASTRO_PARTNERS=${target} lastro partner check ${operation}`;
-  await writeOutput(context, json, { operation, file }, `Created ${file}\n${next}`);
+  const others = siblingsOf(operation).map(
+    (other) =>
+      `The partner ${partnerOf[other]} is also asked for ${other}, in the built-in protocol unless it has an adapter: lastro partner new ${other}`,
+  );
+  await writeOutput(context, json, { operation, file }, [`Created ${file}`, next, ...others].join('\n'));
 };
 
 /** `lastro partner`: creates and checks partner adapters. */

@@ -256,6 +256,8 @@ export type PersonContact = {
   alive: boolean | null;
   /** Set if the person's stored record states their death. A death reported only by a partner system needs review. */
   isDeathStored?: true;
+  /** The day of death, if the stored record states it. */
+  diedOn?: string;
   /**
    * Set if Lastro's own record shows a living person who has granted a power of attorney. The partner system is then
    * queried too, in case it knows of their death or incapacity.

@@ -49,6 +49,7 @@ export const areaSchema = z
     limite_indeterminado_segundos: z.int().min(1),
     prazo_assinatura_segundos: signingSeconds.nullish(),
     prazo_maximo_assinatura_segundos: signingSeconds.nullish(),
+    acompanha_assinaturas: z.boolean().nullish(),
     aguarda_alteracoes_pendentes: z.boolean().nullish(),
     retencao_rascunho_dias: days,
     retencao_evidencia_dias: days,
@@ -113,6 +114,8 @@ export const areaSchema = z
       : {}),
     /** Whether a signature is `unconfirmed` while a proposed change would take its signer's power. */
     ...(area.aguarda_alteracoes_pendentes ? { awaitPendingChanges: true } : {}),
+    /** If false, an order ends at its decision, and another system collects the signatures. */
+    ...(area.acompanha_assinaturas === false ? { tracksSignatures: false } : {}),
     draftRetentionDays: area.retencao_rascunho_dias,
     /** Legal retention period for the evidence of decided orders. */
     evidenceRetentionDays: area.retencao_evidencia_dias,
@@ -128,6 +131,14 @@ export const areaSchema = z
 
 /** The settings and legal limits that apply to the orders of one bank department (area). */
 export type AreaParameters = z.output<typeof areaSchema>;
+
+/** @throws Error if the parameters contradict each other */
+export const assertConsistentArea = (area: AreaParameters): void => {
+  const hasDeadline = (area.signingLimitSeconds ?? area.maxSigningLimitSeconds) !== undefined;
+  if (area.tracksSignatures === false && hasDeadline) {
+    throw new Error('an area that does not track signatures cannot have a signing deadline');
+  }
+};
 
 /** Fetches the parameters of one bank department (area); null if the parameters service does not know it. */
 export const fetchParameters = (
@@ -148,6 +159,7 @@ export const fetchParameters = (
       const area = areaSchema.parse(json);
       if (area.areaId !== areaId)
         throw new Error('the response is for a different area than the one requested');
+      assertConsistentArea(area);
       return area;
     },
   );

@@ -35,12 +35,14 @@ import { fetchCompanyNames, fetchOperators } from './registry.ts';
 import { defaultConcurrency, type ResilienceOptions } from './resilience.ts';
 import { type CacheRule, keyOf, openResponseCache } from './response-cache.ts';
 import {
+  isRejection,
   nullIfUnavailable,
   PartnerUnavailable,
   PartnerUnconfigured,
   RecordUnconfirmed,
 } from './unavailable.ts';
 
+export { builtInNotices } from './adapters/coverage.ts';
 export { loadAdapters } from './adapters/load.ts';
 export { healthCheckOf, openProbe, partnerConnections } from './connection.ts';
 // Entry point of the partners module: the exports that other modules may use.
@@ -269,7 +271,18 @@ export const openPartners = (deps: PartnersDeps): OpenPartners => {
       return responseOfEvidence(operation, input, call.recorded);
     const adapter: PartnerAdapter<Name> | undefined = call.recorded ? undefined : deps.adapters?.[operation];
     const channel = channels[partnerOf[operation]];
-    return adapter ? callAdapter(channel, adapter, input, call) : builtIn[operation](channel, input, call);
+
+    try {
+      return await (adapter
+        ? callAdapter(channel, adapter, input, call)
+        : builtIn[operation](channel, input, call));
+    } catch (error) {
+      if (isRejection(error)) {
+        error.rejectedOperation = operation;
+        error.message += ` (operation ${operation}, ${adapter ? 'adapter' : 'built-in protocol'})`;
+      }
+      throw error;
+    }
   };
   /**
    * Calls an operation through the cache. `documents` identify what is being queried (such as CPFs or CNPJs),

@@ -35,6 +35,8 @@ export class PartnerUnavailable extends Error {
   readonly retryAfterMs: number | undefined;
   /** The HTTP status of the partner's response, if there was one. */
   readonly responseStatus?: number | undefined;
+  /** The operation, if the partner responded and rejected it. */
+  rejectedOperation?: string | undefined;
 
   constructor(
     partner: PartnerName,
@@ -76,3 +78,9 @@ export class PartnerUnconfigured extends PartnerUnavailable {}
 
 /** The source responded, but a restore undid a change to a record in the response. Only a person can end the wait. */
 export class RecordUnconfirmed extends PartnerUnavailable {}
+
+/** Whether a partner responded, and refused the request or its credentials. */
+export const isRejection = (error: unknown): error is PartnerUnavailable =>
+  error instanceof PartnerUnavailable &&
+  error.reason === 'rejected' &&
+  !(error instanceof PartnerUnconfigured);

@@ -1,4 +1,5 @@
 import type { OrderPerson } from '../../../src/client/openapi.ts';
+import { withOneRenewal } from '../../../src/shared/wording/renewals.ts';
 
 // The server provides the text of every decision (`presentation`). This file has only helpers for lists and
 // names.
@@ -27,7 +28,7 @@ export const shortNames = (people: readonly Pick<OrderPerson, 'id' | 'name'>[]):
  * acesso à conta`.
  */
 export const remedyText = ({ steps }: { steps: readonly { text: string }[] }): string =>
-  steps.map(({ text }) => text).join('; ');
+  withOneRenewal(steps.map(({ text }) => text)).join('; ');
 
 /** Returns a group's display name. A name shorter than three characters gets a prefix: "grupo A". */
 export const groupName = (group: string): string => (group.length < 3 ? `grupo ${group}` : group);

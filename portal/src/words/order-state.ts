@@ -41,6 +41,7 @@ export const stateWords: Record<OrderSummary['state'], State> = {
   cancelled: { tone: 'off', word: 'Cancelada' },
   timed_out: { tone: 'off', word: 'Prazo encerrado', detail: 'sem decisão' },
   awaiting_signatures: { tone: 'run', word: 'Aguarda assinaturas' },
+  not_tracked: { tone: 'off', word: 'Decidida, com quórum' },
   signed: { tone: 'good', word: 'Assinada' },
   withdrawn: { tone: 'off', word: 'Retirada' },
   expired: { tone: 'off', word: 'Expirada' },

@@ -70,6 +70,7 @@ const byReason: Record<string, Words> = {
   not_decided: { title: 'A ordem não tem decisão' },
   no_quorum: { title: 'A ordem não tem quórum' },
   signed: { title: 'A ordem já foi assinada' },
+  not_tracked: { title: 'As assinaturas desta ordem não são acompanhadas pelo Lastro' },
   withdrawn: { title: 'A ordem foi retirada' },
   expired: { title: 'O prazo para assinar terminou' },
   needs_review: { title: 'A nova decisão precisa de revisão: retire a ordem e refaça-a' },

@@ -59,7 +59,14 @@ export const kindWords: Record<ReportKindName, { title: string; noun: string; ab
 
 const wordsByKind = new Map(Object.entries(kindWords));
 
-export const kindTitle = (kind: string): string => wordsByKind.get(kind)?.title ?? kind;
+const customerTitles = new Map([
+  ['client-overview', 'Suas ordens'],
+  ['client-orders', 'Dados das suas ordens'],
+  ['requester-orders', 'Ordens que você pediu'],
+]);
+
+export const kindTitle = (kind: string, isForCustomer: boolean): string =>
+  (isForCustomer ? customerTitles.get(kind) : undefined) ?? wordsByKind.get(kind)?.title ?? kind;
 
 /** Returns a report's title, including its subject: `Ordens de 12.ABC.345/01DE-35`. */
 export const reportTitle = (

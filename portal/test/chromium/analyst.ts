@@ -296,7 +296,7 @@ export const analystTests = (): void => {
     await page.getByRole('figure').nth(3).waitFor();
     expect(await page.getByRole('alert').count()).toBe(0);
     expect(await inaccessible()).toEqual([]);
-    expect(String(await fileAfter(() => button('Exportar painel').click()))).toContain(
+    expect(String(await fileAfter(() => button('Definição em YAML').click()))).toContain(
       'id: credito-retorno-por-faixa',
     );
   });

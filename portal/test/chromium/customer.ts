@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { demo, orderOf } from '../../../test/services/builders/desk.ts';
-import { as, button, desk, go, heading, inaccessible, page, showOnLaptop, verdict } from './fixture.ts';
+import { as, button, desk, go, heading, inaccessible, page, showOnLaptop } from './fixture.ts';
 
 type Probe = { method: string; url: string; body?: string };
 
@@ -50,7 +50,7 @@ export const customerTests = (): void => {
     await placeSigned('CCB-2026-0731', 900_000, ['ana', 'carla']);
     await as('Davi Pacheco');
     await heading('Suas ordens').waitFor();
-    await verdict(/^\d+ orde.* aguardam? assinaturas/).waitFor();
+    await page.getByText(/^\d+ orde.* aguardam? assinaturas/).waitFor();
 
     await page.getByText(`${requester.name} · `).waitFor();
     await page
@@ -83,7 +83,7 @@ export const customerTests = (): void => {
     ).body;
 
     await as('Davi Pacheco', `/minhas-ordens?clientId=${cnpj}`);
-    await verdict(/assinaturas/).waitFor();
+    await page.getByText(/orde\w+ aguardam? assinaturas/).waitFor();
     expect(await page.getByText('ALHEIA-1').count()).toBe(0);
     await go(`/ordens/${orderKey}`);
     await heading('Sem permissão').waitFor();

@@ -51,6 +51,7 @@ export const reachingSignerTests = (): void => {
 
     await task.getByRole('link').click();
     await rowOf(marcos.name).getByText('Sem convite: falta o e-mail').waitFor();
+    await page.locator('.verdict.warn').getByText(`falta convidar ${marcos.name}`).waitFor();
     await showOnLaptop('portal-invitations');
     await button(`Reenviar o convite a ${helena.name}`).click();
     await rowOf(helena.name).getByText('há menos de 10 minutos').waitFor();

@@ -52,7 +52,7 @@ export const reportTests = (): void => {
   it('rejects a bank client’s report on another company', async () => {
     await as('Davi Pacheco', '/relatorios');
     await button('Novo relatório').click();
-    await page.getByRole('menuitem', { name: /^Ordens de um cliente/ }).click();
+    await page.getByRole('menuitem', { name: /^Suas ordens/ }).click();
     await page.getByLabel('Para que os dados são necessários').fill('Conferir minhas ordens');
     await page.getByLabel('CNPJ ou CPF').fill(demo('alone').company.cnpj);
     await button('Pedir relatório').click();

@@ -95,7 +95,7 @@ export const todayTests = (): void => {
 
   it("first screen: a list's link opens as many orders as its count", async () => {
     await as('Ana Moreira', '/ordens');
-    for (const contractId of ['R1', 'R2', 'R3', 'R4', 'R5', 'R6', 'R6']) {
+    for (const contractId of ['R1', 'R2', 'R3', 'R4', 'R5', 'R6', 'R7', 'R7']) {
       const body = orderOf('all_reserved', { contractId });
       const orderKey = await page.evaluate(async (order) => {
         const headers = { 'content-type': 'application/json', 'idempotency-key': crypto.randomUUID() };
@@ -111,7 +111,7 @@ export const todayTests = (): void => {
     const counted = Number(/\d+/.exec(String(await refused.getByRole('heading').textContent()))?.[0]);
     await refused.getByRole('link', { name: /^Ver / }).click();
 
-    expect(counted).toBeGreaterThanOrEqual(6);
+    expect(counted).toBeGreaterThanOrEqual(7);
     await expect.poll(() => page.locator('.tasks li, [data-row]').count(), { timeout: 20_000 }).toBe(counted);
     expect(await inaccessible()).toEqual([]);
   });

@@ -367,7 +367,7 @@ const orderTasks = (): void => {
     const work = tasks('Trabalho da equipe').getByRole('listitem');
     await expect
       .poll(() => work.allTextContents(), { timeout: 20_000 })
-      .toEqual([expect.stringMatching(/Revisão.*Bruno Tavares/)]);
+      .toEqual([expect.stringMatching(/\?.*Bruno Tavares/)]);
     expect.soft(await inaccessible()).toEqual([]);
     await work.first().getByRole('link').click();
     await page.getByRole('img', { name: 'autorização.pdf, página 1' }).waitFor();

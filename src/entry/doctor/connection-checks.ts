@@ -4,6 +4,7 @@ import { connect } from 'node:net';
 import { configuredRoutes } from '../../alerts/alerts.ts';
 import type { PartnerName } from '../../partners/contract.ts';
 import {
+  builtInNotices,
   healthCheckOf,
   loadAdapters,
   openProbe,
@@ -287,7 +288,7 @@ const checksOf = (config: Config, connections: Connections): Checks => {
   const { LASTRO_PARTNERS: folder } = config;
   const deskChecks = (): Checks => ({
     ...partnerChecks(config, connections.partners),
-    ...(folder && { adapters: async () => ok(Object.keys(await loadAdapters(folder)).join(', ') || 'none') }),
+    ...(folder && { adapters: () => checkAdapters(folder) }),
     ...each('webhook', webhooks, async (receiver) => {
       signersOf(receiver);
       return checkHttp(receiver);
@@ -320,3 +321,8 @@ export const connectionChecks = (config: Config): Checks =>
       },
     ]),
   );
+
+const checkAdapters = async (folder: string): Promise<Finding> => {
+  const adapters = await loadAdapters(folder);
+  return ok([Object.keys(adapters).join(', ') || 'none', ...builtInNotices(adapters)].join('. '));
+};

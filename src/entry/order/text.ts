@@ -1,6 +1,7 @@
 import type { Result } from '../../client/client.ts';
 import { printable, printableTable } from '../../platform/cli/table.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { dayWords, plainMoney } from '../../shared/wording/formats.ts';
 
 export type Order = Result<'GET /v1/orders/{orderKey}'>;
@@ -10,27 +11,56 @@ export type Delivery = Result<'GET /v1/deliveries'>['items'][number];
 const amountText = (cents: number | null): string => (cents === null ? '' : plainMoney(cents));
 const timeText = (instant: string): string => timeInBrazil.format(new Date(instant));
 
+/** The API lists this many sets of missing signers. */
+const maxSets = 5;
+
+/** Counts the ways to complete a party that the first `shown` leave out. */
+const omittedLines = (
+  { combinations, combinationsTotal }: Order['parties'][number],
+  signing: Order['signing'],
+  shown: number,
+): string[] => {
+  if (shown < maxSets) return [];
+
+  const signed = signing?.signatures.filter(({ counts }) => counts).map(({ person }) => person) ?? [];
+  const remainders = combinations.map((set) => set.filter((id) => !signed.includes(id)));
+  const minimal = remainders.filter(
+    (set) => !remainders.some((other) => other.length < set.length && other.every((id) => set.includes(id))),
+  );
+  const listed = new Set(minimal.map((set) => set.toSorted().join())).size;
+  const unlisted = combinationsTotal - combinations.length;
+  const omitted = listed + unlisted - shown;
+
+  const bound = unlisted > 0 && signed.length > 0 ? 'up to ' : '';
+  return omitted > 0 ? [`            and ${bound}${plainCount(omitted, 'more combination')}`] : [];
+};
+
 const partyLines = (
   { signing, presentation }: Order,
   party: Order['parties'][number],
   index: number,
 ): string[] => {
   const nameOf = (id: string): string => party.people.find((person) => person.id === id)?.name ?? id;
+  const namesOf = (ids: readonly string[]): string => ids.map(nameOf).join(' + ');
   const signers = presentation.signable ? party.people.filter(({ signer }) => signer) : [];
+  const blocked = party.people.filter(({ signer, impediments }) => !signer && impediments.length > 0);
+
+  const isUntracked = signing?.state === 'not_tracked';
   const missing = signing?.missing.find((one) => one.party === index)?.anyOf ?? [];
-  const blocked =
-    party.verdict === 'quorum' ? [] : party.people.filter(({ impediments }) => impediments.length > 0);
+  const sets = isUntracked ? party.combinations.slice(0, maxSets) : missing;
+  const title = isUntracked ? 'quorum  ' : 'missing ';
 
   return [
     '',
     `${party.name ?? party.document} (${party.role})`,
     ...(party.acts ?? []).map(({ power, verdict }) => `  act       ${power}: ${verdict}`),
     ...signers.map(({ id, document }) => `  may sign  ${document}  ${nameOf(id)}`),
-    ...missing.map((set, at) => `  ${at === 0 ? 'missing ' : '     or '}  ${set.map(nameOf).join(' + ')}`),
+    ...sets.map((set, at) => `  ${at === 0 ? title : '     or '}  ${namesOf(set)}`),
+    ...omittedLines(party, signing, sets.length),
     ...blocked.map(({ id, impediments }) => `  blocked   ${nameOf(id)}: ${impediments.join('; ')}`),
     ...party.presentation.remedies.flatMap(({ steps, signers: after }) => [
       `  remedy    ${steps.map(({ text }) => text).join('; ')}`,
-      `    then    ${after.map(nameOf).join(' + ')} can sign`,
+      `    then    ${namesOf(after)} can sign`,
     ]),
   ];
 };

@@ -10,6 +10,19 @@ export const addedAfterEighthRelease: Restriction[] = [
       AND EXISTS (SELECT FROM consolidate_objects WHERE table_name = subject)`,
   },
   {
+    what: 'Areas with tracksSignatures, people with diedOn, and pending changes with either',
+    advice: 'Remove the fields, and approve or reject the changes',
+    sql: `SELECT chave AS name FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)
+      WHERE tipo IN ('areas', 'people') AND has_fields_after_0_8(conteudo)
+      UNION ALL SELECT alteracao_id FROM alteracoes_mandato WHERE situacao = 'pending' AND has_fields_after_0_8(registros)`,
+  },
+  {
+    what: 'Orders whose signatures are not tracked',
+    advice: 'Withdraw or cancel them',
+    sql: `SELECT envelope_id AS name FROM order_states
+      WHERE signing_state = 'not_tracked' OR (is_undecided AND parametros ? 'tracksSignatures')`,
+  },
+  {
     what: 'Orders that the upgrade from 0.8.0 put on hold',
     advice: 'Review or withdraw them',
     sql: `${openOrders} AND recorded_hold->>'heldBy' NOT IN ('0.6.0', '0.7.0', '0.8.0')`,

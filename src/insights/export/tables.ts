@@ -30,7 +30,7 @@ export const lakeTables = {
       {
         name: 'situacao_assinatura',
         type: 'string',
-        doc: 'Só de ordens concluídas: aguardando_assinaturas, assinada, retirada ou expirada',
+        doc: 'Só de ordens concluídas: aguardando_assinaturas, assinada, retirada, expirada ou nao_acompanhada',
       },
       { name: 'estado', type: 'string', doc: 'O campo state da API: awaiting_signatures, on_hold, signed…' },
       {

@@ -25,7 +25,7 @@ const outcomes = (['signed', 'withdrawn', 'expired', 'refused'] as const).map(
 );
 
 const amounts = `count(*)::int AS orders, coalesce(sum(valor_centavos), 0)::float8 AS "amountCents",
-  ${outcomes.join(', ')},
+  ${outcomes.join(', ')}, count(*) FILTER (WHERE state = 'not_tracked')::int AS "notTracked",
   coalesce(sum(valor_centavos) FILTER (WHERE is_signed), 0)::float8 AS "signedCents"`;
 
 // A paper may have been signed before its order was entered.
@@ -70,13 +70,27 @@ const groupsOf = async (
   return { byArea: by('area'), byPlatform: by('platform'), byMethod: by('method') };
 };
 
-const backlogOf = async (db: Db, { areas }: Period, now: Date): Promise<Figures['backlog']> => {
+const everyStage = {
+  stage: `CASE WHEN is_open THEN 'awaiting_signatures' ELSE wait_reason END`,
+  condition: 'is_open OR wait_reason IS NOT NULL',
+};
+const reviewStage = {
+  stage: 'wait_reason',
+  condition: `wait_reason IS NOT NULL AND wait_reason = 'needs_review'`,
+};
+
+const backlogOf = async (
+  db: Db,
+  { areas }: Period,
+  now: Date,
+  { stage, condition }: typeof everyStage,
+): Promise<Figures['backlog']> => {
   const { rows } = await db.query<Omit<Figures['backlog'][number], 'oldestAt'> & { oldestAt: Date }>(
-    `SELECT CASE WHEN is_open THEN 'awaiting_signatures' ELSE wait_reason END AS stage, count(*)::int AS orders,
+    `SELECT ${stage} AS stage, count(*)::int AS orders,
        coalesce(sum(valor_centavos), 0)::float8 AS "amountCents", min(data_criacao) AS "oldestAt",
        count(*) FILTER (WHERE data_criacao < $2::timestamptz - interval '7 days')::int AS "olderThanWeek",
        count(recorded_hold)::int AS "onHold"
-     FROM order_states WHERE (is_open OR wait_reason IS NOT NULL) AND ($1::text[] IS NULL OR area_id = ANY ($1))
+     FROM order_states WHERE (${condition}) AND ($1::text[] IS NULL OR area_id = ANY ($1))
      GROUP BY 1 ORDER BY 1`,
     [areas, now],
   );
@@ -101,12 +115,13 @@ const expiredTermsOf = async (db: Db, period: Period): Promise<Figures['expiredT
  * other figures, these read the orders themselves, so their cost grows with the orders of the period.
  */
 export const signingFigures = async (db: Db, period: Period, now: Date): Promise<Figures> => {
-  const [total, previous, isPreviousComplete, groups, backlog, expiredTerms] = await Promise.all([
+  const [total, previous, isPreviousComplete, groups, backlog, [inReview], expiredTerms] = await Promise.all([
     totalOf(db, period),
     totalOf(db, periodBefore(period)),
     wasInUse(db, periodBefore(period)),
     groupsOf(db, period),
-    backlogOf(db, period, now),
+    backlogOf(db, period, now, everyStage),
+    backlogOf(db, period, now, reviewStage),
     expiredTermsOf(db, period),
   ]);
   return {
@@ -117,6 +132,7 @@ export const signingFigures = async (db: Db, period: Period, now: Date): Promise
     isPreviousComplete,
     ...groups,
     backlog,
+    inReview,
     expiredTerms,
   };
 };

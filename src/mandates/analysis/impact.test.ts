@@ -97,3 +97,22 @@ it('names the approval that a gain depends on', () => {
 
   expect(rows[0]).toMatchObject({ ifApproved: true, needs: ['ata do conselho'] });
 });
+
+it('gives each combination only the approvals that it needs', () => {
+  const people = ['presidente', 'vice'].map((role, n) => ({ cpf: attorney(n), name: role, role }));
+  const company = { ...companyWithAttorneys(0, now), people, facts: { ata: 'ata', ausencia: 'ausência' } };
+  const rules = [
+    { power: loan, allow: [{ presidente: 1 }], needs: ['ata'] },
+    { power: loan, allow: [{ vice: 1 }], needs: ['ata', 'ausencia'] },
+  ];
+  const { rows } = impactOf(
+    inputOf({ ...company, rules: [] }),
+    inputOf({ ...company, rules }),
+    openBudget(60_000),
+  );
+
+  expect(Object.fromEntries(rows.map(({ gained, needs }) => [gained.join(), needs]))).toEqual({
+    [attorney(0)]: ['ata'],
+    [attorney(1)]: ['ata', 'ausência'],
+  });
+});

@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { QuorumInput } from '../../quorum/contract.ts';
-import { factsInPlay, namesIn, openSignerCheck, replayCase } from '../../quorum/quorum.ts';
+import { namesIn, openSignerCheck, replayCase } from '../../quorum/quorum.ts';
 import { type ActKind, actsOf, type Budget, mergeAmountRanges, namedPowers, withAllFacts } from './acts.ts';
 import { assuming, conditionsOf } from './conditions.ts';
+import { byNeeds } from './needs.ts';
 import { openReduction, type Reduced, type ReducedAct } from './reduce.ts';
 
 /** The signer combinations that a mandate change adds and removes for one kind of act. */
@@ -194,11 +195,6 @@ const compare = ({ cases, standIns }: Reduced, isChanged: (person: string) => bo
   };
 };
 
-const factsOf = (input: QuorumInput): string[] => {
-  const ids = factsInPlay(input);
-  return (input.facts ?? []).flatMap(({ id, text = id }) => (ids.includes(id) ? text : []));
-};
-
 const naturalPersons = ({ people }: QuorumInput): string[] =>
   people.flatMap(({ id, company }) => (company ? [] : id));
 
@@ -255,16 +251,20 @@ export const impactOf = (
       }
 
     const isSample = gained.isSample || lost.isSample || !compared.isWhole;
-    const lists = { gained: listed(gained), lost: listed(lost), ...(isSample && { isSample }) };
-    const admitting = reduced.cases[gained.all.length > 0 ? 1 : 0] as QuorumInput;
-    const needs = label.ifApproved && { needs: factsOf(admitting) };
-    rows.push({ kind, outcome: { from: at === after.at ? null : at, ...label, ...needs, ...lists } });
+    const lists = { gained: listed(gained), lost: listed(lost) };
+    const from = at === after.at ? null : at;
+    for (const part of label.ifApproved ? byNeeds(lists, reduced) : [lists]) {
+      rows.push({ kind, outcome: { from, ...label, ...part, ...(isSample && { isSample }) } });
+    }
   }
 
+  const byCondition = Map.groupBy(rows, ({ outcome: { from, ifReviewed, needs } }) =>
+    JSON.stringify([from, ifReviewed, needs]),
+  );
   const isCut = stoppedAt !== null || tooLarge.size > 0;
   const mayGain = naturalPersons(after).filter((person) => !gains.has(person));
   return {
-    rows: mergeAmountRanges(rows),
+    rows: [...byCondition.values()].flatMap(mergeAmountRanges),
     gains: [...gains],
     loses: [...loses],
     losesCosigner: [...loses].filter((one) => !losesOwn.has(one)),

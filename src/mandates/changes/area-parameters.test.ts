@@ -11,6 +11,8 @@ it.each([
   [{}, { maxSigningDeadlineDays: 10 }, []],
   [{ maxSigningDeadlineDays: 30 }, {}, [false]],
   [{}, { signingDeadlineDays: 20 }, [true]],
+  [{}, { tracksSignatures: false }, [true]],
+  [{ tracksSignatures: false }, {}, [false]],
   [{}, { awaitPendingChanges: true }, [false]],
   [{ awaitPendingChanges: true }, {}, [true]],
   [{ awaitPendingChanges: true }, { awaitPendingChanges: false }, [true]],

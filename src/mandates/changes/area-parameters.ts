@@ -28,6 +28,7 @@ const valuesOf = (parameters: AreaParameters, withMaxDeadline: boolean): Values 
     signingLimitSeconds,
     maxSigningLimitSeconds = signingLimitSeconds,
     awaitPendingChanges = false,
+    tracksSignatures = true,
     callbackAllowed,
     notifyParticipants,
     platforms,
@@ -54,6 +55,7 @@ const valuesOf = (parameters: AreaParameters, withMaxDeadline: boolean): Values 
     signingDeadlineDays: days(signingLimitSeconds),
     ...(withMaxDeadline && { maxSigningDeadlineDays: days(maxSigningLimitSeconds) }),
     awaitPendingChanges,
+    tracksSignatures,
     signingHosts: parameters.signingHosts?.toSorted() ?? [],
     callbacks: callbackAllowed,
     notify: notifyParticipants,
@@ -100,6 +102,7 @@ const loosening: Readonly<Record<string, Loosens>> = {
   signingDeadlineDays: raised,
   maxSigningDeadlineDays: raised,
   awaitPendingChanges: lowered,
+  tracksSignatures: lowered,
   draftRetentionDays: lowered,
   evidenceRetentionDays: lowered,
 };

@@ -103,12 +103,23 @@ const companyFindings = (before: Company, after: Company, now: Date): Finding[] 
 
 const capacityRanks = { represented: 0, assisted: 1, full: 2 };
 
+const postponedDeath = ({ diedOn }: Person, after: Person): Finding[] => {
+  if (!diedOn || (after.diedOn && after.diedOn <= diedOn)) return [];
+
+  const message = `signatures made after ${diedOn} by ${after.name}, their attorneys or their sub-delegates can count again, because this change ${after.diedOn ? 'postpones' : 'removes'} the day of death; if it still holds, put back "diedOn: ${diedOn}"`;
+  return [warning('death_removed', 'diedOn', message)];
+};
+
 const personFindings = (before: Person, after: Person, now: Date): Finding[] => {
-  if (after.deceased) return [];
+  if (after.deceased) return postponedDeath(before, after);
 
   const { name, capacity = 'full' } = after;
   const attorneys = termsIn(asCompany(after), now).filter(({ isOver }) => !isOver);
-  const removed = (code: KeptPowerCode, field: 'deceased' | 'capacity', what: string): Finding[] => {
+  const removed = (
+    code: KeptPowerCode,
+    field: 'deceased' | 'diedOn' | 'capacity',
+    what: string,
+  ): Finding[] => {
     const cause = `because this change removes the ${what} on record; if it still holds, put back "${field}: ${before[field]}"`;
     return [
       warning(code, field, `${name} signs again, in person and for those they represent, ${cause}`),
@@ -120,7 +131,7 @@ const personFindings = (before: Person, after: Person, now: Date): Finding[] => 
 
   const gainsCapacity = capacityRanks[capacity] > capacityRanks[before.capacity ?? 'full'];
   return [
-    ...(before.deceased ? removed('death_removed', 'deceased', 'death') : []),
+    ...(before.deceased ? removed('death_removed', before.diedOn ? 'diedOn' : 'deceased', 'death') : []),
     ...(gainsCapacity ? removed('incapacity_removed', 'capacity', 'incapacity') : []),
     ...companyFindings(asCompany(before), asCompany(after), now),
   ];

@@ -25,6 +25,7 @@ import {
   readServedPowers,
 } from './in-force.ts';
 import { keptPowerFindings } from './kept-powers.ts';
+import { officeChangesOf } from './office-changes.ts';
 import type { Preview } from './schema.ts';
 
 /** A record's new content, and the version that it replaces: 0 if there is none. */
@@ -87,6 +88,8 @@ export const previewRecords = async (
       name: record.content.name,
       basedOn: record.basedOn,
       differences: differencesOf(before, record.content),
+      ...(record.kind === 'companies' &&
+        before && { officeChanges: officeChangesOf(before as Company, record.content, at) }),
       ...compared,
       ...impact,
       isWhole: impact.isWhole && compared.comparedWith !== 'unavailable',
@@ -154,6 +157,7 @@ const personImpact = async (
 ): Promise<CompanyImpact> => {
   if (record.kind !== 'people') return noImpact;
   const isChanged =
+    before?.diedOn !== record.content.diedOn ||
     doubtOf((before ?? undefined) as Person | undefined, at) !== doubtOf(record.content, at) ||
     compared.parameters.some(({ name }) => name === 'deceased' || name === 'capacity');
   const names = isChanged ? await readRepresentedNames(deps.db, record.content.cpf, maxRepresented + 1) : [];
@@ -164,7 +168,7 @@ const personImpact = async (
   const leavesSeats = deceased && !before?.deceased && represents.length > 0;
   return {
     ...impact,
-    names: { ...impact.names, 'name of deceased': name, 'name of capacity': name },
+    names: { ...impact.names, 'name of deceased': name, 'name of diedOn': name, 'name of capacity': name },
     findings: [...(leavesSeats ? [deathFinding(record.content, represents)] : []), ...impact.findings],
     represents,
     isWhole: impact.isWhole && names.length <= maxRepresented,

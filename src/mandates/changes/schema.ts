@@ -91,6 +91,10 @@ export const previewSchema = z
     losesCosigner: z
       .array(z.string())
       .describe("Those of `loses` who lose only because a co-signer's grant changes."),
+    officeChanges: z
+      .array(z.object({ name: z.string(), before: z.array(z.string()), after: z.string() }))
+      .optional()
+      .describe('The officers who get an office other than those that they hold, or held last.'),
     departures: z
       .array(
         z.object({

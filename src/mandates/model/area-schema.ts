@@ -34,6 +34,12 @@ export const areaSchema = z
     minGuarantors: z.int().min(0).max(100).optional(),
     maxGuarantors: z.int().min(0).max(100).optional(),
     decisionDeadlineDays: days.optional(),
+    tracksSignatures: z
+      .boolean()
+      .optional()
+      .describe(
+        'false: later orders end at the decision, and another system collects the signatures. Default: true.',
+      ),
     signingDeadlineDays: days.optional(),
     maxSigningDeadlineDays: days
       .optional()

@@ -29,7 +29,7 @@ export const checkEntry = (kind: Kind, value: unknown, now: Date = new Date()): 
     const issues = parsed.error.issues.flatMap((issue) => issuesOf(issue, [], value));
     return { entry: null, issues };
   }
-  const entry = withPlainMarriage({ kind, content: parsed.data } as Entry);
+  const entry = withImpliedDeath(withPlainMarriage({ kind, content: parsed.data } as Entry));
   const issues = ownIssues(entry, now);
   return { entry: issues.length === 0 ? entry : null, issues };
 };
@@ -41,6 +41,12 @@ export const checkEntry = (kind: Kind, value: unknown, now: Date = new Date()): 
 const withPlainMarriage = (entry: Entry): Entry =>
   entry.kind === 'people' && entry.content.maritalStatus === 'married_separate_property'
     ? { ...entry, content: { separateProperty: true, ...entry.content, maritalStatus: 'married' } }
+    : entry;
+
+/** `diedOn` implies `deceased`, which is stored too, so that readers who need no date check one field. */
+const withImpliedDeath = (entry: Entry): Entry =>
+  entry.kind === 'people' && entry.content.diedOn
+    ? { ...entry, content: { ...entry.content, deceased: entry.content.deceased ?? true } }
     : entry;
 
 const listsAlternatives = (field: unknown): boolean => alternativeFields.some((one) => one === field);
@@ -82,10 +88,13 @@ const issueIf = (isWrong: unknown, field: string, detail: CodedViolation): Recor
   isWrong ? [{ path: [field], ...detail }] : [];
 
 const personIssues = (
-  { cpf, born, spouse, assistants, maritalStatus, separateProperty }: Person,
+  { cpf, born, deceased, diedOn, spouse, assistants, maritalStatus, separateProperty }: Person,
   now: Date,
 ): RecordViolation[] => [
   ...issueIf(born && born > dayInBrazil(now), 'born', violation('date_in_future')),
+  ...issueIf(diedOn && diedOn > dayInBrazil(now), 'diedOn', violation('date_in_future')),
+  ...issueIf(diedOn && born && diedOn < born, 'diedOn', violation('death_before_birth')),
+  ...issueIf(diedOn && !deceased, 'deceased', violation('death_denied')),
   ...issueIf(spouse === cpf, 'spouse', violation('same_person')),
   ...issueIf(assistants?.includes(cpf), 'assistants', {
     code: 'same_person',
@@ -103,7 +112,13 @@ const areaIssues = ({
   maxAmount,
   minGuarantors = 0,
   maxGuarantors = 100,
+  tracksSignatures = true,
+  signingDeadlineDays,
+  maxSigningDeadlineDays,
 }: Area): RecordViolation[] => [
+  ...Object.entries({ signingDeadlineDays, maxSigningDeadlineDays }).flatMap(([field, days]) =>
+    issueIf(days && !tracksSignatures, field, violation('deadline_not_tracked')),
+  ),
   ...issueIf(
     minAmount && maxAmount && centsOf(minAmount) > centsOf(maxAmount),
     'maxAmount',

@@ -14,6 +14,8 @@ export type Versioned = {
    * field; they read deaths from each person's contact data.
    */
   deceased?: readonly string[];
+  /** The day of death of those who delegated a power, by CPF. `content` has their sub-delegations ended. */
+  deathDays?: Readonly<Record<string, string>>;
 };
 
 /** Returns the entries that decide for a company: its own and, for a branch, its head office's. */

@@ -133,6 +133,7 @@ export const parametersOf = (area: Area, catalog: Catalog): AreaParameters => ({
   ...(area.maxSigningDeadlineDays
     ? { maxSigningLimitSeconds: area.maxSigningDeadlineDays * daySeconds }
     : {}),
+  ...(area.tracksSignatures === false && { tracksSignatures: false }),
   ...(area.awaitPendingChanges && { awaitPendingChanges: true }),
   draftRetentionDays: area.draftRetentionDays ?? 30,
   evidenceRetentionDays: area.evidenceRetentionDays ?? defaultEvidenceDays,

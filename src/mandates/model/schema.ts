@@ -289,6 +289,9 @@ const personSchema = z
     phone: phone.optional(),
     born: day.optional(),
     deceased: z.boolean().optional(),
+    diedOn: day
+      .optional()
+      .describe('The day of death. It implies `deceased`, and later signatures do not count.'),
     emancipated: z.boolean().optional(),
     capacity: z.enum(['full', 'assisted', 'represented']).optional(),
     assistants: z.array(cpf).max(10).optional(),

@@ -4,6 +4,7 @@ import { withoutFormerPeople } from '../model/former.ts';
 import type { Versioned } from '../model/holdings.ts';
 import { asCompany, attorneyPowers } from '../model/individuals/attorneys.ts';
 import { impliedActsOf } from '../model/reading/implied-acts.ts';
+import { afterDelegatorDeaths } from '../store/deaths.ts';
 import { erasedTerms, readVersionsSince } from '../store/history.ts';
 import { companyAsKnown } from '../store/known-at.ts';
 import { readRecord } from '../store/records.ts';
@@ -53,6 +54,7 @@ export const storedAttorneys = async (
     return responseOf('powers', null, clock());
 
   const implied = impliedActsOf((await readCatalog(db)).powers);
-  const powers = attorneyPowers(record.content, { ...asked, version: record.version, implied });
+  const { content } = await afterDelegatorDeaths(db, record, deps);
+  const powers = attorneyPowers(content, { ...asked, version: record.version, implied });
   return responseOf('powers', withoutFormerPeople(powers, at ?? clock()), clock());
 };

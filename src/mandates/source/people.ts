@@ -5,6 +5,7 @@ import { prepared, unnestBatch } from '../../platform/postgres/pool.ts';
 import { headOfficeOf, isCnpj } from '../../shared/cpf-cnpj.ts';
 import { isLocalDate, startOfDay } from '../../shared/local-days.ts';
 import type { Person } from '../model/schema.ts';
+import { type PastInstant, readPersonAt } from '../store/deaths.ts';
 import { readInForce } from '../store/history.ts';
 import { readRecord } from '../store/records.ts';
 
@@ -75,7 +76,12 @@ const readOutgoingContacts = async (
  * Returns the contact details of those of these people who are stored. With `asOf`, whether each is alive and
  * legally capable is taken from their record at that instant.
  */
-export const readContacts = async (db: Pool, asked: Asked, asOf?: Date): Promise<PersonContact[]> => {
+export const readContacts = async (
+  db: Pool,
+  asked: Asked,
+  when: PastInstant = {},
+): Promise<PersonContact[]> => {
+  const { asOf } = when;
   const listed = await readCurrentContacts(db, asked);
   const documents = asked.documents.filter((document) => !listed.some((one) => one.document === document));
   const contacts = [
@@ -87,8 +93,8 @@ export const readContacts = async (db: Pool, asked: Asked, asOf?: Date): Promise
     contacts.map(async (current) => {
       // Only a person's own record says whether they are alive.
       if (current.alive === null) return current;
-      const { capableFrom: _, isDeathStored: __, isGrantor: ___, ...contact } = current;
-      const person = (await readRecord(db, 'people', contact.document, asOf))?.content;
+      const { capableFrom, isDeathStored, diedOn, isGrantor, ...contact } = current;
+      const person = await readPersonAt(db, contact.document, { ...when, asOf });
       return { ...contact, alive: person ? !person.deceased : null, ...(person && civilStatusOf(person)) };
     }),
   );
@@ -97,6 +103,7 @@ export const readContacts = async (db: Pool, asked: Asked, asOf?: Date): Promise
 export const civilStatusOf = (person: Person): Partial<PersonContact> => ({
   ...capacityOf(person),
   ...(person.deceased && { isDeathStored: true }),
+  ...(person.diedOn && { diedOn: person.diedOn }),
   ...(person.instruments?.length && !person.deceased && { isGrantor: true }),
 });
 
@@ -140,11 +147,15 @@ const marriageOf = (person: Person | undefined): CivilRecord['marriage'] => {
     : { married: false };
 };
 
-const recordsOf = async (db: Pool, documents: readonly string[], asOf?: Date): Promise<CivilRecord[]> => {
-  const contacts = await readContacts(db, { documents, companies: [] }, asOf);
+const recordsOf = async (
+  db: Pool,
+  documents: readonly string[],
+  when: PastInstant,
+): Promise<CivilRecord[]> => {
+  const contacts = await readContacts(db, { documents, companies: [] }, when);
   return Promise.all(
     contacts.map(async (contact) =>
-      civilRecordOf(contact, (await readRecord(db, 'people', contact.document, asOf))?.content),
+      civilRecordOf(contact, (await readRecord(db, 'people', contact.document, when.asOf))?.content),
     ),
   );
 };
@@ -156,14 +167,14 @@ const recordsOf = async (db: Pool, documents: readonly string[], asOf?: Date): P
 export const readCivilRecords = async (
   db: Pool,
   documents: readonly string[],
-  asOf?: Date,
+  when: PastInstant = {},
 ): Promise<CivilRecord[]> => {
-  const own = await recordsOf(db, documents, asOf);
+  const own = await recordsOf(db, documents, when);
   const related = own
     .flatMap(({ assistants, marriage }) => [
       ...(assistants ?? []),
       ...(marriage?.married && marriage.spouse ? [marriage.spouse] : []),
     ])
     .filter((document) => !documents.includes(document));
-  return related.length === 0 ? own : [...own, ...(await recordsOf(db, [...new Set(related)], asOf))];
+  return related.length === 0 ? own : [...own, ...(await recordsOf(db, [...new Set(related)], when))];
 };

@@ -49,11 +49,11 @@ const readPowersAndKeys = async (
     isBeforeRecord ||= found?.isBeforeRecord ?? false;
     return found;
   };
-  const answer = await storedPowers({ db, clock: () => at }, { company, power }, read);
+  const answer = await storedPowers({ db, clock: () => at, asOf: at }, { company, power }, read);
   if (!answer) return { value: null, keys: [] };
 
   const documents = answer.value.representatives.flatMap((one) => (one.company ? [] : [one.document]));
-  const contacts = await readContacts(db, { documents, companies: [company] }, at);
+  const contacts = await readContacts(db, { documents, companies: [company] }, { asOf: at });
   return { value: { powers: answer.value, contacts, isBeforeRecord }, keys: [...keys, ...documents] };
 };
 

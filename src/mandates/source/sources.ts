@@ -243,7 +243,7 @@ const companies = (deps: SourcesDeps, route: Route): Pick<Partners, 'powers' | '
 });
 
 const people = (
-  { db, clock, asOf }: SourcesDeps,
+  { db, clock, ...when }: SourcesDeps,
   route: Route,
 ): Pick<Partners, 'people' | 'civilRecords'> => ({
   people: (documents, call) =>
@@ -255,7 +255,7 @@ const people = (
             partner: 'people',
             at: clock(),
             documents,
-            stored: await readContacts(db, { documents, companies: call.companies ?? [] }, asOf),
+            stored: await readContacts(db, { documents, companies: call.companies ?? [] }, when),
           },
           fallback && ((rest) => fallback.people(rest, call)),
         ),
@@ -265,7 +265,7 @@ const people = (
       theirs: (partners) => partners.civilRecords(documents, call),
       own: async (fallback) =>
         completedCivilRecords(
-          { partner: 'people', at: clock(), documents, stored: await readCivilRecords(db, documents, asOf) },
+          { partner: 'people', at: clock(), documents, stored: await readCivilRecords(db, documents, when) },
           fallback && ((rest) => fallback.civilRecords(rest, call)),
         ),
     }),

@@ -14,6 +14,7 @@ import { mandateOf, powersFor } from '../model/powers.ts';
 import { impliedActsOf } from '../model/reading/implied-acts.ts';
 import { type Catalog, parametersOf, referenceDataOf, withBuiltIn } from '../model/reference-data.ts';
 import { readCompanyAsKnown } from '../store/as-known.ts';
+import { afterDelegatorDeaths, type PastInstant } from '../store/deaths.ts';
 import { type Hindsight, readInForce } from '../store/history.ts';
 import {
   readHoldings,
@@ -29,13 +30,9 @@ import { responseOf } from './responses.ts';
  * With `asOf`, companies and people are read as of that instant. `powersAsOf` is another instant for a company's
  * powers, which may precede its first version: undated entries are then assumed to have been in force.
  */
-export type SourceDeps = {
+export type SourceDeps = PastInstant & {
   db: Pool;
   clock: () => Date;
-  asOf?: Date | undefined;
-  powersAsOf?: Date | undefined;
-  /** Reads powers from the versions stored at `asOf`, without the dates that later versions give. */
-  ignoresCorrections?: boolean;
   hindsight?: Hindsight | undefined;
 };
 
@@ -100,9 +97,14 @@ const readCompany = async (
 export const storedPowers = async (
   deps: SourceDeps,
   { company, power }: { company: string; power: string },
-  read = (cnpj: string) => readCompany(deps, cnpj),
+  readStored = (cnpj: string) => readCompany(deps, cnpj),
 ): Promise<PartnerResult<CompanyPowers> | null> => {
   const { clock, asOf, powersAsOf } = deps;
+  const read = async (cnpj: string): Promise<Versioned | null> => {
+    const record = await readStored(cnpj);
+    return record && afterDelegatorDeaths(deps.db, record, deps);
+  };
+
   const own = await readOwnOrHeadOffice(company, read);
   if (!own) return null;
   const holdings = await readHoldings(own, read);

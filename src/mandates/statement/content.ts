@@ -14,6 +14,7 @@ import {
 } from '../../shared/wording/mandates.ts';
 import { ruleScopeWords } from '../../shared/wording/rules.ts';
 import type { Section, TableDocument } from '../../signed-pdf/signed-pdf.ts';
+import { endingSubDelegations } from '../model/deaths.ts';
 import { type Company, documentOf, type Representative } from '../model/schema.ts';
 import { statesOf } from '../view/ends.ts';
 import type { Moment, Records } from '../view/reading.ts';
@@ -80,7 +81,7 @@ const citationOf = (
 /** Describes the status of each entry and instrument in words, or gives null if it had not yet taken effect. */
 const termsOf = (company: Company, { moment, records }: Input) => {
   const deceased = [records.own, ...records.holdings.values()].flatMap((record) => record.deceased ?? []);
-  const states = statesOf(company, moment.at, deceased);
+  const states = statesOf(endingSubDelegations(company, records.own.deathDays), moment.at, deceased);
   const of = (list: keyof typeof states) =>
     states[list].map((state) => (state.state === 'not_started' ? null : termWords(state)));
   return {

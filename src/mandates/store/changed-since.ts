@@ -115,6 +115,22 @@ export const companyChangedSince = (stored: readonly StoredVersion[]): number =>
 };
 
 /**
+ * Returns the earliest instant at which the newest version of a person's record changes whether they were alive, or
+ * infinity if it changes no past instant.
+ * @param versions newest first
+ */
+const deathChangedSince = (versions: readonly { content: Partial<Person>; storedAt: number }[]): number => {
+  const [after, before] = versions.map(({ content }) => content);
+  const isRedated = before?.diedOn !== after?.diedOn;
+  const isRemoved = before?.deceased && !after?.deceased;
+
+  return Math.min(
+    ...(isRedated ? [before, after].map((person) => instantOf(person?.diedOn, Infinity)) : []),
+    ...(isRemoved ? versions.filter(({ content }) => content.deceased).map(({ storedAt }) => storedAt) : []),
+  );
+};
+
+/**
  * Returns the earliest instant at which a version of a stored company or person can change a power.
  * @param next a company's version that would follow it, to ask about that one instead
  */
@@ -132,11 +148,14 @@ export const readChangedSince = async (
     [isCompany ? 'companies' : 'people', document, version],
   );
 
-  // Only powers of attorney can be backdated in a person's record. Without any, use the time the record was stored.
-  if (!isCompany && !rows.some(({ content }) => content.instruments)) return new Date(rows[0]?.storedAt ?? 0);
+  // Only a death and powers of attorney can be backdated in a person's record.
+  const ofDeath = deathChangedSince(rows);
+  if (!isCompany && !rows.some(({ content }) => content.instruments)) {
+    return new Date(Math.min(ofDeath, rows[0]?.storedAt ?? 0));
+  }
 
   const versions = rows
     .reverse()
     .map(({ content, ...row }) => ({ ...row, content: 'cpf' in content ? asCompany(content) : content }));
-  return new Date(Math.max(0, companyChangedSince(next ? [...versions, next] : versions)));
+  return new Date(Math.max(0, Math.min(ofDeath, companyChangedSince(next ? [...versions, next] : versions))));
 };

@@ -8,6 +8,7 @@ import { mergeRows } from '../analysis/merge.ts';
 import type { SigningRow } from '../analysis/signing.ts';
 import { lookAheadDays } from '../analysis/tasks.ts';
 import { documentsUsed } from '../model/check.ts';
+import { endingSubDelegations } from '../model/deaths.ts';
 import { type Mandate, mandateOf } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import { isQuestion } from '../model/reading/implied-acts.ts';
@@ -68,7 +69,7 @@ export const withNames = (
  * `doubt` if their personal record shows death or incapacity.
  */
 export const statesWithDoubts = ({ stored, own }: Records, at: Date): CompanyView['states'] => {
-  const states = statesOf(stored.content, at, own.deceased);
+  const states = statesOf(endingSubDelegations(stored.content, own.deathDays), at, own.deceased);
   const people = states.people.map((state, index) => {
     const written = stored.content.people?.[index]?.reservations?.length ?? 0;
     const doubt = own.content.people?.[index]?.reservations?.[written];

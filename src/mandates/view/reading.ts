@@ -7,6 +7,7 @@ import type { Company, Person } from '../model/schema.ts';
 import { capacityOf } from '../source/people.ts';
 import { readCatalog } from '../source/stored-partners.ts';
 import { readCompanyAsKnown } from '../store/as-known.ts';
+import { afterDelegatorDeaths, readPersonAt } from '../store/deaths.ts';
 import { readInForce } from '../store/history.ts';
 import { readHoldings, readOwnOrHeadOffice, readRecord, readVersionAt } from '../store/records.ts';
 import { deathOnRecord } from './ends.ts';
@@ -53,18 +54,23 @@ export const doubtOf = (person: Person | undefined, at: Date): string | undefine
   return isCapable ? undefined : 'O cadastro da pessoa não indica capacidade plena.';
 };
 
-const withDoubts = async (db: Pool, record: Versioned, moment: Moment): Promise<Versioned> => {
-  const { at, isToday } = moment;
+const withDoubts = async (db: Pool, stored: Versioned, moment: Moment): Promise<Versioned> => {
+  const { at, isToday, reading } = moment;
+  const past = { asOf: at, ignoresCorrections: reading === 'stored' };
+  const readPerson = async (cpf: string): Promise<Person | undefined> =>
+    isToday ? (await readRecord(db, 'people', cpf))?.content : readPersonAt(db, cpf, past);
+
+  const record = await afterDelegatorDeaths(db, stored, isToday ? {} : past);
   const deceased: string[] = [];
   const people: Company['people'] = await Promise.all(
     (record.content.people ?? []).map(async (entry) => {
-      const person = entry.cpf ? await readRecord(db, 'people', entry.cpf, isToday ? undefined : at) : null;
-      if (person?.content.deceased) {
-        deceased.push(person.content.cpf);
+      const person = entry.cpf ? await readPerson(entry.cpf) : undefined;
+      if (person?.deceased) {
+        deceased.push(person.cpf);
         return entry;
       }
 
-      const doubt = doubtOf(person?.content, at);
+      const doubt = doubtOf(person, at);
       return doubt ? { ...entry, reservations: [...(entry.reservations ?? []), doubt] } : entry;
     }),
   );
@@ -73,6 +79,7 @@ const withDoubts = async (db: Pool, record: Versioned, moment: Moment): Promise<
     version: record.version,
     content: { ...record.content, people },
     deceased,
+    ...(record.deathDays && { deathDays: record.deathDays }),
     ...(headOffice && { headOffice }),
   };
 };

@@ -277,7 +277,7 @@ const waitForMore = async (
     const next = { orderKey: order.orderKey, requestId, attempt: await countAttempts(tx, order.orderKey) };
     await deps.jobs.enqueue(tx, assemblyQueue, next, { afterSeconds });
   });
-  deps.log.info({ orderKey: order.orderKey, requestId, wait, error }, 'order waiting');
+  deps.log.info({ orderKey: order.orderKey, requestId, wait, error: error?.message }, 'order waiting');
   return null;
 };
 
@@ -290,6 +290,7 @@ const finalizeOrder = async (
   { order, reviews, decision, facts, at, requestId, tx: open }: Decided,
 ): Promise<Ended | null> => {
   const { orderKey, areaId } = order;
+  const { tracksSignatures } = order.terms;
   const certificates = await certify(deps, { order, reviews }, decision, facts);
   const failureReason = decision.verdict === 'undetermined' ? 'undetermined' : decision.failureReason;
 
@@ -301,7 +302,7 @@ const finalizeOrder = async (
     wait: null,
     parties: decision.parties,
     certificates,
-    ...effectsOf(order, { type: 'decided', decision, certificates }, at),
+    ...effectsOf(order, { type: 'decided', decision, certificates, tracksSignatures }, at),
   };
   const deliveries = deliveriesOf(order, outcome.message as OrderMessage);
   const follows = open !== null || order.attempts > 0 || targetsOf(deps, deliveries).length > 0;

@@ -38,7 +38,7 @@ export const asking = (call: Call, evidenceStore: EvidenceStore = noEvidence) =>
   const used: EvidenceItem[] = [];
   const fresh: EvidenceItem[] = [];
   const missing = new Set<PartnerName>();
-  const errors = new Map<PartnerName, string>();
+  const errors = new Map<PartnerName, PartnerUnavailable>();
   const unconfigured = new Set<PartnerName>();
   const unconfirmed = new Set<PartnerName>();
   const results = new Map<string, Promise<PartnerResult<unknown>>>();
@@ -85,7 +85,7 @@ export const asking = (call: Call, evidenceStore: EvidenceStore = noEvidence) =>
       } catch (error) {
         if (!(error instanceof PartnerUnavailable)) throw error;
         missing.add(partner);
-        errors.set(partner, error.message);
+        errors.set(partner, error);
         if (error instanceof PartnerUnconfigured) unconfigured.add(partner);
         if (error instanceof RecordUnconfirmed) unconfirmed.add(partner);
         return null;

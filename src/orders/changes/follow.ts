@@ -4,6 +4,8 @@ import type { Log } from '../../platform/log.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { newId } from '../../shared/ids.ts';
 import { retryOrders } from '../assembly/assembly.ts';
+import type { OrderSnapshot } from '../judge/snapshot.ts';
+import type { Cause } from '../lifecycle/recheck-rules.ts';
 import { type RecheckDeps, recheckOrder, recheckSnapshot } from '../recheck/recheck.ts';
 import { markAffectedOrders } from '../store/affected-orders.ts';
 import { loadSnapshot } from '../store/load-snapshot.ts';
@@ -36,20 +38,28 @@ const followUndecided = ({ db, jobs, clock }: FollowDeps, orderKey: string): Pro
     if (waiting) await retryOrders(jobs, tx, [waiting], clock());
   });
 
+/** Whether an order uses a limit per period, and is queued although its powers have not changed. */
+const isQueuedForLimit = ({ signing }: OrderSnapshot): boolean =>
+  signing.chargedAt !== null && !signing.isChanged && !signing.hold;
+
 /** Rechecks orders together: they share their statements, and the responses of the sources. */
 const recheckBatch = async (deps: FollowDeps, orderKeys: readonly string[]): Promise<void> => {
   const loads = orderKeys.map((orderKey) => loadSnapshot(deps.db, { orderKey }));
-  await Promise.allSettled(loads);
+  const limited = (await Promise.allSettled(loads))
+    .flatMap((load) => (load.status === 'fulfilled' && load.value ? [load.value] : []))
+    .filter(isQueuedForLimit)
+    .sort((one, other) => Number(one.signing.chargedAt) - Number(other.signing.chargedAt))
+    .map(({ order }) => order.orderKey);
 
   const throttled = { ...deps, throttle: openThrottle() };
   const sharing = { ...throttled, partners: sharingResponses(deps.partners) };
 
-  await mapSettled(orderKeys, orderKeys.length, async (orderKey, index) => {
+  const recheck = async (orderKey: string, cause: Cause): Promise<void> => {
     const requestId = newId('req', deps.clock());
-    const occasion = { author: 'lastro', requestId, cause: 'change' } as const;
+    const occasion = { author: 'lastro', requestId, cause };
 
     try {
-      const snapshot = await loads[index];
+      const snapshot = await loads[orderKeys.indexOf(orderKey)];
       if (!snapshot?.signing.isDecided) await throttled.throttle(() => followUndecided(deps, orderKey));
       else if ((await recheckSnapshot(sharing, snapshot, occasion)) === 'stale')
         await recheckOrder(throttled, orderKey, occasion);
@@ -57,7 +67,13 @@ const recheckBatch = async (deps: FollowDeps, orderKeys: readonly string[]): Pro
       deps.log.error({ err, orderKey, requestId }, 'could not check an order against its source; retrying');
       await postponeRecheck(deps.db, orderKey);
     }
-  });
+  };
+
+  const others = orderKeys.filter((orderKey) => !limited.includes(orderKey));
+  await mapSettled(others, orderKeys.length, (orderKey) => recheck(orderKey, 'change'));
+
+  // What an older order releases may leave room for a newer one.
+  for (const orderKey of limited) await recheck(orderKey, 'limit');
 };
 
 /**

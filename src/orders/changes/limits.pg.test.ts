@@ -1,4 +1,5 @@
 // @module-tag slow
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   type ChangingDesk,
@@ -7,9 +8,12 @@ import {
   representative,
 } from '../../../test/services/builders/changing-desk.ts';
 import { combinationsOf } from '../../../test/services/builders/mandates.ts';
+import { orderText } from '../../entry/order/text.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay } from '../../shared/local-days.ts';
 import type { OrderView } from '../view/view.ts';
+import { checkEarlierDecisions } from './upgrade.ts';
+import { forecastUpgrade } from './upgrade-forecast.ts';
 
 // Every limit is R$ 100 a month, and orders are of R$ 80 unless a test says otherwise.
 
@@ -74,7 +78,7 @@ describe('period limit usage', () => {
     expect((await desk.sign(second, 'A')).signing?.signatures).toMatchObject([{ reason: 'no_power' }]);
   });
 
-  it("the last signature does not complete an order if another order has meanwhile used up the first signer's period limit", async () => {
+  it('the first signature reserves a limit that was freed, so that another order cannot use it up meanwhile', async () => {
     const { company, first, second } = await withSecondOverLimit(
       [b],
       [{ power: '*', signers: [{ diretor: 2 }] }],
@@ -83,8 +87,8 @@ describe('period limit usage', () => {
     await desk.store({ ...company, people: [limitedA, b, c] });
     await withdraw(first);
     await desk.sign(second, 'A');
-    expect((await desk.sign(await place(company), 'AB')).signingState).toBe('signed');
-    expect((await desk.sign(second, 'B')).signingState).toBe('awaiting_signatures');
+    expect((await desk.sign(await place(company), 'AB')).signingState).toBe('awaiting_signatures');
+    expect((await desk.sign(second, 'B')).signingState).toBe('signed');
   });
 
   it("keeps charging a delegator's period limit if the sub-delegate's signature is reported after the sub-delegate was removed", async () => {
@@ -152,6 +156,63 @@ describe('period limit usage', () => {
       expect((await place(subsidiary, { guarantors, amountCents: 2_000 })).verdict).toBe('quorum');
     },
   );
+});
+
+describe("a change of a limit's use", () => {
+  it('leaves an order as it is after a withdrawal, until the blocked person signs it', async () => {
+    const company = await desk.company([limitedA, b], anyOne);
+    const first = await place(company);
+    const second = await place(company);
+
+    await withdraw(first);
+    expect(await desk.read(second)).toEqual(second);
+
+    expect((await desk.sign(second, 'A')).state).toBe('signed');
+    expect(await desk.messagesOf(second)).toEqual(['quorum_decided', 'redecided', 'signed']);
+  });
+
+  it('decides again only the open orders that a late report leaves no room for', async () => {
+    const company = await desk.company([a, b], anyOne);
+    const late = await place(company, { amountCents: 6_000, signers: [b.cpf] });
+    const signedAt = await desk.instant();
+    await desk.store({ ...company, people: [limitedA, b] });
+    const open: OrderView[] = [];
+    for (const amountCents of [3_000, 3_000, 1_000]) open.push(await place(company, { amountCents }));
+
+    await desk.sign(late, 'A', signedAt);
+    await desk.settle();
+
+    const after = await Promise.all(open.map(desk.read));
+    expect(after.map((order) => combinationsOf(order))).toEqual([['A', 'B'], ['B'], ['A', 'B']]);
+    expect(after.map(({ signing }) => signing?.otherDecisions.length)).toEqual([0, 1, 0]);
+    expect(orderText(after[1] as OrderView)).toMatch(/blocked {3}A: Alçada de até R\$\s100,00 por mês/);
+  });
+
+  it('flags the order that a late report takes over the limit; an upgrade only lists it', async () => {
+    const company = await desk.company([a, b], anyOne);
+    const first = await place(company);
+    const second = await place(company);
+    const signedAt = await desk.instant();
+    await desk.store({ ...company, people: [limitedA, b] });
+
+    await desk.sign(first, 'A');
+    await desk.sign(second, 'A', signedAt);
+    await desk.settle();
+    expect(await desk.read(first)).toMatchObject({ state: 'signed', contradicted: true });
+    expect(await desk.read(second)).toMatchObject({ state: 'signed', contradicted: false });
+
+    await desk.db.query(
+      `UPDATE envelopes SET contradita_em = NULL, versao_decisao = '0.8.0' WHERE requisitante_id = $1`,
+      [company.cnpj],
+    );
+    const { signal } = new AbortController();
+    expect(await Array.fromAsync(forecastUpgrade(desk.deps, new Date(0), signal))).toMatchObject([
+      { orderKey: first.orderKey, effect: 'would_be_refused' },
+    ]);
+    await checkEarlierDecisions(desk.deps, signal);
+    await desk.settle();
+    expect((await desk.read(first)).contradicted).toBe(false);
+  });
 });
 
 describe('an order on hold for an exhausted period limit that the order never reserved', () => {

@@ -28,13 +28,15 @@ export type ForecastOrder = Order & Finding;
 
 const pageSize = 200;
 
-// A signed order matters only if its powers came from stored mandates. Without evidence, the requester shows that.
+// A signed order matters only if it uses a limit per period, or its powers came from stored mandates. Without
+// evidence, the requester shows that.
 const ordersSql = `
   SELECT json_build_object('orderKey', envelope_id, 'areaId', area_id, 'contractId', contrato_id, 'requester', requisitante_id) AS "order",
     is_signed AS "isSigned", EXISTS (SELECT FROM archived_orders a WHERE a.envelope_id = e.envelope_id) AS "isArchived"
   FROM order_states e
   WHERE envelope_id > $1 AND versao_decisao IS DISTINCT FROM $2 AND (is_open OR (
     is_signed AND contradicted_at IS NULL AND desfecho_em >= $3 AND coalesce(
+      (SELECT true FROM usos_de_limite u WHERE u.envelope_id = e.envelope_id LIMIT 1),
       (SELECT bool_or(${isFromStoredPowersSql}) FROM evidencias p WHERE p.envelope_id = e.envelope_id),
       EXISTS (SELECT FROM mandatos m WHERE m.tipo = 'companies'
         AND m.chave BETWEEN left(e.requisitante_id, 8) AND left(e.requisitante_id, 8) || 'ZZZZZZ'

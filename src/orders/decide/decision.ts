@@ -80,7 +80,17 @@ const memoized = (idOf: PersonIds): PersonIds => {
  */
 const waitOf = (facts: OrderFacts, parties: readonly PartyDecision[]): OrderDecision['wait'] => {
   const [partner] = facts.missing;
-  if (partner) return { reason: 'waiting_partner', partner, ...(facts.cause && { cause: facts.cause }) };
+  if (partner) {
+    const { cause, errors } = facts;
+    const rejectedOperation = errors?.get(partner)?.rejectedOperation;
+    return {
+      reason: 'waiting_partner',
+      partner,
+      ...(cause && { cause }),
+      ...(rejectedOperation && { rejectedOperation }),
+    };
+  }
+
   const isSourceUnavailable = parties.some(({ reasons }) => reasons.includes('source_unavailable'));
   return isSourceUnavailable
     ? { reason: 'waiting_partner', partner: 'powers' }

@@ -3,6 +3,7 @@ import type {
   CivilRecord,
   CompanyPowers,
   PartnerName,
+  PartnerUnavailable,
   PersonContact,
   RecordedResult,
   RegistryOperator,
@@ -86,7 +87,7 @@ export type OrderFacts = {
    */
   missing: PartnerName[];
   /** The error of each partner's last failed call. */
-  errors?: ReadonlyMap<PartnerName, string>;
+  errors?: ReadonlyMap<PartnerName, PartnerUnavailable>;
   /** Set if a response is missing for another cause than its partner's failure. */
   cause?: WaitCause;
   /** The partner responses used, whose hashes go into the certificate. */

@@ -5,6 +5,7 @@ import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type {
   Fact,
   Group,
+  Membership,
   Operator,
   Person,
   QuorumInput,
@@ -83,7 +84,7 @@ export const companyInput = (
   const facts = { ...order, request: { ...order.request, power: partyPower(order, order.party) } };
   const { terms, request, party, settlements, idOf } = facts;
   const powers = withKnownDebtor(given, terms, party);
-  const { groups, rules, restrictions } = withPersonIds(powers, idOf);
+  const { groups, rules, restrictions } = withPersonIds(withoutDeadDelegators(powers, contacts), idOf);
   const byDocument = new Map(operators?.map((operator) => [operator.document, operator]));
   const own = settlements.filter((settlement) => settlement.party === party.index);
   const used = (
@@ -149,6 +150,20 @@ export const companyInput = (
   const valid = own.filter((settlement) => namesOnlyKnown(asked, settlement));
   const reviewed = applyResolutions(withApprovedFacts(asked, approvals, facts), valid);
   return reuseAnswers(reviewed, approvals, facts);
+};
+
+/** Suspends the sub-delegates of people with a dated death in a partner's powers. A stored mandate has ended them already. */
+const withoutDeadDelegators = (powers: PartyPowers, contacts: OrderFacts['contacts']): PartyPowers => {
+  const isOrphaned = ({ source }: Membership): boolean =>
+    contacts.get(source?.person ?? '')?.diedOn !== undefined;
+  if (powers.grantors || !powers.groups.some(({ members }) => members.some(isOrphaned))) return powers;
+
+  const checked = (member: Membership): Membership =>
+    isOrphaned(member) ? { ...member, reservations: [{ kind: 'suspended' }] } : member;
+  return {
+    ...powers,
+    groups: powers.groups.map((group) => ({ ...group, members: group.members.map(checked) })),
+  };
 };
 
 /** Returns details that explain a decision but do not affect it, such as which representatives have died. */

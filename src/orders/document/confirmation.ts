@@ -134,7 +134,15 @@ export const confirm = async (
   };
 };
 
-const situationOf = ({ signingState, superseded, signable, hold, contradicted }: Confirmation): string => {
+const situationOf = ({
+  signingState,
+  superseded,
+  signable,
+  hold,
+  contradicted,
+  decidedAt,
+}: Confirmation): string => {
+  if (signingState === 'not_tracked') return orderWordings['pt-BR'].notTracked(inBrasilia(decidedAt));
   if (signable) return 'Aguarda assinaturas: a ordem pode ser assinada';
   if (contradicted) return 'Assinada, mas um registro posterior indica que as assinaturas não bastavam';
   if (signingState === 'signed') return 'Assinada';

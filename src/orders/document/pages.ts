@@ -180,9 +180,10 @@ const writeParty = (
   );
   if (whole.signable && signing?.missing.every((one) => parties[one.party] !== party))
     sheet.text('P', 'As assinaturas desta parte já estão completas.', { font: 'bold', size: 9, gap: 2 });
-  else if (whole.signable) {
+  else if (whole.signable || signing?.state === 'not_tracked') {
     const shown = combinations.slice(0, max.combinations);
-    sheet.text('P', combinationsTotal === 1 ? 'Quem assina:' : 'Basta uma destas combinações:', {
+    const title = combinationsTotal === 1 ? 'Quem assina:' : 'Basta uma destas combinações:';
+    sheet.text('P', whole.signable ? title : 'Quem podia assinar na data da decisão:', {
       font: 'bold',
       size: 9,
       gap: 2,

@@ -41,6 +41,10 @@ export type OrderChange = {
   reservations?: readonly Charge[];
   /** The limits per period that the signatures use, unless they are reserved already. */
   charges?: readonly Charge[];
+  /** The people whose reservations are released, because their limits no longer cover the order. */
+  released?: readonly string[];
+  /** Other orders that use the same limits must be rechecked. */
+  displacesOthers?: boolean;
   evidence?: readonly EvidenceItem[];
   /** What becomes of the queued recheck that was loaded with the order. */
   queued?: { markedAt: string | null; outcome: 'finished' | 'retry' };

@@ -31,7 +31,9 @@ import {
   type RedecidedOrder,
   type SignatureCheck,
 } from './check-signatures.ts';
+import { withDeathsNoted } from './deaths.ts';
 import { afterRedecision, asksDeclined, correctedContacts, isFromOtherData } from './decisions.ts';
+import { exhaustedLimits, hasFreedSigner, mayDisplaceOthers } from './limits.ts';
 import {
   countedSignatures,
   hasErasedSigner,
@@ -77,11 +79,12 @@ export const judgeOrder = async (
   };
 
   const unavailable = unavailablePartner(recheck);
-  if (unavailable) return { change: awaitSource({ ...pending, expected }, recheck), unavailable };
+  if (unavailable)
+    return { change: awaitSource({ ...pending, expected }, recheck, unavailable), unavailable };
 
   const change: OrderChange = { ...pending, expected, queued: { markedAt, outcome: 'finished' } };
   const judge = state === 'signed' ? judgeSigned : judgeOpen;
-  return { change: await judge(deps, change, recheck) };
+  return { change: await judge(deps, withDeathsNoted(change, recheck), recheck) };
 };
 
 /** Signatures are checked first: those made in time complete the order, whatever changed afterwards. */
@@ -120,7 +123,12 @@ const withCheck = (before: OrderChange, recheck: Recheck, check: SignatureCheck)
   if (endedAt) {
     const charged = acts.flatMap(({ person, reading }) => actingIn(reading.input, [person]));
     const charges = chargesOfSignatures(acts);
-    return withEvent({ ...change, charges }, { type: 'signed', endedAt, signatures, charged }, recheck);
+    const displacesOthers = mayDisplaceOthers(recheck.decision, acts, charged);
+    return withEvent(
+      { ...change, charges, displacesOthers },
+      { type: 'signed', endedAt, signatures, charged },
+      recheck,
+    );
   }
 
   const isNews = haveCountedChanged(recheck, rejections) || (change.decision && signatures.length > 0);
@@ -142,17 +150,22 @@ type Progress = { change: OrderChange; check: SignatureCheck | null };
 /** Keeps or replaces the decision of an order that is not complete, or holds or withdraws the order. */
 const followPowers = async (
   deps: JudgeDeps,
-  { change, check }: Progress,
+  { change: before, check }: Progress,
   recheck: Recheck,
 ): Promise<Progress> => {
   if (asksDeclined(recheck) && recheck.decision.failureReason === 'signers_not_enough') {
     const event = { type: 'withdrawn', cause: 'not_signed', reason: recheck.declineReason } as const;
-    return { change: withEvent(change, event, recheck), check };
+    return { change: withEvent(before, event, recheck), check };
   }
 
   const upgrade = upgradeReviewOf(recheck, recheck.replay, check);
   const review = reviewOf(upgrade, check);
-  const plan = planRecheck(recheck.cause, findingsOf(recheck, check, review));
+  const found = findingsOf(recheck, check, review);
+  const released = found.isChanged ? [] : await exhaustedLimits(deps, recheck);
+  const change = { ...before, released };
+
+  const isChanged = found.isChanged || released.length > 0 || hasFreedSigner(recheck);
+  const plan = planRecheck(recheck.cause, { ...found, isChanged });
   if (plan.step !== 'keep' && plan.step !== 'redecide')
     return { change: await loseQuorum(deps, change, recheck, { ...plan, review }), check };
 
@@ -312,19 +325,24 @@ const unavailablePartner = ({ facts, signatures, decision }: Recheck): PartnerNa
 };
 
 /** If an outage prevents checking a change of powers or a signature, retries later. An open order is held until then. */
-const awaitSource = (before: OrderChange, recheck: Recheck): OrderChange => {
+const awaitSource = (before: OrderChange, recheck: Recheck, partner: PartnerName): OrderChange => {
   const { markedAt, state, hold: current } = recheck.signing;
-  const { cause } = recheck.facts;
+  const { cause, errors } = recheck.facts;
+  const rejectedOperation = errors?.get(partner)?.rejectedOperation;
   if (markedAt === null && before.signatures.length === 0) return before;
 
   const change: OrderChange = { ...before, queued: { markedAt, outcome: 'retry' } };
-  const isHeld = current?.reason === 'source_unavailable' && current.cause === cause;
+  const isHeld =
+    current?.reason === 'source_unavailable' &&
+    current.cause === cause &&
+    current.rejectedOperation === rejectedOperation;
   if (state === 'signed' || isHeld) return change;
 
   const { verdict = 'quorum', failureReason = null, isFromUpgrade, heldBy } = current ?? {};
   const hold = {
     reason: 'source_unavailable',
     ...(cause && { cause }),
+    ...(rejectedOperation && { rejectedOperation }),
     verdict,
     failureReason,
     questions: [],

@@ -53,6 +53,8 @@ export type OrderSnapshot = {
   participants: (Contact & { signer: boolean })[];
   /** The reason of the latest decline, if it gave one. */
   declineReason: string | null;
+  /** The numbers of the parties whose death the order has noted. */
+  deceasedParties: number[];
   /** Oldest first. */
   signatures: StoredSignature[];
   /** Oldest first. Like `evidence`, it is loaded only if there are signatures to judge. */
@@ -92,4 +94,6 @@ export type OrderToJudge = GatheredOrder & {
   at: Date;
   uses: readonly LimitUse[];
   pastUses: readonly PastUses[];
+  /** The usage that comes before an open order's reservation. Absent if it has reserved nothing. */
+  priorUses?: readonly LimitUse[] | undefined;
 };

@@ -89,9 +89,10 @@ export const decisionFields = (
   decision: OrderDecision,
   certificates: readonly string[],
   at: Date,
+  signingState: OrderState,
 ): object => ({
   verdict: decision.verdict,
-  ...(decision.verdict === 'quorum' ? { signingState: 'awaiting_signatures' } : {}),
+  ...(decision.verdict === 'quorum' ? { signingState } : {}),
   failureReason: decision.failureReason,
   reasons: [...new Set(decision.parties.flatMap(({ reasons }) => reasons))],
   parties: decisionsByParty(decision.parties).map((acts) => partyFields(acts, certificates)),

@@ -2,7 +2,14 @@ import type { Verdict } from '../../quorum/contract.ts';
 import type { StoredHold } from './signing-state.ts';
 
 /** What triggered the recheck of a decided order. */
-export type Cause = 'change' | 'signatures' | 'notification' | 'reminder' | 'invitation' | 'request';
+export type Cause =
+  | 'change'
+  | 'limit'
+  | 'signatures'
+  | 'notification'
+  | 'reminder'
+  | 'invitation'
+  | 'request';
 
 type CauseRules = {
   /**
@@ -18,6 +25,7 @@ type CauseRules = {
 
 export const causes: Record<Cause, CauseRules> = {
   change: { runs: 'queued', renews: 'if_outdated', withdraws: 'never' },
+  limit: { runs: 'queued', renews: 'never', withdraws: 'never' },
   signatures: { runs: 'queued', renews: 'never', withdraws: 'never' },
   notification: { runs: 'before_notices', renews: 'if_outdated', withdraws: 'never' },
   reminder: { runs: 'before_notices', renews: 'if_outdated', withdraws: 'if_lapsed' },

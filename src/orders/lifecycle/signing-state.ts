@@ -5,9 +5,18 @@ import { conflict } from '../problems.ts';
 import type { AnnouncedRequest } from './messages.ts';
 import type { OrderState } from './states.ts';
 
-/** The signing states of an order with a quorum. All but the first are final. */
-export const signingStates = ['awaiting_signatures', 'signed', 'withdrawn', 'expired'] as const;
+/** The signing states of an order with a quorum. */
+export const signingStates = [
+  'awaiting_signatures',
+  'signed',
+  'withdrawn',
+  'expired',
+  'not_tracked',
+] as const;
 export type SigningState = (typeof signingStates)[number];
+
+export const isWithdrawable = (state: SigningState | null): boolean =>
+  state === 'awaiting_signatures' || state === 'not_tracked';
 
 /**
  * Why an order was withdrawn: a client requested it, a client reported the order as not signed, or a new
@@ -42,6 +51,7 @@ export type UpgradeMark = { isFromUpgrade: true; heldBy?: string | undefined };
 export type StoredHold = Partial<UpgradeMark> & {
   reason: HoldReason;
   cause?: WaitCause;
+  rejectedOperation?: string;
   since: string;
   verdict: Verdict;
   failureReason: FailureReason | null;
@@ -64,6 +74,7 @@ export type SigningRow = {
   lapsesAt: Date | null;
   state: SigningState | null;
   deadline: Date | null;
+  endedAt: Date | null;
   notifies: boolean;
   createdAt: Date;
   /** The earliest time at which any party's decision can change through the passage of time alone. */
@@ -114,6 +125,12 @@ export function assertAwaiting(order: SigningRow | undefined): asserts order is 
     throw conflict('no_quorum', 'The order was cancelled, so there is nothing to sign.');
   if (order.state === null)
     throw conflict('no_quorum', 'The order has no quorum, so there is nothing to sign.');
+  if (order.state === 'not_tracked') {
+    throw conflict(
+      'not_tracked',
+      'The order ended at its decision, because its area had tracksSignatures: false. It can only be withdrawn. For a current decision, place a new order.',
+    );
+  }
   if (order.state !== 'awaiting_signatures')
     throw conflict(order.state, `The order is ${order.state} and no longer awaits signatures.`);
 }

@@ -4,6 +4,7 @@
 //        │ quorum
 //        ▼
 //   awaiting_signatures ⇄ outdated | on_hold ──► signed (⇄ contradicted) | withdrawn | expired
+//   not_tracked ──► withdrawn   (instead, if the area does not track signatures)
 //
 // `transitions.ts` says what an event does, `store/write-change.ts` stores that, and readers select from the
 // view `order_states`.
@@ -15,5 +16,5 @@ export const openStates = ['awaiting_signatures', 'outdated', 'on_hold'] as cons
 
 const finalStates = ['signed', 'withdrawn', 'expired', 'refused', 'cancelled', 'timed_out'] as const;
 
-export const orderStates = [...undecidedStates, ...openStates, ...finalStates] as const;
+export const orderStates = [...undecidedStates, ...openStates, ...finalStates, 'not_tracked'] as const;
 export type OrderState = (typeof orderStates)[number];

@@ -20,7 +20,7 @@ type Certified = { decision: OrderDecision; certificates: readonly string[] };
 type Events = {
   /** An attempt at the first decision was inconclusive. `isNew`: the last one was not, or for another reason. */
   waiting: { wait: NonNullable<OrderDecision['wait']>; isNew: boolean; decideBy: Date };
-  decided: Certified;
+  decided: Certified & { tracksSignatures?: boolean | undefined };
   cancelled: object;
   abandoned: object;
   redecided: Certified & { asksSigners: boolean };
@@ -37,6 +37,8 @@ type Events = {
   /** A further signature counts for an order that is already signed. */
   signatures_changed: { signatures: CountedSignature[] };
   signatures_rechecked: { areSufficient: boolean };
+  /** The numbers of the parties who died before the order was complete. They replace those noted earlier. */
+  deaths_noted: { parties: readonly number[] };
 };
 
 export type OrderEvent<Type extends keyof Events = keyof Events> = {
@@ -109,18 +111,23 @@ const transitions: { [Type in keyof Events]: Rule<OrderEvent<Type>> } = {
 
   decided: {
     from: undecidedStates,
-    to: (_, { decision, certificates }, at) => {
+    to: (_, { decision, certificates, tracksSignatures = true }, at) => {
       const { verdict } = decision;
       const failureReason = verdict === 'undetermined' ? verdict : decision.failureReason;
       const detail = { verdict, ...(failureReason && { failureReason }) };
+      const endsAtQuorum = verdict === 'quorum' && !tracksSignatures;
+      const next = endsAtQuorum ? inState('not_tracked') : afterDecision(decision);
 
       return {
-        next: afterDecision(decision),
+        next,
         entry: { type: 'decided', action: 'order.decide', detail },
         message:
           verdict === 'undetermined'
             ? { type: 'envelope.failed', fields: { failureReason, endedAt: at } }
-            : { type: 'envelope.quorum_decided', fields: decisionFields(decision, certificates, at) },
+            : {
+                type: 'envelope.quorum_decided',
+                fields: decisionFields(decision, certificates, at, next.orderState),
+              },
       };
     },
   },
@@ -151,7 +158,10 @@ const transitions: { [Type in keyof Events]: Rule<OrderEvent<Type>> } = {
       next: afterDecision(decision),
       heldParties: null,
       entry: { type: 'redecided', action: 'order.redecide' },
-      message: { type: 'envelope.redecided', fields: decisionFields(decision, certificates, at) },
+      message: {
+        type: 'envelope.redecided',
+        fields: decisionFields(decision, certificates, at, signingState),
+      },
       ...(asksSigners && { notices: 'pending' }),
     }),
   },
@@ -218,7 +228,7 @@ const transitions: { [Type in keyof Events]: Rule<OrderEvent<Type>> } = {
   },
 
   withdrawn: {
-    from: openStates,
+    from: [...openStates, 'not_tracked'],
     to: (_, { cause, reason }, endedAt) => ({
       next: inState('withdrawn'),
       ending: { at: endedAt, charged: [] },
@@ -253,6 +263,14 @@ const transitions: { [Type in keyof Events]: Rule<OrderEvent<Type>> } = {
         message: { type: 'envelope.extended', fields: { signingState, ...dates } },
       };
     },
+  },
+
+  deaths_noted: {
+    from: [...openStates, 'signed'],
+    to: (order, { parties }) => ({
+      next: order,
+      entry: { type: 'deaths_noted', action: 'order.flag', detail: { parties } },
+    }),
   },
 
   signatures_changed: {

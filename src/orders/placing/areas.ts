@@ -69,6 +69,7 @@ const standardsOf = (area: AreaParameters, domains: ReferenceData): AreaStandard
     maxRepresentatives,
     callbackAllowed,
     notifyParticipants: area.notifyParticipants,
+    ...(area.tracksSignatures === false && { tracksSignatures: false }),
     platforms: allowed(domains.platforms, area.platforms),
     signatureMethods: allowed(domains.signatureMethods, area.signatureMethods),
     powers: allowed(

@@ -12,6 +12,7 @@ import { openFairThreads } from '../../platform/fair-threads.ts';
 import { callerKey, mayUseArea } from '../../platform/http/auth.ts';
 import { BodyFromThread } from '../../platform/http/hooks/json-body.ts';
 import { Problem } from '../../platform/http/problem.ts';
+import { violation } from '../../shared/wording/violations/violations.ts';
 import type { Caller } from '../callers.ts';
 import { mortgage } from '../decide/party-act.ts';
 import type { OrdersDeps } from '../dependencies.ts';
@@ -94,6 +95,9 @@ export const checkOrder = async (
       ? undefined
       : checkDeadline(request.signingDeadline, parameters.value ?? {}, { start: now, earliest: now });
   violations.push(...(own?.violations ?? []));
+  if (own && parameters.value?.tracksSignatures === false) {
+    violations.push({ pointer: '/signingDeadline', ...violation('deadline_not_tracked') });
+  }
   if (violations.length > 0 || parameters.value === null) throw refused(violations, omitted);
 
   // A decision after the signing deadline would be of no use.
@@ -174,6 +178,7 @@ export const termsOf = (
     draftRetentionDays: parameters.draftRetentionDays,
     notifyParticipants: parameters.notifyParticipants,
     refusalEmail: parameters.refusalEmail,
+    ...(parameters.tracksSignatures === false && { tracksSignatures: false }),
     ...(parameters.awaitPendingChanges && { awaitPendingChanges: true }),
     ...(parameters.signingLimitSeconds ? { signingLimitSeconds: parameters.signingLimitSeconds } : {}),
     consultsPowers: power?.consultsPowers ?? false,
@@ -185,7 +190,5 @@ export const termsOf = (
 /** Converts PartnerUnavailable into an HTTP problem. Other errors are returned unchanged. */
 export const partnerProblem = (error: unknown): unknown => {
   if (error instanceof RecordUnconfirmed) return unconfirmedProblem();
-  return error instanceof PartnerUnavailable
-    ? partnerUnavailableProblem(error.partner, error.retryAfterMs)
-    : error;
+  return error instanceof PartnerUnavailable ? partnerUnavailableProblem(error.partner, error) : error;
 };

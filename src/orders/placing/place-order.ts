@@ -14,6 +14,7 @@ import { newId } from '../../shared/ids.ts';
 import { assemblyQueue } from '../assembly/assembly.ts';
 import { actorOf, type Caller, type Reader } from '../callers.ts';
 import type { OrdersDeps } from '../dependencies.ts';
+import { isWithdrawable } from '../lifecycle/signing-state.ts';
 import { partiesOf } from '../model.ts';
 import { conflict } from '../problems.ts';
 import type { OrderRequest } from '../request/request.ts';
@@ -160,7 +161,7 @@ export const cancelOrder = async (deps: OrdersDeps, reader: Reader, orderKey: st
   if (after.state !== 'cancelled')
     throw conflict(
       'already_decided',
-      `The order is ${after.status} and cannot be cancelled.${after.signingState === 'awaiting_signatures' ? ' Use POST …/withdraw instead.' : ''}`,
+      `The order is ${after.status} and cannot be cancelled.${isWithdrawable(after.signingState) ? ' Use POST …/withdraw instead.' : ''}`,
     );
   return after;
 };

@@ -26,11 +26,16 @@ type Party = {
 /** An order or a simulation whose parties' decisions are already in human-readable form. */
 export type PresentedOrder = {
   failureReason: FailureReason | null;
-  waiting: { reason: WaitReason; partner: string | null; cause?: WaitCause | undefined } | null;
+  waiting: {
+    reason: WaitReason;
+    partner: string | null;
+    cause?: WaitCause | undefined;
+    rejectedOperation?: string | undefined;
+  } | null;
   parties: readonly Party[];
   decidedAt?: string | null;
   signing?: Signing | null;
-  timeline?: readonly { type: string; at: string }[];
+  timeline?: readonly { type: string; at: string; detail?: Record<string, unknown> }[];
   /** The signing deadline has passed, although the expiry may not be recorded yet. */
   isOverdue?: boolean;
 };
@@ -104,7 +109,7 @@ const progress = (signing: Signing, parties: readonly Party[], words: OrderWordi
 
 const heldState = (
   signing: Signing,
-  { reason, cause, questions, conditionalSigners }: NonNullable<Signing['hold']>,
+  { reason, cause, rejectedOperation, questions, conditionalSigners }: NonNullable<Signing['hold']>,
   party: Party,
   words: OrderWording,
 ): State => {
@@ -117,6 +122,10 @@ const heldState = (
       headline: words.unconfirmed,
       details: [words.hold.unconfirmed, words.unconfirmedDetail, ...signed],
     };
+  if (rejectedOperation) {
+    const details = [words.hold.unconfirmed, words.rejectedDetail, ...signed];
+    return { tone: 'warn', label, headline: words.rejected(rejectedOperation), details };
+  }
   if (reason === 'changed' || reason === 'source_unavailable')
     return {
       tone: 'warn',
@@ -179,25 +188,40 @@ const completion = (
   ];
 };
 
-const signingState = (
-  signing: Signing,
-  { parties, timeline, isOverdue }: PresentedOrder,
-  first: Party,
-  words: OrderWording,
-): State => {
-  const { state, withdrawal, deadline, contradictedAt } = signing;
+const deathWarnings = ({ parties, timeline }: PresentedOrder, words: OrderWording): string[] => {
+  const noted = timeline?.findLast(({ type }) => type === 'deaths_noted')?.detail?.['parties'];
+
+  return parties
+    .filter((_, index) => Array.isArray(noted) && noted.includes(index))
+    .map(({ name, presentation }) => words.diedBeforeCompletion(name ?? words.unnamed, presentation.role));
+};
+
+const signedState = (signing: Signing, order: PresentedOrder, words: OrderWording): State => {
+  const { contradictedAt } = signing;
+  const warnings = [
+    ...(contradictedAt ? [words.contradicted(words.moment(contradictedAt))] : []),
+    ...deathWarnings(order, words),
+  ];
+
+  return {
+    tone: warnings.length > 0 ? 'warn' : 'good',
+    label: contradictedAt ? words.label.contradicted : words.label.signed,
+    headline: words.signed(words.all(signerNames(signing, words))),
+    details: [...completion(signing, order.timeline, words), ...warnings],
+  };
+};
+
+const signingState = (signing: Signing, order: PresentedOrder, first: Party, words: OrderWording): State => {
+  const { parties, isOverdue } = order;
+  const { state, withdrawal, deadline } = signing;
   const label = words.label[state];
   const when = signing.endedAt ? words.moment(signing.endedAt) : '';
-  if (state === 'signed')
-    return {
-      tone: contradictedAt ? 'warn' : 'good',
-      label: contradictedAt ? words.label.contradicted : label,
-      headline: words.signed(words.all(signerNames(signing, words))),
-      details: [
-        ...completion(signing, timeline, words),
-        ...(contradictedAt ? [words.contradicted(words.moment(contradictedAt))] : []),
-      ],
-    };
+
+  if (state === 'signed') return signedState(signing, order, words);
+  if (state === 'not_tracked') {
+    const { headline, details } = withQuorum(parties, first, words);
+    return { tone: 'off', label, headline, details: [words.notTracked(when), ...details] };
+  }
   if (withdrawal)
     return {
       tone: 'off',
@@ -250,6 +274,10 @@ const stateOf = (order: PresentedOrder, words: OrderWording): State => {
   const { parties, waiting, signing } = order;
   const ended = endedWithoutVerdict(order, words);
   if (ended) return ended;
+  if (waiting?.rejectedOperation) {
+    const headline = words.rejected(waiting.rejectedOperation);
+    return { tone: 'warn', label: words.label.waiting_partner, headline, details: [words.rejectedDetail] };
+  }
   if (waiting?.reason === 'waiting_partner')
     return {
       tone: 'warn',

@@ -61,7 +61,7 @@ export const orderPresentationSchema = z
     tone: z
       .enum(['good', 'bad', 'warn', 'off', 'run'])
       .describe(
-        'good: may be signed, or is signed. bad: may not be signed. warn: waiting. off: ended. run: being decided.',
+        'good: may be signed, or is signed. bad: may not be signed. warn: waiting, or signed with a warning. off: ended. run: being decided.',
       ),
     label: z.string().describe('The state in two or three words.'),
     headline: z.string(),

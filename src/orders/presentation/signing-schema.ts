@@ -9,7 +9,9 @@ const instant = z.string().describe('RFC 3339, UTC.');
 
 export const orderStateSchema = z
   .enum(orderStates)
-  .describe('Where the order is in its life cycle. Ask people to sign only in `awaiting_signatures`.');
+  .describe(
+    'Where the order is in its life cycle. Ask people to sign only in `awaiting_signatures`, or on the decision that gives `not_tracked`.',
+  );
 
 export const signingStateSchema = z.enum(signingStates);
 
@@ -19,6 +21,13 @@ export const waitCauseSchema = z
   .enum(waitCauses)
   .optional()
   .describe('No partner is down: a restore undid a change to a mandate. See `lastro mandates unconfirmed`.');
+
+export const rejectedOperationSchema = z
+  .string()
+  .optional()
+  .describe(
+    'The partner responds, but rejects this operation. Its address, credentials or adapter must be corrected.',
+  );
 
 const withdrawal = {
   cause: z.enum(withdrawalCauses),
@@ -46,7 +55,7 @@ export const signingSchema = z
     endedAt: instant
       .nullable()
       .describe(
-        'When the signatures became sufficient, but not before the decision; or when the order was withdrawn or expired.',
+        'When the signatures became sufficient, but not before the decision; or when the order was withdrawn or expired. For `not_tracked`, the time of the decision.',
       ),
     withdrawal: z.object(withdrawal).nullable(),
     outdated: z
@@ -58,6 +67,7 @@ export const signingSchema = z
       .object({
         reason: holdReasonSchema,
         cause: waitCauseSchema,
+        rejectedOperation: rejectedOperationSchema,
         since: instant,
         questions: z
           .array(

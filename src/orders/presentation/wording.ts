@@ -59,6 +59,7 @@ const ptBr = {
     quorum: 'Com quórum',
     no_quorum: 'Sem quórum',
     awaiting_signatures: 'Com quórum, aguarda assinaturas',
+    not_tracked: 'Decidida, com quórum',
     outdated: 'Decisão vencida',
     signed: 'Assinada',
     contradicted: 'Assinada, com divergência',
@@ -75,6 +76,13 @@ const ptBr = {
     `O sistema de ${systemNames[partner ?? ''] ?? 'um parceiro'} não responde`,
   partnerDownDetail:
     'É uma falha técnica, não uma recusa. A decisão sai sozinha assim que ele voltar; você não precisa fazer nada.',
+  rejected: (operation: string) => `Um sistema do banco rejeita a consulta ${operation}`,
+  rejectedDetail:
+    'É uma falha de integração, não uma recusa, e esperar não resolve. Peça a quem administra o Lastro que confira o endereço, as credenciais e o adaptador dessa consulta (lastro doctor).',
+  notTracked: (when: string) =>
+    `Decidida em ${when}. As assinaturas e as mudanças de poderes posteriores não são acompanhadas.`,
+  diedBeforeCompletion: (name: string, role: string) =>
+    `${name} (${role.toLowerCase()}) faleceu antes de a ordem se completar. Consulte o jurídico antes de liberar a operação.`,
   unconfirmed: 'Um cadastro desta ordem precisa ser confirmado após uma restauração',
   unconfirmedDetail:
     'A restauração do banco de dados desfez a última alteração desse cadastro. Peça a quem administra o Lastro que a lance de novo ou confirme o cadastro (lastro mandates unconfirmed). Só então a ordem segue.',
@@ -170,6 +178,7 @@ const english: OrderWording = {
     quorum: 'Quorum',
     no_quorum: 'No quorum',
     awaiting_signatures: 'Quorum, awaiting signatures',
+    not_tracked: 'Decided, with a quorum',
     outdated: 'Decision outdated',
     signed: 'Signed',
     contradicted: 'Signed, contradicted',
@@ -184,6 +193,12 @@ const english: OrderWording = {
   partnerDown: (partner) => `The ${partner ?? 'partner'} system is not responding`,
   partnerDownDetail:
     'This is a technical failure, not a refusal. The order is decided as soon as the system is back.',
+  rejected: (operation) => `A partner system rejects the operation ${operation}`,
+  rejectedDetail:
+    "This is an integration failure, not a refusal, and waiting does not resolve it. Ask an administrator to check the operation's address, credentials and adapter (lastro doctor).",
+  notTracked: (when) => `Decided on ${when}. Signatures and later changes of powers are not followed.`,
+  diedBeforeCompletion: (name, role) =>
+    `${role} ${name} died before the order was complete. Consult the legal department before paying out.`,
   unconfirmed: 'A record that this order needs must be confirmed after a restore',
   unconfirmedDetail:
     "A database restore undid the record's latest change. Ask an administrator to enter it again or confirm the record (lastro mandates unconfirmed). The order waits until then.",

@@ -20,16 +20,22 @@ export const withLimitUsage = async (
   order: GatheredOrder,
 ): Promise<OrderToJudge> => {
   const { signing, signatures } = order;
-  const { orderKey } = signing;
+  const { orderKey, chargedAt } = signing;
+  const isSigned = signing.state === 'signed';
 
   const pastUses: PastUses[] = [];
   for (const { facts, at } of signatures.flatMap(evaluationsOf)) {
     if (pastUses.some((known) => known.facts === facts && +known.at === +at)) continue;
 
-    const uses = await readUses(db, facts, { at: limitsReadAt(signing, at), idOf, orderKey, signedAt: at });
+    const inPeriod = isSigned && chargedAt ? chargedAt : limitsReadAt(signing, at);
+    const uses = await readUses(db, facts, { at: inPeriod, idOf, orderKey, signedAt: at });
     pastUses.push({ facts, at, uses });
   }
 
   const at = clock();
-  return { ...order, at, pastUses, uses: await readUses(db, order.facts, { at, idOf, orderKey }) };
+  const uses = await readUses(db, order.facts, { at, idOf, orderKey });
+  if (isSigned || !chargedAt) return { ...order, at, pastUses, uses };
+
+  const priorUses = await readUses(db, order.facts, { at: chargedAt, idOf, orderKey, signedAt: at });
+  return { ...order, at, pastUses, uses, priorUses };
 };

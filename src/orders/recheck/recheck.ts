@@ -101,7 +101,9 @@ const conclude = async (
   if (!isWritten) return 'stale';
 
   if (unavailable && causes[occasion.cause].runs !== 'queued')
-    throw gathered.facts.cause ? unconfirmedProblem() : partnerUnavailableProblem(unavailable);
+    throw gathered.facts.cause
+      ? unconfirmedProblem()
+      : partnerUnavailableProblem(unavailable, gathered.facts.errors?.get(unavailable));
   return 'done';
 };
 
@@ -168,7 +170,7 @@ const skipCheck = async (
   if (mayExpire && (await expireOverdue(deps, signing.orderKey)) > 0) return 'stale';
 
   if (isDue(signing, cause, now)) return undefined;
-  if (cause === 'change') await finishRecheck(deps.db, signing);
+  if (cause === 'change' || cause === 'limit') await finishRecheck(deps.db, signing);
   return 'done';
 };
 

@@ -1,5 +1,5 @@
-import { type Hindsight, isOnlyFromMandates, versionsIn } from '../../mandates/mandates.ts';
-import type { Call, Partners } from '../../partners/partners.ts';
+import { type Hindsight, isAfterDeath, isOnlyFromMandates, versionsIn } from '../../mandates/mandates.ts';
+import type { Call, Partners, PersonContact } from '../../partners/partners.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { gatherFacts } from '../assembly/facts.ts';
 import { recordedEvidence } from '../assembly/partner-queries.ts';
@@ -61,6 +61,23 @@ const responsesAround = (
       : [{ earlier, later: since[0] ?? latest, current: latest, listed }];
   });
 
+/** Applies the dated deaths that are known now to past facts, in which a partner may have listed the person as alive. */
+const withDatedDeaths = (past: OrderFacts, current: OrderFacts, at: Date): OrderFacts => {
+  const corrected = <Person extends PersonContact>([cpf, person]: [string, Person]): [string, Person] => {
+    const diedOn = current.contacts.get(cpf)?.diedOn;
+    return [
+      cpf,
+      isAfterDeath(diedOn, at) ? { ...person, alive: false, isDeathStored: true, diedOn } : person,
+    ];
+  };
+
+  return {
+    ...past,
+    contacts: new Map([...past.contacts].map(corrected)),
+    records: past.records && new Map([...past.records].map(corrected)),
+  };
+};
+
 /**
  * Returns a function that gives, for a signer's CPF, the data on an order's parties at a past instant. Stored
  * mandates are read as of that instant. A partner keeps no history, so one set of data is built from each of
@@ -86,7 +103,8 @@ export const factsAt = (
       const items = responses.map((one) => one[which]);
       const key = items.map(({ sha256 }) => sha256).join();
       const deps = { partners: source, evidenceStore: recordedEvidence(items), waitsForContacts: true };
-      const facts = gathered.get(key) ?? (await gatherFacts(deps, order, call));
+      const facts =
+        gathered.get(key) ?? withDatedDeaths(await gatherFacts(deps, order, call), current, powersAt ?? at);
       gathered.set(key, facts);
       return facts;
     };

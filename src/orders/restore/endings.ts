@@ -5,7 +5,7 @@ import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { newId } from '../../shared/ids.ts';
 import { actingIn } from '../decide/limit-charges.ts';
-import { withdrawalCauses } from '../lifecycle/signing-state.ts';
+import { isWithdrawable, withdrawalCauses } from '../lifecycle/signing-state.ts';
 import type { OrderEvent } from '../lifecycle/transitions.ts';
 import { recallOrder } from '../store/archived.ts';
 import { loadOfferedInputs } from '../store/decisions.ts';
@@ -94,7 +94,7 @@ export const endAgain = async (deps: ReplayDeps, ended: Ended): Promise<string |
     if (!order) return undefined;
     const actor = { author: 'lastro', requestId: newId('req', deps.clock()) };
     if (!order.isDecided) await applyEvent(deps, tx, order, { type: 'cancelled' }, actor);
-    if (order.state !== 'awaiting_signatures') return order.state ?? 'cancelled';
+    if (!isWithdrawable(order.state)) return order.state ?? 'cancelled';
     const ending = await endingOf(tx, await withRestoredIds(tx, deps.idOf, ended));
     await applyEvent(deps, tx, order, ending, actor);
     return ending.type;

@@ -15,7 +15,7 @@ export type OrderOutcome = OrderOverview & {
   readonly resultado: string;
   readonly motivo: string | null;
   readonly valor_centavos: number | null;
-  /** The people who signed or, while the order may be signed, who are asked to. */
+  /** The people who signed or, while the order may be signed or is not tracked, who are asked to. */
   readonly signatarios: readonly string[];
   /** The people whose signatures count so far, in any state. */
   readonly assinaram: readonly string[];
@@ -31,6 +31,7 @@ const commonStatuses: Readonly<Record<OrderState, string>> = {
   outdated: 'em_assinatura',
   on_hold: 'em_assinatura',
   signed: 'concluida',
+  not_tracked: 'nao_acompanhada',
   withdrawn: 'cancelada',
   cancelled: 'cancelada',
   expired: 'expirada',
@@ -97,7 +98,7 @@ export const rowColumns: { readonly [Name in keyof DeskOrderRow]: Column<DeskOrd
       SELECT nome, documento FROM assinaturas a
       WHERE a.envelope_id = e.envelope_id AND a.motivo_recusa IS NULL AND e.is_signed
       UNION SELECT nome, documento FROM participantes p
-      WHERE p.envelope_id = e.envelope_id AND p.signatario AND e.state = 'awaiting_signatures'
+      WHERE p.envelope_id = e.envelope_id AND p.signatario AND e.state IN ('awaiting_signatures', 'not_tracked')
     ) s ORDER BY 1)`),
   assinaram: selected(`ARRAY(SELECT coalesce(max(nome), max(documento)) FROM assinaturas a
     WHERE a.envelope_id = e.envelope_id AND a.motivo_recusa IS NULL GROUP BY pessoa_id ORDER BY 1)`),

@@ -5,6 +5,7 @@ import type { Reader } from '../callers.ts';
 import type { OrdersDeps } from '../dependencies.ts';
 import { partnerProblem } from '../placing/check-order.ts';
 import { conflict } from '../problems.ts';
+import { mayBeContactedSql } from '../store/notices.ts';
 import { getOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
 
@@ -35,7 +36,7 @@ export const signerContactsSchema = z.object({ items: z.array(signerSchema) }).m
 });
 
 const assertSignable = ({ presentation, status, signingState }: OrderView): void => {
-  if (presentation.signable) return;
+  if (presentation.signable || signingState === 'not_tracked') return;
 
   const reason = signingState ?? (status === 'failed' ? 'no_quorum' : 'not_decided');
   throw conflict(
@@ -52,7 +53,7 @@ const currentContacts = async (
   requestId: string,
 ): Promise<PersonContact[]> => {
   // An order that declares its signers also declares their contacts.
-  if (order.presentation.signersDeclared) return [];
+  if (order.presentation.signersDeclared || signers.length === 0) return [];
 
   const documents = signers.map(({ document }) => document).sort();
   const companies = order.parties.flatMap(({ type, document }) => (type === 'company' ? [document] : []));
@@ -67,7 +68,7 @@ const currentContacts = async (
 
 /**
  * Returns the contacts of the people whom an order asks to sign, and records the read in the audit trail.
- * @throws Problem `not-found`; `partner-unavailable`; `conflict` unless the order may be signed now
+ * @throws Problem `not-found`; `partner-unavailable`; `conflict` unless the order may be signed now, or is not tracked
  */
 export const readSignerContacts = async (
   deps: OrdersDeps,
@@ -83,7 +84,8 @@ export const readSignerContacts = async (
   );
   const { rows: stored } = await deps.db.query<Signer>(
     `SELECT DISTINCT ON (documento) pessoa_id AS id, documento AS document, nome AS name, email, telefone AS phone
-     FROM participantes WHERE envelope_id = $1 AND pessoa_id = ANY ($2) ORDER BY documento, parte`,
+     FROM participantes p JOIN order_states e USING (envelope_id)
+     WHERE envelope_id = $1 AND pessoa_id = ANY ($2) AND ${mayBeContactedSql} ORDER BY documento, parte`,
     [orderKey, ids],
   );
   const current = await currentContacts(deps, order, stored, requestId);

@@ -9,8 +9,8 @@ import { getOrder, requireOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
 
 /**
- * Withdraws an order that awaits signatures: its limits are released and its signers are notified. Repeating it
- * changes nothing, and neither does reporting an expired order as not signed.
+ * Withdraws an order that is open or not tracked: its limits are released and its signers are notified.
+ * Repeating it changes nothing, and neither does reporting an expired order as not signed.
  * @throws Problem `not-found`; `conflict` if the order is signed, has expired or has no quorum
  */
 export const withdrawOrder = async (
@@ -25,7 +25,7 @@ export const withdrawOrder = async (
     const order = await readSigning(tx, orderKey, { lock: true });
     if (order?.state === 'withdrawn' || (order?.state === 'expired' && withdrawal.cause === 'not_signed'))
       return;
-    assertAwaiting(order);
+    if (order?.state !== 'not_tracked') assertAwaiting(order);
     await applyEvent(deps, tx, order, { type: 'withdrawn', ...withdrawal }, actorOf(reader));
   });
   return getOrder(deps, reader, orderKey);

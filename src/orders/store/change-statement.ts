@@ -208,12 +208,13 @@ const parts: Record<string, Part> = {
       DELETE FROM usos_de_limite u USING endings x
       WHERE u.envelope_id = x.key AND u.pessoa_id <> ALL (x.charged) AND u.envelope_id = ${among('endings')} RETURNING u.pessoa_id
     ), unblocked AS (
-      INSERT INTO mudancas_a_propagar (documento)
-      SELECT DISTINCT requisitante_id FROM envelopes
+      INSERT INTO reconferencias (envelope_id, mudou)
+      SELECT envelope_id, true FROM envelopes
       WHERE suspensao IS NOT NULL AND NOT envelope_id = ${among('endings')} AND suspensao->'overLimit' ?| ARRAY(
         SELECT pessoa_id FROM released
         UNION SELECT pessoa_id FROM participantes q JOIN endings x ON q.envelope_id = x.key
           WHERE q.pessoa_id <> ALL (x.charged) AND q.envelope_id = ${among('endings')})
+      ON CONFLICT (envelope_id) DO UPDATE SET mudou = true, marcada_em = excluded.marcada_em, tentar_em = excluded.tentar_em
     )`,
   },
 

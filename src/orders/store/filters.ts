@@ -29,6 +29,7 @@ const candidatesByState: Record<OrderState, string> = {
   signed: `desfecho_assinatura = 'assinada'`,
   withdrawn: `desfecho_assinatura = 'retirada'`,
   expired: `desfecho_assinatura = 'expirada'`,
+  not_tracked: `desfecho_assinatura = 'nao_acompanhada'`,
   refused: `status_envelope = 'falha'`,
   cancelled: `motivo_falha = 'cancelada'`,
   timed_out: `motivo_falha IN ('undetermined', 'abandoned')`,

@@ -3,8 +3,29 @@ import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { OrderFacts } from '../decide/facts.ts';
 import type { Charge } from '../decide/limit-charges.ts';
 import { type LimitUse, limitedCompanies, limitsOf, withDelegators } from '../decide/period-limits.ts';
+import { hasSignaturesSql } from './signing.ts';
 
 const powersSql = 'coalesce(poderes, array_remove(ARRAY[poder, outro_poder], NULL))';
+
+const localSql = (instant: string): string => `(${instant} AT TIME ZONE 'America/Sao_Paulo')`;
+
+const periodStartSql = (period: string, instant: string): string =>
+  period === 'half_year'
+    ? `(extract(year FROM ${localSql(instant)}), extract(month FROM ${localSql(instant)}) > 6)`
+    : `date_trunc('${period}', ${localSql(instant)})`;
+
+/** Sums the usage in the period of `$2`. A decision also counts any later usage, because clocks differ. */
+const totalSql = (period: string): string =>
+  `coalesce(sum(valor_centavos) FILTER (WHERE ${periodStartSql(period, 'em')} = ${periodStartSql(period, '$2::timestamptz')}
+     OR ($4::timestamptz IS NULL AND em > $2)), 0)::float8 AS ${period}`;
+
+// Which usage comes before a signature made at `$4`. For a signed order, that of the orders that were completed
+// earlier. For an open one, also earlier reservations: before its own, or before the signature if it has none.
+const comesFirstSql = `CASE
+  WHEN $4::timestamptz IS NULL THEN true
+  WHEN own.is_signed THEN ended_at <= greatest($4, own.decidido_em) AND (ended_at, uso.envelope_id) < (own.desfecho_em, $3)
+  ELSE em <= $2 OR ended_at <= $4 OR (em <= $4 AND NOT EXISTS (SELECT FROM usos_de_limite r
+    WHERE r.envelope_id = $3 AND r.empresa = uso.empresa AND r.pessoa_id = uso.pessoa_id)) END`;
 
 // An order decided before a limit was added has no usage row, so its usage is derived from its signers. Among
 // such orders that are still open, older ones have first claim on the limit.
@@ -12,16 +33,18 @@ const usesSql = prepared(
   'limits.usage',
   `WITH anterior AS (
      SELECT e.envelope_id, l.empresa, l.pessoa_id, array_agg(DISTINCT a.poder) AS poderes,
-       e.plataforma_id AS canal, e.parametros->>'product' AS produto, e.valor_centavos, e.decidido_em AS em
+       e.plataforma_id AS canal, e.parametros->>'product' AS produto, e.valor_centavos, e.decidido_em AS em,
+       min(e.desfecho_em) AS ended_at
      FROM json_to_recordset($5::json) AS l (empresa text, pessoa_id text, documento text)
        JOIN participantes q ON q.documento = l.documento AND q.habilitado
        JOIN order_states e USING (envelope_id) JOIN partes p USING (envelope_id, parte),
        LATERAL (SELECT coalesce(p.entrada::json->'act'->>'power', e.poder) AS poder) a
-     WHERE (e.is_open OR e.is_signed) AND e.decidido_em >= date_trunc('year', $2::timestamptz, 'America/Sao_Paulo') - interval '7 days'
+     WHERE (e.is_open OR e.is_signed OR e.signing_state = 'not_tracked')
+       AND e.decidido_em >= date_trunc('year', $2::timestamptz, 'America/Sao_Paulo') - interval '7 days'
        AND ($3::text IS NULL OR e.envelope_id < $3
-         OR (e.envelope_id > $3 AND e.is_signed AND e.desfecho_em <= coalesce($4::timestamptz, 'infinity')))
+         OR (e.envelope_id > $3 AND e.desfecho_em <= coalesce($4::timestamptz, 'infinity')))
        AND CASE WHEN length(q.documento) = 14 THEN true
-         WHEN e.is_open THEN q.signatario
+         WHEN NOT e.is_signed THEN q.signatario
          ELSE EXISTS (SELECT FROM assinaturas a
            WHERE a.envelope_id = e.envelope_id AND a.pessoa_id = q.pessoa_id AND a.motivo_recusa IS NULL) END
        AND (left(p.documento, 8) = left(l.empresa, 8) OR EXISTS (SELECT FROM participantes h
@@ -35,25 +58,18 @@ const usesSql = prepared(
            jsonb_build_object('id', l.pessoa_id)))
      GROUP BY e.envelope_id, e.plataforma_id, e.parametros->>'product', e.valor_centavos, e.decidido_em, l.empresa, l.pessoa_id
    ), uso AS (
-     SELECT empresa, pessoa_id, ${powersSql} AS poderes, canal, produto, valor_centavos, em FROM usos_de_limite
-     WHERE empresa = ANY ($1) AND envelope_id IS DISTINCT FROM $3
-     UNION ALL SELECT empresa, pessoa_id, poderes, canal, produto, valor_centavos, em FROM anterior
-     UNION ALL SELECT empresa, coalesce($6::jsonb->>pessoa_id, pessoa_id), ${powersSql}, canal, produto, valor_centavos, em
-       FROM lost_limit_uses WHERE empresa = ANY ($1)
+     SELECT empresa, pessoa_id, ${powersSql} AS poderes, canal, produto, valor_centavos, em, envelope_id,
+       (SELECT desfecho_em FROM envelopes e WHERE e.envelope_id = u.envelope_id AND $4::timestamptz IS NOT NULL) AS ended_at
+     FROM usos_de_limite u WHERE empresa = ANY ($1) AND envelope_id IS DISTINCT FROM $3
+     UNION ALL SELECT empresa, pessoa_id, poderes, canal, produto, valor_centavos, em, envelope_id, ended_at FROM anterior
+     UNION ALL SELECT empresa, coalesce($6::jsonb->>pessoa_id, pessoa_id), ${powersSql}, canal, produto, valor_centavos, em,
+       envelope_id, em FROM lost_limit_uses WHERE empresa = ANY ($1)
    )
    SELECT empresa AS company, pessoa_id AS person, poderes AS powers, canal AS channel, produto AS product,
      em > $2 AS "isLater",
-     coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('day', $2::timestamptz, 'America/Sao_Paulo')), 0)::float8 AS day,
-     coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('week', $2::timestamptz, 'America/Sao_Paulo')), 0)::float8 AS week,
-     coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('month', $2::timestamptz, 'America/Sao_Paulo')), 0)::float8 AS month,
-     coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('quarter', $2::timestamptz, 'America/Sao_Paulo')), 0)::float8 AS quarter,
-     coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('year', $2::timestamptz, 'America/Sao_Paulo')
-       AND (extract(month FROM em AT TIME ZONE 'America/Sao_Paulo') > 6
-         OR extract(month FROM $2::timestamptz AT TIME ZONE 'America/Sao_Paulo') <= 6)), 0)::float8 AS half_year,
-     coalesce(sum(valor_centavos) FILTER (WHERE em >= date_trunc('year', $2::timestamptz, 'America/Sao_Paulo')), 0)::float8 AS year
-   FROM uso
-   WHERE ($4::timestamptz IS NULL OR em <= $2 OR (em <= $4 AND NOT EXISTS (SELECT FROM usos_de_limite r
-       WHERE r.envelope_id = $3 AND r.empresa = uso.empresa AND r.pessoa_id = uso.pessoa_id)))
+     ${['day', 'week', 'month', 'quarter', 'half_year', 'year'].map(totalSql).join(', ')}
+   FROM uso LEFT JOIN (SELECT is_signed, decidido_em, desfecho_em FROM order_states WHERE envelope_id = $3) own ON true
+   WHERE ${comesFirstSql}
      AND em >= least(date_trunc('year', $2::timestamptz, 'America/Sao_Paulo'), date_trunc('week', $2::timestamptz, 'America/Sao_Paulo'))
    GROUP BY empresa, pessoa_id, poderes, canal, produto, em > $2`,
 );
@@ -63,8 +79,7 @@ type UseQuery = { at: Date; idOf: PersonIds; orderKey?: string; signedAt?: Date 
 /**
  * Returns limit usage in the periods that contain `at`. Skips the query if no party has period limits.
  * @param orderKey the order being decided, which does not count against itself
- * @param signedAt for a past signature: excludes usage after `at` for limits that the order has reserved, and
- * usage after the signature for other limits
+ * @param signedAt counts only the usage that comes before a signature made then
  */
 export const readUses = async (
   db: Db,
@@ -119,6 +134,40 @@ export const insertCharges = async (
      ON CONFLICT (envelope_id, empresa, pessoa_id) DO UPDATE
        SET poder = excluded.poder, outro_poder = excluded.outro_poder, poderes = excluded.poderes, em = excluded.em WHERE $3`,
     [orderKey, JSON.stringify(charges), existing === 'replace'],
+  );
+};
+
+/** SQL that queues a recheck of `orders` (a key and an instant), the earliest first. They stay signable meanwhile. */
+const queueSql = (orders: string): string => `
+  INSERT INTO reconferencias (envelope_id, posicao)
+  SELECT envelope_id, row_number() OVER (ORDER BY min(em)) FROM (${orders}) o WHERE envelope_id <> $1 GROUP BY envelope_id
+  ON CONFLICT (envelope_id) DO UPDATE SET marcada_em = excluded.marcada_em, tentar_em = excluded.tentar_em`;
+
+/** Queues the orders that share a limit with a signed order and come after it: open ones, and those signed since. */
+export const recheckDisplaced = async (tx: Tx, orderKey: string): Promise<void> => {
+  await tx.query(
+    queueSql(`SELECT u.envelope_id, u.em
+      FROM usos_de_limite own JOIN usos_de_limite u USING (empresa, pessoa_id) JOIN order_states e ON e.envelope_id = u.envelope_id
+      WHERE own.envelope_id = $1 AND u.em > own.em - interval '1 year'
+        AND (e.is_open OR (e.is_signed AND e.desfecho_em >= (SELECT desfecho_em FROM envelopes WHERE envelope_id = $1)))`),
+    [orderKey],
+  );
+};
+
+/** Releases what an open order reserved for these people, and queues the held or partly signed orders that gain room. */
+export const releaseReservations = async (
+  tx: Tx,
+  orderKey: string,
+  people: readonly string[],
+): Promise<void> => {
+  await tx.query(
+    `WITH released AS (
+       DELETE FROM usos_de_limite WHERE envelope_id = $1 AND pessoa_id = ANY ($2) RETURNING empresa, pessoa_id
+     ) ${queueSql(`
+       SELECT envelope_id, em FROM released JOIN usos_de_limite USING (empresa, pessoa_id) JOIN order_states e USING (envelope_id)
+       WHERE is_open AND ${hasSignaturesSql}
+       UNION ALL SELECT envelope_id, decidido_em FROM envelopes WHERE suspensao IS NOT NULL AND suspensao->'overLimit' ?| $2`)}`,
+    [orderKey, people],
   );
 };
 

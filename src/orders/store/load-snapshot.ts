@@ -6,13 +6,19 @@ import type { SigningRow } from '../lifecycle/signing-state.ts';
 import { type InJson, jsonRows, selectList } from './columns.ts';
 import { inputsSql, listedPeopleSql } from './decisions.ts';
 import { evidenceSql, parseEvidence } from './evidence.ts';
-import { type OrderRow, orderRowColumns, parseOrderRow } from './orders.ts';
+import { deceasedPartiesSql, type OrderRow, orderRowColumns, parseOrderRow } from './orders.ts';
 import { signatureColumns } from './signatures.ts';
 import { hasSignaturesSql, signingRowColumns, signingTables } from './signing.ts';
 
 type Details = Pick<
   OrderSnapshot,
-  'decidedAt' | 'inputs' | 'participants' | 'declineReason' | 'evidence' | 'pendingRecords'
+  | 'decidedAt'
+  | 'inputs'
+  | 'participants'
+  | 'declineReason'
+  | 'deceasedParties'
+  | 'evidence'
+  | 'pendingRecords'
 > & {
   signatures: InJson<StoredSignature>[];
   decisions: InJson<PastDecision>[];
@@ -53,6 +59,7 @@ const detailColumns = selectList<Details>({
   participants: participantsSql,
   declineReason: `(SELECT v.detalhe->>'reason' FROM eventos_envelope v
     WHERE v.envelope_id = e.envelope_id AND v.tipo_evento = 'declined' ORDER BY v.sequencia DESC LIMIT 1)`,
+  deceasedParties: deceasedPartiesSql,
   signatures: signaturesSql,
   pendingRecords: forSignatures(
     `to_json(CASE WHEN e.parametros ? 'awaitPendingChanges' THEN ${pendingRecordsSql} ELSE '{}' END)`,
@@ -77,6 +84,7 @@ const parseSnapshot = ({ n: _, order, answers, reviews, ...row }: SnapshotRow): 
     inputs,
     participants,
     declineReason,
+    deceasedParties,
     signatures,
     decisions,
     evidence,
@@ -91,6 +99,7 @@ const parseSnapshot = ({ n: _, order, answers, reviews, ...row }: SnapshotRow): 
     inputs,
     participants,
     declineReason,
+    deceasedParties,
     pendingRecords,
     signatures: signatures.map((one) => ({
       ...one,

@@ -5,7 +5,7 @@ import { prepared } from '../../platform/postgres/pool.ts';
 import type { NotificationJob, Reminder } from '../lifecycle/notification-queue.ts';
 import type { OpenOrder, StoredParty } from '../model.ts';
 import { storedPartiesSql } from './decisions.ts';
-import { declinedSql } from './orders.ts';
+import { deceasedPartiesSql, declinedSql } from './orders.ts';
 
 // Reads which notifications of an order are due, and records those that were sent.
 
@@ -43,6 +43,17 @@ export const isWantedSql = `e.is_open AND e.recorded_hold IS NULL AND p.signatar
       WHERE t.envelope_id = p.envelope_id AND t.parte = p.parte AND c ? p.pessoa_id))
   AND NOT EXISTS (SELECT FROM partes t WHERE t.envelope_id = p.envelope_id AND t.parte = p.parte AND (t.conferencia->>'sufficient')::boolean)`;
 
+/**
+ * SQL condition: participant `p` of order `e` is not known to have died, by their own record or as a party. An order
+ * that has ended may be retained, but whoever was erased since hears no more of it.
+ */
+export const mayBeContactedSql = `
+  NOT EXISTS (SELECT FROM pessoas_mandato m WHERE m.documento = p.documento COLLATE "C" AND m.falecida)
+  AND NOT EXISTS (SELECT FROM partes t
+    WHERE t.envelope_id = p.envelope_id AND t.documento = p.documento AND ${deceasedPartiesSql} @> to_jsonb(t.parte))
+  AND (e.is_open OR NOT EXISTS (
+    SELECT FROM erasure_receipts r WHERE r.person_ids @> ARRAY[p.pessoa_id COLLATE "default"] AND r.erased_at > e.data_atualizacao))`;
+
 // A signer is asked once, is told if the order then goes on hold, and is asked again when it reopens. The people
 // in `$2` are also asked again if their address has changed.
 const pendingNoticesSql = prepared(
@@ -52,8 +63,9 @@ const pendingNoticesSql = prepared(
        CASE WHEN e.recorded_hold IS NULL THEN 'signature_requested' ELSE 'order_held' END AS modelo,
        p.documento, p.nome, p.email, p.telefone, NULL AS motivo, ${addressHashSql('p')} AS address
      FROM order_states e JOIN participantes p USING (envelope_id)
-     WHERE e.envelope_id = $1 AND (${isWantedSql} OR e.recorded_hold->>'reason' IN ('no_quorum', 'needs_review'))
-       AND (e.parametros->>'notifyParticipants')::boolean
+     WHERE e.envelope_id = $1 AND (${isWantedSql} OR e.recorded_hold->>'reason' IN ('no_quorum', 'needs_review')
+         OR (e.signing_state = 'not_tracked' AND p.signatario))
+       AND (e.parametros->>'notifyParticipants')::boolean AND ${mayBeContactedSql}
      ORDER BY p.pessoa_id, p.parte
    )
    SELECT ${pendingColumns} FROM (
@@ -86,9 +98,7 @@ const reminderSql = `
       AND CASE $2::text WHEN 'signature_requested' THEN ${isWantedSql} WHEN 'quorum_missing' THEN p.pessoa_id = ANY ($3)
         ELSE p.signatario OR EXISTS (SELECT FROM outras_decisoes d WHERE d.envelope_id = $1 AND p.pessoa_id = ANY (d.signatarios)) END
       AND NOT EXISTS (SELECT FROM notificacoes n WHERE n.envelope_id = $1 AND n.destinatario = p.pessoa_id AND n.rodada = $4)
-      -- An order that has ended may be retained, but whoever was erased since hears no more of it.
-      AND (e.is_open OR NOT EXISTS (
-        SELECT FROM erasure_receipts r WHERE r.person_ids @> ARRAY[p.pessoa_id COLLATE "default"] AND r.erased_at > e.data_atualizacao))
+      AND ${mayBeContactedSql}
     ORDER BY p.pessoa_id, p.parte
   ) d`;
 

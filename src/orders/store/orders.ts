@@ -100,6 +100,10 @@ export const declinedSql = `ARRAY(SELECT v.detalhe->>'person' FROM eventos_envel
   WHERE v.envelope_id = e.envelope_id AND v.tipo_evento = 'declined' AND NOT EXISTS (SELECT FROM assinaturas a
     WHERE a.envelope_id = e.envelope_id AND a.pessoa_id = v.detalhe->>'person' AND a.informada_em >= v.data_evento))`;
 
+/** SQL for a JSON array of the numbers of the parties who died before the order `e` was complete. */
+export const deceasedPartiesSql = `coalesce((SELECT v.detalhe->'parties' FROM eventos_envelope v
+  WHERE v.envelope_id = e.envelope_id AND v.tipo_evento = 'deaths_noted' ORDER BY v.sequencia DESC LIMIT 1), '[]')`;
+
 export type OrderRow = {
   order: InJson<Omit<OpenOrder, 'status'>> & { status: string };
   /** The answers of each review, oldest first. */

@@ -1,3 +1,4 @@
+import type { PartnerUnavailable } from '../../partners/partners.ts';
 import { briefCause } from '../../platform/jobs/outcomes/run-errors.ts';
 import { type Db, prepared, type Tx } from '../../platform/postgres/pool.ts';
 import { maskText } from '../../shared/mask.ts';
@@ -49,11 +50,15 @@ export const lastWaitCause = async (db: Db, orderKey: string): Promise<string | 
 };
 
 /** Puts a partner's error on the order's current `waiting` event. Further attempts add no events, so they replace it. */
-export const recordPartnerError = async (tx: Tx, orderKey: string, error: string): Promise<void> => {
+export const recordPartnerError = async (
+  tx: Tx,
+  orderKey: string,
+  { message, rejectedOperation }: PartnerUnavailable,
+): Promise<void> => {
   await tx.query(
-    `UPDATE eventos_envelope SET detalhe = detalhe || jsonb_build_object('error', $2::text)
-     WHERE envelope_id = $1 AND detalhe->>'error' IS DISTINCT FROM $2 AND sequencia = (
+    `UPDATE eventos_envelope SET detalhe = (detalhe - 'rejectedOperation') || $2::jsonb
+     WHERE envelope_id = $1 AND detalhe->>'error' IS DISTINCT FROM $2::jsonb->>'error' AND sequencia = (
        SELECT max(sequencia) FROM eventos_envelope WHERE envelope_id = $1 AND tipo_evento = 'waiting')`,
-    [orderKey, briefCause(maskText(error))],
+    [orderKey, { error: briefCause(maskText(message)), rejectedOperation }],
   );
 };

@@ -9,7 +9,7 @@ import { notificationQueue } from '../lifecycle/notification-queue.ts';
 import type { Actor } from '../model.ts';
 import { runChangeStatement } from './change-statement.ts';
 import { insertRefusal, updateContacts } from './decisions.ts';
-import { insertCharges } from './limits.ts';
+import { insertCharges, recheckDisplaced, releaseReservations } from './limits.ts';
 import { retryRecheck, scheduleRecheck } from './recheck-queue.ts';
 
 export type WriteDeps = Subscribers & { jobs: Pick<Jobs, 'enqueue' | 'enqueueAll'> };
@@ -26,6 +26,8 @@ const furtherSteps = (change: OrderChange): Step[] => {
     contacts = [],
     reservations = [],
     charges = [],
+    released = [],
+    displacesOthers,
     queued,
     recheckAt,
   } = change;
@@ -36,9 +38,11 @@ const furtherSteps = (change: OrderChange): Step[] => {
   if (contacts.length > 0) steps.push((tx) => updateContacts(tx, orderKey, contacts));
 
   const isCharged = ({ person }: Charge): boolean => effects?.ending?.charged.includes(person) ?? true;
+  if (released.length > 0) steps.push((tx) => releaseReservations(tx, orderKey, released));
   if (reservations.length > 0)
     steps.push((tx) => insertCharges(tx, orderKey, reservations.filter(isCharged), 'replace'));
   if (charges.length > 0) steps.push((tx) => insertCharges(tx, orderKey, charges.filter(isCharged), 'keep'));
+  if (displacesOthers) steps.push((tx) => recheckDisplaced(tx, orderKey));
 
   if (queued?.outcome === 'retry') steps.push((tx) => retryRecheck(tx, { orderKey, ...queued }));
   if (recheckAt) steps.push((tx) => scheduleRecheck(tx, orderKey, recheckAt));

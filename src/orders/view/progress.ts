@@ -27,7 +27,7 @@ type OpenParty = { signers: Signer[]; sets: string[][] | null };
 export type ProgressRow = { signed: Signer[]; open: OpenParty[] | null; remindedAt?: string | null };
 
 /** SQL for the `ProgressRow` of `order_states e`. It reads a decision only while the order may be signed. */
-export const progressSql = `CASE WHEN e.signing_state IS NOT NULL THEN json_build_object(
+export const progressSql = `CASE WHEN e.signing_state <> 'not_tracked' THEN json_build_object(
     'signed', ARRAY(SELECT json_build_object('id', a.pessoa_id, 'name', max(a.nome)) FROM assinaturas a
       WHERE a.envelope_id = e.envelope_id AND a.motivo_recusa IS NULL
       GROUP BY a.pessoa_id ORDER BY min(a.assinada_em), a.pessoa_id),

@@ -8,6 +8,7 @@ import {
   holdReasonSchema,
   messageHead,
   orderStateSchema,
+  rejectedOperationSchema,
   signingMessages,
   signingSchema,
   signingStateSchema,
@@ -200,6 +201,7 @@ const order = orderSummary.extend({
   waiting: waiting
     .extend({
       cause: waitCauseSchema,
+      rejectedOperation: rejectedOperationSchema,
       since: instant,
       attempts: z.int(),
       nextAttemptAt: instant.nullable().describe('null while the order waits for a review.'),
@@ -261,7 +263,7 @@ const decidedMessage = z.object({
   ...messageHead,
   verdict: z.enum(['quorum', 'no_quorum']),
   signingState: z
-    .literal('awaiting_signatures')
+    .enum(['awaiting_signatures', 'not_tracked'])
     .optional()
     .describe('With a quorum. Absent in messages of releases up to 0.2.'),
   failureReason: failureReason.nullable(),
@@ -358,7 +360,11 @@ export const messagePageSchema = z
 
 export const simulationSchema = order
   .pick({ verdict: true, failureReason: true, presentation: true, parties: true })
-  .extend({ waiting: waiting.extend({ cause: waitCauseSchema }).nullable() })
+  .extend({
+    waiting: waiting
+      .extend({ cause: waitCauseSchema, rejectedOperation: rejectedOperationSchema })
+      .nullable(),
+  })
   .meta({
     title: 'Simulation',
     examples: [
@@ -401,6 +407,7 @@ export const standardsSchema = z
     guarantors: z.object({ min: z.int(), max: z.int() }),
     maxRepresentatives: z.int(),
     callbackAllowed: z.boolean(),
+    tracksSignatures: z.boolean().optional().describe("false if the area's orders end at the decision."),
     notifyParticipants: z.boolean().describe('Whether Lastro invites the signers.'),
   })
   .meta({

@@ -79,6 +79,7 @@ export const signingOf = (row: SigningColumns, facts: Facts): Signing => {
     hold: hold && {
       reason: hold.reason,
       ...(hold.cause && { cause: hold.cause }),
+      ...(hold.rejectedOperation && { rejectedOperation: hold.rejectedOperation }),
       since: new Date(hold.since).toISOString(),
       questions: hold.questions.map(withRef),
       ...(hold.conditionalSigners && { conditionalSigners: hold.conditionalSigners.map(withRef) }),

@@ -217,11 +217,13 @@ const waitingOf = async (db: Db, row: WholeRow): Promise<OrderView['waiting']> =
   if (reason === null) return null;
   const began = row.eventos.findLast(({ type }) => type === 'waiting' || type === 'held');
   const cause = waitCauses.find((one) => one === began?.detail['cause']);
+  const rejectedOperation = began?.detail['rejectedOperation'];
   const next = tried.getTime() + secondsToNextAttempt(attempts - 1) * 1_000;
   return {
     reason,
     partner: row.parceiro_esperado,
     ...(cause && { cause }),
+    ...(typeof rejectedOperation === 'string' && { rejectedOperation }),
     attempts,
     others: await countOthers(db, row),
     since: new Date(began?.at ?? tried).toISOString(),

@@ -10,6 +10,7 @@ import { silentLog } from '../../platform/log.ts';
 import { register } from '../cli.ts';
 import { loadAdapters, openPartners } from '../partners.ts';
 import { partnerOf } from './adapter.ts';
+import { builtInNotices } from './coverage.ts';
 
 const asked = { company: '12ABC34501DE35', power: 'sign' };
 const cpf = '52998224725';
@@ -113,7 +114,10 @@ it('counts in a metric the consecutive requests that a partner rejects', async (
     metrics,
   );
   for (let count = 0; count < 3; count++)
-    await expect(partners.powers(asked, call)).rejects.toMatchObject({ reason: 'rejected' });
+    await expect(partners.powers(asked, call)).rejects.toMatchObject({
+      reason: 'rejected',
+      rejectedOperation: 'powers',
+    });
   expect(await metrics.metrics()).toContain('lastro_partner_consecutive_rejections{partner="powers"} 3');
 });
 
@@ -191,4 +195,18 @@ it('every generated adapter template loads and passes the conformance suite, and
   await expect(loadAdapters(folder)).rejects.toThrow('powers already has an adapter');
   await writeFile(join(folder, 'a.ts'), 'export default 1;');
   await expect(loadAdapters(folder)).rejects.toThrow('a.ts: expected the default export');
+});
+
+it("names a partner's operations that are left on the built-in protocol", async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'lastro-adapters-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+
+  const { stdout } = await runCommand(register, ['partner', 'new', 'people', '--folder', folder], {
+    pool: undefined,
+  });
+
+  expect(stdout).toContain('lastro partner new civilRecords');
+  expect(builtInNotices(await loadAdapters(folder))).toContainEqual(
+    expect.stringContaining('civilRecords has no adapter'),
+  );
 });

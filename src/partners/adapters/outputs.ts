@@ -5,6 +5,7 @@ import { isCnpj } from '../../shared/cpf-cnpj.ts';
 import { signingHosts, signingUrl } from '../../shared/signing-url.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
 import type { CompanyPowers } from '../contract.ts';
+import { assertConsistentArea } from '../parameters.ts';
 import { withPersonIds } from '../person-ids.ts';
 import { assertConsistent, representativeName } from '../powers/powers.ts';
 import type { Input, Operation, Output } from './adapter.ts';
@@ -92,6 +93,7 @@ const area = z.strictObject({
   undeterminedLimitSeconds: whole.min(1),
   signingLimitSeconds: signingSeconds.optional(),
   maxSigningLimitSeconds: signingSeconds.optional(),
+  tracksSignatures: z.boolean().optional(),
   awaitPendingChanges: z.boolean().optional(),
   draftRetentionDays: days,
   evidenceRetentionDays: days,
@@ -173,11 +175,14 @@ const among = <Item extends { document: string }>(items: Item[], documents: read
  * match the request.
  */
 export const readOutput: { [Name in Operation]: (output: unknown, input: Input<Name>) => Value<Name> } = {
-  parameters: (output, { areaId }) =>
-    area
+  parameters: (output, { areaId }) => {
+    const parameters = area
       .refine((found) => found.areaId === areaId, 'expected the requested area')
       .nullable()
-      .parse(output),
+      .parse(output);
+    if (parameters) assertConsistentArea(parameters);
+    return parameters;
+  },
   domains: (output) => domains.parse(output),
   powers: readPowers,
   people: (output, { documents }) => among(distinct(contact).parse(output), documents),

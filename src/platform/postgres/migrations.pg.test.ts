@@ -115,6 +115,16 @@ describe('readMigrations', () => {
     expect((await readMigrations(own)).map(({ compatible }) => compatible)).toEqual([true, false]);
     await writeFile(join(own, '0003_c.sql'), '-- compatible\nALTER TABLE uma RENAME n TO m;');
     await expect(readMigrations(own)).rejects.toThrow(/0003_c\.sql is marked compatible/);
+
+    const replacedBy = (constraint: string) =>
+      writeFile(
+        join(own, '0003_c.sql'),
+        `-- compatible\nALTER TABLE uma DROP CONSTRAINT c, ADD CONSTRAINT ${constraint};`,
+      );
+    await replacedBy('c CHECK (n IN (1, 2))');
+    expect(await readMigrations(own)).toHaveLength(3);
+    await replacedBy('c UNIQUE (n)');
+    await expect(readMigrations(own)).rejects.toThrow(/is marked compatible/);
     await rm(own, { recursive: true });
   });
 

@@ -29,6 +29,9 @@ export const migrationsFolder = fileURLToPath(new URL('../../../migrations', imp
 /** Matches SQL statements that would break an older version of Lastro running on the same database. */
 const breakingStatement = /\b(DROP|RENAME|TRUNCATE|SET NOT NULL|ALTER COLUMN \w+ (SET DATA )?TYPE)\b/i;
 
+/** PostgreSQL can add a value to a CHECK constraint only by dropping it and adding it again. */
+const replacedCheck = /\bDROP CONSTRAINT (\w+),\s+ADD CONSTRAINT \1\s+CHECK\b/gi;
+
 const fileName = /^(\d{4})_[a-z0-9_]+\.sql$/;
 
 /** Several processes may migrate at startup; this advisory lock serializes them. */
@@ -51,7 +54,7 @@ export const readMigrations = async (folder: string = migrationsFolder): Promise
       );
     const sql = await readFile(join(folder, name), 'utf8');
     const compatible = /^-- compatible\b/.test(sql);
-    if (compatible && breakingStatement.test(sql))
+    if (compatible && breakingStatement.test(sql.replaceAll(replacedCheck, '')))
       throw new Error(`migration ${name} is marked compatible, but drops or renames something`);
     // Normalise line endings, so that a CRLF checkout has the same checksum.
     const checksum = hash('sha256', sql.replaceAll('\r\n', '\n'));

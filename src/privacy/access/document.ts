@@ -76,6 +76,7 @@ const identitySection = ({ mandates, currentOrders, emails, archive }: SubjectRe
     ['Capacidade civil', wordsOf('capacity')],
     ['Emancipação', wordsOf('emancipated')],
     ['Falecimento registrado', wordsOf('deceased')],
+    ['Data do falecimento', valuesOf('diedOn').map(dateWords)],
   ];
   return {
     title: 'Seus dados, atuais e anteriores',

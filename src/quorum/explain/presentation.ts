@@ -1,10 +1,14 @@
 import { dayInBrazil } from '../../shared/brazil-time.ts';
+import type { Repair } from '../contract.ts';
 import { decideUnhashed } from '../engine/engine.ts';
-import { liftingFacts } from './facts.ts';
+import { liftingFacts, returnOf } from './facts.ts';
 import { companySummary } from './headline.ts';
+import { idleCompanies } from './idle-companies.ts';
+import { laterQuorum } from './later-quorum.ts';
 import { presentNaturalPerson } from './natural-person.ts';
 import type { Presentation } from './presentation-schema.ts';
 import { recordNotes } from './record-notes.ts';
+import { cureSentence } from './refusal/sentences.ts';
 import { canBeFixed, nearestOf, type Remedy, remediesOf } from './remedies.ts';
 import { presentRestrictions } from './restrictions.ts';
 import { ruleSentence } from './rule-sentence.ts';
@@ -36,8 +40,9 @@ const missingSigners = ({ input, output, party, say, person }: Scene): Remedy[] 
 /**
  * Returns only the remedies that would give a quorum on their own. There are none while a data source is
  * unavailable or a forbidding rule is uninterpreted.
+ * @param advisesWaiting the day of a later quorum is given, so remedies that also wait for somebody are left out
  */
-const sufficientRemedies = (scene: Scene): Remedy[] => {
+const sufficientRemedies = (scene: Scene, advisesWaiting: boolean): Remedy[] => {
   const { output, verdict, party, rows } = scene;
   if (verdict === 'quorum') return [];
   if (output.verdict === 'quorum') return verdict === 'no_quorum' ? missingSigners(scene) : [];
@@ -45,8 +50,11 @@ const sufficientRemedies = (scene: Scene): Remedy[] => {
     ['source_unavailable', 'unread_restriction', 'forbidden'].includes(one),
   );
   if (isOpen || party.person) return [];
+
+  const awaitsReturn = (repair: Repair): boolean =>
+    repair.action === 'renew_membership' && returnOf(scene, repair.group, repair.person) !== undefined;
   const ways = canBeFixed(scene)
-    ? nearestOf(scene)
+    ? nearestOf(scene).filter(({ repairs }) => !advisesWaiting || !repairs.some(awaitsReturn))
     : output.coalitions.minimal.slice(0, 1).map((coalition) => ({ repairs: [], facts: [], coalition }));
   const lifting = liftingFacts(scene);
   return remediesOf(
@@ -85,21 +93,43 @@ const outcomeOf = ({ say, names, output, verdict }: Scene, { signers }: Remedy):
   return isAnyOf ? say.thenEither(minimal.map(names)) : say.thenSign(names(signers));
 };
 
+type Parts = Pick<Presentation, 'people' | 'combinations' | 'remedies'>;
+
+const presentCompany = (
+  scene: Scene,
+  { people, combinations, remedies }: Parts,
+  wait: Remedy | undefined,
+) => {
+  const { headline, details } = companySummary(scene, { combinations, remedies });
+  const idle = idleCompanies(scene);
+  const relevant = people.filter(
+    ({ id, standing }) => standing !== 'not_needed' || !idle.people.includes(id),
+  );
+
+  return {
+    headline,
+    details: wait ? [cureSentence(scene, {}, [wait]), ...details.slice(1)] : details,
+    rule: ruleSentence(scene, idle.companies),
+    people: scene.output.reasons.some((reason) => withoutPeople.has(reason)) ? [] : relevant,
+  };
+};
+
 export const presentScene = (scene: Scene): Presentation => {
   const people = presentPeople(scene);
   const combinations = combinationsOf(scene);
   const restrictions = presentRestrictions(scene);
-  const remedies = sufficientRemedies(scene).map((remedy) => ({
-    ...remedy,
-    outcome: outcomeOf(scene, remedy),
-  }));
+
+  const wait = scene.party.person ? undefined : laterQuorum(scene);
+  const remedies = [...(wait ? [wait] : []), ...sufficientRemedies(scene, wait !== undefined)].map(
+    (remedy) => ({
+      ...remedy,
+      outcome: outcomeOf(scene, remedy),
+    }),
+  );
+
   const parts = scene.party.person
     ? presentNaturalPerson(scene, { people, combinations })
-    : {
-        ...companySummary(scene, { combinations, remedies }),
-        rule: ruleSentence(scene),
-        people: scene.output.reasons.some((reason) => withoutPeople.has(reason)) ? [] : people,
-      };
+    : presentCompany(scene, { people, combinations, remedies }, wait);
   return {
     verdict: scene.verdict,
     ...parts,

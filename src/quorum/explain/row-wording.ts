@@ -25,7 +25,9 @@ const ptBr = {
         return `Alçada de até ${money(reservation.maxCents)}`;
       case 'period_limit': {
         const used =
-          reservation.usedCents === null ? 'uso não informado' : `já usou ${money(reservation.usedCents)}`;
+          reservation.usedCents === null
+            ? 'uso não informado'
+            : `já usou ou reservou ${money(reservation.usedCents)}`;
         return `Alçada de até ${money(reservation.maxCents)} por ${periods[reservation.period]}, ${used}`;
       }
       case 'validity':

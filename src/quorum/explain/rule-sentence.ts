@@ -205,7 +205,7 @@ export const requirementSentences = (scene: Scene, inPlay: InPlay = inPlayOf(sce
 };
 
 /** What the applicable rules of a company require, in a sentence; null if no readable rule applies. */
-export const ruleSentence = (scene: Scene): string | null => {
+export const ruleSentence = (scene: Scene, idleCompanies: readonly string[] = []): string | null => {
   const { say, input, output, person } = scene;
   const inPlay = inPlayOf(input);
   const permissions = usableRules(scene, inPlay).filter(({ id }) =>
@@ -221,7 +221,7 @@ export const ruleSentence = (scene: Scene): string | null => {
   const own = alternativesFor(undefined);
   if (own.length === 0 || output.reasons.includes('forbidden')) return null;
   const companies = input.people
-    .filter(({ company }) => company)
+    .filter(({ id, company }) => company && !idleCompanies.includes(id))
     .slice(0, maxAlternatives)
     .flatMap(({ id }) => {
       const theirs = alternativesFor(id).slice(0, maxAlternatives);

@@ -130,7 +130,10 @@ export const presentPeople = (scene: Scene): PresentedPerson[] => {
       const { groups = [], impediments = [] } = explained[person.id] ?? {};
       // A rule with its own limits has a separate group, named after the same role, so duplicate role names
       // are removed.
-      const roles = [...new Set(groups.map((id) => say.group(scene.group(id))))];
+      const held = [...new Set(groups.map((id) => say.group(scene.group(id))))];
+      // A "sócio-administrador" is also in the group of each half.
+      const halves = held.filter((role) => /^s[óo]ci[oa]-/i.test(role)).flatMap((role) => role.split('-'));
+      const roles = held.filter((role) => !halves.includes(role));
       return {
         id: person.id,
         name: scene.person(person.id),

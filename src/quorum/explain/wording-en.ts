@@ -131,6 +131,7 @@ export const english: Wording = {
   place: (group, isRole) => `${isRole ? 'as' : 'in group'} ${group}`,
   grantAgain: (name, place) => `record new minutes or a new power of attorney for ${name} ${place}`,
   onLeave: (lastDay) => `on leave until ${lastDay}`,
+  awaitQuorum: (day) => `wait until ${day}, when the record gives a quorum`,
   awaitReturn: (name, day) => `wait for ${name} to return on ${day}`,
   inGroup: (person, group) => `${person}, group ${group}`,
   reservation: (reservation) => {

@@ -1,3 +1,4 @@
+import { renewalAdvice } from '../../shared/wording/renewals.ts';
 import type { Alternative, InexactField, Repair, Requirement, Reservation, Source } from '../contract.ts';
 import type { RuleName } from './wording.ts';
 import { formatsOf } from './wording.ts';
@@ -165,6 +166,7 @@ export const ptBr = {
   place: (group: string, isRole: boolean) => `${isRole ? 'como' : 'no grupo'} ${group}`,
   grantAgain: (name: string, place: string) => `registrar nova ata ou procuração para ${name} ${place}`,
   onLeave: (lastDay: string) => `pessoa afastada até ${lastDay}`,
+  awaitQuorum: (day: string) => `aguardar até ${day}, quando o cadastro passa a dar quórum`,
   awaitReturn: (name: string, day: string) => `aguardar a volta de ${name}, em ${day}`,
   inGroup: (person: string, group: string) => `${person}, grupo ${group}`,
   /**
@@ -263,8 +265,7 @@ export const ptBr = {
         return `dar a ${name} acesso à conta no canal`;
     }
   },
-  renewOffice: (name: string, place: string) =>
-    `registrar a eleição ou a nomeação que renova o mandato de ${name} ${place}`,
+  renewOffice: (name: string, place: string) => `${renewalAdvice} de ${name} ${place}`,
   recordFact: (fact: string) => `registrar: ${fact}`,
   repaired: (names: readonly string[]) => `Então basta: ${list(names)}.`,
 

@@ -89,6 +89,13 @@ describe("a customer's list of orders", () => {
     ]);
   });
 
+  it('finds their own orders by a part of the contract', async () => {
+    expect((await list({ contract: 'ARCHIV' })).body).toMatchObject({
+      total: 1,
+      items: [{ contractId: 'archived' }],
+    });
+  });
+
   it('continues at its cursor, and takes a period in days', async () => {
     const first = await list({ limit: 1 });
     const lastMonth = new Date(Date.now() - 30 * 86_400_000).toISOString().slice(0, 10);

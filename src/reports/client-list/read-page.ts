@@ -47,16 +47,19 @@ const itemSql = `json_object('orderId', ordem_id, 'contractId', contrato_id,
 /** Reads one page of the view `report_rows`, and counts the orders of all pages. */
 export const readPage = async (
   connection: DuckDBConnection,
-  { after, limit }: { after: string | undefined; limit: number },
+  { after, limit, contract }: { after: string | undefined; limit: number; contract: string | undefined },
 ): Promise<Pick<ClientList, 'items' | 'total' | 'awaiting' | 'next'>> => {
+  const matches = contract ? `contains(lower(contrato_id), lower(${quoteText(contract)}))` : 'true';
+
   const [counts] = await allRows(
     connection,
-    `SELECT count(*) AS total, count(*) FILTER (${awaits}) AS awaiting FROM report_rows`,
+    `SELECT count(*) AS total, count(*) FILTER (${awaits}) AS awaiting FROM report_rows WHERE ${matches}`,
   );
   const rows = await allRows(
     connection,
     `SELECT sort_key, CAST(${itemSql} AS VARCHAR) AS item FROM report_rows
-     WHERE ${after === undefined ? 'true' : `sort_key < ${quoteText(after)}`} ORDER BY sort_key DESC LIMIT ${limit + 1}`,
+     WHERE ${matches} AND ${after === undefined ? 'true' : `sort_key < ${quoteText(after)}`}
+     ORDER BY sort_key DESC LIMIT ${limit + 1}`,
   );
 
   const page = rows.slice(0, limit);

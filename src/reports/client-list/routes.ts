@@ -102,7 +102,7 @@ const listClientOrders = async (
   signal: AbortSignal,
 ): Promise<ClientList> => {
   const { db, maker } = deps;
-  const { clientId, from, to, cursor, limit } = http.body;
+  const { clientId, contract, from, to, cursor, limit } = http.body;
   const after = checkedCursor(cursor, isSortKey);
   const violations = periodViolations(from, to);
   if (violations.length > 0) throw refused(violations);
@@ -121,7 +121,7 @@ const listClientOrders = async (
   const page = await maker.withRows(
     { kind: listedKind, request, viewer, signal },
     async ({ connection, coverage }) => ({
-      ...(await readPage(connection, { after, limit })),
+      ...(await readPage(connection, { after, limit, contract })),
       coverage,
     }),
   );

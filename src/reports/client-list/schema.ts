@@ -10,6 +10,13 @@ export const clientListRequestSchema = z
     clientId: parameters
       .unwrap()
       .shape.clientId.describe("One of the token's `clients`. Default: all of them."),
+    contract: z
+      .string()
+      .trim()
+      .max(200)
+      .regex(/^\P{Cc}*$/u)
+      .optional()
+      .describe('Part of a `contractId`, in any case.'),
     from,
     to,
     purpose: purposeSchema.default('Consulta às próprias ordens'),

@@ -5,6 +5,8 @@ export const statusWords: Readonly<Record<string, string>> = {
   concluido: 'Com quórum',
   aguardando_assinaturas: 'Com quórum, a assinar',
   awaiting_signatures: 'Com quórum, a assinar',
+  nao_acompanhada: 'Decidida, com quórum',
+  not_tracked: 'Decidida, com quórum',
   deciding: 'Em análise',
   needs_review: 'Em revisão',
   waiting_partner: 'Aguarda parceiro',

@@ -8,9 +8,11 @@ import { writeCsv, writeJson, writeNdjson, writeParquet } from '../../platform/i
 import type { OutputFile } from '../../platform/io/writers/report-file.ts';
 import { writeXlsx } from '../../platform/io/writers/xlsx.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
+import { isCnpj, withoutPunctuation } from '../../shared/cpf-cnpj.ts';
 import { maskText } from '../../shared/mask.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { money } from '../../shared/wording/formats.ts';
+import { documentSpellings } from '../../shared/written/document.ts';
 import type { ProduceDeps, ProducedReport, ProduceInput, ProduceOptions, ReportRows } from '../contract.ts';
 import { ReportDeniedError } from '../errors.ts';
 import { pdfRowLimit, type ReportHead, writePdf } from '../formats/pdf.ts';
@@ -111,6 +113,11 @@ const onPaper = (kind: ReportKind): ReportKind => ({
     .map((column) => ({ ...column, sql: column.onPaper ?? column.sql })),
 });
 
+const cnpjIn = (value: string | undefined): string | undefined => {
+  const id = withoutPunctuation(value ?? '');
+  return isCnpj(id) ? id : undefined;
+};
+
 /**
  * Loads the display names of areas and companies, for PDFs only. Other formats are machine-read and keep the
  * ids.
@@ -118,7 +125,7 @@ const onPaper = (kind: ReportKind): ReportKind => ({
 const readNames = async (
   desk: ProduceDeps['desk'],
   { parameters }: ProduceInput['request'],
-  { connection, columns }: Pick<OutputFile, 'connection' | 'columns'>,
+  { connection, columns, expectedRows }: OutputFile,
 ): Promise<ReadonlyMap<string, string>> => {
   if (!desk) return new Map();
   const requesters = columns.some(({ name }) => name === requester.name)
@@ -131,7 +138,10 @@ const readNames = async (
     `SELECT area_id AS id, nome_area AS name FROM areas
      UNION ALL SELECT cnpj, nome FROM empresas WHERE cnpj = ANY ($1)
      UNION ALL SELECT usuario_id, nome FROM usuarios_portal WHERE usuario_id = $2`,
-    [requesters.map(({ id }) => id), parameters.createdBy],
+    [
+      [...requesters.map(({ id }) => id), ...(expectedRows > 0 ? [cnpjIn(parameters.clientId)] : [])],
+      parameters.createdBy,
+    ],
   );
   return new Map(rows.map(({ id, name }) => [id, name]));
 };
@@ -170,9 +180,20 @@ const headLines = (
 ): string[] => {
   const date = (text: string | undefined): string =>
     text === undefined ? '…' : timeInBrazil.format(new Date(text));
-  const inWords = (name: ParameterName, value: string): string =>
-    (name in stateFilterShape ? (statusWords[value] ?? reasonWords[value]) : known.get(value)) ??
-    (unmasked ? value : maskText(value));
+  const shown = (text: string): string => (unmasked ? text : maskText(text));
+  const inWords = (name: ParameterName, value: string): string => {
+    const cnpj = ['clientId', 'requesterId', 'participantId'].includes(name) && cnpjIn(value);
+    if (cnpj) {
+      // A sole trader's company name often ends in their CPF.
+      return [shown(known.get(cnpj) ?? ''), documentSpellings(cnpj).at(-1)].filter(Boolean).join(', ');
+    }
+
+    return (
+      (name in stateFilterShape ? (statusWords[value] ?? reasonWords[value]) : known.get(value)) ??
+      shown(value)
+    );
+  };
+
   const given = (Object.entries(parameters) as [ParameterName, string][])
     .filter(([name]) => name !== 'source')
     .map(

@@ -66,3 +66,12 @@ export const pluralRole = (role: string): string => {
   const isLabel = !/^\p{L}{4,}([ -]\p{L}{4,})*$/u.test(head) || head.includes('ão');
   return isLabel ? `ocupantes do cargo ${role}` : head.replaceAll(/\p{L}+/gu, pluralWord) + rest;
 };
+
+/** Names an office: `diretor`, `Diretor Financeiro`, or `diretor, presidente` if the title omits the role. */
+export const officeName = ({ role, title }: { role: string; title?: string | undefined }): string => {
+  if (!title) {
+    return role;
+  }
+
+  return roleId(title).includes(roleId(role)) ? title : `${role}, ${title}`;
+};

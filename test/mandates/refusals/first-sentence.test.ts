@@ -1,5 +1,7 @@
 // @module-tag slow
+
 import { expect, test } from 'vitest';
+import { cnpjNumber } from '../../services/builders/document-numbers.ts';
 import { company, director } from '../records.ts';
 import { presentationFor, wordCount } from './present.ts';
 import { order, randomRefusal } from './random-refusal.ts';
@@ -57,4 +59,35 @@ test.each([
   );
 
   expect(presentationFor(record, order, { names }).headline).toBe(`A regra exige 2 diretores, e ${causes}`);
+});
+
+const pair = [{ power: '*', allow: [{ diretor: 2 }] }];
+const formerBoard = ['A', 'B'].map((name) => director(name, { until: '2026-04-30' }));
+
+test('one election renews both terms', () => {
+  expect(presentationFor(company(formerBoard, pair), order, { names }).details[0]).toContain(
+    'renova o mandato de Helena Duarte Pires como diretor e de Rui Sá como diretor',
+  );
+});
+
+test('before an elected board takes office, the first advice is the day of its quorum', () => {
+  const elected = ['A', 'C'].map((name) => director(name, { from: '2026-07-15' }));
+  const { details, remedies } = presentationFor(company([...formerBoard, ...elected], pair), order, {
+    names,
+  });
+
+  expect(details[0]).toContain('aguardar até 15/07/2026');
+  expect(remedies[0]?.steps).toMatchObject([{ text: expect.stringContaining('15/07/2026') }]);
+});
+
+test('a holding that need not sign has neither its rule nor its people shown', () => {
+  const holding = { ...company([director('B'), director('C')], pair), cnpj: cnpjNumber(2), name: 'Holding' };
+  const record = company(
+    [director('A', { role: 'administrador' }), { cnpj: holding.cnpj, name: holding.name, role: 'sócio' }],
+    [{ power: '*', allow: [{ administrador: 1 }] }],
+  );
+  const { rule, people } = presentationFor(record, { ...order, holding }, { names });
+
+  expect(rule).not.toContain('diretores');
+  expect(people.map(({ name }) => name)).not.toContain(names.B);
 });

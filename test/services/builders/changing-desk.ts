@@ -53,7 +53,8 @@ export const openChangingDesk = async (env: Record<string, string | undefined> =
       while (await followChanges(deps));
       const { rowCount } = await desk.db.query(
         `SELECT FROM mudancas_a_propagar UNION ALL
-         SELECT FROM reconferencias JOIN envelopes USING (envelope_id) WHERE mudou AND decidido_em IS NOT NULL`,
+         SELECT FROM reconferencias JOIN envelopes USING (envelope_id) WHERE decidido_em IS NOT NULL
+           AND (mudou OR (posicao > 0 AND reconferencias.tentativas = 0))`,
       );
       return rowCount === 0 || undefined;
     });

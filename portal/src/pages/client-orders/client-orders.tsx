@@ -12,7 +12,7 @@ import { Form } from '../../parts/form.tsx';
 import { Page } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
-import { Verdict } from '../../parts/state.tsx';
+import { StateWord } from '../../parts/state.tsx';
 import { unbroken } from '../../parts/unbroken.tsx';
 import { redirect } from '../../session/person.ts';
 import { useDesk } from '../../session/session.tsx';
@@ -26,7 +26,7 @@ const pageSize = 25;
 
 type Filter = { clientId: string | undefined; from: string | undefined; to: string | undefined };
 
-const useClientOrders = (filter: Filter) => {
+const useClientOrders = (filter: Filter & { contract: string | undefined }) => {
   const { call } = useDesk();
 
   return useInfiniteQuery<ClientOrderPage, ApiProblem, ClientOrderPage[], unknown[], string | undefined>({
@@ -64,18 +64,20 @@ const useExport = ({ clientId, ...period }: Filter) => {
   });
 };
 
-const Period = () => {
+const Filters = () => {
   const search = route.useSearch();
   const navigate = route.useNavigate();
+  const [contrato, setContract] = useState(search.contrato ?? '');
   const [de, setFirst] = useState(search.de ?? '');
   const [ate, setLast] = useState(search.ate ?? '');
 
   return (
     <Form
-      send={() => navigate({ search: { ...search, de, ate } })}
-      className={styles.period}
-      aria-label="Período"
+      send={() => navigate({ search: { ...search, contrato, de, ate } })}
+      className={styles.filters}
+      aria-label="Filtros"
     >
+      <TextField label="Contrato" value={contrato} onChange={setContract} />
       <TextField label="Criadas de" type="date" value={de} onChange={setFirst} />
       <TextField label="Criadas até" type="date" value={ate} onChange={setLast} />
       <Button type="submit" variant="default">
@@ -86,15 +88,10 @@ const Period = () => {
 };
 
 const Awaiting = ({ orders, isFiltered }: { orders: number; isFiltered: boolean }) => (
-  <Verdict
-    tone={orders > 0 ? 'warn' : 'off'}
-    word={isFiltered ? 'No período escolhido' : 'Agora'}
-    title={`${orders > 0 ? quantity(orders, 'ordem aguarda', 'ordens aguardam') : 'Nenhuma ordem aguarda'} assinaturas`}
-    detail={
-      orders > 0 &&
-      'Nem sempre todos precisam assinar: o convite do banco diz quem assina com quem, e onde. Se ele não chegou, fale com o seu gerente.'
-    }
-  />
+  <StateWord tone={orders > 0 ? 'warn' : 'off'} tinted>
+    {orders > 0 ? quantity(orders, 'ordem aguarda', 'ordens aguardam') : 'Nenhuma ordem aguarda'} assinaturas
+    {isFiltered && ' nesta busca'}
+  </StateWord>
 );
 
 const Coverage = ({ coverage }: Pick<ClientOrderPage, 'coverage'>) => (
@@ -112,12 +109,12 @@ export const ClientOrdersPage = () => {
   const { clients: own = [] } = useDesk().person;
   const clientId = own.find((id) => id === search.clientId) ?? own[0];
   const filter = { clientId, from: startOfDay(search.de ?? ''), to: startOfDay(search.ate ?? '', 1) };
-  const list = useClientOrders(filter);
+  const list = useClientOrders({ ...filter, contract: search.contrato });
   const download = useExport(filter);
 
   const [first] = list.data ?? [];
   const orders = list.data?.flatMap(({ items }) => items) ?? [];
-  const isFiltered = Boolean(filter.from ?? filter.to);
+  const isFiltered = Boolean(filter.from ?? filter.to ?? search.contrato);
   const nameOf = (id: string): string =>
     [first?.clients.find((client) => client.clientId === id)?.name, document(id)].filter(Boolean).join(' · ');
 
@@ -137,26 +134,26 @@ export const ClientOrdersPage = () => {
         disabled={orders.length === 0}
         onClick={() => void download.run()}
       >
-        Exportar
+        {search.contrato ? 'Exportar todos os contratos' : 'Exportar'}
       </Button>
     </>
   );
-  return (
-    <Page title="Suas ordens" about={clientId && <span>{unbroken(nameOf(clientId))}</span>} actions={actions}>
-      {download.problem && <ProblemNotice problem={download.problem} />}
+  const about = (
+    <>
+      {clientId && <span>{unbroken(nameOf(clientId))}</span>}
       {first && <Awaiting orders={first.awaiting} isFiltered={isFiltered} />}
-      <div className="stack">
-        <Period key={`${search.de} ${search.ate}`} />
-        <Coverage coverage={first?.coverage ?? null} />
-        <p className="soft">
-          Peça ao seu gerente a data de cada assinatura e o comprovante em PDF, informando o número da ordem.
-        </p>
-      </div>
+    </>
+  );
+
+  return (
+    <Page title="Suas ordens" about={about} actions={actions}>
+      {download.problem && <ProblemNotice problem={download.problem} />}
+      <Filters key={`${search.contrato} ${search.de} ${search.ate}`} />
       <QueryResult to={list} waiting="Carregando suas ordens">
         {() => (
           <ClientOrderTable
             orders={orders}
-            empty={isFiltered ? 'Nenhuma ordem neste período.' : 'Nenhuma ordem ainda.'}
+            empty={isFiltered ? 'Nenhuma ordem atende à busca.' : 'Nenhuma ordem ainda.'}
           />
         )}
       </QueryResult>
@@ -177,6 +174,14 @@ export const ClientOrdersPage = () => {
           )}
         </div>
       )}
+      <div className="stack">
+        <p className="soft">
+          Nem sempre todos precisam assinar: o convite do banco diz quem assina com quem, e onde. Se ele não
+          chegou, fale com o seu gerente. Com o número da ordem, ele também informa a data de cada assinatura
+          e envia o comprovante em PDF.
+        </p>
+        <Coverage coverage={first?.coverage ?? null} />
+      </div>
     </Page>
   );
 };

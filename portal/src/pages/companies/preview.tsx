@@ -31,6 +31,7 @@ export const Impact = ({ preview, word = preview.name }: { preview: MandatePrevi
         title={titleOf(preview)}
         detail={notes.join(' ')}
       />
+      <OfficeChanges preview={preview} />
       <NotAnalysed preview={preview} />
       <Warnings preview={preview} />
     </>
@@ -44,6 +45,17 @@ const Bullets = ({ lines }: { lines: readonly string[] }) => (
     ))}
   </ul>
 );
+
+const OfficeChanges = ({ preview: { officeChanges = [] } }: Pick<Props, 'preview'>) =>
+  officeChanges.length > 0 && (
+    <Notice tone="warn" title="Mudança de cargo">
+      <Bullets
+        lines={officeChanges.map(
+          ({ name, before, after }) => `${name}: de ${and.format(before)} para ${after}`,
+        )}
+      />
+    </Notice>
+  );
 
 const Warnings = ({ preview }: Pick<Props, 'preview'>) => {
   const { warnings } = sortFindings(preview);
@@ -129,7 +141,7 @@ export const RecordPreview = ({
 }: Props & { word?: string | undefined; children?: ReactNode }) => {
   const known = { ...useClauseNames(), ...preview.names, ...names };
   const urgent = <Warnings preview={{ ...preview, findings: preview.findings.filter(isUrgent) }} />;
-  const rest = { ...preview, findings: preview.findings.filter((one) => !isUrgent(one)) };
+  const rest = { ...preview, officeChanges: [], findings: preview.findings.filter((one) => !isUrgent(one)) };
 
   if (preview.kind !== 'companies')
     return (
@@ -146,6 +158,7 @@ export const RecordPreview = ({
   return (
     <>
       {urgent}
+      <OfficeChanges preview={preview} />
       <Section title={word ? 'O que muda' : `O que muda em ${preview.name}`}>
         <Differences differences={preview.differences} names={known} />
       </Section>

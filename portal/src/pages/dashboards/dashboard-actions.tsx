@@ -48,7 +48,7 @@ export const DashboardActions = ({ dashboard, filters, save, isEditing, setEditi
       {exportFile.problem && <span className="error">{problemWords(exportFile.problem).title}</span>}
       {isEditing
         ? button('Excluir', () => setOpen('delete'), 'subtle')
-        : button('Exportar painel', exportFile.run, 'subtle')}
+        : button('Definição em YAML', exportFile.run, 'subtle')}
       {isEditing ? (
         button('Nome e acesso', () => setOpen('share'))
       ) : (

@@ -1,5 +1,5 @@
 import { getRouteApi, Link } from '@tanstack/react-router';
-import type { OrdersInsight, PartnersInsight, SigningInsight } from '../../../../src/client/openapi.ts';
+import type { OrdersInsight, SigningInsight } from '../../../../src/client/openapi.ts';
 import { amount, count } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { useAreas } from '../../parts/areas.ts';
@@ -9,7 +9,7 @@ import { Page } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
-import { type Column, Table } from '../../parts/table.tsx';
+import { Table } from '../../parts/table.tsx';
 import { failureWords } from '../../words/order-state.ts';
 import { partnerName } from '../../words/words.ts';
 import { exportSearch } from '../orders/order-query.ts';
@@ -83,7 +83,7 @@ export const InsightsPage = () => {
           <>
             <SigningFigures signing={found} />
             <Outcomes signing={found} area={search.area} />
-            <Backlog backlog={found.backlog} area={search.area} />
+            <Backlog signing={found} area={search.area} />
           </>
         )}
       </QueryResult>
@@ -123,7 +123,7 @@ export const InsightsPage = () => {
             <Section title="Decisão de quórum">
               <Figures orders={found} counts={signing.data ?? found} query={query} />
             </Section>
-            <Partners query={query} />
+            <PartnerCosts query={query} />
           </>
         )}
       </QueryResult>
@@ -223,39 +223,30 @@ const Reasons = ({
   );
 };
 
-const Partners = ({ query }: { query: PeriodQuery }) => (
-  <Section title="Parceiros" aside={<small>o mais lento primeiro</small>}>
-    <QueryResult to={useApiQuery('GET /v1/insights/partners', { query, keep: true })}>
-      {({ items, costCents }) => (
-        <Table
-          className="named"
-          items={items.toSorted((one, other) => (other.p95Ms ?? 0) - (one.p95Ms ?? 0))}
-          keyOf={({ partner }) => partner}
-          empty="Nenhuma consulta no período."
-          columns={[
-            { name: 'Sistema', of: ({ partner }) => partnerName(partner) },
-            { name: 'Consultas', className: 'number', of: ({ calls }) => count(calls) },
-            {
-              name: 'Mediana',
-              className: 'number wide-only spare',
-              of: ({ medianMs }) => duration(medianMs),
-            },
-            { name: '95% em até', className: 'number', of: ({ p95Ms }) => duration(p95Ms) },
-            {
-              name: 'Falhas',
-              className: 'number',
-              of: ({ calls, failures }) => percent(calls ? failures / calls : null),
-            },
-            ...(costCents === null ? [] : [costColumn]),
-          ]}
-        />
-      )}
-    </QueryResult>
-  </Section>
-);
+/** Shown only if the partners' prices are configured. Their latency and failures are on the page Operação. */
+const PartnerCosts = ({ query }: { query: PeriodQuery }) => {
+  const { data } = useApiQuery('GET /v1/insights/partners', { query, keep: true });
+  if (!data || data.costCents === null) {
+    return null;
+  }
 
-const costColumn: Column<PartnersInsight['items'][number]> = {
-  name: 'Custo (R$)',
-  className: 'number wide-only',
-  of: ({ costCents }) => (costCents === null ? '–' : amount(costCents)),
+  return (
+    <Section title="Custo por parceiro">
+      <Table
+        className="named"
+        items={data.items}
+        keyOf={({ partner }) => partner}
+        empty="Nenhuma consulta no período."
+        columns={[
+          { name: 'Sistema', of: ({ partner }) => partnerName(partner) },
+          { name: 'Consultas', className: 'number', of: ({ calls }) => count(calls) },
+          {
+            name: 'Custo (R$)',
+            className: 'number',
+            of: ({ costCents }) => (costCents === null ? '–' : amount(costCents)),
+          },
+        ]}
+      />
+    </Section>
+  );
 };

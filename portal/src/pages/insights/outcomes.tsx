@@ -15,8 +15,14 @@ export const outcomes = [
 
 type Outcome = (typeof outcomes)[number]['state'];
 
-export const shareOf = (counts: Pick<AmountGroup, Outcome | 'orders'>, state: Outcome): string =>
-  percent(counts.orders > 0 ? counts[state] / counts.orders : null);
+/** An order whose signatures are not tracked is left out of the signed share, so that it does not count as unsigned. */
+export const shareOf = (
+  counts: Pick<AmountGroup, Outcome | 'orders' | 'notTracked'>,
+  state: Outcome,
+): string => {
+  const orders = counts.orders - (state === 'signed' ? counts.notTracked : 0);
+  return percent(orders > 0 ? counts[state] / orders : null);
+};
 
 export const Outcomes = ({
   signing: { total, from, to },
@@ -25,7 +31,7 @@ export const Outcomes = ({
   signing: SigningInsight;
   area: string | undefined;
 }) => {
-  const others = outcomes.reduce((rest, { state }) => rest - total[state], total.orders);
+  const others = outcomes.reduce((rest, { state }) => rest - total[state], total.orders - total.notTracked);
 
   return (
     <Section
@@ -48,6 +54,14 @@ export const Outcomes = ({
           />
         ))}
       </dl>
+      {total.notTracked > 0 && (
+        <p className="soft">
+          <Link to="/ordens" search={{ visao: 'decididas', area, de: from, ate: to }} className="link">
+            Só decididas, com quórum: {count(total.notTracked)}
+          </Link>
+          . Ficam fora do percentual de assinadas.
+        </p>
+      )}
     </Section>
   );
 };

@@ -41,7 +41,11 @@ export const SigningFigures = ({
       <Figure
         name="Valor assinado"
         value={roundMoney(total.signedCents)}
-        about={`${count(total.signed)} dessas ordens`}
+        about={
+          total.notTracked > 0
+            ? `${count(total.signed)} de ${count(total.orders - total.notTracked)} acompanhadas`
+            : `${count(total.signed)} dessas ordens`
+        }
       />
       <Figure
         name="Tempo até assinar"
@@ -88,11 +92,17 @@ const backlogColumns = (area: string | undefined): Column<Stage>[] => [
   { name: 'Mais antiga', className: 'number wide-only', of: ({ oldestAt }) => day(oldestAt) },
 ];
 
-export const Backlog = ({ backlog, area }: { backlog: readonly Stage[]; area: string | undefined }) => (
+export const Backlog = ({
+  signing: { backlog, inReview },
+  area,
+}: {
+  signing: SigningInsight;
+  area: string | undefined;
+}) => (
   <Section title="Em aberto agora" aside={<small>de qualquer período</small>}>
     <Table
       label="Em aberto agora"
-      items={backlog}
+      items={backlog.filter(({ stage }) => stage !== 'needs_review').concat(inReview ?? [])}
       keyOf={({ stage }) => stage}
       empty="Nenhuma ordem está à espera."
       columns={backlogColumns(area)}

@@ -191,6 +191,42 @@ export const chartOf = (result: Result, choice: ChartChoice): Chart | null => {
   };
 };
 
+const monthSpellings: readonly ((year: number, month: string) => string)[] = [
+  (year, month) => monthOf(`${year}-${month}-01`),
+  (year, month) => `${month}/${year}`,
+  (year, month) => `${year}-${month}`,
+];
+
+const maxFilledYears = 10;
+
+/** Adds the empty months to an axis of ascending months, so that equal distances are equal times. */
+export const withEveryMonth = (chart: Chart): Chart => {
+  const { points, series } = chart;
+  const firstYear = Number(/[12]\d{3}/.exec(points[0]?.label ?? '')?.[0]);
+  if (!firstYear) {
+    return chart;
+  }
+
+  for (const spell of monthSpellings) {
+    const months = Array.from({ length: 12 * maxFilledYears }, (_, index) =>
+      spell(firstYear + Math.floor(index / 12), String((index % 12) + 1).padStart(2, '0')),
+    );
+    const places = points.map(({ label }) => months.indexOf(label));
+
+    if (places.every((place, index) => place > (places[index - 1] ?? -1))) {
+      const filled = months
+        .slice(places[0], Math.max(...places) + 1)
+        .map(
+          (label) =>
+            points.find((point) => point.label === label) ?? { label, values: series.map(() => null) },
+        );
+      return { ...chart, points: filled, times: null };
+    }
+  }
+
+  return chart;
+};
+
 /** Whether the labels fit side by side under the columns of a dashboard's panel. */
 export const labelsFit = ({ points }: Chart): boolean =>
   points.every(({ label }) => (label.length + 1) * points.length <= 60);

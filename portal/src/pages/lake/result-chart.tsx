@@ -11,7 +11,15 @@ import {
   YAxis,
 } from 'recharts';
 import { axis, tooltip } from '../../styles/charts.ts';
-import { type Chart, type ChartChoice, labelsFit, shortUnitText, typeOf, unitText } from './chart.ts';
+import {
+  type Chart,
+  type ChartChoice,
+  labelsFit,
+  shortUnitText,
+  typeOf,
+  unitText,
+  withEveryMonth,
+} from './chart.ts';
 
 const colours = [
   'var(--accent)',
@@ -72,11 +80,10 @@ const layoutOf = ({ chart, choice, height = 220 }: Props) => {
     tickFormatter: (value: number) => shortUnitText(value, chart.axisUnit),
   } as const;
 
-  if (type === 'line') return { type, size: { height }, x: lineAxis(chart), y: values };
+  if (type === 'line') return { size: { height }, x: lineAxis(chart), y: values };
   if (type === 'bars') {
     const size = { height: 16 + points.length * (12 + 18 * series.length) };
     return {
-      type,
       size,
       x: { ...values, hide: true, padding: { right: 88 } },
       y: { ...everyLabel, width: labelSpace(chart) },
@@ -90,12 +97,14 @@ const layoutOf = ({ chart, choice, height = 220 }: Props) => {
     height: height + (turned?.height ?? 0),
     minWidth: 100 + points.length * Math.max(24, 6 * series.length),
   };
-  return { type, size, x: { ...everyLabel, ...turned }, y: values };
+  return { size, x: { ...everyLabel, ...turned }, y: values };
 };
 
 const Plot = (props: Props) => {
-  const { series, points, times, units } = props.chart;
-  const { type, size, x, y } = layoutOf(props);
+  const type = typeOf(props.chart, props.choice);
+  const chart = type === 'bars' ? props.chart : withEveryMonth(props.chart);
+  const { series, points, times, units } = chart;
+  const { size, x, y } = layoutOf({ ...props, chart, choice: { ...props.choice, type } });
 
   const draw = (name: string, at: number) => {
     const colour = colours[at] ?? '';

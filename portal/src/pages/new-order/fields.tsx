@@ -102,15 +102,17 @@ export const MoreFields = ({ state, standards, field }: Fields) => (
         {standards?.callbackAllowed ? 'Prazo, quem pediu e endereço de retorno' : 'Prazo e quem pediu'}
       </summary>
       <div className="columns">
-        <TextField
-          label="Assinar até"
-          type="date"
-          {...field('signingDeadline')}
-          // A draft from before an upgrade lacks the field.
-          value={state.signingDeadline ?? ''}
-          hint="Em branco, vale o prazo da área"
-          required={false}
-        />
+        {(standards?.tracksSignatures !== false || state.signingDeadline) && (
+          <TextField
+            label="Assinar até"
+            type="date"
+            {...field('signingDeadline')}
+            // A draft from before an upgrade lacks the field.
+            value={state.signingDeadline ?? ''}
+            hint="Em branco, vale o prazo da área"
+            required={false}
+          />
+        )}
         <TextField
           label="CPF de quem pede"
           {...field('requestedBy')}

@@ -41,7 +41,7 @@ const Cancel = ({ order: { orderKey, requester }, close }: DialogProps) => {
   );
 };
 
-const Withdraw = ({ order: { orderKey, requester, remindable }, close }: DialogProps) => {
+const Withdraw = ({ order: { orderKey, requester, remindable, state }, close }: DialogProps) => {
   const { call } = useDesk();
   const [reason, setReason] = useState('');
   const [isTried, setTried] = useState(false);
@@ -60,7 +60,9 @@ const Withdraw = ({ order: { orderKey, requester, remindable }, close }: DialogP
       onClose={close}
     >
       <p>
-        Ninguém mais poderá assiná-la, e a alçada que ela ocupa fica livre.
+        {state === 'not_tracked'
+          ? 'A alçada que ela ocupa fica livre. Encerre-a também no sistema que colhe as assinaturas.'
+          : 'Ninguém mais poderá assiná-la, e a alçada que ela ocupa fica livre.'}
         {remindable && ' Quem foi chamado a assinar recebe um aviso.'}
       </p>
       <AreaField
@@ -192,7 +194,9 @@ const MoreActions = ({
           <Menu.Item onClick={() => open('cancel')}>Cancelar ordem</Menu.Item>
         ) : (
           <>
-            <Menu.Item onClick={() => open('decide')}>Decidir de novo</Menu.Item>
+            {order.state !== 'not_tracked' && (
+              <Menu.Item onClick={() => open('decide')}>Decidir de novo</Menu.Item>
+            )}
             <Menu.Item onClick={() => open('withdraw')}>Retirar</Menu.Item>
           </>
         )}
@@ -235,7 +239,7 @@ export const OrderActions = ({ order }: { order: Order }) => {
         </Button>
       )}
       {may('orders:write') &&
-        (isOpen(order) || mayChange ? (
+        (isOpen(order) || mayChange || order.state === 'not_tracked' ? (
           <MoreActions order={order} copy={copy} open={setDialog} />
         ) : (
           <ButtonLink

@@ -1,4 +1,5 @@
 import { getRouteApi, Link } from '@tanstack/react-router';
+import type { Order } from '../../../../src/client/openapi.ts';
 import { money } from '../../../../src/shared/wording/formats.ts';
 import { document } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
@@ -15,6 +16,7 @@ import { Authorisations } from './authorisations.tsx';
 import { Checklist } from './checklist.tsx';
 import { CompanyLinks } from './company-links.tsx';
 import { Inquiries } from './inquiries.tsx';
+import { useInvitations } from './invitation.tsx';
 import styles from './order.module.css';
 import { isOpen, OrderActions } from './order-actions.tsx';
 import { OrderPanel } from './order-panel.tsx';
@@ -26,6 +28,10 @@ import { SignedDocuments } from './signed-documents.tsx';
 import { orderVerdict } from './who-signs.ts';
 
 const route = getRouteApi('/ordens/$orderKey');
+
+const OrderVerdict = ({ order }: { order: Order }) => (
+  <Verdict {...orderVerdict(order, useInvitations(order))} />
+);
 
 export const OrderPage = () => {
   const { orderKey } = route.useParams();
@@ -86,15 +92,15 @@ export const OrderPage = () => {
     >
       <div className={styles.summary}>
         <div role="status">
-          <Verdict {...orderVerdict(order)} />
+          <OrderVerdict order={order} />
         </div>
         <PendingChanges order={order} />
       </div>
       <Redone order={order} />
       {order.presentation.signable && <Checklist order={order} />}
-      {order.waiting?.reason === 'waiting_partner' && !order.waiting.cause && (
-        <Inquiries order={order} waiting={order.waiting} />
-      )}
+      {order.waiting?.reason === 'waiting_partner' &&
+        !order.waiting.cause &&
+        !order.waiting.rejectedOperation && <Inquiries order={order} waiting={order.waiting} />}
       {order.parties.map((party) => (
         <PartySection key={`${party.role} ${party.document}`} order={order} party={party} />
       ))}

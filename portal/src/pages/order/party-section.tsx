@@ -1,14 +1,17 @@
 import type { Order, OrderParty } from '../../../../src/client/openapi.ts';
+import { isRenewal } from '../../../../src/shared/wording/renewals.ts';
 import { CopyExplanation, NotifyCompany } from '../../parts/notify-company.tsx';
 import { Section } from '../../parts/section.tsx';
 import { Table } from '../../parts/table.tsx';
 import { remedyText } from '../../words/decision.ts';
 import { refusingRule } from '../../words/order-state.ts';
 import { partyName } from '../../words/words.ts';
-import { MandateLink } from './company-links.tsx';
+import { Combinations } from '../companies/signing-table.tsx';
+import { ElectionLink, MandateLink } from './company-links.tsx';
 import { Grounds } from './grounds.tsx';
 import styles from './people.module.css';
 import { Person, Signers } from './people.tsx';
+import { whoSigns } from './who-signs.ts';
 
 type Props = { order: Order; party: OrderParty };
 
@@ -20,6 +23,7 @@ const titleOf = (party: OrderParty): string => {
 /** Explains a party's decision: its rule or its impediments, the source of its powers, and its reviews. */
 export const PartySection = ({ order, party }: Props) => (
   <>
+    {order.state === 'not_tracked' && <Quorum party={party} />}
     {order.presentation.signable ? <Rule party={party} /> : <Standing order={order} party={party} />}
     <Grounds party={party} />
     {party.presentation.reviews.length > 0 && (
@@ -31,6 +35,23 @@ export const PartySection = ({ order, party }: Props) => (
     )}
   </>
 );
+
+/** The combinations of an order that has no checklist, unless its headline names them. */
+const Quorum = ({ party }: { party: OrderParty }) => {
+  const { sentence, unsaid } = whoSigns(party);
+  const isInHeadline =
+    party.role === 'requester' && sentence === party.presentation.headline && unsaid.length === 0;
+  if (isInHeadline) {
+    return null;
+  }
+
+  return (
+    <Section title={`Quórum de ${partyName(party)}`}>
+      <p>{sentence}</p>
+      {unsaid.length > 0 && <Combinations sets={unsaid} maxLines={unsaid.length} />}
+    </Section>
+  );
+};
 
 const Rule = ({ party }: { party: OrderParty }) => {
   const { rule, restrictions = [], spouseNote, validity } = party.presentation;
@@ -63,6 +84,8 @@ const Standing = ({ order, party }: Props) => {
   const isOneEach =
     remedies.length > 0 &&
     remedies.every(({ steps }) => steps.every(({ person }) => person && person === steps[0]?.person));
+  const needsElection = remedies.some(({ steps }) => steps.some(({ text }) => isRenewal(text)));
+  const election = needsElection && <ElectionLink cnpj={party.document} />;
   const hasButton =
     party === (order.parties.find((one) => one.presentation.remedies.length > 0) ?? order.parties[0]);
   return (
@@ -74,6 +97,7 @@ const Standing = ({ order, party }: Props) => {
             <div className="actions">
               {party.presentation.remedies.length > 0 && <CopyExplanation order={order} />}
               <NotifyCompany order={order} variant="default" size="xs" />
+              {isOneEach && election}
             </div>
           ) : (
             party.role === 'guarantor' && party.type === 'company' && <MandateLink cnpj={party.document} />
@@ -86,7 +110,10 @@ const Standing = ({ order, party }: Props) => {
           (isOneEach ? <Impediments order={order} party={party} /> : <Signers order={order} party={party} />)}
       </Section>
       {remedies.length > 0 && !isOneEach && (
-        <Section title={remedies.length === 1 ? 'O que resolve' : 'Basta um destes caminhos'}>
+        <Section
+          title={remedies.length === 1 ? 'O que resolve' : 'Basta um destes caminhos'}
+          aside={election}
+        >
           <Table
             className={`${styles.explained} stacked`}
             items={remedies}

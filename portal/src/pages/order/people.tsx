@@ -44,8 +44,11 @@ export const SignatureGlyph = ({ order, party, person }: Props & { person: Prese
   const signature = signatureOf(order, person.id);
   if (signature?.counts) return <Glyph tone="good" label="Assinou" />;
   if (signature?.reason === 'unconfirmed') return <Glyph tone="warn" label="Assinatura a confirmar" />;
-  if (!order.signing || !['signs', 'eligible'].includes(person.standing))
+
+  const isTracked = order.signing && order.state !== 'not_tracked';
+  if (!isTracked || !['signs', 'eligible'].includes(person.standing)) {
     return <StandingGlyph person={person} signable={order.presentation.signable} />;
+  }
 
   const isAsked = person.standing === 'signs' && isAwaited(order, person.id, party);
   return <Glyph tone={isAsked ? 'run' : 'off'} label={isAsked ? 'Ainda não assinou' : 'Não assinou'} />;

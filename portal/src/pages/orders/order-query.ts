@@ -37,6 +37,7 @@ export const views: Readonly<Record<string, { name: string; query: ListQuery; is
   expiradas: { name: 'Expiradas', query: { state: 'expired' } },
   // The Indicadores page links to this view. Unlike "Sem quórum", this view excludes orders on hold.
   recusadas: { name: 'Encerradas sem quórum', query: { state: 'refused' }, isLinkedOnly: true },
+  decididas: { name: 'Só decididas', query: { state: 'not_tracked' }, isLinkedOnly: true },
 };
 
 const filters = ['visao', 'busca', 'area', 'motivo', 'de', 'ate', 'minimo', 'maximo'] as const;

@@ -95,6 +95,10 @@ const areaParts: KindSpec['parts'] = {
   ],
   Prazos: [
     field('integer', 'decisionDeadlineDays', 'Dias para decidir', { unset: '3' }),
+    field('flag', 'tracksSignatures', 'Acompanha as assinaturas', {
+      unset: 'sim',
+      hint: 'Se não, as novas ordens terminam na decisão, e não têm prazo.',
+    }),
     field('integer', 'signingDeadlineDays', 'Dias para assinar', { unset: 'sem prazo' }),
     field('integer', 'maxSigningDeadlineDays', 'Máximo de dias para assinar', {
       unset: 'o mesmo prazo',
@@ -129,6 +133,7 @@ const personParts: KindSpec['parts'] = {
     field('text', 'phone', 'Telefone'),
     field('day', 'born', 'Nascimento', { hint: 'Sem ele, uma ordem desta pessoa pode ir para revisão.' }),
     field('flag', 'deceased', 'Faleceu', { unset: 'não' }),
+    field('day', 'diedOn', 'Data do óbito', { hint: 'Assinaturas posteriores deixam de contar.' }),
   ],
   Casamento: [
     field('choice', 'maritalStatus', 'Estado civil', {

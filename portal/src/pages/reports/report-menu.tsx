@@ -2,7 +2,7 @@ import { Button, Menu } from '@mantine/core';
 import { Link } from '@tanstack/react-router';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { useDesk } from '../../session/session.tsx';
-import { kindWords } from '../../words/reports.ts';
+import { kindTitle, kindWords } from '../../words/reports.ts';
 
 /** Opens the request form of any report kind that the user may ask for. */
 export const ReportMenu = () => {
@@ -21,12 +21,12 @@ export const ReportMenu = () => {
         <Button variant="default">Novo relatório</Button>
       </Menu.Target>
       <Menu.Dropdown>
-        {kinds.map(([kind, { title, about }]) => (
+        {kinds.map(([kind, { about }]) => (
           <Menu.Item
             key={kind}
             renderRoot={(props) => <Link to="/relatorios" search={{ pedir: kind, clientId }} {...props} />}
           >
-            {title} <small className="soft wide-only">{about}</small>
+            {kindTitle(kind, !may('orders:read'))} <small className="soft wide-only">{about}</small>
           </Menu.Item>
         ))}
       </Menu.Dropdown>

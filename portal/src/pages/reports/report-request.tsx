@@ -96,7 +96,7 @@ export const ReportRequest = ({
       <Form ref={form} send={send.run} className="panel-form">
         <Panel
           label="Pedir relatório"
-          title={kindTitle(kindName)}
+          title={kindTitle(kindName, !may('orders:read'))}
           close={close}
           foot={
             <div className="create">

@@ -8,7 +8,7 @@ import { type Answer, answerFrom, isAboutSignature, needsAlternatives } from './
 
 type Wording = { title: string; choices: readonly (readonly [Answer['outcome'], string])[] };
 
-const wordingOf = (question: ReviewQuestion): Wording => {
+export const wordingOf = (question: ReviewQuestion): Wording => {
   switch (question.kind) {
     case 'reservation':
       return {

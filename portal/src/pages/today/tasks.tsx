@@ -4,8 +4,7 @@ import type { MandateChangeSummary, OrderSummary } from '../../../../src/client/
 import { money } from '../../../../src/shared/wording/formats.ts';
 import { and } from '../../../../src/shared/wording/mandates.ts';
 import type { Query } from '../../api/client.ts';
-import type { ApiProblem } from '../../api/problem.ts';
-import { date, document, instantAfterVerb, isoDay, startOfDay } from '../../format.ts';
+import { document, instantAfterVerb, isoDay, startOfDay } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { colleagueName } from '../../parts/owner.tsx';
 import { useDesk } from '../../session/session.tsx';
@@ -17,29 +16,12 @@ import { CompanyLink, useIsClient } from '../companies/links.tsx';
 import { flowState, isCatchingUp, problemSentences } from '../flows/flow-words.ts';
 import { FlowLink, useFlows } from '../flows/links.tsx';
 import { type OrderSearch, orderQuery } from '../orders/order-query.ts';
-
-export type Task = { key: string; link: ReactNode; about: string; state: State; action?: ReactNode };
-
-/** One list of the first screen. */
-export type TaskList = {
-  /** Its name in the URL that shows it whole. */
-  name: string;
-  title: string;
-  /** What the list leaves out, if the title does not say. */
-  scope?: string;
-  tasks: Task[];
-  /** A link to another page, only if that page lists exactly these tasks. */
-  page?: ReactNode;
-  /** Whether the server has more tasks than `tasks`. */
-  isCut: boolean;
-  queries: { isLoading: boolean; error: ApiProblem | null; refetch: () => unknown }[];
-};
+import { useLapses } from './lapses.tsx';
+import { ReviewQuestion } from './review-question.tsx';
+import { joined, type Task, type TaskList } from './task-list.ts';
 
 const longWaitDays = 3;
 const recentDays = 7;
-
-export const joined = (...parts: (string | false | null | undefined)[]): string =>
-  parts.filter(Boolean).join(' · ');
 
 const daysAgo = (days: number): string | undefined => startOfDay(isoDay(new Date()), -days);
 
@@ -47,20 +29,21 @@ type Listed = Pick<OrderSummary, 'orderKey' | 'contractId' | 'amountCents'> & {
   requester: Parameters<typeof partyName>[0];
 };
 
-export const reviewKey = (orderKey: string): string => `review ${orderKey}`;
-
 const orderTask = (
   { orderKey, requester, contractId, amountCents }: Listed,
   state: State,
-  { note, to = '/ordens/$orderKey' }: { note?: string; to?: '/ordens/$orderKey' | '/revisao/$orderKey' } = {},
+  about: ReactNode,
+  to: '/ordens/$orderKey' | '/revisao/$orderKey' = '/ordens/$orderKey',
 ): Task => ({
-  key: to === '/revisao/$orderKey' ? reviewKey(orderKey) : orderKey,
+  key: orderKey,
   link: (
     <Link to={to} params={{ orderKey }}>
       {partyName(requester)}
     </Link>
   ),
-  about: joined(contractId, amountCents !== null && money(amountCents), note),
+  contractId,
+  amountCents,
+  about,
   state,
 });
 
@@ -80,15 +63,19 @@ const useReviews = (): TaskList => {
   const tasks = [
     ...(orders.data?.items ?? [])
       .filter((order) => isOthers(order) && (order.owner?.id ?? person.id) === person.id)
-      .map((order) =>
-        orderTask(order, deadline(order.decideBy), {
-          to: '/revisao/$orderKey',
-          note: order.owner ? 'com você' : '',
-        }),
+      .map((order, position) =>
+        orderTask(
+          order,
+          { ...deadline(order.decideBy), ...(order.owner && { detail: 'com você' }) },
+          <ReviewQuestion orderKey={order.orderKey} position={position} />,
+          '/revisao/$orderKey',
+        ),
       ),
     ...(documents.data?.items ?? [])
       .filter(isOthers)
-      .map((order) => orderTask(order, { tone: 'warn', word: 'Documento assinado' })),
+      .map((order) =>
+        orderTask(order, { tone: 'warn', word: 'Documento assinado' }, 'Conferir o PDF recebido'),
+      ),
     ...(ceilings.data?.items ?? [])
       .filter(({ reviewer }) => reviewer.id !== person.id)
       .map(
@@ -207,7 +194,18 @@ const useOrderList = (search: OrderSearch) => {
   };
 };
 
-const withState = (order: OrderSummary): Task => orderTask(order, orderState(order));
+const requests: Partial<Record<OrderSummary['state'] | NonNullable<OrderSummary['hold']>, string>> = {
+  changed: 'Aguardar a nova decisão',
+  source_unavailable: 'Aguardar a resposta do parceiro',
+  needs_review: 'Pedir a resposta de um revisor',
+  no_quorum: 'Atualizar os poderes, ou retirar a ordem',
+  outdated: 'Consultar os poderes outra vez',
+  signed: 'Conferir se as assinaturas valem',
+  refused: 'Resolver a pendência e refazer a ordem',
+};
+
+const withState = (order: OrderSummary): Task =>
+  orderTask(order, orderState(order), requests[order.hold ?? order.state]);
 
 const useHeld = (): TaskList => {
   const { orders, ...list } = useOrderList({ visao: 'suspensas' });
@@ -217,9 +215,11 @@ const useHeld = (): TaskList => {
 const useUnreached = (): TaskList => {
   const found = useApiQuery('GET /v1/orders/unreached');
   const tasks = (found.data?.items ?? []).map(({ people, ...order }) =>
-    orderTask(order, invitationStates[people[0]?.status ?? 'not_sent'], {
-      note: and.format(people.flatMap(({ name }) => name ?? [])),
-    }),
+    orderTask(
+      order,
+      invitationStates[people[0]?.status ?? 'not_sent'],
+      `Convidar ${and.format(people.flatMap(({ name }) => name ?? []))}`,
+    ),
   );
 
   return {
@@ -274,7 +274,7 @@ const useLongWaiting = (): TaskList => {
     const remindedAt = order.progress?.remindedAt;
     const word = `criada ${instantAfterVerb(order.createdAt)}`;
     const detail = remindedAt && `lembrete ${instantAfterVerb(remindedAt)}`;
-    return orderTask(order, { tone: 'warn', word, detail }, { note: progressWords(order) });
+    return orderTask(order, { tone: 'warn', word, detail }, progressWords(order));
   };
 
   return {
@@ -282,34 +282,6 @@ const useLongWaiting = (): TaskList => {
     name: 'assinatura',
     title: `Esperam assinatura há ${longWaitDays} dias ou mais`,
     tasks: orders.toReversed().map(taskOf),
-  };
-};
-
-const useLapses = (): TaskList => {
-  const isClient = useIsClient();
-  const when = useDesk().may('mandates:read') && !isClient;
-  const found = useApiQuery('GET /v1/mandates/worklist', { query: { list: 'lapses', days: '30' }, when });
-  const { items = [], day: today = '', next = null } = found.data ?? {};
-
-  return {
-    name: 'vencimentos',
-    title: 'Poderes que vencem em 30 dias',
-    tasks: items.map(({ company, kind, ref, what, day, losesQuorum }) => ({
-      key: joined(day, company?.cnpj, kind, ref),
-      link: company ? (
-        <CompanyLink cnpj={company.cnpj} name={partyName({ ...company, document: company.cnpj })} />
-      ) : (
-        what
-      ),
-      about: joined(company && what, losesQuorum && 'há atos que ficam sem quórum'),
-      state: {
-        tone: losesQuorum ? 'bad' : 'warn',
-        word: `${day < today ? 'venceu em' : 'vale até'} ${date(day)}`,
-      },
-    })),
-    page: <Link to="/empresas/pendencias">Ver as pendências</Link>,
-    isCut: next !== null,
-    queries: [found],
   };
 };
 
@@ -336,14 +308,19 @@ const useTroubledFlows = (): TaskList => {
 };
 
 /** Returns what needs the user, with what only they or a colleague can release first. */
-export const useTaskLists = (): TaskList[] => [
-  useReviews(),
-  ...useChanges(),
-  useTroubledFlows(),
-  useHeld(),
-  useUnreached(),
-  useTroubledOrders(),
-  useRefused(),
-  useLongWaiting(),
-  useLapses(),
-];
+export const useTaskLists = (): TaskList[] => {
+  const { expired, expiring } = useLapses();
+
+  return [
+    useReviews(),
+    ...useChanges(),
+    useTroubledFlows(),
+    useHeld(),
+    useUnreached(),
+    useTroubledOrders(),
+    expired,
+    useRefused(),
+    useLongWaiting(),
+    expiring,
+  ];
+};

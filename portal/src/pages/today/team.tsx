@@ -1,6 +1,5 @@
 import { Button } from '@mantine/core';
 import { Link } from '@tanstack/react-router';
-import { money } from '../../../../src/shared/wording/formats.ts';
 import { instantAfterVerb } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
@@ -9,7 +8,9 @@ import { useDesk } from '../../session/session.tsx';
 import { problemWords } from '../../words/problems.ts';
 import { partyName } from '../../words/words.ts';
 import { useIsClient } from '../companies/links.tsx';
-import { changeLink, joined, reviewKey, type Task, type TaskList } from './tasks.tsx';
+import { ReviewQuestion } from './review-question.tsx';
+import { joined, type Task, type TaskList } from './task-list.ts';
+import { changeLink } from './tasks.tsx';
 import { FormAddress } from './unsent.tsx';
 
 const RowAction = ({ label, run }: { label: string; run: () => Promise<unknown> }) => {
@@ -47,8 +48,8 @@ export const useSavedDrafts = (): TaskList => {
   return { name: 'rascunhos', title: 'Seus rascunhos', tasks, isCut: false, queries: [drafts] };
 };
 
-/** For a supervisor: the waiting proposals and reviews that are not in their `own` lists, oldest first. */
-export const useTeamWork = (own: readonly TaskList[]): TaskList => {
+/** For a supervisor: the waiting proposals and reviews, oldest first. */
+export const useTeamWork = (): TaskList => {
   const { call, may, person } = useDesk();
   const isSupervisor = !useIsClient() && may('mandates:approve');
   const changes = useApiQuery('GET /v1/mandates/changes', { when: isSupervisor });
@@ -63,14 +64,16 @@ export const useTeamWork = (own: readonly TaskList[]): TaskList => {
     owner: change.owner,
   }));
   const orders = (reviews.data?.items ?? []).map(
-    ({ orderKey, requester, contractId, amountCents, createdAt, createdBy, owner }) => ({
-      key: reviewKey(orderKey),
+    ({ orderKey, requester, contractId, amountCents, createdAt, createdBy, owner }, position) => ({
+      key: orderKey,
       link: (
         <Link to="/revisao/$orderKey" params={{ orderKey }}>
           {partyName(requester)}
         </Link>
       ),
-      about: joined('Revisão', contractId, amountCents !== null && money(amountCents)),
+      contractId,
+      amountCents,
+      about: <ReviewQuestion orderKey={orderKey} position={position} />,
       since: createdAt,
       owner,
       action: ![createdBy.id, owner?.id].includes(person.id) && (
@@ -87,9 +90,7 @@ export const useTeamWork = (own: readonly TaskList[]): TaskList => {
     }),
   );
 
-  const listed = new Set(own.flatMap((list) => list.tasks.map(({ key }) => key)));
   const tasks = (isSupervisor ? [...proposals, ...orders] : [])
-    .filter(({ key }) => !listed.has(key))
     .toSorted((a, b) => Date.parse(a.since) - Date.parse(b.since))
     .map(
       ({ since, owner, ...task }): Task => ({

@@ -1,6 +1,7 @@
 import { EmptyState } from '@mantine/core';
 import IconCircleCheck from '@tabler/icons-react/icons/IconCircleCheck';
 import { getRouteApi, Link } from '@tanstack/react-router';
+import { money } from '../../../../src/shared/wording/formats.ts';
 import { count } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { ButtonLink } from '../../parts/links.tsx';
@@ -12,13 +13,15 @@ import { Waiting } from '../../parts/waiting.tsx';
 import { useUnsent } from '../../session/drafts.ts';
 import { FirstOrder } from '../records/first-order.tsx';
 import { FirstSteps, useSetup } from '../records/first-steps.tsx';
-import { type TaskList, useTaskLists } from './tasks.tsx';
+import { type Task, type TaskList, withoutRepeats } from './task-list.ts';
+import { useTaskLists } from './tasks.tsx';
 import { useSavedDrafts, useTeamWork } from './team.tsx';
 import { Unsent } from './unsent.tsx';
 import './today.css';
 
 const route = getRouteApi('/hoje');
 
+/** A list with one more row than this is shown whole, because "E mais 1" would take that row's place. */
 const maxShown = 5;
 
 /** The first screen: what needs this user today. */
@@ -26,8 +29,7 @@ export const TodayPage = () => {
   const { lista } = route.useSearch();
   const setup = useSetup();
   const hasNoOrders = useApiQuery('GET /v1/orders', { query: { limit: 1 } }).data?.items.length === 0;
-  const own = [useSavedDrafts(), ...useTaskLists()];
-  const lists = [...own, useTeamWork(own)];
+  const lists = withoutRepeats([useSavedDrafts(), ...useTaskLists(), useTeamWork()]);
   const unsent = useUnsent();
   const queries = lists.flatMap((list) => list.queries);
   const isLoading = queries.some((query) => query.isLoading);
@@ -56,7 +58,7 @@ export const TodayPage = () => {
       {setup ? <FirstSteps setup={setup} /> : hasNoOrders && !isLoading && <FirstOrder />}
       {unsent.drafts.length > 0 && <Unsent {...unsent} />}
       {shown.map((list) => (
-        <Tasks key={list.name} {...list} isWhole={false} />
+        <Tasks key={list.name} {...list} isWhole={list.tasks.length <= maxShown + 1} />
       ))}
       {!isLoading && !failed && !hasNoOrders && shown.length + unsent.drafts.length === 0 && (
         <EmptyState
@@ -75,6 +77,22 @@ export const TodayPage = () => {
   );
 };
 
+const Row = ({ task: { link, contractId, about, amountCents, state, action } }: { task: Task }) => (
+  <li>
+    <div>
+      <strong>{unbroken(link)}</strong> {contractId && <small className="task-contract">{contractId}</small>}
+    </div>
+    <span className="task-about">{unbroken(about)}</span>
+    {typeof amountCents === 'number' && <span className="task-amount">{money(amountCents)}</span>}
+    <div className="task-state">
+      <StateWord tone={state.tone} detail={state.detail}>
+        {unbroken(state.word)}
+      </StateWord>
+      {action}
+    </div>
+  </li>
+);
+
 const Tasks = ({ name, title, scope, tasks, page, isCut, isWhole }: TaskList & { isWhole: boolean }) => (
   <section className="tasks" aria-label={title}>
     <div className="section-head">
@@ -88,7 +106,7 @@ const Tasks = ({ name, title, scope, tasks, page, isCut, isWhole }: TaskList & {
       </h2>
       <span className="link">
         {page ??
-          (!isWhole && tasks.length > maxShown && (
+          (!isWhole && (
             <Link to="/hoje" search={{ lista: name }}>
               Ver a lista inteira
             </Link>
@@ -96,17 +114,10 @@ const Tasks = ({ name, title, scope, tasks, page, isCut, isWhole }: TaskList & {
       </span>
     </div>
     <ul>
-      {tasks.slice(0, isWhole ? undefined : maxShown).map(({ key, link, about, state, action }) => (
-        <li key={key} className={action ? 'with-action' : undefined}>
-          <strong>{unbroken(link)}</strong>
-          <span className="soft">{unbroken(about)}</span>
-          <StateWord tone={state.tone} detail={state.detail}>
-            {unbroken(state.word)}
-          </StateWord>
-          {action}
-        </li>
+      {tasks.slice(0, isWhole ? undefined : maxShown).map((task) => (
+        <Row key={task.key} task={task} />
       ))}
     </ul>
-    {!isWhole && tasks.length > maxShown && <p className="faint">E mais {count(tasks.length - maxShown)}.</p>}
+    {!isWhole && <p className="faint">E mais {count(tasks.length - maxShown)}.</p>}
   </section>
 );

@@ -31,7 +31,7 @@ export const Unsent = ({ drafts, discard }: ReturnType<typeof useUnsent>) => {
             <strong>
               <FormAddress href={href} title={title} />
             </strong>
-            <span className="soft">Ainda não enviado: perde-se ao fechar a aba</span>
+            <span className="task-about">Ainda não enviado: perde-se ao fechar a aba</span>
             <Button variant="default" size="compact-xs" onClick={() => discard(name)}>
               Descartar
             </Button>

@@ -1,4 +1,5 @@
 import { groupBy } from '../../../shared/group-by.ts';
+import { withOneRenewal } from '../../../shared/wording/renewals.ts';
 import { withFullStop } from '../../../shared/written/sentence.ts';
 import type { Rule } from '../../contract.ts';
 import { isDelegatedId } from '../../ids.ts';
@@ -118,5 +119,5 @@ export const cureSentence = (
     return withFullStop(refusal.cure([code === 'not_granted' ? refusal.grantAct : refusal.appoint]));
 
   const mayHaveSuccessor = (code === 'revoked' || code === 'term_ended') && !demand?.mandatory?.length;
-  return withFullStop(refusal.cure(steps) + (mayHaveSuccessor ? refusal.orSuccessor : ''));
+  return withFullStop(refusal.cure(withOneRenewal(steps)) + (mayHaveSuccessor ? refusal.orSuccessor : ''));
 };

@@ -11,6 +11,14 @@ export const mandateViolations = {
     pt: 'Este cadastro aparece mais de uma vez na proposta.',
   },
   same_person: { en: 'expected another person', pt: 'Informe o CPF de outra pessoa.' },
+  death_before_birth: {
+    en: 'expected a day on or after `born`',
+    pt: 'O falecimento não pode ser anterior ao nascimento.',
+  },
+  death_denied: {
+    en: 'expected true with diedOn; if the person is alive, remove diedOn',
+    pt: 'Há uma data de falecimento. Se a pessoa está viva, apague a data.',
+  },
   not_married: {
     en: 'expected "married" with spouse or separateProperty',
     pt: 'Só quem é casado tem cônjuge ou separação de bens. Apague-os, ou escolha “Casado(a)”.',

@@ -25,6 +25,10 @@ export const orderViolations = {
     en: 'expected a date like 2026-12-31, or an RFC 3339 timestamp',
     pt: 'Informe o último dia para assinar.',
   },
+  deadline_not_tracked: {
+    en: 'expected no signing deadline, because the area has tracksSignatures: false',
+    pt: 'Uma área que não acompanha as assinaturas não tem prazo para assinar. Apague o prazo.',
+  },
   deadline_too_late: withParams<{ latest: string }>({
     en: ({ latest }) =>
       `expected a deadline up to ${latest}; to allow a later one, raise the area's maxSigningDeadlineDays`,

@@ -5,7 +5,7 @@ import type {
   MandateEntryState,
   MandateRepresentative,
 } from '../../../../../src/client/openapi.ts';
-import { isCompoundOf } from '../../../../../src/shared/wording/roles.ts';
+import { isCompoundOf, officeName } from '../../../../../src/shared/wording/roles.ts';
 import type { Violation } from '../../../api/problem.ts';
 import { fieldsOf, SelectField, TextField } from '../../../parts/field.tsx';
 import { Section } from '../../../parts/section.tsx';
@@ -24,7 +24,15 @@ import { optionsOf, type Row, rowsIn } from '../editor/rows.ts';
 import { type CompanyDraft, useEditor } from '../editor/use-editor.ts';
 import { EntryState } from '../entry-state.tsx';
 import { ruleWords } from '../words/rules.ts';
-import { type Board, boardOf, type Outcome, quotasOf, withBoard, withRulesFrom } from './board.ts';
+import {
+  type Board,
+  boardOf,
+  type Outcome,
+  officesFor,
+  quotasOf,
+  withBoard,
+  withRulesFrom,
+} from './board.ts';
 import { withDocument, withHeader } from './from-paper.ts';
 import { ProposalPage } from './proposal-page.tsx';
 import { useProposal } from './use-proposal.ts';
@@ -44,9 +52,12 @@ const outcomesFor = ({ role = '', weight }: Partial<MandateRepresentative> = {})
     ...(weight !== undefined && { newQuotas: 'Muda de quotas' }),
   });
 
-/** The form's title says the paper's kind, so that field is offered only on request. */
+/** The form's title says the paper's kind, and the panel takes its file, so those fields are offered only on request. */
 const paperFields = instrumentFields.map((field) => {
-  if (field.name === 'kind') return { ...field, isRare: true, isImplied: true };
+  if (['kind', 'document'].includes(field.name)) {
+    return { ...field, isRare: true, isImplied: true };
+  }
+
   return field.name === 'issued' ? { ...field, required: true } : field;
 });
 
@@ -72,18 +83,20 @@ type OfficerProps = {
   officer: Officer;
   entry: MandateRepresentative | undefined;
   state: MandateEntryState | undefined;
+  offices: ReturnType<typeof officesFor>;
   onChange: (officer: Officer) => void;
 };
 
 const OfficerFields = ({
-  officer: { index, outcome, quotas = '' },
+  officer: { index, outcome, quotas = '', officeOf = index },
+  offices,
   entry,
   state,
   onChange,
 }: OfficerProps) => (
   <div>
     <SelectField
-      label={`${entry?.name} (${entry?.role})`}
+      label={`${entry?.name} (${entry && officeName(entry)})`}
       pointer={`/board/${index}`}
       required
       {...(outcome === '' && { empty: 'Escolha' })}
@@ -92,6 +105,15 @@ const OfficerFields = ({
       onChange={(chosen) => onChange({ index, outcome: chosen as Outcome })}
     />
     {state && <EntryState {...state} />}
+    {outcome === 'reelected' && offices.length > 1 && (
+      <SelectField
+        label={`Cargo de ${entry?.name} no novo mandato`}
+        required
+        options={offices.map((office) => ({ value: String(office.index), name: office.name }))}
+        value={String(officeOf)}
+        onChange={(chosen) => onChange({ index, outcome, officeOf: Number(chosen) })}
+      />
+    )}
     {outcome === 'newQuotas' && (
       <TextField
         label={`Quotas de ${entry?.name}, ao todo`}
@@ -106,12 +128,8 @@ const OfficerFields = ({
 );
 
 /** Lists the officers. Officers whose term has ended get a separate list, so that they can be re-elected. */
-const Officers = ({
-  board: { officers, kind },
-  record,
-  states,
-  onChange,
-}: Part & { states: readonly MandateEntryState[] }) => {
+const Officers = ({ board, record, states, onChange }: Part & { states: readonly MandateEntryState[] }) => {
+  const { officers, kind } = board;
   const { current, former } = Object.groupBy(officers, ({ index }) =>
     states[index]?.state === 'expired' ? 'former' : 'current',
   );
@@ -124,6 +142,7 @@ const Officers = ({
           officer={officer}
           entry={record.people?.[officer.index]}
           state={states[officer.index]}
+          offices={officesFor(board, record, officer.index)}
           onChange={(changed) => onChange({ officers: officers.with(officers.indexOf(officer), changed) })}
         />
       ))}
@@ -278,6 +297,7 @@ export const BoardForm = ({ view, kind, saved }: Props) => {
       proposal={proposal}
       record={record}
       version={version}
+      isPaperTheProof
       choices={choices}
       unanswered={[...unansweredIn(board, typed), ...openQuestions(record, company, choices)]}
       takers={{

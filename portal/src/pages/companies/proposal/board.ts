@@ -3,6 +3,7 @@ import type {
   MandateCompany,
   MandateRepresentative,
 } from '../../../../../src/client/openapi.ts';
+import { isOwnerRole, officeName } from '../../../../../src/shared/wording/roles.ts';
 import { date, isoDay, startOfDay } from '../../../format.ts';
 import { isGrant } from '../editor/entry-fields.ts';
 import { revoked } from '../editor/revocation.ts';
@@ -19,6 +20,8 @@ export type Board = {
     readonly index: number;
     readonly outcome: Outcome;
     readonly quotas?: string;
+    /** For a re-election to another office: the position of an entry that has that office. */
+    readonly officeOf?: number;
   }[];
   readonly rules: readonly { readonly index: number; readonly ends: boolean }[];
   /** The day from which the paper holds. Default: its date. */
@@ -66,6 +69,22 @@ export const boardOf = ({ record, states }: CompanyMandate, kind: Board['kind'],
   };
 };
 
+/**
+ * Lists the board's offices to which an officer can be re-elected, their own first. An election makes nobody a
+ * partner, and takes nobody's quotas.
+ */
+export const officesFor = ({ officers }: Board, { people = [] }: MandateCompany, officer: number) => {
+  const own = people[officer];
+  const offices = [officer, ...officers.map(({ index }) => index)].flatMap((index) => {
+    const entry = people[index];
+    return entry && own && isOwnerRole(entry.role) === isOwnerRole(own.role)
+      ? { index, name: officeName(entry) }
+      : [];
+  });
+
+  return offices.filter((office) => office === offices.find(({ name }) => name === office.name));
+};
+
 /** Carries the answers over to converted rules. `sources` has each one's position before the conversion. */
 export const withRulesFrom = (board: Board, sources: readonly number[]): Board => ({
   ...board,
@@ -108,7 +127,10 @@ export const withBoard = (record: MandateCompany, board: Board): MandateCompany 
         quotasOf(board.officers.find((officer) => officer.index === index)?.quotas) ?? entry.weight;
       return [{ ...kept, weight, from, until, afterTerm, afterTermUntil, revokedAt, instrument: paper.id }];
     }
-    return outcomeOf(index) === 'reelected' ? [{ ...kept, ...term, instrument: paper.id }] : [];
+
+    const officeOf = board.officers.find((officer) => officer.index === index)?.officeOf;
+    const { role, title } = people[officeOf ?? index] ?? entry;
+    return outcomeOf(index) === 'reelected' ? [{ ...kept, role, title, ...term, instrument: paper.id }] : [];
   });
   const listed = people.map((entry, index) => {
     if (entry.instrument === paper.id) return { ...term, ...entry };

@@ -41,6 +41,8 @@ type Props<State> = {
   takers?: Takers;
   /** Cites a dropped document in the form. Returns false if it only supports the change. */
   onDocument?: (reference: string) => boolean;
+  /** Hides the field for a supporting document, until a second file is dropped on the panel. */
+  isPaperTheProof?: boolean;
   /** Goes to the next step. Until the last one, the form is not previewed or sent. */
   onNext?: (() => void) | undefined;
   /** An extra control for the notice about a restored draft, shown beside the button that discards the draft. */
@@ -206,13 +208,15 @@ export const ProposalPage = <State,>(props: Props<State>) => {
                     value={reason}
                     onChange={(value) => draft.update(() => ({ reason: value }))}
                   />
-                  <DocumentField
-                    label="Documento que comprova"
-                    pointer="/document"
-                    required={false}
-                    value={proof || (addedFile(view?.record, record) ?? '')}
-                    onChange={setProof}
-                  />
+                  {(proof || !props.isPaperTheProof) && (
+                    <DocumentField
+                      label="Documento que comprova"
+                      pointer="/document"
+                      required={false}
+                      value={proof || (addedFile(view?.record, record) ?? '')}
+                      onChange={setProof}
+                    />
+                  )}
                 </div>
               </Section>
             )}

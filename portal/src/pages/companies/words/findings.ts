@@ -132,7 +132,13 @@ export const findingWords = (finding: Finding, names: Names): string => {
   const spelling =
     finding.roles &&
     `O cargo é “${finding.roles.held}”, e a regra pede “${finding.roles.named}”. Se são o mesmo, use a grafia da regra.`;
-  return given([about, spelling ?? warnings[code] ?? remarks[code] ?? message]).join(': ');
+  const postponed =
+    code === 'death_removed' &&
+    entry === 'diedOn' &&
+    'Assinaturas posteriores ao óbito podem voltar a contar, porque esta alteração retira ou adia a data. Se não foi um engano, mantenha-a.';
+  const specific = postponed || spelling;
+
+  return given([about, specific ?? warnings[code] ?? remarks[code] ?? message]).join(': ');
 };
 
 /** Separates the findings that ask for an action from the others, and words each once. */

@@ -1,0 +1,27 @@
+import { isDeepStrictEqual } from 'node:util';
+import { dayInBrazil } from '../../shared/brazil-time.ts';
+import { type Actor, type OrderParty, partiesOf } from '../model.ts';
+import { type OrderChange, withEvent } from './change.ts';
+import type { OrderToJudge } from './snapshot.ts';
+
+/**
+ * Notes in the order's timeline which parties died before it was complete, if that has changed. Their earlier
+ * signatures stand, but the lender must know before paying out.
+ */
+export const withDeathsNoted = (change: OrderChange, recheck: OrderToJudge & Actor): OrderChange => {
+  const { order, facts, signing, deceasedParties } = recheck;
+
+  const diedWhileOpen = ({ document, index }: OrderParty): boolean => {
+    const { alive, diedOn } = facts.records?.get(document) ?? {};
+    if (alive) return false;
+    if (!signing.endedAt) return alive === false;
+    return diedOn ? diedOn <= dayInBrazil(signing.endedAt) : deceasedParties.includes(index);
+  };
+
+  const parties = partiesOf(order.request)
+    .filter(diedWhileOpen)
+    .map(({ index }) => index);
+  if (isDeepStrictEqual(parties, deceasedParties)) return change;
+
+  return withEvent(change, { type: 'deaths_noted', parties }, recheck);
+};

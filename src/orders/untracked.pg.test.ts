@@ -1,0 +1,130 @@
+// @module-tag slow
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import {
+  type ChangingDesk,
+  openChangingDesk,
+  representative,
+} from '../../test/services/builders/changing-desk.ts';
+import { combinationsOf } from '../../test/services/builders/mandates.ts';
+import { orderText } from '../entry/order/text.ts';
+import { codeOf } from './document/confirmation.ts';
+import { endAgain } from './restore/endings.ts';
+import { readPendingNotices } from './store/notices.ts';
+import type { OrderView } from './view/view.ts';
+
+const area = { id: 'JUR01', name: 'Jurídico', notify: false, tracksSignatures: false };
+const a = representative('A', 'diretor');
+const b = representative('B', 'diretor');
+const anyOne = [{ power: '*', allow: [{ diretor: 1 }] }];
+
+let desk: ChangingDesk;
+let company: { cnpj: string };
+let earlier: OrderView;
+let order: OrderView;
+
+beforeAll(async () => {
+  desk = await openChangingDesk();
+  company = await desk.company([a, b], anyOne);
+  earlier = await desk.orderFor(company.cnpj);
+  await desk.apply({ areas: [area] });
+  order = await desk.orderFor(company.cnpj);
+});
+afterAll(() => desk.close());
+
+const get = async (path: string) =>
+  (await desk.call('GET', `/v1/orders${path}`, { as: await desk.own('orders:read orders:contacts') })).body;
+
+describe('an order of an area that does not track signatures', () => {
+  it('ends at its decision, in the API, its message and the public check', async () => {
+    const ended = { state: 'not_tracked', signingState: 'not_tracked' };
+    const { rows } = await desk.db.query('SELECT corpo::json FROM mensagens WHERE envelope_id = $1', [
+      order.orderKey,
+    ]);
+
+    expect(order).toMatchObject({ ...ended, remindable: false, presentation: { signable: false } });
+    expect(order.presentation.details[0]).toMatch(/^Decidida em \d\d\/.* não são acompanhadas/);
+    expect(rows).toMatchObject([{ corpo: { type: 'envelope.quorum_decided', ...ended } }]);
+    expect(await get(`/${order.orderKey}/verification/${codeOf(order.certificate ?? '')}`)).toMatchObject({
+      signingState: 'not_tracked',
+      signable: false,
+    });
+  });
+
+  it('is not listed as waiting, unlike one from before the setting', async () => {
+    expect(await get('?signingState=awaiting_signatures')).toMatchObject({
+      items: [{ orderKey: earlier.orderKey }],
+    });
+    expect(await get('?state=not_tracked')).toMatchObject({ items: [{ orderKey: order.orderKey }] });
+  });
+
+  it("gives its signers' contacts to the system that collects the signatures", async () => {
+    expect(await get(`/${order.orderKey}/contacts`)).toMatchObject({
+      items: [{ email: a.email }, { email: b.email }],
+    });
+  });
+
+  it.each([
+    ['signatures', { signatures: [{ document: a.cpf, signedOn: '2026-01-05' }] }],
+    ['remind', undefined],
+    ['revalidate', undefined],
+  ])('answers %s with 409', async (action, body) => {
+    expect(await desk.post(order, action, body)).toMatchObject({
+      status: 409,
+      body: { reason: 'not_tracked' },
+    });
+  });
+
+  it('does not follow a change of powers', async () => {
+    await desk.store({ ...company, people: [b] });
+
+    expect(await desk.read(order)).toEqual(order);
+  });
+
+  it('still owes the invitations that could not be sent with the decision', async () => {
+    const { orderKey } = await desk.orderFor((await desk.company([a], anyOne)).cnpj);
+    await desk.db.query(
+      `UPDATE envelopes SET parametros = parametros || '{"notifyParticipants":true}' WHERE envelope_id = $1`,
+      [orderKey],
+    );
+
+    expect(await readPendingNotices(desk.db, { orderKey, requestId: 'req_test' })).toMatchObject([
+      { template: 'signature_requested', recipient: { name: 'A' } },
+    ]);
+  });
+
+  it.each(['before', 'after'])('uses a limit that was entered %s it, until it is withdrawn', async (when) => {
+    const limited = [{ ...a, limits: [{ per: 'year', upTo: '150000.00' }] }, b];
+    const record = await desk.company(when === 'before' ? limited : [a, b], anyOne);
+    const first = await desk.orderFor(record.cnpj);
+    await desk.store({ ...record, people: limited });
+    expect(combinationsOf(await desk.orderFor(record.cnpj))).toEqual(['B']);
+
+    expect((await desk.post(first, 'withdraw', { reason: 'Desistência' })).body.state).toBe('withdrawn');
+    expect(combinationsOf(await desk.orderFor(record.cnpj))).toEqual(['A', 'B']);
+  });
+
+  it('is withdrawn again after a restore', async () => {
+    const { orderKey } = await desk.orderFor(company.cnpj);
+    const entry = { order: orderKey, area: area.id, cause: null, endedAt: new Date(), signatures: [] };
+
+    expect(await endAgain(desk.deps, { ...entry, event: 'withdrawn' })).toBe('withdrawn');
+  });
+
+  it('has no signing deadline, and neither has its area', async () => {
+    const refusal = 'expected no signing deadline';
+
+    await expect(desk.apply({ areas: [{ ...area, signingDeadlineDays: 5 }] })).rejects.toThrow(refusal);
+    await expect(desk.orderFor(company.cnpj, { signingDeadline: '2999-01-01' })).rejects.toThrow(refusal);
+  });
+
+  it('shows five combinations in a terminal, and counts the others', async () => {
+    const { cnpj } = await desk.company(
+      [...'ABCDEFGHI'].map((name) => representative(name, 'diretor')),
+      anyOne,
+    );
+
+    expect(orderText(await desk.orderFor(cnpj))).toMatch(
+      /quorum {4}\w(\n +or {3}\w){4}\n +and 4 more combinations/,
+    );
+  });
+});

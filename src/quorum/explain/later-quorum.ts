@@ -1,0 +1,27 @@
+import { decideUnhashed } from '../engine/engine.ts';
+import { compareTexts } from '../engine/rule-scope.ts';
+import { daysAfter } from '../scalars/instant.ts';
+import { type Facts, sentence } from './facts.ts';
+import type { Remedy } from './remedies.ts';
+
+/** How far ahead waiting is worth advising, and how many dates are tried, since each takes a decision. */
+const horizon = { days: 366, dates: 8 };
+
+/** Returns the advice to wait, if a refused act gets a quorum by the dates on record, as when a board takes office. */
+export const laterQuorum = ({ input, output, words }: Facts): Remedy | undefined => {
+  if (output.verdict !== 'no_quorum' || output.stableUntil === null) return undefined;
+
+  const last = daysAfter(input.at, horizon.days);
+  let at: string | null = output.stableUntil;
+  for (let tried = 0; tried < horizon.dates; tried++) {
+    if (at === null || compareTexts(at, last) > 0) break;
+
+    const { verdict, coalitions, stableUntil } = decideUnhashed({ ...input, at, limit: 1 });
+    if (verdict === 'quorum') {
+      const text = sentence(words.awaitQuorum(words.day(at)));
+      return { steps: [{ person: null, text }], signers: coalitions.minimal[0] ?? [] };
+    }
+    at = stableUntil;
+  }
+  return undefined;
+};
