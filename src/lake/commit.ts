@@ -138,6 +138,8 @@ export async function commit<T>(
     // waiting for a table could deadlock with that table's writer.
     for (const change of request.branch === undefined ? ordered : []) {
       if (nameOf(change) in snapshots) await markStale(tx, nameOf(change), change.groups);
+      // A change of columns without rows makes no snapshot, but still changes what a model's query returns.
+      else if (change.schema?.length) await markStale(tx, nameOf(change));
     }
     const result = { snapshots, deletedRows };
     return also ? also(tx, result) : result;

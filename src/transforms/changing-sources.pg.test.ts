@@ -41,6 +41,9 @@ it('a model loses a column with its source, and its reader fails and keeps its r
   expect(await run()).toEqual({ exitCode: 1, states: { 'g.stg': 'done', 'g.total': 'failed' } });
   expect((await rowsOf('FROM g.stg')).map(Object.keys)).toEqual([['id', 'canal', 'montante']]);
   expect(await t.values('g.total')).toEqual([10]);
+
+  await t.load('g.vendas', 'id,lote\n', '--evolve');
+  expect(await run()).toMatchObject({ states: { 'g.stg': 'done' } });
 });
 
 it('models keep their rows while their source is rebuilt from files with two titles', async () => {
