@@ -51,7 +51,9 @@ const mappingOf = (index: string | undefined, time: string): TableMapping => ({
 const startMeter = async (target: string) => {
   let items = 0;
   const server = createServer(async (incoming, outgoing) => {
-    const forwarded = incoming.pipe(request(target, { method: 'POST', headers: incoming.headers }));
+    const forwarded = incoming.pipe(
+      request(target, { method: 'POST', headers: incoming.headers, agent: false }),
+    );
     const [response] = (await once(forwarded, 'response')) as [IncomingMessage];
     const body = await buffer(response);
 
@@ -59,6 +61,8 @@ const startMeter = async (target: string) => {
     items += ScannedCount + (Responses?.[table]?.length ?? 0) + (Item ? 1 : 0);
     outgoing.writeHead(response.statusCode ?? 500, response.headers).end(body);
   });
+  // The archive runs without retries here, so no connection may time out while it works on a large page.
+  server.keepAliveTimeout = 0;
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
 
