@@ -20,17 +20,14 @@ import { workOnAuditChecks } from '../platform/security/audit-check.ts';
 import { openDecisions } from '../quorum/quorum.ts';
 import { setRegionActiveMetric } from '../recovery/recovery.ts';
 import { workOnReports } from '../reports/jobs.ts';
-import type { BaseParts } from './base-services.ts';
 import { runRetries } from './queues.ts';
 import type { Parts } from './services.ts';
 import { type JobDeps, openJobDeps, workOnDataJobs, workOnSharedJobs } from './worker/data-jobs.ts';
+import type { WorkerParts } from './worker/data-worker.ts';
 
 type ReachedPoint = (point: string) => void | Promise<void>;
 
 export type RunningWorker = { close: () => Promise<void> };
-
-/** All that a permanent data worker has. Other workers have the desk's `Parts`. */
-export type WorkerParts = BaseParts & Pick<Parts, 'alerts'>;
 
 /** On `close`, or if start-up fails, shutdown runs in this order: `atOnce`, `beforeJobs`, the job queue, `afterJobs`. */
 type Shutdown = {

@@ -16,8 +16,6 @@ import { type Catalogue, loadModels } from './definition/registry.ts';
 import { trainKind } from './lifecycle/train.ts';
 import { monitorKind, readMonitoringResult } from './monitoring/monitor.ts';
 
-export { openModelMetrics } from './monitoring/metrics.ts';
-
 const docs = 'docs/data/models.md';
 const input = z.strictObject({
   model: z.string(),

@@ -15,6 +15,7 @@ import { listVersions, type Version } from './versions/versions.ts';
 
 export { findDecision } from './decisions/decisions.ts';
 export { loadModels } from './definition/registry.ts';
+export { openModelMetrics } from './monitoring/metrics.ts';
 export { replayModels } from './versions/after-restore.ts';
 
 const instant = z.string().describe('RFC 3339, UTC.');

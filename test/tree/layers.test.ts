@@ -36,8 +36,9 @@ const pipelines = [
   ...['errors.ts', 'fault-injection.ts', 'definition', 'database', 'cdc', 'definition/define.ts', 'sources'],
   ...['extract', 'sample', 'types.ts', 'table-files.ts', 'session.ts', 'runs.ts', 'registry.ts'],
   ...['streams', 'schema', 'capture', 'quality', 'gold', 'transform', 'compare'],
-  ...['due-windows.ts', 'due-checks.ts', 'changed-source.ts', 'lost-keys.ts', 'monitoring', 'run.ts'],
-  ...['plan.ts', 'rollback.ts', 'lineage', 'dependencies.ts', 'commands'],
+  ...['due-windows.ts', 'due-checks.ts', 'missing-windows.ts', 'changed-source.ts', 'lost-keys.ts'],
+  ...['worker-folder.ts', 'monitoring', 'run.ts'],
+  ...['plan.ts', 'rollback.ts', 'lineage', 'dependencies.ts', 'earlier-tables.ts', 'jobs.ts', 'commands'],
 ];
 
 const lake = [

@@ -147,7 +147,7 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
     },
     worker: {
       about: 'run a worker, permanently or for one pass',
-      load: () => import('../worker/cli.ts'),
+      load: () => import('./worker.ts'),
     },
     runs: { about: 'list, cancel and retry runs', load: () => import('./runs.ts') },
     schedules: { about: 'list and remove schedules', load: () => import('./schedules.ts') },

@@ -1,12 +1,14 @@
-import { openAlerts } from '../../alerts/alerts.ts';
+import { type OpenAlerts, openAlerts } from '../../alerts/alerts.ts';
 import { type Authenticate, openAuthentication } from '../../platform/http/auth.ts';
 import { readIdentity } from '../../platform/http/identity-file.ts';
 import { watchWithdrawals } from '../../platform/http/withdrawals.ts';
 import { dataService, recordPart } from '../../platform/jobs/roles.ts';
 import { watchBackups } from '../../recovery/recovery.ts';
-import { type ProcessDeps, watchProcess } from '../base-services.ts';
-import type { WorkerParts } from '../worker.ts';
+import { type BaseParts, type ProcessDeps, watchProcess } from '../base-services.ts';
 import { openDataParts } from './data-services.ts';
+
+/** What every permanent worker has. One that takes orders has the rest of the desk's `Parts` too. */
+export type WorkerParts = BaseParts & { readonly alerts: OpenAlerts };
 
 /** Opens the services of a permanent data worker. Without an issuer, it serves its metrics only to its own machine. */
 export const openDataWorker = async (

@@ -6,7 +6,7 @@ import { positiveOption } from '../../platform/cli/numbers.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { forgetPart, type WorkerRole } from '../../platform/jobs/roles.ts';
 import { workerRoles } from '../../platform/settings/process.ts';
-import type { OnceFlags } from './once.ts';
+import type { OnceFlags } from '../worker/once.ts';
 
 type Flags = OnceFlags & { readonly role?: WorkerRole; readonly once?: boolean };
 
@@ -16,13 +16,13 @@ const workerCommand = async (context: CliContext, flags: Flags): Promise<void> =
   const { role = context.config().WORKER_ROLE, once, check, maxMinutes = 0 } = flags;
   if (!once) {
     if (check || maxMinutes > 0) throw new ExpectedError('--check and --max-minutes need --once');
-    return (await import('../commands/service.ts')).runWorker(context, role);
+    return (await import('./service.ts')).runWorker(context, role);
   }
 
   if (role !== 'data') throw new ExpectedError('--once needs --role data: orders need a permanent worker');
   if (maxMinutes > weekMinutes)
     throw new ExpectedError(`--max-minutes: expected at most ${weekMinutes}, found ${maxMinutes}`);
-  return (await import('./once.ts')).onceCommand(context, flags);
+  return (await import('../worker/once.ts')).onceCommand(context, flags);
 };
 
 const forgetCommand = async (context: CliContext, role: WorkerRole, { json }: Flags): Promise<void> => {
