@@ -3731,6 +3731,7 @@ export type CreditModel = {
   figures: {
     month: string;
     applications: number;
+    rows?: { applications: number; contracts: number; heldOut: number };
     approvalRate: number;
     conversion: number | null;
     amount: number;
@@ -3766,6 +3767,7 @@ export type CreditModel = {
     group: string;
     value: string | null;
     applications: number;
+    rows?: { applications: number; contracts: number; heldOut: number };
     approvalRate: number;
     conversion: number | null;
     amount: number;
