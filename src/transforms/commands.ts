@@ -5,7 +5,7 @@ import { ExpectedError } from '../platform/errors.ts';
 import {
   type CommandResult,
   concludeRun,
-  printedResult,
+  outcomeFields,
   type RunFlags,
   type RunResult,
 } from '../platform/jobs/conclude-run.ts';
@@ -53,12 +53,11 @@ const workerHint = async ({ pool }: TransformDeps): Promise<string[]> => {
   ];
 };
 
-const judgeTable = ({ cause, runId, ...fields }: TableOutcome): RunResult => {
-  const { table, error, state, waitingFor = [], warning, alerts } = fields;
+const judgeTable = (outcome: TableOutcome): RunResult => {
+  const { table, runId, cause, error, state, waitingFor = [], warning, alerts } = outcome;
   const critical = new Set(alerts.filter(({ severity }) => severity === 'critical').map(({ name }) => name));
 
   return {
-    fields,
     runId,
     error: cause ?? error,
     incomplete: [
@@ -83,8 +82,12 @@ const runNamed = async (
   const judged = isWorker ? tables.filter(({ isRequested }) => isRequested) : tables;
   const results = judged.map(judgeTable);
   const failed = results.find((each) => outcomeOf(each) === 'failed') ?? results.find(({ error }) => error);
+  const printed = tables.map(({ cause, ...table }) => ({
+    ...table,
+    ...outcomeFields(judgeTable({ ...table, cause })),
+  }));
   const result = {
-    fields: { tables: tables.map(judgeTable).map(printedResult) },
+    fields: { tables: printed },
     // Each table has its own run.
     runId: results.length === 1 ? results[0]?.runId : failed?.runId,
     error: failed?.error,

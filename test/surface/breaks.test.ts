@@ -18,6 +18,18 @@ describe('breaking changes in input schemas', () => {
     ['a new required field', object({}), object({ b: text }, ['b']), ['.b: became required']],
     ['a lost enum value', { enum: ['a', 'b'] }, { enum: ['a'] }, [': "b" was removed']],
     ['text that becomes an enum', text, { enum: ['a'] }, [': string was removed']],
+    [
+      'a new word in a list',
+      { ...text, pattern: '^(a)(,(a))+$' },
+      { ...text, pattern: '^(a|b)(,(a|b))+$' },
+      [],
+    ],
+    [
+      'a lost word in a list',
+      { ...text, pattern: '^(a|b)(,(a|b))+$' },
+      { ...text, pattern: '^(a)(,(a))+$' },
+      [': pattern changed from ^(a|b)(,(a|b))+$ to ^(a)(,(a))+$'],
+    ],
     ['a new limit', text, { ...text, maxLength: 9 }, [': maxLength changed from none to 9']],
   ])(
     'reports an input schema change as breaking only if it rejects input that was valid before: %s',

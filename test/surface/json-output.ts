@@ -10,6 +10,8 @@ import {
   isFunctionDeclaration,
   isIdentifier,
   isPropertyAccessExpression,
+  isPropertyAssignment,
+  isShorthandPropertyAssignment,
   isYieldExpression,
   type Node,
 } from 'typescript/unstable/ast';
@@ -104,9 +106,14 @@ const printedBy = (call: CallExpression): Node | undefined => {
   return isPrinted || isJsonBranch ? call.arguments[0] : undefined;
 };
 
+const isProperty = (node: Node, name: string): boolean =>
+  (isPropertyAssignment(node) || isShorthandPropertyAssignment(node)) && node.name.getText() === name;
+
+const isConclusion = (node: Node): boolean => isCallExpression(node) && calleeName(node) === 'concludeRun';
+
 /**
  * Returns the expressions that a function prints as JSON, including those printed by the functions that it
- * refers to in CLI source files.
+ * refers to in CLI source files. It also returns their calls of `concludeRun`, and the `fields` that those may print.
  */
 const printedValues = (program: Program, start: Node, seen = new Set<Node>()): Node[] => {
   if (seen.has(start)) return [];
@@ -124,6 +131,7 @@ const printedValues = (program: Program, start: Node, seen = new Set<Node>()): N
     .filter((node) => !program.pathOf(node).startsWith('src/platform/'));
   return [
     ...calls.flatMap((call) => printedBy(call) ?? []),
+    ...nodes.filter((node) => isConclusion(node) || isProperty(node, 'fields')),
     ...functions.flatMap((each) => printedValues(program, each, seen)),
   ];
 };
@@ -137,6 +145,22 @@ const printedByAction = (program: Program, { path, line, callerLine }: ActionSit
   return given ? printedValues(program, given) : values;
 };
 
+/** `concludeRun` prints each result's `fields` with its outcome, in an array if its option `blank` is one. */
+const concludedShapes = (program: Program, values: Node[], shapeOf: (node: Node) => Schema): Schema[] => {
+  const call = values.find(isConclusion) as CallExpression | undefined;
+  if (!call) return [];
+
+  const declared = descendants(program.file('src/platform/jobs/conclude-run.ts'));
+  const outcome = shapeOf(declared.find((node) => isIdentifier(node) && node.text === 'OutcomeFields'));
+  const fields = values.filter((node) => isProperty(node, 'fields')).map(({ name }) => shapeOf(name));
+  const result = { allOf: [outcome, unionOf(fields)] };
+
+  const blank = descendants(call.arguments[1]).find((node) => isProperty(node, 'blank'));
+  const blankShape = blank ? shapeOf(blank.name) : {};
+  const isArray = (blankShape.anyOf ?? [blankShape]).every(({ type }) => type === 'array');
+  return [isArray ? { type: 'array', items: result } : result];
+};
+
 /** What each command prints with `--json`, from the static type of the printed value. */
 export const jsonOutput: SurfacePart<JsonOutput> = {
   file: 'json-output.json',
@@ -144,10 +168,13 @@ export const jsonOutput: SurfacePart<JsonOutput> = {
     const sites = await actionSites(root);
     return withProgram(root, (program) => {
       const { convert, definitions } = typeConverter(program.checker, { json: true });
+      const shapeOf = (node: Node): Schema => convert(program.checker.getTypeAtLocation(node) as Type);
       const commands = Object.entries(sites).map(([name, site]) => {
-        const shapes = printedByAction(program, site)
-          .map((value) => convert(program.checker.getTypeAtLocation(value) as Type))
-          .filter((schema) => Object.keys(schema).length > 0);
+        const values = printedByAction(program, site);
+        const direct = values.filter((node) => !isConclusion(node) && !isProperty(node, 'fields'));
+        const shapes = [...direct.map(shapeOf), ...concludedShapes(program, values, shapeOf)].filter(
+          (schema) => Object.keys(schema).length > 0,
+        );
         return [name, shapes.length > 0 ? unionOf(shapes) : {}] as const;
       });
       return { commands: sortedRecord(commands), $defs: definitions() };

@@ -166,13 +166,23 @@ const compareVariants = (
   ];
 };
 
+/** The words of a pattern for a comma-separated list, such as `^(a|b)(,(a|b))+$`. */
+const listedWords = (pattern: unknown): string[] | undefined =>
+  /^\^\(([\w|]+)\)\(,\(\1\)\)\+\$$/.exec(String(pattern))?.[1].split('|');
+
+const onlyAddsWords = (released: unknown, current: unknown): boolean =>
+  listedWords(released)?.every((word) => listedWords(current)?.includes(word)) ?? false;
+
 const tighterLimits = (released: Schema, current: Schema): string[] => {
   if ('const' in released) return [];
   const tighter = [
     ...lowerBounds.filter((key) => Number(current[key]) > Number(released[key] ?? -Infinity)),
     ...upperBounds.filter((key) => Number(current[key]) < Number(released[key] ?? Infinity)),
-    // Whether one pattern includes another is not decided here: any change is reported.
-    ...['pattern', 'format', 'multipleOf'].filter((key) => key in current && current[key] !== released[key]),
+    // Whether one pattern includes another is decided only for lists of words: any other change is reported.
+    ...['pattern', 'format', 'multipleOf'].filter(
+      (key) =>
+        key in current && current[key] !== released[key] && !onlyAddsWords(released[key], current[key]),
+    ),
   ];
   if (current.additionalProperties === false && released.additionalProperties !== false)
     tighter.push('additionalProperties');

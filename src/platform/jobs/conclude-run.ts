@@ -13,7 +13,7 @@ import { messageOf } from '../../shared/errors.ts';
 import { type CliContext, writeOutput } from '../cli/context.ts';
 import { ExpectedError } from '../errors.ts';
 import { configuredServiceNow } from './incidents.ts';
-import { type Ending, failedRunId, markIncomplete, outcomeOf } from './outcomes/outcome.ts';
+import { type Ending, failedRunId, markIncomplete, type Outcome, outcomeOf } from './outcomes/outcome.ts';
 import { type IncidentKind, updateIncident } from './outcomes/run-incident.ts';
 import { failedEnd, runOrigin } from './runs.ts';
 
@@ -48,21 +48,29 @@ type RunCommand = {
   readonly incidents?: IncidentKind;
 };
 
-/** A result as `--json` prints it. */
-export const printedResult = ({
-  fields,
+/** What `--json` adds to a command's own fields. */
+type OutcomeFields = {
+  readonly runId: string | null;
+  readonly outcome: Outcome;
+  readonly incomplete?: readonly string[];
+  readonly critical?: readonly string[];
+  readonly error?: string | undefined;
+};
+
+export const outcomeFields = ({
   runId,
   error,
   incomplete = [],
   critical = [],
-}: RunResult): object => ({
-  ...fields,
+}: RunResult): OutcomeFields => ({
   runId: runId ?? failedRunId(error),
   outcome: outcomeOf({ error, incomplete }),
   ...(incomplete.length > 0 && { incomplete }),
   ...(critical.length > 0 && { critical }),
   ...(error !== undefined && { error: failedEnd(error).error }),
 });
+
+const printedResult = (result: RunResult): object => ({ ...result.fields, ...outcomeFields(result) });
 
 const mapResult = <Mapped>(
   result: CommandResult['result'],
