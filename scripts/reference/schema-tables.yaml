@@ -135,6 +135,7 @@ platform:
   erased_records: Keyed hashes of erased records.
   erasure_returns: Counts of erased records that arrived again.
   former_codes: The owners of customer codes whose rows have left the lake.
+  installation_parts: The roles and parts that this installation has used.
   interval_history: Every change of a ledger interval's state.
   intervals: The ledger, with each source's time windows and their states.
   journal_entries: Entries of the recovery journal that are not yet in the store.
@@ -147,6 +148,7 @@ platform:
   recovery_state: One row with the journal's location, and whether the database is behind it.
   run_tasks: Parts of a large run that any worker may take.
   runs: Runs of long work of every kind.
+  schedule_passes: When `lastro worker --once` last completed each schedule.
   segredos_instalacao: Fingerprints of the secrets that all processes must share.
   selos_auditoria: The seals over batches of the audit trail.
   sessoes_portal: Portal sessions, with their encrypted tokens.
