@@ -61,7 +61,7 @@ export const register: RegisterCommands = (program, context) => {
     .option(...jsonOption)
     .addHelpText(
       'after',
-      '\nExamples:\n  lastro runs --state running\n  lastro runs show run_01K…\n  lastro runs cancel run_01K…\n  lastro runs retry run_01K…',
+      '\nExamples:\n  lastro runs --state running\n  lastro runs list --kind load\n  lastro runs show run_01K…\n  lastro runs cancel run_01K…\n  lastro runs retry run_01K…',
     )
     .action((options: ListOptions) => listCommand(context, options));
   addListCommand(runs).action((_: unknown, command: Command) =>

@@ -58,7 +58,7 @@ export const addLedgerCommand = (program: Command, context: CliContext): void =>
 A hole without an id is a gap between windows that was never planned.
 
 Examples:
-  lastro ledger                                     list all intervals
+  lastro ledger list                                list all intervals
   lastro ledger --source kconnect.events --state failed,hole
   lastro ledger --check --pipeline archive          check from a monitoring job
   lastro ledger refill 118                          schedule a hole for loading
