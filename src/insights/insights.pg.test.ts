@@ -174,6 +174,7 @@ it('sums amounts, measures the time to sign and counts the backlog, for the area
     withdrawn: 0,
     expired: 0,
     refused: before.total.refused + 1,
+    notTracked: 0,
     medianMs: 10_800_000,
     p90Ms: 10_800_000,
   });

@@ -12,7 +12,7 @@ import { declarePersonal } from '../privacy/ownership.ts';
 import type { LakeEngine } from '../query/engine.ts';
 import { guardTables, type PersonalRead } from './guard-tables.ts';
 import { readPolicies } from './policies.ts';
-import { pseudonymKey, pseudonymsOf } from './pseudonyms.ts';
+import { pseudonymsOf } from './pseudonyms.ts';
 
 let database: TestDatabase;
 let test: TestLake;
@@ -117,11 +117,12 @@ describe('a pseudonym', () => {
   it('has a key that a query cannot read', async () => {
     const reading = (value: string) =>
       run(`SELECT ${value} FROM range(50000) r(i), (SELECT min(cpf_pseudonimo) FROM an.t)`);
-    const definitions = String((await reading('string_agg(pg_get_viewdef(i))')).values);
 
-    expect(definitions).toContain('cpf_pseudonimo');
-    expect(definitions).not.toContain(pseudonymKey(policies, 'CRD01'));
-    for (const call of ["getvariable('pseudonym_key')", "json_serialize_plan('FROM an.t')"])
+    for (const call of [
+      'string_agg(pg_get_viewdef(i))',
+      "getvariable('pseudonym_key')",
+      "json_serialize_plan('FROM an.t')",
+    ])
       await expect(reading(call)).rejects.toThrow('not allowed');
   });
 });
