@@ -39,12 +39,14 @@ test('a small lender is calibrated on every month, and told how uncertain that i
     expect.stringContaining(`with ${counts.defaults} defaults, where 80 are advisable`),
   ]);
   expect(await desk.text('show', 'pequeno', '1')).toMatch(
-    /defaults, over 23 months.*95 % confidence interval/s,
+    /too few to rely on: these newest months have 50 loans.*defaults, over 23 months.*95 % confidence interval/s,
   );
 
   const file = join(desk.home, 'r.html');
   await desk.model('report', 'pequeno', '--out', file);
-  expect(await readFile(file, 'utf8')).toMatch(/intervalo de confiança.*de 23 meses.*são incertas/s);
+  expect(await readFile(file, 'utf8')).toMatch(
+    /intervalo de confiança.*de 23 meses.*são incertas.*Não há gráfico.*só os contratos maturados fora do treino/s,
+  );
 });
 
 test('a version of an earlier release gets the notice too', async () => {

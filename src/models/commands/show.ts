@@ -9,6 +9,7 @@ import { readMonitoringResult } from '../monitoring/monitor.ts';
 import { binLabel } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
+import { minBacktestDefaults } from '../training/periods.ts';
 import { type ChangeRequest, pendingChanges } from '../versions/approvals.ts';
 import { cutOffHistory } from '../versions/cut-off.ts';
 import { objectionLine, objectionText } from '../versions/objection-wording.ts';
@@ -37,6 +38,14 @@ const showPending = ({
 const figures = ({ auc, aucError, ks }: Pick<Evaluation, 'auc' | 'aucError' | 'ks'>): string =>
   `AUC ${auc?.toFixed(3) ?? 'unknown'} ± ${aucError?.toFixed(3) ?? '?'}, KS ${ks?.toFixed(3) ?? 'unknown'}`;
 
+/** Says what a figure of the newest months rests on, if they have too few defaults for its standard error to hold. */
+export const smallSampleLines = (sample: { people: number; bad: number } | null | undefined): string[] => {
+  if (!sample || sample.bad >= minBacktestDefaults) return [];
+
+  const counts = `${plainCount(Math.round(sample.people), 'loan')} with ${plainCount(Math.round(sample.bad), 'default')}`;
+  return [`    too few to rely on: these newest months have ${counts}`];
+};
+
 /** Formats a short summary of a version and its evaluation. */
 export const showVersion = (
   { model, number, versionId, asOf, evaluation }: Version,
@@ -50,7 +59,12 @@ export const showVersion = (
       ? []
       : [`  weighted default rate ${percent(weightedDefaultRate)}; the figures below are weighted`]),
     `  out of sample: ${figures(evaluation)}`,
-    ...(outOfTime ? [`  out of time, after ${outOfTime.after.slice(0, 7)}: ${figures(outOfTime)}`] : []),
+    ...(outOfTime
+      ? [
+          `  out of time, after ${outOfTime.after.slice(0, 7)}: ${figures(outOfTime)}`,
+          ...smallSampleLines(evaluation.diagnostics?.samples.outOfTime),
+        ]
+      : []),
     ...(outOfTime && recent
       ? [
           `  back-test: ${plainCount(Math.round(recent.expected), 'default')} predicted, ${Math.round(recent.real)} actual`,

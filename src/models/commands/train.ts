@@ -9,13 +9,14 @@ import { judge, verdictJson } from '../gate/objections.ts';
 import { NoChampionError } from '../lifecycle/changes.ts';
 import { reproduceVersion, trainModel } from '../lifecycle/train.ts';
 import { monitorModel } from '../monitoring/monitor.ts';
+import { peopleOf } from '../scorecard/counts.ts';
 import { changesBeyondWording } from '../versions/rewording.ts';
 import { currentRoles } from '../versions/roles.ts';
 import { findVersion, loadTrained } from '../versions/versions.ts';
 import { cutOffInterval, intervalLines } from './calibration-text.ts';
 import { cutOffMeaning, showCutOff } from './gate.ts';
 import { hasTooLittleData, monitoringText, nothingMeasured, tooLittleMeasured } from './monitoring-text.ts';
-import { showVersion } from './show.ts';
+import { showVersion, smallSampleLines } from './show.ts';
 
 const requireDay = (text: string | undefined): void => {
   if (text !== undefined && !z.iso.date().safeParse(text).success)
@@ -67,13 +68,20 @@ export const trainCommand = async (
     if (leftOut.length > 0) lines.push(`  left out, since they add nothing: ${leftOut.join(', ')}`);
 
     const other = champion === version.number ? undefined : champion;
-    const ranking = other && (await readPairing(deps.pool, name, other, version.number))?.ranking;
-    if (ranking) lines.push(comparisonLine(other, ranking));
+    const pairing = other ? await readPairing(deps.pool, name, other, version.number) : undefined;
+    const { ranking, outcomes } = pairing ?? {};
+    if (other && ranking) {
+      lines.push(
+        comparisonLine(other, ranking),
+        ...smallSampleLines(outcomes && { people: peopleOf(outcomes), bad: outcomes.bad }),
+      );
+    }
     if (other) lines.push(`  version ${other} ${showCutOff(await cutOffMeaning(deps.pool, name, other))}`);
 
-    const comparison = ranking
-      ? { champion: other, championAuc: ranking.auc[0], auc: ranking.auc[1], error: ranking.error }
-      : null;
+    const comparison =
+      other && ranking
+        ? { champion: other, championAuc: ranking.auc[0], auc: ranking.auc[1], error: ranking.error }
+        : null;
     await writeOutput(
       context,
       json,

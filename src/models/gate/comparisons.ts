@@ -1,6 +1,7 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { asRival } from '../features/rivals.ts';
-import { type Comparison, compareScores } from '../scorecard/compare.ts';
+import { bandsOfCells, type Comparison, compareScores } from '../scorecard/compare.ts';
+import { type Band, totalOf } from '../scorecard/counts.ts';
 import { type Backtest, backtest, comparisonCells } from '../training/evaluation.ts';
 import type { PeopleDeps } from '../training/people.ts';
 import { loadTrained, type TrainedVersion, type Version } from '../versions/versions.ts';
@@ -11,6 +12,8 @@ import { type TrainingRows, unseenRows } from './unseen-rows.ts';
 export type Pairing = {
   /** The AUC comparison, or null if the newest matured months lack good or bad outcomes. */
   readonly ranking: Comparison | null;
+  /** The weighted outcomes behind `ranking`. Absent in comparisons stored before release 0.9. */
+  readonly outcomes?: Band;
   readonly backtests: readonly [Backtest | null, Backtest | null];
   /** Absent in comparisons stored before release 0.6. */
   readonly trainingRows?: TrainingRows;
@@ -30,8 +33,10 @@ export const pairVersions = async (
   const { isUnseen, trainingRows } = await unseenRows(deps, earlier, later, signal);
 
   const from = later.artefact.periods?.backtestFrom;
+  const cells = await comparisonCells(deps, rival, later.artefact, isUnseen);
   return {
-    ranking: compareScores(await comparisonCells(deps, rival, later.artefact, isUnseen)) ?? null,
+    ranking: compareScores(cells) ?? null,
+    outcomes: totalOf(bandsOfCells(cells, 0)),
     backtests: [await backtest(deps, rival, from), await backtest(deps, later.artefact, from)],
     trainingRows,
   };

@@ -71,22 +71,13 @@ const verdictOf = (z: number): Html =>
     ? html`compatível`
     : html`<b class="${Math.abs(z) > 3 ? 'bad' : 'warn'}">${z > 0 ? 'subestimada' : 'superestimada'}</b>`;
 
-/** The calibration plot, and the binomial back-test by rating grade. */
-export const calibration = (artefact: Artefact, validation: Validation): Html => {
-  const from = artefact.periods?.backtestFrom;
-  const tested = validation.months.filter(
-    ({ name }) => from === undefined || (name !== null && name >= from),
-  );
-  const grades = gradesOf(scoresIn(tested), artefact.calibration);
-  const points = grades
-    .filter(({ people }) => people >= 20)
-    .map(({ predicted, actual }): Point => [predicted, actual]);
+const calibrationPlot = (points: readonly Point[]): Html => {
+  if (points.length < 2) {
+    return html`<p>Não há gráfico: menos de duas faixas de rating têm 20 contratos.</p>`;
+  }
+
   const max = Math.max(0, ...points.flat());
-  return html`<p>${
-    from === undefined
-      ? 'Não há meses posteriores à calibração. O teste usa toda a amostra fora do treino, que inclui a da calibração, e por isso é otimista.'
-      : `Propostas a partir de ${monthText(from)}, que não entraram no treino nem na calibração.`
-  }</p>${plot({
+  return plot({
     title: 'Calibração (faixas com 20 ou mais contratos)',
     x: { name: 'PD prevista', format: axisPercent },
     y: { name: 'Inadimplência observada', format: axisPercent },
@@ -101,7 +92,24 @@ export const calibration = (artefact: Artefact, validation: Validation): Html =>
         ],
       },
     ],
-  })}<h3>Backtest por faixa de rating</h3>${table(
+  });
+};
+
+/** The calibration plot, and the binomial back-test by rating grade. */
+export const calibration = (artefact: Artefact, validation: Validation): Html => {
+  const from = artefact.periods?.backtestFrom;
+  const tested = validation.months.filter(
+    ({ name }) => from === undefined || (name !== null && name >= from),
+  );
+  const grades = gradesOf(scoresIn(tested), artefact.calibration);
+  const points = grades
+    .filter(({ people }) => people >= 20)
+    .map(({ predicted, actual }): Point => [predicted, actual]);
+  return html`<p>${
+    from === undefined
+      ? 'Não há meses posteriores à calibração. O teste usa toda a amostra fora do treino, que inclui a da calibração, e por isso é otimista.'
+      : `Propostas a partir de ${monthText(from)}, que não entraram no treino nem na calibração.`
+  }</p>${calibrationPlot(points)}<h3>Backtest por faixa de rating</h3>${table(
     ['Rating', 'PD', 'Contratos', 'Prevista', 'Observada', 'z', 'PD (teste a 5%)'],
     grades.map((grade) => [
       grade.name,
@@ -115,6 +123,8 @@ export const calibration = (artefact: Artefact, validation: Validation): Html =>
     2,
   )}`;
 };
+
+const heldOutOnly = html`<p>AUC e inadimplência usam só os contratos maturados fora do treino, e não todas as propostas.</p>`;
 
 export const stability = (artefact: Artefact, { months }: Validation): Html => {
   const rows = months.flatMap(({ name, scores }) => {
@@ -135,7 +145,7 @@ export const stability = (artefact: Artefact, { months }: Validation): Html => {
   const x = { name: 'Mês da proposta', ticks, format: (at: number) => monthText(rows[at]?.name ?? '') };
   const line = (of: (row: (typeof rows)[number]) => number | null | undefined): Point[] =>
     rows.flatMap((row, at) => [of(row) ?? []].flat().map((value): Point => [at, value]));
-  return html`<div class="plots">${plot({
+  return html`${heldOutOnly}<div class="plots">${plot({
     title: 'PSI da pontuação',
     x,
     y: { name: 'PSI', format: (value) => decimal(value) },
@@ -144,7 +154,7 @@ export const stability = (artefact: Artefact, { months }: Validation): Html => {
       { name: 'Limite', style: 'reference', points: line(({ psiLimit }) => psiLimit) },
     ],
   })}${plot({
-    title: 'Inadimplência por safra',
+    title: 'Inadimplência por safra, fora do treino',
     x,
     y: { name: 'Inadimplência', format: axisPercent },
     series: [
@@ -152,12 +162,13 @@ export const stability = (artefact: Artefact, { months }: Validation): Html => {
       { name: 'Prevista', style: 'second', points: line(({ outcomes }) => outcomes?.predicted) },
     ],
   })}</div>${table(
-    ['Mês', 'Propostas', 'Acima do corte', 'PSI', 'AUC', 'Prevista', 'Observada'],
+    ['Mês', 'Propostas', 'Acima do corte', 'PSI', 'Fora do treino', 'AUC', 'Prevista', 'Observada'],
     rows.map(({ name, scores, psi, outcomes }) => [
       monthText(name),
       formatInteger(applicationsOf(scores)),
       percent(approvalRate(scores, artefact.approve.from)),
       optional(psi, threeDigits),
+      formatInteger(outcomes?.people ?? 0),
       optional(outcomes?.auc, threeDigits),
       optional(outcomes?.predicted, percent),
       optional(outcomes?.actual, percent),
@@ -168,10 +179,10 @@ export const stability = (artefact: Artefact, { months }: Validation): Html => {
 export const fairness = ({ approve, calibration }: Artefact, { groups }: Validation): Html => {
   if (groups.length === 0)
     return html`<p>O modelo não declara <code>groups</code> nem atributos protegidos, então nenhum grupo foi comparado.</p>`;
-  return html`<p>A razão compara a aprovação com a do grupo mais aprovado; abaixo de 0,80, e além do acaso, ela é destacada e impede a promoção. Inadimplência observada abaixo da prevista indica que o modelo penaliza o grupo.</p>${groups.map(
+  return html`<p>A razão compara a aprovação com a do grupo mais aprovado; abaixo de 0,80, e além do acaso, ela é destacada e impede a promoção. Inadimplência observada abaixo da prevista indica que o modelo penaliza o grupo.</p>${heldOutOnly}${groups.map(
     ({ group, segments }) => {
       return html`<h3>${group}</h3>${table(
-        ['Valor', 'Propostas', 'Acima do corte', 'Razão', 'AUC', 'Prevista', 'Observada'],
+        ['Valor', 'Propostas', 'Acima do corte', 'Razão', 'Fora do treino', 'AUC', 'Prevista', 'Observada'],
         approvalBySegment(segments, approve.from).map(({ name, scores, rate, ratio, isAdverse }) => {
           const outcomes = outcomesOf(scores, calibration);
           return [
@@ -181,6 +192,7 @@ export const fairness = ({ approve, calibration }: Artefact, { groups }: Validat
             ratio !== undefined && isAdverse
               ? html`<b class="warn">${decimal(ratio)}</b>`
               : optional(ratio, decimal),
+            formatInteger(outcomes?.people ?? 0),
             optional(outcomes?.auc, threeDigits),
             optional(outcomes?.predicted, percent),
             optional(outcomes?.actual, percent),

@@ -21,7 +21,7 @@ export type Periods = {
 export const dateSql = (day: string): string => `DATE ${quoteText(day)}`;
 
 /** The minimum number of defaults for a meaningful back-test of the default level. */
-const minBacktestDefaults = 30;
+export const minBacktestDefaults = 30;
 
 /**
  * Splits the fully matured months into training, out-of-time and back-test periods. Only months later than

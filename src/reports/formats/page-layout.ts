@@ -26,15 +26,22 @@ const byName: Readonly<Record<string, number>> = {
   ato: 1.7,
   situacao: 1.6,
   assinaturas: 1.2,
+  dia_assinatura: 1,
   posicao: 0.8,
   versao: 0.8,
 };
 
-/** The width in ems that keeps a date, a time or an amount below R$ 10 billion on one line in Helvetica. */
-const unbrokenWidth = ({ name, type }: OutputColumn): number => {
-  if (type === 'timestamp' || name === 'valor_centavos') return 9.5;
-  return name === 'dia_assinatura' ? 5.2 : 0;
+/** The widths in ems that keep a value whole in Helvetica: a date, an amount below R$ 10 billion, a CNPJ, or a long word. */
+const unbrokenWidths: Readonly<Record<string, number>> = {
+  valor_centavos: 9.5,
+  documento: 9.5,
+  dia_assinatura: 6.2,
+  assinaturas: 6,
+  area_id: 7.2,
 };
+
+const unbrokenWidth = ({ name, type }: OutputColumn): number =>
+  type === 'timestamp' ? 9.5 : (unbrokenWidths[name] ?? 0);
 
 type Claim = { readonly share: number; readonly min: number };
 

@@ -69,14 +69,23 @@ const About = ({ model: { champion, measuredAt, cutOff } }: { model: CreditModel
   </>
 );
 
+/** The sample behind the newest value of a figure that is measured outside the training data. */
+const newestSample = (
+  figures: CreditModel['figures'],
+  name: 'auc' | 'ks' | 'precision' | 'recall',
+): string | undefined => {
+  const rows = figures.findLast(({ real }) => typeof real?.[name] === 'number')?.rows;
+  return rows && `de ${quantity(rows.heldOut, 'contrato', 'contratos')}`;
+};
+
 const Figures = ({ model }: { model: CreditModel }) => {
   const { figures, months } = model;
-  const matured = figures.findLast(({ real }) => real);
   return (
     <div>
       <div className="month-figures">
         <MonthChart
           name="AUC"
+          about={newestSample(figures, 'auc')}
           line={lineOf(
             figures,
             ({ real }) => real?.auc,
@@ -86,6 +95,7 @@ const Figures = ({ model }: { model: CreditModel }) => {
         />
         <MonthChart
           name="KS"
+          about={newestSample(figures, 'ks')}
           line={lineOf(
             figures,
             ({ real }) => real?.ks,
@@ -95,13 +105,13 @@ const Figures = ({ model }: { model: CreditModel }) => {
         />
         <MonthChart
           name="Precisão"
-          about="inadimplência abaixo do corte"
+          about={newestSample(figures, 'precision')}
           line={lineOf(figures, ({ real }) => real?.precision)}
           words={percent}
         />
         <MonthChart
           name="Recall"
-          about="inadimplentes que o corte recusa"
+          about={newestSample(figures, 'recall')}
           line={lineOf(figures, ({ real }) => real?.recall)}
           words={percent}
         />
@@ -156,9 +166,9 @@ const Figures = ({ model }: { model: CreditModel }) => {
         {model.comparison && <Comparison model={model} comparison={model.comparison} />}
       </div>
       <p className="faint">
-        Pontilhado: esperado, porque as propostas recentes ainda não têm {months} meses.
-        {matured?.rows &&
-          ` Em ${monthName(matured.month)}, AUC, KS, precisão e recall usam ${quantity(matured.rows.heldOut, 'contrato', 'contratos')} fora do treino.`}
+        Pontilhado: esperado, porque as propostas recentes ainda não têm {months} meses, ou não bastam para
+        medir. AUC, KS, precisão e recall usam só contratos fora do treino. Precisão é a inadimplência abaixo
+        do corte; recall, a parte dos inadimplentes que o corte recusa.
       </p>
     </div>
   );
