@@ -4,7 +4,7 @@ import { json } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isTest, readTree } from '../../test/tree/source-tree.ts';
 import { openDynamoDb } from '../archive/dynamodb/client.ts';
-import { areasOf } from '../archive/dynamodb/scan.ts';
+import { listAreas } from '../archive/dynamodb/index-query.ts';
 import { openPacing } from '../archive/dynamodb/throttling.ts';
 import { glueCatalog } from '../lake/catalog/glue.ts';
 import { mirrorCatalog } from '../lake/catalog/mirror.ts';
@@ -52,7 +52,14 @@ it('listing bank departments (areas) continues past an empty DynamoDB page', asy
     { Items: [] },
   ];
   const { table } = openDynamoDb({ table: 'ordens', ...(await serve(() => pages.shift())) });
-  expect(await Array.fromAsync(areasOf(table))).toEqual(['A', 'B']);
+  const key = (name) => ({ name, type: 'S' });
+  const index = {
+    name: 'por_area_data',
+    partitionKey: key('area_id'),
+    sortKey: key('data_criacao'),
+    tableKeys: [key('ordem_id')],
+  };
+  expect(await Array.fromAsync(listAreas(table, index))).toEqual(['A', 'B']);
 });
 
 it('a write that conflicts with a DynamoDB transaction is retried', async () => {

@@ -20,7 +20,6 @@ const withoutJson = {
   'lastro api': 'a server; its ready line is always JSON',
   'lastro backup': 'a server; its ready line is always JSON',
   'lastro completion': 'prints a shell script',
-  'lastro worker': 'a server; its ready line is always JSON',
 };
 
 it('every command accepts --json', () => {

@@ -11,7 +11,7 @@ const decideFor = (applicationId: string, amountCents: number | null = 500_00) =
 test('explains a refusal with the variables that cost the most points first', () => {
   expect(bad.score).toBe(445);
   expect(decideFor('a')).toMatchObject({ isApproved: false, propensity: 0.1 });
-  const reasons = reasonsOf(smallArtefact, { atrasos: 3, uso: 0.9 }, bad.parts);
+  const reasons = reasonsOf(smallArtefact, { atrasos: 3, uso: 0.9 }, bad.parts, { isRefused: true });
   expect(explain({ isApproved: false, isReferred: false, reviewed: null }, reasons)).toBe(
     'O pedido foi recusado. O valor de “Atrasos nos últimos 12 meses” é alto (3). O valor de “Uso do limite” é alto (0,9).',
   );

@@ -130,7 +130,9 @@ export const withBoard = (record: MandateCompany, board: Board): MandateCompany 
 
     const officeOf = board.officers.find((officer) => officer.index === index)?.officeOf;
     const { role, title } = people[officeOf ?? index] ?? entry;
-    return outcomeOf(index) === 'reelected' ? [{ ...kept, role, title, ...term, instrument: paper.id }] : [];
+    const { title: _formerTitle, ...person } = kept;
+    const office = { role, ...(title !== undefined && { title }) };
+    return outcomeOf(index) === 'reelected' ? [{ ...person, ...office, ...term, instrument: paper.id }] : [];
   });
   const listed = people.map((entry, index) => {
     if (entry.instrument === paper.id) return { ...term, ...entry };
