@@ -9,6 +9,7 @@ import {
 } from '../../test/services/builders/consolidate.ts';
 import { type ConsolidateDeps, consolidate } from './consolidate.ts';
 import { replayQuarantine } from './replay.ts';
+import { listQuarantine, showQuarantined } from './writing/quarantine.ts';
 
 let fixture: ConsolidateFixture;
 eachTestConsolidates((made) => {
@@ -83,6 +84,27 @@ it('a truncated file gives its complete records, and a redelivery or a replay th
     replacement: object('d'),
   });
   expect(await ids()).toBe('abcde');
+});
+
+it('a quoted timestamp is read as a number, and the quarantine names a field that is wrong', async () => {
+  const event = { id: 'a', timestamp: '1709294400123', message: 'ok' };
+  const faults = [{ timestamp: '' }, { id: 1 }, { message: null }];
+  const lists = [[event], ...faults.map((fault) => [event, { ...event, ...fault }]), null];
+  const records = lists.map((logEvents) => JSON.stringify({ messageType: 'DATA_MESSAGE', logEvents }));
+  await fixture.put(firehoseKey(1), firehoseObject(...records, '{}'));
+
+  await run();
+
+  expect(await documents()).toEqual(['{"id":"a","timestamp":1709294400123,"message":"ok"}']);
+  const entries = await listQuarantine(fixture.deps, eventsTable);
+  const shown = await Promise.all(entries.map(({ id }) => showQuarantined(fixture.deps, eventsTable, id)));
+  expect(shown.map((entry) => entry?.detail)).toEqual([
+    'logEvents[1].timestamp must be a number of milliseconds',
+    'logEvents[1].id must be a string',
+    'logEvents[1].message must be a string',
+    'logEvents must be an array',
+    'messageType must be DATA_MESSAGE or CONTROL_MESSAGE',
+  ]);
 });
 
 it('without --format, notices name it, and a table that has plain documents refuses it', async () => {

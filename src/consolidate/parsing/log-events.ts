@@ -6,7 +6,7 @@ import { isUtf8 } from 'node:buffer';
 import { type DocumentLimits, type ParseFailure, type PieceWithBytes, skipSpace } from './documents.ts';
 import { createJsonScanner } from './json-scan.ts';
 
-type LogEvent = { readonly id: string; readonly timestamp: number; readonly message: string };
+type LogEvent = { readonly id: string; readonly timestamp: number | string; readonly message: string };
 
 type LogRecord = {
   readonly messageType: string;
@@ -16,13 +16,35 @@ type LogRecord = {
   readonly logEvents: readonly LogEvent[];
 };
 
-const isLogEvent = (event: Partial<LogEvent> | null): boolean =>
-  typeof event?.id === 'string' && typeof event.timestamp === 'number' && typeof event.message === 'string';
+/** Some of AWS's sample records quote the number. */
+const isTimestamp = (value: unknown): boolean =>
+  typeof value === 'number' || (typeof value === 'string' && /^\d{1,15}$/.test(value));
+
+const eventError = (event: Partial<LogEvent> | null): string | undefined => {
+  if (typeof event?.id !== 'string') return 'id must be a string';
+  if (!isTimestamp(event.timestamp)) return 'timestamp must be a number of milliseconds';
+  return typeof event.message === 'string' ? undefined : 'message must be a string';
+};
+
+const recordError = (record: Partial<LogRecord> | null): string | undefined => {
+  if (record?.messageType !== 'DATA_MESSAGE') return 'messageType must be DATA_MESSAGE or CONTROL_MESSAGE';
+  if (!Array.isArray(record.logEvents)) return 'logEvents must be an array';
+
+  const at = record.logEvents.findIndex(eventError);
+  return at < 0 ? undefined : `logEvents[${at}].${eventError(record.logEvents[at])}`;
+};
 
 const isDataRecord = (record: Partial<LogRecord> | null): record is LogRecord =>
-  record?.messageType === 'DATA_MESSAGE' &&
-  Array.isArray(record.logEvents) &&
-  record.logEvents.every(isLogEvent);
+  recordError(record) === undefined;
+
+/** Names the first wrong field of a `not_log_record`, without its value. Undefined if the copy is incomplete. */
+export const explainLogRecord = (copy: Buffer): string | undefined => {
+  try {
+    return recordError(JSON.parse(copy.toString()));
+  } catch {
+    return undefined;
+  }
+};
 
 /** No message contains this text, because its quotes are escaped there. */
 const recordStart = '{"messageType"';
@@ -63,7 +85,8 @@ export const createLogEventCutter = ({ maxDepth }: DocumentLimits): CutLogEvents
     // A JSON message is copied as text, since parsing it would round its numbers.
     const trimmed = message.trim();
     const json = isJsonObject(trimmed) ? trimmed : JSON.stringify(message);
-    const fields = JSON.stringify({ ...event, owner, logGroup, logStream }).slice(1, -1);
+    const timestamp = Number(event.timestamp);
+    const fields = JSON.stringify({ ...event, timestamp, owner, logGroup, logStream }).slice(1, -1);
 
     const bytes = Buffer.from(`{${fields},"message":${json}}`);
     return { bytes, from: 0, to: bytes.length };

@@ -9,6 +9,7 @@ import {
 } from '../../lake/lake.ts';
 import type { DuckSession } from '../../platform/duckdb/session.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { explainLogRecord } from '../parsing/log-events.ts';
 import { quarantineTable } from './tables.ts';
 
 /** A quarantine entry: a part of an object that is not a valid document. */
@@ -105,14 +106,15 @@ export const readQuarantine = async (
   return pieces.map((piece) => ({ ...piece, raw: Buffer.from(piece.raw, 'hex') }));
 };
 
-/** Returns one quarantine entry with its bytes, or undefined. */
+/** Returns one quarantine entry with its bytes, or undefined. `detail` names a log record's wrong field. */
 export const showQuarantined = async (
   deps: QuarantineDeps,
   table: string,
   id: string,
-): Promise<QuarantinedWithBytes | undefined> => {
+): Promise<(QuarantinedWithBytes & { readonly detail?: string }) | undefined> => {
   await using session = await openSession(deps.lake);
-  return (await readQuarantine(deps, session, table, { id }))[0];
+  const [entry] = await readQuarantine(deps, session, table, { id });
+  return entry?.reason === 'not_log_record' ? { ...entry, detail: explainLogRecord(entry.raw) } : entry;
 };
 
 /** Returns the ids of the runs that replayed entries quarantined by `runId`. */
