@@ -77,7 +77,7 @@ const nthOrder = (basis: readonly Item[], at: number, prefix: string): Item => {
  * eight archive windows (a window is one bank department and creation month).
  */
 const costlessTable = (basis: readonly Item[], count: number, prefix: string): OrdersTable => ({
-  describe: async () => ({ name: 'ordens', items: count, bytes: count * 1_200, index: null }),
+  describe: async () => ({ name: 'ordens', items: count, bytes: count * 1_200, indexes: [], index: null }),
   page: async (request) => {
     const from = request.kind === 'scan' ? Number(textOf(request.from?.ordem_id) ?? 0) : 0;
     // 800 orders fill a 1 MB page.

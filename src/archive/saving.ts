@@ -35,4 +35,5 @@ const showDollars = (dollars: number): string =>
 export const savingText = (saving: Saving): string =>
   `US$ ${showDollars(saving.dollarsPerMonth)} a month: ` +
   `${showBytes(saving.dynamodbBytes)} less in DynamoDB at US$ ${saving.dynamodbStoragePrice} per GB, ` +
-  `${showBytes(saving.lakeBytes)} more in S3 at US$ ${saving.s3StoragePrice}`;
+  `${showBytes(saving.lakeBytes)} more in S3 at US$ ${saving.s3StoragePrice} ` +
+  '(excludes the storage freed in secondary indexes)';

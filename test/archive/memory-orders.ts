@@ -9,6 +9,7 @@ export type MemoryOrders = OrdersTable & {
 
 const byArea: Omit<OrderIndex, 'items'> = {
   name: 'por_area_data',
+  projected: 'all',
   status: 'ACTIVE',
   by: 'area',
   partitionKey: { name: 'area_id', type: 'S' },
@@ -80,6 +81,9 @@ export const memoryOrders = (
       name: 'ordens',
       items: items.size,
       bytes: items.size * 1_200,
+      indexes: options.index
+        ? [{ ...byArea, keys: [byArea.partitionKey, byArea.sortKey], items: indexed().length }]
+        : [],
       index: options.index ? { ...byArea, items: indexed().length } : null,
     }),
     page: async (request) => {

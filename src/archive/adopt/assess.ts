@@ -115,8 +115,10 @@ const mappingNotes = (
     ...(fields.length > 0 && emptyKinds.some((kind) => kind.includes('participant'))
       ? [`the keys under participant can name these fields: ${fields.join(', ')}`]
       : []),
-    ...(attributes.data_atualizacao === attributes.data_criacao
-      ? ['no last-updated date was found; ages are measured from the creation date']
+    ...(attributes.data_atualizacao === attributes.data_criacao && attributes.data_criacao !== nowhere
+      ? [
+          `${attributes.data_criacao} serves as both the creation date and the last-updated date; ages are measured from it`,
+        ]
       : []),
   ];
 };

@@ -185,11 +185,11 @@ const describe = async (
       `expected the key of table ${TableName} to be ${expected}, found ${found}; run \`lastro archive adopt ${TableName}\` to generate a mapping`,
     );
 
-  const size = { name: TableName, items: Table?.ItemCount ?? 0, bytes: Table?.TableSizeBytes ?? 0 };
   const indexes = listIndexes(Table);
-  if (!mapping) return { ...size, index: chooseIndex(indexes, standardIndexName).index };
-  if (mapping.index === undefined) return { ...size, index: null };
-  return { ...size, ...chooseIndex(indexes, mapping.index, mapping.attributes) };
+  const facts = { name: TableName, items: Table?.ItemCount ?? 0, bytes: Table?.TableSizeBytes ?? 0, indexes };
+  if (!mapping) return { ...facts, index: chooseIndex(indexes, standardIndexName).index };
+  if (mapping.index === undefined) return { ...facts, index: null };
+  return { ...facts, ...chooseIndex(indexes, mapping.index, mapping.attributes) };
 };
 
 const keyValue = ({ type }: KeyAttribute, text: string) => (type === 'N' ? { N: text } : { S: text });

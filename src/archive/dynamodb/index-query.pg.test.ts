@@ -172,6 +172,30 @@ describe("a mapping's index", () => {
   );
 });
 
+it('a plan counts a scan by its size, and a deletion in each index that has the order', async () => {
+  const orders = Array.from({ length: 30 }, (_, at) => order(`o${at}`));
+  const { file, text, json } = await openCommands('priced', orders);
+  await text('adopt', 'priced', '--index', 'byStatus', '--out', file);
+
+  // Each of the four segments has less than 4 KB. The stand-in charges half a unit, even for a consistent scan.
+  expect((await json('plan', '--scan')).expected).toMatchObject({ readUnits: 2, writeUnits: 120 });
+
+  // One unit for each fetched order, and a few for the index's pages.
+  const { readUnits } = (await json('plan')).expected;
+  expect(readUnits).toBeGreaterThan(30);
+  expect(readUnits).toBeLessThan(40);
+  expect(await text('plan')).toContain('excludes the storage freed in secondary indexes');
+});
+
+it('adopt names the attribute that it takes for both dates', async () => {
+  const { createdAt: _, ...item } = order('a');
+  const { text } = await openCommands('one-date', [item]);
+
+  expect(await text('adopt', 'one-date')).toContain(
+    'updatedAt serves as both the creation date and the last-updated date',
+  );
+});
+
 it('the saving counts each deleted order once, at its size in DynamoDB, and not while it is restored', async () => {
   const { file, text, json } = await openCommands('saving', [order('a'), order('b')]);
   const bytes = Object.entries(order('a')).flat().join('').length;

@@ -14,6 +14,8 @@ export type SecondaryIndex = {
   readonly name: string;
   readonly keys: readonly KeyAttribute[];
   readonly tableKeys: readonly KeyAttribute[];
+  /** The attributes that it stores besides the keys. */
+  readonly projected: 'all' | readonly string[];
   readonly status: string;
   /** DynamoDB's own count, up to six hours old. */
   readonly items: number;
@@ -42,6 +44,8 @@ export const listIndexes = (table: TableDescription | undefined): SecondaryIndex
       name: index.IndexName ?? '',
       keys: keysOf(table, index.KeySchema),
       tableKeys: keysOf(table),
+      projected:
+        index.Projection?.ProjectionType === 'ALL' ? 'all' : (index.Projection?.NonKeyAttributes ?? []),
       status: index.IndexStatus ?? 'ACTIVE',
       items: index.ItemCount ?? table?.ItemCount ?? 0,
     }),

@@ -1,12 +1,13 @@
 import { ExpectedError } from '../../platform/errors.ts';
 import { type Attributes, type AttributeValue, type Item, storedItem } from '../items/item.ts';
-import type { OrderIndex, TimeRange } from './indexes.ts';
+import type { OrderIndex, SecondaryIndex, TimeRange } from './indexes.ts';
 
 /** Table metadata for planning and selection. The counts are DynamoDB's own, and up to six hours old. */
 export type TableFacts = {
   readonly name: string;
   readonly items: number;
   readonly bytes: number;
+  readonly indexes: readonly SecondaryIndex[];
   /** The mapping's index or, without a mapping, the standard one. */
   readonly index: OrderIndex | null;
   /** Why the index that the mapping names cannot be used. */

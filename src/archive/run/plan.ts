@@ -1,10 +1,10 @@
 import { sum } from '../../shared/sum.ts';
 import { countDueDeskOrders } from '../desk/due.ts';
+import { deletionUnits, meterReads } from '../dynamodb/capacity.ts';
 import { selectOrders } from '../dynamodb/scan.ts';
 import { monthOf, monthText } from '../eligibility.ts';
 import { openReturns } from '../erasure/traces.ts';
 import { textOf } from '../items/item.ts';
-import { itemBytes } from '../items/item-size.ts';
 import type { OrderRow } from '../items/row-codec.ts';
 import { splitOrder, storedBytes } from '../mapping/item-keys.ts';
 import { monthlySaving, type StoragePrices } from '../saving.ts';
@@ -41,11 +41,12 @@ type PlanOptions = {
 
 /** Previews what a run would do now. It reads the orders, but changes nothing and takes no lease. */
 export const planArchive = async (
-  { pool, lake, journal, table, mapping, clock, segments, notice = () => {} }: PlanDeps,
+  { pool, lake, journal, table: unmetered, mapping, clock, segments, notice = () => {} }: PlanDeps,
   request: ArchiveRequest,
   { prices = defaultPrices, storagePrices, pace }: PlanOptions,
 ) => {
   const now = clock();
+  const { table, units: selectionUnits } = meterReads(unmetered);
   const selection = request.withoutTable ? undefined : await selectionOf({ table, mapping }, request, now);
   const found = new Map<string, Window>();
   const total = {
@@ -64,19 +65,20 @@ export const planArchive = async (
   const unknownStatuses: Record<string, number> = {};
   const warnings = openWarnings(request.table, mapping, notice);
   const returns = await openReturns(journal, notice);
-  let [readUnits, writeUnits] = [0, 0];
+  let [recheckUnits, writeUnits] = [0, 0];
   if (selection)
     for await (const { items } of selectOrders(table, { ...selection, segments })) {
       const { cutoff, facts } = selection;
       const judging = { cutoff, now, table: request.table, isErased: returns.refuses };
       for (const order of await classifyOrders({ pool, lake, mapping }, items, judging)) {
         const bytes = storedBytes(order.item);
-        readUnits += Math.ceil(bytes / 4_096) * (facts.index ? 1.5 : 1);
         total.read++;
         warnings.add(order);
         if (order.verdict === 'due' || order.verdict === 'again') {
           total.due++;
-          for (const item of splitOrder(order.item)) writeUnits += Math.ceil(itemBytes(item) / 1_024);
+          for (const item of splitOrder(order.item)) writeUnits += deletionUnits(item, facts.indexes);
+          // A run queries an order's related items before deleting them, and again afterwards.
+          if (table.byKey?.hasRelated) recheckUnits += Math.ceil(bytes / 4_096) + 1;
           add(found, order.row, bytes);
         } else total[order.verdict === 'unprovable' ? 'waiting' : order.verdict]++;
         const status = textOf(order.item.status_ordem) ?? '';
@@ -95,6 +97,7 @@ export const planArchive = async (
         Math.max(window.orders / defaultLimits.batchOrders, window.bytes / defaultLimits.batchBytes),
       ),
     }));
+  const readUnits = selectionUnits() + recheckUnits;
   const dynamodbBytes = sum(windows.map(({ bytes }) => bytes));
   const lakeBytes = sum(windows.map(({ expectedBytesOut }) => expectedBytesOut));
 
