@@ -6,6 +6,7 @@ import { withOpened } from '../platform/cli/context.ts';
 import { openCommandJobs } from '../platform/jobs/command-jobs.ts';
 import { scheduledRuns } from '../platform/jobs/run-kinds.ts';
 import type { Tx } from '../platform/postgres/pool.ts';
+import { currentFolder } from './domains/stored-folder.ts';
 import { consolidateQueues, consolidateRun } from './jobs.ts';
 
 /** Whether a scheduled consolidation writes the table `events` or, if `domain` is given, that domain's table. */
@@ -19,7 +20,7 @@ export const isScheduled = async (pool: Pool, events: string, domain?: string): 
   if (input?.domains === undefined) return false;
 
   // The folder may be readable only by the workers. If it cannot be listed, assume that it has the domain's file.
-  const files = await readdir(input.domains).catch(() => undefined);
+  const files = await readdir(currentFolder(input.domains)).catch(() => undefined);
   return files?.includes(`${domain}.sql`) ?? true;
 };
 

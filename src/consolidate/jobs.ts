@@ -8,6 +8,7 @@ import {
   workOnRuns,
 } from '../platform/jobs/run-kinds.ts';
 import { assistKind } from '../platform/jobs/run-tasks.ts';
+import { withCurrentFolder } from './domains/stored-folder.ts';
 import { inputFormats } from './input-format.ts';
 
 /** Stored input of a consolidation run: its command-line arguments and options. */
@@ -17,7 +18,7 @@ const consolidateInput = z.strictObject({
   table: z.string(),
   format: z.enum(inputFormats).optional(),
   partition: z.string().optional(),
-  /** Absolute path of the folder of SQL models. */
+  /** Absolute path of the folder of SQL models, from `storedFolder`. */
   domains: z.string().optional(),
   waitMb: z.number().optional(),
   waitMinutes: z.number().optional(),
@@ -35,7 +36,12 @@ export const consolidateRun: RunKind<ConsolidateInput> = {
   input: consolidateInput,
   subject: ({ table }) => table,
   source: ({ source }) => source,
-  command: ({ source, ...options }) => ['consolidate', source, ...commandOptions(options), '--json'],
+  command: ({ source, ...options }) => [
+    'consolidate',
+    source,
+    ...commandOptions(withCurrentFolder(options)),
+    '--json',
+  ],
   failure: (table) => `Consolidation of ${table} failed`,
   docs: 'docs/data/consolidate.md',
 };
@@ -61,7 +67,9 @@ export const sendWaitingFeedback = async (
   const waiting = await db.query(`SELECT FROM consolidate_feedback WHERE state = 'pending' LIMIT 1`);
   if (waiting.rowCount === 0) return [];
 
-  const [domains] = (await scheduledRuns(jobs, consolidateRun)).flatMap(({ input }) => input.domains ?? []);
+  const [domains] = (await scheduledRuns(jobs, consolidateRun)).flatMap(
+    ({ input }) => withCurrentFolder(input).domains ?? [],
+  );
   const { code } = await runLastro(['consolidate', 'feedback', ...commandOptions({ domains })], { signal });
   return code === 0 ? [] : ['feedback messages are waiting for Kafka; see lastro consolidate feedback'];
 };

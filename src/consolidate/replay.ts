@@ -27,6 +27,7 @@ import { unpack, unpackLogs } from './reading/stage-contents.ts';
 import { openStage } from './reading/staging.ts';
 import { batchCommitId, failDay, finishIngestion, startDay, type TableRun } from './runs.ts';
 import { type BatchCounts, recordBatch, summarize } from './writing/batch.ts';
+import { runsOfOtherVersions } from './writing/other-versions.ts';
 import { type StagedDocuments, writeEvents } from './writing/parquet.ts';
 import { partitionColumns } from './writing/partition.ts';
 import { type QuarantinedWithBytes, type QuarantineFilter, readQuarantine } from './writing/quarantine.ts';
@@ -59,7 +60,8 @@ type Piece = {
 /**
  * Parses quarantine entries again (after a parser fix, with other limits, or with corrected bytes) and
  * appends the valid documents to the events table. Each entry's id is recorded in the same transaction under
- * a unique constraint, so repeated or concurrent replays add it only once.
+ * a unique constraint, so repeated or concurrent replays add it only once. A document that a later version of its
+ * file already gave is left out, and its entry is closed.
  * @throws LeaseHeldError if a run has the table's lease
  */
 export const replayQuarantine = async (deps: ReplayDeps, request: ReplayRequest): Promise<Replayed> => {
@@ -157,8 +159,13 @@ const commitPieces = async (
     topic: columns.includes('topic') ? row.topic : null,
     kafkaPartition: columns.includes('kafka_partition') ? row.kafkaPartition : null,
   });
-  // Write one data file for each combination of source URL and table partition.
-  const groups = Map.groupBy(pieces, (piece) => JSON.stringify([piece.row.source, groupOf(piece)]));
+  const entries = pieces.map(({ row }) => row);
+  const otherVersions = await runsOfOtherVersions(pool, run.table, entries);
+
+  // Write one data file for each combination of source URL, table partition and runs to compare with.
+  const groups = Map.groupBy(pieces, (piece) =>
+    JSON.stringify([piece.row.source, groupOf(piece), otherVersions.get(piece.row.id)]),
+  );
   const screening = await openScreening(lake.erasures);
   const written: DataFile[] = [];
   for (const group of groups.values()) {
@@ -171,8 +178,9 @@ const commitPieces = async (
       ingestedAt: run.at,
       group: groupOf(first),
     };
-    const none = { overlaps: [], rewritten: [] };
-    const { file } = await writeEvents({ ...deps, session, screening }, table, staged, none, facts);
+    const ofRuns = otherVersions.get(first.row.id);
+    const repeats = { overlaps: [], rewritten: ofRuns ? group.map(({ row }) => row.objectKey) : [], ofRuns };
+    const { file } = await writeEvents({ ...deps, session, screening }, table, staged, repeats, facts);
     await rm(join(session.folder, 'replay'));
     if (file) written.push(file);
   }

@@ -1,14 +1,14 @@
 // @module-tag slow
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { join, resolve } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runCommand } from '../../test/services/builders/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
 import { openRunLastro } from '../platform/jobs/child-process.ts';
 import type { Jobs } from '../platform/jobs/jobs.ts';
 import { openJobs } from '../platform/jobs/open-jobs.ts';
-import { enqueueRun } from '../platform/jobs/run-kinds.ts';
+import { enqueueRun, scheduledRuns } from '../platform/jobs/run-kinds.ts';
 import { listRuns } from '../platform/jobs/runs.ts';
 import { acquireLease, releaseLease } from '../platform/ledger/leases.ts';
 import { silentLog } from '../platform/log.ts';
@@ -53,6 +53,27 @@ describe('consolidation schedules', () => {
     expect(await lastro('list')).toContain('kconnect.events');
     expect(await lastro('list')).not.toContain('kconnect.other');
     await expect(lastro('remove', '--table', 'kconnect.other')).rejects.toThrow('has no schedule');
+  });
+
+  it('finds the domains of a schedule in the current configuration folder', async () => {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const domainsIn = (config: string): string => join(folder, config, 'files', 'domains');
+    for (const config of ['old', 'old-2', 'new']) await mkdir(domainsIn(config), { recursive: true });
+    const schedule = async (domains: string, workerConfig: string) => {
+      vi.stubEnv('LASTRO_CONFIG_ROOT', join(folder, 'old'));
+      await lastro('add', inbox(), '--table', 'a.moved', '--cron', '0 2 * * *', '--domains', domains);
+      const [added] = await scheduledRuns(jobs, consolidateRun);
+      await lastro('remove', '--table', 'a.moved');
+      // Earlier releases use the stored path as it is.
+      expect(resolve(added?.input.domains ?? '')).toBe(domains);
+
+      vi.stubEnv('LASTRO_CONFIG_ROOT', join(folder, workerConfig));
+      return added && consolidateRun.command(added.input);
+    };
+
+    expect(await schedule(domainsIn('old'), 'new')).toContain(domainsIn('new'));
+    expect(await schedule(domainsIn('old'), 'without-domains')).toContain(domainsIn('old'));
+    expect(await schedule(domainsIn('old-2'), 'new')).toContain(domainsIn('old-2'));
   });
 
   it.each([

@@ -23,7 +23,9 @@ it('Lastro refuses to start, and the doctor check fails, if LASTRO_HOME has lost
   await copyTemplateCluster(home.path);
   await start(env);
   await rm(join(home.path, 'postgres'), { recursive: true });
-  await expect(start(env)).rejects.toThrow(/there is no database in .* `lastro restore`/);
+  await expect(start(env)).rejects.toThrow(
+    /there is no database in .* DATABASE_URL is not set.* `lastro restore`/,
+  );
   expect(existsSync(join(home.path, 'postgres'))).toBe(false);
   expect(await checkRecovery(parseConfig(env))).toMatchObject({
     status: 'fail',

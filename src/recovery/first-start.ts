@@ -98,8 +98,11 @@ export const requireDatabaseOrFirstStart = async (
   const problem = config.DATABASE_URL
     ? 'the database of DATABASE_URL is empty'
     : `there is no database in ${join(config.LASTRO_HOME, 'postgres')}`;
+  const unset = config.DATABASE_URL
+    ? ''
+    : 'DATABASE_URL is not set: if your database is on a server, set it. Otherwise the database is lost. ';
   throw new ExpectedError(
-    `${problem}, but ${proof}. Nothing was started. Bring it back with \`lastro restore\` or your own backup tool; see ` +
+    `${problem}, but ${proof}. Nothing was started. ${unset}Bring it back with \`lastro restore\` or your own backup tool; see ` +
       'docs/runbooks/database-lost.md. To continue with an empty database instead, run `lastro database init`.',
     1,
   );

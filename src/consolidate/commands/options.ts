@@ -1,4 +1,4 @@
-import { resolve } from 'node:path';
+import { storedFolder } from '../domains/stored-folder.ts';
 import type { ConsolidateInput } from '../jobs.ts';
 
 /** Command-line options of a run. */
@@ -24,7 +24,7 @@ export const inputOf = (
   table,
   format,
   partition,
-  domains: domains && resolve(domains),
+  domains: domains && storedFolder(domains),
   waitMb,
   waitMinutes: waitMb && waitMinutes,
   batchMb,

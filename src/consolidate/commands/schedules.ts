@@ -6,6 +6,7 @@ import type { Jobs } from '../../platform/jobs/jobs.ts';
 import { scheduledRuns, scheduleRun, unscheduleRun } from '../../platform/jobs/run-kinds.ts';
 import { listRuns } from '../../platform/jobs/runs.ts';
 import { loadDomains } from '../domains/models.ts';
+import { withCurrentFolder } from '../domains/stored-folder.ts';
 import { consolidateQueues, consolidateRun } from '../jobs.ts';
 import { openSource, s3Options } from '../listing/source.ts';
 import { parsePartitionBy } from '../writing/tables.ts';
@@ -40,7 +41,7 @@ export const addScheduleCommand = async (
   const input = inputOf(source.url, table, options);
   await withJobs(context, (jobs) => scheduleRun(jobs, consolidateRun, { cron, input }));
   const text = `Scheduled ${source.url} → ${table} at "${cron}" (UTC). It runs only while a worker is running.`;
-  await writeOutput(context, options.json, { cron, ...input }, text);
+  await writeOutput(context, options.json, { cron, ...withCurrentFolder(input) }, text);
 };
 
 /** `lastro consolidate schedule list` */
@@ -55,7 +56,7 @@ export const listSchedulesCommand = async (
       const only = { kinds: [consolidateRun.name], subject: input.table, limit: 1 };
       const [last] = await listRuns(pool, only);
       const { runId, state, startedAt, error } = last ?? {};
-      return { ...input, cron, lastRun: last ? { runId, state, startedAt, error } : null };
+      return { ...withCurrentFolder(input), cron, lastRun: last ? { runId, state, startedAt, error } : null };
     }),
   );
   const line = ({ table, source, cron, lastRun }: (typeof shown)[number]): string => {

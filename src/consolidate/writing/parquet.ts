@@ -124,6 +124,13 @@ export type EventsWritten = {
   readonly conflicts: number;
 };
 
+type Repeats = {
+  readonly overlaps: readonly TopicOffsets[];
+  readonly rewritten: readonly string[];
+  /** If given, the objects in `rewritten` are compared only with the rows of these runs. */
+  readonly ofRuns?: readonly string[] | undefined;
+};
+
 /**
  * Writes the staged documents as one Parquet file, with one COPY. Documents are compared and deduplicated
  * only at `overlaps`, the offsets that were already ingested or repeat in the batch. `rewritten` lists the
@@ -133,7 +140,7 @@ export const writeEvents = async (
   deps: WriteDeps,
   table: Table,
   reading: StagedDocuments,
-  { overlaps, rewritten }: { overlaps: readonly TopicOffsets[]; rewritten: readonly string[] },
+  { overlaps, rewritten, ofRuns }: Repeats,
   facts: BatchFacts,
 ): Promise<EventsWritten> => {
   const { connection } = deps.session;
@@ -144,6 +151,7 @@ export const writeEvents = async (
   const { events, repeated } = await withoutRepeated(deps, table, eventsQuery(staged, facts), {
     sourceUrl: facts.sourceUrl,
     keys: rewritten,
+    ofRuns,
   });
   const suspects = overlaps.length > 0 ? await keepOneOfEach(deps, table, events, overlaps) : undefined;
   const query = suspects

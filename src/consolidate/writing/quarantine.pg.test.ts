@@ -76,6 +76,27 @@ describe('quarantine', () => {
     expect(await listQuarantine(fixture.deps, table)).toHaveLength(2);
   });
 
+  it('a replay closes an entry without storing a document that a later version of its file gave', async () => {
+    const [whole, cut, other] = ['{"a":1}', '{"a":', '{"b":1}'];
+    const files = [
+      { key: 'day/completed.json', before: cut, after: whole, rows: 0 },
+      { key: 'moved.ndjson', before: cut, after: `${other}\n${whole}`, rows: 0 },
+      { key: 'replaced.ndjson', before: `${whole}\n${cut}`, after: other, rows: 1 },
+      { key: 'same.ndjson', before: `${whole}\n${cut}`, after: `${whole}\n${cut}`, rows: 1 },
+    ];
+    for (const { key, before } of files) await fixture.put(key, before);
+    await fixture.run();
+    for (const { key, after } of files) await fixture.put(key, after, 5);
+    await fixture.run();
+
+    for (const { key, rows } of files) {
+      const request = { table, filter: { key }, replacement: Buffer.from(whole) };
+      expect(await replayQuarantine(fixture.deps, request), key).toMatchObject({ pieces: 1, rows });
+    }
+    expect(await fixture.rows()).toHaveLength(8);
+    expect(await listQuarantine(fixture.deps, table)).toEqual([]);
+  });
+
   it('a quarantined document is replayed once, at its original position, even by concurrent replays, and only into the requested table', async () => {
     await fixture.put('t+0+0000000007.json', `{"a":1}\n${deep(9)}\n{"a":3}`);
     // This file is quarantined whole; of Kafka Connect's, only the deep line is.

@@ -47,12 +47,17 @@ export const rewrittenKeys = ({ files }: Batch, { states }: Pick<BatchReading, '
  * Filters `events` (a SELECT of staged documents): each document that the table already has from the same
  * object cancels one equal staged document. For a file that grew, only the new lines remain. Returns the
  * filtered SELECT, which reads the temporary table `repeated_lines`, and the number of documents removed.
+ * With `ofRuns`, only the rows of those runs count.
  */
 export const withoutRepeated = async (
   { lake, session: { connection }, files }: RewriteDeps,
   table: Table,
   events: string,
-  { sourceUrl, keys }: { sourceUrl: string; keys: readonly string[] },
+  {
+    sourceUrl,
+    keys,
+    ofRuns,
+  }: { sourceUrl: string; keys: readonly string[]; ofRuns?: readonly string[] | undefined },
 ): Promise<{ events: string; repeated: number }> => {
   if (keys.length === 0) return { events, repeated: 0 };
   await connection.run('CREATE OR REPLACE TEMP TABLE rewritten_objects (place VARCHAR)');
@@ -60,8 +65,11 @@ export const withoutRepeated = async (
   await insertRows(connection, 'rewritten_objects', places);
   const nth = (row: string): string =>
     `row_number() OVER (PARTITION BY ${place(row)}, ${row}.document ORDER BY ${row}.position) AS nth`;
+  const isCompared = ofRuns ? `t.run_id IN (${ofRuns.map(quoteText).join(', ')})` : 'true';
   // Reload the table, because earlier batches may contain lines of the same object.
-  const scan = await planFiles(lake, await loadTable(lake, formatTableName(table.name)));
+  const scan = await planFiles(lake, await loadTable(lake, formatTableName(table.name)), {
+    filter: ofRuns ? [{ column: 'run_id', op: 'in', values: ofRuns }] : [],
+  });
   using held = await files.hold(scanLocations(scan));
   await connection.run(
     `CREATE OR REPLACE TEMP TABLE repeated_lines AS
@@ -69,7 +77,7 @@ export const withoutRepeated = async (
      FROM (SELECT s.object_key, s.position, s.document, ${place('s')} AS place, ${nth('s')} FROM (${events}) s
            WHERE ${place('s')} IN (FROM rewritten_objects)) n
      JOIN (SELECT t.document, ${place('t')} AS place, ${nth('t')} FROM ${scanSql(scan, held.localPath)} t
-           WHERE ${place('t')} IN (FROM rewritten_objects)) o USING (place, document, nth)`,
+           WHERE ${place('t')} IN (FROM rewritten_objects) AND ${isCompared}) o USING (place, document, nth)`,
   );
   const [counted] = await allRows(connection, 'SELECT count(*) AS n FROM repeated_lines');
   return {
