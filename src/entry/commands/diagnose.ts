@@ -30,6 +30,7 @@ import { checkMandates } from '../doctor/mandate-checks.ts';
 import { checkOrders } from '../doctor/order-checks.ts';
 import { withPartnerAlerts } from '../doctor/partner-alerts.ts';
 import { checkHolds, checkPersonalData } from '../doctor/privacy-checks.ts';
+import { checkReplica } from '../doctor/replica-check.ts';
 import { routingChecks } from '../doctor/route-check.ts';
 import { checkSecrets } from '../doctor/secret-check.ts';
 import { checkAlerts, checkProcesses } from '../doctor/service-checks.ts';
@@ -275,15 +276,7 @@ const checkDatabase = async (config: Config): Promise<Finding> => {
     const { rows } = await pool.query<{ server_version: string }>('SHOW server_version');
     const where = config.DATABASE_URL ? new URL(url).host : 'embedded, running';
     const found = `${where}, PostgreSQL ${rows[0]?.server_version}`;
-    if (!(await isReplica(pool))) return ok(found);
-
-    const active = await pool.query('SELECT FROM active_region WHERE region = $1', [config.AWS_REGION]);
-    return active.rowCount === 0
-      ? ok(`${found}, the replica of a standby region`)
-      : fail(
-          `${found} is a replica, but ${config.AWS_REGION} is the active region`,
-          'Check DATABASE_URL and AWS_REGION; see docs/operations/regions.md.',
-        );
+    return (await isReplica(pool)) ? await checkReplica(pool, config.AWS_REGION, found) : ok(found);
   } catch (error) {
     if (error instanceof ExpectedError)
       return fail(error.message, 'Lastro will not start until this is fixed.');
