@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
+import { needsActiveDatabase } from '../platform/cli/effects.ts';
 import { alwaysJsonOption, jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption, nonNegativeOption, positiveOption } from '../platform/cli/numbers.ts';
 import { parseConfig } from '../platform/config.ts';
@@ -155,8 +156,7 @@ const addProofs = (archive: Command, context: CliContext): void => {
 };
 
 const addMaintenance = (archive: Command, context: CliContext, ports: ArchivePorts): void => {
-  archive
-    .command('restore')
+  needsActiveDatabase(archive.command('restore'))
     .description('restore archived orders to DynamoDB without overwriting other versions')
     .option('--order <id>', 'order id; repeatable', repeated)
     .option('--area <id>', 'restore the orders of this area')
@@ -176,8 +176,7 @@ const addMaintenance = (archive: Command, context: CliContext, ports: ArchivePor
     .option('--dry-run', 'count the files without compacting them')
     .option(...jsonOption)
     .action(async (options) => (await admin()).compactCommand(context, options));
-  archive
-    .command('area')
+  needsActiveDatabase(archive.command('area'), ['olderThan', 'retentionMonths'])
     .description("show or change an area's archiving age and retention period")
     .argument('[id]', 'area id')
     .option('--older-than <age>', 'archiving age for this area, or "default"')
@@ -188,8 +187,7 @@ const addMaintenance = (archive: Command, context: CliContext, ports: ArchivePor
     .option('--dry-run', 'validate the options without changing anything')
     .option(...jsonOption)
     .action(async (id, options) => (await admin()).areaCommand(context, id, options));
-  archive
-    .command('expired')
+  needsActiveDatabase(archive.command('expired'), ['remove'])
     .description("list the archived DynamoDB orders that are past their area's retention period")
     .option('--area <id>', 'only this area')
     .option(
@@ -201,8 +199,7 @@ const addMaintenance = (archive: Command, context: CliContext, ports: ArchivePor
     .action(async (options) =>
       (await import('./commands/expired.ts')).expiredCommand(context, options, ports.issuedReports),
     );
-  archive
-    .command('erase')
+  needsActiveDatabase(archive.command('erase'))
     .description('erase or anonymise a person in the archive (LGPD)')
     .option('--client <id>', 'client id of the person, as requester or participant')
     .option('--order <id>', 'order id; repeatable', repeated)

@@ -1,5 +1,5 @@
 import { Command, CommanderError } from 'commander';
-import { honoursDryRun, isDryRun, isJournalWriter } from '../platform/cli/effects.ts';
+import { honoursDryRun, isActiveDatabaseNeeded, isDryRun, isJournalWriter } from '../platform/cli/effects.ts';
 import { ExpectedError, expectedError } from '../platform/errors.ts';
 import { findHome, ignoreInGit, isDedicated } from '../platform/home-dir.ts';
 import { useProxy } from '../platform/proxy.ts';
@@ -37,6 +37,14 @@ const refuseIgnoredDryRun = (command: Command): void => {
   if (isDryRun(command) && !honoursDryRun(command)) {
     throw new ExpectedError(`${commandPath(command)} has no --dry-run; nothing was changed`);
   }
+};
+
+const refuseFormerPrimary = async (context: OpenCliContext, command: Command): Promise<void> => {
+  if (!context.env['REGION_LEASE'] || !isActiveDatabaseNeeded(command)) return;
+
+  const { findFormerPrimary } = await import('../recovery/recovery.ts');
+  const former = await findFormerPrimary(context.config());
+  if (former) throw new ExpectedError(`nothing was changed: ${former.found}. ${former.advice}`, 1);
 };
 
 const publishChanges = async (context: OpenCliContext): Promise<void> => {
@@ -80,6 +88,7 @@ export const runCommandLine = async (proc: NodeJS.Process, argv: readonly string
     }
     program.hook('preAction', (_, command) => refuseIgnoredDryRun(command));
     program.hook('preAction', (_, command) => context.begin(commandPath(command)));
+    program.hook('preAction', (_, command) => refuseFormerPrimary(context, command));
     program.hook('postAction', async (_, command) => {
       if (isJournalWriter(command) && !isDryRun(command)) await publishChanges(context);
     });

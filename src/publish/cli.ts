@@ -1,5 +1,6 @@
 import { checkOption } from '../platform/cli/check-option.ts';
 import type { RegisterCommands } from '../platform/cli/context.ts';
+import { needsActiveDatabase } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
 import type { SetOptions } from './commands.ts';
@@ -26,8 +27,7 @@ Examples:
   lastro publish remove credito`,
     );
 
-  publish
-    .command('set')
+  needsActiveDatabase(publish.command('set'))
     .description('create a publication or replace its definition, and copy its tables')
     .argument(...nameArgument)
     .argument('<tables...>', 'all its tables and views, as namespace.table')
@@ -54,8 +54,7 @@ Examples:
     .option(...checkOption)
     .option(...jsonOption)
     .action(async (name: string, options: Json) => (await commands()).refreshCommand(context, name, options));
-  publish
-    .command('remove')
+  needsActiveDatabase(publish.command('remove'))
     .description('drop the tables of a publication, and stop refreshing it')
     .argument(...nameArgument)
     .option('--forget', 'do not connect to the database, for one that no longer exists')

@@ -4,7 +4,7 @@ import {
   withOpened,
   writeOutput,
 } from '../../platform/cli/context.ts';
-import { writesJournal } from '../../platform/cli/effects.ts';
+import { needsActiveDatabase, writesJournal } from '../../platform/cli/effects.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
 import { ensureEpoch } from '../../platform/journal/epochs.ts';
@@ -21,8 +21,7 @@ export const register: RegisterCommands = (program, context) => {
   const database = program
     .command('database')
     .description('reconcile a restored database, or replace a lost one');
-  database
-    .command('restored')
+  needsActiveDatabase(database.command('restored'))
     .description('reconcile a restored database with the object store')
     .requiredOption('--reason <text>', 'reason for the restore, recorded in the audit trail')
     .option(

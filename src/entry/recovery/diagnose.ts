@@ -8,6 +8,7 @@ import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import type { Store } from '../../platform/store/store.ts';
 import {
   findEarlierDatabase,
+  findFormerPrimary,
   hasEmbeddedDatabase,
   hasTables,
   openInspectionPool,
@@ -20,9 +21,13 @@ const behind: Finding = {
   advice: 'Run `lastro database restored`; see docs/runbooks/database-behind.md.',
 };
 
-/** Checks that the database is neither lost nor older than the object store, and that no backups are lost. */
+/** Checks that the database is not lost, a former primary or older than the object store, and that no backups are lost. */
 export const checkRecovery = async (config: Config): Promise<Finding> => {
   if (!config.DATABASE_URL && !hasEmbeddedDatabase(config.LASTRO_HOME)) return checkMissing(config);
+
+  const former = await findFormerPrimary(config);
+  if (former) return { status: 'fail', ...former };
+
   return withOpened(openConfiguredStore(config), async ({ store }) => {
     await using opened = new AsyncDisposableStack();
     const server = config.DATABASE_URL

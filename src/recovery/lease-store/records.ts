@@ -17,7 +17,7 @@ const holderSchema = z.strictObject({
   data: z.string(),
   /** Whether the active region may have accepted orders that are not yet copied to the backup store. */
   alone: z.boolean(),
-  /** When the record was written. It is informational, since the clocks of two regions are never compared. */
+  /** When the record was written. No takeover depends on it, since the clocks of two regions may differ. */
   at: z.iso.datetime(),
 });
 

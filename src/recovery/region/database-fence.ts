@@ -34,7 +34,7 @@ const ignoreMissingTable = (error: unknown): undefined => {
   return undefined;
 };
 
-const readClaim = async (db: Db): Promise<DatabaseClaim | undefined> => {
+export const readClaim = async (db: Db): Promise<DatabaseClaim | undefined> => {
   const found = await db
     .query<DatabaseClaim>(
       `SELECT region, extract(epoch FROM now() - renewed_at)::float8 * 1000 AS "ageMs" FROM active_region`,
