@@ -27,6 +27,7 @@ import { orderStates } from './states.ts';
 
 /** By `contractId`: each order's state, the cause of its ending, and the signers that its customer's report lists. */
 const expected = {
+  untracked: ['not_tracked', null, ['A', 'B']],
   expired: ['expired', 'deadline', []],
   timedOut: ['timed_out', 'undetermined', []],
   cancelled: ['cancelled', 'cancelada', []],
@@ -108,7 +109,10 @@ const placeAndChange = async (): Promise<void> => {
 
 beforeAll(async () => {
   desk = await openChangingDesk({ WEBHOOK_ALLOW_PRIVATE: 'true', WEBHOOK_SECRET: `whsec_${'a'.repeat(44)}` });
-  await desk.apply({ areas: [{ id: 'JUR01', name: 'Jurídico', notify: false, signingDeadlineDays: 5 }] });
+  const area = { id: 'JUR01', name: 'Jurídico', notify: false };
+  await desk.apply({ areas: [{ ...area, tracksSignatures: false }] });
+  await place('untracked', await company(a, b));
+  await desk.apply({ areas: [{ ...area, signingDeadlineDays: 5 }] });
 
   const sound = await company(a, b);
   await place('expired', sound);
