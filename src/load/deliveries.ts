@@ -51,9 +51,22 @@ const findCut = async (work: Work, part: Part): Promise<string | undefined> => {
   return endLine >= (await countLines(work, file, file.reader)) ? reason : undefined;
 };
 
+/** Replaces the advice for the last row, since `--short-rows` would load half a row. */
+const withCutAdvice = (file: FileSummary): FileSummary => {
+  const at = file.quarantined - 1;
+  const last = file.rejects[at];
+  if (!last) return file;
+
+  const [problem] = last.message.split(';');
+  const message = `${problem}; the file looks cut off in this row, so get it again`;
+  return { ...file, rejects: file.rejects.with(at, { ...last, message }) };
+};
+
 export const describeDelivered = async (work: Work, part: Part, rows: number): Promise<Delivered> => {
   const file = fileSummary(part, rows, await rejectsOf(work.session, part));
-  return { file, cutReason: file.quarantined > 0 ? await findCut(work, part) : undefined };
+  const cutReason = file.quarantined > 0 ? await findCut(work, part) : undefined;
+  const looksCut = work.request.replaceBy !== undefined && cutReason === 'missing-cells';
+  return { file: looksCut ? withCutAdvice(file) : file, cutReason };
 };
 
 /** Releases up to 0.8.0 did not record how a file ended, so any of its rows that was rejected alike counts. */

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { checkDailyFiles } from '../../test/files/daily-files.ts';
 import { type Loading, startLoading, typesOf } from '../../test/files/loading.ts';
+import { heldCopyNotices } from '../lake/lake.ts';
 import { findRun } from '../platform/jobs/runs.ts';
 import { findHoles } from '../platform/ledger/queries.ts';
 import { loadRun } from './jobs.ts';
@@ -72,6 +73,35 @@ describe('appending loads', () => {
     expect(stdout).toMatch(/007 +00123456797 +1250\.50 +2026-03-05/);
     expect(stdout).toContain('would load 2 rows');
     expect(await tables()).not.toContain('a.dry');
+  });
+
+  it('says how many rows a --replace would remove', async () => {
+    await t.load(await t.file('old.csv', 'id,n\n1,1\n2,2\n3,3\n'), 'a.swap');
+    const args = ['load', await t.file('new.csv', 'id,n\n1,9\n'), '--table', 'a.swap'];
+    const preview = async () => (await t.lastro([...args, '--replace', '--dry-run', '--force'])).stdout;
+    expect(await preview()).toContain('It would replace 3 rows.');
+
+    await t.lastro([...args, '--key', 'id']);
+    expect(await preview()).toContain('It would replace 3 rows.');
+  });
+
+  it('says that a new column beside personal ones is not masked', async () => {
+    const load = async (path: string, ...flags: string[]) =>
+      (await t.lastro(['load', path, '--table', 'a.mail', ...flags])).stdout;
+    await load(await t.file('mail1.csv', 'id,email\n1,a@example.com\n'), '--personal', 'email');
+    const wider = await t.file('mail2.csv', 'id,email,email2\n2,b@example.com,c@example.com\n');
+
+    expect(await load(wider, '--dry-run', '--personal', 'email2')).not.toContain('not masked');
+    expect(await load(wider)).toMatch(/New columns: email2 \(not masked: email2;.*--personal/);
+    expect(await load(wider, '--personal', 'email2')).toContain('declared email2 personal');
+  });
+
+  it('says nothing of a legal hold when none exists and replaced rows cannot be searched', async () => {
+    const lake = { holds: { keep: () => Promise.reject(new Error('no key')) } };
+
+    expect(await heldCopyNotices({ lake, pool: t.database.pool }, 'a.swap')).toEqual([
+      'the codes in replaced rows are not recorded for later erasures yet, and maintenance will try again: no key',
+    ]);
   });
 
   it("reads the next day's file into the same types, and quarantines what does not fit", async () => {

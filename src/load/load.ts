@@ -16,7 +16,13 @@ import { checkDeliveries, type Delivered, describeDelivered } from './deliveries
 import { findColumn } from './inputs/schema.ts';
 import { loadKind } from './journal.ts';
 import { noteDuplicateKeys } from './notices/duplicate-keys.ts';
-import { addPersonal, noteLinkChanges, noteUndeclared, withPersonalColumns } from './personal.ts';
+import {
+  addPersonal,
+  noteLinkChanges,
+  noteUndeclared,
+  withPersonalColumns,
+  withUnmaskedColumns,
+} from './personal.ts';
 import { openSteps } from './progress.ts';
 import {
   countRows,
@@ -40,7 +46,7 @@ import { planOf, writeAndCommit } from './write.ts';
 import { applyReaders, readersText } from './writing/readers.ts';
 import type { Part } from './writing/relations.ts';
 import { retypedRows } from './writing/retype.ts';
-import { dropIfNeverWritten, findTarget } from './writing/target.ts';
+import { countTargetRows, dropIfNeverWritten, findTarget } from './writing/target.ts';
 
 export { forgetLoadedFiles } from './journal.ts';
 export type { LoadDeps, LoadRequest } from './request.ts';
@@ -140,7 +146,8 @@ export const previewLoad = (deps: LoadDeps, request: LoadRequest): Promise<LoadS
       }
       work.notices.push(...work.screening.notices());
       const files = delivered.map(({ file }) => file);
-      return { ...summaryOf(work, selection, reading, files), preview };
+      const summary = await withUnmaskedColumns(work, summaryOf(work, selection, reading, files));
+      return { ...summary, ...(request.replace && { rowsBefore: await countTargetRows(work) }), preview };
     },
   );
 

@@ -24,6 +24,7 @@ import { quoteText } from '../platform/duckdb/session.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { findColumn } from './inputs/schema.ts';
 import type { LoadRequest } from './request.ts';
+import type { LoadSummary } from './summary.ts';
 import type { Work } from './work.ts';
 
 type PersonalColumns = NonNullable<LoadRequest['personal']>;
@@ -256,6 +257,21 @@ const noteLinks = async (
     notices.push(
       `${link.column} is named like a code in ${link.via}: if these rows are those people's, add ${linkOption(link)}, so that access answers, holds and erasures include them`,
     );
+};
+
+/** Adds `unmaskedColumns` to a load's summary. */
+export const withUnmaskedColumns = async (
+  { deps: { lake, policies }, request }: Work,
+  summary: LoadSummary,
+): Promise<LoadSummary> => {
+  if (!policies || summary.addedColumns.length === 0) return summary;
+
+  const table = await findTable(lake, request.table);
+  const { personal } = ownPolicy(policies, request.table, table?.metadata.properties);
+  const unmaskedColumns = summary.addedColumns.filter(
+    (name) => !personal.has(name.toLowerCase()) && !request.personal?.[name],
+  );
+  return personal.size > 0 && unmaskedColumns.length > 0 ? { ...summary, unmaskedColumns } : summary;
 };
 
 /**

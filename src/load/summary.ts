@@ -67,12 +67,16 @@ export type LoadSummary = {
   readonly snapshotId: string | null;
   readonly columns: readonly NamedColumn[];
   readonly addedColumns: readonly string[];
+  /** The added columns that are not declared personal, in a table where others are. Absent if there are none. */
+  readonly unmaskedColumns?: readonly string[];
   /** The columns that are new or have another type. */
   readonly changedColumns: readonly string[];
   readonly files: readonly FileSummary[];
   /** Files that were not read because their content was loaded before, by `runId` or by this load. */
   readonly alreadyLoaded: readonly { readonly name: string; readonly runId?: string }[];
   readonly notices: readonly string[];
+  /** In a dry run of `--replace`: how many rows the table has now. */
+  readonly rowsBefore?: number;
   /** In a dry run: the first rows, as text. */
   readonly preview?: readonly Readonly<Record<string, string | null>>[];
 };

@@ -25,7 +25,13 @@ import { checkDeliveries, type Delivered, describeDelivered } from './deliveries
 import { zoneIn } from './inputs/schema.ts';
 import { type LoadedFile, recordFiles, recordInterval } from './journal.ts';
 import { noteDuplicateKeys } from './notices/duplicate-keys.ts';
-import { addPersonal, noteLinkChanges, noteUndeclaredIn, withPersonalColumns } from './personal.ts';
+import {
+  addPersonal,
+  noteLinkChanges,
+  noteUndeclaredIn,
+  withPersonalColumns,
+  withUnmaskedColumns,
+} from './personal.ts';
 import { countRows, inspectFiles, type Reading, readParts, type Selection } from './reading.ts';
 import { recipeProperties } from './recipe/recipe.ts';
 import { recordCopies } from './replacing/copies.ts';
@@ -118,12 +124,8 @@ const stage = async (
   const prepared = await prepareTable(deps, request.table, target, schema);
   const results = await writeFiles(work, reading, planOf(work, prepared, reading).table);
   await checkDeliveries(work, selection, reading, results);
-  const summary = summaryOf(
-    work,
-    selection,
-    reading,
-    results.map(({ file }) => file),
-  );
+  const files = results.map(({ file }) => file);
+  const summary = await withUnmaskedColumns(work, summaryOf(work, selection, reading, files));
   const [parts, data] = [results.map(({ part }) => part), results.flatMap((one) => one.data)];
   await noteDuplicateKeys(work, parts);
 
@@ -241,7 +243,7 @@ export const writeAndCommit = async (
     throw new ExpectedError(`${problem}: ${messageOf(cause)}`, 1, { cause });
   });
   await keepComments(deps.lake, request.table, reading);
-  work.notices.push(...(await heldCopyNotices(deps.lake, request.table)));
+  work.notices.push(...(await heldCopyNotices(deps, request.table)));
   if (deps.policies && committed.snapshotId) {
     const lakeDeps = { ...deps, policies: deps.policies, session: work.session };
     work.notices.push(...(await expiredRowNotices(lakeDeps, staged.basis, committed.snapshotId)));

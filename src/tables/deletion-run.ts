@@ -87,7 +87,7 @@ const stageAndCommit = async (
   run.note(text);
 
   const notices: string[] = [];
-  for (const name of changed) notices.push(...(await heldCopyNotices(deps.lake, name)));
+  for (const name of changed) notices.push(...(await heldCopyNotices(deps, name)));
   return { runId, ...counts, notices };
 };
 

@@ -77,7 +77,7 @@ const readAgainAdvice = ({ mode, alreadyLoaded }: LoadSummary): string => {
 };
 
 const resultLines = (summary: LoadSummary): string[] => {
-  const { runId, table: name, rows, quarantined, files } = summary;
+  const { runId, table: name, rows, rowsBefore, quarantined, files } = summary;
   if (files.length === 0 && summary.heldBack) return [`Nothing loaded into ${name}.`];
   if (files.length === 0) return [`Nothing new to load into ${name}.`, readAgainAdvice(summary)];
 
@@ -85,6 +85,7 @@ const resultLines = (summary: LoadSummary): string[] => {
   if (runId === null)
     return [
       `Dry run: would load ${counted(rows, 'row')} into ${name}${how}${quarantined > 0 ? ` and quarantine ${quarantined}` : ''}.`,
+      ...(rowsBefore ? [`It would replace ${counted(rowsBefore, 'row')}.`] : []),
     ];
 
   const hidden = files
@@ -102,6 +103,13 @@ const resultLines = (summary: LoadSummary): string[] => {
         ]
       : []),
   ];
+};
+
+const newColumnsText = ({ addedColumns, unmaskedColumns }: LoadSummary): string => {
+  const added = `New columns: ${addedColumns.join(', ')}`;
+  if (!unmaskedColumns) return added;
+
+  return `${added} (not masked: ${unmaskedColumns.join(', ')}; if that is personal data, repeat the load with --personal COLUMN)`;
 };
 
 /** A load's result for the terminal. */
@@ -122,7 +130,7 @@ export const summaryText = (summary: LoadSummary): string => {
     ),
     ...(hidden > 0 ? [`… and ${counted(hidden, 'more file')}`] : []),
     ...(noticesFollowCounts ? [] : notices),
-    ...(addedColumns.length > 0 ? [`New columns: ${addedColumns.join(', ')}`] : []),
+    ...(addedColumns.length > 0 ? [newColumnsText(summary)] : []),
   ];
   const blocks = [
     sources.map(printable).join('\n'),

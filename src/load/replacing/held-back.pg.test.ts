@@ -58,6 +58,15 @@ describe('a file that was cut off', () => {
     expect([exitCode, heldBack.length]).toEqual([heldDays, heldDays]);
   });
 
+  it('loads if its day is new, and is said to look cut off', async () => {
+    const { exitCode, rows, files } = await deliver('novo', { 1: `${whole}E` });
+
+    expect([exitCode, rows]).toEqual([0, 4]);
+    expect(files[0]?.rejects[0]?.message).toBe(
+      'expected 2 cells, found 1; the file looks cut off in this row, so get it again',
+    );
+  });
+
   it('is not confused with a trailer, even if an earlier release loaded the day', async () => {
     await deliver('rodape', { 1: `${whole}9`, 2: whole });
     const shorter = 'conta,n\nA,1\nB,2\nC,3\n9';

@@ -1,18 +1,21 @@
 import {
+  countRows,
   dropTable,
   ensureTable,
   findTable,
   findTableToWrite,
   ownerProperty,
+  planFiles,
   type Table,
   tableFiles,
 } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { sumOf } from '../../shared/sum.ts';
 import { fileHistory, loadedFiles, loadKind } from '../journal.ts';
 import { withOrigin } from '../recipe/origin.ts';
 import { columnsOf, emptyRecipe, type Recipe, recipeOf, replacedRecipe } from '../recipe/recipe.ts';
 import type { LoadDeps, LoadRequest } from '../request.ts';
-import type { Target } from '../work.ts';
+import type { Target, Work } from '../work.ts';
 import { readersOf } from './readers.ts';
 
 const recipesOf = (
@@ -48,6 +51,19 @@ export const findTarget = async ({ lake, pool }: LoadDeps, request: LoadRequest)
     readers: readersOf(table),
     ...recipesOf(stored, request),
   };
+};
+
+/** Counts the table's current rows. Reads only the files that have deleted rows. */
+export const countTargetRows = async ({ deps, request, session }: Work): Promise<number> => {
+  const table = await findTable(deps.lake, request.table);
+  if (!table) return 0;
+
+  const plan = await planFiles(deps.lake, table);
+  const { whole = [], partial = [] } = Object.groupBy(plan.files, ({ deletes }) =>
+    deletes.length > 0 ? 'partial' : 'whole',
+  );
+  const [inPartial = 0] = await countRows({ ...deps, session }, { ...plan, files: partial }, ['true']);
+  return inPartial + sumOf(whole, ({ file }) => file.records);
 };
 
 /** Creates the table if it does not exist. An existing table keeps its columns and read permissions. */

@@ -46,6 +46,10 @@ const tables: Record<string, { personal: object; lines: string[] }> = {
 const models = {
   apelidos: 'SELECT upper(apelido) AS apelido FROM core.contatos',
   carteira: '-- readers: lake\nSELECT contrato, conta FROM core.contratos',
+  mala: 'SELECT nome FROM core.clientes',
+  etiquetas: 'SELECT nome FROM gold.mala',
+  outros: "SELECT cpf, nome FROM core.clientes WHERE cliente = 'RC'",
+  total: 'SELECT count(*) AS n FROM core.clientes',
 };
 
 let bank: CodedBank;
@@ -113,13 +117,21 @@ describe('a borrower whose loan has a linked period, day by day', () => {
     );
   });
 
+  it('the access answer names a model that has her name but no key', async () => {
+    const { stdout } = await bank.attempt('report', 'subject', zilda, '--purpose', 'Pedido do titular 1');
+
+    expect(JSON.parse(stdout).lake).toContainEqual(
+      expect.objectContaining({ table: 'gold.mala', isIndirect: true }),
+    );
+  });
+
   it('the erasure lists each table at most once under each heading', async () => {
     const { stdout, exitCode } = await bank.attempt('erase', zilda, '--reference', 'L1', '--block');
     expect(placesUnder(stdout, 'erased').join()).toBe(
       'campanhas,cartoes,compras,contas,contatos,contratos,pagamentos,parcelas,visitas',
     );
     expect(placesUnder(stdout, 'kept').join()).toBe(
-      'clientes,contas,contratos,gold.carteira,pagamentos,parcelas,publication painel',
+      'clientes,contas,contratos,gold.carteira,gold.etiquetas,gold.mala,pagamentos,parcelas,publication painel',
     );
     expect(placesUnder(stdout, 'to do')).toEqual(['gold.apelidos', 'gold.carteira', 'publication painel']);
     expect(stdout).toContain('core.contratos: 1 row, its retention period has not begun');
@@ -136,6 +148,8 @@ describe('a borrower whose loan has a linked period, day by day', () => {
     expect(await receiptText()).not.toContain('Pendente');
     expect((await receipt()).kept.filter(({ id }) => id?.startsWith('gold.'))).toMatchObject([
       { id: 'gold.carteira', ground: 'retention' },
+      { id: 'gold.mala', ground: 'retention' },
+      { id: 'gold.etiquetas', ground: 'retention' },
     ]);
     expect(await bank.attempt('quorum', 'verify', join(bank.folder, 'antes.pdf'))).toMatchObject({
       exitCode: 0,
@@ -169,8 +183,9 @@ describe('a borrower whose loan has a linked period, day by day', () => {
 
     expect(await bank.erase(zilda)).toMatchObject({
       needsAction: true,
-      toDo: [{ place: 'publication painel' }],
+      toDo: [{ place: 'gold.mala' }, { place: 'publication painel' }],
     });
+    await bank.lastro('transform', 'run');
     await bank.lastro('publish', 'refresh', 'painel');
 
     expect(await herRows()).toEqual([]);

@@ -94,6 +94,7 @@ export type LakeHolding = {
 };
 
 const indirectGrounds: readonly unknown[] = ['rebuild', 'source', 'scored'];
+const inheritedGrounds: readonly unknown[] = ['retention', 'legal_hold'];
 
 const lacksCpf = ({
   ground,
@@ -103,7 +104,10 @@ const lacksCpf = ({
   ground?: string;
   rows: number;
   columns: readonly string[];
-}): boolean => indirectGrounds.includes(ground) && (rows === 0 || columns.length === 0);
+}): boolean =>
+  indirectGrounds.includes(ground)
+    ? rows === 0 || columns.length === 0
+    : inheritedGrounds.includes(ground) && rows === 0;
 
 /**
  * Finds the tables with a person's data by dry-running an erasure. Also reports the rows that could not be searched.

@@ -1,11 +1,13 @@
 /** Lists why a table still has a person after their erasure. */
 
 import { recordedLineages, savedAtProperty } from '../../lineage/lineage.ts';
-import type { GovernedTable } from '../../policies/decide.ts';
+import { factsOf, type GovernedTable, lineagesOf } from '../../policies/decide.ts';
+import { copiedSubjects } from '../links/graph.ts';
 import { retainingTables, routesOfTable } from '../links/retention-routes.ts';
 import type { LakeRemainder } from './contract.ts';
 import { isKeptOnGround, type TableOutcome } from './erase-table.ts';
 import type { Plan } from './plan.ts';
+import { derivedColumns } from './rules.ts';
 import { predatesErasure } from './sources.ts';
 import { sourcesOf, type Walk } from './walk.ts';
 
@@ -25,8 +27,12 @@ const hasReadErasedRows = async (walk: Walk, model: GovernedTable): Promise<bool
 };
 
 /** Returns the reasons for which a model's sources keep the person, and so the model may after its next build. */
-const groundsOfSources = (walk: Walk, model: GovernedTable): LakeRemainder[] => {
-  const inSources = sourcesOf(walk, model)
+const groundsOfSources = (
+  walk: Walk,
+  model: GovernedTable,
+  sources = sourcesOf(walk, model),
+): LakeRemainder[] => {
+  const inSources = sources
     .flatMap((name) => walk.visited.get(name)?.remaining ?? [])
     .filter((each) => !isKeptOnGround(each));
 
@@ -49,11 +55,30 @@ const groundsOfSources = (walk: Walk, model: GovernedTable): LakeRemainder[] => 
   });
 };
 
+/** Returns why a model keeps personal columns that it took without a CPF or code, and which no search can find. */
+const keptWithoutKey = (walk: Walk, model: GovernedTable): LakeRemainder[] => {
+  const [lineage] = lineagesOf(walk.deps.policies, model.name, factsOf(model.table));
+  if (!lineage) return [];
+
+  const searched = copiedSubjects(walk, model).flatMap(({ sources }) => sources);
+  const unsearched = lineage.tables.filter((source) => {
+    const personal = [
+      ...(walk.tables.get(source)?.policy.personal.keys() ?? []),
+      ...(walk.visited.get(source)?.subjects.flatMap(({ own }) => own) ?? []),
+    ];
+    const takesPersonal = Boolean(lineage.unknown) || derivedColumns(lineage, source, personal).length > 0;
+    return takesPersonal && !searched.includes(source);
+  });
+
+  return groundsOfSources(walk, model, unsearched).filter(({ ground }) => ground !== 'undeclared');
+};
+
 const remainingInModel = async (
   walk: Walk,
   model: GovernedTable,
-  found: readonly LakeRemainder[],
+  matched: readonly LakeRemainder[],
 ): Promise<LakeRemainder[]> => {
+  const found = matched.length > 0 ? matched : keptWithoutKey(walk, model);
   if (found.every(isKeptOnGround)) return [...found];
 
   const isSavedResult = savedAtProperty in model.table.metadata.properties;

@@ -1,9 +1,10 @@
 import type { Db } from '../../../platform/postgres/pool.ts';
+import { readHolds } from '../../../platform/privacy/holds.ts';
 import { messageOf } from '../../../shared/errors.ts';
 import { plainCount } from '../../../shared/wording/counted.ts';
 import { formatTableName } from '../../iceberg/catalog.ts';
 import { planFiles } from '../../iceberg/scan/scan.ts';
-import type { Lake, Table } from '../../iceberg/table.ts';
+import type { LakeHolds, Table } from '../../iceberg/table.ts';
 import type { RewriteDeps } from '../../maintenance/compact.ts';
 import { countRows } from '../../maintenance/matching-files.ts';
 import { heldCopyText } from '../holds/holds.ts';
@@ -97,12 +98,20 @@ export const readAgainText = ([first, ...others]: readonly string[], deletion: s
   `${first}${others.length > 0 ? ` and ${plainCount(others.length, 'more file')} are` : ' is'} read again, which brings back any rows deleted since (last by ${deletion}); repeat lastro table delete if they must stay out`;
 
 /** Preserves the rows under a legal hold that a commit removed from a table, and returns notices for the user. */
-export const heldCopyNotices = async ({ holds }: Lake, table: string): Promise<string[]> => {
+export const heldCopyNotices = async (
+  { lake, pool }: { lake: { holds?: Pick<LakeHolds, 'keep'> | undefined }; pool: Db },
+  table: string,
+): Promise<string[]> => {
   try {
-    return ((await holds?.keep(table)) ?? []).map(heldCopyText);
+    return ((await lake.holds?.keep(table)) ?? []).map(heldCopyText);
   } catch (error) {
-    return [
-      `replaced rows under a legal hold are not copied yet, and maintenance will try again: ${messageOf(error)}`,
-    ];
+    const mayBeHeld = await readHolds(pool).then(
+      (holds) => holds.length > 0,
+      () => true,
+    );
+    const problem = mayBeHeld
+      ? 'replaced rows under a legal hold are not copied yet'
+      : 'the codes in replaced rows are not recorded for later erasures yet';
+    return [`${problem}, and maintenance will try again: ${messageOf(error)}`];
   }
 };
