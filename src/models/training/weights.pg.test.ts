@@ -154,6 +154,6 @@ test('monitoring gives the figures of the same rows repeated', async () => {
   };
 
   const found = await monitored('ponderado');
-  expect(found.figures).toMatchObject([{ applications: 1_500 }]);
-  expect(found).toEqual(await monitored('repetido'));
+  expect(found.figures).toMatchObject([{ applications: 1_500, rows: { applications: 600 } }]);
+  expect(estimates(found, 'rows')).toEqual(estimates(await monitored('repetido'), 'rows'));
 });

@@ -38,7 +38,7 @@ it('a period needs confirmation, dates rejected rows by their file, and follows 
     exitCode: 1,
     stdout: expect.stringContaining('add --confirm 3'),
   });
-  expect(await night()).toEqual({ tables: [] });
+  expect(await night()).toEqual({ tables: [], runId: null, outcome: 'done' });
 
   await setPeriod('p.mov', '5y', '--column', 'dia', '--confirm', '3');
   expect((await setPeriod('p.mov', '6y', '--column', 'dia')).exitCode).toBe(0);
