@@ -17,6 +17,7 @@ const notRunnable = [
   'data/publish.md',
   'desk/signatures.md',
   'reference/archive.md',
+  'reference/aws.md',
   'reference/models.md',
 ];
 
@@ -25,6 +26,8 @@ const reworded: Record<string, string> = {
   'all powers, above R$ 50.000,00:': 'all powers, above R$ 50.000,00 or without an amount:',
   'database backups and older snapshots of the lake keep the person until they expire; see docs/erasure.md':
     'database backups and older snapshots of the lake keep the person until they expire; see docs/desk/erasure.md',
+  // The tests use another port.
+  'Open http://127.0.0.1:8080/portal/': 'Open http://127.0.0.1:…/portal/',
   // `erase` no longer lists the places in which it found nothing.
   'desk: 0 orders erased, 0 kept': '',
   'archive: nothing was archived yet': '',

@@ -100,7 +100,7 @@ const buildOnce = async (
   }
 
   const lineage = await traceBuild(deps, model, result, found);
-  const isComparable = found && stored && schema.length === 0;
+  const isComparable = found && stored && schema.length === 0 && columns.length === result.columns.length;
   const writing: Writing = isComparable
     ? await findChanges(model, result, { table: found, part, rows })
     : { rows, only: part };

@@ -1,7 +1,7 @@
 import { quoteName } from '../../platform/duckdb/session.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import type { SchemaChange } from '../iceberg/schema/evolution.ts';
-import { isSameType } from '../iceberg/schema/replace-columns.ts';
+import { isPartitionSource, isSameType } from '../iceberg/schema/replace-columns.ts';
 import type { Column, Field } from '../iceberg/schema/schema.ts';
 import type { Table } from '../iceberg/table.ts';
 import type { SqlModel } from '../model-registry/model.ts';
@@ -25,19 +25,20 @@ export const changedColumns = (columns: readonly Column[], table: Table): Schema
 };
 
 /**
- * Returns the columns for a model whose definition is unchanged. They are exactly the query's, but
+ * Returns the columns for a model whose definition is unchanged. They are the query's, but
  * existing columns keep their order, because readers rely on it. Releases up to 0.3 stored a
  * sum of integers as a double; that type is kept while a double represents every value exactly.
  */
 export const keptColumns = async (result: ModelResult, table: Table): Promise<ModelColumn[]> => {
-  const stored = currentSchema(table.metadata).fields.flatMap(({ name, type }) =>
-    typeof type === 'string' ? [{ name, type }] : [],
+  // Iceberg cannot remove a column by which the table was once partitioned, so that one stays, with nulls.
+  const remaining = currentSchema(table.metadata).fields.filter(
+    (field) =>
+      result.columns.some(({ name }) => name === field.name) || isPartitionSource(table.metadata, field),
   );
+  const stored = remaining.flatMap(({ name, type }) => (typeof type === 'string' ? [{ name, type }] : []));
   const columns: ModelColumn[] = [];
   for (const old of stored) {
-    const column = result.columns.find(({ name }) => name === old.name);
-    if (!column) continue;
-
+    const column = result.columns.find(({ name }) => name === old.name) ?? old;
     const wasSum = old.type === 'double' && isSameType(column.type, 'decimal(38,0)');
     columns.push(wasSum && (await fitsDouble(result, old.name)) ? old : column);
   }

@@ -44,10 +44,7 @@ export const layoutFor = (
   fields: readonly Field[],
 ): Pick<TableMetadata, 'sort-orders' | 'default-sort-order-id'> | undefined => {
   const lost = currentSchema(metadata).fields.filter(({ id }) => !fields.some((field) => field.id === id));
-  const sources = metadata['partition-specs'].flatMap((spec) =>
-    spec.fields.map((field) => field['source-id']),
-  );
-  const partitioned = lost.find(({ id }) => sources.includes(id));
+  const partitioned = lost.find((field) => isPartitionSource(metadata, field));
   if (partitioned) {
     throw new ExpectedError(
       `column ${partitioned.name} cannot be removed or change its type, because the table is or was partitioned by it; keep it, or use a new table name`,
@@ -67,3 +64,7 @@ export const layoutFor = (
   const others = metadata['sort-orders'].filter((each) => each['order-id'] !== id);
   return { 'sort-orders': [...others, { 'order-id': id, fields: sorts }], 'default-sort-order-id': id };
 };
+
+/** Whether the table is or ever was partitioned by this column. */
+export const isPartitionSource = (metadata: TableMetadata, { id }: Field): boolean =>
+  metadata['partition-specs'].some((spec) => spec.fields.some((field) => field['source-id'] === id));
