@@ -86,7 +86,7 @@ describe('baseline comparison', () => {
     'the compatibility check passes an unchanged public interface file %s, and reports a breaking change when its entry %j is removed',
     (file, path, expected) => {
       const part = parts.find((each) => each.file === file);
-      const [released, copy] = [readSurfaceFile('0.4.0', file), readSurfaceFile('0.4.0', file)];
+      const [released, copy] = [readSurfaceFile('released', file), readSurfaceFile('released', file)];
       expect(part.breaks(released, copy)).toEqual([]);
       delete path.slice(0, -1).reduce((node, key) => node[key], copy)[path.at(-1)];
       expect(part.breaks(released, copy)).toContainEqual(expect.stringMatching(expected));

@@ -54,7 +54,7 @@ it('an erased person stays out of a DynamoDB export and of CloudWatch logs, and 
 
   const { stdout } = await site.attempt('erase', zilda, '--reference', 'R1');
   for (const table of ['app.items', 'app.logs', 'app.logs_quarantine']) {
-    expect(stdout).toContain(`remains: lake ${table} (1 row)`);
+    expect(stdout).toContain(`${table}: 1 row, the CPF is in`);
   }
 
   await deliver(2);
