@@ -1,3 +1,5 @@
+import { isAbsolute } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
 import {
   commandOptions,
@@ -29,6 +31,13 @@ const consolidateInput = z.strictObject({
 
 export type ConsolidateInput = z.output<typeof consolidateInput>;
 
+const localFolders = (input: ConsolidateInput): string[] => {
+  const { source, domains = '' } = withCurrentFolder(input);
+  const sourcePath = source.startsWith('file:') ? fileURLToPath(source) : source;
+
+  return [sourcePath, domains].filter(isAbsolute);
+};
+
 /** Defines how a worker runs a consolidation job. The next run ingests any files that a failed run left. */
 export const consolidateRun: RunKind<ConsolidateInput> = {
   name: 'consolidate',
@@ -36,6 +45,7 @@ export const consolidateRun: RunKind<ConsolidateInput> = {
   input: consolidateInput,
   subject: ({ table }) => table,
   source: ({ source }) => source,
+  folders: localFolders,
   command: ({ source, ...options }) => [
     'consolidate',
     source,

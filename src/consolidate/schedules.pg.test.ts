@@ -1,4 +1,5 @@
 // @module-tag slow
+import { randomUUID } from 'node:crypto';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -8,7 +9,7 @@ import { type TestDatabase, testDatabase } from '../../test/services/servers/pos
 import { openRunLastro } from '../platform/jobs/child-process.ts';
 import type { Jobs } from '../platform/jobs/jobs.ts';
 import { openJobs } from '../platform/jobs/open-jobs.ts';
-import { enqueueRun, scheduledRuns } from '../platform/jobs/run-kinds.ts';
+import { enqueueRun, scheduledRuns, workOnRuns } from '../platform/jobs/run-kinds.ts';
 import { listRuns } from '../platform/jobs/runs.ts';
 import { acquireLease, releaseLease } from '../platform/ledger/leases.ts';
 import { silentLog } from '../platform/log.ts';
@@ -160,4 +161,33 @@ describe('scheduled consolidation runs', () => {
       ]);
     delete process.env.DATABASE_URL;
   });
+});
+
+it('a data worker leaves a consolidation whose folder it lacks to others, and runs it if nobody else does', async () => {
+  const queued: object[] = [];
+  const runLastro = vi.fn(async () => ({ code: 0, stdout: '{}', stderr: '' }));
+  let handle = async (_job: object) => {};
+  const context = { id: randomUUID(), attempt: 0, signal: new AbortController().signal, setOrder: () => {} };
+  const inMemory: Jobs = {
+    ...jobs,
+    enqueue: async (_tx, _queue, job) => void queued.push(job),
+    work: async (_queue, _slots, handler) => {
+      handle = (job) => handler(job, context);
+    },
+  };
+  const deps = { jobs: inMemory, db: database.pool, log: silentLog(), runLastro };
+  await workOnRuns({ ...deps, permanentRole: 'data' }, consolidateRun);
+  const table = 'kconnect.elsewhere';
+
+  await handle({ input: { table, source: `file://${inbox()}-elsewhere` } });
+  await handle({ input: { table, source: 's3://b/p', domains: join(folder, 'elsewhere') } });
+  expect(queued).toHaveLength(2);
+  expect(runLastro).not.toHaveBeenCalled();
+
+  await handle({ input: { table, source: `file://${inbox()}` } });
+  await handle({ input: { table, source: 's3://b/p' } });
+  expect(runLastro).toHaveBeenCalledTimes(2);
+
+  for (const job of queued) await handle(job);
+  expect(runLastro).toHaveBeenCalledTimes(4);
 });

@@ -138,7 +138,7 @@ export const startWorker = async (
     await workOnDeskJobs({ ...parts, openLake: deps.openLake }, { atOnce, beforeJobs, afterJobs }, reached);
   await workOnSharedJobs(deps);
   if (role !== 'desk') {
-    const { lacking, close } = await workOnDataJobs(deps, { hasSandbox });
+    const { lacking, close } = await workOnDataJobs({ ...deps, permanentRole: deps.role }, { hasSandbox });
     afterJobs.defer(close);
     if (lacking.length > 0) log.info(`not configured here: ${lacking.join(', ')}`);
   }

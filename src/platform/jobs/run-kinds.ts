@@ -1,3 +1,5 @@
+import { randomInt } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import type { Pool } from 'pg';
 import type { z } from 'zod';
 import { messageOf } from '../../shared/errors.ts';
@@ -12,7 +14,7 @@ import { beginAttempt, recordFailure, recordRecovery } from './outcomes/job-outc
 import { printedOutcome } from './outcomes/outcome.ts';
 import { updateIncident } from './outcomes/run-incident.ts';
 import { automatic, hasFailedRun, supersedingRun } from './retry-policy.ts';
-import type { Role } from './roles.ts';
+import type { Role, WorkerRole } from './roles.ts';
 import { runLease } from './run-lease.ts';
 import { listRuns, type Run, type RunOrigin } from './runs.ts';
 
@@ -29,6 +31,8 @@ export type RunKind<Input extends object> = {
   readonly subject: (input: Input) => string;
   /** Returns the source to record for a command that fails before its run begins. */
   readonly source?: (input: Input) => string;
+  /** Returns the local folders that a run reads. A worker with a role that lacks one leaves the job to others. */
+  readonly folders?: (input: Input) => readonly string[];
   /** If true, a job only helps another run, and has no run of its own. */
   readonly assists?: boolean;
   /**
@@ -83,6 +87,8 @@ type RunJob<Input extends object> = {
   readonly retriedBy?: string | undefined;
   /** For a retry: the id of the subject's latest run when the retry was queued. */
   readonly after?: string | undefined;
+  /** How often a worker that lacked a folder has returned the job to its queue. */
+  readonly returns?: number;
 };
 
 export const runQueue = <Input extends object>({
@@ -206,6 +212,8 @@ export type RunWorkDeps = {
   readonly log: Log;
   readonly runLastro: RunLastro;
   readonly serviceNow?: ServiceNow | undefined;
+  /** The role of a permanent worker. A single pass has nobody to leave a job to. */
+  readonly permanentRole?: WorkerRole | undefined;
 };
 
 /** Processes the queued jobs of one kind of run, each in a child process, until the job system is closed. */
@@ -237,6 +245,25 @@ const reasonToDrop = async <Input extends object>(
   return newer && `run ${newer} is newer`;
 };
 
+/** After this many returns, no worker is likely to have the folder. The job then runs, so that its failure is reported. */
+const maxReturns = 30;
+
+/** Returns a job to its queue if this worker lacks one of its folders, and says whether it did. */
+const leaveToOthers = async <Input extends object>(
+  { db, jobs, permanentRole }: RunWorkDeps,
+  kind: RunKind<Input>,
+  job: RunJob<Input>,
+): Promise<boolean> => {
+  const { input, returns = 0 } = job;
+  const hasFolders = (kind.folders?.(input) ?? []).every(existsSync);
+  if (hasFolders || permanentRole === undefined || returns >= maxReturns) return false;
+
+  // The delay varies, so that the same worker is not always the next one to poll.
+  const options = { key: kind.subject(input), afterSeconds: randomInt(1, 6) };
+  await transaction(db, (tx) => jobs.enqueue(tx, runQueue(kind), { ...job, returns: returns + 1 }, options));
+  return true;
+};
+
 const runOnce = async <Input extends object>(
   deps: RunWorkDeps,
   kind: RunKind<Input>,
@@ -252,6 +279,8 @@ const runOnce = async <Input extends object>(
 
   const dropped = await reasonToDrop(db, kind, job, jobId);
   if (dropped) return log.warn(about, `retry dropped: ${dropped}`);
+  if (await leaveToOthers(deps, kind, job))
+    return log.info(about, 'run left to a worker that has its folders');
 
   // The resource's lease is held by a manually started run, or by a process that just died. In an ordered queue every
   // job must run, so this one is retried. Otherwise it is redundant.

@@ -56,17 +56,16 @@ export const startDynamoDbLocal = async (): Promise<DynamoDbLocal> => {
     { stdio: 'ignore', cwd: folder },
   );
   const url = `http://127.0.0.1:${port}`;
-  for (let turn = 0; turn < 300; turn++) {
-    // Any response means that it is up, including the 400 for this unsigned request.
-    if (
-      await fetch(url).then(
-        () => true,
-        () => false,
-      )
-    )
-      break;
+  // Any response means that it is up, including the 400 for this unsigned request.
+  const deadline = Date.now() + 300_000;
+  while (!(await fetch(url).catch(() => undefined))) {
+    if (child.exitCode !== null || Date.now() > deadline) {
+      child.kill('SIGKILL');
+      throw new Error('DynamoDB Local did not start');
+    }
     await sleep(100);
   }
+
   return {
     url,
     stop: async () => {
