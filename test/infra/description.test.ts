@@ -51,7 +51,7 @@ const outsideApi = [
   'src/archive/dynamodb/item-requests.ts DeleteItemCommand',
   'src/archive/dynamodb/item-requests.ts PutItemCommand',
   'src/archive/table/bucket-lifecycle.ts',
-  'src/entry/commands/diagnose.ts',
+  'src/entry/doctor/external-checks.ts',
   'src/lake/catalog/glue.ts',
   'src/pipelines/streams/kinesis-source.ts',
   'src/platform/messaging/sqs.ts',

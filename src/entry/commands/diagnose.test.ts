@@ -7,8 +7,9 @@ import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { freePort } from '../../../test/services/runner/free-port.ts';
 import { parseConfig } from '../../platform/config.ts';
+import { diskFinding } from '../doctor/machine-checks.ts';
 import { serveStandby } from '../recovery/standby.ts';
-import { diagnose, diskFinding } from './diagnose.ts';
+import { diagnose } from './diagnose.ts';
 
 let folder: string;
 beforeEach(async () => {

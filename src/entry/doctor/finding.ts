@@ -1,3 +1,5 @@
+import { codeOf, messageOf } from '../../shared/errors.ts';
+
 /** The result of a check. `advice` says how to fix a `warn` or a `fail`. */
 export type Finding = { status: 'ok' | 'warn' | 'fail'; found: string; advice?: string };
 
@@ -15,3 +17,9 @@ export const uncheckedOnReplica = unchecked(
   'this database is a replica',
   'Run `lastro doctor` in the active region.',
 );
+
+/** How long a check waits for a response. */
+export const timeoutMs = 3_000;
+
+/** Returns an error's message, or else its code: a connection refused at several addresses has no message. */
+export const describeError = (error: unknown): string => messageOf(error) || codeOf(error);

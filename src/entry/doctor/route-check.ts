@@ -22,6 +22,10 @@ export const checkRouting = async (config: Config, env: NodeJS.ProcessEnv): Prom
 export const routingChecks = (config: Config, env: NodeJS.ProcessEnv): Checks => {
   const { ALERT_ROUTES: file } = config;
   const { LASTRO_CONFIG_ROOT: root } = env;
-  const isSkipped = file === undefined ? usesSandbox(config) : root && file.startsWith(`${root}/`);
-  return isSkipped ? {} : { 'alert routing': () => checkRouting(config, env) };
+
+  const hasSandboxRoutes = file === undefined && usesSandbox(config);
+  const isInConfigFolder = Boolean(root) && file?.startsWith(`${root}/`);
+  if (hasSandboxRoutes || isInConfigFolder) return {};
+
+  return { 'alert routing': () => checkRouting(config, env) };
 };
