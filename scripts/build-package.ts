@@ -9,7 +9,7 @@ import { vendorLibraries } from './vendor.ts';
 const root = join(import.meta.dirname, '..');
 const dist = join(root, 'dist');
 
-const filesOf = (folder: string, extension: string): string[] =>
+const listFiles = (folder: string, extension: string): string[] =>
   readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith(extension))
     .map((name) => join(folder, name));
@@ -20,8 +20,10 @@ const compile = (project: string): void => {
 
 const copyAssets = (): void => {
   const isAsset = (path: string): boolean => statSync(path).isDirectory() || !/\.(ts|md|snap)$/.test(path);
-  for (const folder of ['src', 'sandbox', 'migrations', 'monitoring', 'portal/dist'])
+  for (const folder of ['src', 'sandbox', 'migrations', 'monitoring', 'portal/dist']) {
     cpSync(join(root, folder), join(dist, folder), { recursive: true, filter: isAsset });
+  }
+
   // The demo runs the examples, whose TypeScript files are its input.
   cpSync(join(root, 'examples'), join(dist, 'examples'), { recursive: true });
 
@@ -31,6 +33,7 @@ const copyAssets = (): void => {
 
 const fileReference = /new URL\((['"])(\.[^'"]+)\1, import\.meta\.url\)/g;
 const folderReference = /new URL\(`(\.[^`$]*\/)[^`]*`, import\.meta\.url\)/g;
+const relativeImport = /(?:from |import\()['"](\.[^'"]+)\.[jt]s['"]/g;
 
 /**
  * The compiler rewrites imports, but not `new URL('./worker.ts', import.meta.url)`, which locates the script
@@ -40,8 +43,9 @@ const folderReference = /new URL\(`(\.[^`$]*\/)[^`]*`, import\.meta\.url\)/g;
 const linkFiles = (file: string): void => {
   const code = readFileSync(file, 'utf8');
   const requirePath = (path: string): void => {
-    if (!existsSync(join(dirname(file), path)))
+    if (!existsSync(join(dirname(file), path))) {
       throw new Error(`${file} refers to ${path}, which is not in the package`);
+    }
   };
 
   for (const [, folder = ''] of code.matchAll(folderReference)) requirePath(folder);
@@ -56,21 +60,24 @@ const linkFiles = (file: string): void => {
 
 /** Deletes the `.d.ts` files that the library's entry points do not refer to, because they are internal. */
 const pruneDeclarations = (): void => {
-  const reached = new Set(filesOf(join(dist, 'src/library'), '.d.ts'));
+  const reached = new Set(listFiles(join(dist, 'src/library'), '.d.ts'));
   for (const file of reached) {
-    for (const [, path] of readFileSync(file, 'utf8').matchAll(
-      /(?:from |import\()['"](\.[^'"]+)\.[jt]s['"]/g,
-    ))
+    for (const [, path] of readFileSync(file, 'utf8').matchAll(relativeImport)) {
       reached.add(join(dirname(file), `${path}.d.ts`));
+    }
   }
-  for (const file of filesOf(dist, '.d.ts')) if (!reached.has(file)) rmSync(file);
+
+  for (const file of listFiles(dist, '.d.ts')) {
+    if (!reached.has(file)) rmSync(file);
+  }
 };
 
 rmSync(dist, { recursive: true, force: true });
 compile('tsconfig.build.json');
 compile('tsconfig.types.json');
 copyAssets();
-const compiled = ['src', 'sandbox'].flatMap((folder) => filesOf(join(dist, folder), '.js'));
+
+const compiled = ['src', 'sandbox'].flatMap((folder) => listFiles(join(dist, folder), '.js'));
 compiled.forEach(linkFiles);
 await vendorLibraries(compiled, join(dist, 'vendor'));
 pruneDeclarations();

@@ -33,6 +33,7 @@ const explained = explainedPool(postgres.url, [
 ]);
 const { pool: db } = explained;
 const store = await openStore(`file://${join(home, 'store')}`);
+
 const { rows: counts } = await db.query<{ orders: number; areas: number; last: string; key: string }>(
   `SELECT count(*)::int AS orders, max(envelope_id) AS last,
      (SELECT envelope_id FROM envelopes ORDER BY envelope_id DESC OFFSET 1000 LIMIT 1) AS key FROM envelopes`,
@@ -49,6 +50,7 @@ const principal = {
 const everyArea = { ...principal, areas: new Set(['*']) };
 const find = (filter: Omit<Parameters<typeof findOrders>[2], 'limit'>, who = principal) =>
   findOrders({ db }, { principal: who }, { ...filter, limit: 50 });
+
 const clock = (): Date => new Date();
 const jobs = { enqueue: async () => {}, enqueueAll: async () => {} };
 const log = silentLog();
@@ -90,7 +92,7 @@ const queries: [string, () => Promise<unknown>][] = [
  * Extracts the plan from an `auto_explain` message, without the SQL text, which can be read in the source
  * code.
  */
-const planOf = (message: string): string => {
+const extractPlan = (message: string): string => {
   const lines = message.split('\n');
   return lines.slice(lines.findIndex((line) => /^\S.*\(cost=/.test(line))).join('\n');
 };
@@ -103,6 +105,7 @@ Written by \`node bench/orders/order-plans.ts --home FOLDER\` over a database wi
 the last run, when PostgreSQL has settled on one for prepared statements. \`actual rows\` and buffers (8 KiB pages)
 are what was read. That indexes answer is also tested, with 20,000 orders: \`src/orders/lists.pg.test.ts\`.
 `);
+
   for (const [title, run] of queries) {
     let plans: string[] = [];
     for (let time = 0; time < 6; time++) {
@@ -110,7 +113,8 @@ are what was read. That indexes answer is also tested, with 20,000 orders: \`src
       await run();
       plans = explained.plans();
     }
-    process.stdout.write(`\n## ${title}\n\n\`\`\`\n${plans.map(planOf).join('\n\n')}\n\`\`\`\n`);
+
+    process.stdout.write(`\n## ${title}\n\n\`\`\`\n${plans.map(extractPlan).join('\n\n')}\n\`\`\`\n`);
   }
 } finally {
   await store.close();

@@ -82,9 +82,11 @@ export const openParts = async (
   { service, works, role, resilience }: ProcessKind & Pick<PartnersDeps, 'resilience'>,
 ): Promise<Parts> => {
   const identity = readIdentity(config, requireSetting(config, 'OIDC_ISSUER'));
+
   await using opening = new AsyncDisposableStack();
   const base = await openBaseParts({ config, databaseUrl }, { service, works, role });
   opening.defer(base.close);
+
   const { log, metrics, db, jobs, clock } = base;
   const { probe, close: stopWatching } = watchProcess(base, databaseUrl, service);
   opening.defer(stopWatching);
@@ -93,6 +95,7 @@ export const openParts = async (
   const listeners: ((partner: PartnerName, state: BreakerState) => void)[] = [];
   const calls = openCallCounter({ db, clock, log, prices: config.PARTNER_PRICES });
   opening.defer(calls.close);
+
   const external = await openConfiguredPartners(config, {
     clock,
     resilience,
@@ -100,13 +103,16 @@ export const openParts = async (
     metrics,
     log,
     onCall: calls.count,
-    changedAt: async (partner, documents) =>
-      config.LASTRO_STREAMS?.some(({ name }) => name === partner) ? lastChange(db, partner, documents) : null,
+    changedAt: async (partner, documents) => {
+      const hasStream = config.LASTRO_STREAMS?.some(({ name }) => name === partner);
+      return hasStream ? lastChange(db, partner, documents) : null;
+    },
     onStateChange: (partner, state) => {
       for (const listener of listeners) listener(partner, state);
     },
   });
   opening.defer(() => external?.close());
+
   const compatibility = await compatibilitySettings(config, db);
   const partners = guardUnconfirmed(
     db,
@@ -115,17 +121,21 @@ export const openParts = async (
       external && withContract(compatibility.PARTNERS_CONTRACT, external),
     ),
   );
+
   const links = await openConfiguredLinks(config, db);
   const plainStore = await openConfiguredStore(config, { links });
   opening.defer(plainStore.close);
   const store = { ...plainStore, store: measuredStore(plainStore.store, metrics) };
+
   // Start the recovery journal first: after a restore, it replays the access withdrawals and secret rotations
   // that the next lines check.
   opening.defer(await keepJournal(config, { db, store: store.store, jobs, clock, metrics, log }));
   // Check LINK_SECRET again: the object store was opened with it before the replay could reveal a rotation.
   await openConfiguredLinks(config, db);
+
   const access = await watchWithdrawals(openAuthentication(...identity.issuers), { db, log });
   opening.defer(access.close);
+
   const idOf = personIdsFromKeys(
     await installationSecret(config, db, 'PERSON_ID_KEY'),
     knownPersonIdKeys(config),
@@ -133,9 +143,11 @@ export const openParts = async (
   const webhookProblem = (url: string, areas?: readonly string[]) =>
     callbackProblem(url, webhookPolicy(config), areas);
   const maker = openReportMaker({ config, db, store: store.store });
+
   const webhookSecret = await installationSecret(config, db, 'WEBHOOK_SECRET');
   const senders = openSenders(config, { webhookSecret, clock });
   opening.defer(senders.close);
+
   const alerts = await openAlerts({
     config,
     env: process.env,
@@ -153,6 +165,7 @@ export const openParts = async (
   // Evaluate alerts whenever a partner's circuit breaker changes state, so that on-call staff learn of an
   // outage or recovery within seconds.
   listeners.push(alerts.look);
+
   const keys = await installationKeys(config, db);
   await recordPart(db, 'desk');
 

@@ -113,60 +113,83 @@ export async function commit<T>(
   changes: readonly Change[],
   also?: (tx: Tx, result: CommitResult) => Promise<T>,
 ): Promise<T | CommitResult> {
-  const ordered = inTableOrder(request, changes);
+  const ordered = sortByTable(request, changes);
   if (also || ordered.length > 1) requireTransactions(lake, 'this operation');
+
   return transaction(pool, async (tx) => {
     if (request.fence !== 'none') await assertFence(tx, request.fence);
+
+    // Glue cannot join the transaction. The lease's row stays locked while Glue updates the table's
+    // metadata location, so no other writer can take the lease meanwhile.
+    const catalogTx = lake.catalog.alone ? undefined : tx;
+
     const snapshots: Record<string, string> = {};
     const deletedRows: Record<string, number> = {};
     for (const change of ordered) {
-      const name = nameOf(change);
-      // Glue cannot join the transaction. The lease's row stays locked while Glue updates the table's
-      // metadata location, so no other writer can take the lease meanwhile.
-      const applied = await apply(
-        lake,
-        change,
-        optionsOf(request, change, lake.catalog.alone ? undefined : tx),
-      );
-      if (change.properties)
-        await setProperties(lake, name, change.properties, lake.catalog.alone ? {} : { tx });
+      const name = getTableName(change);
+      const applied = await apply(lake, change, buildOptions(request, change, catalogTx));
+      if (change.properties) await setProperties(lake, name, change.properties, catalogTx ? { tx } : {});
       if (!applied) continue;
+
       snapshots[name] = applied.snapshotId;
       if (applied.deletedRows !== undefined) deletedRows[name] = applied.deletedRows;
     }
+
     // Mark SQL models stale only after all tables are locked: holding locks on `sql_model_stale` rows while
     // waiting for a table could deadlock with that table's writer.
-    for (const change of request.branch === undefined ? ordered : []) {
-      if (nameOf(change) in snapshots) await markStale(tx, nameOf(change), change.groups);
-      // A change of columns without rows makes no snapshot, but still changes what a model's query returns.
-      else if (change.schema?.length) await markStale(tx, nameOf(change));
-    }
+    const isMainBranch = request.branch === undefined;
+    if (isMainBranch) await markModelsStale(tx, ordered, snapshots);
+
     const result = { snapshots, deletedRows };
     return also ? also(tx, result) : result;
   });
 }
 
-const nameOf = ({ table }: Change): string =>
+const markModelsStale = async (
+  tx: Tx,
+  changes: readonly Change[],
+  snapshots: CommitResult['snapshots'],
+): Promise<void> => {
+  for (const change of changes) {
+    const name = getTableName(change);
+    if (name in snapshots) {
+      await markStale(tx, name, change.groups);
+    } else if (change.schema?.length) {
+      // A change of columns without rows makes no snapshot, but still changes what a model's query returns.
+      await markStale(tx, name);
+    }
+  }
+};
+
+const getTableName = ({ table }: Change): string =>
   typeof table === 'string' ? table : formatTableName(table.name);
 
 /**
  * Sorts the changes by table name. Throws if two share a table and an id, because the second would be
  * silently skipped as a duplicate.
  */
-const inTableOrder = (request: CommitRequest, changes: readonly Change[]): Change[] => {
+const sortByTable = (request: CommitRequest, changes: readonly Change[]): Change[] => {
   const seen = new Set<string>();
   for (const change of changes) {
     const id = change.id ?? request.id;
     if (id === undefined) continue;
-    const key = `${nameOf(change)} ${id}`;
-    if (seen.has(key))
-      throw new Error(`two changes to ${nameOf(change)} have the commit id ${id}; give each its own id`);
+
+    const key = `${getTableName(change)} ${id}`;
+    if (seen.has(key)) {
+      throw new Error(
+        `two changes to ${getTableName(change)} have the commit id ${id}; give each its own id`,
+      );
+    }
     seen.add(key);
   }
-  return changes.toSorted((a, b) => (nameOf(a) < nameOf(b) ? -1 : Number(nameOf(a) > nameOf(b))));
+
+  return changes.toSorted((a, b) => {
+    if (getTableName(a) === getTableName(b)) return 0;
+    return getTableName(a) < getTableName(b) ? -1 : 1;
+  });
 };
 
-const optionsOf = (
+const buildOptions = (
   { id, runId, branch }: CommitRequest,
   change: Change,
   tx: Tx | undefined,
@@ -184,39 +207,51 @@ const optionsOf = (
 type Applied = Pick<Committed, 'snapshotId'> & { readonly deletedRows?: number };
 
 const apply = async (lake: Lake, change: Change, options: CommitOptions): Promise<Applied | null> => {
-  const name = nameOf(change);
+  const name = getTableName(change);
+
   if (change.schema?.length) {
     const { metadata } = await changeSchema(lake, name, change.schema, options);
-    if ('replace' in change && metadata['last-column-id'] !== change.table.metadata['last-column-id'])
+    if ('replace' in change && metadata['last-column-id'] !== change.table.metadata['last-column-id']) {
       throw new TableConflictError(`the columns of ${name} were changed concurrently`);
+    }
   }
-  if ('append' in change)
+
+  if ('append' in change) {
     return change.append.length === 0 ? null : append(lake, name, { add: change.append }, options);
+  }
+
   if ('replace' in change) {
     const { table: basis, with: add } = change;
     const remove =
       change.replace === 'all'
         ? (await tableFiles(lake, basis)).filter(({ content }) => content === 'data')
         : change.replace;
+
     // A change that sets snapshot summary properties is committed even if it adds and removes no files.
     if (remove.length === 0 && add.length === 0 && !change.summary) return null;
+
     return overwriteFiles(lake, name, { basis, remove, add }, options);
   }
+
   if ('replacePartitions' in change) {
     const { table, replacePartitions: partitions, with: add } = change;
     if (partitions.length === 0 && add.length === 0) return null;
+
     const basis = typeof table === 'string' ? undefined : table;
     return overwritePartition(lake, name, { partitions, add, basis }, options);
   }
+
   if ('deleteWhere' in change) {
     const { committed, rows } = await deleteRows(change.using, name, change.deleteWhere, options);
     return committed && { snapshotId: committed.snapshotId, deletedRows: rows };
   }
+
   if ('revert' in change) {
     const reverted = await revertCommit(lake, name, change.revert, options);
     await requireHiveCanFollow(lake, reverted.table, reverted.snapshotId);
     return reverted;
   }
+
   await requireHiveCanFollow(lake, await loadTable(lake, name, options.tx), change.rollbackTo);
   await rollbackTo(lake, name, change.rollbackTo, options);
   return { snapshotId: change.rollbackTo };

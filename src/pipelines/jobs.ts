@@ -198,7 +198,7 @@ export const startDue = async (
       const place = JSON.stringify(input);
       if (checkedAt.get(place) === now.getTime()) continue;
 
-      // What a command has failed to load since then waits for the next scheduled time.
+      // If a run from the command line has failed since this scheduled time, do not retry until the next one.
       const failed = await failedCommand(db, { kind: pipelineKind, subject: pipeline.name });
       const isRefused = failed !== undefined && failed.startedAt > now;
       if (!isRefused && (await dueWindows(db, pipeline, { now, cadence })).length > 0)

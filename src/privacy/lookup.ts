@@ -24,7 +24,7 @@ export type Subject = Person & {
   readonly mails: readonly string[];
 };
 
-const companiesOf = async (db: Db, cpf: string): Promise<string[]> => {
+const findCompanies = async (db: Db, cpf: string): Promise<string[]> => {
   const { rows } = await db.query<{ cnpj: string }>(
     `SELECT DISTINCT chave AS cnpj FROM versoes_mandato
      WHERE tipo = 'companies' AND ${mentionSql('conteudo', { cpf, aliases: [] })} ORDER BY 1`,
@@ -33,7 +33,7 @@ const companiesOf = async (db: Db, cpf: string): Promise<string[]> => {
 };
 
 /** The notices of the person's orders. Their e-mails have no CPF if release 0.5.0 or earlier stored them. */
-const noticesOf = async (db: Db, orders: readonly PersonsOrder[], personIds: readonly string[]) => {
+const findNotices = async (db: Db, orders: readonly PersonsOrder[], personIds: readonly string[]) => {
   const { rows } = await db.query<{ id: string }>(
     'SELECT notificacao_id AS id FROM notificacoes WHERE envelope_id = ANY ($1) AND destinatario = ANY ($2)',
     [orders.map(({ orderId }) => orderId), personIds],
@@ -53,8 +53,13 @@ export const lookUpPerson = async (
   const { db } = journal;
   const person = await identify(db, cpf);
   const personIds = await idsOfPerson(journal, cpf);
-  const orders = (await ordersOfPerson(db, cpf, at)).filter(({ createdAt }) => !until || createdAt <= until);
-  const mails = await mailTo(db, { ...person, ids: await noticesOf(db, orders, personIds), until });
 
-  return { ...person, personIds, orders, companies: await companiesOf(db, cpf), mails };
+  const allOrders = await ordersOfPerson(db, cpf, at);
+  const orders = allOrders.filter(({ createdAt }) => !until || createdAt <= until);
+
+  const noticeIds = await findNotices(db, orders, personIds);
+  const mails = await mailTo(db, { ...person, ids: noticeIds, until });
+  const companies = await findCompanies(db, cpf);
+
+  return { ...person, personIds, orders, companies, mails };
 };

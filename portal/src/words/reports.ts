@@ -119,12 +119,10 @@ export const reportState = ({ status, rows, failure, expiresAt }: Report): State
 export const progressOf = ({ progress: { rows, expectedRows } }: Report): number | null =>
   rows === null || !expectedRows ? null : Math.min(1, rows / expectedRows);
 
-export const progressWords = ({ progress: { rows, expectedRows } }: Report): string =>
-  rows === null
-    ? ''
-    : expectedRows
-      ? `${count(rows)} de ${count(expectedRows)} linhas`
-      : `${count(rows)} linhas`;
+export const progressWords = ({ progress: { rows, expectedRows } }: Report): string => {
+  if (rows === null) return '';
+  return expectedRows ? `${count(rows)} de ${count(expectedRows)} linhas` : `${count(rows)} linhas`;
+};
 
 /** Formats the range of order creation dates that a report covers, capped at `until` (the time the report ran). */
 const periodWords = ({ from, to }: Pick<Report['request'], 'from' | 'to'>, until: string): string => {
@@ -138,19 +136,19 @@ const periodWords = ({ from, to }: Pick<Report['request'], 'from' | 'to'>, until
   return `${start ?? ''}até ${last}`;
 };
 
+const describeSources = (sources: NonNullable<Report['coverage']>['sources']): string => {
+  const hasRecent = sources.includes('desk') || sources.includes('operational');
+  if (!hasRecent) return 'Só ordens arquivadas: as recentes não estão no arquivo';
+
+  return sources.includes('archive') ? 'Ordens recentes e arquivadas' : 'Só as ordens da lista';
+};
+
 /** Describes which orders a report covers, so that users understand why one is empty. */
 export const coverageWords = ({ coverage, request }: Pick<Report, 'coverage' | 'request'>): string | null => {
   if (!coverage) return null;
   if (coverage.sources.length === 0) return `Dados do lake de ${instantInWords(coverage.until)}.`;
 
-  const has = (source: 'desk' | 'operational' | 'archive'): boolean => coverage.sources.includes(source);
-  const recent = has('desk') || has('operational');
-  const what =
-    recent && has('archive')
-      ? 'Ordens recentes e arquivadas'
-      : recent
-        ? 'Só as ordens da lista'
-        : 'Só ordens arquivadas: as recentes não estão no arquivo';
+  const what = describeSources(coverage.sources);
   const omitted = coverage.omitted
     ? ' Faltam as ordens que ainda estão no DynamoDB; a operação pode incluí-las com REPORT_CURRENT_ORDERS.'
     : '';

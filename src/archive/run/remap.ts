@@ -100,7 +100,8 @@ const remapWindow = async (context: RunContext, window: Window, tally: Tally): P
   const inWindow = `b.area_id = $1 AND b.month = $2::date`;
   const values = [window.areaId, `${monthText(window.month)}-01`];
 
-  // Verifying or reverting a batch needs its original file. The table is loaded first, so it has no later batch.
+  // A window with an unverified batch must wait, because verifying or reverting a batch needs its original file.
+  // The table is loaded before that check, so that it cannot contain a batch that the check missed.
   const table = await loadTable(lake, archivedOrdersTable);
   const unverified = await pool.query(
     `SELECT FROM archive_batches b WHERE ${inWindow} AND state = 'committed'`,

@@ -1,7 +1,10 @@
 // The one list of the extensions that Lastro reads. It stands apart from the formats, so that a command's help and a
 // query without files do not load the readers.
 
-/** Of a folder, only the first group that it has is loaded: exports often lie beside their CSV copy, or a manifest. */
+/**
+ * A folder load reads only the first of these groups that the folder contains, because exports often lie beside their
+ * CSV copy or a manifest.
+ */
 export const extensionGroups: readonly (readonly string[])[] = [
   ['csv', 'tsv', 'txt', 'xlsx', 'parquet', 'ndjson', 'jsonl'],
   ['xls', 'ofx', 'ret'],

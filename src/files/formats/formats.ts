@@ -72,12 +72,11 @@ export const openRecords = async (
     options.headerLine === false ||
     options.columns?.length === 1 ||
     options.knownHeader?.columns?.length === 1;
-  const {
-    open,
-    isGrid,
-    label,
-    advice = 'save it as .csv or .xlsx',
-  } = format.takesLayout && wantsLines ? csv : format;
-  if (open && (source.format || isGrid)) return open(source, options);
+  const effective = format.takesLayout && wantsLines ? csv : format;
+  const { open, isGrid, label, advice = 'save it as .csv or .xlsx' } = effective;
+
+  const isAccepted = source.format || isGrid;
+  if (open && isAccepted) return open(source, options);
+
   throw new FileError('unsupported-format', source, `expected CSV or XLSX, found ${label}; ${advice}`);
 };

@@ -24,6 +24,10 @@ const transactionColumns = {
   MEMO: 'descricao',
 };
 const columns = { ...accountColumns, ...transactionColumns };
+const nonTextTypes = new Map<string, 'date' | 'decimal(18,2)'>([
+  ['data', 'date'],
+  ['valor', 'decimal(18,2)'],
+]);
 
 const entities: Readonly<Record<string, string>> = {
   amp: '&',
@@ -34,7 +38,7 @@ const entities: Readonly<Record<string, string>> = {
   nbsp: ' ',
 };
 
-const decoded = (text: string): string =>
+const decodeEntities = (text: string): string =>
   text.replace(
     /<!\[CDATA\[(.*?)(?:\]\]>|$)|&(amp|lt|gt|quot|apos|nbsp);|&#(\d{1,6}|x[\da-fA-F]{1,5});/gs,
     (_, literal?: string, name = '', code = '') =>
@@ -45,20 +49,25 @@ const decoded = (text: string): string =>
  * The day is kept as the bank wrote it: the time is usually a filler, which another zone would move to another day.
  * A year such as 0002 stands for no date.
  */
-const dayOf = (text: string | undefined): string | undefined =>
-  text && !/^0\d{7}/.test(text) ? text.replace(/^(\d{4})(\d\d)(\d\d).*/, '$1-$2-$3') : undefined;
+const parseDay = (text: string | undefined): string | undefined => {
+  if (!text || /^0\d{7}/.test(text)) return undefined;
+  return text.replace(/^(\d{4})(\d\d)(\d\d).*/, '$1-$2-$3');
+};
 
 /** OFX allows either decimal mark, so the last mark is the decimal one. */
-const amountOf = (text: string): string | undefined => readNumber(text)?.[/,\d*$/.test(text) ? ',' : '.'];
+const parseAmount = (text: string): string | undefined => {
+  const decimalMark = /,\d*$/.test(text) ? ',' : '.';
+  return readNumber(text)?.[decimalMark];
+};
 
-const centsOf = (text = ''): bigint | undefined => decimalOf(amountOf(text) ?? '', 2);
+const parseCents = (text = ''): bigint | undefined => decimalOf(parseAmount(text) ?? '', 2);
 
-const cellOf = (tag: string, text: string | undefined): Cell => {
+const toCell = (tag: string, text: string | undefined): Cell => {
   if (!text) return null;
-  if (tag === 'DTPOSTED') return dayOf(text) ?? null;
+  if (tag === 'DTPOSTED') return parseDay(text) ?? null;
   if (tag !== 'TRNAMT') return { kind: 'text', text };
 
-  const amount = amountOf(text);
+  const amount = parseAmount(text);
   return amount === undefined ? text : { kind: 'number', text: amount };
 };
 
@@ -66,9 +75,9 @@ const cellOf = (tag: string, text: string | undefined): Cell => {
 type Aggregate = { readonly line: number; readonly values: Map<string, string> };
 
 /** Returns a statement's LEDGERBAL, unless it is of a later day, such as that of the download. */
-const closingBalance = (ledger: Aggregate | undefined, lastDay = '') => {
-  const cents = centsOf(ledger?.values.get('BALAMT'));
-  const isOfStatement = dayOf(ledger?.values.get('DTASOF')) === dayOf(lastDay);
+const readClosingBalance = (ledger: Aggregate | undefined, lastDay = '') => {
+  const cents = parseCents(ledger?.values.get('BALAMT'));
+  const isOfStatement = parseDay(ledger?.values.get('DTASOF')) === parseDay(lastDay);
   return ledger && cents !== undefined && isOfStatement ? { line: ledger.line, cents } : undefined;
 };
 
@@ -77,22 +86,31 @@ const openTransactions = (name: string, balances: BalanceCheck, keepTotals: bool
   const account = new Map<string, string>();
   let open: Aggregate | undefined;
   let ledger: Aggregate | undefined;
-  let [line, hasStatement, isComplete] = [1, false, false];
+  let line = 1;
+  let hasStatement = false;
+  let isComplete = false;
 
   const endTransaction = (): Row[] => {
     if (!open) return [];
+
     const { line, values } = open;
     open = undefined;
 
     const labels = [values.get('NAME') ?? '', values.get('MEMO') ?? ''].filter(Boolean);
-    const entry = { line, labels, day: dayOf(values.get('DTPOSTED')), cents: centsOf(values.get('TRNAMT')) };
-    if (balances.add(entry) && !keepTotals) return [];
+    const entry = {
+      line,
+      labels,
+      day: parseDay(values.get('DTPOSTED')),
+      cents: parseCents(values.get('TRNAMT')),
+    };
+    const isBalanceLine = balances.add(entry);
+    if (isBalanceLine && !keepTotals) return [];
 
-    return [{ line, cells: Object.keys(columns).map((tag) => cellOf(tag, values.get(tag))) }];
+    return [{ line, cells: Object.keys(columns).map((tag) => toCell(tag, values.get(tag))) }];
   };
 
   const endStatement = (): void => {
-    balances.endStatement(closingBalance(ledger, account.get('DTEND')));
+    balances.endStatement(readClosingBalance(ledger, account.get('DTEND')));
     account.clear();
     ledger = undefined;
   };
@@ -100,19 +118,28 @@ const openTransactions = (name: string, balances: BalanceCheck, keepTotals: bool
   const add = (element: string): Row[] => {
     const [, written = '', text = ''] = /^<([^>\s]{1,42})[^>]*>(.*)/s.exec(element) ?? [];
     const tag = written.toUpperCase();
-    const value = (): string => cleanText(decoded(text)).trim();
-    const rows = ['STMTTRN', '/STMTTRN', '/BANKTRANLIST', '/OFX'].includes(tag) ? endTransaction() : [];
+    const readValue = (): string => cleanText(decodeEntities(text)).trim();
 
-    if (tag === 'STMTTRN') open = { line, values: new Map(account) };
-    else if (tag === 'LEDGERBAL') ledger = { line, values: new Map() };
-    else if (tag === 'OFX' || tag === '/OFX') isComplete = tag === '/OFX';
-    else if (tag === 'STMTRS' || tag === 'CCSTMTRS') {
+    const endsTransaction = ['STMTTRN', '/STMTTRN', '/BANKTRANLIST', '/OFX'].includes(tag);
+    const rows = endsTransaction ? endTransaction() : [];
+
+    if (tag === 'STMTTRN') {
+      open = { line, values: new Map(account) };
+    } else if (tag === 'LEDGERBAL') {
+      ledger = { line, values: new Map() };
+    } else if (tag === 'OFX' || tag === '/OFX') {
+      isComplete = tag === '/OFX';
+    } else if (tag === 'STMTRS' || tag === 'CCSTMTRS') {
       endStatement();
       hasStatement = true;
-    } else if (open && tag in transactionColumns) open.values.set(tag, value());
-    else if (!open && (tag in accountColumns || tag === 'DTEND')) account.set(tag, value());
-    // AVAILBAL follows with the same tags.
-    else if (ledger && !ledger.values.has(tag)) ledger.values.set(tag, value());
+    } else if (open && tag in transactionColumns) {
+      open.values.set(tag, readValue());
+    } else if (!open && (tag in accountColumns || tag === 'DTEND')) {
+      account.set(tag, readValue());
+    } else if (ledger && !ledger.values.has(tag)) {
+      // Only a tag's first value counts, because AVAILBAL follows with the same tags.
+      ledger.values.set(tag, readValue());
+    }
 
     line += element.split('\n').length - 1;
     return rows;
@@ -120,15 +147,17 @@ const openTransactions = (name: string, balances: BalanceCheck, keepTotals: bool
 
   const end = (): void => {
     if (!isComplete) throw new FileError('damaged', { name }, 'the OFX file is cut off; get it again');
-    if (!hasStatement)
+    if (!hasStatement) {
       throw new FileError(
         'unsupported-format',
         { name },
         'the OFX file has no bank or card statement, and other kinds, such as investments, are not read; export those as .csv or .xlsx',
       );
+    }
 
     endStatement();
   };
+
   return { add, end };
 };
 
@@ -144,16 +173,19 @@ const openOfx = async (
 
   async function* read(): AsyncGenerator<Row[]> {
     const { add, end } = openTransactions(source.name, balances, keepTotals);
+
     let rest = '';
     for await (const chunk of chunksOf(source)) {
       const elements = (rest + decoder.write(chunk)).split(tagStart);
       rest = elements.pop() ?? '';
-      if (rest.length > tableLimits.rowLength)
+      if (rest.length > tableLimits.rowLength) {
         throw new FileError(
           'too-large',
           source,
           `a value is longer than the limit of ${tableLimits.rowLength} characters`,
         );
+      }
+
       yield elements.flatMap(add);
     }
 
@@ -165,9 +197,7 @@ const openOfx = async (
   const header = Object.values(columns);
   return {
     header,
-    types: header.map((title) =>
-      title === 'data' ? 'date' : title === 'valor' ? 'decimal(18,2)' : 'string',
-    ),
+    types: header.map((title) => nonTextTypes.get(title) ?? 'string'),
     batches,
     facts: () => {
       const notes = balances.notes(keepTotals);

@@ -1,59 +1,78 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { mergeRows, withoutRepeats } from './merge.ts';
 
-const row = (power: string | null, channel: string | null, who: string) => ({
-  power,
-  channel,
+type Fields = {
+  who: string;
+  power?: string;
+  channel?: string;
+  amount?: { from: number; upTo: number | null };
+};
+
+/** Builds a row. Without a power or a channel, it stands for all other powers or channels. */
+const row = (fields: Fields) => ({
+  power: null,
+  channel: null,
   product: null,
   amount: { from: 0, upTo: null },
-  who,
+  ...fields,
 });
 
-const merged = (...rows: ReturnType<typeof row>[]) =>
-  mergeRows(rows).map(({ powers, channels, who }) => [powers, channels, who]);
+describe('the table of who may sign', () => {
+  const low = row({ who: 'Ana', amount: { from: 0, upTo: 100 } });
+  const high = row({ who: 'Bia', amount: { from: 101, upTo: null } });
 
-it('the table of who may sign merges powers with the same signers, and omits a power whose signers are those of all other powers', () => {
-  expect(
-    merged(row('a', null, 'Ana'), row('b', null, 'Bia'), row('c', null, 'Ana'), row(null, null, 'Bia')),
-  ).toEqual([
-    [['a', 'c'], null, 'Ana'],
-    [null, null, 'Bia'],
-  ]);
-});
+  it('merges powers that have the same signers', () => {
+    const rows = [
+      row({ power: 'borrow', who: 'Ana' }),
+      row({ power: 'pay', who: 'Bia' }),
+      row({ power: 'sell', who: 'Ana' }),
+    ];
 
-it("the table of who may sign keeps a power in its own rows if its signers differ from the other powers' in one channel", () => {
-  const rows = [
-    row('a', 'app', 'Ana'),
-    row('a', null, 'Bia'),
-    row(null, 'app', 'Bia'),
-    row(null, null, 'Bia'),
-  ];
-  expect(merged(...rows)).toEqual([
-    [['a'], ['app'], 'Ana'],
-    [['a'], null, 'Bia'],
-    [null, null, 'Bia'],
-  ]);
-});
+    expect(mergeRows(rows)).toMatchObject([
+      { powers: ['borrow', 'sell'], channels: null, who: 'Ana' },
+      { powers: ['pay'], channels: null, who: 'Bia' },
+    ]);
+  });
 
-it('the table of who may sign merges the row for acts without an amount into the amount range that has the same signers', () => {
-  const low = { ...row(null, null, 'Ana'), amount: { from: 0, upTo: 100 } };
-  const high = { ...row(null, null, 'Bia'), amount: { from: 101, upTo: null } };
-  expect(
-    mergeRows([low, high, { ...low, amount: null }]).map(({ who, orWithoutAmount }) => [
-      who,
-      orWithoutAmount,
-    ]),
-  ).toEqual([
-    ['Ana', true],
-    ['Bia', undefined],
-  ]);
-});
+  it('omits a power whose signers are those of all other powers', () => {
+    const rows = [
+      row({ power: 'borrow', who: 'Ana' }),
+      row({ power: 'pay', who: 'Bia' }),
+      row({ who: 'Bia' }),
+    ];
 
-it('the table of who may sign says so if acts without an amount follow the highest of several ranges', () => {
-  const low = { ...row(null, null, 'Ana'), amount: { from: 0, upTo: 100 } };
-  const high = { ...row(null, null, 'Bia'), amount: { from: 101, upTo: null } };
-  const any = row(null, null, 'Bia');
+    expect(mergeRows(rows)).toMatchObject([
+      { powers: ['borrow'], channels: null, who: 'Ana' },
+      { powers: null, channels: null, who: 'Bia' },
+    ]);
+  });
 
-  expect(mergeRows([low, high, { ...high, amount: null }]).at(-1)?.orWithoutAmount).toBe(true);
-  expect(withoutRepeats([any, { ...any, amount: null }])).toEqual([any]);
+  it("keeps a power in its own rows if its signers differ from the other powers' in one channel", () => {
+    const rows = [
+      row({ power: 'borrow', channel: 'app', who: 'Ana' }),
+      row({ power: 'borrow', who: 'Bia' }),
+      row({ channel: 'app', who: 'Bia' }),
+      row({ who: 'Bia' }),
+    ];
+
+    expect(mergeRows(rows)).toMatchObject([
+      { powers: ['borrow'], channels: ['app'], who: 'Ana' },
+      { powers: ['borrow'], channels: null, who: 'Bia' },
+      { powers: null, channels: null, who: 'Bia' },
+    ]);
+  });
+
+  it('merges the row for acts without an amount into the amount range that has the same signers', () => {
+    const merged = mergeRows([low, high, { ...low, amount: null }]);
+
+    expect(merged).toMatchObject([{ who: 'Ana', orWithoutAmount: true }, { who: 'Bia' }]);
+    expect(merged[1]?.orWithoutAmount).toBeUndefined();
+  });
+
+  it('says so if acts without an amount follow the highest of several ranges', () => {
+    const any = row({ who: 'Bia' });
+
+    expect(mergeRows([low, high, { ...high, amount: null }]).at(-1)?.orWithoutAmount).toBe(true);
+    expect(withoutRepeats([any, { ...any, amount: null }])).toEqual([any]);
+  });
 });

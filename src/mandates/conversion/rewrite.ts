@@ -93,9 +93,14 @@ const joined = (derived: readonly Derived[]): MandateRule[] => {
 const rulesOf = (company: Company, derived: readonly Derived[]): MandateRule[] => {
   const bySource = Map.groupBy(derived, ({ source }) => source);
   const taken = new Set(company.rules?.map(ruleIdOf));
-  const freeId = (base: string, n = 2): string => {
-    const id = `${base.slice(0, 90)}.${n}`;
-    return taken.size < taken.add(id).size ? id : freeId(base, n + 1);
+  const reserveId = (base: string, firstSuffix = 2): string => {
+    for (let suffix = firstSuffix; ; suffix++) {
+      const id = `${base.slice(0, 90)}.${suffix}`;
+      if (taken.has(id)) continue;
+
+      taken.add(id);
+      return id;
+    }
   };
 
   const replaced = (company.rules ?? []).flatMap((written, index) => {
@@ -105,11 +110,11 @@ const rulesOf = (company: Company, derived: readonly Derived[]): MandateRule[] =
     const isNamedByAmendment = company.instruments?.some(({ replacesRules }) => replacesRules?.includes(id));
     const lastDay = isNamedByAmendment ? replacedAfter(company, written) : undefined;
     return joined(bySource.get(written) ?? []).map((rule, position) =>
-      position === 0 ? { id, ...rule } : { id: freeId(id), ...rule, until: earliest(rule.until, lastDay) },
+      position === 0 ? { id, ...rule } : { id: reserveId(id), ...rule, until: earliest(rule.until, lastDay) },
     );
   });
   const added = joined(bySource.get(undefined) ?? []).map((rule) => ({
-    id: freeId('limite', 1),
+    id: reserveId('limite', 1),
     ...rule,
   }));
   return [...replaced, ...added];

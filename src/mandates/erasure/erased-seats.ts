@@ -1,6 +1,7 @@
 /**
- * Replaces a person in a record by a nameless seat. Rules count seats and judge grantors by them, so removing one could
- * let fewer people sign.
+ * Replaces an erased person in a company's record with a nameless placeholder (a seat). Their entry cannot simply be
+ * removed: rules such as "all partners" count the entries, and a power of attorney is checked against its grantors'
+ * entries, so fewer signatures might then suffice.
  */
 import { erasedText } from '../../platform/privacy/redact.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';

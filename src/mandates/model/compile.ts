@@ -72,7 +72,10 @@ const standalone: CompileOptions = { version: 0, prefix: '', limitsPerson: () =>
 const tooFewGrantors = 'Pelas regras cadastradas, quem outorgou a procuração não bastava para outorgá-la.';
 const forbiddenGrant = 'Pelas regras cadastradas, era vedado outorgar procurações na data desta.';
 
-/** Returns why an entry's power of attorney was against the by-laws, if it was. A sub-delegate depends on that entry. */
+/**
+ * Returns a function that says why a member's power of attorney was against the by-laws, if it was. Of a sub-delegate,
+ * only their own instrument is checked, because their membership already depends on their delegator's.
+ */
 const openGrantorCheck = (
   company: Company,
   reading: Reading,
@@ -80,20 +83,27 @@ const openGrantorCheck = (
   everybody: readonly Group[],
 ) => {
   const byLaws = byLawsOf(reading);
-  // Records in the `signers` spelling keep their released answers.
+  // Prohibitions are ignored for records in the `signers` spelling, so that their results stay as released.
   const prohibitions = hasAllow(company) ? reading.prohibitions : [];
 
   const doubts = new Map<Instrument, string>();
-  for (const one of company.instruments?.filter(({ kind }) => kind === 'procuracao') ?? []) {
-    if (wasForbidden(one, prohibitions)) doubts.set(one, forbiddenGrant);
-    else if (one.grantedBy && wereTooFew(officers(), one, byLaws, everybody)) doubts.set(one, tooFewGrantors);
+  for (const instrument of company.instruments ?? []) {
+    if (instrument.kind !== 'procuracao') continue;
+
+    if (wasForbidden(instrument, prohibitions)) {
+      doubts.set(instrument, forbiddenGrant);
+    } else if (instrument.grantedBy && wereTooFew(officers(), instrument, byLaws, everybody)) {
+      doubts.set(instrument, tooFewGrantors);
+    }
   }
 
-  return ({ entry }: Seated): string | undefined =>
-    chainOf(company, entry.instrument)
-      .slice(0, entry.delegatedBy && !isTransfer(company, entry) ? 1 : undefined)
-      .map((instrument) => doubts.get(instrument))
-      .find(Boolean);
+  return ({ entry }: Seated): string | undefined => {
+    const chain = chainOf(company, entry.instrument);
+    const isSubDelegate = entry.delegatedBy && !isTransfer(company, entry);
+    const checked = isSubDelegate ? chain.slice(0, 1) : chain;
+
+    return checked.map((instrument) => doubts.get(instrument)).find(Boolean);
+  };
 };
 
 type Compilation = {
@@ -118,6 +128,7 @@ const withDelegations = (
     company,
     [...roles.groups].map(([id, members]) => ({ id, members })),
   );
+
   const extended = rules.map((clause) => {
     if (!clause.written.delegable) return clause;
 
@@ -125,23 +136,24 @@ const withDelegations = (
     const delegated = delegatedRules({ ...compilation, officers, withPools, questions }, clause);
     return { ...clause, made: [...clause.made, ...delegated] };
   });
+
   return { rules: extended, questions };
 };
 
 /** Returns the groups for the engine. Their members get the doubts about their grantors, and their delegators' rules. */
-const engineGroups = (
+const buildEngineGroups = (
   { company, roles, implied }: Compilation,
   groups: readonly SplitGroup[],
   reading: Reading,
-  doubtAbout: (member: Seated) => string | undefined,
+  findDoubt: (member: Seated) => string | undefined,
 ): Group[] => {
-  const sourceOf = ({ id }: Rule) => company.rules?.[Number(reading.paths.get(id)?.[1])];
-  const permissions = reading.permissions.filter((rule) => isEverInForce(rule) && !sourceOf(rule)?.require);
-  const hasOnlyAllow = permissions.every((rule) => sourceOf(rule)?.allow ?? sourceOf(rule)?.review);
+  const findSource = ({ id }: Rule) => company.rules?.[Number(reading.paths.get(id)?.[1])];
+  const permissions = reading.permissions.filter((rule) => isEverInForce(rule) && !findSource(rule)?.require);
+  const hasOnlyAllow = permissions.every((rule) => findSource(rule)?.allow ?? findSource(rule)?.review);
 
-  const membershipOf = (seated: Seated): Membership => {
+  const toMembership = (seated: Seated): Membership => {
     const { entry, ...member } = seated;
-    const text = doubtAbout(seated);
+    const text = findDoubt(seated);
     const doubts = text ? [{ kind: 'other' as const, text }] : [];
     const reservations = withImpliedActs([...(member.reservations ?? []), ...doubts], implied);
 
@@ -149,15 +161,17 @@ const engineGroups = (
     const followsDelegator = hasOnlyAllow && firstAttorneyOf(company, entry) !== entry;
     const sourceRules =
       member.source && !followsDelegator && sourceRulesOf(roles, groups, permissions, member.source.group);
+
     return {
       ...member,
       ...(reservations.length > 0 && { reservations }),
       ...(sourceRules && { sourceRules }),
     };
   };
+
   return groups.map(({ seat: _, name: __, members, ...group }) => ({
     ...group,
-    members: members.map(membershipOf),
+    members: members.map(toMembership),
   }));
 };
 
@@ -166,11 +180,8 @@ const compileRules = (compilation: Compilation) => {
   const { company, roles, version, prefix, implied } = compilation;
   const { rules: expanded, factTexts } = expandRules(company, roles, compilation);
   const pools = openPools(roles, expanded, prefix, statedCapitalOf(company));
-  const { rules: sourceRules, questions } = withDelegations(
-    compilation,
-    countRules(company, expanded, roles, pools),
-    pools,
-  );
+  const counted = countRules(company, expanded, roles, pools);
+  const { rules: sourceRules, questions } = withDelegations(compilation, counted, pools);
   const groups = splitGroups(company, roles, prefix, rolesNamedBy(roles, expanded));
 
   let known: Officers | undefined;
@@ -178,10 +189,11 @@ const compileRules = (compilation: Compilation) => {
     known ??= officersIn(company, groups);
     return known;
   };
+
   const { rolesOf, isOfRole } = roles;
   const reading = readRules(company, sourceRules, { version, prefix, rolesOf, isOfRole, implied, officers });
 
-  const factOf = (id: string): Fact => {
+  const describeFact = (id: string): Fact => {
     if (isAboutQuotas(id)) return { id, holds: null, text: unassignedQuotas.text };
 
     const plain = id.slice(prefix.length);
@@ -191,7 +203,8 @@ const compileRules = (compilation: Compilation) => {
       text: reading.questions.get(id) ?? questions.get(id) ?? factTexts.get(plain) ?? plain,
     };
   };
-  return { sourceRules, reading, groups, pools, officers, factOf };
+
+  return { sourceRules, reading, groups, pools, officers, describeFact };
 };
 
 /**
@@ -202,32 +215,33 @@ export const compile = (record: Company, options: CompileOptions = standalone): 
   const { version, prefix, implied = impliedActsOf() } = options;
   const impliedGrants = impliedGrantsOf(record);
   const company = indexed({ ...record, people: [...(record.people ?? []), ...impliedGrants.keys()] });
+
   const limitsPerson: GroupOptions['limitsPerson'] = (entry) =>
     !impliedGrants.has(entry) && options.limitsPerson(entry);
   const roles = openGroups(company, { prefix, limitsPerson });
   const compilation = { company, roles, version, prefix, implied };
 
-  const { sourceRules, reading, groups, pools, officers, factOf } = compileRules(compilation);
-  const rankOf = ({ id }: Rule): number => Number(reading.paths.get(id)?.[1]);
-  const rules = [...reading.permissions, ...reading.prohibitions].sort((a, b) => rankOf(a) - rankOf(b));
+  const { sourceRules, reading, groups, pools, officers, describeFact } = compileRules(compilation);
+  const findRulePosition = ({ id }: Rule): number => Number(reading.paths.get(id)?.[1]);
+  const rules = [...reading.permissions, ...reading.prohibitions].sort(
+    (a, b) => findRulePosition(a) - findRulePosition(b),
+  );
   const restrictions = [...reading.restrictions, ...reading.limits];
 
-  const doubtAbout = openGrantorCheck(company, reading, officers, groups);
-  const positionOf = ({ entry }: Seated): number =>
+  const findDoubt = openGrantorCheck(company, reading, officers, groups);
+  const findPersonPosition = ({ entry }: Seated): number =>
     (company.people ?? []).indexOf(impliedGrants.get(entry) ?? entry);
-  const seats = new Map(groups.flatMap(({ id, seat, partOf }) => (partOf ? [[id, [seat]]] : [])));
+  const seats = new Map(groups.filter(({ partOf }) => partOf).map(({ id, seat }) => [id, [seat]]));
+  const headOfficeGroups = groups.filter(({ members }) => members.some(({ entry }) => isOfHeadOffice(entry)));
+  const factIds = namesIn([sourceRules.map(({ rule }) => rule), rules, restrictions], ['needs', 'unless']);
 
   return {
-    groups: engineGroups(compilation, groups, reading, doubtAbout),
+    groups: buildEngineGroups(compilation, groups, reading, findDoubt),
     groupNames: groups.map(({ id, name }) => [id, name]),
-    headOfficeGroups: groups.flatMap(({ id, members }) =>
-      members.some(({ entry }) => isOfHeadOffice(entry)) ? id : [],
-    ),
+    headOfficeGroups: headOfficeGroups.map(({ id }) => id),
     rules,
     restrictions,
-    facts: namesIn([sourceRules.map(({ rule }) => rule), rules, restrictions], ['needs', 'unless']).map(
-      factOf,
-    ),
+    facts: factIds.map(describeFact),
     approvals: approvalsOf(company, compilation),
     stated: sourceRules.filter(({ written }) => !isExplicit(written)),
     explicit: sourceRules.filter(({ written }) => isExplicit(written)),
@@ -237,9 +251,15 @@ export const compile = (record: Company, options: CompileOptions = standalone): 
     rolesOf: (id) => seats.get(id) ?? roles.rolesOf(id),
     origins: {
       rules: reading.paths,
-      members: new Map(groups.map(({ id, members }) => [id, members.map(positionOf)])),
+      members: new Map(groups.map(({ id, members }) => [id, members.map(findPersonPosition)])),
     },
   };
+};
+
+/** Adds to `powers` the acts that always imply one of them. */
+const addImplyingActs = (powers: readonly string[], implied: readonly ImpliedAct[]): string[] => {
+  const unconditional = actsImplying(implied, powers).filter(({ isConditional }) => !isConditional);
+  return [...powers, ...unconditional.map(({ act }) => act)];
 };
 
 /**
@@ -254,12 +274,7 @@ export const approvalsOf = (
     id: formatApprovalId({ prefix, version: headOfficeVersionOf(approval) ?? version, position: index + 1 }),
     fact: `${prefix}${approval.fact}`,
     holds: approval.holds ?? true,
-    powers: approval.powers
-      ? [
-          ...approval.powers,
-          ...actsImplying(implied, approval.powers).flatMap((one) => (one.isConditional ? [] : one.act)),
-        ]
-      : null,
+    powers: approval.powers ? addImplyingActs(approval.powers, implied) : null,
     maxCents: approval.upTo === undefined ? null : centsOf(approval.upTo),
     contractId: approval.contract ?? null,
     areaId: null,

@@ -74,13 +74,12 @@ export const largeAssemblyQueue: Queue<AssemblyJob> = {
 const ordinary = { people: 30, characters: 16_384 };
 
 const isLarge = ({ parties }: OrderFacts): boolean =>
-  parties.some(
-    ({ powers }) =>
-      typeof powers === 'object' &&
-      powers !== null &&
-      (powers.representatives.length > ordinary.people ||
-        JSON.stringify([powers.groups, powers.rules]).length > ordinary.characters),
-  );
+  parties.some(({ powers }) => {
+    if (typeof powers !== 'object' || powers === null) return false;
+    if (powers.representatives.length > ordinary.people) return true;
+
+    return JSON.stringify([powers.groups, powers.rules]).length > ordinary.characters;
+  });
 
 /** The points at which crash tests interrupt the job, in the order in which it passes them. */
 export const assemblyFailpoints = [
@@ -130,26 +129,33 @@ export const assemble = async (
 ): Promise<void> => {
   const { orderKey, requestId, attempt } = job;
   await deps.reached?.('job-started');
+
   const now = deps.clock();
   const loaded = await loadOrder(deps.db, { orderKey, now, freshSeconds: attemptSeconds });
   if (!loaded) throw new PermanentJobError(`order ${orderKey} does not exist`);
   const { order, settlements, reviews } = loaded;
-  // A job that was interrupted after its commit may still have notifications to send.
-  if (order.status === 'completed' || order.status === 'failed')
-    return notifyLater(deps, { orderKey, requestId });
-  if (attempt !== undefined && order.attempts > attempt) return;
-  using _marking = markLater(deps, orderKey);
 
+  // A job that was interrupted after its commit may still have notifications to send.
+  const hasEnded = order.status === 'completed' || order.status === 'failed';
+  if (hasEnded) return notifyLater(deps, { orderKey, requestId });
+
+  const isOutdatedJob = attempt !== undefined && order.attempts > attempt;
+  if (isOutdatedJob) return;
+
+  using _marking = markLater(deps, orderKey);
   const facts = await gatherFacts(
-    { ...deps, evidenceStore: evidenceStoreOf(deps, orderKey, loaded.evidence) },
+    { ...deps, evidenceStore: openEvidenceStore(deps, orderKey, loaded.evidence) },
     order,
     { requestId, signal, account: { areaId: order.areaId, flow: 'assembly' } },
   );
+
   // Move the order to the queue for large orders, whose job reuses the stored partner responses.
-  if (!acceptsLarge && isLarge(facts))
+  if (!acceptsLarge && isLarge(facts)) {
     return transaction(deps.db, (tx) =>
       deps.jobs.enqueue(tx, largeAssemblyQueue, job, { group: order.areaId }),
     );
+  }
+
   const decide = async (tx: Tx | null): Promise<Ended | null> => {
     const at = deps.clock();
     const uses = tx ? await readUses(tx, facts, { at, idOf: deps.idOf, orderKey }) : [];
@@ -158,6 +164,7 @@ export const assemble = async (
       { ...order, facts, settlements, uses, at, idOf: deps.idOf },
     ).catch((error: unknown) => {
       if (at < order.decideBy || !isPermanent(error)) throw error;
+
       deps.log.error(
         { orderKey, requestId, err: error },
         'order failed as undetermined: the engine cannot decide it',
@@ -165,11 +172,12 @@ export const assemble = async (
       return undecided;
     });
     await deps.reached?.('decided');
+
     const decided = { order, reviews, decision, facts, at, requestId, tx };
-    return decision.verdict === 'undetermined' && at < order.decideBy
-      ? waitForMore(deps, decided)
-      : finalizeOrder(deps, decided);
+    const mayWait = decision.verdict === 'undetermined' && at < order.decideBy;
+    return mayWait ? waitForMore(deps, decided) : finalizeOrder(deps, decided);
   };
+
   // If a company has limits on the amount signed per period, its orders are decided one at a time, so that
   // each counts the amounts of the previous ones.
   const companies = limitedCompanies(facts);
@@ -181,11 +189,13 @@ export const assemble = async (
           return decide(tx);
         });
   await deps.reached?.('committed');
+  if (!ended) return;
+
   // Notify within this job, which remains the durable record of pending notifications: a separate job per
   // order cost a sixth of the database time. Anything that cannot be sent now goes to the notification queue,
   // which has a long backoff.
-  if (ended && !(await notifyNow(deps, ended, { requestId, signal })))
-    await notifyLater(deps, { orderKey, requestId });
+  const isNotified = await notifyNow(deps, ended, { requestId, signal });
+  if (!isNotified) await notifyLater(deps, { orderKey, requestId });
 };
 
 /** Whether an engine error is permanent, so that retrying the order cannot help. */
@@ -196,7 +206,7 @@ const isPermanent = (error: unknown): boolean =>
 
 const undecided: OrderDecision = { verdict: 'undetermined', failureReason: null, parties: [], wait: null };
 
-const evidenceStoreOf = (
+const openEvidenceStore = (
   { db }: AssemblyDeps,
   orderKey: string,
   evidence: readonly EvidenceItem[],
@@ -229,10 +239,13 @@ type Decided = {
   tx: Tx | null;
 };
 
-const within = <T>({ db }: AssemblyDeps, tx: Tx | null, work: (tx: Tx) => Promise<T>): Promise<T> =>
-  tx ? work(tx) : transaction(db, work);
+const runInTransaction = <T>(
+  { db }: AssemblyDeps,
+  tx: Tx | null,
+  work: (tx: Tx) => Promise<T>,
+): Promise<T> => (tx ? work(tx) : transaction(db, work));
 
-const deliveriesOf = ({ orderKey, areaId, request }: OpenOrder, { id }: OrderMessage): Deliveries => ({
+const describeDeliveries = ({ orderKey, areaId, request }: OpenOrder, { id }: OrderMessage): Deliveries => ({
   messageId: id,
   orderKey,
   areaId,
@@ -255,7 +268,7 @@ const waitForMore = async (
     order.wait !== wait.reason || wait.cause !== (await lastWaitCause(open ?? deps.db, order.orderKey));
   const effects = effectsOf(order, { type: 'waiting', wait, isNew, decideBy: order.decideBy }, at);
 
-  await within(deps, open, async (tx) => {
+  await runInTransaction(deps, open, async (tx) => {
     await deleteParties(tx, order.orderKey);
     const written = await writeOutcome(tx, {
       orderKey: order.orderKey,
@@ -267,8 +280,11 @@ const waitForMore = async (
       certificates: [],
       ...effects,
     });
-    if (written && effects.message) await planDeliveries(deps, tx, deliveriesOf(order, effects.message));
-    if (!written || wait.reason !== 'waiting_partner') return;
+    if (!written) return;
+
+    if (effects.message) await planDeliveries(deps, tx, describeDeliveries(order, effects.message));
+    if (wait.reason !== 'waiting_partner') return;
+
     if (error) await recordPartnerError(tx, order.orderKey, error);
 
     const untilLimit = Math.max(1, Math.ceil((order.decideBy.getTime() - at.getTime()) / 1_000));
@@ -277,6 +293,7 @@ const waitForMore = async (
     const next = { orderKey: order.orderKey, requestId, attempt: await countAttempts(tx, order.orderKey) };
     await deps.jobs.enqueue(tx, assemblyQueue, next, { afterSeconds });
   });
+
   deps.log.info({ orderKey: order.orderKey, requestId, wait, error: error?.message }, 'order waiting');
   return null;
 };
@@ -304,20 +321,27 @@ const finalizeOrder = async (
     certificates,
     ...effectsOf(order, { type: 'decided', decision, certificates, tracksSignatures }, at),
   };
-  const deliveries = deliveriesOf(order, outcome.message as OrderMessage);
-  const follows = open !== null || order.attempts > 0 || targetsOf(deps, deliveries).length > 0;
-  const written = follows
-    ? await within(deps, open, async (tx) => {
-        if (order.attempts > 0) await deleteParties(tx, orderKey);
-        if (!(await writeOutcome(tx, outcome))) return false;
-        if (open && outcome.status === 'completed')
-          await insertCharges(tx, orderKey, chargesOfDecision({ facts, decision, at }), 'keep');
-        await planDeliveries(deps, tx, deliveries);
-        await deps.reached?.('outcome-written');
-        return true;
-      })
+
+  const deliveries = describeDeliveries(order, outcome.message as OrderMessage);
+  const writeWithFollowUps = async (tx: Tx): Promise<boolean> => {
+    if (order.attempts > 0) await deleteParties(tx, orderKey);
+    const wasOpen = await writeOutcome(tx, outcome);
+    if (!wasOpen) return false;
+
+    if (open && outcome.status === 'completed') {
+      await insertCharges(tx, orderKey, chargesOfDecision({ facts, decision, at }), 'keep');
+    }
+    await planDeliveries(deps, tx, deliveries);
+    await deps.reached?.('outcome-written');
+    return true;
+  };
+
+  const needsTransaction = open !== null || order.attempts > 0 || targetsOf(deps, deliveries).length > 0;
+  const written = needsTransaction
+    ? await runInTransaction(deps, open, writeWithFollowUps)
     : await writeOutcomeInBatch(deps.db, outcome);
   if (!written) return null;
+
   deps.log.info({ orderKey, requestId, verdict: decision.verdict, failureReason }, 'order decided');
   deps.counted?.({
     area: areaId,
@@ -364,11 +388,13 @@ export const resumeWaiting = async (
       await retryOrders(jobs, tx, rows, clock());
       return rows;
     });
+
     resumed += page.length;
     const last = page.at(-1);
     if (!last) break;
     after = last.orderKey;
   }
+
   if (resumed > 0) log.info({ partner, resumed }, 'partner recovered; resuming waiting orders');
   return resumed;
 };

@@ -22,7 +22,8 @@ const idleMs = 400;
 
 /** Runs two steps at a time, so that a large change leaves connections and CPU to other work. */
 const openThrottle = (): NonNullable<RecheckDeps['throttle']> => {
-  let [next, other] = [openSerialQueue(), openSerialQueue()];
+  let next = openSerialQueue();
+  let other = openSerialQueue();
 
   return (step) => {
     [next, other] = [other, next];
@@ -60,9 +61,13 @@ const recheckBatch = async (deps: FollowDeps, orderKeys: readonly string[]): Pro
 
     try {
       const snapshot = await loads[orderKeys.indexOf(orderKey)];
-      if (!snapshot?.signing.isDecided) await throttled.throttle(() => followUndecided(deps, orderKey));
-      else if ((await recheckSnapshot(sharing, snapshot, occasion)) === 'stale')
-        await recheckOrder(throttled, orderKey, occasion);
+      if (!snapshot?.signing.isDecided) {
+        await throttled.throttle(() => followUndecided(deps, orderKey));
+        return;
+      }
+
+      const result = await recheckSnapshot(sharing, snapshot, occasion);
+      if (result === 'stale') await recheckOrder(throttled, orderKey, occasion);
     } catch (err) {
       deps.log.error({ err, orderKey, requestId }, 'could not check an order against its source; retrying');
       await postponeRecheck(deps.db, orderKey);
@@ -72,7 +77,7 @@ const recheckBatch = async (deps: FollowDeps, orderKeys: readonly string[]): Pro
   const others = orderKeys.filter((orderKey) => !limited.includes(orderKey));
   await mapSettled(others, orderKeys.length, (orderKey) => recheck(orderKey, 'change'));
 
-  // What an older order releases may leave room for a newer one.
+  // These run oldest first, because the allowance that an older order releases may leave room for a newer one.
   for (const orderKey of limited) await recheck(orderKey, 'limit');
 };
 
@@ -98,31 +103,32 @@ const watchUpgrade = async (deps: FollowDeps, signal: AbortSignal): Promise<void
   }
 };
 
+const pollChanges = async (deps: FollowDeps, signal: AbortSignal): Promise<void> => {
+  let limit = ordersPerRound.small;
+  while (!signal.aborted) {
+    const began = performance.now();
+    const pauseMs = await followChanges(deps, limit).then(
+      (hasMore) => (hasMore ? 0 : idleMs),
+      (error: unknown) => {
+        deps.log.warn({ err: error }, 'could not look for changed mandates; retrying');
+        return 5 * idleMs;
+      },
+    );
+
+    const wasQuick = pauseMs === 0 && performance.now() - began < quickRoundMs;
+    limit = wasQuick ? ordersPerRound.large : ordersPerRound.small;
+    await sleep(pauseMs, undefined, { signal }).catch(() => {});
+  }
+};
+
 /**
  * Processes mandate and partner changes until `close` is called. It polls, because the command line and
  * database triggers record changes without the job system.
  */
 export const watchChanges = (deps: FollowDeps): { close: () => Promise<void> } => {
   const stopping = new AbortController();
-  const { signal } = stopping;
-  const running = (async () => {
-    let limit = ordersPerRound.small;
-    while (!signal.aborted) {
-      const began = performance.now();
-      const pauseMs = await followChanges(deps, limit).then(
-        (hasMore) => (hasMore ? 0 : idleMs),
-        (error: unknown) => {
-          deps.log.warn({ err: error }, 'could not look for changed mandates; retrying');
-          return 5 * idleMs;
-        },
-      );
-
-      const wasQuick = pauseMs === 0 && performance.now() - began < quickRoundMs;
-      limit = wasQuick ? ordersPerRound.large : ordersPerRound.small;
-      await sleep(pauseMs, undefined, { signal }).catch(() => {});
-    }
-  })();
-  const upgrading = watchUpgrade(deps, signal);
+  const running = pollChanges(deps, stopping.signal);
+  const upgrading = watchUpgrade(deps, stopping.signal);
 
   return {
     close: async () => {

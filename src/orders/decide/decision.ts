@@ -53,19 +53,20 @@ export const decideOrder = async (
   { decisions, client, signal }: EngineDeps,
   facts: DecisionFacts,
 ): Promise<OrderDecision> => {
-  const order = { ...facts, idOf: memoized(facts.idOf) };
+  const order = { ...facts, idOf: memoize(facts.idOf) };
   const decide: Decide = (input) => decisions.decide(client, input, signal);
+
   const acts = await Promise.all(order.facts.parties.map((party) => decideParty(decide, order, party)));
   const parties = withJointSigners(acts);
 
   const decisive = decidingParty(parties.map(({ verdict }) => verdict));
   const { verdict, failureReason } = parties[decisive] as PartyDecision;
-  const wait = verdict === 'undetermined' ? waitOf(order.facts, parties) : null;
+  const wait = verdict === 'undetermined' ? explainWait(order.facts, parties) : null;
   return { verdict, failureReason, parties, wait };
 };
 
 /** Memoises person ids: each is a keyed hash, and one decision looks up a person many times. */
-const memoized = (idOf: PersonIds): PersonIds => {
+const memoize = (idOf: PersonIds): PersonIds => {
   const known = new Map<string, string>();
   return (document) => {
     const id = known.get(document) ?? idOf(document);
@@ -78,7 +79,7 @@ const memoized = (idOf: PersonIds): PersonIds => {
  * Returns why an undetermined order must wait. A missing partner response takes precedence over review,
  * because it may resolve the doubt by itself.
  */
-const waitOf = (facts: OrderFacts, parties: readonly PartyDecision[]): OrderDecision['wait'] => {
+const explainWait = (facts: OrderFacts, parties: readonly PartyDecision[]): OrderDecision['wait'] => {
   const [partner] = facts.missing;
   if (partner) {
     const { cause, errors } = facts;
@@ -104,40 +105,39 @@ const decideParty = async (
 ): Promise<PartyDecision> => {
   const request = { ...order.request, power: party.further?.power ?? order.request.power };
   const facts = { ...order, request, terms: actTerms(order, party), party, approvals };
+
   if (powers === null) {
     const { records, contacts } = order.facts;
     const { input, documents, relatives } = personInput(facts, records, { attorneys, contacts });
     const people = documents.map((document) => ({
-      ...participantOf(order, document, null),
+      ...describeParticipant(order, document, null),
       ...relatives.get(document),
     }));
-    const decided = await partyDecision(
-      decide,
-      order,
-      party,
-      { input, decided: await decide(input) },
-      people,
-    );
+
+    const result = { input, decided: await decide(input) };
+    const decided = await buildPartyDecision(decide, order, party, result, people);
+
     const named = { ...decided, name: decided.name ?? people[0]?.name ?? null };
     return decided.output.verdict === 'no_quorum'
       ? { ...named, failureReason: personFailure(party.document, records, decided.output) }
       : named;
   }
+
   // Run the quorum engine even if the partner that holds the signing powers did not respond, so that the
   // "undetermined" verdict has recorded reasons.
   const given = powers === 'unavailable' ? unknownPowers : powers;
   const asGiven = await yieldAfter(() => companyInput(facts, given, operators, order.facts.contacts));
   const decided = await decide(asGiven);
+
   // Treat a response that the engine's parser rejects as missing, since deciding from it would be a guess.
   const known = decided ? given : unknownPowers;
   const input = decided ? asGiven : companyInput(facts, known, null, order.facts.contacts);
-  return partyDecision(
-    decide,
-    order,
-    party,
-    { input, decided: decided ?? (await decide(input)) },
-    known.representatives.map(({ document, name }) => participantOf(order, document, name)),
+  const result = { input, decided: decided ?? (await decide(input)) };
+
+  const people = known.representatives.map(({ document, name }) =>
+    describeParticipant(order, document, name),
   );
+  return buildPartyDecision(decide, order, party, result, people);
 };
 
 const unknownPowers: PartyPowers = {
@@ -147,7 +147,7 @@ const unknownPowers: PartyPowers = {
   unavailable: ['rules', 'groups'],
 };
 
-const participantOf = (
+const describeParticipant = (
   { facts, request, idOf }: DecisionFacts,
   document: string,
   name: string | null,
@@ -163,8 +163,11 @@ const participantOf = (
   };
 };
 
-/** Returns whom the order may ask: those that it names, or everybody, less those who declined. Null: anybody. */
-const availableSigners = (
+/**
+ * Returns the people whom the order may ask to sign: those that it names, or else everybody, without those who declined.
+ * Returns null if it may ask anybody.
+ */
+const findAvailableSigners = (
   { request, idOf, declined = [] }: DecisionFacts,
   { people }: QuorumInput,
 ): Set<string> | null => {
@@ -174,7 +177,7 @@ const availableSigners = (
   return new Set(named.filter((id) => !declined.includes(id)));
 };
 
-const partyDecision = async (
+const buildPartyDecision = async (
   decide: Decide,
   order: DecisionFacts,
   party: PartyDecision['party'],
@@ -182,18 +185,20 @@ const partyDecision = async (
   people: Pick<Participant, 'id' | 'document' | 'name' | 'email' | 'phone'>[],
 ): Promise<PartyDecision> => {
   if (!decided) throw new UndecidableOrder(`the engine rejected the input built for party ${party.index}`);
+
   const { output } = decided;
-  const chosen = availableSigners(order, input);
+  const chosen = findAvailableSigners(order, input);
   const signers = await signersOf(decide, input, output, chosen);
+
   // If the company has a quorum but the chosen signers do not, a review may still give them one.
   const isShort = output.verdict === 'quorum' && signers.size === 0;
   const { verdict } = isShort ? await decideAmong(decide, input, chosen) : output;
-  const failureReason = isShort ? 'signers_not_enough' : failureReasonOf(input, output);
+  const failureReason = isShort ? 'signers_not_enough' : explainFailure(input, output);
 
   const declined = people.map(({ id }) => id).filter((id) => order.declined?.includes(id));
   const left = declined.length > 0 && (await decideAmong(decide, input, chosen)).coalitions;
 
-  const lapsed = withoutUsableGrant(input, output);
+  const lapsed = findLapsedPeople(input, output);
   const status = new Map(output.people.map((person) => [person.id, person]));
   return {
     party,
@@ -222,23 +227,26 @@ const partyDecision = async (
  * Returns the people who have no usable membership in any signing group. The quorum engine reports
  * memberships separately from a person's own status.
  */
-const withoutUsableGrant = (
-  { groups, rules, at }: QuorumInput,
-  { memberships }: QuorumOutput,
-): Set<string> => {
+const findLapsedPeople = ({ groups, rules, at }: QuorumInput, { memberships }: QuorumOutput): Set<string> => {
   const impaired = new Set(
     memberships
       ?.filter(({ status }) => status !== 'eligible')
       .map(({ group, person }) => `${person} ${group}`),
   );
+
   const lapsed = new Set(groups.flatMap(({ members }) => members.map(({ person }) => person)));
-  // Version 1 of the engine's contract has no `memberships`, and restricts a group membership only by its
-  // dates.
-  for (const { id, members } of groups)
-    for (const member of members)
-      if (memberships ? !impaired.has(`${member.person} ${id}`) : isInside(member, at))
-        lapsed.delete(member.person);
-  if (lapsed.size > 0) for (const person of namesIn(rules, ['mandatory'])) lapsed.delete(person);
+  for (const { id, members } of groups) {
+    for (const member of members) {
+      // Version 1 of the engine's contract has no `memberships`, and restricts a membership only by its dates.
+      const isUsable = memberships ? !impaired.has(`${member.person} ${id}`) : isInside(member, at);
+      if (isUsable) lapsed.delete(member.person);
+    }
+  }
+
+  // A person whom a rule names needs no membership.
+  if (lapsed.size > 0) {
+    for (const person of namesIn(rules, ['mandatory'])) lapsed.delete(person);
+  }
   return lapsed;
 };
 
@@ -256,12 +264,14 @@ const isReserved = ({ reasons }: EnginePerson): boolean => reasons.some(({ code 
  * Returns the first applicable reason for a missing quorum, in this order: no representatives, all blocked by
  * restrictions (reservations), none with channel access, and reasons from the signing rules.
  */
-const failureReasonOf = (input: QuorumInput, output: QuorumOutput): FailureReason => {
+const explainFailure = (input: QuorumInput, output: QuorumOutput): FailureReason => {
   const { people, reasons } = output;
   if (people.length === 0) return 'no_representatives';
+
   const unreserved = people.filter((person) => !isReserved(person));
   if (unreserved.every(({ id }) => isOutOfOffice(input, output, id))) return 'all_reserved';
   if (unreserved.every(({ status }) => status === 'blocked')) return 'no_channel_access';
+
   if (reasons.includes('forbidden')) return 'forbidden';
   return reasons.includes('no_rule') ? 'no_rule' : 'no_grouping';
 };

@@ -239,7 +239,10 @@ const splitByRequester = (rule: Rule): Rule[] => {
   return open.length === 0 ? [unread] : [{ ...rule, alternatives: open }, unread];
 };
 
-/** Lets a restriction be met through either part of a rule that `splitByRequester` splits. */
+/**
+ * Updates the restrictions' references to rules (`metBy`). If `splitByRequester` splits a rule in two, a restriction that
+ * referred to it refers to both parts, so that either can meet it.
+ */
 const withSplitWays = (restrictions: readonly Restriction[], rules: readonly Rule[]): Restriction[] => {
   const parts = new Map(rules.map((rule) => [rule.id, splitByRequester(rule)]));
   return restrictions.map(({ metBy = [], ...restriction }) => ({

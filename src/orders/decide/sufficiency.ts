@@ -83,14 +83,17 @@ type Accepted = { index: number; person: string; groups: readonly string[]; read
 type Judged = { reading: Reading; rejection: RejectionReason | null; completes: boolean };
 type Judging = { now: PartyNow; accepted: readonly Accepted[] };
 
-const rejectionOf = (reading: Reading, person: string, now: PartyNow): RejectionReason | null => {
+const findRejection = (reading: Reading, person: string, now: PartyNow): RejectionReason | null => {
   const status = statusOf(reading, person);
   if (status === undefined && !now.isKnown(person)) return 'not_a_representative';
+
   const awaitsReview =
     now.reading.output.verdict === 'undetermined' && statusOf(now.reading, person) === 'uncertain';
   if (status === 'uncertain' && awaitsReview) return 'unconfirmed';
+
   const groups = powersOf(reading, person);
   if (groups === null) return 'no_power';
+
   if (restsOnUnreadClause(reading, person)) {
     // Reject the signature without waiting for a review if the signer is out of office, since a free-text
     // clause cannot empower them, or if the other rules give a quorum, since the clause is then never
@@ -98,7 +101,9 @@ const rejectionOf = (reading: Reading, person: string, now: PartyNow): Rejection
     if (groups.length === 0 || reading.output.verdict === 'quorum') return 'no_power';
     if (now.reading.output.verdict === 'undetermined') return 'unconfirmed';
   }
-  return !now.asked.has(person) && hasPeriodLimits(reading.input) ? 'limit_not_reserved' : null;
+
+  const lacksReservation = !now.asked.has(person) && hasPeriodLimits(reading.input);
+  return lacksReservation ? 'limit_not_reserved' : null;
 };
 
 /**
@@ -108,26 +113,29 @@ const rejectionOf = (reading: Reading, person: string, now: PartyNow): Rejection
 const stillCounts = (reading: Reading, { person, groups }: Accepted): boolean =>
   powersOf(reading, person)?.every((group) => groups.some((held) => isSameOffice(held, group))) ?? false;
 
-const signedIn = (reading: Reading, accepted: readonly Accepted[]): string[] => [
-  ...new Set(accepted.filter((one) => stillCounts(reading, one)).map(({ person }) => person)),
-];
+const listValidSigners = (reading: Reading, accepted: readonly Accepted[]): string[] => {
+  const valid = accepted.filter((one) => stillCounts(reading, one));
+  return [...new Set(valid.map(({ person }) => person))];
+};
 
 export const isSufficient = ({ input, output }: Reading, signed: string[]): boolean =>
   signed.length > 0 && output.verdict === 'quorum' && checkSigners(input, signed);
 
 const judge = ({ now, accepted }: Judging, reading: Reading, person: string): Judged => {
-  const rejection = rejectionOf(reading, person, now);
-  const signed = [...new Set([...signedIn(reading, accepted), person])];
+  const rejection = findRejection(reading, person, now);
+  const signed = [...new Set([...listValidSigners(reading, accepted), person])];
   return { reading, rejection, completes: !rejection && isSufficient(reading, signed) };
 };
 
 const rank = ({ rejection, completes }: Judged): number => Number(rejection === null) + Number(completes);
 
 /** Chooses between two results that differ: the better one if a reviewer confirmed the power, else the worse one. */
-const byAnswer = (hadPower: boolean | undefined, one: Judged, other: Judged): Judged | null => {
+const chooseByAnswer = (hadPower: boolean | undefined, one: Judged, other: Judged): Judged | null => {
   if (hadPower === undefined) return null;
 
-  const [worse, better] = rank(one) < rank(other) ? [one, other] : [other, one];
+  const isOtherBetter = rank(one) < rank(other);
+  const better = isOtherBetter ? other : one;
+  const worse = isOtherBetter ? one : other;
   return hadPower ? better : worse;
 };
 
@@ -137,15 +145,18 @@ const byAnswer = (hadPower: boolean | undefined, one: Judged, other: Judged): Ju
  */
 const judgeSignature = (judging: Judging, { person, readings, answer }: Signature): Judged | null => {
   const { earlier, later, current, listed } = readings;
+
   // An end date that the partner once reported still applies after it stops listing the former
   // representative.
   const dated = [current, listed].find((reading) => isExcludedByDate(reading, person));
   if (dated) return judge(judging, dated, person);
+
   const before = judge(judging, earlier, person);
   if (later === earlier) return before;
+
   const after = judge(judging, later, person);
   if (rank(before) === rank(after)) return before;
-  return byAnswer(answer, before, after);
+  return chooseByAnswer(answer, before, after);
 };
 
 /**
@@ -156,6 +167,7 @@ const judgeSignature = (judging: Judging, { person, readings, answer }: Signatur
  */
 const judgeOnPaper = (judging: Judging, signature: Signature, isDayConfirmed: boolean): Judged | null => {
   const { person, readings, onDay = [], answer } = signature;
+
   const results: Judged[] = [];
   for (const moment of onDay) {
     const judged = judgeSignature(judging, { ...signature, readings: moment });
@@ -165,12 +177,14 @@ const judgeOnPaper = (judging: Judging, signature: Signature, isDayConfirmed: bo
 
   const onItsDay = results.reduce((best, one) => (rank(one) > rank(best) ? one : best));
   const atReport = judge(judging, readings.later, person);
-  const hasLost = rank(onItsDay) > rank(atReport) && !(isDayConfirmed && atReport.rejection === null);
+
+  const isVouchedFor = isDayConfirmed && atReport.rejection === null;
+  const hasLost = rank(onItsDay) > rank(atReport) && !isVouchedFor;
   // The mandate of that day may have a clause that was never reviewed.
   const wasUnclear = rank(onItsDay) < rank(atReport) && onItsDay.reading.output.verdict === 'undetermined';
   if (!hasLost && !wasUnclear) return onItsDay;
 
-  return byAnswer(answer, onItsDay, atReport);
+  return chooseByAnswer(answer, onItsDay, atReport);
 };
 
 /**
@@ -190,7 +204,7 @@ export const restrictedTo = (input: QuorumInput, available: ReadonlySet<string>)
  * Returns the sets of people whose additional signatures would complete a valid combination, among those whom
  * the latest decision asks to sign.
  */
-const completionsOf = async (
+const findCompletions = async (
   decide: Decide,
   { reading, signers }: PartyNow,
   signed: string[],
@@ -205,8 +219,59 @@ const completionsOf = async (
  */
 const wereSufficient = (valid: readonly Accepted[]): boolean =>
   [...new Set(valid.map(({ reading }) => reading))].some((reading) =>
-    isSufficient(reading, signedIn(reading, valid)),
+    isSufficient(reading, listValidSigners(reading, valid)),
   );
+
+/** Judges each signature at its own time, given those accepted before it. It leaves `completions` empty. */
+const judgeInOrder = (signatures: readonly Signature[], now: PartyNow): PartySufficiency => {
+  const getPaperDay = ({ onDay }: Signature) => onDay?.at(-1)?.earlier.input.at;
+  const confirmedDays = new Set(signatures.filter(({ answer }) => answer).map(getPaperDay));
+
+  const accepted: Accepted[] = [];
+  const result: PartySufficiency = {
+    completedAt: null,
+    completions: [],
+    rejections: [],
+    doubts: [],
+    accepted,
+  };
+
+  for (const [index, signature] of signatures.entries()) {
+    const { person, signedAt } = signature;
+    if (now.deadline !== null && signedAt >= now.deadline) {
+      result.rejections.push('after_deadline');
+      continue;
+    }
+    if (!signature.isForParty) {
+      result.rejections.push('not_a_representative');
+      continue;
+    }
+
+    const judging = { now, accepted };
+    const judged = signature.onDay
+      ? judgeOnPaper(judging, signature, confirmedDays.has(getPaperDay(signature)))
+      : judgeSignature(judging, signature);
+
+    if (!judged) {
+      result.rejections.push('unconfirmed');
+      result.doubts.push(index);
+      continue;
+    }
+    if (judged.rejection === null && signature.awaitsChange) {
+      result.rejections.push('unconfirmed');
+      continue;
+    }
+
+    result.rejections.push(judged.rejection);
+    if (judged.rejection) continue;
+
+    const { reading } = judged;
+    accepted.push({ index, person, reading, groups: powersOf(reading, person) ?? [] });
+    if (judged.completes) result.completedAt ??= signedAt;
+  }
+
+  return result;
+};
 
 /**
  * Checks signatures against a party's powers, each at the instant when it was made ("When a signature counts" in
@@ -218,49 +283,19 @@ export const checkParty = async (
   signatures: readonly Signature[],
   now: PartyNow,
 ): Promise<PartySufficiency> => {
-  const dayOf = ({ onDay }: Signature) => onDay?.at(-1)?.earlier.input.at;
-  const confirmedDays = new Set(signatures.filter(({ answer }) => answer).map(dayOf));
-  const accepted: Accepted[] = [];
-  const result: PartySufficiency = {
-    completedAt: null,
-    completions: [],
-    rejections: [],
-    doubts: [],
-    accepted,
-  };
-  for (const [index, signature] of signatures.entries()) {
-    const { person, signedAt } = signature;
-    if (now.deadline !== null && signedAt >= now.deadline) {
-      result.rejections.push('after_deadline');
-      continue;
-    }
-    if (!signature.isForParty) {
-      result.rejections.push('not_a_representative');
-      continue;
-    }
-    const judging = { now, accepted };
-    const judged = signature.onDay
-      ? judgeOnPaper(judging, signature, confirmedDays.has(dayOf(signature)))
-      : judgeSignature(judging, signature);
-    if (judged?.rejection === null && signature.awaitsChange) {
-      result.rejections.push('unconfirmed');
-      continue;
-    }
-    result.rejections.push(judged ? judged.rejection : 'unconfirmed');
-    if (!judged) result.doubts.push(index);
-    if (!judged || judged.rejection) continue;
-    const { reading } = judged;
-    accepted.push({ index, person, reading, groups: powersOf(reading, person) ?? [] });
-    if (judged.completes) result.completedAt ??= signedAt;
-  }
+  const result = judgeInOrder(signatures, now);
   if (result.completedAt) return { ...result, doubts: [] };
 
-  const valid = accepted.filter((one) => stillCounts(now.reading, one));
-  for (const one of accepted) if (!valid.includes(one)) result.rejections[one.index] = 'power_ended';
-  while (isSufficient(now.reading, signedIn(now.reading, valid))) {
+  const valid = result.accepted.filter((one) => stillCounts(now.reading, one));
+  for (const one of result.accepted) {
+    if (!valid.includes(one)) result.rejections[one.index] = 'power_ended';
+  }
+
+  while (isSufficient(now.reading, listValidSigners(now.reading, valid))) {
     // If the signatures were also sufficient when they were made, a mandate correction has restored a
     // signer's power, so the party is complete.
     if (wereSufficient(valid)) return { ...result, completedAt: now.at, doubts: [] };
+
     // Otherwise the signing rule was relaxed after these signatures. The last signature did not complete a
     // combination when it was made, so that person must sign again.
     const last = valid.pop() as Accepted;
@@ -269,9 +304,10 @@ export const checkParty = async (
 
   // Whoever has signed and awaits a change is listed as missing only if nobody else can complete the party.
   const waiting = new Set(signatures.filter(({ awaitsChange }) => awaitsChange).map(({ person }) => person));
-  const signed = signedIn(now.reading, valid);
+  const signed = listValidSigners(now.reading, valid);
   const others = new Set([...now.signers].filter((person) => !waiting.has(person)));
-  const byOthers = await completionsOf(decide, { ...now, signers: others }, signed);
+  const byOthers = await findCompletions(decide, { ...now, signers: others }, signed);
+
   const needsWaiting = byOthers.length === 0 && waiting.size > 0;
-  return { ...result, completions: needsWaiting ? await completionsOf(decide, now, signed) : byOthers };
+  return { ...result, completions: needsWaiting ? await findCompletions(decide, now, signed) : byOthers };
 };

@@ -54,18 +54,20 @@ export type SignatureCheck = {
 
 type Decide = (input: QuorumInput) => Promise<QuorumOutput>;
 
-const deciderFor =
+const openDecider =
   ({ decisions }: CheckDeps, { orderKey, areaId }: SigningRow): Decide =>
   async (input) => {
     const decided = await decisions.decide(areaId, input);
-    if (!decided)
+    if (!decided) {
       throw new Error(`the engine rejected an input of order ${orderKey} that it previously accepted`);
+    }
     return decided.output;
   };
 
-const readingOf = async (decide: Decide, party: PartyDecision): Promise<Reading> => {
+const toReading = async (decide: Decide, party: PartyDecision): Promise<Reading> => {
   const given = JSON.parse(party.input) as QuorumInput;
   if (given.version) return { input: given, output: party.output };
+
   const input = toVersion2(given);
   return { input, output: await decide(input) };
 };
@@ -76,21 +78,24 @@ export const threatenedBy = async (
   checked: RedecidedOrder,
   { facts, incapacitated }: Proposal,
 ): Promise<string[]> => {
-  const decide = deciderFor(deps, checked.signing);
+  const decide = openDecider(deps, checked.signing);
   const proposed = await decideAgain(deps, { ...checked, facts });
   const signed = checked.signatures.map(({ person }) => person);
 
   const people = incapacitated.map((cpf) => deps.idOf(cpf));
   for (const [index, party] of checked.decision.parties.entries()) {
-    const before = await readingOf(decide, party);
-    const after = await readingOf(decide, proposed.parties[index] as PartyDecision);
+    const before = await toReading(decide, party);
+    const after = await toReading(decide, proposed.parties[index] as PartyDecision);
     people.push(...losingPower(before, after, signed));
   }
   return people;
 };
 
-/** Returns the signatures that must await a pending change. On a signed order, those that count already do not. */
-const awaitingChanges = async (deps: CheckDeps, checked: RedecidedOrder): Promise<ReportedSignature[]> => {
+/** Returns the signatures that must await a pending change. On a signed order, only unconfirmed signatures wait. */
+const findAwaitingSignatures = async (
+  deps: CheckDeps,
+  checked: RedecidedOrder,
+): Promise<ReportedSignature[]> => {
   const { signing, signatures, proposals = [] } = checked;
   const people: string[] = [];
   for (const proposal of proposals) people.push(...(await threatenedBy(deps, checked, proposal)));
@@ -117,7 +122,8 @@ export const limitsReadAt = ({ chargedAt }: SigningRow, at: Date): Date =>
  * two, and no limit per period applies.
  */
 const holdsAt = ({ facts, at: now }: RedecidedOrder, at: Date): boolean => {
-  const [first, last] = [Math.min(+at, +now), Math.max(+at, +now)];
+  const first = Math.min(+at, +now);
+  const last = Math.max(+at, +now);
   const isBetween = (bound: string): boolean => first < Date.parse(bound) && Date.parse(bound) <= last;
 
   return (
@@ -127,7 +133,7 @@ const holdsAt = ({ facts, at: now }: RedecidedOrder, at: Date): boolean => {
   );
 };
 
-const usesAt = ({ pastUses }: RedecidedOrder, facts: OrderFacts, at: Date): readonly LimitUse[] => {
+const findPastUses = ({ pastUses }: RedecidedOrder, facts: OrderFacts, at: Date): readonly LimitUse[] => {
   const found = pastUses.find((one) => one.facts === facts && +one.at === +at);
   if (!found) throw new Error(`the usage of limits at ${at.toISOString()} was not loaded`);
   return found.uses;
@@ -137,16 +143,23 @@ const usesAt = ({ pastUses }: RedecidedOrder, facts: OrderFacts, at: Date): read
  * Returns a function that decides the order's parties from given data at a past instant. Calls must be in
  * chronological order.
  */
-const pastReadings = (deps: CheckDeps, decide: Decide, checked: RedecidedOrder) => {
+const openPastReader = (deps: CheckDeps, decide: Decide, checked: RedecidedOrder) => {
   const last = new Map<OrderFacts, { key: string; readings: Reading[] }>();
+
   return async (facts: OrderFacts, at: Date): Promise<Reading[]> => {
     // Limit usage can change at any instant, so with period limits cache by instant instead of by day.
     const key = limitedCompanies(facts).length > 0 ? at.toISOString() : dayInBrazil(at);
     const known = last.get(facts);
-    if (known?.key === key && known.readings.every((one) => isStableAt(one, at))) return known.readings;
+    const isReusable = known?.key === key && known.readings.every((one) => isStableAt(one, at));
+    if (isReusable) return known.readings;
 
-    const { parties } = await decideAgain(deps, { ...checked, facts, uses: usesAt(checked, facts, at), at });
-    const readings = await Promise.all(parties.map((party) => readingOf(decide, party)));
+    const { parties } = await decideAgain(deps, {
+      ...checked,
+      facts,
+      uses: findPastUses(checked, facts, at),
+      at,
+    });
+    const readings = await Promise.all(parties.map((party) => toReading(decide, party)));
     last.set(facts, { key, readings });
     return readings;
   };
@@ -162,7 +175,7 @@ const mapSources = async <From, To>(
   listed: await map(sources.listed),
 });
 
-const ofParty = ({ earlier, later, current, listed }: Sources<Reading[]>, party: number) =>
+const selectParty = ({ earlier, later, current, listed }: Sources<Reading[]>, party: number) =>
   ({
     earlier: earlier[party],
     later: later[party],
@@ -177,13 +190,14 @@ type PastReadings = Sources<Reading[]> & { atReceipt: Reading[]; onDay: Sources<
  * `atReceipt` holds those at the time the signature was received; it equals `later` unless the signing time
  * is only the signer's claim.
  */
-const readingsOfSignatures = async (
+const readAtSigningTimes = async (
   deps: CheckDeps,
   decide: Decide,
   checked: RedecidedOrder,
   current: Reading[],
 ): Promise<PastReadings[]> => {
-  const read = pastReadings(deps, decide, checked);
+  const read = openPastReader(deps, decide, checked);
+
   const past: PastReadings[] = [];
   for (const { facts, at, receipt, moments = [] } of checked.signatures) {
     const isCurrent = Object.values(facts).includes(checked.facts) && holdsAt(checked, at);
@@ -193,19 +207,16 @@ const readingsOfSignatures = async (
 
     const onDay: PastReadings['onDay'] = [];
     for (const moment of moments) {
-      const readThen = pastReadings(deps, decide, checked);
+      const readThen = openPastReader(deps, decide, checked);
       onDay.push(await mapSources(moment.facts, (one) => readThen(one, moment.at)));
     }
 
-    past.push({
-      ...sources,
-      onDay,
-      // Signatures are not necessarily received in the order in which they were made, so evaluate the time of
-      // receipt with a fresh cache.
-      atReceipt: receipt
-        ? await pastReadings(deps, decide, checked)(receipt.facts, receipt.at)
-        : sources.later,
-    });
+    // Signatures are not necessarily received in the order in which they were made, so evaluate the time of
+    // receipt with a fresh cache.
+    const readAtReceipt = openPastReader(deps, decide, checked);
+    const atReceipt = receipt ? await readAtReceipt(receipt.facts, receipt.at) : sources.later;
+
+    past.push({ ...sources, onDay, atReceipt });
   }
   return past;
 };
@@ -214,26 +225,28 @@ const readingsOfSignatures = async (
  * Returns null if the signature counts for any party. Otherwise prefers the rejection reason from a party
  * that has the signer as a representative.
  */
-const rejectionOf = (results: readonly PartySufficiency[], index: number): RejectionReason | null => {
+const combineRejections = (results: readonly PartySufficiency[], index: number): RejectionReason | null => {
   const reasons = results.map(({ rejections }) => rejections[index] ?? null);
   if (reasons.includes(null)) return null;
   if (reasons.includes('unconfirmed')) return 'unconfirmed';
   return reasons.find((reason) => reason !== 'not_a_representative') ?? 'not_a_representative';
 };
 
-const factOf = (orderKey: string, { person, signedAt }: ReportedSignature): string =>
+const formatFactId = (orderKey: string, { person, signedAt }: ReportedSignature): string =>
   `signature:${orderKey}:${person}:${signedAt.toISOString()}`;
 
-const questionOf = (orderKey: string, party: number, signature: ReportedSignature): SignatureQuestion => {
+const buildQuestion = (orderKey: string, party: number, signature: ReportedSignature): SignatureQuestion => {
   const words = orderWordings['pt-BR'];
-  const [who, at] = [signature.name ?? words.unnamed, signature.signedAt.toISOString()];
+  const who = signature.name ?? words.unnamed;
+  const at = signature.signedAt.toISOString();
+
   const text = signature.moments
     ? `${who} assinou em ${words.day(at)}, quando tinha poderes para este ato`
     : `${who} tinha poderes para este ato quando assinou, em ${words.moment(at)}`;
-  return { party, fact: factOf(orderKey, signature), text };
+  return { party, fact: formatFactId(orderKey, signature), text };
 };
 
-const actsOf = (
+const listSignedActs = (
   { signing, signatures, decisions }: RedecidedOrder,
   parties: readonly PartySufficiency[],
 ): SignedAct[] =>
@@ -253,55 +266,70 @@ const actsOf = (
       });
   });
 
+/** Returns a reviewer's answer to whether a signer had the power to sign for a party, if there is one. */
+const findAnswer = (
+  { signing, settlements }: RedecidedOrder,
+  party: number,
+  signature: ReportedSignature,
+): boolean | undefined => {
+  const fact = formatFactId(signing.orderKey, signature);
+  const found = settlements.find((one) => one.kind === 'fact' && one.party === party && one.fact === fact);
+  if (found?.kind === 'fact') return found.outcome === 'holds';
+
+  // On a signed order, a signature that counted is presumed valid: only data that definitely excludes the
+  // signer contradicts it.
+  return signing.state === 'signed' && signature.rejection === null ? true : undefined;
+};
+
+/** Selects the powers by which a signature is judged for one party. */
+const selectReadings = (
+  { decisions }: RedecidedOrder,
+  party: number,
+  signature: ReportedSignature,
+  past: PastReadings,
+): Sources<Reading> => {
+  // If the decision that preceded the signature was already outdated (`stableUntil`) at signing time, use
+  // the signing powers fetched after the signature instead.
+  const preceding = decisions.findLast((one) => one.party === party && one.decidedAt <= signature.at);
+  const wasOutdated = preceding?.stableUntil && preceding.stableUntil <= signature.at;
+  const earlier = wasOutdated ? past.later : past.earlier;
+
+  return selectParty({ ...past, earlier, later: past.atReceipt }, party);
+};
+
 /** Judges an order's signatures for every party. */
 export const checkSignatures = async (deps: CheckDeps, checked: RedecidedOrder): Promise<SignatureCheck> => {
-  const { signing, settlements, signatures, decisions, decision, at } = checked;
+  const { signing, signatures, decisions, decision, at } = checked;
   const { orderKey, deadline } = signing;
-  const decide = deciderFor(deps, signing);
-  const current = await Promise.all(decision.parties.map((party) => readingOf(decide, party)));
-  const past = await readingsOfSignatures(deps, decide, checked, current);
-  const waiting = await awaitingChanges(deps, checked);
-  const answerTo = (party: number, signature: ReportedSignature): boolean | undefined => {
-    const fact = factOf(orderKey, signature);
-    const found = settlements.find((one) => one.kind === 'fact' && one.party === party && one.fact === fact);
-    if (found?.kind === 'fact') return found.outcome === 'holds';
-    // On a signed order, a signature that counted is presumed valid: only data that definitely excludes the
-    // signer contradicts it.
-    return signing.state === 'signed' && signature.rejection === null ? true : undefined;
-  };
+  const decide = openDecider(deps, signing);
+
+  const current = await Promise.all(decision.parties.map((party) => toReading(decide, party)));
+  const past = await readAtSigningTimes(deps, decide, checked, current);
+  const waiting = await findAwaitingSignatures(deps, checked);
 
   const parties: (PartySufficiency & { toReview?: string[] })[] = [];
   for (const [index, party] of decision.parties.entries()) {
     const own = decisions.filter((one) => one.party === index);
     const known = new Set([...new Set(own.flatMap(({ documents }) => documents))].map(deps.idOf));
-    const judged = signatures.map((signature, n) => {
-      const reading = (which: Exclude<keyof PastReadings, 'onDay'>) => past[n]?.[which][index] as Reading;
-      // If the decision that preceded the signature was already outdated (`stableUntil`) at signing time, use
-      // the signing powers fetched after the signature instead.
-      const end = own.findLast(({ decidedAt }) => decidedAt <= signature.at)?.stableUntil;
-      const earlier = reading(end && end <= signature.at ? 'later' : 'earlier');
-      const readings = {
-        earlier,
-        later: reading('atReceipt'),
-        current: reading('current'),
-        listed: reading('listed'),
-      };
+
+    const judged = signatures.map((signature, position) => {
+      const atSigning = past[position] as PastReadings;
       // An order cannot end before its decision, even if the paper is older.
       const paper = signature.moments && {
         signedAt: signature.at,
-        onDay: past[n]?.onDay.map((one) => ofParty(one, index)),
+        onDay: atSigning.onDay.map((one) => selectParty(one, index)),
       };
-      const isForParty = signature.parties?.includes(index) ?? true;
-      const awaitsChange = waiting.includes(signature);
+
       return {
         ...signature,
         ...paper,
-        isForParty,
-        awaitsChange,
-        readings,
-        answer: answerTo(index, signature),
+        isForParty: signature.parties?.includes(index) ?? true,
+        awaitsChange: waiting.includes(signature),
+        readings: selectReadings(checked, index, signature, atSigning),
+        answer: findAnswer(checked, index, signature),
       };
     });
+
     const now = current[index] as Reading;
     const result = await checkParty(decide, judged, {
       at,
@@ -311,22 +339,24 @@ export const checkSignatures = async (deps: CheckDeps, checked: RedecidedOrder):
       asked: new Set(own.flatMap(({ signers }) => signers)),
       isKnown: (person) => known.has(person),
     });
+
     parties.push(
       signing.state === 'signed' ? result : await withConditionalSigners(decide, result, judged, now),
     );
   }
+
   const ends = parties.flatMap(({ completedAt }) => completedAt?.getTime() ?? []);
   return {
     parties,
-    rejections: signatures.map((_, index) => rejectionOf(parties, index)),
+    rejections: signatures.map((_, index) => combineRejections(parties, index)),
     completedAt: ends.length === parties.length ? new Date(Math.max(...ends)) : null,
     awaitsChange: waiting.length > 0,
-    acts: actsOf(checked, parties),
+    acts: listSignedActs(checked, parties),
     conditionalSigners: parties.flatMap(({ toReview: people = [] }, party) =>
       people.length > 0 ? [{ party, people }] : [],
     ),
     questions: parties.flatMap(({ doubts }, party) =>
-      doubts.map((index) => questionOf(orderKey, party, signatures[index] as ReportedSignature)),
+      doubts.map((index) => buildQuestion(orderKey, party, signatures[index] as ReportedSignature)),
     ),
   };
 };

@@ -78,9 +78,10 @@ export const judgeOrder = async (
     mandateVersions: versionsIn(recheck.facts.evidence),
   };
 
-  const unavailable = unavailablePartner(recheck);
-  if (unavailable)
+  const unavailable = findUnavailablePartner(recheck);
+  if (unavailable) {
     return { change: awaitSource({ ...pending, expected }, recheck, unavailable), unavailable };
+  }
 
   const change: OrderChange = { ...pending, expected, queued: { markedAt, outcome: 'finished' } };
   const judge = state === 'signed' ? judgeSigned : judgeOpen;
@@ -100,24 +101,29 @@ const judgeOpen = async (deps: JudgeDeps, change: OrderChange, recheck: Recheck)
   const isComplete = Boolean(check?.completedAt) && !awaitsDecision;
 
   const updated = isComplete ? { change, check } : await followPowers(deps, { change, check }, recheck);
-  const result = updated.check ? withCheck(updated.change, recheck, updated.check) : updated.change;
+  const result = updated.check ? applyCheck(updated.change, recheck, updated.check) : updated.change;
 
   // Partner responses prove what the powers were at this time. Stored mandates keep their own history.
   const wereMandatesUsed = isComplete || result.decision || result.refusal;
-  return { ...result, evidence: wereMandatesUsed ? recheck.facts.evidence : partnerResponses(recheck) };
+  return { ...result, evidence: wereMandatesUsed ? recheck.facts.evidence : listPartnerResponses(recheck) };
 };
 
 /**
  * Marks the order as signed if its signatures are sufficient. Otherwise announces those that count, if they have
  * changed or a new decision may have changed who is missing.
  */
-const withCheck = (before: OrderChange, recheck: Recheck, check: SignatureCheck): OrderChange => {
+const applyCheck = (before: OrderChange, recheck: Recheck, check: SignatureCheck): OrderChange => {
   const { parties, rejections, completedAt: endedAt, acts } = check;
   const checks = parties.map(({ completedAt, completions }) => ({
     sufficient: completedAt !== null,
     completions,
   }));
-  const change = { ...withRejections(before, recheck, rejections), ...whileAwaiting(recheck, check), checks };
+
+  const change = {
+    ...withRejections(before, recheck, rejections),
+    ...scheduleWhileAwaiting(recheck, check),
+    checks,
+  };
   const signatures = countedSignatures(recheck, rejections);
 
   if (endedAt) {
@@ -142,8 +148,10 @@ const awaitedChangeMs = 5 * 60_000;
  * Keeps a recheck scheduled while a signature awaits a pending change. The end of the proposal makes it due at once,
  * so the delay matters only if that happens during this check.
  */
-const whileAwaiting = ({ at }: Recheck, { awaitsChange }: SignatureCheck): Pick<OrderChange, 'recheckAt'> =>
-  awaitsChange ? { recheckAt: new Date(+at + awaitedChangeMs) } : {};
+const scheduleWhileAwaiting = (
+  { at }: Recheck,
+  { awaitsChange }: SignatureCheck,
+): Pick<OrderChange, 'recheckAt'> => (awaitsChange ? { recheckAt: new Date(+at + awaitedChangeMs) } : {});
 
 type Progress = { change: OrderChange; check: SignatureCheck | null };
 
@@ -153,27 +161,30 @@ const followPowers = async (
   { change: before, check }: Progress,
   recheck: Recheck,
 ): Promise<Progress> => {
-  if (asksDeclined(recheck) && recheck.decision.failureReason === 'signers_not_enough') {
+  const lacksWillingSigners =
+    asksDeclined(recheck) && recheck.decision.failureReason === 'signers_not_enough';
+  if (lacksWillingSigners) {
     const event = { type: 'withdrawn', cause: 'not_signed', reason: recheck.declineReason } as const;
     return { change: withEvent(before, event, recheck), check };
   }
 
   const upgrade = upgradeReviewOf(recheck, recheck.replay, check);
-  const review = reviewOf(upgrade, check);
-  const found = findingsOf(recheck, check, review);
+  const review = collectQuestions(upgrade, check);
+  const found = collectFindings(recheck, check, review);
   const released = found.isChanged ? [] : await exhaustedLimits(deps, recheck);
   const change = { ...before, released };
 
   const isChanged = found.isChanged || released.length > 0 || hasFreedSigner(recheck);
   const plan = planRecheck(recheck.cause, { ...found, isChanged });
-  if (plan.step !== 'keep' && plan.step !== 'redecide')
-    return { change: await loseQuorum(deps, change, recheck, { ...plan, review }), check };
+  const keepsQuorum = plan.step === 'keep' || plan.step === 'redecide';
+  if (!keepsQuorum) return { change: await loseQuorum(deps, change, recheck, { ...plan, review }), check };
 
   const next =
     plan.step === 'redecide'
       ? await redecide(deps, { change, check }, recheck)
       : { change: keepDecision(change, recheck), check };
-  const remaining = reviewOf(upgrade, next.check);
+
+  const remaining = collectQuestions(upgrade, next.check);
   if (!hasQuestions(remaining)) return next;
 
   const hold = { reason: 'needs_review', verdict: 'quorum', failureReason: null, ...remaining } as const;
@@ -183,7 +194,7 @@ const followPowers = async (
 /** What a reviewer must answer besides the engine's own questions. */
 type NeededReview = Pick<StoredHold, 'questions' | 'conditionalSigners' | 'isFromUpgrade' | 'heldBy'>;
 
-const reviewOf = (upgrade: UpgradeReview, check: SignatureCheck | null): NeededReview => {
+const collectQuestions = (upgrade: UpgradeReview, check: SignatureCheck | null): NeededReview => {
   const { questions = [], conditionalSigners = [] } = check ?? {};
   return {
     questions: [...upgrade.questions, ...questions],
@@ -195,7 +206,7 @@ const reviewOf = (upgrade: UpgradeReview, check: SignatureCheck | null): NeededR
 const hasQuestions = ({ questions, conditionalSigners }: NeededReview): boolean =>
   questions.length > 0 || conditionalSigners !== undefined;
 
-const findingsOf = (recheck: Recheck, check: SignatureCheck | null, review: NeededReview): Findings => {
+const collectFindings = (recheck: Recheck, check: SignatureCheck | null, review: NeededReview): Findings => {
   const { signing, decision, replay, keepsOpen, at } = recheck;
   const isReadDifferently = replay.outcome !== 'same' && signing.hold === null;
   // The reviewer's questions about conditional signers come from the stored decision, so it must be current.
@@ -239,6 +250,7 @@ const redecide = async (
   // eligible, or a completed order's amount may have to count against a different signer's monthly limit.
   const mayDiffer = check?.completedAt || check?.rejections.some((reason) => reason !== null);
   if (!mayDiffer) return { change, check };
+
   return { change, check: await checkSignatures(deps, afterRedecision(recheck, reservations)) };
 };
 
@@ -250,7 +262,7 @@ const loseQuorum = async (
 ): Promise<OrderChange> => {
   const { decision, at } = recheck;
   const { verdict, failureReason } = decision;
-  const change = storesDecision ? { ...before, refusal: await certifiedParties(deps, recheck) } : before;
+  const change = storesDecision ? { ...before, refusal: await certifyParties(deps, recheck) } : before;
 
   if (step === 'withdraw') {
     const event = { type: 'withdrawn', cause: 'quorum_lost', reason: failureReason } as const;
@@ -263,14 +275,13 @@ const loseQuorum = async (
   const held = withEvent(change, { type: 'held', hold, parties: change.refusal }, recheck);
 
   // The quorum may return when a term of office begins, or when a period limit resets at midnight.
-  const next = Math.min(
-    overLimit.length > 0 ? Date.parse(endOfDay(dayInBrazil(at))) : Infinity,
-    stableUntilOf(decision)?.getTime() ?? Infinity,
-  );
+  const limitResetsAt = overLimit.length > 0 ? Date.parse(endOfDay(dayInBrazil(at))) : Infinity;
+  const termChangesAt = stableUntilOf(decision)?.getTime() ?? Infinity;
+  const next = Math.min(limitResetsAt, termChangesAt);
   return Number.isFinite(next) ? { ...held, recheckAt: new Date(next) } : held;
 };
 
-const certifiedParties = async (deps: JudgeDeps, recheck: Recheck): Promise<StoredParty[]> => {
+const certifyParties = async (deps: JudgeDeps, recheck: Recheck): Promise<StoredParty[]> => {
   const certificates = await certify(deps, recheck, recheck.decision, recheck.facts);
   return partiesAsStored(recheck.decision).map((party, index) => ({
     ...party,
@@ -288,9 +299,10 @@ const judgeSigned = async (deps: JudgeDeps, before: OrderChange, recheck: Rechec
   const rejections = recheck.signatures.map(({ rejection }, index) =>
     rejection === 'unconfirmed' ? (check.rejections[index] as RejectionReason | null) : rejection,
   );
+
   let change: OrderChange = {
     ...withRejections(before, recheck, rejections),
-    ...whileAwaiting(recheck, check),
+    ...scheduleWhileAwaiting(recheck, check),
   };
   if (hasErasedSigner(recheck)) return change;
 
@@ -304,19 +316,21 @@ const judgeSigned = async (deps: JudgeDeps, before: OrderChange, recheck: Rechec
 
   // The responses show why the flag was set or cleared, and the partner may later stop listing the signer.
   const isDisputed = !areSufficient || recheck.signing.contradictedAt !== null;
-  return isDisputed && hasEvidence ? { ...change, evidence: partnerResponses(recheck) } : change;
+  return isDisputed && hasEvidence ? { ...change, evidence: listPartnerResponses(recheck) } : change;
 };
 
 /** False once retention has removed the evidence of the powers at the time of the signatures. */
-const canReconstruct = ({ evidence, signatures, order }: Recheck): boolean =>
-  evidence.length > 0 ||
-  signatures.length === 0 ||
-  ![order.terms, ...(order.terms.furtherActs ?? [])].some(({ consultsPowers }) => consultsPowers);
+const canReconstruct = ({ evidence, signatures, order }: Recheck): boolean => {
+  if (evidence.length > 0 || signatures.length === 0) return true;
 
-const partnerResponses = ({ facts }: Recheck): EvidenceItem[] =>
+  const acts = [order.terms, ...(order.terms.furtherActs ?? [])];
+  return !acts.some(({ consultsPowers }) => consultsPowers);
+};
+
+const listPartnerResponses = ({ facts }: Recheck): EvidenceItem[] =>
   facts.evidence.filter((item) => !isOnlyFromMandates(item));
 
-const unavailablePartner = ({ facts, signatures, decision }: Recheck): PartnerName | undefined => {
+const findUnavailablePartner = ({ facts, signatures, decision }: Recheck): PartnerName | undefined => {
   const past = signatures.flatMap((one) => [...Object.values(one.facts), one.receipt?.facts ?? facts]);
   const [partner] = [facts, ...past].flatMap(({ missing }) => missing);
   const isIncomplete = decision.parties.some(({ reasons }) => reasons.includes('source_unavailable'));
@@ -329,7 +343,9 @@ const awaitSource = (before: OrderChange, recheck: Recheck, partner: PartnerName
   const { markedAt, state, hold: current } = recheck.signing;
   const { cause, errors } = recheck.facts;
   const rejectedOperation = errors?.get(partner)?.rejectedOperation;
-  if (markedAt === null && before.signatures.length === 0) return before;
+
+  const needsRetry = markedAt !== null || before.signatures.length > 0;
+  if (!needsRetry) return before;
 
   const change: OrderChange = { ...before, queued: { markedAt, outcome: 'retry' } };
   const isHeld =

@@ -67,10 +67,12 @@ const isNewDecision = ({ renews }: CauseRules, found: Findings): boolean => {
 const mayWithdraw = (
   { withdraws }: CauseRules,
   { mustStayOpen, awaitsUpgradeReview, isChanged, hold }: Findings,
-): boolean =>
-  !mustStayOpen &&
-  !awaitsUpgradeReview &&
-  { never: false, if_lapsed: !isChanged && !hold, always: true }[withdraws];
+): boolean => {
+  if (mustStayOpen || awaitsUpgradeReview) return false;
+
+  const hasOnlyLapsed = !isChanged && !hold;
+  return withdraws === 'always' || (withdraws === 'if_lapsed' && hasOnlyLapsed);
+};
 
 /** Chooses what a recheck does to an open order. The first row that applies wins. */
 export const planRecheck = (cause: Cause, found: Findings): RecheckPlan => {
@@ -82,5 +84,6 @@ export const planRecheck = (cause: Cause, found: Findings): RecheckPlan => {
     [mayWithdraw(causes[cause], found), 'withdraw'],
   ];
 
-  return { step: rows.find(([applies]) => applies)?.[1] ?? 'hold_without_quorum', storesDecision };
+  const step = rows.find(([applies]) => applies)?.[1] ?? 'hold_without_quorum';
+  return { step, storesDecision };
 };

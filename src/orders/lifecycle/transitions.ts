@@ -18,7 +18,7 @@ export type CountedSignature = { person: string; document: string; signedAt: str
 type Certified = { decision: OrderDecision; certificates: readonly string[] };
 
 type Events = {
-  /** An attempt at the first decision was inconclusive. `isNew`: the last one was not, or for another reason. */
+  /** An attempt at the first decision was inconclusive. `isNew`: the order was not yet waiting for this reason. */
   waiting: { wait: NonNullable<OrderDecision['wait']>; isNew: boolean; decideBy: Date };
   decided: Certified & { tracksSignatures?: boolean | undefined };
   cancelled: object;
@@ -169,7 +169,7 @@ const transitions: { [Type in keyof Events]: Rule<OrderEvent<Type>> } = {
   // Readers saw the order on hold while the change was unprocessed, so it counts as updated.
   unaffected: { from: openStates, to: (order) => ({ next: order }) },
 
-  // The view shows `outdated` from the instant itself, which is before this event.
+  // The view `order_states` shows `outdated` as soon as the decision lapses, so the order may be in that state already.
   outdated: {
     from: ['awaiting_signatures', 'outdated'],
     to: ({ lapsesAt }) => ({
@@ -185,8 +185,9 @@ const transitions: { [Type in keyof Events]: Rule<OrderEvent<Type>> } = {
       const { reason, failureReason, cause } = hold;
       const since = order.hold?.since ?? at.toISOString();
       const next = { ...inState('on_hold'), hold: { ...hold, since } };
-      if (order.hold?.reason === reason && order.hold.failureReason === failureReason)
-        return { next, heldParties };
+
+      const isSameHold = order.hold?.reason === reason && order.hold.failureReason === failureReason;
+      if (isSameHold) return { next, heldParties };
 
       return {
         next,
@@ -284,7 +285,8 @@ const transitions: { [Type in keyof Events]: Rule<OrderEvent<Type>> } = {
   signatures_rechecked: {
     from: ['signed'],
     to: (order, { areSufficient }, at) => {
-      if (areSufficient === (order.contradictedAt === null)) return null;
+      const wereSufficient = order.contradictedAt === null;
+      if (areSufficient === wereSufficient) return null;
 
       const contradictedAt = areSufficient ? null : at;
       return {

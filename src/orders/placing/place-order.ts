@@ -43,14 +43,18 @@ export const placeOrder = async (
   idempotencyKey: string | undefined,
 ): Promise<PlacedOrder> => {
   const key = keyOfBody(caller.principal, idempotencyKey, 'order', body);
+
   try {
     const accepted = await checkOrder(deps, caller, body);
-    const { order, answer } = newOrder(deps, caller, accepted, key);
-    if (!(await storeOrder(deps, order))) throw requestInProgress();
+    const { order, answer } = buildOrder(deps, caller, accepted, key);
+
+    const isStored = await storeOrder(deps, order);
+    if (!isStored) throw requestInProgress();
     return { ...answer, replayed: false };
   } catch (error) {
     // A caller who has lost access to the area must not get the replayed response either.
     if (error instanceof Problem && error.type === 'forbidden') throw error;
+
     // Look up a stored response only after a failure, which saves a query for every new order. A repeated
     // request always reaches this point: its idempotency key is already in use, or it fails earlier because a
     // partner is down or the validation rules have changed.
@@ -60,7 +64,7 @@ export const placeOrder = async (
   }
 };
 
-const priorityOf = openFairPriority();
+const assignPriority = openFairPriority();
 
 /**
  * Stores an order and its job. Concurrent orders share a transaction. Returns false if the order's
@@ -70,18 +74,19 @@ const storeOrder = batched(
   ({ db, jobs }: Pick<OrdersDeps, 'db' | 'jobs'>, orders: readonly NewOrder[]): Promise<boolean[]> =>
     transaction(db, async (tx) => {
       const stored = await insertOrders(tx, orders);
+
       const taken = orders.filter((_, index) => stored[index]);
       await jobs.enqueueAll(
         tx,
         assemblyQueue,
         taken.map(({ orderKey, requestId }) => ({ orderKey, requestId, attempt: 0 })),
-        taken.map(({ request }) => priorityOf(request.areaId)),
+        taken.map(({ request }) => assignPriority(request.areaId)),
       );
       return stored;
     }),
 );
 
-const newOrder = (
+const buildOrder = (
   { clock }: OrdersDeps,
   { principal, requestId }: Caller,
   { request, terms, limitSeconds }: AcceptedOrder,
@@ -90,16 +95,18 @@ const newOrder = (
   const now = clock();
   const orderKey = newId('ord', now);
   const decideBy = new Date(now.getTime() + limitSeconds * 1_000);
+
   const answer = {
     status: 201,
     location: `/v1/orders/${orderKey}`,
-    body: JSON.stringify(createdView(orderKey, request, now, decideBy)),
+    body: JSON.stringify(buildCreatedView(orderKey, request, now, decideBy)),
   };
+
   const order = {
     orderKey,
     request,
     terms,
-    participants: peopleOf(request),
+    participants: countPeople(request),
     createdAt: now,
     decideBy,
     author: principal.subject,
@@ -116,13 +123,13 @@ const newOrder = (
 type CreatedOrder = z.output<typeof createdOrderSchema>;
 
 /** Counts the people named in the request. A company's signers are not known until the decision. */
-const peopleOf = (request: OrderRequest): number => {
+const countPeople = (request: OrderRequest): number => {
   const signForThemselves = partiesOf(request).filter(({ type }) => type === 'person');
-  return new Set([...signForThemselves, ...(request.representatives ?? [])].map(({ document }) => document))
-    .size;
+  const people = [...signForThemselves, ...(request.representatives ?? [])];
+  return new Set(people.map(({ document }) => document)).size;
 };
 
-const createdView = (
+const buildCreatedView = (
   orderKey: string,
   request: OrderRequest,
   createdAt: Date,
@@ -158,10 +165,9 @@ export const cancelOrder = async (deps: OrdersDeps, reader: Reader, orderKey: st
   });
 
   const after = await getOrder(deps, reader, orderKey);
-  if (after.state !== 'cancelled')
-    throw conflict(
-      'already_decided',
-      `The order is ${after.status} and cannot be cancelled.${isWithdrawable(after.signingState) ? ' Use POST …/withdraw instead.' : ''}`,
-    );
+  if (after.state !== 'cancelled') {
+    const advice = isWithdrawable(after.signingState) ? ' Use POST …/withdraw instead.' : '';
+    throw conflict('already_decided', `The order is ${after.status} and cannot be cancelled.${advice}`);
+  }
   return after;
 };

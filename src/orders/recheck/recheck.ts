@@ -54,7 +54,10 @@ export const recheckOrder = async (
 ): Promise<void> => {
   for (let attempt = 0; attempt < maxAttempts; attempt++) {
     const snapshot = await loadSnapshot(deps.db, { orderKey });
-    if (!snapshot || (await recheckSnapshot(deps, snapshot, occasion)) === 'done') return;
+    if (!snapshot) return;
+
+    const result = await recheckSnapshot(deps, snapshot, occasion);
+    if (result === 'done') return;
   }
 };
 
@@ -74,8 +77,8 @@ export const recheckSnapshot = async (
   if (skipped) return skipped;
 
   const gathering = throttle(() => gather(deps, snapshot, occasion.requestId));
-  if (pending.signatures.length === 0 || (await answersPromptly(gathering)))
-    return conclude(deps, await gathering, occasion, pending);
+  const needsOneCommit = pending.signatures.length === 0 || (await answersPromptly(gathering));
+  if (needsOneCommit) return conclude(deps, await gathering, occasion, pending);
 
   const signing = await storeUnconfirmed(deps, { snapshot, change: pending });
   if (!signing) return 'stale';
@@ -94,17 +97,19 @@ const conclude = async (
   occasion: Occasion,
   pending: OrderChange,
 ): Promise<'done' | 'stale'> => {
-  const judge = async (db: Db): Promise<Judgement> =>
-    judgeOrder(deps, { ...(await withLimitUsage(deps, db, gathered)), ...occasion, replay }, pending);
+  const judge = async (db: Db): Promise<Judgement> => {
+    const order = await withLimitUsage(deps, db, gathered);
+    return judgeOrder(deps, { ...order, ...occasion, replay }, pending);
+  };
 
   const { isWritten, unavailable } = await judgeAndWrite(deps, limitedCompanies(gathered.facts), judge);
   if (!isWritten) return 'stale';
 
-  if (unavailable && causes[occasion.cause].runs !== 'queued')
-    throw gathered.facts.cause
-      ? unconfirmedProblem()
-      : partnerUnavailableProblem(unavailable, gathered.facts.errors?.get(unavailable));
-  return 'done';
+  const isRetriedLater = causes[occasion.cause].runs === 'queued';
+  if (!unavailable || isRetriedLater) return 'done';
+
+  if (gathered.facts.cause) throw unconfirmedProblem();
+  throw partnerUnavailableProblem(unavailable, gathered.facts.errors?.get(unavailable));
 };
 
 /** Asks the sources of powers about the present, and about the time of each signature. */
@@ -167,9 +172,13 @@ const skipCheck = async (
   // A signature that is reported after the deadline may have been made before it.
   const now = deps.clock();
   const mayExpire = isOverdue(signing, now) && change.signatures.length === 0;
-  if (mayExpire && (await expireOverdue(deps, signing.orderKey)) > 0) return 'stale';
+  if (mayExpire) {
+    const expired = await expireOverdue(deps, signing.orderKey);
+    if (expired > 0) return 'stale';
+  }
 
   if (isDue(signing, cause, now)) return undefined;
+
   if (cause === 'change' || cause === 'limit') await finishRecheck(deps.db, signing);
   return 'done';
 };
@@ -178,5 +187,6 @@ const isDue = (order: SigningRow, cause: Cause, now: Date): boolean => {
   if (order.state === 'signed') return causes[cause].runs === 'queued';
   if (order.state !== 'awaiting_signatures') return false;
   if (causes[cause].runs !== 'before_notices') return true;
+
   return order.isChanged || (order.hold === null && isOutdated(order, now));
 };

@@ -15,17 +15,21 @@ export const checkStandards = (
 ): FieldViolation[] => {
   if (parameters === null) return [{ pointer: '/areaId', ...violation('area_unknown') }];
   if (!parameters.active) return [{ pointer: '/areaId', ...violation('area_inactive') }];
+
   const violations: FieldViolation[] = [];
   const refuse: Refuse = (pointer, detail) => {
     violations.push({ pointer, ...detail });
   };
+
   checkKeys(request, parameters, domains, refuse);
   checkAmount(request, parameters, domains, refuse);
   checkParties(request, parameters, refuse);
   checkDeclared(request, parameters, refuse);
   checkSigningUrl(request, parameters, refuse);
-  if (request.callbackUrl !== undefined && !parameters.callbackAllowed)
+  if (request.callbackUrl !== undefined && !parameters.callbackAllowed) {
     refuse('/callbackUrl', violation('callbacks_disabled'));
+  }
+
   return violations;
 };
 
@@ -35,14 +39,15 @@ const checkSigningUrl = (
   area: AreaParameters,
   refuse: Refuse,
 ): void => {
-  if ((signingUrl ?? area.signingUrl)?.includes('{contractId}') && contractId === undefined)
-    refuse('/contractId', violation('contract_required'));
+  const needsContract = (signingUrl ?? area.signingUrl)?.includes('{contractId}');
+  if (needsContract && contractId === undefined) refuse('/contractId', violation('contract_required'));
   if (signingUrl === undefined) return;
 
   const hosts = signingHostsOf(area);
   const { host } = new URL(signingUrl);
-  if (!hosts.includes(host))
+  if (!hosts.includes(host)) {
     refuse('/signingUrl', violation('signing_host', { allowed: hosts, found: host }));
+  }
 };
 
 const checkKeys = (
@@ -58,17 +63,22 @@ const checkKeys = (
     ofArea: readonly string[],
   ): void => {
     if (value === undefined) return;
-    if (!domain.some(({ key }) => key === value))
+
+    const isKnown = domain.some(({ key }) => key === value);
+    if (!isKnown) {
       refuse(pointer, violation('unknown_value', { found: value }));
-    else if (!ofArea.includes(value))
+    } else if (!ofArea.includes(value)) {
       refuse(pointer, violation('not_allowed_in_area', { allowed: ofArea, found: value }));
+    }
   };
+
   const powers = area.powers.map((allowed) => allowed.power);
   check('/platform', platform, domains.platforms, area.platforms);
   check('/signatureMethod', signatureMethod, domains.signatureMethods, area.signatureMethods);
   check('/power', power, domains.powers, powers);
-  for (const [index, act] of furtherActs.entries())
+  for (const [index, act] of furtherActs.entries()) {
     check(`/furtherActs/${index}/power`, act.power, domains.powers, powers);
+  }
 };
 
 const checkAmount = (
@@ -79,24 +89,28 @@ const checkAmount = (
 ): void => {
   const pointer = '/amountCents';
   if (amountCents === undefined) return;
-  if (openAmount && (amountCents !== null || maxCents !== null))
-    refuse('/openAmount', violation('open_amount_not_allowed'));
+
+  const isBounded = amountCents !== null || maxCents !== null;
+  if (openAmount && isBounded) refuse('/openAmount', violation('open_amount_not_allowed'));
+
   if (amountCents === null) {
     const acts = [power, ...furtherActs.map((act) => act.power)];
-    if (required) refuse(pointer, violation('amount_required'));
-    else if (
-      maxCents !== null &&
-      !openAmount &&
-      powers.some((one) => acts.includes(one.key) && hasAmount(one))
-    )
+    const involvesAmount = powers.some((one) => acts.includes(one.key) && hasAmount(one));
+
+    if (required) {
+      refuse(pointer, violation('amount_required'));
+    } else if (maxCents !== null && !openAmount && involvesAmount) {
       refuse(pointer, violation('amount_required_by_limit', { maxCents }));
+    }
     return;
   }
 
-  if (minCents !== null && amountCents < minCents)
+  if (minCents !== null && amountCents < minCents) {
     refuse(pointer, violation('amount_below_limit', { minCents, amountCents }));
-  if (maxCents !== null && amountCents > maxCents)
+  }
+  if (maxCents !== null && amountCents > maxCents) {
     refuse(pointer, violation('amount_above_limit', { maxCents, amountCents }));
+  }
 };
 
 const checkParties = (
@@ -104,17 +118,21 @@ const checkParties = (
   { requesterTypes, guarantors: limits }: AreaParameters,
   refuse: Refuse,
 ): void => {
-  if (requester && !requesterTypes.includes(requester.type))
+  if (requester && !requesterTypes.includes(requester.type)) {
     refuse(
       '/requester/type',
       violation('not_allowed_in_area', { allowed: requesterTypes, found: requester.type }),
     );
+  }
+
   if (!guarantors) return;
-  if (guarantors.length < limits.min || guarantors.length > limits.max)
+  if (guarantors.length < limits.min || guarantors.length > limits.max) {
     refuse(
       '/guarantors',
       violation('guarantor_count', { min: limits.min, max: limits.max, found: guarantors.length }),
     );
+  }
+
   const seen = new Set(requester ? [requester.document] : []);
   guarantors.forEach(({ document }, index) => {
     if (seen.has(document)) refuse(`/guarantors/${index}/document`, violation('party_repeated'));
@@ -145,9 +163,10 @@ const checkDeclared = (request: PartialRequest, parameters: AreaParameters, refu
     !rule.consultsPowers || declaredActs.some(({ party = requester.document }) => party === document);
   const companies = [requester, ...guarantors].filter((party) => party.type === 'company' && declares(party));
   if (companies.length === 0) return;
+
   if (!representatives) refuse('/representatives', violation('representatives_required'));
   if (!signing) refuse('/signing', violation('signing_required'));
-  if (representatives && representatives.length > parameters.maxRepresentatives)
+  if (representatives && representatives.length > parameters.maxRepresentatives) {
     refuse(
       '/representatives',
       violation('representative_count', {
@@ -155,6 +174,8 @@ const checkDeclared = (request: PartialRequest, parameters: AreaParameters, refu
         found: representatives.length,
       }),
     );
+  }
+
   checkCompanies(requester, companies, request, refuse);
 };
 
@@ -169,18 +190,23 @@ const checkCompanies = (
   refuse: Refuse,
 ): void => {
   const known = new Set(companies.map(({ document }) => document));
+
   const seen = new Set<string>();
   representatives.forEach(({ party = requester.document, document }, index) => {
     if (!known.has(party)) refuse(`/representatives/${index}/party`, violation('company_not_in_order'));
-    if (seen.has(`${party} ${document}`))
+    if (seen.has(`${party} ${document}`)) {
       refuse(`/representatives/${index}/document`, violation('representative_repeated'));
+    }
     seen.add(`${party} ${document}`);
   });
+
   const signed = new Set<string>();
   signing.forEach(({ party = requester.document }, index) => {
     const repeated = signed.has(party);
     signed.add(party);
-    if (!known.has(party) || repeated)
+
+    if (!known.has(party) || repeated) {
       refuse(`/signing/${index}${repeated ? '' : '/party'}`, violation('signing_entry'));
+    }
   });
 };

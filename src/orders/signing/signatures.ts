@@ -81,72 +81,66 @@ type Report = {
   })[];
 };
 
-const invalid = (violations: FieldViolation[]): Problem =>
+const refuseReport = (violations: FieldViolation[]): Problem =>
   new Problem('validation-failed', 'No signature was stored; see violations.', { violations });
 
 const checkInstants = ({ signatures }: Report, createdAt: Date, now: Date): void => {
-  const violations = signatures.flatMap(
-    ({ signedAt = '', signedOn, receivedAt }, index): FieldViolation[] => {
-      if (signedOn !== undefined) {
-        const detail = problemOfDay(signedOn, receivedAt ?? now);
-        return detail ? [{ pointer: `/signatures/${index}/signedOn`, ...detail }] : [];
-      }
+  const violations: FieldViolation[] = [];
+  for (const [index, { signedAt = '', signedOn, receivedAt }] of signatures.entries()) {
+    if (signedOn !== undefined) {
+      const detail = problemOfDay(signedOn, receivedAt ?? now);
+      if (detail) violations.push({ pointer: `/signatures/${index}/signedOn`, ...detail });
+      continue;
+    }
 
-      const at = Date.parse(signedAt);
-      if (at >= createdAt.getTime() - clockSkewMs && at <= now.getTime() + clockSkewMs) return [];
-      const message = `expected an instant between the order's creation (${createdAt.toISOString()}) and now, found ${signedAt}; for an earlier signature on paper, give its day as signedOn`;
-      return [
-        {
-          pointer: `/signatures/${index}/signedAt`,
-          code: at > now.getTime() ? 'signed_in_future' : 'signed_before_order',
-          message,
-        },
-      ];
-    },
-  );
-  if (violations.length > 0) throw invalid(violations);
+    const at = Date.parse(signedAt);
+    const isPlausible = at >= createdAt.getTime() - clockSkewMs && at <= now.getTime() + clockSkewMs;
+    if (isPlausible) continue;
+
+    const message = `expected an instant between the order's creation (${createdAt.toISOString()}) and now, found ${signedAt}; for an earlier signature on paper, give its day as signedOn`;
+    violations.push({
+      pointer: `/signatures/${index}/signedAt`,
+      code: at > now.getTime() ? 'signed_in_future' : 'signed_before_order',
+      message,
+    });
+  }
+
+  if (violations.length > 0) throw refuseReport(violations);
 };
 
 const checkPapers = async (db: Db, orderKey: string, { signatures }: Report): Promise<void> => {
   if (signatures.every(({ paper }) => paper === undefined)) return;
+
   const { rows } = await db.query<{ sha256: string }>(
     'SELECT hash_sha256 AS sha256 FROM papeis_assinados WHERE envelope_id = $1',
     [orderKey],
   );
-  const violations = signatures.flatMap(({ paper }, index) =>
-    paper === undefined || rows.some(({ sha256 }) => sha256 === paper)
-      ? []
-      : [
-          {
-            pointer: `/signatures/${index}/paper`,
-            ...violation('paper_not_uploaded'),
-          },
-        ],
-  );
-  if (violations.length > 0) throw invalid(violations);
+
+  const violations = signatures.flatMap(({ paper }, index) => {
+    const isMissing = paper !== undefined && !rows.some(({ sha256 }) => sha256 === paper);
+    return isMissing ? [{ pointer: `/signatures/${index}/paper`, ...violation('paper_not_uploaded') }] : [];
+  });
+  if (violations.length > 0) throw refuseReport(violations);
 };
 
 /**
  * Returns the numbers of the parties that each signature is for, or undefined if it names none.
  * @throws Problem `validation-failed` if one is not a party of the order
  */
-const capacitiesOf = ({ request }: OpenOrder, { signatures }: Report): (number[] | undefined)[] => {
+const resolveParties = ({ request }: OpenOrder, { signatures }: Report): (number[] | undefined)[] => {
   const known = actsOf(request);
   const message = "expected the CPF or CNPJ of the order's requester or of one of its guarantors";
-  const violations = signatures.flatMap(({ parties = [] }, index) =>
-    parties.flatMap((given, position) =>
-      known.some(({ document }) => document === given)
-        ? []
-        : [
-            {
-              pointer: `/signatures/${index}/parties/${position}`,
-              ...violation('party_not_in_order'),
-              message,
-            },
-          ],
-    ),
-  );
-  if (violations.length > 0) throw invalid(violations);
+
+  const violations: FieldViolation[] = [];
+  for (const [index, { parties = [] }] of signatures.entries()) {
+    for (const [position, given] of parties.entries()) {
+      if (known.some(({ document }) => document === given)) continue;
+
+      const pointer = `/signatures/${index}/parties/${position}`;
+      violations.push({ pointer, ...violation('party_not_in_order'), message });
+    }
+  }
+  if (violations.length > 0) throw refuseReport(violations);
 
   return signatures.map(
     ({ parties }) =>
@@ -164,9 +158,10 @@ const addReport = async (
 ): Promise<PendingOrder> => {
   const { order } = snapshot;
   const at = clock();
+
   checkInstants(report, order.createdAt, at);
   await checkPapers(db, order.orderKey, report);
-  const capacities = capacitiesOf(order, report);
+  const capacities = resolveParties(order, report);
 
   const signatures = report.signatures.map(
     (one, index): NewSignature => ({
@@ -184,14 +179,15 @@ const addReport = async (
   const pending = withReport(snapshot, signatures, { ...actor, at });
 
   const total = pending.snapshot.signatures.length;
-  if (total > maxSignatures)
-    throw invalid([
+  if (total > maxSignatures) {
+    throw refuseReport([
       {
         pointer: '/signatures',
         ...violation('too_many', { max: maxSignatures }),
         message: `expected at most ${maxSignatures} per order, found ${total}`,
       },
     ]);
+  }
   return pending;
 };
 
@@ -214,21 +210,29 @@ export const recordSignatures = async (
   const snapshot = (await loadSnapshot(tx, { orderKey })) as OrderSnapshot;
   const pending = await addReport(deps, tx, snapshot, report, actor);
 
-  if (pending.change.signatures.length > 0)
+  if (pending.change.signatures.length > 0) {
     await writeChange(deps, tx, { ...pending.change, recheckAt: takeoverTime() });
+  }
   return needsCheck(pending);
 };
 
 /** Returns the signatures on paper. @throws Problem `validation-failed` if a signer has two days for one party */
-const onPaperIn = ({ signatures }: Report): PaperSignature[] => {
+const listPaperSignatures = ({ signatures }: Report): PaperSignature[] => {
   const onPaper: PaperSignature[] = [];
   for (const [index, { document, signedOn: day, parties }] of signatures.entries()) {
     if (day === undefined) continue;
 
     const sharesParty = (other: PaperSignature): boolean =>
       !parties || !other.parties || parties.some((party) => other.parties?.includes(party));
-    if (onPaper.some((other) => other.document === document && other.day !== day && sharesParty(other)))
-      throw invalid([{ pointer: `/signatures/${index}/signedOn`, ...violation('signing_day_repeated') }]);
+    const hasOtherDay = onPaper.some(
+      (other) => other.document === document && other.day !== day && sharesParty(other),
+    );
+    if (hasOtherDay) {
+      throw refuseReport([
+        { pointer: `/signatures/${index}/signedOn`, ...violation('signing_day_repeated') },
+      ]);
+    }
+
     onPaper.push({ document, day, parties });
   }
   return onPaper;
@@ -253,8 +257,9 @@ export const reportSignatures = async (
   report: Report,
 ): Promise<OrderView> => {
   const snapshot = isOrderKey(orderKey) ? await loadSnapshot(deps.db, { orderKey, withHistory: true }) : null;
-  if (!snapshot || !mayUseArea(reader.principal, snapshot.order.areaId))
+  if (!snapshot || !mayUseArea(reader.principal, snapshot.order.areaId)) {
     throw await missingOrder(deps, reader, orderKey);
+  }
   assertAcceptsSignatures(snapshot.signing);
 
   const actor = actorOf(reader);
@@ -266,6 +271,7 @@ export const reportSignatures = async (
     if (!isStored) await storeAndCheck(deps, orderKey, report, actor);
     return getOrder(deps, reader, orderKey, { isSmall });
   };
+
   return isSmall && !storesFirst ? record() : inCostlyLane(reader, orderKey, record);
 };
 
@@ -296,7 +302,8 @@ const checkAndStore = async (
   if (!needsCheck(pending)) return true;
 
   const { snapshot, change } = pending;
-  return (await recheckSnapshot(deps, snapshot, { ...actor, cause: 'signatures' }, change)) === 'done';
+  const result = await recheckSnapshot(deps, snapshot, { ...actor, cause: 'signatures' }, change);
+  return result === 'done';
 };
 
 /** Commits signatures under the order's lock, and then their result. */
@@ -306,7 +313,7 @@ const storeAndCheck = async (
   report: Report,
   actor: Actor,
 ): Promise<void> => {
-  const onPaper = onPaperIn(report);
+  const onPaper = listPaperSignatures(report);
 
   const isCheckDue = await transaction(deps.db, async (tx) => {
     const order = await readSigning(tx, orderKey, { lock: true });

@@ -18,7 +18,7 @@ export type LifecycleDeps = WriteDeps & { clock: () => Date };
 type Step = (tx: Tx) => Promise<void>;
 
 /** Returns the writes that few changes need. They follow the main statement. */
-const furtherSteps = (change: OrderChange): Step[] => {
+const planFurtherSteps = (change: OrderChange): Step[] => {
   const {
     order,
     effects,
@@ -39,8 +39,9 @@ const furtherSteps = (change: OrderChange): Step[] => {
 
   const isCharged = ({ person }: Charge): boolean => effects?.ending?.charged.includes(person) ?? true;
   if (released.length > 0) steps.push((tx) => releaseReservations(tx, orderKey, released));
-  if (reservations.length > 0)
+  if (reservations.length > 0) {
     steps.push((tx) => insertCharges(tx, orderKey, reservations.filter(isCharged), 'replace'));
+  }
   if (charges.length > 0) steps.push((tx) => insertCharges(tx, orderKey, charges.filter(isCharged), 'keep'));
   if (displacesOthers) steps.push((tx) => recheckDisplaced(tx, orderKey));
 
@@ -59,7 +60,7 @@ const writeAll = async (
   const results = await runChangeStatement(deps, tx, changes, lockTimeout);
   const written = changes.filter((_, index) => results[index]);
 
-  for (const step of written.flatMap(furtherSteps)) await step(preparing(tx));
+  for (const step of written.flatMap(planFurtherSteps)) await step(preparing(tx));
 
   const jobs = written.flatMap(({ notifications }) => notifications);
   if (jobs.length > 0) await deps.jobs.enqueueAll(tx, notificationQueue, jobs);
@@ -81,7 +82,7 @@ const lockNotAvailable = '55P03';
 
 const commitInBatch = batched((deps: WriteDeps & { db: pg.Pool }, changes: readonly OrderChange[]) => {
   const isOneStatement = changes.every(
-    (change) => change.notifications.length === 0 && furtherSteps(change).length === 0,
+    (change) => change.notifications.length === 0 && planFurtherSteps(change).length === 0,
   );
 
   return isOneStatement
@@ -97,7 +98,9 @@ export const commitChange = async (
   try {
     return await commitInBatch(deps, change);
   } catch (error) {
-    if (!(error instanceof pg.DatabaseError && error.code === lockNotAvailable)) throw error;
+    const isLocked = error instanceof pg.DatabaseError && error.code === lockNotAvailable;
+    if (!isLocked) throw error;
+
     return transaction(deps.db, (tx) => writeChange(deps, tx, change));
   }
 };

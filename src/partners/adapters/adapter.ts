@@ -103,9 +103,11 @@ export const definePartnerAdapter = <Name extends Operation>(
   ask: (input: Input<Name>, http: PartnerHttp) => Promise<Output<Name>>,
   { examples = [] }: { examples?: readonly AdapterExample<Name>[] } = {},
 ): PartnerAdapter<Name> => {
-  if (!Object.hasOwn(partnerOf, operation))
+  if (!Object.hasOwn(partnerOf, operation)) {
     throw new TypeError(
       `expected one of the operations ${Object.keys(partnerOf).join(', ')}, found ${operation}`,
     );
+  }
+
   return { kind: 'lastro.partner-adapter', operation, ask, examples };
 };

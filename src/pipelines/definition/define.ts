@@ -20,27 +20,73 @@ import { readsFullLists, returnsChanges } from './windows.ts';
 
 const columnShape = /^[a-z][a-z0-9_]*$/;
 
-const columnErrors = (declaration: PipelineDeclaration, name: string, column: SilverColumn): string[] => {
+const checkColumn = (declaration: PipelineDeclaration, name: string, column: SilverColumn): string[] => {
   const { silver, personal = {} } = declaration;
   const errors: string[] = [];
 
-  if (!columnShape.test(name) || reservedColumns.includes(name))
+  if (!columnShape.test(name) || reservedColumns.includes(name)) {
     errors.push(
       `silver.columns.${name}: the name must have only lower-case letters, digits and _, and must not be one of ${reservedColumns.join(', ')}`,
     );
+  }
 
-  for (const field of sourceFields(silver, name).filter((each) => silver.ignore?.includes(each)))
+  for (const field of sourceFields(silver, name).filter((each) => silver.ignore?.includes(each))) {
     errors.push(`silver.ignore: the column ${name} reads the field ${field}; remove one of the two`);
+  }
 
-  const [slice, slices] = [sourceSlice(column), requestSlices(declaration)];
-  if (slice !== undefined && !(slices.length > 0 && slices.every((each) => slice in each)))
+  const slice = sourceSlice(column);
+  const slices = requestSlices(declaration);
+  const isInEverySlice = (key: string): boolean => slices.length > 0 && slices.every((each) => key in each);
+  if (slice !== undefined && !isInEverySlice(slice)) {
     errors.push(`silver.columns.${name}: expected every slice to have ${JSON.stringify(slice)}`);
+  }
 
   const isReadByErasure = name in personal || (silver.key.includes(name) && Object.keys(personal).length > 0);
-  if (column.fallbackFrom && isReadByErasure)
+  if (column.fallbackFrom && isReadByErasure) {
     errors.push(
       `silver.columns.${name}: erasure finds a personal column or its key in bronze by one name, so from cannot be a list; give each name a column of its own`,
     );
+  }
+
+  return errors;
+};
+
+const hasDuplicates = (values: readonly unknown[]): boolean => new Set(values).size < values.length;
+
+const checkSilver = (declaration: PipelineDeclaration): string[] => {
+  const { silver } = declaration;
+  const { partition } = silver;
+  const newest = silver.newest ?? [];
+  const columns = Object.keys(silver.columns);
+  const errors = Object.entries(silver.columns).flatMap(([name, column]) =>
+    checkColumn(declaration, name, column),
+  );
+
+  if (silver.sql === undefined) {
+    for (const column of [...silver.key, ...newest]) {
+      if (columns.includes(column)) continue;
+      errors.push(`silver: unknown column ${column}; the columns are ${columns.join(', ')}`);
+    }
+  } else if (!/\b_registro\b/.test(silver.sql)) {
+    errors.push('silver.sql: the query must select the column _registro');
+  }
+
+  if (silver.deletes?.all !== undefined) {
+    const canOrderRows = newest.length > 0 && newest.every((column) => columns.includes(column));
+    if (!canOrderRows || readsFullLists(declaration)) {
+      errors.push(
+        'silver.deletes.all: requires time windows (not full), and silver.newest with ' +
+          'columns from silver.columns, to order rows before and after the deletion',
+      );
+    }
+  }
+
+  if (partition !== undefined && silver.sql === undefined && !columns.includes(partition.column)) {
+    errors.push(
+      `silver.partition: unknown column ${partition.column}; the columns are ${columns.join(', ')}`,
+    );
+  }
+
   return errors;
 };
 
@@ -48,89 +94,66 @@ const columnErrors = (declaration: PipelineDeclaration, name: string, column: Si
  * Returns the errors where parts of a pipeline declaration do not fit together, which its schema cannot
  * detect.
  */
-const consistencyErrors = (declaration: PipelineDeclaration): string[] => {
-  const { source, silver, windows, gold = [] } = declaration;
+const checkConsistency = (declaration: PipelineDeclaration): string[] => {
+  const { source, windows, gold = [] } = declaration;
   const slices = requestSlices(declaration);
-  const errors: string[] = [];
-  const expect = (holds: boolean, message: string): void => {
-    if (!holds) errors.push(message);
-  };
-  const columns = Object.keys(silver.columns);
-  errors.push(
-    ...Object.entries(silver.columns).flatMap(([name, column]) => columnErrors(declaration, name, column)),
-  );
-  if (silver.sql === undefined) {
-    for (const column of [...silver.key, ...(silver.newest ?? [])]) {
-      expect(
-        columns.includes(column),
-        `silver: unknown column ${column}; the columns are ${columns.join(', ')}`,
-      );
-    }
-  } else {
-    expect(/\b_registro\b/.test(silver.sql), 'silver.sql: the query must select the column _registro');
+  const errors = checkSilver(declaration);
+
+  const isFull = 'full' in windows;
+  if (!isFull && hasDuplicates(windows.map(({ every }) => every))) {
+    errors.push('windows: a cadence is listed twice');
   }
-  if (silver.deletes?.all !== undefined) {
-    const newest = silver.newest ?? [];
-    expect(
-      newest.length > 0 && newest.every((column) => columns.includes(column)) && !readsFullLists(declaration),
-      'silver.deletes.all: requires time windows (not full), and silver.newest with ' +
-        'columns from silver.columns, to order rows before and after the deletion',
-    );
+  if (source.kind === 'stream' && (isFull || slices.length !== 0)) {
+    errors.push('source: a stream needs time windows (not full) and cannot have slices');
   }
-  const { partition } = silver;
-  expect(
-    partition === undefined || silver.sql !== undefined || columns.includes(partition.column),
-    `silver.partition: unknown column ${partition?.column}; the columns are ${columns.join(', ')}`,
-  );
-  if (!('full' in windows)) {
-    expect(
-      new Set(windows.map(({ every }) => every)).size === windows.length,
-      'windows: a cadence is listed twice',
-    );
-  }
-  expect(
-    source.kind !== 'stream' || (!('full' in windows) && slices.length === 0),
-    'source: a stream needs time windows (not full) and cannot have slices',
-  );
   if (source.kind === 'http') errors.push(...httpSourceErrors(source, declaration));
+
   const isTable = source.kind === 'custom' && source.readTable !== undefined;
-  expect(
-    !isTable || returnsChanges(declaration) || 'full' in windows,
-    "windows: a table without a cursor is read whole, so it needs { full: true, every: 'day' }",
-  );
-  for (const { kind, onFail } of declaration.checks ?? []) {
-    expect(
-      kind !== 'source' || (isTable && (onFail ?? 'warn') === 'warn'),
-      'checks: source needs a database table as the source, and can only warn',
-    );
-    expect(
-      onFail !== 'quarantine' || ['not_null', 'accepted_values', 'range', 'reference'].includes(kind),
-      `checks: ${kind} is not a row-level check and cannot quarantine; use warn or stop`,
-    );
+  if (isTable && !returnsChanges(declaration) && !isFull) {
+    errors.push("windows: a table without a cursor is read whole, so it needs { full: true, every: 'day' }");
   }
-  expect(new Set(gold.map((table) => table.name)).size === gold.length, 'gold: a name is used twice');
-  errors.push(...freshnessErrors(declaration));
+
+  for (const { kind, onFail } of declaration.checks ?? []) {
+    const onlyWarns = (onFail ?? 'warn') === 'warn';
+    if (kind === 'source' && !(isTable && onlyWarns)) {
+      errors.push('checks: source needs a database table as the source, and can only warn');
+    }
+
+    const isRowLevel = ['not_null', 'accepted_values', 'range', 'reference'].includes(kind);
+    if (onFail === 'quarantine' && !isRowLevel) {
+      errors.push(`checks: ${kind} is not a row-level check and cannot quarantine; use warn or stop`);
+    }
+  }
+
+  if (hasDuplicates(gold.map(({ name }) => name))) errors.push('gold: a name is used twice');
+  errors.push(...checkFreshness(declaration));
   return errors;
 };
 
-const freshnessErrors = ({ name, freshness, gold = [], silver }: PipelineDeclaration): string[] => {
+const checkFreshness = ({ name, freshness, gold = [], silver }: PipelineDeclaration): string[] => {
   const own = [`silver.${name}`, ...gold.map((table) => `gold.${table.name}`)];
   const tables = freshness?.tables ?? [];
+
   const errors = tables.flatMap(({ table, column, by, except }) => {
-    if (!own.includes(table))
+    if (!own.includes(table)) {
       return [`freshness.tables: expected one of ${own.join(', ')}, found ${JSON.stringify(table)}`];
-    const unknown = [column, ...(by === undefined ? [] : [by])].filter(
-      (each) => table === own[0] && silver.sql === undefined && !(each in silver.columns),
-    );
-    return [
-      ...unknown.map((each) => `freshness.tables.${table}: unknown column ${each}`),
-      ...(except !== undefined && by === undefined
-        ? [`freshness.tables.${table}.except: requires \`by\`, the column whose values it lists`]
-        : []),
-    ];
+    }
+
+    const hasDeclaredColumns = table === `silver.${name}` && silver.sql === undefined;
+    const named = by === undefined ? [column] : [column, by];
+    const unknown = named.filter((each) => hasDeclaredColumns && !(each in silver.columns));
+
+    const tableErrors = unknown.map((each) => `freshness.tables.${table}: unknown column ${each}`);
+    if (except !== undefined && by === undefined) {
+      tableErrors.push(`freshness.tables.${table}.except: requires \`by\`, the column whose values it lists`);
+    }
+    return tableErrors;
   });
-  const isOnce = new Set(tables.map(({ table }) => table)).size === tables.length;
-  return isOnce ? errors : [...errors, 'freshness.tables: a table is listed twice'];
+
+  if (hasDuplicates(tables.map(({ table }) => table))) {
+    errors.push('freshness.tables: a table is listed twice');
+  }
+  return errors;
 };
 
 /**
@@ -140,15 +163,15 @@ const freshnessErrors = ({ name, freshness, gold = [], silver }: PipelineDeclara
 export const definePipeline = (input: PipelineInput): Pipeline => {
   const errors = shapeErrors(input);
   try {
-    errors.push(...consistencyErrors(normalizeInput(input)));
+    errors.push(...checkConsistency(normalizeInput(input)));
   } catch (error) {
     // Missing or malformed parts can make this check throw, but they are already reported as shape errors.
     if (errors.length === 0) throw error;
   }
+
   if (errors.length > 0) {
-    throw new ExpectedError(
-      `pipeline ${input.name} is not valid:\n${errors.map((f) => `  ${f}`).join('\n')}`,
-    );
+    const lines = errors.map((error) => `  ${error}`);
+    throw new ExpectedError(`pipeline ${input.name} is not valid:\n${lines.join('\n')}`);
   }
 
   const declaration = normalizeInput(input);

@@ -27,27 +27,32 @@ export const batched = <Deps extends object, Item, Answer>(
 ): ((deps: Deps, item: Item) => Promise<Answer>) => {
   // Calls are batched per `deps` object, since a process or test may have several databases.
   const gatherers = new WeakMap<Deps, (item: Item) => Promise<Answer>>();
+
   return (deps, item) => {
-    const gather = gatherers.get(deps) ?? gathering(deps, work);
+    const gather = gatherers.get(deps) ?? openGatherer(deps, work);
     gatherers.set(deps, gather);
     return gather(item);
   };
 };
 
-const gathering = <Deps, Item, Answer>(deps: Deps, work: Work<Deps, Item, Answer>) => {
+const openGatherer = <Deps, Item, Answer>(deps: Deps, work: Work<Deps, Item, Answer>) => {
   const waiting: Waiting<Item, Answer>[] = [];
   let running = false;
+
   const run = async (): Promise<void> => {
     // Wait one event-loop tick to collect simultaneous calls, such as those of jobs that were fetched from a
     // queue together.
     await nextTurn();
+
     while (waiting.length > 0) await runBatch(deps, work, waiting.splice(0, maxItems));
     running = false;
   };
+
   return (item: Item): Promise<Answer> =>
     new Promise((resolve, reject) => {
       waiting.push({ item, resolve, reject });
       if (running) return;
+
       running = true;
       void run();
     });
@@ -59,20 +64,26 @@ const runBatch = async <Deps, Item, Answer>(
   batch: readonly Waiting<Item, Answer>[],
 ): Promise<void> => {
   const runAndResolve = async (part: readonly Waiting<Item, Answer>[]): Promise<void> => {
-    const answers = await work(
-      deps,
-      part.map(({ item }) => item),
-    );
-    if (answers.length !== part.length)
+    const items = part.map(({ item }) => item);
+    const answers = await work(deps, items);
+    if (answers.length !== part.length) {
       throw new Error(`expected ${part.length} results for the batch, found ${answers.length}`);
+    }
+
     for (const [index, answer] of answers.entries()) part[index]?.resolve(answer);
   };
+
   try {
     await runAndResolve(batch);
   } catch (error) {
-    if (batch.length === 1 || !isRefusal(error)) for (const { reject } of batch) reject(error);
-    // Not awaited, so that an item waiting for a lock does not delay the next batch.
-    else for (const one of batch) runAndResolve([one]).catch(one.reject);
+    const canRetryAlone = batch.length > 1 && isRefusal(error);
+    if (!canRetryAlone) {
+      for (const { reject } of batch) reject(error);
+      return;
+    }
+
+    // The retries are not awaited, so that an item waiting for a lock does not delay the next batch.
+    for (const one of batch) runAndResolve([one]).catch(one.reject);
   }
 };
 

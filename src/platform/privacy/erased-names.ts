@@ -52,15 +52,25 @@ export const replaceNames = (
     end: index + found.length,
   }));
 
-  let [result, copiedUntil] = ['', 0];
-  for (const [at, { start }] of words.entries())
-    for (const run = words.slice(at, at + maxWords); run.length > 1 && start >= copiedUntil; run.pop()) {
-      const end = run.at(-1)?.end ?? start;
-      const replacement = replace(run.map(({ key }) => key).join(' '), text.slice(start, end));
-      if (replacement === undefined) continue;
+  let result = '';
+  let copiedUntil = 0;
+  for (const [first, { start }] of words.entries()) {
+    if (start < copiedUntil) continue;
 
-      result += text.slice(copiedUntil, start) + replacement;
-      copiedUntil = end;
+    const candidate = words.slice(first, first + maxWords);
+    while (candidate.length >= 2) {
+      const name = candidate.map(({ key }) => key).join(' ');
+      const end = candidate.at(-1)?.end ?? start;
+      const replacement = replace(name, text.slice(start, end));
+
+      if (replacement !== undefined) {
+        result += text.slice(copiedUntil, start) + replacement;
+        copiedUntil = end;
+        break;
+      }
+      candidate.pop();
     }
+  }
+
   return result + text.slice(copiedUntil);
 };

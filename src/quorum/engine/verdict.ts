@@ -36,13 +36,14 @@ export type Method = {
 };
 
 /** Returns the reasons that keep the party from a quorum, whoever signs. */
-const barredBy = (standing: Standing): VerdictReason[] => {
-  const restrictions = restrictionsOf(standing, undefined);
-  return [
-    ...(restrictions.includes('forbidden') ? (['forbidden'] as const) : []),
-    ...((standing.input.unavailable ?? []).length > 0 ? (['source_unavailable'] as const) : []),
-    ...restrictions.filter((reason) => reason !== 'forbidden'),
-  ];
+const findBarriers = (standing: Standing): VerdictReason[] => {
+  const restrictions = checkProhibitions(standing, undefined);
+  const isSourceUnavailable = (standing.input.unavailable ?? []).length > 0;
+
+  const reasons: VerdictReason[] = [];
+  if (restrictions.includes('forbidden')) reasons.push('forbidden');
+  if (isSourceUnavailable) reasons.push('source_unavailable');
+  return [...reasons, ...restrictions.filter((reason) => reason !== 'forbidden')];
 };
 
 /** Decides a case of version 2 or 3, as specified in `docs/reference/quorum-contract.md`. */
@@ -50,6 +51,7 @@ export const decideBySearch = (input: QuorumInput, { openSearch, engineVersion }
   const standing = assess(input);
   const ranks = rankPeople(input);
   const search = openSearch(standing, ranks);
+
   const people = describePeople(standing, search);
   const described = {
     people,
@@ -59,14 +61,21 @@ export const decideBySearch = (input: QuorumInput, { openSearch, engineVersion }
     engineVersion,
   };
 
-  const barred = barredBy(standing);
-  if (barred.includes('forbidden'))
-    return { verdict: 'no_quorum', reasons: barred, ...nothingOf(input), alternatives: [], ...described };
+  const barred = findBarriers(standing);
+  if (barred.includes('forbidden')) {
+    return {
+      verdict: 'no_quorum',
+      reasons: barred,
+      ...describeNoCoalition(input),
+      alternatives: [],
+      ...described,
+    };
+  }
 
   const candidates = candidatesOf(standing, undefined);
   const { answer, coalitions, indispensable, toleratedAbsences, signed, inexact, examine } =
     search.all(candidates);
-  const open = answer === 'yes' ? [] : openReasons(standing, search, undefined, answer);
+  const open = answer === 'yes' ? [] : explainShortfall(standing, search, undefined, answer);
   const repaired =
     answer === 'no' ? findNearest(standing, ranks, candidates, search) : { nearest: [], isExact: true };
 
@@ -97,7 +106,7 @@ export const checkSigners = (input: QuorumInput, signed: readonly string[]): boo
 /** Prepares `checkSigners` once for many sets of people. */
 export const openSignerCheck = (input: QuorumInput): ((signed: readonly string[]) => boolean) => {
   const standing = assess(toVersion2(input));
-  if (barredBy(standing).length > 0) return () => false;
+  if (findBarriers(standing).length > 0) return () => false;
 
   const plans = openPlans(standing, STRICT);
   return (signed) => containsCoalition(standing, signed, plans);
@@ -111,7 +120,7 @@ export const describeEligibility = (input: QuorumInput, { openSearch }: Method):
   return { people: describePeople(standing, search), memberships: describeMemberships(standing) };
 };
 
-const nothingOf = ({ signed }: QuorumInput) => ({
+const describeNoCoalition = ({ signed }: QuorumInput) => ({
   coalitions: { total: 0, totalExact: true, minimal: [] },
   indispensable: [],
   toleratedAbsences: null,
@@ -121,10 +130,11 @@ const nothingOf = ({ signed }: QuorumInput) => ({
 });
 
 /** Returns the verdict reasons that result from the forbidding rules of the party or of a company. */
-const restrictionsOf = (standing: Standing, party: string | undefined): VerdictReason[] => {
+const checkProhibitions = (standing: Standing, party: string | undefined): VerdictReason[] => {
   const states = standing.rules
     .filter((rule) => rule.for === party && rule.effect === 'forbid')
     .map((rule) => prohibitionOf(standing, rule, STRICT));
+
   // A restriction that no signers can meet, and whose facts are refused, is a prohibition too.
   const isRefused = standing.restrictions.some(
     ({ restriction: { for: company, under, metBy = [] }, ways }) =>
@@ -133,39 +143,60 @@ const restrictionsOf = (standing: Standing, party: string | undefined): VerdictR
       ways.length === 0 &&
       metBy.every(({ rule }) => rule === undefined),
   );
-  return [
-    ...(states.includes('applies') || isRefused ? (['forbidden'] as const) : []),
-    ...(states.includes('unread') ? (['unread_restriction'] as const) : []),
-    ...(states.includes('open') ? (['facts_missing'] as const) : []),
-  ];
+
+  const reasons: VerdictReason[] = [];
+  if (states.includes('applies') || isRefused) reasons.push('forbidden');
+  if (states.includes('unread')) reasons.push('unread_restriction');
+  if (states.includes('open')) reasons.push('facts_missing');
+  return reasons;
+};
+
+/**
+ * Repeats a search that found no coalition, assuming that uncertain people are eligible (`byPeople`), that missing
+ * facts hold (`byFacts`), and both (`optimistic`). A search whose result is already known is skipped.
+ */
+const searchOptimistically = (
+  standing: Standing,
+  search: Search,
+  party: string | undefined,
+): Record<'optimistic' | 'byPeople' | 'byFacts', SearchResult> => {
+  const assume = ({ people, facts }: { people: boolean; facts: boolean }): SearchResult =>
+    search.first(party, { people, facts, repaired: NOTHING_REPAIRED }).answer;
+
+  const hasDoubts = isUncertain(standing);
+  const hasOpenFacts = isAnyFactOpen(standing);
+  const optimistic = hasDoubts || hasOpenFacts ? assume({ people: hasDoubts, facts: hasOpenFacts }) : 'no';
+
+  if (optimistic === 'no') return { optimistic, byPeople: 'no', byFacts: 'no' };
+  if (!hasOpenFacts) return { optimistic, byPeople: optimistic, byFacts: 'no' };
+  if (!hasDoubts) return { optimistic, byPeople: 'no', byFacts: optimistic };
+
+  return {
+    optimistic,
+    byPeople: assume({ people: true, facts: false }),
+    byFacts: assume({ people: false, facts: true }),
+  };
 };
 
 /**
  * Returns the verdict's reasons when the eligible people satisfy no alternative, in the order that the quorum
  * contract specifies.
  */
-const openReasons = (
+const explainShortfall = (
   standing: Standing,
   search: Search,
   party: string | undefined,
   strict: SearchResult,
 ): VerdictReason[] => {
   if (strict === 'unknown') return ['too_complex'];
-  const isWith = (people: boolean, facts: boolean): SearchResult =>
-    search.first(party, { people, facts, repaired: NOTHING_REPAIRED }).answer;
-  // The optimistic search, which assumes that uncertain people are eligible and missing facts hold, is
-  // skipped if there are none of either, since it would give the same result.
-  const [hasDoubts, hasOpenFacts] = [isUncertain(standing), isAnyFactOpen(standing)];
-  const optimistic = hasDoubts || hasOpenFacts ? isWith(hasDoubts, hasOpenFacts) : 'no';
-  const isMixed = hasDoubts && hasOpenFacts && optimistic !== 'no';
-  const byPeople = isMixed ? isWith(true, false) : hasDoubts ? optimistic : 'no';
-  const byFacts = isMixed ? isWith(false, true) : hasOpenFacts ? optimistic : 'no';
+
+  const { optimistic, byPeople, byFacts } = searchOptimistically(standing, search, party);
+
   const permits = standing.rules.filter((rule) => rule.for === party && rule.effect !== 'forbid');
-  const meeting = standing.restrictions.flatMap(({ restriction, ways }) =>
-    restriction.for === party && restriction.under === undefined
-      ? ways.flatMap(({ rule }) => rule ?? [])
-      : [],
-  );
+  const meeting = standing.restrictions
+    .filter(({ restriction }) => restriction.for === party && restriction.under === undefined)
+    .flatMap(({ ways }) => ways.flatMap(({ rule }) => rule ?? []));
+
   const reasons: VerdictReason[] = [];
   if (optimistic === 'yes' && (byFacts === 'yes' || byPeople !== 'yes')) reasons.push('facts_missing');
   if (optimistic === 'yes' && (byPeople === 'yes' || byFacts !== 'yes')) reasons.push('uncertain_people');
@@ -178,13 +209,16 @@ const openReasons = (
 const isAnyFactOpen = ({ facts }: Standing): boolean =>
   [...facts.values()].some(({ fact }) => fact.holds === null);
 
-const isUncertain = ({ people, groups, rules }: Standing): boolean =>
-  rules.some((rule) => rule.for !== undefined && rule.coverage === 'unknown') ||
-  [...people.values(), ...[...groups.values()].flat()].some(
-    (one) =>
-      ('term' in one && one.term === 'unconfirmed') ||
-      one.hindrances.some(({ status }) => status === 'uncertain'),
-  );
+const isUncertain = ({ people, groups, rules }: Standing): boolean => {
+  const hasUnreadCompanyRule = rules.some((rule) => rule.for !== undefined && rule.coverage === 'unknown');
+  if (hasUnreadCompanyRule) return true;
+
+  const memberships = [...groups.values()].flat();
+  return [...people.values(), ...memberships].some((one) => {
+    const hasUnconfirmedTerm = 'term' in one && one.term === 'unconfirmed';
+    return hasUnconfirmedTerm || one.hindrances.some(({ status }) => status === 'uncertain');
+  });
+};
 
 const conclude = (
   barred: readonly VerdictReason[],
@@ -193,7 +227,9 @@ const conclude = (
 ): Verdict => {
   if (barred.length > 0) return 'undetermined';
   if (answer === 'yes') return 'quorum';
-  return open.includes('no_rule') || open.includes('not_enough_people') ? 'no_quorum' : 'undetermined';
+
+  const isDefinite = open.includes('no_rule') || open.includes('not_enough_people');
+  return isDefinite ? 'no_quorum' : 'undetermined';
 };
 
 const describePeople = (standing: Standing, search: Search): QuorumOutput['people'] =>
@@ -202,19 +238,23 @@ const describePeople = (standing: Standing, search: Search): QuorumOutput['peopl
     const reasons = hindrances.map(({ reason }) => reason);
     const status = statusOf(hindrances, NOTHING_REPAIRED);
     if (!company || status === 'blocked') return { id, status, reasons };
-    const verdict = verdictOfCompany(standing, search, id);
+
+    const verdict = decideCompany(standing, search, id);
     if (verdict === 'quorum') return { id, status, reasons };
+
     const isBlocked = verdict === 'no_quorum';
     const reason: PersonReason = { code: isBlocked ? 'company_no_quorum' : 'company_undetermined' };
     return { id, status: isBlocked ? 'blocked' : 'uncertain', reasons: [...reasons, reason] };
   });
 
-const verdictOfCompany = (standing: Standing, search: Search, company: string): Verdict => {
-  const restrictions = restrictionsOf(standing, company);
+const decideCompany = (standing: Standing, search: Search, company: string): Verdict => {
+  const restrictions = checkProhibitions(standing, company);
   if (restrictions.includes('forbidden')) return 'no_quorum';
   if (restrictions.length > 0) return 'undetermined';
+
   const { answer } = search.first(company, STRICT);
-  return conclude([], answer, answer === 'yes' ? [] : openReasons(standing, search, company, answer));
+  const open = answer === 'yes' ? [] : explainShortfall(standing, search, company, answer);
+  return conclude([], answer, open);
 };
 
 /**
@@ -248,6 +288,7 @@ const describeAlternative = (
 
   const excluded = alternative.excludesRequester ? standing.input.requester : undefined;
   const isAvailable = (id: string): boolean => id !== excluded && statuses.get(id) === 'eligible';
+
   const read = (alternative.requires ?? []).map((requirement) => {
     const { members, size, need } = search.count(candidate, requirement);
     const present = members.filter(
@@ -255,15 +296,18 @@ const describeAlternative = (
         isAvailable(one.person) &&
         isUsable(instrumentStatus(standing, one, NOTHING_REPAIRED) ?? 'blocked', STRICT),
     );
+
     const weights = [...new Map(present.map(({ person, weight }) => [person, weight])).values()];
     const have =
       requirement.by === 'weight' ? weights.reduce((sum, weight) => sum + weight, 0) : weights.length;
     return { group: requirement.group, have, need, size, min: requirement.min };
   });
+
   const missing = read
     .filter(({ have, need }) => have < need)
     .map(({ group, have, need }) => ({ group, have, need }));
   const facts = (alternative.needs ?? []).map((id) => standing.facts.get(id)?.fact.holds);
+
   const causes: Cause[] = [];
   if (facts.includes(null)) causes.push('fact_missing');
   if (facts.includes(false)) causes.push('fact_refused');
@@ -272,5 +316,6 @@ const describeAlternative = (
   if (read.some(({ size }) => size === 0)) causes.push('empty_group');
   if (read.some(({ min, size }) => typeof min === 'number' && min > size)) causes.push('above_group_size');
   if (missing.length === 0 && causes.length === 0) causes.push('overlap');
+
   return { ...result, missing, causes };
 };

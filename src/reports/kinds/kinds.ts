@@ -192,6 +192,13 @@ export const parametersOf = ({ parameters }: ReportKind, need?: ParameterNeed): 
     (name) => need === undefined || parameters[name] === need,
   );
 
+const describeParameter = (kind: ReportKind, name: ParameterName): string => {
+  const { about } = parameterRules[name];
+  if (kind.parameters[name] !== 'one-of') return about;
+
+  return `${about} One of ${parametersOf(kind, 'one-of').join(', ')} is required.`;
+};
+
 /** Descriptions of the report kinds, for the API and the CLI help. */
 export const reportKinds: z.output<typeof reportKindsSchema>['items'] = kinds.map((kind) => ({
   name: kind.name,
@@ -203,9 +210,6 @@ export const reportKinds: z.output<typeof reportKindsSchema>['items'] = kinds.ma
   parameters: parametersOf(kind).map((name) => ({
     name,
     required: kind.parameters[name] === 'required',
-    about:
-      kind.parameters[name] === 'one-of'
-        ? `${parameterRules[name].about} One of ${parametersOf(kind, 'one-of').join(', ')} is required.`
-        : parameterRules[name].about,
+    about: describeParameter(kind, name),
   })),
 }));

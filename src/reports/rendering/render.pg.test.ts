@@ -124,7 +124,8 @@ describe('produceReport', () => {
   });
 
   it('a report filters orders by period and status, and uses the requested separator and byte order mark', async () => {
-    const [from, to] = ['2026-09-05T00:00:00.000Z', '2026-10-02T00:00:00.000Z'];
+    const from = '2026-09-05T00:00:00.000Z';
+    const to = '2026-10-02T00:00:00.000Z';
     const options = { separator: ';', bom: true } as const;
     const produced = await produce({ ...area, from, to, status: 'concluida', format: 'csv', options });
     const expected = expectedRows('area-orders', fixture.orders, {

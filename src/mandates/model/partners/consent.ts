@@ -43,7 +43,10 @@ const mentionsOf = (company: Company, compiled: Compiled, cnpj: string): Mention
   });
 };
 
-/** Whether `onlyConsents` is unset for the holding company `cnpj`, and setting it would change which rules apply. */
+/**
+ * Whether the record leaves open if the holding company `cnpj` signs its subsidiary's act or only consents to it: a
+ * `require` rule counts it as a partner, and none of its entries sets `onlyConsents`.
+ */
 export const mayOnlyConsent = (company: Company, compiled: Compiled, cnpj: string): boolean =>
   entriesOf(company, cnpj).every(({ onlyConsents }) => onlyConsents === undefined) &&
   mentionsOf(company, compiled, cnpj).some(({ isAsPartner }) => isAsPartner);

@@ -27,20 +27,23 @@ const readProhibition = (context: Context, stated: Stated): void => {
       restrict(context, stated, target, { id: rule.id, kind: 'prohibition', under, ways });
       continue;
     }
+
     const { exceptPowers: _, ...unread } = rule;
-    reading.prohibitions.push({ ...unread, ...target.reach, id: `${rule.id}${target.suffix}` });
-    reading.paths.set(`${rule.id}${target.suffix}`, path);
+    const id = `${rule.id}${target.suffix}`;
+    reading.prohibitions.push({ ...unread, ...target.reach, id });
+    reading.paths.set(id, path);
   }
 };
 
 const readClauseInWords = (context: Context, stated: Stated): void => {
   const id = `${stated.rule.id}/texto`;
-  for (const target of targetsOf(context, stated, reachOf(stated.rule)))
+  for (const target of targetsOf(context, stated, reachOf(stated.rule))) {
     restrict(context, stated, target, {
       id,
       kind: 'clause_in_words',
       ways: context.waysOf(stated, target.as),
     });
+  }
 };
 
 /** The holders of a power of attorney sign only its `powers` and, if it has rules, only as one of them says. */
@@ -52,14 +55,15 @@ const readInstrument = (
 ): void => {
   const { company, prefix, version, reading } = context;
   const under = `${prefix}${paperIdOf(company, instrument.id)}`;
-  const limit = (name: string, fields: Partial<Restriction>): void => {
+
+  const addLimit = (name: string, fields: Partial<Restriction>): void => {
     const id = `${under}/${name}`;
     reading.limits.push({ id, version, kind: 'granted_acts', under, power: '*', ...fields });
     reading.paths.set(id, ['instruments', index]);
   };
 
-  if (instrument.powers) limit('poderes', { exceptPowers: instrument.powers });
-  if (rules.length > 0) limit('regras', { metBy: rules.flatMap((stated) => context.waysOf(stated)) });
+  if (instrument.powers) addLimit('poderes', { exceptPowers: instrument.powers });
+  if (rules.length > 0) addLimit('regras', { metBy: rules.flatMap((stated) => context.waysOf(stated)) });
 };
 
 /** Reads a record's rules and powers of attorney into permissions, restrictions of the company and limits of grants. */
@@ -74,9 +78,11 @@ export const readRules = (company: Company, rules: readonly Stated[], options: R
     questions: new Map(),
     paths: new Map(),
   };
+
   const familyKey = ({ written, rule }: Stated): string =>
     `${rule.for} ${rule.under ?? isOfHeadOffice(written)}`;
   const families = Map.groupBy(all, familyKey);
+
   const permissions = new Map<Stated, Rule[]>();
   const context: Context = {
     ...options,
@@ -89,18 +95,24 @@ export const readRules = (company: Company, rules: readonly Stated[], options: R
       (permissions.get(stated) ?? []).map(({ id }) => ({ rule: id, ...(as && { as }) })),
   };
 
-  for (const stated of all.filter(({ rule }) => rule.effect !== 'forbid')) {
-    const rules = inferPermissions(context, stated);
-    permissions.set(stated, rules);
-    reading.permissions.push(...rules);
-    for (const { id } of rules) reading.paths.set(id, stated.path);
+  for (const stated of all) {
+    if (stated.rule.effect === 'forbid') continue;
+
+    const inferred = inferPermissions(context, stated);
+    permissions.set(stated, inferred);
+    reading.permissions.push(...inferred);
+    for (const { id } of inferred) reading.paths.set(id, stated.path);
   }
 
   for (const stated of all) {
     const { written, rule } = stated;
-    if (rule.effect === 'forbid') readProhibition(context, stated);
-    else if (written.review && !written.addsSigners) readClauseInWords(context, stated);
-    else if (rule.alternatives) inferRestrictions(context, stated);
+    if (rule.effect === 'forbid') {
+      readProhibition(context, stated);
+    } else if (written.review && !written.addsSigners) {
+      readClauseInWords(context, stated);
+    } else if (rule.alternatives) {
+      inferRestrictions(context, stated);
+    }
   }
 
   for (const clause of explicit) readClause(context, clause);
@@ -111,5 +123,6 @@ export const readRules = (company: Company, rules: readonly Stated[], options: R
     readGrantorCeilings(context, instrument, index);
     readExceptedActs(context, instrument, granted.get(instrument.id) ?? []);
   }
+
   return reading;
 };

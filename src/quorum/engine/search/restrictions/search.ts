@@ -17,10 +17,10 @@ const EXAMINING_STEPS = 1_000_000;
 
 const HOPEFUL: Reading = { ...STRICT, people: true, facts: true };
 
-const companiesOf = ({ input }: Standing): string[] =>
+const listCompanies = ({ input }: Standing): string[] =>
   input.people.flatMap(({ id, company }) => (company ? id : []));
 
-const conditionsFor = (plans: Plans, company: string | undefined): Condition[] => [
+const listConditions = (plans: Plans, company: string | undefined): Condition[] => [
   plans.ofPermissions(company),
   ...plans.conditionsOf(company === undefined ? undefined : companyKey(company)),
 ];
@@ -31,23 +31,22 @@ export const containsCoalition = (
   signed: readonly string[],
   plans: Plans = openPlans(standing, STRICT),
 ): boolean => {
-  const among = new Set([...signed, ...companiesOf(standing)]);
-  return (
-    findCoalition({ plans, budget: { left: Infinity }, among }, conditionsFor(plans, undefined)) !== undefined
-  );
+  const among = new Set([...signed, ...listCompanies(standing)]);
+  const conditions = listConditions(plans, undefined);
+  return findCoalition({ plans, budget: { left: Infinity }, among }, conditions) !== undefined;
 };
 
-const firstOf = (
+const findFirst = (
   standing: Standing,
   plans: Plans,
   company: string | undefined,
 ): ReturnType<Search['first']> => {
   const budget = { left: VERDICT_STEPS };
-  const conditions = conditionsFor(plans, company);
+  const conditions = listConditions(plans, company);
   const found = findCoalition({ plans, budget, among: undefined }, conditions);
   if (!found) return { answer: budget.left > 0 ? 'no' : 'unknown', coalition: [] };
 
-  const companies = companiesOf(standing);
+  const companies = listCompanies(standing);
   return { answer: 'yes', coalition: shrinkCoalition({ plans, budget }, conditions, found, { companies }) };
 };
 
@@ -55,19 +54,16 @@ const firstOf = (
  * Whether a plan only counts heads of people who depend on nothing. Such people are interchangeable, however many
  * powers of attorney they hold, so the search of version 1 counts their coalitions without listing them.
  */
-const isPlain = (plans: Plans, { slots, apart }: Plan): boolean =>
-  apart.filter(({ length }) => length === 1).length <= 1 &&
-  slots.every(
-    ({ pool, byWeight, isShared }) =>
-      !byWeight &&
-      !isShared &&
-      pool.seats.every(
-        ({ isCompany, occupies, owners }) =>
-          !isCompany &&
-          occupies.length === 1 &&
-          owners.every((owner) => plans.conditionsOf(owner).length === 0),
-      ),
+const isPlain = (plans: Plans, { slots, apart }: Plan): boolean => {
+  const excluded = apart.filter(({ length }) => length === 1);
+  if (excluded.length > 1) return false;
+
+  const isIndependent = ({ isCompany, occupies, owners }: Pool['seats'][number]): boolean =>
+    !isCompany && occupies.length === 1 && owners.every((owner) => plans.conditionsOf(owner).length === 0);
+  return slots.every(
+    ({ pool, byWeight, isShared }) => !byWeight && !isShared && pool.seats.every(isIndependent),
   );
+};
 
 type Permission = { rule: Rule; plan: Plan };
 
@@ -95,6 +91,7 @@ const solvePlain = (permissions: readonly Permission[], ranks: Ranks, { signed, 
       possible: plan.slots.every(({ pool, need }) => pool.byPerson.size >= need),
     }),
   );
+
   const findings = solveProblem({
     people: ranks.ids.length,
     eligible: [...new Set([...members.values()].flat())].sort((a, b) => a - b),
@@ -104,11 +101,10 @@ const solvePlain = (permissions: readonly Permission[], ranks: Ranks, { signed, 
     repairs: new Array(ranks.ids.length).fill(0),
     limit,
   });
+  if (findings.byEligible !== 'yes') return undefined;
 
   const satisfied = permissions.filter((_, index) => findings.alternatives[index]?.satisfied);
-  return findings.byEligible === 'yes'
-    ? { ...named(findings, ranks), satisfied: new Set(satisfied.map(({ plan }) => plan)) }
-    : undefined;
+  return { ...named(findings, ranks), satisfied: new Set(satisfied.map(({ plan }) => plan)) };
 };
 
 const withoutCoalition = (answer: SearchResult, { signed }: Listing): ReturnType<typeof listCoalitions> => ({
@@ -132,42 +128,44 @@ const findAll = (standing: Standing, ranks: Ranks, plans: Plans, candidates: rea
     plans.ofAlternative(rule, alternative).map((plan) => ({ rule, plan })),
   );
   const permissions = byCandidate.flat();
+
   const listing: Listing = {
     plans,
     permissions: permissions.map(({ plan }) => plan),
     restrictions: plans.conditionsOf(undefined),
     people: ranks.ids,
-    companies: companiesOf(standing),
+    companies: listCompanies(standing),
     signed,
     limit,
   };
 
   // Signatures that suffice prove the quorum, even if the search among everybody reaches its limit.
   const isSufficient = signed !== undefined && containsCoalition(standing, signed, plans);
-  const first = firstOf(standing, plans, undefined);
+  const first = findFirst(standing, plans, undefined);
   const { answer, coalition } =
     isSufficient && first.answer !== 'yes' ? { answer: 'yes' as const, coalition: signed.toSorted() } : first;
 
   const arePlain = listing.restrictions.length === 0 && permissions.every(({ plan }) => isPlain(plans, plan));
+  const solved = answer === 'yes' && arePlain ? solvePlain(permissions, ranks, listing) : undefined;
   const { satisfied, ...lists } =
     answer === 'yes'
-      ? ((arePlain ? solvePlain(permissions, ranks, listing) : undefined) ??
-        listCoalitions(listing, [...coalition], isSufficient))
+      ? (solved ?? listCoalitions(listing, [...coalition], isSufficient))
       : withoutCoalition(answer, listing);
 
   const budget = { left: EXAMINING_STEPS };
   const canMeet = (searched: Plans, conditions: readonly Condition[]): boolean =>
     findCoalition({ plans: searched, budget, among: undefined }, conditions) !== undefined;
   const unrestricted: Plans = { ...plans, conditionsOf: () => [] };
+
   return {
     ...lists,
     answer,
     signed: isSufficient ? { sufficient: true, completions: [] } : lists.signed,
     examine: (index) => {
       const own = (byCandidate[index] ?? []).map(({ plan }) => plan);
-      const isSatisfied =
-        own.some((plan) => satisfied.has(plan)) ||
-        (answer === 'yes' && !lists.coalitions.totalExact && canMeet(plans, [own, ...listing.restrictions]));
+      const isListed = own.some((plan) => satisfied.has(plan));
+      const isListPartial = answer === 'yes' && !lists.coalitions.totalExact;
+      const isSatisfied = isListed || (isListPartial && canMeet(plans, [own, ...listing.restrictions]));
       if (isSatisfied) return { satisfied: true, satisfiedButForPairs: true };
 
       const isRestricted = canMeet(unrestricted, [own]);
@@ -184,11 +182,11 @@ export const openRestrictionSearch = (standing: Standing, ranks: Ranks): Search 
   const strict = openPlans(standing, STRICT);
   return {
     first: (company, reading) =>
-      firstOf(standing, reading === STRICT ? strict : openPlans(standing, reading), company),
+      findFirst(standing, reading === STRICT ? strict : openPlans(standing, reading), company),
     firstListed: (reading, known) => {
       const plans = openPlans(standing, reading);
-      const [permissions = [], ...restrictions] = conditionsFor(plans, undefined);
-      return firstListed({ plans, permissions, restrictions, companies: companiesOf(standing) }, known);
+      const [permissions = [], ...restrictions] = listConditions(plans, undefined);
+      return firstListed({ plans, permissions, restrictions, companies: listCompanies(standing) }, known);
     },
     all: (candidates) => findAll(standing, ranks, strict, candidates),
     count: ({ rule, alternative }, requirement) => strict.count(rule, alternative, requirement),
@@ -199,7 +197,8 @@ const prohibitionStatus = { lifted: 'met', applies: 'unmet', unread: 'open', ope
 
 /** States, for each prohibition and restriction that applies, whether the eligible people can meet it on its own. */
 export const describeRestrictions = (standing: Standing): RestrictionResult[] => {
-  const [strict, hopeful] = [openPlans(standing, STRICT), openPlans(standing, HOPEFUL)];
+  const strict = openPlans(standing, STRICT);
+  const hopeful = openPlans(standing, HOPEFUL);
   const budget = { left: EXAMINING_STEPS };
 
   const prohibitions = standing.rules
@@ -209,6 +208,7 @@ export const describeRestrictions = (standing: Standing): RestrictionResult[] =>
       version: rule.version,
       status: prohibitionStatus[prohibitionOf(standing, rule, STRICT)],
     }));
+
   const restrictions = standing.restrictions.map((active): RestrictionResult => {
     const { id, version } = active.restriction;
     const canMeet = (plans: Plans): boolean =>
@@ -216,7 +216,9 @@ export const describeRestrictions = (standing: Standing): RestrictionResult[] =>
     if (canMeet(strict)) return { id, version, status: 'met' };
 
     const isUnread = active.ways.some(({ rule }) => rule?.coverage === 'unknown');
-    return { id, version, status: isUnread || canMeet(hopeful) || budget.left <= 0 ? 'open' : 'unmet' };
+    const mayBeMet = isUnread || canMeet(hopeful) || budget.left <= 0;
+    return { id, version, status: mayBeMet ? 'open' : 'unmet' };
   });
+
   return [...prohibitions, ...restrictions];
 };
