@@ -7,7 +7,7 @@ import { separateSuites, suiteNamed } from './test/services/runner/suites.ts';
 
 const name = process.env.LASTRO_TEST_SUITE ?? 'everyday';
 const suite = suiteNamed(name);
-const isEveryday = !separateSuites.includes(name);
+const isEveryday = name !== 'long' && !separateSuites.includes(name);
 
 const briefReporter = process.stdout.isTTY ? 'dot' : new ProgressReporter();
 const localReporter = name === 'quick' ? briefReporter : 'default';
@@ -37,6 +37,7 @@ export default defineConfig({
     tags: [
       { name: 'slow', description: "Takes two seconds or more, and is not its capability's end-to-end test" },
       { name: 'long', description: 'A long variation of a scenario that a quicker test covers' },
+      { name: 'chained', description: "The file's long tests build on the tests before them" },
     ],
     ...(suite.tagsFilter && { tagsFilter: [suite.tagsFilter] }),
     globalSetup: [name === 'package' ? 'test/package/setup.ts' : 'test/services/runner/run-setup.ts'],

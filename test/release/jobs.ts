@@ -144,6 +144,7 @@ const gitInstallJob: Job = onlyTitles(
 export const releaseJobs = (): Job[] => [
   gitInstallJob,
   ...upgradeJobs(),
+  { name: 'long', command: npm('test:long') },
   ...jobsOfSuite('crash', crashGroups),
   ...jobsOfSuite('peers', peerGroups),
   ...soakJobs,

@@ -30,6 +30,16 @@ it('gives every file of the long suites, and every upgrade scenario, to a job', 
   expect(new Set(jobs.map(({ name }) => name)).size).toBe(jobs.length);
 });
 
+it('runs each file with long tests in exactly one suite', () => {
+  const files = [...suiteNamed('long').files, ...suiteNamed('crash').files];
+
+  expect(releaseJobs().flatMap(({ command }) => command)).toContain('test:long');
+  expect(files).toEqual(
+    expect.arrayContaining(['test/mandates/model-limits.pg.test.ts', 'portal/test/portal.chromium.test.ts']),
+  );
+  expect(new Set(files).size).toBe(files.length);
+});
+
 it('gives every case to exactly one shard', () => {
   const cases = [1, 2, 3, 4, 5, 6, 7];
 

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag chained
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag chained
 import { readSheet } from 'read-excel-file/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startOrdersTable } from '../../../sandbox/orders-table.ts';

@@ -3,7 +3,8 @@ import type { Suite } from './suites.ts';
 
 /** Returns the command that runs a test, if the suite left it out for its tags. */
 const otherCommand = ({ tags }: TestCase, filter = ''): string | undefined => {
-  if (tags.includes('long')) return filter.includes('!long') ? 'test:crash' : undefined;
+  if (tags.includes('long')) return filter.includes('!long') ? 'test:release' : undefined;
+  if (filter === 'long') return tags.includes('slow') ? 'test:slow' : 'test';
   if (tags.includes('slow')) return filter.includes('!slow') ? 'test:slow' : undefined;
   return filter.startsWith('slow') ? 'test' : undefined;
 };

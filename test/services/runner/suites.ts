@@ -2,7 +2,9 @@
  * Which test files each suite runs. A file's name says what it needs, and its tags say when it runs:
  *
  * - `slow`, on a test or as `@module-tag` on a file, moves it from `npm test` to `npm run test:slow`.
- * - `long`, on a test, runs it only in `npm run test:crash`.
+ * - `long`, on a test, runs it only before a release: in `npm run test:long`, or in `npm run test:crash` if that runs
+ *   its whole file.
+ * - `chained`, as `@module-tag`, says that a file's long tests build on the tests before them.
  *
  * Vitest imports a file before it filters by tag, which takes about as long as running a quick one. The files are
  * therefore chosen here, by their text.
@@ -43,6 +45,9 @@ const hasTag = (path: string, tag: string): boolean => declarationsOf(path).incl
 /** Whether a file has tests that do more in the crash suite, such as trying more random cases. */
 const hasLongVariants = (path: string): boolean => read(path).includes("runner/times.ts'");
 
+const runsWholeInCrash = (path: string): boolean =>
+  hasLongVariants(path) || /^\/\/ @module-tag chained$/m.test(read(path));
+
 /** Returns the files of a suite. `everyday`, which runs a file by name, has all that need no separate suite. */
 export const suiteNamed = (name: string): Suite => {
   const all = globSync('{src,sandbox,test,bench,portal}/**/*.test.ts', {
@@ -72,11 +77,12 @@ export const suiteNamed = (name: string): Suite => {
       const leftOut = { test: everyday.filter((path) => !isSlow(path)).length, ...others };
       return { files, tagsFilter: 'slow && !long', leftOut };
     }
-    case 'crash': {
-      // A long test may build on the tests before it, so its whole file runs.
-      const withLongTests = everyday.filter((path) => hasTag(path, 'long') || hasLongVariants(path));
-      return { files: [...named('crash'), ...withLongTests], leftOut: {} };
+    case 'long': {
+      const files = everyday.filter((path) => hasTag(path, 'long') && !runsWholeInCrash(path));
+      return { files, tagsFilter: 'long', leftOut: {} };
     }
+    case 'crash':
+      return { files: [...named('crash'), ...everyday.filter(runsWholeInCrash)], leftOut: {} };
     case 'peers': {
       // The tests of database sources run again, with MySQL 8 and PgBouncer.
       const ofSources = everyday.filter((path) => /\b(startMysql|startSources)\(/.test(read(path)));
