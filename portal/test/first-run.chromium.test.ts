@@ -1,5 +1,5 @@
-import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest';
 // @module-tag chained
+import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest';
 import { avoidMidnight } from '../../test/services/runner/midnight.ts';
 import { chromiumMissing } from '../../test/services/servers/chromium.ts';
 import { erasureTests } from './chromium/erasures.ts';
