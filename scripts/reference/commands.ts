@@ -50,7 +50,7 @@ export const commandPages = async (): Promise<Record<string, string>> => {
 
   pages['docs/reference/commands.md'] = page(
     'Commands',
-    'Results go to standard output; progress and logs go to standard error. Exit codes: 0 success, 1 failure or a negative result, 2 invalid usage or input. `--help` adds examples.',
+    'Results go to standard output; progress and logs go to standard error. Exit codes: 0 success, 1 failure or a negative result, 2 invalid usage or input, 3 a cancelled run. `--help` adds examples.',
     [table(['Page', 'Commands'], index)],
   );
   return pages;
