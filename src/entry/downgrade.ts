@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import { configuredPolicies, exposedByRollback, listHeldCopies, openConfiguredLake } from '../lake/lake.ts';
-import { withholdingPipelines } from '../pipelines/pipelines.ts';
+import { pipelinesWithColumns } from '../pipelines/pipelines.ts';
 import { localUser } from '../platform/cli/local-user.ts';
 import type { Config } from '../platform/config.ts';
 import { ExpectedError } from '../platform/errors.ts';
@@ -67,11 +67,19 @@ const describeLakeTables = async (config: Config, pool: Pool, to: RollbackTarget
   }
 };
 
-const describeWithholding = async (config: Config, pool: Pool): Promise<string[]> => {
-  const what = 'Pipelines that leave columns at their source, which it would copy';
+const sourceColumns = {
+  withheld: 'Pipelines that leave columns at their source, which it would copy',
+  renamed: 'Pipelines with readAs, whose renamed columns it would empty',
+};
+
+const describePipelines = async (
+  config: Config,
+  pool: Pool,
+  kind: keyof typeof sourceColumns,
+): Promise<string[]> => {
   const advice = 'Move their files away on every machine until you upgrade again';
   const files = { folder: config.LASTRO_PIPELINES, home: config.LASTRO_HOME };
-  return describe({ what, advice }, await withholdingPipelines(pool, files));
+  return describe({ what: sourceColumns[kind], advice }, await pipelinesWithColumns(pool, kind, files));
 };
 
 /**
@@ -82,7 +90,11 @@ const describeWithholding = async (config: Config, pool: Pool): Promise<string[]
 export const prepareRollback = async (config: Config, pool: Pool, to: RollbackTarget): Promise<void> => {
   const found: string[] = [];
   if (releasesFrom(to).includes('0.6.0'))
-    found.push(...(await describeLakeTables(config, pool, to)), ...(await describeWithholding(config, pool)));
+    found.push(
+      ...(await describeLakeTables(config, pool, to)),
+      ...(await describePipelines(config, pool, 'withheld')),
+    );
+  if (releasesFrom(to).includes('0.8.0')) found.push(...(await describePipelines(config, pool, 'renamed')));
 
   const ignored = releasesFrom(to).flatMap((release) => ignoredBy[release]);
   if (to === '0.6.0') ignored.push(broadHolds);

@@ -43,7 +43,12 @@ export const columnChanges = (
   return { columns, readsAll: changed.length > 0, notice };
 };
 
-export const tableLayout = ({ withheld, columns }: SourceTable): NonNullable<SourcePage['layout']> => ({
+export const tableLayout = ({
   withheld,
+  renamed,
+  columns,
+}: SourceTable): NonNullable<SourcePage['layout']> => ({
+  withheld,
+  ...(renamed.length > 0 && { renamed }),
   columns: columns.map(({ name, identity, type }) => ({ name, identity, type })),
 });

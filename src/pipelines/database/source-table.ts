@@ -44,6 +44,8 @@ export type SourceTable = Relation & {
   readonly key: readonly SourceColumn[];
   /** The columns that are excluded, or not granted. */
   readonly withheld: readonly string[];
+  /** The database's names of the columns that `readAs` renames. */
+  readonly renamed: readonly string[];
 };
 
 /** @throws Error naming the variable, if it is unset or not a URL */
@@ -122,7 +124,8 @@ const withRecordNames = (relation: Relation, request: TableRequest): Relation =>
   };
 };
 
-const sourceTable = async (relation: Relation, request: TableRequest): Promise<SourceTable> => {
+const sourceTable = async (original: Relation, request: TableRequest): Promise<SourceTable> => {
+  const relation = withRecordNames(original, request);
   const { url, required = [], nativeTypes } = request;
   const exclude = (request.exclude ?? []).map((column) => recordName(request, column));
   const { name, primaryKey, denied } = relation;
@@ -149,6 +152,9 @@ const sourceTable = async (relation: Relation, request: TableRequest): Promise<S
     columns: columns.filter((column) => !exclude.includes(column.name)),
     key: key.map((part) => columnNamed(relation, part)),
     withheld,
+    renamed: original.columns
+      .map((column) => column.name)
+      .filter((column) => recordName(request, column) !== column),
   };
 };
 
@@ -161,7 +167,7 @@ export const withTable = async <T>(
   const { url, zone } = request;
   const table = databaseKind(url) === 'mysql' ? request.table : pgTable(parseTable(request.table));
   return withRelation({ url, table, zone }, context, async (relation) =>
-    work(await sourceTable(withRecordNames(relation, request), request)),
+    work(await sourceTable(relation, request)),
   );
 };
 

@@ -109,6 +109,8 @@ export type SourcePage = {
   readonly layout?: {
     /** The columns that were left at the source. */
     readonly withheld: readonly string[];
+    /** The columns that `readAs` gave another name. */
+    readonly renamed?: readonly string[];
     readonly partitions?: readonly string[];
     /** The columns that were read. A renamed column keeps its `identity`. */
     readonly columns?: readonly {
