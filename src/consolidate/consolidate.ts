@@ -194,7 +194,7 @@ const runHeld = async (
     { run, readers, folder, session, signal },
     interval,
   );
-  const domains = await refreshDomains(
+  const { built: domains, waiting } = await refreshDomains(
     { ...deps, session, notice: deps.report.notice },
     { run, rows: summary.rows, domains: deps.domains ?? [], signal },
   );
@@ -205,7 +205,11 @@ const runHeld = async (
     runId: run.runId,
     summary,
     domains,
-    notices: [...notices, ...staleDomainNotices(stale)],
+    notices: [
+      ...notices,
+      ...waiting.values(),
+      ...staleDomainNotices(stale.filter((name) => !waiting.has(name))),
+    ],
     unread,
     incomplete: [...incomplete, ...stale.map((domain) => `${domain} is stale`)],
   };

@@ -126,8 +126,9 @@ const undo = async (deps: RollbackDeps, session: DuckSession, runId: string, fen
   });
 
   const remaining = (deps.domains ?? []).filter((_, index) => !domains[index]);
-  const { failures } = await refreshEach(tools, { ...undone, changeId, fence }, remaining);
-  if (failures.length > 0) throw new ExpectedError(`${failures.join('; ')}. Run ${runId} was rolled back`, 1);
+  const { failures, waiting } = await refreshEach(tools, { ...undone, changeId, fence }, remaining);
+  const outdated = [...failures, ...waiting.values()];
+  if (outdated.length > 0) throw new ExpectedError(`${outdated.join('; ')}. Run ${runId} was rolled back`, 1);
   return result;
 };
 

@@ -286,7 +286,7 @@ export { type RefreshOutcome, refreshAsRun, refreshInOrder, refreshModel } from 
 export type { ModelDeps } from './sql-models/result.ts';
 export { onBothEngines, selectOnCluster } from './sql-models/run-model.ts';
 export { showTables } from './sql-models/session-tables.ts';
-export { sourceTables } from './sql-models/sources.ts';
+export { awaitsFirstLoad, sourceTables } from './sql-models/sources.ts';
 export {
   commonHeaders,
   commonSettings,

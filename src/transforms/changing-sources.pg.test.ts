@@ -74,6 +74,36 @@ it('models keep their rows while their source is rebuilt from files with two tit
   expect([(await run()).exitCode, (await run('--check')).exitCode]).toEqual([0, 1]);
 });
 
+it("a consolidation's model waits for a source that is rebuilt, but not for a misspelt one", async () => {
+  const model = (table: string) =>
+    t.file('domains/soma.sql', `-- key: n\nSELECT sum(peso)::INT AS n FROM events, ${table}`);
+  const events = dirname(await t.file('events/1.json', '{"a":1}'));
+  const domains = dirname(await model('c.pesos'));
+  const consolidate = () =>
+    t.site.attempt('consolidate', events, '--table', 'c.eventos', '--domains', domains);
+  await t.load('c.pesos', 'id,peso\n1,10\n');
+  await consolidate();
+
+  await t.lastro('table', 'drop', 'c.pesos', '--yes', '--keep-models');
+  expect(await consolidate()).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringContaining('c.soma waits for c.pesos'),
+  });
+
+  await t.site.withLake((lake) =>
+    ensureTable(lake, 'c.pesos', { owner: 'load', columns: [{ name: 'id', type: 'long' }] }),
+  );
+  expect(await consolidate()).toMatchObject({ exitCode: 0 });
+  expect(await t.values('c.soma')).toEqual([10]);
+
+  await t.load('c.pesos', 'id,peso\n1,20\n');
+  await consolidate();
+  expect(await t.values('c.soma')).toEqual([20]);
+
+  await model('c.pezos');
+  expect((await consolidate()).error).toContain('table c.pezos not found');
+});
+
 it('a source with personal columns or a row filter is not dropped under its models', async () => {
   await t.load('p.pessoas', 'id,nome\n1,Ana\n', '--personal', 'nome');
   await t.load('p.areas', 'id,area\n1,CRD01\n');

@@ -1,5 +1,6 @@
 /** Turns a consolidation's domains into the lake's SQL models, in dependency order. */
 import {
+  awaitsFirstLoad,
   claimModelTable,
   describeCycle,
   findTable,
@@ -106,6 +107,26 @@ export const domainGraph = async (
     ({ model }, cycle) => `${model.label}: ${describeCycle(cycle)}`,
     await registeredModels(deps.pool),
   );
+
+/** Returns the sources of a built domain that were dropped with `--keep-models`, and are not loaded again yet. */
+export const awaitedSources = async (
+  deps: ModelDeps,
+  { domain, model, otherTables }: DomainNode,
+): Promise<string[]> => {
+  if (otherTables.length === 0 || !(await findTable(deps.lake, model.table))) return [];
+
+  const registered = (await registeredModels(deps.pool)).find(({ table }) => table === model.table);
+  const earlier = registered?.reads.filter((name) => otherTables.includes(lower(name))) ?? [];
+
+  const awaited: string[] = [];
+  for (const name of earlier) {
+    const sources = await sourceTables(deps, { reads: [name] });
+    // Trino may read tables outside the lake, which would be awaited for ever.
+    const isAwaited = sources ? await awaitsFirstLoad(deps, sources) : domain.dialect !== 'trino';
+    if (isAwaited) awaited.push(name);
+  }
+  return awaited;
+};
 
 /**
  * Checks that a domain may read its sources and write its table. Returns the source tables, with views resolved.

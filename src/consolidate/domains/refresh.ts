@@ -23,7 +23,7 @@ import { type Feedback, queueFeedback } from '../feedback/queue.ts';
 import type { TableRun } from '../runs.ts';
 import { connectDecimalMacro } from './connect-decimal.ts';
 import { describeFailure } from './failure.ts';
-import { checkedSources, type DomainNode, domainGraph, domainNode } from './graph.ts';
+import { awaitedSources, checkedSources, type DomainNode, domainGraph, domainNode } from './graph.ts';
 import type { Domain } from './models.ts';
 
 export type DomainDeps = ModelDeps & { readonly feedbackTopic?: string };
@@ -34,6 +34,9 @@ export type BuiltDomain = {
   readonly rows: number;
   readonly state: 'done' | 'unchanged';
 };
+
+/** `waiting` has a notice for each domain that keeps its rows until a source is back, by table. */
+type RefreshedDomains = { readonly built: BuiltDomain[]; readonly waiting: ReadonlyMap<string, string> };
 
 /**
  * The run for which a domain is built. `changeId` is the prefix of the commit's id and of its Kafka feedback
@@ -70,14 +73,25 @@ export const refreshEach = async (
   deps: DomainDeps,
   run: FencedRun,
   domains: readonly Domain[],
-): Promise<{ built: BuiltDomain[]; failures: string[] }> => {
+): Promise<RefreshedDomains & { failures: string[] }> => {
+  const waiting = new Map<string, string>();
+  const refresh = async (node: DomainNode): Promise<BuiltDomain[]> => {
+    const { table, reads } = node.model;
+    const awaited = [...(await awaitedSources(deps, node)), ...reads.filter((name) => waiting.has(name))];
+    if (awaited.length === 0) return refreshDomain(deps, run, node);
+
+    waiting.set(table, `${table} waits for ${awaited.join(', ')}, and keeps its rows`);
+    return [];
+  };
+
   const { outcomes, failed } = await refreshInOrder(await domainGraph(deps, run.table, domains), {
     signal: deps.signal,
-    refresh: (node) => refreshDomain(deps, run, node),
+    refresh,
     isModelFailure: (error) => error instanceof ModelError || error instanceof CacheLimitError,
   });
   return {
     built: [...outcomes.values()].flat(),
+    waiting,
     failures: [...failed.values()].map(({ message }) => message),
   };
 };
@@ -95,15 +109,15 @@ export const refreshDomains = async (
     domains,
     signal,
   }: { run: TableRun; rows: number; domains: readonly Domain[]; signal?: AbortSignal },
-): Promise<BuiltDomain[]> => {
-  const { built, failures } = await refreshEach(
+): Promise<RefreshedDomains> => {
+  const { built, waiting, failures } = await refreshEach(
     { ...deps, signal },
     { ...run, changeId: run.runId },
     domains,
   );
-  if (failures.length === 0) return built;
+  if (failures.length === 0) return { built, waiting };
 
-  const current = `${domains.length - failures.length} of ${plainCount(domains.length, 'domain is', 'domains are')} up to date`;
+  const current = `${domains.length - failures.length - waiting.size} of ${plainCount(domains.length, 'domain is', 'domains are')} up to date`;
   throw new ExpectedError(
     `${failures.join('; ')}. Run ${run.runId} committed ${plainCount(rows, 'new event')} to ${run.table}, and ${current}`,
     1,
