@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import { checkOption } from '../platform/cli/check-option.ts';
 import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
-import { onlyReads } from '../platform/cli/effects.ts';
+import { onlyReads, writesTables } from '../platform/cli/effects.ts';
 import { alwaysJsonOption, jsonOption } from '../platform/cli/json-option.ts';
 import { positiveOption } from '../platform/cli/numbers.ts';
 import type { RunOptions } from './commands/options.ts';
@@ -42,7 +42,7 @@ const runOptions = (command: Command): Command =>
     .option('--max-batch-seconds <seconds>', 'max duration of a batch', positiveOption);
 
 const addConsolidate = (program: Command, context: CliContext): void => {
-  const command = runOptions(program.command('consolidate'))
+  const command = runOptions(writesTables(program.command('consolidate')))
     .description('load many small JSON files into an Iceberg table, exactly once')
     .argument('[source]', 'a directory, or s3://bucket/prefix')
     .option('--dry-run', 'preview the run without changing anything')
@@ -117,8 +117,7 @@ const addRuns = (command: Command, context: CliContext): void => {
     .action(async (_: unknown, child: Command) =>
       (await load()).runsCommand(context, child.optsWithGlobals()),
     );
-  command
-    .command('rollback')
+  writesTables(command.command('rollback'))
     .description(
       'undo a run in one commit: its events, quarantine entries, SQL model rows and ledger entries',
     )

@@ -1,5 +1,11 @@
 import { Command, CommanderError } from 'commander';
-import { honoursDryRun, isActiveDatabaseNeeded, isDryRun, isJournalWriter } from '../platform/cli/effects.ts';
+import {
+  honoursDryRun,
+  isActiveDatabaseNeeded,
+  isDryRun,
+  isJournalWriter,
+  isTableWriter,
+} from '../platform/cli/effects.ts';
 import { ExpectedError, expectedError } from '../platform/errors.ts';
 import { findHome, ignoreInGit, isDedicated } from '../platform/home-dir.ts';
 import { useProxy } from '../platform/proxy.ts';
@@ -47,11 +53,39 @@ const refuseFormerPrimary = async (context: OpenCliContext, command: Command): P
   if (former) throw new ExpectedError(`nothing was changed: ${former.found}. ${former.advice}`, 1);
 };
 
-const publishChanges = async (context: OpenCliContext): Promise<void> => {
-  const pool = await context.openedPool();
+const publishChanges = async (context: OpenCliContext, command: Command, begun: number): Promise<void> => {
+  const mayHaveWritten = (isJournalWriter(command) || isTableWriter(command)) && !isDryRun(command);
+  const pool = mayHaveWritten && (await context.openedPool());
   if (!pool) return;
-  const { hasUnpublishedEntries, publishOrWarn } = await import('../platform/journal/watch.ts');
-  if (await hasUnpublishedEntries(pool)) await publishOrWarn(context);
+
+  const journal = await import('../platform/journal/watch.ts');
+  if (isTableWriter(command)) {
+    await journal.publishTableChanges(context, pool, performance.now() - begun);
+  } else if (await journal.hasUnpublishedEntries(pool)) {
+    await journal.publishOrWarn(context);
+  }
+};
+
+/** Runs a command, and copies its journal entries to the object store. One that fails may have committed some too. */
+const runAndPublish = async (
+  program: Command,
+  context: OpenCliContext,
+  args: readonly string[],
+): Promise<void> => {
+  const begun = performance.now();
+  let started = program;
+  program.hook('preAction', (_, command) => {
+    started = command;
+  });
+
+  try {
+    await program.parseAsync(args, { from: 'user' });
+  } catch (error) {
+    // If the database is what failed, the command's own error says so.
+    await publishChanges(context, started, begun).catch(() => {});
+    throw error;
+  }
+  await publishChanges(context, started, begun);
 };
 
 /** Explains a missing object that no command handled, which usually means that the store is not the database's. */
@@ -89,10 +123,7 @@ export const runCommandLine = async (proc: NodeJS.Process, argv: readonly string
     program.hook('preAction', (_, command) => refuseIgnoredDryRun(command));
     program.hook('preAction', (_, command) => context.begin(commandPath(command)));
     program.hook('preAction', (_, command) => refuseFormerPrimary(context, command));
-    program.hook('postAction', async (_, command) => {
-      if (isJournalWriter(command) && !isDryRun(command)) await publishChanges(context);
-    });
-    await program.parseAsync(args, { from: 'user' });
+    await runAndPublish(program, context, args);
     return context.exitCode();
   } catch (failure) {
     const error = firstError(failure);

@@ -2,6 +2,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { addReaderOptions, allReaderOptions, dataExtensions } from '../files/reader-options.ts';
 import { checkOption } from '../platform/cli/check-option.ts';
 import type { RegisterCommands } from '../platform/cli/context.ts';
+import { writesTables } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
 import { acceptsOut } from '../platform/cli/output-option.ts';
@@ -25,8 +26,7 @@ const list = (text: string): string[] => text.split(',').map((name) => name.trim
 
 /** `lastro load`: loads files or a database's rows into a lake table. */
 export const register: RegisterCommands = (program, context) => {
-  const load = program
-    .command('load')
+  const load = writesTables(program.command('load'))
     .description('load files, or a PostgreSQL or MySQL table, into a lake table')
     .usage('<source...> --table <namespace.name> [options]')
     .argument(
@@ -129,8 +129,7 @@ Examples:
     .action(async (sources: string[], flags: LoadFlags) =>
       (await commands()).loadCommand(context, sources, flags),
     );
-  load
-    .command('rollback')
+  writesTables(load.command('rollback'))
     .description('undo a load: remove its rows and restore those that it replaced')
     .argument('<run>', 'run id of the load')
     .option('--dry-run', 'show what would be undone, and change nothing')

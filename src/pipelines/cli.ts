@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { checkOption } from '../platform/cli/check-option.ts';
 import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
+import { writesTables } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
 import type { BackfillOptions, DiffOptions } from './commands/change.ts';
@@ -65,8 +66,7 @@ const addList = (pipeline: Command, context: CliContext): void => {
 };
 
 const addRun = (pipeline: Command, context: CliContext): void => {
-  pipeline
-    .command('run')
+  writesTables(pipeline.command('run'))
     .description('load the windows that are due into bronze, silver and gold')
     .argument('[names...]', 'pipeline names, unless --all is given')
     .option('--all', 'run all pipelines')
@@ -126,8 +126,7 @@ const addPlan = (pipeline: Command, context: CliContext): void => {
 };
 
 const addBackfill = (pipeline: Command, context: CliContext): void => {
-  pipeline
-    .command('backfill')
+  writesTables(pipeline.command('backfill'))
     .description('load a date range or a database table again, and report the rows that it has lost')
     .argument('<name>', 'pipeline name')
     .option('--from <date>', 'start of the range; a database table needs none')
@@ -188,8 +187,7 @@ Examples:
 };
 
 const addRollback = (pipeline: Command, context: CliContext): void => {
-  pipeline
-    .command('rollback')
+  writesTables(pipeline.command('rollback'))
     .description('roll the silver table and its watermark back to an earlier run, and refresh gold')
     .argument('<name>', 'pipeline name')
     .option('--to <run>', 'restore the state after this run')
@@ -211,8 +209,7 @@ Examples:
 type QuarantineOptions = QuarantineFilter & { show?: string; replay?: boolean; json?: boolean };
 
 const addQuarantine = (pipeline: Command, context: CliContext): void => {
-  pipeline
-    .command('quarantine')
+  writesTables(pipeline.command('quarantine'))
     .description('list, show or replay the rows and values that violated the contract or a check')
     .argument('<name>', 'pipeline name')
     .option('--reason <reason>', 'filter by reason')

@@ -1,6 +1,6 @@
 import { checkOption } from '../platform/cli/check-option.ts';
 import type { RegisterCommands } from '../platform/cli/context.ts';
-import { needsActiveDatabase } from '../platform/cli/effects.ts';
+import { needsActiveDatabase, writesTables } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
 import type { SetOptions } from './commands.ts';
@@ -47,8 +47,7 @@ Examples:
     .description('list the publications and the state of their copies')
     .option(...jsonOption)
     .action(async (options: Json) => (await commands()).listCommand(context, options));
-  publish
-    .command('refresh')
+  writesTables(publish.command('refresh'))
     .description('copy the changed tables of a publication now')
     .argument(...nameArgument)
     .option(...checkOption)

@@ -1,5 +1,6 @@
 import { checkOption } from '../platform/cli/check-option.ts';
 import type { RegisterCommands } from '../platform/cli/context.ts';
+import { writesTables } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import type { Options } from './commands.ts';
 
@@ -25,8 +26,7 @@ Examples:
   lastro transform list`,
     );
 
-  transform
-    .command('run')
+  writesTables(transform.command('run'))
     .description('build the stale tables in dependency order, and evaluate their alerts')
     .argument(...namesArgument)
     .option('--rebuild', 'also build them if they are up to date')

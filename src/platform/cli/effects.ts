@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 
 const readers = new WeakSet<Command>();
 const journalWriters = new WeakSet<Command>();
+const tableWriters = new WeakSet<Command>();
 const writingOptions = new WeakMap<Command, readonly string[]>();
 
 /** Declares that a command changes nothing, so it may ignore a `--dry-run` that it inherits. */
@@ -30,6 +31,17 @@ export const writesJournal = (command: Command): Command => {
   journalWriters.add(command);
   return needsActiveDatabase(command);
 };
+
+/**
+ * Declares that a command loads or builds tables. The command line copies the recovery journal after the runs that
+ * add to it, such as a build that completes a receipt.
+ */
+export const writesTables = (command: Command): Command => {
+  tableWriters.add(command);
+  return command;
+};
+
+export const isTableWriter = (command: Command): boolean => tableWriters.has(command);
 
 export const isJournalWriter = (command: Command): boolean => journalWriters.has(command);
 

@@ -4,12 +4,14 @@ import { type CliContext, withOpened } from '../cli/context.ts';
 import { ExpectedError } from '../errors.ts';
 import { type Db, prepared } from '../postgres/pool.ts';
 import { type GaugeDeps, queriedGauge } from '../postgres/queried-gauge.ts';
+import { hasSecret } from '../security/installation-secrets.ts';
 import { openConfiguredStore } from '../store/configured-store.ts';
 import { expireSegments } from './expiry.ts';
 import { type Journal, openJournal, publishJournal } from './journal.ts';
 import { behindAlarmSql } from './precaution.ts';
 import { type Backlog, readBacklog, replayWithdrawals, unreadableText } from './replay.ts';
 import { isBehind } from './state.ts';
+import { tableChangeKind } from './table-changes.ts';
 
 /** Poll interval for new entries. Including the write, an entry reaches the store within a second. */
 const publishEveryMs = 400;
@@ -187,4 +189,20 @@ export const publishOrWarn = async (context: CliContext): Promise<void> => {
       `warning: the change is in effect, but a restore would undo it until an API or worker has copied it to the object store: ${messageOf(error)}\n`,
     );
   }
+};
+
+/**
+ * Publishes the entries of a load or build that took `ms` milliseconds. These commands work without the journal's
+ * secret, and then leave that to an API or worker, as they do the entries of orders.
+ */
+export const publishTableChanges = async (context: CliContext, db: Db, ms: number): Promise<void> => {
+  if (!hasSecret(context.config(), 'PERSON_ID_KEY')) return;
+
+  const { rowCount } = await db.query(
+    `SELECT FROM journal_entries entry, recovery_state
+     WHERE behind_since IS NULL AND (kind = $1 OR kind NOT LIKE 'desk.%')
+       AND entry.created_at >= now() - $2 * interval '1 ms' LIMIT 1`,
+    [tableChangeKind, ms],
+  );
+  if (rowCount === 1) await publishOrWarn(context);
 };
