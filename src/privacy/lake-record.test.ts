@@ -56,3 +56,13 @@ it('writes decimals in Portuguese, without padding or rounding', () => {
     'valor: 4.329,64; taxa: -0,0125; codigo: 1.5000',
   );
 });
+
+it("shows a number that is a CPF only with leading zeros if its column is declared as the person's", () => {
+  const declared = { cpf: { ...personal.cpf, with: ['Conta', 'cpf_conjuge'] } };
+
+  expect(recordText({ conta: '71644407' }, declared, cpf)).toBe('conta: 71644407');
+  expect(recordText({ conta: '71644407' }, personal, cpf)).toBe(
+    'conta: (omitido: pode ser o CPF de outra pessoa)',
+  );
+  expect(recordText({ conta: '00071644407', cpf_conjuge: '71644407' }, declared, cpf)).not.toContain('716');
+});

@@ -64,6 +64,27 @@ const documentText = (text: string): string => {
   }
 };
 
+/** Whether a value can be a CPF only if it has lost its leading zeros. */
+const isShortNumber = (value: string): boolean => /^\d{1,10}$/.test(value);
+
+/**
+ * Whether a declaration says that a number is no CPF. The value cannot say so: 1 in 100 customer or account numbers
+ * has valid check digits by chance.
+ */
+const isDeclaredNumber = (
+  personal: Readonly<Record<string, PersonalColumn>>,
+  column: string,
+  value: string,
+): boolean => {
+  const name = column.toLowerCase();
+  if (personal[name]?.via !== undefined) return /^\d+$/.test(value);
+
+  const owners = Object.values(personal).filter((each) =>
+    each.with?.some((own) => own.toLowerCase() === name),
+  );
+  return owners.length === 1 && isShortNumber(value) && !isAboutOtherPerson(column);
+};
+
 /**
  * A person's row in the lake, as they may see it. An erasure takes all personal columns to be theirs by default. Here
  * that would disclose a guarantor or a spouse, so a doubtful column is shown only if `with` lists it.
@@ -77,9 +98,6 @@ export const recordText = (
   const technical = Object.entries(provenanceColumns).flatMap(([mark, others]) =>
     mark in record ? [mark, ...others] : [],
   );
-  // Do not mistake a code for a CPF: 1 in 100 long customer numbers has valid check digits by chance.
-  const isCode = (column: string, value: string): boolean =>
-    personal[column.toLowerCase()]?.via !== undefined && /^\d+$/.test(value);
   const cells = Object.entries(record).flatMap(([column, value]) =>
     value === null || technical.includes(column)
       ? []
@@ -88,7 +106,8 @@ export const recordText = (
             column,
             value: decimalColumns.includes(column) ? decimalText(String(value)) : String(value),
             citesOther:
-              !isCode(column, String(value)) && cpfsIn(String(value)).some((found) => found !== cpf),
+              !isDeclaredNumber(personal, column, String(value)) &&
+              cpfsIn(String(value)).some((found) => found !== cpf),
           },
         ],
   );
@@ -105,6 +124,7 @@ export const recordText = (
 
   return cells
     .map(({ column, value, citesOther }) => {
+      if (citesOther && isShortNumber(value)) return `${column}: (omitido: pode ser o CPF de outra pessoa)`;
       if (citesOther) return `${column}: (omitido: cita outra pessoa)`;
       return `${column}: ${isDoubtful(column) ? '(omitido: pode ser de outra pessoa)' : oneLine(documentText(value))}`;
     })

@@ -1,6 +1,13 @@
 import { copyPurger, eraseArchived, loadOrderDetails } from '../archive/archive.ts';
 import { searchMembers } from '../consorcio/consorcio.ts';
-import { eraseFromLake, linkGraph, readLakeInventory, searchLake, withLakeDeps } from '../lake/lake.ts';
+import {
+  builtInTables,
+  eraseFromLake,
+  linkGraph,
+  readLakeInventory,
+  searchLake,
+  withLakeDeps,
+} from '../lake/lake.ts';
 import { eraseFromMandates, mandatesOfPerson } from '../mandates/mandates.ts';
 import {
   eraseOrders,
@@ -136,8 +143,12 @@ const lake = {
       const tables = await readLakeInventory(deps);
       const graph = linkGraph(deps.policies, tables);
       const personal = tables.filter(({ isPersonal }) => isPersonal);
+      const builtIn = await builtInTables();
 
       return {
+        otherTables: tables.flatMap(({ name, isPersonal }) =>
+          isPersonal || builtIn.has(name) ? [] : [name],
+        ),
         lake: personal.map((each) => ({
           table: each.name,
           policy: each.policy,

@@ -171,8 +171,10 @@ function* inLake(erasure: Erasure): Generator<Entry> {
       `${counted(rows, 'row')}, shared code: ${column} ${code} also belongs to somebody else`,
     ];
   }
-  for (const { table, rows, ground } of lake.kept)
-    yield ['kept', table, `${counted(rows, 'row')}, ${ground}`];
+  for (const { table, rows, ground } of lake.kept) {
+    const what = rows > 0 ? counted(rows, 'row') : 'it is built from rows that are kept';
+    yield ['kept', table, `${what}, ${ground}`];
+  }
 }
 
 function* elsewhere({ remaining, lake, holds }: Erasure): Generator<Entry> {

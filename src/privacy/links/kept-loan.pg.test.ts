@@ -107,6 +107,9 @@ describe('a borrower whose loan has a linked period, day by day', () => {
     const english = (await bank.attempt('access', 'record')).stdout;
     const portuguese = (await bank.attempt('access', 'record', '--language', 'pt')).stdout;
 
+    expect(english).toMatch(/## Tables with no declared personal data\n[^#]*- gold.total/);
+    expect(portuguese).toMatch(/## Tabelas sem dados pessoais declarados\n[^#]*gold.total/);
+
     const path = 'core.contas.cliente > core.clientes.cpf';
     expect(english).toContain(
       `| core.contratos | conta > ${path} | delete | 1,825 days after fim, with its linked rows |`,
@@ -183,7 +186,7 @@ describe('a borrower whose loan has a linked period, day by day', () => {
 
     expect(await bank.erase(zilda)).toMatchObject({
       needsAction: true,
-      toDo: [{ place: 'gold.mala' }, { place: 'publication painel' }],
+      toDo: [{ place: 'gold.mala' }, { place: 'gold.etiquetas' }, { place: 'publication painel' }],
     });
     await bank.lastro('transform', 'run');
     await bank.lastro('publish', 'refresh', 'painel');

@@ -85,7 +85,7 @@ const keptSection = (
     rows: [
       ...records,
       ...keptOnGrounds.map(({ table, rows, ground }) => [
-        `${recordText('lake', table)}: ${quantity(rows, 'registro')}`,
+        `${recordText('lake', table)}: ${rows > 0 ? quantity(rows, 'registro') : 'dados derivados'}`,
         ground,
         'Enquanto durar o motivo',
       ]),

@@ -47,6 +47,16 @@ const erasureSection = ({
   return rows.length > 0 ? ['## Erasure by table', markdownTable(head, rows)] : [];
 };
 
+const otherTablesSection = (tables: readonly string[]): string[] => {
+  if (tables.length === 0) return [];
+
+  return [
+    '## Tables with no declared personal data',
+    'Check these tables. If one is about people, declare its personal columns in the policy file.',
+    tables.map((table) => `- ${table}`).join('\n'),
+  ];
+};
+
 const englishMarkdown = ({
   controller,
   areas,
@@ -54,6 +64,7 @@ const englishMarkdown = ({
   recipients,
   activities,
   lake,
+  otherTables,
 }: ProcessingRecord): string =>
   [
     '# Record of processing activities (LGPD, art. 37)',
@@ -73,6 +84,7 @@ const englishMarkdown = ({
           ),
         ]),
     ...erasureSection({ lake, tablePeriods }),
+    ...otherTablesSection(otherTables),
     '## Recipients',
     markdownTable(
       ['Recipient and data', 'Hosts'],

@@ -94,6 +94,12 @@ const tablePeriodsSection = (record: ProcessingRecord): PrivacyDocument['section
   rows: record.tablePeriods.map((period) => [period.table, expiryWords(period)]),
 });
 
+const otherTablesSection = ({ otherTables }: ProcessingRecord): PrivacyDocument['sections'][number] => ({
+  title: 'Tabelas sem dados pessoais declarados',
+  columns: [['Tabela', 1]],
+  rows: otherTables.map((table) => [table]),
+});
+
 /** The record of processing activities in Portuguese, for the regulator: without the database's columns. */
 export const recordDocument = (record: ProcessingRecord, config: Config, at: Date): PrivacyDocument => ({
   kind: 'processing_record',
@@ -147,6 +153,7 @@ export const recordDocument = (record: ProcessingRecord, config: Config, at: Dat
       rows: record.lake.map((table) => lakeRow(table, record)),
     },
     erasureSection(record),
+    ...(record.otherTables.length > 0 ? [otherTablesSection(record)] : []),
     ...(record.tablePeriods.length > 0 ? [tablePeriodsSection(record)] : []),
   ],
 });

@@ -72,6 +72,8 @@ export const readProcessingRecord = async (deps: Deps) => {
     tablePeriods: await configuredPeriods({ config, pool: db }),
     recipients: [...(await allRecipients(db, config)), ...publicationRecipients(inventory.publications)],
     lake: await lakeTablesOf(deps, inventory),
+    /** The bank's tables with no declared personal column, and no CPFs in a sample. */
+    otherTables: inventory.otherTables,
   };
 };
 

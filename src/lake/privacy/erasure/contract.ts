@@ -99,7 +99,7 @@ export type LakeErasure = {
   readonly linkedToRetained?: readonly { table: string; retainedIn: string }[];
   /** Tables that had rows erased which say whose the retained rows of `retainedIn` are, such as a borrower's. */
   readonly ownersOfRetained?: readonly { table: string; retainedIn: string }[];
-  /** The rows that are retained on a legal ground which their table declares. They need no further action. */
+  /** The rows that are retained on a legal ground which their table declares. `rows` is 0 for a model without a key. */
   readonly kept: readonly { table: string; rows: number; ground: string }[];
   /** The descriptions of the tables in `erased`, `remaining` and `kept`, by name. */
   readonly descriptions?: Readonly<Record<string, string>>;

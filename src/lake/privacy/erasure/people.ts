@@ -94,7 +94,7 @@ export type LakeHolding = {
 };
 
 const indirectGrounds: readonly unknown[] = ['rebuild', 'source', 'scored'];
-const inheritedGrounds: readonly unknown[] = ['retention', 'legal_hold'];
+const inheritedGrounds: readonly unknown[] = ['retention', 'legal_hold', 'kept'];
 
 const lacksCpf = ({
   ground,
@@ -128,7 +128,7 @@ export const searchLake = async (
 
   const staying = remaining.filter(({ ground }) => !['dropped', 'shared'].includes(ground));
   const found = Map.groupBy(
-    [...erased, ...staying, ...kept.map(({ table, rows }) => ({ table, rows, columns: [] }))],
+    [...erased, ...staying, ...kept.map(({ table, rows }) => ({ table, rows, columns: [], ground: 'kept' }))],
     ({ table }) => table,
   );
   const holdings: LakeHolding[] = [];

@@ -1,18 +1,14 @@
 /** Lists why a table still has a person after their erasure. */
 
 import { recordedLineages, savedAtProperty } from '../../lineage/lineage.ts';
-import { factsOf, type GovernedTable, lineagesOf } from '../../policies/decide.ts';
-import { copiedSubjects } from '../links/graph.ts';
+import type { GovernedTable } from '../../policies/decide.ts';
 import { retainingTables, routesOfTable } from '../links/retention-routes.ts';
 import type { LakeRemainder } from './contract.ts';
 import { isKeptOnGround, type TableOutcome } from './erase-table.ts';
+import { awaitsBuild, keylessSources, staleThroughModels } from './keyless-models.ts';
 import type { Plan } from './plan.ts';
-import { derivedColumns } from './rules.ts';
 import { predatesErasure } from './sources.ts';
 import { sourcesOf, type Walk } from './walk.ts';
-
-const awaitsBuild = (remainder: LakeRemainder): boolean =>
-  remainder.ground === 'rebuild' && !isKeptOnGround(remainder);
 
 /** Whether a SQL model has read rows of the person that its sources have lost, or are about to lose. */
 const hasReadErasedRows = async (walk: Walk, model: GovernedTable): Promise<boolean> => {
@@ -57,20 +53,15 @@ const groundsOfSources = (
 
 /** Returns why a model keeps personal columns that it took without a CPF or code, and which no search can find. */
 const keptWithoutKey = (walk: Walk, model: GovernedTable): LakeRemainder[] => {
-  const [lineage] = lineagesOf(walk.deps.policies, model.name, factsOf(model.table));
-  if (!lineage) return [];
+  const sources = keylessSources(walk, model);
+  const inSources = sources.flatMap((name) => walk.visited.get(name)?.remaining ?? []);
+  const declaredGrounds = new Set(inSources.flatMap(({ keptOn }) => keptOn ?? []));
+  const unsearched = { table: model.name, rows: 0, columns: [], ref: null, until: null };
 
-  const searched = copiedSubjects(walk, model).flatMap(({ sources }) => sources);
-  const unsearched = lineage.tables.filter((source) => {
-    const personal = [
-      ...(walk.tables.get(source)?.policy.personal.keys() ?? []),
-      ...(walk.visited.get(source)?.subjects.flatMap(({ own }) => own) ?? []),
-    ];
-    const takesPersonal = Boolean(lineage.unknown) || derivedColumns(lineage, source, personal).length > 0;
-    return takesPersonal && !searched.includes(source);
-  });
-
-  return groundsOfSources(walk, model, unsearched).filter(({ ground }) => ground !== 'undeclared');
+  return [
+    ...groundsOfSources(walk, model, sources).filter(({ ground }) => ground !== 'undeclared'),
+    ...[...declaredGrounds].map((keptOn): LakeRemainder => ({ ...unsearched, ground: 'undeclared', keptOn })),
+  ];
 };
 
 const remainingInModel = async (
@@ -111,7 +102,8 @@ export const remainingRows = async (
   const isModel = recordedLineages(table.metadata.properties).length > 0;
   const remaining = isModel ? await remainingInModel(walk, governed, found) : found;
 
-  const columns = files === 0 ? [...stale, ...computed] : stale;
+  const inherited = isModel ? await staleThroughModels(walk, governed) : [];
+  const columns = [...new Set([...stale, ...(files === 0 ? computed : []), ...inherited])];
   if (columns.length === 0 || remaining.some(awaitsBuild)) return remaining;
   return [...remaining, { table: name, ground: 'rebuild', rows: 0, columns, until: null, ref: null }];
 };
