@@ -70,11 +70,16 @@ it('keyless models are listed with the ground on which their source keeps the ro
     'core.pld',
     ['cpf,nome', `${regina},Regina`],
     '--personal',
-    'cpf:keep,nome:hidden',
+    'cpf,nome:hidden',
     '--ground',
     'Lei 9.613',
   );
+  await bank.setPolicy('app.eventos', {
+    document: { shown: 'hidden', parties: { cpf: { ground: 'Lei 9.613' } } },
+  });
+  await bank.consolidate([{ cpf: regina, nome: 'Regina' }]);
   await build({
+    pagadores: "SELECT document ->> 'nome' AS nome FROM app.eventos",
     nomes: 'SELECT nome FROM core.pld',
     lista: 'FROM gold.nomes',
     total: 'SELECT count(*) AS n FROM gold.nomes',
@@ -82,7 +87,8 @@ it('keyless models are listed with the ground on which their source keeps the ro
 
   const { stdout } = await bank.attempt('erase', regina, '--reference', 'L2');
 
-  expect(stdout).toContain('gold.nomes: it is built from rows that are kept, Lei 9.613');
-  expect(stdout).toContain('gold.lista: it is built from rows that are kept, Lei 9.613');
+  expect(stdout).toContain('gold.nomes: it is built from rows that no declaration');
+  expect(stdout).toContain('gold.lista: it is built from rows that no declaration');
+  expect(stdout).toContain('gold.pagadores: it is built from rows that are kept, Lei 9.613');
   expect(stdout).not.toContain('gold.total:');
 });

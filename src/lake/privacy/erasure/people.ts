@@ -94,7 +94,7 @@ export type LakeHolding = {
 };
 
 const indirectGrounds: readonly unknown[] = ['rebuild', 'source', 'scored'];
-const inheritedGrounds: readonly unknown[] = ['retention', 'legal_hold', 'kept'];
+const inheritedGrounds: readonly unknown[] = ['retention', 'legal_hold', 'kept', 'undeclared'];
 
 const lacksCpf = ({
   ground,

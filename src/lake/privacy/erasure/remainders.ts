@@ -58,8 +58,20 @@ const keptWithoutKey = (walk: Walk, model: GovernedTable): LakeRemainder[] => {
   const declaredGrounds = new Set(inSources.flatMap(({ keptOn }) => keptOn ?? []));
   const unsearched = { table: model.name, rows: 0, columns: [], ref: null, until: null };
 
+  // Undeclared rows may only mention the person. They count if the CPF's column states a ground, or a model passes them on.
+  const hasTheirRows = ({ table, ground, rows, columns }: LakeRemainder): boolean => {
+    const personal = walk.tables.get(table)?.policy.personal;
+    return (
+      ground === 'undeclared' &&
+      (rows === 0 || columns.some((column) => personal?.get(column.toLowerCase())?.ground))
+    );
+  };
+  const hasUnerasedRows = inSources.some((each) => !walk.builtIn.has(each.table) && hasTheirRows(each));
+
   return [
-    ...groundsOfSources(walk, model, sources).filter(({ ground }) => ground !== 'undeclared'),
+    ...groundsOfSources(walk, model, sources).filter(
+      ({ ground }) => ground !== 'undeclared' || hasUnerasedRows,
+    ),
     ...[...declaredGrounds].map((keptOn): LakeRemainder => ({ ...unsearched, ground: 'undeclared', keptOn })),
   ];
 };
@@ -75,7 +87,7 @@ const remainingInModel = async (
   const isSavedResult = savedAtProperty in model.table.metadata.properties;
   const isOutdated = !isSavedResult && (await hasReadErasedRows(walk, model));
   const remaining = found.map((each): LakeRemainder => {
-    const hasOnlyCode = each.ground === 'undeclared' && each.columns.length === 0;
+    const hasOnlyCode = each.ground === 'undeclared' && each.rows > 0 && each.columns.length === 0;
     const mayBeErased = isOutdated && each.ground !== 'deleted_rows' && !isKeptOnGround(each);
     return hasOnlyCode || mayBeErased ? { ...each, ground: 'rebuild', until: null } : each;
   });
