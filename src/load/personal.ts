@@ -22,6 +22,7 @@ import {
 } from '../lake/lake.ts';
 import { quoteText } from '../platform/duckdb/session.ts';
 import { ExpectedError } from '../platform/errors.ts';
+import { mostlyMentionCpfs } from '../shared/cpf-mentions.ts';
 import { findColumn } from './inputs/schema.ts';
 import type { LoadRequest } from './request.ts';
 import type { LoadSummary } from './summary.ts';
@@ -303,6 +304,14 @@ export const noteUndeclared = async (
     notices.push(
       `CPFs in ${found.join(', ')} are not declared personal, so they are neither masked nor erased: add --personal ${found[0]} to mask them, or --personal ${found[0]}:delete to let \`lastro erase\` delete their rows too`,
     );
+
+  const texts = others.filter(({ name, type }) => type === 'string' && !found.includes(name));
+  const mentioning = await cpfColumns(session, relation, texts, mostlyMentionCpfs);
+  if (mentioning.length > 0) {
+    notices.push(
+      `CPFs inside the text of ${mentioning.join(', ')} are not masked: add --personal ${mentioning.join(',')}`,
+    );
+  }
 };
 
 /**

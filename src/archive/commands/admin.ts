@@ -203,11 +203,16 @@ export const restoreCommand = (
       dryRun: options.dryRun,
       month: month === undefined ? undefined : parseMonth(month),
     });
-    for await (const { orderId, outcome, otherTable } of restored) {
+    for await (const { orderId, outcome, otherTable, itemsLeft } of restored) {
       counts[outcome] = (counts[outcome] ?? 0) + 1;
       if (order && outcome === 'newer') context.stderr.write(`${orderId}: ${outcome}\n`);
       if (outcome === 'not archived')
         context.stderr.write(`${orderId}: ${await notArchivedText(archive, orderId)}\n`);
+      if (itemsLeft) {
+        context.stderr.write(
+          `${orderId}: its newest version lacks ${itemsLeft} item(s) of earlier versions, which stay in ${archivedOrdersTable}\n`,
+        );
+      }
       if (otherTable === undefined) continue;
       if (order)
         context.stderr.write(

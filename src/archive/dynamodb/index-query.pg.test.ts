@@ -196,9 +196,9 @@ it('adopt names the attribute that it takes for both dates', async () => {
   );
 });
 
-it('the saving counts each deleted order once, at its size in DynamoDB, and not while it is restored', async () => {
+it('the saving counts each deleted order once, with DynamoDB’s overhead, and not while it is restored', async () => {
   const { file, text, json } = await openCommands('saving', [order('a'), order('b')]);
-  const bytes = Object.entries(order('a')).flat().join('').length;
+  const bytes = Object.entries(order('a')).flat().join('').length + 100;
   const dollarPerByte = ['--dynamodb-storage-price', String(2 ** 30), '--s3-storage-price', String(2 ** 29)];
   await text('adopt', 'saving', '--index', 'byArea', '--out', file);
 

@@ -126,6 +126,13 @@ export const splitOrder = (order: Item): [main: Item, ...related: Item[]] => {
 /** The size of all of an order's items in DynamoDB. */
 export const storedBytes = (order: Item): number => sum(splitOrder(order).map(itemBytes));
 
+/** DynamoDB bills this much storage for each item, beyond its size. */
+const itemOverheadBytes = 100;
+
+/** The storage that DynamoDB bills for an order's items, without their entries in secondary indexes. */
+export const billedBytes = (order: Item): number =>
+  sum(splitOrder(order).map((item) => itemBytes(item) + itemOverheadBytes));
+
 /** Says why an order's keys do not allow archiving it. An order id is in receipts and is never masked. */
 export const keyFault = (order: Item, mapping: TableKey | undefined): string | undefined => {
   if (!usesItemKeys(mapping)) return undefined;

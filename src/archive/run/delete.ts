@@ -7,7 +7,7 @@ import { type OrdersTable, OrdersTableError, unchangedCondition } from '../dynam
 import { type Item, itemHash } from '../items/item.ts';
 import { markRemoving } from '../journal/batches.ts';
 import { type Move, moveReceipts, type Outcome } from '../journal/receipts.ts';
-import { storedBytes } from '../mapping/item-keys.ts';
+import { billedBytes } from '../mapping/item-keys.ts';
 import type { VerifiedOrder } from '../writing/verify.ts';
 import { removeItems } from './order-items.ts';
 
@@ -53,7 +53,7 @@ export const removeVerified = async (
   await deps.failpoint?.('before-remove');
   const outcomes = await mapSettled(orders, callsAtOnce, async (order): Promise<Move> => {
     const outcome = await removeOne(deps, order);
-    const removedBytes = outcome === 'removed' ? storedBytes(order.item) : undefined;
+    const removedBytes = outcome === 'removed' ? billedBytes(order.item) : undefined;
     return { position: order.position, outcome, removedBytes };
   });
   await deps.failpoint?.('after-remove');

@@ -226,3 +226,13 @@ it('archives an order although the first attempt of every read is throttled', as
 
   expect(await tables.contents(name)).toEqual(sortedTexts(others));
 });
+
+it('a restore counts the items that stay in the archive, because only the main item was written again', async () => {
+  const cancelled = { ...main, status: 'cancelada' };
+  await run();
+  await tables.put(name, cancelled);
+  await run();
+
+  expect(await restore()).toMatchObject([{ outcome: 'restored', itemsLeft: 2 }]);
+  await expectItems(cancelled);
+});

@@ -6,7 +6,7 @@ import { monthOf, monthText } from '../eligibility.ts';
 import { openReturns } from '../erasure/traces.ts';
 import { textOf } from '../items/item.ts';
 import type { OrderRow } from '../items/row-codec.ts';
-import { splitOrder, storedBytes } from '../mapping/item-keys.ts';
+import { billedBytes, splitOrder, storedBytes } from '../mapping/item-keys.ts';
 import { monthlySaving, type StoragePrices } from '../saving.ts';
 import type { ArchiveDeps, ArchiveRequest } from '../writing/dependencies.ts';
 import { classifyOrders } from './classify.ts';
@@ -65,7 +65,9 @@ export const planArchive = async (
   const unknownStatuses: Record<string, number> = {};
   const warnings = openWarnings(request.table, mapping, notice);
   const returns = await openReturns(journal, notice);
-  let [recheckUnits, writeUnits] = [0, 0];
+  let recheckUnits = 0;
+  let writeUnits = 0;
+  let freedBytes = 0;
   if (selection)
     for await (const { items } of selectOrders(table, { ...selection, segments })) {
       const { cutoff, facts } = selection;
@@ -76,6 +78,7 @@ export const planArchive = async (
         warnings.add(order);
         if (order.verdict === 'due' || order.verdict === 'again') {
           total.due++;
+          freedBytes += billedBytes(order.item);
           for (const item of splitOrder(order.item)) writeUnits += deletionUnits(item, facts.indexes);
           // A run queries an order's related items before deleting them, and again afterwards.
           if (table.byKey?.hasRelated) recheckUnits += Math.ceil(bytes / 4_096) + 1;
@@ -111,7 +114,7 @@ export const planArchive = async (
     unknownStatuses,
     bytes: dynamodbBytes,
     objects: sum(windows.map(({ objects }) => objects)),
-    saving: monthlySaving({ dynamodbBytes, lakeBytes }, storagePrices),
+    saving: monthlySaving({ dynamodbBytes: freedBytes, lakeBytes }, storagePrices),
     /** The capacity units, on-demand cost and minimum duration of the run. */
     expected: {
       readUnits,

@@ -6,7 +6,8 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import type { OrdersTable } from '../dynamodb/orders-table.ts';
 import { type Item, itemHash } from '../items/item.ts';
-import type { ArchivedVersion } from '../journal/versions.ts';
+import { type ArchivedVersion, versionsOf } from '../journal/versions.ts';
+import { splitOrder } from '../mapping/item-keys.ts';
 import { readVersions } from '../table/read-versions.ts';
 import { liveState, putItems } from './order-items.ts';
 import { type RestoreSelection, selectVersions } from './restore-selection.ts';
@@ -51,6 +52,8 @@ export type Restored = {
    * table.
    */
   readonly otherTable?: string;
+  /** The number of items that only other archived versions of the order have. They are not restored. */
+  readonly itemsLeft?: number;
 };
 
 /**
@@ -70,11 +73,12 @@ export async function* restoreOrders(deps: RestoreDeps, request: RestoreRequest)
   for await (const { version, item } of readVersions(deps.lake, wanted.versions)) {
     request.signal?.throwIfAborted();
     const { orderId } = version;
-    const otherTable = wanted.foreign.get(orderId);
+    const itemsLeft = await countItemsLeft(deps, version, item);
+    const details = { otherTable: wanted.foreign.get(orderId), ...(itemsLeft > 0 && { itemsLeft }) };
     const live = await stateOf(deps.table, version, item);
     if (live !== 'absent' || request.dryRun) {
       const outcomes = { same: 'there already', other: 'newer', absent: 'would be restored' } as const;
-      yield { orderId, outcome: outcomes[live], otherTable };
+      yield { orderId, outcome: outcomes[live], ...details };
       continue;
     }
 
@@ -82,10 +86,27 @@ export async function* restoreOrders(deps: RestoreDeps, request: RestoreRequest)
     const isOurs = await putOrder(deps.table, version, item);
     if (isOurs) await markPut(deps, version);
     if (++marked % ordersPerSegment === 0) await publishJournal(deps.journal);
-    yield { orderId, outcome: isOurs ? 'restored' : 'newer', otherTable };
+    yield { orderId, outcome: isOurs ? 'restored' : 'newer', ...details };
   }
   if (marked > 0) await publishJournal(deps.journal);
 }
+
+/** An application that writes an archived order's main item again starts a version without the related items. */
+const countItemsLeft = async (
+  { pool, lake, table: { byKey } }: RestoreDeps,
+  restored: ArchivedVersion,
+  order: Item,
+): Promise<number> => {
+  if (!byKey?.hasRelated) return 0;
+
+  const others = (await versionsOf(pool, restored.orderId)).filter(({ hash }) => hash !== restored.hash);
+  if (others.length === 0) return 0;
+
+  const versions = await Array.fromAsync(readVersions(lake, others));
+  const keys = new Set(versions.flatMap(({ item }) => splitOrder(item).map(byKey.keyOf)));
+  for (const item of splitOrder(order)) keys.delete(byKey.keyOf(item));
+  return keys.size;
+};
 
 const stateOf = async (
   table: OrdersTable,

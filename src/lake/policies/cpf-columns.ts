@@ -7,11 +7,12 @@ import { builtInTables } from './policies.ts';
 
 const sampleRows = 200;
 
-/** Returns the columns of a relation in which most sampled values are valid CPFs. */
+/** Returns the columns of a relation whose sampled values pass `matches`. By default, most must be valid CPFs. */
 export const cpfColumns = async (
   { connection }: DuckSession,
   relation: string,
   columns: readonly { name: string; type: unknown }[],
+  matches: (sample: readonly unknown[]) => boolean = areMostlyCpfs,
 ): Promise<string[]> => {
   const candidates = columns
     .filter(({ type }) => type === 'string' || type === 'long')
@@ -20,7 +21,7 @@ export const cpfColumns = async (
 
   const list = candidates.map((name) => `${quoteName(name)}::VARCHAR AS ${quoteName(name)}`);
   const rows = await allRows(connection, `SELECT ${list.join(', ')} FROM ${relation} LIMIT ${sampleRows}`);
-  return candidates.filter((name) => areMostlyCpfs(rows.map((row) => row[name])));
+  return candidates.filter((name) => matches(rows.map((row) => row[name])));
 };
 
 /**

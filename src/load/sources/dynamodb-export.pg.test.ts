@@ -122,3 +122,14 @@ it('without --format, the files are plain JSON and a notice names the option', a
   expect(summary.notices.join()).toContain(`${folder} is a DynamoDB export`);
   expect((await t.load(folder, 'd.manifests')).notices.join()).toContain('--format dynamodb');
 });
+
+it('names the keys and maps that contain CPFs, until they are declared personal', async () => {
+  const cpf = { S: '52998224725' };
+  const files = dynamoDbExport([[{ PK: { S: `CUSTOMER#${cpf.S}` }, cpf, guarantor: { M: { cpf } } }]]);
+
+  const undeclared = await load(files, 'd.open', '--personal', 'cpf');
+  const declared = await load(files, 'd.masked', '--personal', 'cpf,pk,guarantor');
+
+  expect(undeclared.notices.join()).toContain('are not masked: add --personal pk,guarantor');
+  expect(declared.notices.join()).not.toContain('CPFs');
+});
