@@ -24,7 +24,7 @@ afterAll(async () => {
   await database.drop();
 });
 
-/** Opens transforms on a cluster that accepts every query, and fails when it must write. */
+/** Opens transforms on a cluster that accepts every query without WITHIN GROUP, and fails when it must write. */
 const onFailingCluster = async (
   name: Cluster['name'],
   files: Record<string, string>,
@@ -38,6 +38,7 @@ const onFailingCluster = async (
     publish: async () => {},
     engine: async () => ({
       async *query(sql) {
+        if (sql.includes('WITHIN GROUP')) throw new QueryError('SYNTAX_ERROR: mismatched input');
         if (sql.startsWith('INSERT')) {
           inserts.push(sql);
           throw failure;
@@ -137,4 +138,16 @@ it('sends Athena new constructs only after its check, and none that differed', a
   const passed = constructs.map(({ name }) => name).filter((name) => name !== 'round');
   await database.pool.query("INSERT INTO engine_checks VALUES ('athena ', $1, '{round}')", [passed]);
   expect(await places()).toEqual(['athena', 'athena', expect.stringContaining('round differed on athena')]);
+});
+
+it("reports DuckDB's error too, with its line, if both engines reject a model", async () => {
+  await using folder = await onFailingCluster('trino', {
+    'erro/nome.sql': 'SELECT mode() WITHIN GROUP (ORDER BY id) AS m,\nmax(txa) AS t FROM banco.taxas',
+  });
+
+  expect(await folder.run()).toMatchObject([
+    {
+      error: expect.stringMatching(/nome.sql:2: its model failed on trino: .*DuckDB rejects it too: .*"txa"/),
+    },
+  ]);
 });

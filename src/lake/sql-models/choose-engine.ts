@@ -32,6 +32,8 @@ export type Choice = Placement & {
   readonly columns?: readonly ModelColumn[] | undefined;
   /** Absent if the engine gets the SQL as it is written. */
   readonly translated?: SqlModel;
+  /** Why DuckDB rejects the SQL. */
+  readonly rejection?: ModelError;
 };
 
 const checkTrinoModel = (model: SqlModel, hasEngine: boolean): void => {
@@ -56,7 +58,9 @@ export const chooseEngine = async (deps: ModelDeps, model: SqlModel, groups?: Gr
 
   const stays = (reason: string): Choice => ({ engine: 'duckdb', reason });
   const columns = await describeOnDuckDb(deps, model).catch(refusedByDuckDb);
-  if (!columns) return zone === undefined ? { engine } : stays('it has a time zone');
+  if (columns instanceof ModelError) {
+    return zone === undefined ? { engine, rejection: columns } : stays('it has a time zone');
+  }
 
   const altered = engine === 'athena' ? await alteredByAthena(deps, model, columns) : [];
   if (altered.length > 0) return stays(`Athena may change the values of ${altered.join(', ')}`);
@@ -115,8 +119,8 @@ const alteredByAthena = async (
   return [...new Set(alteredColumns('athena', [...columns, ...read]))];
 };
 
-const refusedByDuckDb = (error: unknown): undefined => {
-  if (error instanceof ModelError) return undefined;
+const refusedByDuckDb = (error: unknown): ModelError => {
+  if (error instanceof ModelError) return error;
   throw error;
 };
 

@@ -92,7 +92,17 @@ export const runModel = async (
       `${model.label}: Athena reads a literal such as 1.15 as a double; cast it to DECIMAL, or remove the model's dialect`,
     );
   }
-  return runChoice(deps, model, choice, part);
+
+  return runChoice(deps, model, choice, part).catch((error: unknown) => {
+    // A typing error in DuckDB's SQL leaves it untranslated, so the other engine may blame a part that is right.
+    if (choice.rejection && error instanceof ModelError) {
+      const reason = choice.rejection.message
+        .replace(`${model.label}: `, '')
+        .replace(/^its model failed: /, '');
+      error.message += `. It was not translated, because DuckDB rejects it too: ${reason}`;
+    }
+    throw error;
+  });
 };
 
 /**
