@@ -3,7 +3,9 @@ import { upgradeCorrectedMandates } from './corrected-mandates.ts';
 import { upgradeCorrectedRules } from './corrected-rules.ts';
 import { rollBackReplacements, upgradeCorrectedSigners } from './corrected-signers.ts';
 import { seventhReleaseSteps } from './daily/bank/added-in-0-7.ts';
+import { eighthReleaseScripts } from './daily/bank/added-in-0-8.ts';
 import { bankScripts } from './daily/bank/bank.ts';
+import { closingScripts } from './daily/closing/closing.ts';
 import { dataScripts } from './daily/data.ts';
 import { deskScripts } from './daily/desk.ts';
 import { officeScripts } from './daily/office.ts';
@@ -67,4 +69,6 @@ export const scenarios: Record<string, Scenario> = {
   ...dailyScenarios('office', '0.6.0', officeScripts),
   ...dailyScenarios('bank', '0.6.0', bankScripts),
   ...dailyScenarios('bank', '0.7.0', { scripts: seventhReleaseSteps }),
+  ...dailyScenarios('closing', '0.7.0', closingScripts),
+  ...dailyScenarios('bank', '0.8.0', eighthReleaseScripts),
 };

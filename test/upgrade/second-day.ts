@@ -1,6 +1,6 @@
 // Runs the first day of ordinary scripts on an old release, and their second day on this checkout, with no step between.
 import { once } from 'node:events';
-import { cpSync, mkdirSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { basename, join } from 'node:path';
 import { inspect, isDeepStrictEqual } from 'node:util';
@@ -24,16 +24,22 @@ const serveFees = async ({ ports }: Site): Promise<AsyncDisposable> => {
   return server;
 };
 
-/** Starts an installation. Commands see more pipelines than the worker, so that it does not run the new ones first. */
+/**
+ * Starts an installation. Commands see more pipelines than the worker, so that it does not run the new ones first. If the
+ * scripts have written their own folder `pipelines`, both use that instead.
+ */
 const start = async (
   root: string,
   site: Site,
   folders: { worker: string; commands: string },
 ): Promise<Lastro> => {
+  const hasOwnPipelines = existsSync(join(site.folder, 'pipelines'));
+  const { worker, commands } = hasOwnPipelines ? { worker: 'pipelines', commands: 'pipelines' } : folders;
+
   const lastro = openLastro(root, site);
-  site.env.LASTRO_PIPELINES = join(site.folder, folders.worker);
+  site.env.LASTRO_PIPELINES = join(site.folder, worker);
   await lastro.serve(['up', '--json']);
-  site.env.LASTRO_PIPELINES = join(site.folder, folders.commands);
+  site.env.LASTRO_PIPELINES = join(site.folder, commands);
   return lastro;
 };
 

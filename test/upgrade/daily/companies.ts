@@ -9,7 +9,8 @@ export const [hilda, osmar, alice, breno, gil, sara] = names.map((name, at) => (
   email: `pessoa${at}@example.com`,
 }));
 
-const inDays = (days: number): string => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10);
+export const inDays = (days: number): string =>
+  new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10);
 
 const loan = 'sign_credit_contract';
 const directors = [hilda, osmar].map((person) => ({ ...person, role: 'diretor' }));

@@ -1,9 +1,10 @@
-// How a bank's daily run calls Lastro: by plain HTTP and commands, with the tokens of three callers.
+// How a bank's daily run calls Lastro: by plain HTTP and commands, with the tokens of four callers.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type Lastro, put, until } from '../../driver.ts';
+import type { Version } from '../../releases.ts';
 import type { Script } from '../../scripts.ts';
 import { type Day, daily, read, words } from '../daily.ts';
 
@@ -12,6 +13,7 @@ const callers = {
   system: ['area-JUR01', `orders:read orders:write orders:contacts models:decide ${reports}`],
   staff: ['staff-JUR01', `lake:read mandates:read mandates:write ${reports}`],
   admin: ['staff-bank', `admin lake:read mandates:read mandates:approve privacy:read orders:read ${reports}`],
+  operator: ['staff-bank', 'ops:read ops:write'],
 };
 
 const openCaller = ({ site }: Lastro, [id, scope]: string[]) => {
@@ -72,6 +74,7 @@ const openBank = (lastro: Lastro, day: Day) => ({
   system: openCaller(lastro, callers.system),
   staff: openCaller(lastro, callers.staff),
   admin: openCaller(lastro, callers.admin),
+  operator: openCaller(lastro, callers.operator),
   cli: (line: string, ...more: string[]) => lastro.json(...words(line), ...more),
   write: (path: string, content: unknown) => put(lastro.site, path, content),
   /** Computes and saves a value on day 1 (before the upgrade), and returns the saved value on day 2 (after it). */
@@ -91,17 +94,24 @@ export const step = (
 ): Script => daily((lastro, day) => run(openBank(lastro, day)), first, second);
 
 /**
- * A step whose result changed incompatibly in 0.7.0, so the expected result depends on the release that runs it. The
+ * A step whose result changed incompatibly, so the expected result depends on the release that runs it. The
  * upgrade guide tells users how to adapt.
  */
 export const changedStep = (
   run: (bank: Bank) => Promise<unknown>,
-  results: { '0.6.0': unknown; later: unknown },
+  results: Partial<Record<Version, unknown>> & { later: unknown },
 ): Script =>
   step(async (bank) => {
     const { version } = JSON.parse(readFileSync(join(bank.lastro.root, 'package.json'), 'utf8'));
     const found = await run(bank);
     return isDeepStrictEqual(found, results[version] ?? results.later) ? 'as documented' : found;
   }, 'as documented');
+
+/** Waits until an alert of this name is open, and returns it. */
+export const awaitAlert = ({ operator }: Bank, name: string) =>
+  until(`the alert ${name}`, async () => {
+    const { items } = await operator.call('/v1/alerts');
+    return items.find((alert) => alert.name === name);
+  });
 
 export const startsAsPdf = (bytes: Buffer): boolean => bytes.toString('latin1', 0, 5) === '%PDF-';

@@ -44,8 +44,8 @@ const mandatesOf = (day: Day) => ({
   ],
 });
 
-const requestedBy = (document: string) => ({ requester: { type: 'company', document } });
-const loan = {
+export const requestedBy = (document: string) => ({ requester: { type: 'company', document } });
+export const loan = {
   areaId: 'JUR01',
   platform: 'bankline',
   signatureMethod: 'digital',
@@ -82,7 +82,7 @@ export const sign = async (bank: Bank, order, { cpf }): Promise<string> =>
     })
   ).signingState;
 
-const messageTypes = ['envelope.quorum_decided', 'envelope.partially_signed', 'envelope.signed'];
+export const messageTypes = ['envelope.quorum_decided', 'envelope.partially_signed', 'envelope.signed'];
 
 export const deskSteps = {
   'the mandates are applied': step(
