@@ -22,6 +22,7 @@ import { currentSchema } from '../iceberg/metadata.ts';
 import { loadTable } from '../iceberg/tables.ts';
 import { lineageProperty } from '../lineage/lineage.ts';
 import type { LakeEngine } from '../query/engine.ts';
+import { scan } from '../scan.ts';
 
 const seed = Number(process.env['LASTRO_TEST_SEED'] ?? 1);
 const root = join(import.meta.dirname, '../../..');
@@ -43,6 +44,10 @@ beforeAll(async () => {
   const { connection } = folder.deps.session;
   await connection.run(`CREATE SCHEMA probe; CREATE TABLE probe.t AS ${awkwardRows(seed)}`);
   await folder.put('probe.t', 'FROM probe.t');
+
+  // Both engines must read the stored rows, because a Parquet dictionary gives all zeros of a column the same sign.
+  using stored = await scan(folder.deps, await loadTable(fixture.lake, 'probe.t'));
+  await connection.run(`CREATE OR REPLACE TABLE probe.t AS FROM ${stored.relation}`);
 
   const trino = await startTrinoServer(database.url, fixture.lake.warehouse);
   opened.defer(trino.stop);
