@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
 import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
-import { needsActiveDatabase } from '../platform/cli/effects.ts';
 import { alwaysJsonOption, jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption, nonNegativeOption, positiveOption } from '../platform/cli/numbers.ts';
 import { parseConfig } from '../platform/config.ts';
@@ -156,7 +155,8 @@ const addProofs = (archive: Command, context: CliContext): void => {
 };
 
 const addMaintenance = (archive: Command, context: CliContext, ports: ArchivePorts): void => {
-  needsActiveDatabase(archive.command('restore'))
+  archive
+    .command('restore')
     .description('restore archived orders to DynamoDB without overwriting other versions')
     .option('--order <id>', 'order id; repeatable', repeated)
     .option('--area <id>', 'restore the orders of this area')
@@ -176,7 +176,8 @@ const addMaintenance = (archive: Command, context: CliContext, ports: ArchivePor
     .option('--dry-run', 'count the files without compacting them')
     .option(...jsonOption)
     .action(async (options) => (await admin()).compactCommand(context, options));
-  needsActiveDatabase(archive.command('area'), ['olderThan', 'retentionMonths'])
+  archive
+    .command('area')
     .description("show or change an area's archiving age and retention period")
     .argument('[id]', 'area id')
     .option('--older-than <age>', 'archiving age for this area, or "default"')
@@ -187,7 +188,8 @@ const addMaintenance = (archive: Command, context: CliContext, ports: ArchivePor
     .option('--dry-run', 'validate the options without changing anything')
     .option(...jsonOption)
     .action(async (id, options) => (await admin()).areaCommand(context, id, options));
-  needsActiveDatabase(archive.command('expired'), ['remove'])
+  archive
+    .command('expired')
     .description("list the archived DynamoDB orders that are past their area's retention period")
     .option('--area <id>', 'only this area')
     .option(
@@ -199,7 +201,8 @@ const addMaintenance = (archive: Command, context: CliContext, ports: ArchivePor
     .action(async (options) =>
       (await import('./commands/expired.ts')).expiredCommand(context, options, ports.issuedReports),
     );
-  needsActiveDatabase(archive.command('erase'))
+  archive
+    .command('erase')
     .description('erase or anonymise a person in the archive (LGPD)')
     .option('--client <id>', 'client id of the person, as requester or participant')
     .option('--order <id>', 'order id; repeatable', repeated)

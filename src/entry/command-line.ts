@@ -1,11 +1,5 @@
 import { Command, CommanderError } from 'commander';
-import {
-  honoursDryRun,
-  isActiveDatabaseNeeded,
-  isDryRun,
-  isJournalWriter,
-  isTableWriter,
-} from '../platform/cli/effects.ts';
+import { honoursDryRun, isDryRun, isJournalWriter, isTableWriter } from '../platform/cli/effects.ts';
 import { ExpectedError, expectedError } from '../platform/errors.ts';
 import { findHome, ignoreInGit, isDedicated } from '../platform/home-dir.ts';
 import { useProxy } from '../platform/proxy.ts';
@@ -15,6 +9,7 @@ import { codeOf, firstError, messageOf } from '../shared/errors.ts';
 import { type OpenCliContext, openCliContext } from './commands/context.ts';
 import { commandGroups, commandSections } from './commands/groups.ts';
 import { adviceFor } from './outside-failures.ts';
+import { refuseFormerPrimary } from './recovery/former-primary.ts';
 
 const helpForAll = (): Command => {
   const program = newProgram().helpCommand(false);
@@ -43,14 +38,6 @@ const refuseIgnoredDryRun = (command: Command): void => {
   if (isDryRun(command) && !honoursDryRun(command)) {
     throw new ExpectedError(`${commandPath(command)} has no --dry-run; nothing was changed`);
   }
-};
-
-const refuseFormerPrimary = async (context: OpenCliContext, command: Command): Promise<void> => {
-  if (!context.env['REGION_LEASE'] || !isActiveDatabaseNeeded(command)) return;
-
-  const { findFormerPrimary } = await import('../recovery/recovery.ts');
-  const former = await findFormerPrimary(context.config());
-  if (former) throw new ExpectedError(`nothing was changed: ${former.found}. ${former.advice}`, 1);
 };
 
 const publishChanges = async (context: OpenCliContext, command: Command, begun: number): Promise<void> => {
@@ -122,7 +109,7 @@ export const runCommandLine = async (proc: NodeJS.Process, argv: readonly string
     }
     program.hook('preAction', (_, command) => refuseIgnoredDryRun(command));
     program.hook('preAction', (_, command) => context.begin(commandPath(command)));
-    program.hook('preAction', (_, command) => refuseFormerPrimary(context, command));
+    program.hook('preAction', (_, command) => refuseFormerPrimary(context, commandPath(command), command));
     await runAndPublish(program, context, args);
     return context.exitCode();
   } catch (failure) {

@@ -1,7 +1,6 @@
 import { hasRemainingData } from '../archive/archive.ts';
 import { openConfiguredLake } from '../lake/lake.ts';
 import { type CliContext, type RegisterCommands, withOpened, writeOutput } from '../platform/cli/context.ts';
-import { needsActiveDatabase } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { localUser } from '../platform/cli/local-user.ts';
 import { ExpectedError } from '../platform/errors.ts';
@@ -24,7 +23,8 @@ type EraseOptions = {
  * data that remains.
  */
 export const register: RegisterCommands = (program, context) => {
-  needsActiveDatabase(program.command('erase'))
+  program
+    .command('erase')
     .description(
       'erase a person from the desk, mandates, the archive, reports and the lake (LGPD, art. 18, VI)',
     )

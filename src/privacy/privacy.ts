@@ -3,7 +3,6 @@
 import { type Command, Option } from 'commander';
 import { checkOption } from '../platform/cli/check-option.ts';
 import type { CliContext } from '../platform/cli/context.ts';
-import { needsActiveDatabase } from '../platform/cli/effects.ts';
 import { alwaysJsonOption, jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
 import { type Backlog, bodiesOf } from '../platform/journal/replay.ts';
@@ -71,7 +70,8 @@ export const registerRecord = (access: Command, context: CliContext): void => {
 
 /** Adds `lastro hold`. */
 export const registerHold = (program: Command, context: CliContext): void => {
-  needsActiveDatabase(program.command('hold'), ['reason', 'release', 'narrow'])
+  program
+    .command('hold')
     .description('place, list or lift legal holds, which keep records from erasure and retention')
     .argument('[id]', "an order's id, a CNPJ, a CPF, an area's id, or the id of a hold")
     .option('--reason <text>', 'place a hold, with this reason')
@@ -103,7 +103,8 @@ Examples:
 
 /** Adds `lastro suppression`. */
 export const registerSuppression = (program: Command, context: CliContext): void => {
-  needsActiveDatabase(program.command('suppression'), ['block', 'unblock', 'end'])
+  program
+    .command('suppression')
     .description('show which records of erased people arrived again, or stop leaving them out')
     .argument('[reference]', 'the reference that `lastro erase` was given')
     .option('--cpf <cpf>', 'only this person')
@@ -137,7 +138,8 @@ Examples:
 
 /** Adds `lastro archive hold`. */
 export const registerAreaHold = (archive: Command, context: CliContext): void => {
-  needsActiveDatabase(archive.command('hold'), ['reason', 'release'])
+  archive
+    .command('hold')
     .description(
       'set or release a legal hold on an area; `lastro hold` also takes orders, companies and people',
     )
@@ -153,7 +155,8 @@ export const registerAreaHold = (archive: Command, context: CliContext): void =>
 
 /** Adds `lastro retention`. */
 export const registerRetention = (program: Command, context: CliContext): void => {
-  needsActiveDatabase(program.command('retention'), ['period'])
+  program
+    .command('retention')
     .description("show or set how long an area's orders, or a lake table's rows, are kept")
     .argument('[area]', 'area id, or a loaded or consolidated table')
     .option('--period <period>', 'years or months, such as 10y or 60mo; or "none"')

@@ -1,6 +1,6 @@
 import { checkOption } from '../platform/cli/check-option.ts';
 import type { RegisterCommands } from '../platform/cli/context.ts';
-import { needsActiveDatabase, writesTables } from '../platform/cli/effects.ts';
+import { writesTables } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
 import type { SetOptions } from './commands.ts';
@@ -27,7 +27,8 @@ Examples:
   lastro publish remove credito`,
     );
 
-  needsActiveDatabase(publish.command('set'))
+  publish
+    .command('set')
     .description('create a publication or replace its definition, and copy its tables')
     .argument(...nameArgument)
     .argument('<tables...>', 'all its tables and views, as namespace.table')
@@ -53,7 +54,8 @@ Examples:
     .option(...checkOption)
     .option(...jsonOption)
     .action(async (name: string, options: Json) => (await commands()).refreshCommand(context, name, options));
-  needsActiveDatabase(publish.command('remove'))
+  publish
+    .command('remove')
     .description('drop the tables of a publication, and stop refreshing it')
     .argument(...nameArgument)
     .option('--forget', 'do not connect to the database, for one that no longer exists')

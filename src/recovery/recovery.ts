@@ -11,7 +11,7 @@ export {
 } from './first-start.ts';
 export { findServerPrograms } from './programs.ts';
 export { type EnteredRegion, enterRegion, type HandOver, openRegion } from './region/enter.ts';
-export { findFormerPrimary } from './region/former-primary.ts';
+export { findEmbeddedStandby, findFormerPrimary } from './region/former-primary.ts';
 export { registerStandbyMetrics, setRegionActiveMetric } from './region/metrics.ts';
 export { identifyServer, ifReachable, openInspectionPool, readBackupRole } from './server.ts';
 export { leftoverRecoveryResets, resetRecoverySettings } from './server-settings.ts';

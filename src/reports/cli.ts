@@ -1,6 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
-import { needsActiveDatabase } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
 import { reportFormats } from './view-schema.ts';
@@ -137,7 +136,8 @@ Examples:
     .description('list active withdrawals, newest first')
     .option(...jsonOption)
     .action(async (options) => (await commands()).listRightsCommand(context, options));
-  needsActiveDatabase(rights.command('withdraw'))
+  rights
+    .command('withdraw')
     .description('withdraw all rights to reports, or one right, from a client')
     .argument('<client>', "the token's client id")
     .option('--subject <subject>', 'only from this subject of the client')
@@ -147,7 +147,8 @@ Examples:
     .requiredOption('--reason <text>', 'reason, recorded in the audit trail')
     .option(...jsonOption)
     .action(async (client, options) => (await commands()).withdrawCommand(context, client, options));
-  needsActiveDatabase(rights.command('restore'))
+  rights
+    .command('restore')
     .description('lift a withdrawal and restore access')
     .argument('<id>', 'withdrawal id')
     .option(...jsonOption)

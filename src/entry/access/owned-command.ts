@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
-import { needsActiveDatabase } from '../../platform/cli/effects.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { printableTable } from '../../platform/cli/table.ts';
 import { ExpectedError } from '../../platform/errors.ts';
@@ -120,7 +119,8 @@ const ownedCommand = async (context: CliContext, subject: string, { remove = [],
 
 /** Adds `lastro access owned`. */
 export const registerOwned = (access: Command, context: CliContext): void => {
-  needsActiveDatabase(access.command('owned'), ['remove'])
+  access
+    .command('owned')
     .description("list or remove a person's grants, schedules, subscriptions, queries, dashboards and drafts")
     .argument('<subject>', 'subject id, user name or e-mail address')
     .option('--remove <items...>', 'remove these items of the list, such as query:carteira, or "all"')

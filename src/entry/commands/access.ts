@@ -1,5 +1,4 @@
 import { type CliContext, type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
-import { needsActiveDatabase } from '../../platform/cli/effects.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { table } from '../../platform/cli/table.ts';
 import { ExpectedError } from '../../platform/errors.ts';
@@ -50,7 +49,8 @@ Examples:
         found.length > 0 ? table(found.map(rowOf)) : 'No active withdrawals.',
       );
     });
-  needsActiveDatabase(access.command('withdraw'))
+  access
+    .command('withdraw')
     .description('withdraw all rights, or one right, from a client or a person')
     .argument('[client]', "the token's client id; omit it to apply to --subject on all clients")
     .option('--subject <subject>', 'only from this person: subject id, user name or e-mail address')
@@ -63,7 +63,8 @@ Examples:
     .requiredOption('--reason <text>', 'reason, recorded in the audit trail')
     .option(...jsonOption)
     .action((client: string | undefined, options: WithdrawOptions) => withdraw(context, client, options));
-  needsActiveDatabase(access.command('restore'))
+  access
+    .command('restore')
     .description('lift a withdrawal and restore access')
     .argument('<id>', 'withdrawal id, from `lastro access list`')
     .option(...jsonOption)

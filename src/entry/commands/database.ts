@@ -4,10 +4,10 @@ import {
   withOpened,
   writeOutput,
 } from '../../platform/cli/context.ts';
-import { needsActiveDatabase, writesJournal } from '../../platform/cli/effects.ts';
+import { writesJournal } from '../../platform/cli/effects.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
-import { ensureEpoch } from '../../platform/journal/epochs.ts';
+import { currentEpoch, ensureEpoch } from '../../platform/journal/epochs.ts';
 import { isBehind } from '../../platform/journal/state.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
@@ -21,7 +21,8 @@ export const register: RegisterCommands = (program, context) => {
   const database = program
     .command('database')
     .description('reconcile a restored database, or replace a lost one');
-  needsActiveDatabase(database.command('restored'))
+  database
+    .command('restored')
     .description('reconcile a restored database with the object store')
     .requiredOption('--reason <text>', 'reason for the restore, recorded in the audit trail')
     .option(
@@ -79,10 +80,13 @@ Examples:
 const restored = async (context: CliContext, { reason, acceptLoss, json }: Options): Promise<void> => {
   const pool = await context.postgres();
   const by = `local:${localUser()}`;
-  const epoch = await ensureEpoch(pool, { by, reason });
+  await ensureEpoch(pool, { by, reason });
   const { reconcile } = await import('../recovery/reconcile.ts');
   const request = { config: context.config(), pool, acceptLoss, by, reason };
   const { result, text } = await reconcile({ ...request, mode: 'take over' });
+
+  // Reconciliation may have started a later epoch.
+  const epoch = await currentEpoch(pool);
   await writeOutput(
     context,
     json,

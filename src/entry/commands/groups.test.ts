@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
+import { writingOptions } from '../recovery/former-primary.ts';
 import { openCliContext } from './context.ts';
 import { commandGroups } from './groups.ts';
 
@@ -45,5 +46,20 @@ describe('command groups', () => {
       return command.description() === '' || !texts.some((text) => example.test(text));
     });
     expect(poor.map(({ name }) => name)).toEqual([]);
+  });
+
+  it('has every option that a former primary refuses, and gives none of them a default', async () => {
+    const program = await loadAll();
+
+    for (const [path, names] of Object.entries(writingOptions)) {
+      let command: Command | undefined = program;
+      for (const word of path.split(' ')) command = command?.commands.find((each) => each.name() === word);
+
+      const unset = command?.options.filter(({ defaultValue }) => defaultValue === undefined);
+      expect(
+        unset?.map((option) => option.attributeName()),
+        path,
+      ).toEqual(expect.arrayContaining([...names]));
+    }
   });
 });

@@ -6,7 +6,7 @@ import { ownPostgres, ownPostgresMissing } from '../../../test/services/servers/
 import { openPool } from '../../platform/postgres/pool.ts';
 import { checkReplica } from './replica-check.ts';
 
-it("warns, with the desk's role, once a standby's replica stops streaming", async ({ skip }) => {
+it("warns, with the desk's role, once a standby's replica lags or stops streaming", async ({ skip }) => {
   skip(ownPostgresMissing !== undefined, ownPostgresMissing);
   const folder = await mkdtemp(join(tmpdir(), 'lastro-replica-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
@@ -25,7 +25,20 @@ it("warns, with the desk's role, once a standby's replica stops streaming", asyn
   onTestFinished(() => db.end());
   const check = (region = 'second') => checkReplica(db, region, 'server');
 
-  await expect.poll(check).toEqual({ status: 'ok', found: 'server, the replica of a standby region' });
+  await expect.poll(check).toEqual({ status: 'ok', found: expect.stringContaining('lag unknown') });
+
+  await primary.query(`CREATE SCHEMA later AUTHORIZATION lastro_desk`);
+  await primary.query(`CREATE FUNCTION later.now() RETURNS timestamptz RETURN now() + interval '200 s'`);
+  await expect.poll(check).toEqual({ status: 'ok', found: expect.stringMatching(/up to \d+ s behind/) });
+
+  // The receiver is still connected 200 seconds later, but no commit has arrived.
+  const setUp = 'SET search_path = public, later, pg_catalog';
+  const later = openPool({ url: replica.deskUrl, acceptsReplica: true, setUp });
+  onTestFinished(() => later.end());
+  await expect
+    .poll(() => checkReplica(later, 'second', 'server'))
+    .toMatchObject({ status: 'warn', found: expect.stringMatching(/region; up to 2\d\d s behind/) });
+
   expect(await check('first')).toMatchObject({ status: 'fail' });
 
   await primary.stop('immediate');

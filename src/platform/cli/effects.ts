@@ -5,21 +5,10 @@ import type { Command } from 'commander';
 const readers = new WeakSet<Command>();
 const journalWriters = new WeakSet<Command>();
 const tableWriters = new WeakSet<Command>();
-const writingOptions = new WeakMap<Command, readonly string[]>();
 
 /** Declares that a command changes nothing, so it may ignore a `--dry-run` that it inherits. */
 export const onlyReads = (command: Command): Command => {
   readers.add(command);
-  return command;
-};
-
-/**
- * Declares that a command must not run on a former primary, where its change would be lost. It is for commands that
- * publish the journal themselves; `writesJournal` implies it.
- * @param options for a command that otherwise only reads, the options that make it write
- */
-export const needsActiveDatabase = (command: Command, options: readonly string[] = []): Command => {
-  writingOptions.set(command, options);
   return command;
 };
 
@@ -29,7 +18,7 @@ export const needsActiveDatabase = (command: Command, options: readonly string[]
  */
 export const writesJournal = (command: Command): Command => {
   journalWriters.add(command);
-  return needsActiveDatabase(command);
+  return command;
 };
 
 /**
@@ -46,14 +35,6 @@ export const isTableWriter = (command: Command): boolean => tableWriters.has(com
 export const isJournalWriter = (command: Command): boolean => journalWriters.has(command);
 
 export const isDryRun = (command: Command): boolean => command.optsWithGlobals()['dryRun'] === true;
-
-/** Whether a command, with the options that it was given, must not run on a former primary. */
-export const isActiveDatabaseNeeded = (command: Command): boolean => {
-  const options = writingOptions.get(command);
-  if (!options || isDryRun(command)) return false;
-
-  return options.length === 0 || options.some((name) => command.getOptionValue(name) !== undefined);
-};
 
 /** Whether `--dry-run` keeps a command from acting. A subcommand accepts its parent's flag, whether or not it reads it. */
 export const honoursDryRun = (command: Command): boolean =>

@@ -2,6 +2,7 @@ import pg from 'pg';
 import { type Db, transaction } from '../postgres/pool.ts';
 
 type State = { epoca: number; servidor: string | null; newest: string; next: string };
+type Restored = { by: string; reason: string };
 
 /**
  * Starts a new epoch if the database is on another server or timeline (restored, or promoted after a
@@ -12,14 +13,27 @@ type State = { epoca: number; servidor: string | null; newest: string; next: str
  * keeps the server's identity. `by` is the operator who reports it.
  * @throws the server's error 55P03 if the tables stay locked for ten seconds; nothing is changed
  */
-export const ensureEpoch = async (
+export const ensureEpoch = (pool: pg.Pool, restored?: Restored): Promise<number | undefined> =>
+  startEpochIfDue(pool, { restored });
+
+/**
+ * Moves a restored database past the epochs that were started after the restored time, unless it is past them already.
+ * Otherwise message cursors from those epochs would skip new messages, and their audit seals would look like tampering.
+ */
+export const skipLostEpochs = async (pool: pg.Pool, lost: readonly number[]): Promise<void> => {
+  if (lost.length > 0) await startEpochIfDue(pool, { lastLost: Math.max(...lost) });
+};
+
+export const currentEpoch = async (db: Db): Promise<number> => (await stateOf(db)).epoca;
+
+const startEpochIfDue = async (
   pool: pg.Pool,
-  restored?: { by: string; reason: string },
+  { restored, lastLost = -1 }: { restored?: Restored | undefined; lastLost?: number },
 ): Promise<number | undefined> => {
   const server = await serverOf(pool);
   const due = async (db: Db): Promise<{ state: State; reason: string | undefined }> => {
     const state = await stateOf(db);
-    return { state, reason: restored?.reason ?? reasonFor(state, server) };
+    return { state, reason: restored?.reason ?? reasonFor(state, server, lastLost) };
   };
   if ((await due(pool)).reason === undefined) {
     await pool.query('UPDATE epocas SET servidor = $1 WHERE servidor IS NULL AND $1::text IS NOT NULL', [
@@ -35,7 +49,7 @@ export const ensureEpoch = async (
     const { state, reason } = await due(tx);
     // Another process has already started the new transaction-id epoch.
     if (reason === undefined) return undefined;
-    const epoch = Math.max(state.epoca, Number(BigInt(state.newest) >> 48n)) + 1;
+    const epoch = Math.max(state.epoca, lastLost, Number(BigInt(state.newest) >> 48n)) + 1;
     const { rows } = await tx.query<{ inicio: Date }>(
       'INSERT INTO epocas (epoca, servidor) VALUES ($1, $2) RETURNING inicio',
       [epoch, server],
@@ -66,7 +80,12 @@ const stateOf = async (db: Db): Promise<State> => {
   return rows[0];
 };
 
-const reasonFor = ({ servidor, newest, next }: State, server: string | null): string | undefined => {
+const reasonFor = (
+  { epoca, servidor, newest, next }: State,
+  server: string | null,
+  lastLost: number,
+): string | undefined => {
+  if (epoca <= lastLost) return `the database had reached epoch ${lastLost} before it was restored`;
   if (BigInt(newest) >= BigInt(next))
     return 'rows have transaction ids higher than the current one: they were copied from another server';
   if (servidor !== null && server !== null && servidor !== server)

@@ -105,7 +105,8 @@ const entrySql = `json_build_object(
   'at', to_char(created_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"'), 'kind', kind, 'body', body)`;
 
 /** Whether a text has a CPF, or two words in a row, which could be a name. */
-const mayNamePerson = (text: string): boolean => cpfsIn(text).length > 0 || /\p{L}{2}\s+\p{L}{2}/u.test(text);
+export const mayNamePerson = (text: string): boolean =>
+  cpfsIn(text).length > 0 || /\p{L}{2}\s+\p{L}{2}/u.test(text);
 
 /** A contract id is free text, and an erasure cannot change the published journal. */
 const withoutPersonalContracts = (entry: JournalEntry): JournalEntry => {

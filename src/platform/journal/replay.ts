@@ -81,13 +81,17 @@ export const upsertRows = async (
   return changed;
 };
 
-/** Reapplies access withdrawals and their reversals; returns how many changed. One that was reversed stays so. */
-export const replayWithdrawals = (db: Db, backlog: Backlog): Promise<number> =>
-  upsertRows(
-    db,
-    { table: 'direitos_retirados', key: 'retirada_id', updateIf: 't.devolvido_em IS NULL' },
-    bodiesOf(backlog, 'access.withdrawal'),
-  );
+/**
+ * Reapplies access withdrawals and their reversals. One that was reversed stays so. Returns their number, including
+ * those that a starting API or worker has already reapplied.
+ */
+export const replayWithdrawals = async (db: Db, backlog: Backlog): Promise<number> => {
+  const key = 'retirada_id';
+  const rows = newestRows(bodiesOf(backlog, 'access.withdrawal'), key);
+
+  await upsertRows(db, { table: 'direitos_retirados', key, updateIf: 't.devolvido_em IS NULL' }, rows);
+  return rows.length;
+};
 
 /**
  * Records that the missing journal entries were replayed, and makes this database the one that writes the

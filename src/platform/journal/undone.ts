@@ -5,7 +5,7 @@ export type Undone = {
   readonly kind: 'order' | 'mandate' | 'approval' | 'secret' | 'readers' | 'model' | 'table';
   /** An order key, a CNPJ, or the name of a setting, table or model. Never a CPF. */
   readonly id: string;
-  /** Only for a lost order whose contract the journal has. */
+  /** Only for an order that is lost, or has lost a file or signature. Absent if it could name a person. */
   readonly contractId?: string | undefined;
   /** When the change was made, in ISO 8601. */
   readonly at: string;

@@ -4,7 +4,7 @@ import { canonicalJson } from '../../shared/canonical-json.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { mapSettled } from '../concurrency.ts';
 import { type Db, transaction } from '../postgres/pool.ts';
-import { ObjectExistsError, ObjectNotFoundError, type Store } from '../store/store.ts';
+import { ObjectExistsError, ObjectNotFoundError, readText, type Store } from '../store/store.ts';
 import { splitDetail } from './audit-texts.ts';
 import { type PublicJwks, type SigningKeys, signJws, verifyJws } from './signing-keys.ts';
 
@@ -286,6 +286,27 @@ const readSeal = async (jwks: PublicJwks, jws: string): Promise<Seal | string> =
 };
 
 const sealsAtOnce = 1_000;
+
+/** Returns the epochs of the validly signed seals that the object store has and the database lacks. */
+export const epochsOfLostSeals = async (db: Db, store: Store, jwks: PublicJwks): Promise<number[]> => {
+  const published = await Array.fromAsync(store.list(sealFolder), ({ key }) => key);
+  const lost = new Set(published);
+
+  for (let after: string | undefined = '0'; after !== undefined; ) {
+    const { rows }: { rows: { lote: string; selo: string }[] } = await db.query(
+      'SELECT lote, selo FROM selos_auditoria WHERE lote > $1 ORDER BY lote LIMIT $2',
+      [after, sealsAtOnce],
+    );
+    for (const { lote, selo } of rows) lost.delete(sealKey(lote, selo));
+    after = rows.at(-1)?.lote;
+  }
+
+  const epochs = await mapSettled([...lost], 16, async (key) => {
+    const seal = await readSeal(jwks, await readText(store, key));
+    return typeof seal === 'string' ? [] : [Number(BigInt(seal.through[0]) >> 48n)];
+  });
+  return [...new Set(epochs.flat())];
+};
 
 /**
  * Yields the audit seals in the database in order, each with any fault found in its copy in the object store.

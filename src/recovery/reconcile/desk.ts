@@ -7,9 +7,10 @@ import { type LifecycleDeps, replayOrders } from '../../orders/orders.ts';
 import { withOpened } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
 import { endRestoredSessions } from '../../platform/http/session/store.ts';
+import { skipLostEpochs } from '../../platform/journal/epochs.ts';
 import { recentEntryDays } from '../../platform/journal/expiry.ts';
 import { type Journal, openJournal, readingSecrets } from '../../platform/journal/journal.ts';
-import type { Backlog } from '../../platform/journal/replay.ts';
+import { type Backlog, bodiesOf } from '../../platform/journal/replay.ts';
 import { replayRotations } from '../../platform/journal/secrets.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
 import { watchJournal } from '../../platform/journal/watch.ts';
@@ -35,6 +36,10 @@ export const replayDesk = async (
   { journal, ...rest }: DeskReplayDeps,
   backlog: Backlog,
 ): Promise<Undone[]> => {
+  // The epoch comes first, so that consumers see the messages that the replay sends.
+  const lostEpochs = bodiesOf(backlog, 'desk.epoch').map(({ epoca }) => Number(epoca));
+  await skipLostEpochs(journal.db, lostEpochs);
+
   const deps = { ...rest, db: journal.db, store: journal.store };
   const rotations = await replayRotations(journal, backlog);
   // Loading the keys for person ids throws if PERSON_ID_KEY has been replaced, or belongs to another

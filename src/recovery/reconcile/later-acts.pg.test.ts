@@ -113,7 +113,7 @@ describe('two successive restores that undo the same later operations', () => {
     await start();
     await review(100, 'does_not_apply');
     ids.signed = (await area.order(signing)).orderKey;
-    ids.open = (await area.order(joint)).orderKey;
+    ids.open = (await area.order(joint, undefined, 'CCB-6')).orderKey;
     for (const name of ['corrected', 'completed'] as const) {
       ids[name] = (await area.order(joint)).orderKey;
       await signOnPaper(ids[name], mistypedDay);
@@ -235,7 +235,12 @@ describe('two successive restores that undo the same later operations', () => {
 
   it('reconciliation lists an open order that lost a signature', () => {
     expect(reconciliation.undone.filter(({ id }) => id === ids.open)).toMatchObject([
-      { area: 'JUR01', reapplied: false, text: 'received signatures; report them again' },
+      {
+        area: 'JUR01',
+        contractId: 'CCB-6',
+        reapplied: false,
+        text: 'received signatures; report them again',
+      },
     ]);
   });
 

@@ -17,6 +17,7 @@ import {
 import { openSnapshots, type Snapshots } from '../../../test/recovery/snapshots.ts';
 import { openAlertWatch } from '../../../test/services/builders/alert-watch.ts';
 import { openDesk, orderOf } from '../../../test/services/builders/desk.ts';
+import { transactionsOver } from '../../../test/services/builders/visibility.ts';
 import { archivedOrder } from '../../archive/archive.ts';
 import { withArchive } from '../../archive/dependencies.ts';
 import { archiveOrders } from '../../archive/run/run.ts';
@@ -24,8 +25,11 @@ import { checkRecovery } from '../../entry/recovery/diagnose.ts';
 import { removeExpired } from '../../orders/housekeeping.ts';
 import { orderStore } from '../../orders/store/archived.ts';
 import { parseConfig } from '../../platform/config.ts';
+import { ensureEpoch } from '../../platform/journal/epochs.ts';
 import { DatabaseBehindError } from '../../platform/journal/state.ts';
 import { silentLog } from '../../platform/log.ts';
+import { sealAudit } from '../../platform/security/audit.ts';
+import { installationKeys } from '../../platform/security/installation-secrets.ts';
 import type { Reconciliation } from './reconciliation.ts';
 
 let site: Installation;
@@ -291,7 +295,37 @@ describe('restore to before an access withdrawal and a legal hold', () => {
     });
     await (await openApi()).close();
     await restore();
+
+    // The report counts the withdrawal although a starting API has already reapplied it.
+    await (await openApi()).close();
     expect(await restored()).toMatchObject({ withdrawals: 1 });
+  });
+
+  it('after a restore to before several failovers, an API starts an epoch that message consumers have not seen', async () => {
+    await open();
+    const restore = await snapshots.take();
+    for (const reason of ['failover', 'failback']) await ensureEpoch(site.pool(), { by: 'lastro', reason });
+    await (await openApi()).close();
+
+    await restore();
+    await (await openApi()).close();
+
+    expect((await site.pool().query('SELECT max(epoca) FROM epocas')).rows).toEqual([{ max: 4 }]);
+  });
+
+  it('one reconciliation leaves the audit trail intact, even if only its seals record the lost epochs', async () => {
+    await open();
+    const restore = await snapshots.take();
+    const db = site.pool();
+    for (const reason of ['failover', 'failback']) await ensureEpoch(db, { by: 'lastro', reason });
+    const keys = await installationKeys(parseConfig(site.env), db);
+    await transactionsOver(db);
+    await site.withLake(({ store }) => sealAudit({ db, store, keys, clock: site.clock }));
+
+    await restore();
+
+    expect(await site.lastro('database', 'restored', '--reason', 'test')).toMatchObject({ epoch: 4 });
+    expect(await site.lastro('audit', 'verify')).toMatchObject({ intact: true, lostByRestore: 1 });
   });
 
   it('reconciliation does not finish with a damaged journal unless --accept-loss is given', async () => {

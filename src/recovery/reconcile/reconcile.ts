@@ -20,6 +20,7 @@ import { openOnce } from '../../platform/concurrency.ts';
 import type { Config } from '../../platform/config.ts';
 import { openCommandJobs } from '../../platform/jobs/command-jobs.ts';
 import type { Queue } from '../../platform/jobs/jobs.ts';
+import { skipLostEpochs } from '../../platform/journal/epochs.ts';
 import { predatesRecentEntries, recentEntryDays } from '../../platform/journal/expiry.ts';
 import { type Journal, openJournal } from '../../platform/journal/journal.ts';
 import { markReconciling } from '../../platform/journal/precaution.ts';
@@ -34,8 +35,9 @@ import { findForeignStore } from '../../platform/journal/state.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
 import { subscribersOf } from '../../platform/messaging/outbox.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
-import { recordAudit } from '../../platform/security/audit.ts';
+import { epochsOfLostSeals, recordAudit } from '../../platform/security/audit.ts';
 import { installationKeys } from '../../platform/security/installation-secrets.ts';
+import { publicJwks } from '../../platform/security/signing-keys.ts';
 import { loadErasureReplay } from '../../privacy/privacy.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
@@ -78,6 +80,10 @@ export const reconcile = (
       purgeCopies: copyPurger(config, lake.store),
     };
     const writesStore = mode === 'take over';
+    // The journal lacks the epochs of releases before 0.9.0, and of databases that were never reconciled.
+    if (writesStore)
+      await skipLostEpochs(pool, await epochsOfLostSeals(pool, lake.store, publicJwks(deps.keys)));
+
     const unknownBatches = await archiving.findUnknownBatches(deps);
     // Replay erasures before the archive's areas, so that a hold set after an erasure does not keep the
     // erased data.

@@ -31,6 +31,7 @@ export const reconciliationText = (result: Reconciliation, mode: ReconcileReques
   const references = erasures.references.length > 0 ? ` (${erasures.references.join(', ')})` : '';
   const noted = (count: number, text: string): string[] =>
     count > 0 ? [`             ${count} ${text}`] : [];
+  const listsOrders = result.undone.some(({ kind }) => kind === 'order');
   const lines = [
     `archive      ${plainCount(archive.orders, 'order')} recovered in ${plainCount(archive.batches, 'batch', 'batches')}, ${plainCount(archive.erasures, 'erasure')} reapplied`,
     ...noted(archive.reissuedBatches, 'batches got new receipts, because the store had no copy of their own'),
@@ -49,6 +50,9 @@ export const reconciliationText = (result: Reconciliation, mode: ReconcileReques
     ),
     `legal holds  ${plainCount(archive.areas, 'area')} updated`,
     `withdrawals  ${result.withdrawals} reapplied`,
+    ...(listsOrders
+      ? ['             these are withdrawals of access; any withdrawn orders are listed below']
+      : []),
     `tables       ${tables.readable} readable, with ${plainCount(tables.rows, 'row')}`,
     ...noted(
       result.undoneTables.length,

@@ -15,6 +15,7 @@ reapplied:
   direitos_retirados: [access.withdrawal]
   emails: [person.erasure]
   envelopes: [desk.ended, desk.placed, person.erasure]
+  epocas: [desk.epoch]
   erased_codes: [privacy.erased-code]
   erased_records: [privacy.erased-records]
   erasure_receipts: [privacy.receipt]
@@ -75,7 +76,6 @@ back:
   - entregas
   - entregas_area
   - envelopes_a_exportar
-  - epocas
   - etapas_por_dia
   - evidencias
   - former_code_searches

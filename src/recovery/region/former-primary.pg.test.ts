@@ -59,6 +59,16 @@ it.each([
   'archive area CRD01 --retention-months 60',
   'publish remove copy',
   'table drop credito.posicao --yes',
+  'load a-file --table credito.posicao',
+  'sql FROM(VALUES(1)) --into credito.copia',
+  'pipeline run unknown',
+  'pipeline quarantine unknown --replay',
+  'transform run',
+  'table maintain',
+  'table orphans credito.posicao',
+  'retention --apply',
+  'backup discard bkp_1 --yes',
+  'worker --role desk --once',
 ])('a former primary refuses `%s`', async (line) => {
   expect(await lastro(line)).toEqual({
     exitCode: 1,
@@ -74,8 +84,22 @@ it('a former primary stores no refused change, and allows listings and dry runs'
     exitCode: 0,
     stdout: expect.not.stringContaining('leaked'),
   });
+  expect(await lastro('tables')).toMatchObject({ exitCode: 0 });
   expect(await lastro('retention')).toMatchObject({ exitCode: 0 });
   expect(await lastro('hold CRD01 --kind area --reason test --dry-run')).toMatchObject({ exitCode: 0 });
+});
+
+it('an embedded database is not changed while another region is active', async () => {
+  env['DATABASE_URL'] = undefined;
+  env['LASTRO_HOME'] = join(folder, 'embedded');
+  const stderr = async (): Promise<string> => (await lastro('table maintain')).stderr;
+
+  expect(await stderr()).toMatch(/nothing was changed: .* second is now the active region/);
+
+  for (const region of ['second', undefined]) {
+    env['AWS_REGION'] = region;
+    expect(await stderr()).not.toContain('active region');
+  }
 });
 
 it('doctor advises rebuilding a former primary', async () => {

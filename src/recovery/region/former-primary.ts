@@ -47,3 +47,17 @@ export const findFormerPrimary = async (config: Config): Promise<FormerPrimary |
     };
   });
 };
+
+/**
+ * Detects that an embedded database is not the active one: it has no replica, so it is out of date whenever another
+ * region is active. Returns undefined if the lease store is unreachable.
+ */
+export const findEmbeddedStandby = async (config: Config): Promise<FormerPrimary | undefined> => {
+  const active = await readActiveRegion(config, config.REGION_LEASE_SECONDS * 1_000).catch(() => undefined);
+  if (active === undefined || active === config.AWS_REGION) return undefined;
+
+  return {
+    found: `AWS_REGION is ${config.AWS_REGION}, and ${active} is now the active region`,
+    advice: `Run commands on the machine of ${active}, with its settings; see docs/operations/regions.md.`,
+  };
+};
