@@ -94,7 +94,7 @@ export const listText = (listed: readonly ListedTransform[]): string => {
     'refreshed (UTC)': refreshedAt?.slice(0, 16).replace('T', ' ') ?? 'never',
     every: every ?? '-',
     sources: sources.join(', '),
-    ...(hasEngines && { engine: runsOn?.engine ?? '-' }),
+    ...(hasEngines && { 'next build on': runsOn?.engine ?? '-' }),
   }));
   const notes = listed
     .filter(({ reason, runsOn, alerts }) => reason !== null || runsOn?.reason || alerts.length > 0)

@@ -39,6 +39,13 @@ const doDueWork = async (
   interrupted: AbortSignal,
   timeUp: AbortSignal,
 ): Promise<Passed> => {
+  if (timeUp.aborted) {
+    throw new ExpectedError(
+      '--max-minutes ran out before any work began; check the database and the store with lastro doctor --role data',
+      1,
+    );
+  }
+
   const stopping = AbortSignal.any([interrupted, timeUp]);
   const sendAlerts = await openPassAlerts({ ...parts, env: process.env });
   const pass = parts.jobs.openPass(parts.db);
@@ -57,7 +64,7 @@ const doDueWork = async (
   // The Terraform example's alarm counts these lines.
   parts.log.info({ runs: runs.length, stopped }, 'pass finished');
 
-  const notices: string[] = [];
+  const notices = runs.flatMap((run) => (run.notices ?? []).map((text) => `${nameRun(run)}: ${text}`));
   if (stopped) notices.push('Stopped at --max-minutes. The next pass continues.');
   if (parts.config.LASTRO_STREAMS?.length)
     notices.push('Streams (LASTRO_STREAMS) were not read: they need a permanent worker.');
@@ -91,7 +98,10 @@ const describePass = ({ runs, alerts: firing, stopped, notices, incomplete }: Pa
   }));
 
   const lines = [
-    ...runs.map((run) => `${nameRun(run)}: ${run.outcome}${run.runId ? ` (${run.runId})` : ''}`),
+    ...runs.map(
+      (run) =>
+        `${nameRun(run)}: ${run.stopped ? 'stopped' : run.outcome}${run.runId ? ` (${run.runId})` : ''}`,
+    ),
     ...(runs.length === 0 && !stopped ? ['Nothing is due.'] : []),
     ...alerts.map(({ name, severity, summary }) => `${severity} alert ${name}: ${summary}`),
     ...notices,

@@ -1,4 +1,5 @@
 /** Computes what a build of a SQL model would change, and writes nothing. */
+
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { throwReadFailure } from '../cache/range-server.ts';
 import { CacheLimitError } from '../cache/whole-files.ts';
@@ -8,6 +9,7 @@ import { findTable } from '../iceberg/tables.ts';
 import { ModelError, type SqlModel } from '../model-registry/model.ts';
 import { scanRanges } from '../scan.ts';
 import { checkResult } from './check-result.ts';
+import { chooseEngine } from './choose-engine.ts';
 import { changedColumns } from './columns.ts';
 import { runOnDuckDb } from './on-duckdb.ts';
 import { comparePartitions, differs, isPartitioned, type PartitionReport } from './partitions.ts';
@@ -40,10 +42,14 @@ const inSession = (
 const compute = async (deps: PreviewDeps, model: SqlModel): Promise<ModelResult> => {
   if (model.dialect === 'trino') return runModel(deps, model, undefined);
 
-  return runOnDuckDb(deps, model, undefined).catch((error: unknown) => {
+  return runOnDuckDb(deps, model, undefined).catch(async (error: unknown) => {
     const readsPreview = model.reads.some((table) => deps.previews.has(table));
-    if (!(error instanceof CacheLimitError) || !deps.lake.cluster || readsPreview) throw error;
-    return runModel(deps, model, undefined);
+    if (!deps.lake.cluster || readsPreview) throw error;
+    if (error instanceof CacheLimitError) return runModel(deps, model, undefined);
+
+    // A build sends the cluster what DuckDB rejects. If both reject it, DuckDB's error is the useful one.
+    if (!(await chooseEngine(deps, model)).rejection) throw error;
+    return runModel(deps, model, undefined).catch(() => Promise.reject(error));
   });
 };
 

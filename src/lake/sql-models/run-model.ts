@@ -93,7 +93,7 @@ export const runModel = async (
     );
   }
 
-  return runChoice(deps, model, choice, part).catch((error: unknown) => {
+  const result = await runChoice(deps, model, choice, part).catch((error: unknown) => {
     // A typing error in DuckDB's SQL leaves it untranslated, so the other engine may blame a part that is right.
     if (choice.rejection && error instanceof ModelError) {
       const reason = choice.rejection.message
@@ -103,6 +103,12 @@ export const runModel = async (
     }
     throw error;
   });
+  if (choice.rejection && model.dialect === undefined) {
+    deps.notice?.(
+      `${model.label} ran untranslated, since only ${choice.engine} accepts it, so 7 / 2 is 3; declare the dialect trino to confirm`,
+    );
+  }
+  return result;
 };
 
 /**
@@ -179,7 +185,7 @@ export const onBothEngines = async <T>(
   const engine = deps.lake.cluster?.name;
   if (!engine || model.dialect === 'duckdb' || model.dialect === 'trino') return undefined;
 
-  const { translated } = await chooseEngine(deps, model);
+  const { translated, reason } = await chooseEngine(deps, model);
   if (model.zone !== undefined && !translated) return undefined;
 
   await using local = await runOnDuckDb(deps, model, undefined).catch((error: unknown) => {
@@ -189,6 +195,8 @@ export const onBothEngines = async <T>(
   const { columns } = local;
   await using remote = await runChoice(deps, model, { engine, columns, translated }).catch(
     (error: unknown) => {
+      if (reason && error instanceof ModelError)
+        error.message += '. This only rules out the dialect portable';
       throw error instanceof TranslationFailure ? new ModelError(model, error.message) : error;
     },
   );

@@ -16,6 +16,7 @@ import {
   type Verdict,
 } from '../../../test/services/suites/translation-oracle.ts';
 import { parseDomain } from '../../consolidate/domains/models.ts';
+import { planTransforms } from '../../transforms/plan.ts';
 import { openTrinoEngine } from '../engines/trino.ts';
 import type { Cluster } from '../iceberg/cluster.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
@@ -182,6 +183,22 @@ SELECT inicio FROM result ORDER BY inicio DESC`;
         (name) => `guarda/${name}.sql runs on DuckDB: only DuckDB can read one of the texts as INTEGER`,
       ),
     );
+  });
+
+  it('plans and builds SQL that only Trino accepts, and says that it was not translated', async () => {
+    await using folder = await openTransforms(
+      { deps },
+      {
+        'so/trino.sql': 'SELECT 7 / 2 AS n, approx_distinct(id) AS ids FROM probe.t',
+      },
+    );
+
+    const plans = await planTransforms(folder.deps, { names: [], signal: new AbortController().signal });
+    expect(plans).toMatchObject([{ state: 'stale', change: { rows: 1 } }]);
+
+    notices.length = 0;
+    expect(await folder.run()).toMatchObject([{ state: 'done' }]);
+    expect(notices).toEqual([expect.stringContaining('so/trino.sql ran untranslated')]);
   });
 
   it('moves no further model for SQL_ENGINE alone, but corrects a comparison with NaN', async () => {

@@ -47,6 +47,8 @@ export type JobReport = PrintedOutcome & {
   readonly kind: string;
   readonly subject: string;
   readonly error?: string;
+  /** The run was stopped between two commits, and its remaining work is deferred. */
+  readonly stopped?: true;
 };
 
 /** One pass over the queues; see pass/pass.ts. */

@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import type { Pool } from 'pg';
 import type { z } from 'zod';
 import { messageOf } from '../../shared/errors.ts';
@@ -124,8 +125,13 @@ export const scheduleRun = async <Input extends object>(
   kind: RunKind<Input>,
   { cron, input }: ScheduledRun<NoInfer<Input>>,
 ): Promise<void> => {
+  // A pass runs a changed schedule at once, so an unchanged one must keep its date.
+  const schedule = { key: kind.subject(input), cron, data: JSON.parse(JSON.stringify({ input })) };
+  const stored = await jobs.schedules(kind.name);
+  if (stored.some((each) => isDeepStrictEqual(each, schedule))) return;
+
   try {
-    await jobs.schedule({ queue: runQueue(kind), cron, key: kind.subject(input), data: { input } });
+    await jobs.schedule({ queue: runQueue(kind), ...schedule });
   } catch (error) {
     throw new ExpectedError(
       `--cron: expected five fields such as "*/5 * * * *" or "30 2 * * *" (UTC), found ${JSON.stringify(cron)}: ${messageOf(error)}`,
@@ -318,7 +324,7 @@ const runOnce = async <Input extends object>(
   }
 
   const reason = lastError(stderr) || `the run exited with ${code}`;
-  if (!isStopped) report?.({ ...ended, error: reason });
+  report?.(isStopped ? { ...ended, outcome: 'done', stopped: true } : { ...ended, error: reason });
   // Exit code 3 means that the run was cancelled, so it is not retried.
   if (code === 3) return log.info({ ...about, reason }, 'run cancelled');
   if (isStopped) throw new Error('interrupted; the next run resumes from the last commit');

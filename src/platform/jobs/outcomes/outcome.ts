@@ -28,6 +28,7 @@ const printedSchema = z.object({
   runId: z.string().nullable(),
   outcome: z.enum(outcomes),
   incomplete: z.array(z.string()).optional(),
+  notices: z.array(z.string()).optional().catch(undefined),
 });
 
 export type PrintedOutcome = z.output<typeof printedSchema>;

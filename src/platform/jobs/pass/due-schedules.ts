@@ -11,10 +11,10 @@ export type DueSchedule = {
 /** Internal schedules that look for work each minute. Every pass runs them. */
 const isPoll = (key: string, cron: string): boolean => key === '' && cron === '* * * * *';
 
-/** Returns a queue's schedules that have come due since a pass or a permanent worker last completed them. */
+/** Returns a queue's schedules that have come due, or were changed, since a pass or a permanent worker last completed them. */
 export const dueSchedules = async (db: Db, boss: PgBoss, queue: string): Promise<DueSchedule[]> => {
-  const { rows } = await db.query<DueSchedule & { cron: string; last: Date | null }>(
-    `SELECT s.name AS queue, s.key, s.data, s.cron, now(), greatest(p.started_at, (
+  const { rows } = await db.query<DueSchedule & { cron: string; changedAt: Date; last: Date | null }>(
+    `SELECT s.name AS queue, s.key, s.data, s.cron, s.updated_on AS "changedAt", now(), greatest(p.started_at, (
          SELECT started_at FROM runs
          WHERE kind = s.name AND subject = s.key AND trigger = 'schedule' AND state = 'done' AND NOT details ? 'incomplete'
          ORDER BY seq DESC LIMIT 1)) AS last
@@ -23,8 +23,10 @@ export const dueSchedules = async (db: Db, boss: PgBoss, queue: string): Promise
     [queue],
   );
 
-  return rows.filter(({ key, cron, last, now }) => {
+  return rows.filter(({ key, cron, changedAt, last, now }) => {
     if (last === null || isPoll(key, cron)) return true;
+    // Internal schedules have no key, and are stored again at each start.
+    if (key !== '' && changedAt > last) return true;
 
     const [next] = boss.previewSchedule(cron, { from: last, count: 1 });
     return next !== undefined && next <= now;

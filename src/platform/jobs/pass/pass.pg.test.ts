@@ -21,14 +21,15 @@ const copy: RunKind<{ table: string }> = {
   docs: 'docs',
 };
 
+// Half a day away, so that it cannot come due during a test.
+const cron = `0 ${(new Date().getUTCHours() + 12) % 24} * * *`;
+
 let database: TestDatabase;
 let jobs: Jobs;
 
 beforeAll(async () => {
   database = await testDatabase();
   jobs = await openJobs({ url: database.url, queues: [runQueue(copy)], works: false, log: silentLog() });
-  // Half a day away, so that it cannot come due during a test.
-  const cron = `0 ${(new Date().getUTCHours() + 12) % 24} * * *`;
   for (const table of ['a', 'b']) await scheduleRun(jobs, copy, { cron, input: { table } });
 });
 beforeEach(async () => {
@@ -58,7 +59,9 @@ const pass = async (ofA: Outcome | 'stopped' = 'done', serviceNow?: ServiceNow):
   };
 
   await workOnRuns({ jobs: opened.jobs, db, log: silentLog(), runLastro, serviceNow }, copy);
-  return (await opened.run(stopping.signal)).map(({ subject, outcome }) => `${subject} ${outcome}`);
+  return (await opened.run(stopping.signal)).map(
+    ({ subject, outcome, stopped }) => `${subject} ${stopped ? 'stopped' : outcome}`,
+  );
 };
 
 const enqueue = async (...tables: string[]): Promise<void> => {
@@ -76,6 +79,16 @@ describe('a pass', () => {
     await database.pool.query(
       `UPDATE schedule_passes SET started_at = started_at - interval '3 days' WHERE key = 'b'`,
     );
+    await database.pool.query(`UPDATE pgboss.schedule SET updated_on = updated_on - interval '3 days'`);
+    expect(await pass()).toEqual(['b done']);
+    expect(await pass()).toEqual([]);
+  });
+
+  it('runs a corrected schedule at once, but not one that was only added again', async () => {
+    await pass();
+    await scheduleRun(jobs, copy, { cron, input: { table: 'a' } });
+    await scheduleRun(jobs, copy, { cron: `1${cron}`, input: { table: 'b' } });
+
     expect(await pass()).toEqual(['b done']);
     expect(await pass()).toEqual([]);
   });
@@ -92,7 +105,7 @@ describe('a pass', () => {
   });
 
   it('leaves the rest to the next pass when it is stopped', async () => {
-    expect(await pass('stopped')).toEqual([]);
+    expect(await pass('stopped')).toEqual(['a stopped']);
     expect(await pass()).toEqual(['a done', 'b done']);
   });
 

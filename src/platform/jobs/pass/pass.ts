@@ -89,7 +89,7 @@ const runSchedules = async (visit: Visit, queue: string): Promise<void> => {
     if (visit.signal.aborted) return;
 
     const { report, error } = await runJob(visit, schedule);
-    const isComplete = error === undefined && (report?.outcome ?? 'done') === 'done';
+    const isComplete = error === undefined && !report?.stopped && (report?.outcome ?? 'done') === 'done';
     if (isComplete) await recordCompleted(visit.db, schedule);
   }
 };
