@@ -2,7 +2,7 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { loadTable, scan } from '../../src/lake/lake.ts';
+import { loadTable, planFiles, scanPlan } from '../../src/lake/lake.ts';
 import { describeMachine, jobLimits } from '../../src/lake/limits.ts';
 import { parseConfig } from '../../src/platform/config.ts';
 import { quoteText } from '../../src/platform/duckdb/session.ts';
@@ -78,7 +78,9 @@ const deps = {
   lake: { ...fixture.lake, limits: jobLimits(parseConfig(process.env), await describeMachine(home)) },
 };
 await cleanup.use(await openTransforms({ deps }, {})).put('loja.vendas', sales);
-const source = cleanup.use(await scan(deps, await loadTable(deps.lake, 'loja.vendas')));
+const source = cleanup.use(
+  await scanPlan(deps, await planFiles(deps.lake, await loadTable(deps.lake, 'loja.vendas'))),
+);
 
 console.log(`${machine()}; ${rows} rows; median of ${runs}`);
 for (const [index, { name, header = '', sql, copy = '' }] of cases.entries()) {

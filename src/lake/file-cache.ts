@@ -36,6 +36,8 @@ type Reader = {
 export type FileCache = {
   /** How many bytes a job should hold at a time, if it can work through a table in groups of files. */
   readonly groupBytes: number;
+  /** Returns how many more bytes can be held now. */
+  readonly freeBytes: () => number;
   /**
    * Downloads whole files. A single file may exceed the cache, since no job can read less.
    * @throws CacheLimitError
@@ -43,8 +45,10 @@ export type FileCache = {
   readonly hold: (locations: readonly string[], signal?: AbortSignal) => Promise<PinnedFiles>;
   /** Like `hold`, for data files with their delete files. It knows their sizes, so it refuses before any download. */
   readonly holdScan: (files: readonly ScanFile[]) => Promise<PinnedFiles>;
+  /** Opens files by ranges. Returns undefined if the extension is not installed, or whole files fit and are faster. */
+  readonly tryRanges: (files: readonly ScanFile[], reader: Reader) => Promise<StatementFiles | undefined>;
   /**
-   * Opens the files of a statement that only reads: by ranges, if the extension is installed and that is worthwhile.
+   * Opens the files of a statement: as `tryRanges` does, or else whole.
    * @throws CacheLimitError without the extension, before any download
    */
   readonly read: (files: readonly ScanFile[], reader: Reader) => Promise<StatementFiles>;
@@ -76,13 +80,26 @@ const distinctFiles = (files: readonly ScanFile[]): SizedFile[] => {
 const isSmall = (files: readonly SizedFile[]): boolean =>
   totalBytes(files) < Math.max(smallTotalBytes, files.length * smallFileBytes);
 
+const isLocal = (store: Store): boolean => store.url.startsWith('file://');
+
+/** Returns the `groupBytes` of a cache with the lake's settings. */
+export const groupBytesOf = ({ store, cache }: { store: Store; cache?: Partial<CacheSettings> }): number =>
+  isLocal(store) ? Infinity : (cache?.maxBytes ?? Infinity) / 2;
+
 const directFiles = (store: Store): FileCache => {
   const hold = async (): Promise<PinnedFiles> => ({
     localPath: (location) => directoryPath(store.url, requireKey(store, location)),
     release: () => {},
     [Symbol.dispose]: () => {},
   });
-  return { groupBytes: Infinity, hold, holdScan: hold, read: hold };
+  return {
+    groupBytes: Infinity,
+    freeBytes: () => Infinity,
+    hold,
+    holdScan: hold,
+    tryRanges: async () => undefined,
+    read: hold,
+  };
 };
 
 /** Returns a function that serves one statement's files from the cached ranges, and reads ahead. */
@@ -106,7 +123,7 @@ const openRangeReads = async (store: Store, space: DiskSpace) => {
 /** Opens a cache. Table files are immutable, so copies never go stale; the least recently used are evicted. */
 export const openFileCache = async (deps: FileCacheDeps): Promise<FileCache> => {
   const { store, folder, maxBytes = Infinity, extensions, warmsUntil } = deps;
-  if (store.url.startsWith('file://')) return directFiles(store);
+  if (isLocal(store)) return directFiles(store);
 
   const space = await openDiskSpace(folder, maxBytes);
   const whole = openWholeFiles(store, space, warmsUntil);
@@ -138,24 +155,31 @@ export const openFileCache = async (deps: FileCacheDeps): Promise<FileCache> => 
     return { http: { extension, origin }, localPath, release, [Symbol.dispose]: release };
   };
 
-  const read: FileCache['read'] = async (scanned, reader) => {
+  const tryRanges: FileCache['tryRanges'] = async (scanned, reader) => {
     const files = distinctFiles(scanned);
     const missing = files.filter((file) => !whole.isCached(file));
     const isFasterWhole = isSmall(missing) || warming?.isWorthWaiting(missing, reader.isConcurrent ?? false);
     const prefersRanges = !isFasterWhole || whole.neededBytes(files) > maxBytes;
+    if (!prefersRanges || extensions === undefined || maxRangeReaders === 0) return undefined;
 
-    if (prefersRanges && extensions !== undefined && maxRangeReaders > 0) {
-      const extension = await findHttpfs(reader.connection, extensions);
-      if (extension) return readRanges(files, extension, reader);
-    }
+    const extension = await findHttpfs(reader.connection, extensions);
+    return extension ? readRanges(files, extension, reader) : undefined;
+  };
 
+  const read: FileCache['read'] = async (scanned, reader) => {
+    const ranges = await tryRanges(scanned, reader);
+    if (ranges) return ranges;
+
+    const files = distinctFiles(scanned);
     const needed = whole.neededBytes(files);
     if (needed > maxBytes) throw new CacheLimitError(needed, maxBytes, tooLargeAdvice);
     return whole.pin(files, reader);
   };
 
   return {
-    groupBytes: maxBytes / 2,
+    groupBytes: groupBytesOf({ store, cache: deps }),
+    freeBytes: () => maxBytes - whole.neededBytes([]),
+    tryRanges,
     read,
     holdScan: (files) => whole.pin(distinctFiles(files), { mayExceed: files.length <= 1 }),
     hold: (locations, signal) => {

@@ -8,7 +8,7 @@
 
 // Storage
 
-export { readFailure, throwReadFailure } from './cache/range-server.ts';
+export { readFailure } from './cache/range-server.ts';
 export { CacheLimitError } from './cache/whole-files.ts';
 export { declareDescriptions } from './descriptions.ts';
 export { type FileCache, openFileCache, openLakeCache } from './file-cache.ts';
@@ -113,7 +113,7 @@ export {
   writeDataFiles,
 } from './parquet/writer.ts';
 export type { Batch, Column, SqlValue } from './result-rows.ts';
-export { scan, scanPlan } from './scan.ts';
+export { scan, scanPlan, scanRanges } from './scan.ts';
 
 // Reading
 
@@ -200,10 +200,10 @@ export {
   restartRecoveryWindow,
 } from './maintenance/expired-files.ts';
 export { autoCompactionProperty } from './maintenance/maintain.ts';
-export { countRows, inGroups } from './maintenance/matching-files.ts';
+export { countAll, countRows, inGroups, queryInGroups } from './maintenance/matching-files.ts';
 export { removedRowsProperty, sampleRows, stageRemoval, type TextRow } from './maintenance/remove-rows.ts';
 export { isCopyOnWrite } from './upsert/replace-rows.ts';
-export { openUpsert, type Upsert } from './upsert/upsert.ts';
+export { findByKey, openUpsert, type Upsert } from './upsert/upsert.ts';
 
 // Use cases
 

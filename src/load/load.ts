@@ -106,7 +106,7 @@ const checkRetyping = async (work: Work, reading: Reading): Promise<void> => {
   const basis = await loadTable(deps.lake, request.table);
   const { retyped } = planOf(work, basis, reading);
   if (retyped.length === 0) return;
-  using existing = await scan(deps, basis);
+  using existing = await scan({ ...deps, session }, basis);
   await retypedRows(session, request.table, existing.relation, retyped);
 };
 

@@ -205,8 +205,8 @@ export const snapshotDifference = (
 ): Promise<Difference> =>
   withSession(deps, async (session) => {
     const loaded = await loadTable(deps.lake, table);
-    using before = await scan(deps, loaded, { snapshotId: from });
-    using after = await scan(deps, loaded, { snapshotId: to });
+    using before = await scan({ ...deps, session }, loaded, { snapshotId: from });
+    using after = await scan({ ...deps, session }, loaded, { snapshotId: to });
     const sides = { before: before.relation, after: after.relation };
     return await differenceOf(session, { ...sides, key, ignored: track });
   });

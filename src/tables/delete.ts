@@ -1,12 +1,12 @@
 import {
   conditionError,
+  countAll,
   countRows,
   type LakeDeps,
   parseCondition,
   planFiles,
   readLinkGraph,
   retainedRowsSql,
-  rowsIn,
   type ScanPlan,
   sampleRows,
   type TextRow,
@@ -42,17 +42,6 @@ export type Deleted = Followers & {
 };
 
 const previewRows = 5;
-
-/**
- * Counts a table's rows. Scans only data files that have delete files, and takes the other counts from the manifests.
- */
-export const countAll = async (deps: LakeDeps, plan: ScanPlan): Promise<number> => {
-  const { whole = [], partial = [] } = Object.groupBy(plan.files, ({ deletes }) =>
-    deletes.length === 0 ? 'whole' : 'partial',
-  );
-  const [counted = 0] = await countRows(deps, { ...plan, files: partial }, ['true']);
-  return counted + rowsIn(whole.map(({ file }) => file));
-};
 
 /** Describes a condition by the columns that it names, without its values. */
 const conditionLabel = ({ schema }: ScanPlan, where: string): string => {

@@ -1,6 +1,7 @@
 import {
   commit,
   configuredPolicies,
+  countAll,
   deletionAfter,
   dependentModels,
   dropTable,
@@ -26,7 +27,6 @@ import { runLeaseTtlMs } from '../platform/jobs/run-lease.ts';
 import { journalTableChange } from '../platform/journal/table-changes.ts';
 import { type Fence, holderName, withLease } from '../platform/ledger/leases.ts';
 import { counted } from '../shared/wording/counted.ts';
-import { countAll } from './delete.ts';
 import { dropRuleOf } from './drop-rules.ts';
 import { forgetPeriod } from './retention/periods.ts';
 import { findQuarantine, requireTable } from './writers.ts';

@@ -8,7 +8,6 @@ import {
   selectOnCluster,
   showTables,
   subquery,
-  throwReadFailure,
 } from '../lake/lake.ts';
 import { interruptOn } from '../platform/duckdb/interrupt.ts';
 import { allRows, inTimeZone, quoteName, quoteText } from '../platform/duckdb/session.ts';
@@ -86,7 +85,7 @@ const evaluate = async (deps: ModelDeps, transform: Transform, alert: AlertQuery
     (await showTables(deps, { sql, zone: model.zone }, { held }));
 
   return await inTimeZone(connection, model.zone, async () => {
-    await connection.run(`CREATE OR REPLACE TABLE alert_rows AS ${select}`).catch(throwReadFailure);
+    await connection.run(`CREATE OR REPLACE TABLE alert_rows AS ${select}`);
     held.defer(async () => void (await connection.run('DROP TABLE alert_rows')));
 
     const columns = await alertColumns(deps, transform, alert, sql);

@@ -2,14 +2,19 @@ import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { extensionCheck } from '../../src/entry/doctor/extension-check.ts';
 import { parseConfig } from '../../src/platform/config.ts';
 import { openBiDatabase } from '../services/servers/bi-database.ts';
 import { testDatabase } from '../services/servers/postgres.ts';
-import { expectRewritesToWork, openSmallCacheSite, type SmallCacheSite } from './small-cache.ts';
+import {
+  expectLoadsToWork,
+  expectRewritesToWork,
+  openSmallCacheSite,
+  type SmallCacheSite,
+} from './small-cache.ts';
 
 export const rangeCommandsSuite = (extension: string): void => {
   let t: SmallCacheSite;
@@ -102,6 +107,50 @@ export const rangeCommandsSuite = (extension: string): void => {
       'Permission Error',
     );
     expect(mirrorRequests).toBe(before);
+  });
+
+  it('loads, rollbacks and deletions search by ranges', () => expectLoadsToWork(t, 0.25));
+
+  it("a change of type reports the store's failure", async () => {
+    t.traffic.cuts = () => true;
+    onTestFinished(() => {
+      t.traffic.cuts = () => false;
+    });
+
+    await expect(t.lastro('table', 'alter', 'banco.mov', '--type', 'n=string')).rejects.toThrow(
+      's3://store/desk',
+    );
+  });
+
+  it('a pipeline merges a full list into a large table, and checks it against another', async () => {
+    const definition = (changed: number): string => `
+      import { createHash } from 'node:crypto';
+      import { definePipeline } from 'lastro';
+
+      const note = (n) => createHash('shake256', { outputLength: 1500 }).update(String(n)).digest('base64');
+      const rows = Array.from({ length: 3600 }, (_, n) => ({ n, nota: n === ${changed} ? 'nova' : note(n) }));
+      const read = async () => ({ body: Buffer.from(JSON.stringify(rows)), address: 'notas', next: null });
+
+      export default definePipeline({
+        name: 'notas',
+        about: 'Notes',
+        readers: { areas: ['CRD01'] },
+        source: { kind: 'custom', name: 'notas', read },
+        windows: { full: true, every: 'day' },
+        silver: { columns: { n: { type: 'long' }, nota: { type: 'string' } }, key: ['n'] },
+        checks: [
+          { kind: 'sql', name: 'complete', onFail: 'stop', sql: 'SELECT n FROM banco.mov ANTI JOIN silver.notas USING (n)' },
+        ],
+      });`;
+
+    for (const changed of [5, 3000]) {
+      t.site.env['LASTRO_PIPELINES'] = dirname(
+        await t.file(`pipelines-${changed}/notas.mjs`, definition(changed)),
+      );
+      await t.lastro('pipeline', 'run', 'notas', '--refill');
+
+      expect(await t.values("silver.notas WHERE nota = 'nova'")).toEqual([changed]);
+    }
   });
 
   it('erasure, compaction, holds, deletion and retention work', () => expectRewritesToWork(t));

@@ -19,7 +19,7 @@ import {
 } from '../../src/lake/lake.ts';
 import type { QueryOptions } from '../../src/lake/query/engine.ts';
 import type { Guard } from '../../src/lake/query/guard.ts';
-import { scanRanges } from '../../src/lake/scan.ts';
+import { scan } from '../../src/lake/scan.ts';
 import { loadHttpfs } from '../../src/platform/duckdb/httpfs.ts';
 import { openDuckDb } from '../../src/platform/duckdb/session.ts';
 import { openStore } from '../../src/platform/store/open-store.ts';
@@ -211,7 +211,7 @@ export const rangeQueriesSuite = (extension: string): void => {
     const files = await openCache({ extensions });
     const elsewhere = `FROM '${other.endpoint}/x.parquet'`;
     await using session = await openDuckDb();
-    using rows = await scanRanges({ lake, files, session }, await loadTable(lake, table));
+    using rows = await scan({ lake, files, session }, await loadTable(lake, table));
     await session.connection.run(`SELECT sum(saldo) FROM ${rows.relation}`);
     await expect(session.connection.run(elsewhere)).rejects.toThrow('Permission Error');
 

@@ -2,7 +2,12 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { extensionCheck } from '../../src/entry/doctor/extension-check.ts';
 import { parseConfig } from '../../src/platform/config.ts';
-import { expectRewritesToWork, openSmallCacheSite, type SmallCacheSite } from './small-cache.ts';
+import {
+  expectLoadsToWork,
+  expectRewritesToWork,
+  openSmallCacheSite,
+  type SmallCacheSite,
+} from './small-cache.ts';
 
 let t: SmallCacheSite;
 beforeAll(async () => {
@@ -16,7 +21,7 @@ describe('a table larger than the cache, without the extension', () => {
 
     expect(await t.site.attempt('sql', 'SELECT sum(n) FROM banco.mov')).toMatchObject({
       exitCode: 1,
-      error: expect.stringMatching(/\(5\.\d MB\).*\(1\.0 MB\).*extension install.*LAKE_CACHE.*cluster/),
+      error: expect.stringMatching(/\([56]\.\d MB\).*\(1\.0 MB\).*extension install.*LAKE_CACHE.*cluster/),
     });
     expect(t.traffic.requests).toBe(before);
   });
@@ -43,6 +48,10 @@ describe('a table larger than the cache, without the extension', () => {
     });
     expect(extensionCheck(parseConfig({}))).toEqual({});
   });
+
+  it('loads, rollbacks and deletions work, and search the table once', { tags: ['long'] }, () =>
+    expectLoadsToWork(t, 1.1),
+  );
 
   it('erasure, compaction, holds, deletion and retention work', { tags: ['long'] }, () =>
     expectRewritesToWork(t),

@@ -23,7 +23,7 @@ const screenedBy: Record<string, string[]> = {
 
 /** The files and folders that take nothing from outside, by the reason. */
 const exempt: Record<string, string[]> = {
-  'implements the writing': ['lake/parquet/', 'mandates/store/usual-powers.ts'],
+  'implements the writing': ['lake/parquet/', 'lake/upsert/upsert.ts', 'mandates/store/usual-powers.ts'],
   'rewrites stored rows': [
     'lake/privacy/erasure/erase-table.ts',
     'lake/privacy/holds/held-rows.ts',

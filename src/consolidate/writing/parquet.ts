@@ -10,8 +10,7 @@ import {
   planFiles,
   projectToTable,
   type RewriteDeps,
-  scanLocations,
-  scanSql,
+  scanRanges,
   screenRows,
   type Table,
 } from '../../lake/lake.ts';
@@ -203,10 +202,10 @@ const keepOneOfEach = async (
   const scan = await planFiles(deps.lake, current, {
     filter: [{ column: 'topic', op: 'in', values: topics }],
   });
-  using held = await deps.files.hold(scanLocations(scan));
+  using stored = await scanRanges(deps, scan);
   await connection.run(
     `CREATE TEMP TABLE taken_suspects AS SELECT topic, kafka_partition, kafka_offset, document
-     FROM ${scanSql(scan, held.localPath)} t WHERE ${inOverlaps('t')}`,
+     FROM ${stored.relation} t WHERE ${inOverlaps('t')}`,
   );
   await connection.run(`CREATE TEMP TABLE suspects AS SELECT * FROM (${events}) s WHERE ${inOverlaps('s')}`);
   // Among equal documents, keep the first by key, so that the same input always gives the same table.

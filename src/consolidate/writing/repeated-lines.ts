@@ -3,8 +3,7 @@ import {
   loadTable,
   planFiles,
   type RewriteDeps,
-  scanLocations,
-  scanSql,
+  scanRanges,
   type Table,
 } from '../../lake/lake.ts';
 import { allRows, type DuckSession, quoteText } from '../../platform/duckdb/session.ts';
@@ -50,7 +49,7 @@ export const rewrittenKeys = ({ files }: Batch, { states }: Pick<BatchReading, '
  * With `ofRuns`, only the rows of those runs count.
  */
 export const withoutRepeated = async (
-  { lake, session: { connection }, files }: RewriteDeps,
+  deps: RewriteDeps,
   table: Table,
   events: string,
   {
@@ -60,6 +59,9 @@ export const withoutRepeated = async (
   }: { sourceUrl: string; keys: readonly string[]; ofRuns?: readonly string[] | undefined },
 ): Promise<{ events: string; repeated: number }> => {
   if (keys.length === 0) return { events, repeated: 0 };
+
+  const { lake } = deps;
+  const { connection } = deps.session;
   await connection.run('CREATE OR REPLACE TEMP TABLE rewritten_objects (place VARCHAR)');
   const places = keys.map((key) => `(${quoteText(`${sourceUrl}/${key}`)})`);
   await insertRows(connection, 'rewritten_objects', places);
@@ -70,13 +72,13 @@ export const withoutRepeated = async (
   const scan = await planFiles(lake, await loadTable(lake, formatTableName(table.name)), {
     filter: ofRuns ? [{ column: 'run_id', op: 'in', values: ofRuns }] : [],
   });
-  using held = await files.hold(scanLocations(scan));
+  using stored = await scanRanges(deps, scan);
   await connection.run(
     `CREATE OR REPLACE TEMP TABLE repeated_lines AS
      SELECT n.object_key, n.position
      FROM (SELECT s.object_key, s.position, s.document, ${place('s')} AS place, ${nth('s')} FROM (${events}) s
            WHERE ${place('s')} IN (FROM rewritten_objects)) n
-     JOIN (SELECT t.document, ${place('t')} AS place, ${nth('t')} FROM ${scanSql(scan, held.localPath)} t
+     JOIN (SELECT t.document, ${place('t')} AS place, ${nth('t')} FROM ${stored.relation} t
            WHERE ${place('t')} IN (FROM rewritten_objects) AND ${isCompared}) o USING (place, document, nth)`,
   );
   const [counted] = await allRows(connection, 'SELECT count(*) AS n FROM repeated_lines');

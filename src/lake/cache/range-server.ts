@@ -124,8 +124,3 @@ export const readFailure = (error: unknown): unknown => {
 
   return failures.get(match[1] ?? '') ?? new Error(message.replaceAll(servedUrl, 'a file of the table'));
 };
-
-/** For `.catch` on a statement that may have read ranges; see `readFailure`. */
-export const throwReadFailure = (error: unknown): never => {
-  throw readFailure(error);
-};

@@ -18,7 +18,7 @@ import type { Lake } from '../iceberg/table.ts';
 import { maintenanceInput, maintenanceRun } from '../jobs.ts';
 import { owningPipeline } from '../layouts/owning-pipeline.ts';
 import { openSession } from '../limits.ts';
-import { compactTable, type RewriteDeps } from '../maintenance/compact.ts';
+import { compactionObstacle, compactTable, type RewriteDeps } from '../maintenance/compact.ts';
 import { expireSnapshots, removeOrphans } from '../maintenance/expire.ts';
 import { maintainTables } from '../maintenance/maintain.ts';
 import { relocateTable } from '../maintenance/relocate.ts';
@@ -242,7 +242,7 @@ const compact = (
   name: string,
   options: { target?: number; json?: boolean },
 ): Promise<void> =>
-  withTable(context, name, async (lake) => {
+  withTable(context, name, async (lake, table) => {
     await using opened = new AsyncDisposableStack();
     const { committed, ...counts } = await compactTable(await openRewriteDeps(context, lake, opened), name, {
       targetFileBytes: options.target,
@@ -252,6 +252,11 @@ const compact = (
           `${plainCount(partitions, 'partition')}, ${plainCount(count, 'file')} compacted\n`,
         ),
     });
+
+    const obstacle =
+      !committed && (await compactionObstacle(lake, table, { targetFileBytes: options.target }));
+    if (obstacle) context.stderr.write(`warning: ${obstacle}\n`);
+
     const { filesBefore, bytesBefore, filesAfter, bytesAfter, partitions } = counts;
     const text = committed
       ? `Compacted ${plainCount(filesBefore, 'file')} (${plainCount(bytesBefore, 'byte')}) into ${filesAfter} (${plainCount(bytesAfter, 'byte')}) in ${plainCount(partitions, 'partition')}, snapshot ${committed.snapshotId}`

@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { type CliContext, write } from '../../platform/cli/context.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
+import { compactionObstacle } from '../maintenance/compact.ts';
 import type { SqlValue } from '../result-rows.ts';
 import { describeTable, type TableDescription } from '../table-description.ts';
 import { withTable } from './dependencies.ts';
@@ -36,13 +37,17 @@ Examples:
       withTable(context, name, async (lake, table) => {
         const description = await describeTable(lake, table);
         if (json) await write(context.stdout, `${JSON.stringify(description, null, 2)}\n`);
-        else await writeText(context, description);
+        else await writeText(context, description, await compactionObstacle(lake, table));
       }),
     );
   addMaintenanceCommands(table, context);
 };
 
-const writeText = async (context: CliContext, description: TableDescription): Promise<void> => {
+const writeText = async (
+  context: CliContext,
+  description: TableDescription,
+  obstacle: string | undefined,
+): Promise<void> => {
   const { name, location, uuid, rows, files, bytes, snapshotId, schema, partitionBy, sortBy, properties } =
     description;
   const facts = [
@@ -52,7 +57,7 @@ const writeText = async (context: CliContext, description: TableDescription): Pr
     ['rows', String(rows)],
     ['files', `${files} (${plainCount(bytes, 'byte')})`],
     ['snapshot', snapshotId ?? '(none)'],
-    ['health', healthText(description)],
+    ['health', healthText(description, obstacle)],
     ['partitions', partitionBy.join(', ') || '(none)'],
     ['sorted by', sortBy.join(', ') || '(none)'],
     ...Object.entries(properties).map(([key, value]) => [key, value]),
@@ -69,9 +74,12 @@ const writeText = async (context: CliContext, description: TableDescription): Pr
 };
 
 /** Summarises the two causes of a slow table: many small files and a long snapshot history. */
-const healthText = ({ files, smallFiles, snapshots, partitions }: TableDescription): string =>
+const healthText = (
+  { files, smallFiles, snapshots, partitions }: TableDescription,
+  advice = 'run `lastro table compact`',
+): string =>
   `${smallFiles} of ${plainCount(files, 'file is', 'files are')} small, ${plainCount(snapshots.length, 'snapshot')} since ${snapshots[0]?.at ?? 'never'}` +
-  (smallFiles > 8 * Math.max(1, partitions.length) ? '; run `lastro table compact`' : '');
+  (smallFiles > 8 * Math.max(1, partitions.length) ? `; ${advice}` : '');
 
 const section = async (
   context: CliContext,

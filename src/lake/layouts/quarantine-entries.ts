@@ -1,9 +1,8 @@
 import { allRows, type DuckSession, quoteText } from '../../platform/duckdb/session.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
-import { planFiles } from '../iceberg/scan/scan.ts';
 import type { Table } from '../iceberg/table.ts';
-import { type ScanDeps, scanPlan } from '../scan.ts';
+import { type ScanDeps, scan } from '../scan.ts';
 import type { QuarantineKind } from './quarantine-kinds.ts';
 
 /**
@@ -52,7 +51,7 @@ export const selectQuarantined = async <Row>(
       .filter(({ name }) => name === fields[field])
       .map(({ name }) => ({ column: name, op: '=' as const, value })),
   );
-  using rows = await scanPlan(deps, await planFiles(deps.lake, stored, { filter }));
+  using rows = await scan(deps, stored, { filter });
 
   const selected = Object.entries(fields).map(([name, sql]) => `${sql} AS "${name}"`);
   const conditions = [

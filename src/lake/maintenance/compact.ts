@@ -8,7 +8,7 @@ import { plainCount } from '../../shared/wording/counted.ts';
 import { alteredColumns } from '../cluster/altered-columns.ts';
 import { hasPartitionKeys } from '../cluster/trino-sql.ts';
 import { openWork, type Work } from '../cluster/work-tables.ts';
-import type { FileCache } from '../file-cache.ts';
+import { type FileCache, groupBytesOf } from '../file-cache.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
 import { rowsIn } from '../iceberg/deletes.ts';
 import type { DataFile } from '../iceberg/manifests/data-file.ts';
@@ -70,11 +70,7 @@ export const compactTable = (
   retryConflicts(async () => {
     const basis = tableAt(await loadTable(deps.lake, name, options.tx), options.branch);
     const plan = await planFiles(deps.lake, basis);
-    const groups = compactionGroups(plan, {
-      ...options,
-      // Files count as small only if two of them fit in a batch. Otherwise every run would rewrite them in vain.
-      targetFileBytes: Math.min(options.targetFileBytes ?? targetFileBytes(basis), deps.files.groupBytes / 2),
-    });
+    const groups = compactionGroups(plan, options, deps.files.groupBytes);
     const { cluster } = deps.lake;
     // The remote engine (Trino or Athena) chooses its own file layout, so explicit file or row group sizes
     // require DuckDB.
@@ -131,6 +127,26 @@ const isOfOlderSpec =
   ({ file }: ScanFile): boolean =>
     file.specId !== metadata['default-spec-id'];
 
+/** Whether two such files fit in one of the cache's groups. Otherwise every compaction would rewrite them in vain. */
+export const isJoinable = ({ file }: ScanFile, groupBytes: number): boolean => 2 * file.bytes <= groupBytes;
+
+/** Returns what to tell the user if only the cache's size keeps a table from being compacted. */
+export const compactionObstacle = async (
+  lake: Lake,
+  table: Table,
+  options: CompactOptions = {},
+): Promise<string | undefined> => {
+  const groupBytes = groupBytesOf(lake);
+  if (groupBytes === Infinity) return undefined;
+
+  const plan = await planFiles(lake, table);
+  const small = compactionGroups(plan, options, Infinity).flat();
+  if (small.length === 0 || compactionGroups(plan, options, groupBytes).length > 0) return undefined;
+
+  const largest = small.reduce((most, { file }) => Math.max(most, file.bytes), 0);
+  return `LAKE_CACHE must hold four files to compact them: raise it to at least ${Math.ceil((4 * largest) / 1e6)}MB`;
+};
+
 /**
  * The files to rewrite together, by partition. Files of an older partitioning form one group, because each of them may
  * have rows for any of the current partitions.
@@ -142,14 +158,17 @@ const compactionGroups = (
     worth = (small) => small.length >= 2,
     maxDeletedShare = 0,
   }: CompactOptions,
+  groupBytes: number,
 ): ScanFile[][] => {
   const isOld = isOfOlderSpec(table);
   const mustRewrite = (each: ScanFile): boolean =>
     isOld(each) ||
     each.deletes.some(({ content }) => content === 'equality-deletes') ||
     rowsIn(each.deletes) > each.file.records * maxDeletedShare;
+  const isSmall = (each: ScanFile): boolean =>
+    each.file.bytes <= target * smallShare && isJoinable(each, groupBytes);
   const groups = Map.groupBy(
-    files.filter((each) => mustRewrite(each) || each.file.bytes <= target * smallShare),
+    files.filter((each) => mustRewrite(each) || isSmall(each)),
     (each) =>
       isOld(each)
         ? null

@@ -1,26 +1,27 @@
 import { allRows, type RowObject } from '../../platform/duckdb/session.ts';
 import { sumOf } from '../../shared/sum.ts';
-import { fileColumn, type ScanFile, type ScanPlan } from '../iceberg/scan/scan.ts';
-import { type ScanDeps, type SessionDeps, scanPlan } from '../scan.ts';
-
-const maxGroupBytes = 1e9;
+import { positionFields, targetOf } from '../iceberg/deletes.ts';
+import { fileColumn, readSql, type ScanFile, type ScanPlan } from '../iceberg/scan/scan.ts';
+import { type ScanDeps, type SessionDeps, scanGroups, scanPlan } from '../scan.ts';
 
 /** The size of a data file with its delete files. */
 export const scannedBytes = ({ file, deletes }: ScanFile): number =>
   file.bytes + sumOf(deletes, ({ bytes }) => bytes);
 
 /** Splits a scan's files into groups that each fit in the local file cache. */
-export const inGroups = (
+export const inGroups = <File extends ScanFile>(
   deps: Pick<ScanDeps, 'files'>,
-  files: readonly ScanFile[],
+  files: readonly File[],
   maxFiles = 500,
-): ScanFile[][] => {
-  const maxBytes = Math.min(maxGroupBytes, deps.files.groupBytes);
-  const groups: ScanFile[][] = [];
-  let bytes = Infinity;
+  maxGroupBytes = 1e9,
+): File[][] => {
+  const maxBytes = Math.min(maxGroupBytes, deps.files.groupBytes, deps.files.freeBytes());
+  const groups: File[][] = [];
+  let bytes = 0;
 
   for (const each of files) {
-    if (bytes + scannedBytes(each) > maxBytes || groups.at(-1)?.length === maxFiles) {
+    const isFull = bytes + scannedBytes(each) > maxBytes || groups.at(-1)?.length === maxFiles;
+    if (isFull || groups.length === 0) {
       groups.push([]);
       bytes = 0;
     }
@@ -30,6 +31,12 @@ export const inGroups = (
   return groups;
 };
 
+/** Like `inGroups`, but only the cache limits a group. For joins, whose other side is read again for each group. */
+export const inFewestGroups = <File extends ScanFile>(
+  deps: Pick<ScanDeps, 'files'>,
+  files: readonly File[],
+): File[][] => inGroups(deps, files, Infinity, Infinity);
+
 /** Runs a query on one group of the plan's files after another, and returns the first `limit` of all their rows. */
 export const queryInGroups = async (
   deps: SessionDeps,
@@ -38,9 +45,8 @@ export const queryInGroups = async (
   limit = Infinity,
 ): Promise<RowObject[]> => {
   let found: RowObject[] = [];
-  for (const files of inGroups(deps, plan.files)) {
-    using rows = await scanPlan(deps, { ...plan, files });
-    found = found.concat(await allRows(deps.session.connection, select(rows.relation)));
+  for await (const rows of scanGroups(deps, plan, inGroups(deps, plan.files))) {
+    found = found.concat(await allRows(deps.session.connection, select(rows)));
     if (found.length >= limit) break;
   }
   return found.slice(0, limit);
@@ -60,13 +66,15 @@ export const stageRows = async (
   }
 };
 
-/** Returns the files that contain a row matching the condition, even if a delete file hides that row. */
-export const filesWith = async (
+/**
+ * Yields the files that contain a row matching the condition, even if a delete file hides that row. It reads whole
+ * files, and yields each while it is still cached, so that the caller can read it without another download.
+ */
+export async function* eachFileWith(
   deps: SessionDeps,
   plan: ScanPlan,
   condition: string,
-): Promise<ScanFile[]> => {
-  const found: ScanFile[] = [];
+): AsyncGenerator<ScanFile> {
   for (const group of inGroups(deps, plan.files)) {
     const files = group.map(({ file }) => ({ file, deletes: [] }));
     using rows = await scanPlan(deps, { ...plan, files }, { positions: true });
@@ -74,10 +82,13 @@ export const filesWith = async (
       deps.session.connection,
       `SELECT DISTINCT ${fileColumn} AS at FROM ${rows.relation} WHERE ${condition}`,
     );
-    found.push(...hits.flatMap(({ at }) => group[Number(at)] ?? []));
+    yield* hits.flatMap(({ at }) => group[Number(at)] ?? []);
   }
-  return found;
-};
+}
+
+/** Returns all the files of `eachFileWith`. */
+export const filesWith = (deps: SessionDeps, plan: ScanPlan, condition: string): Promise<ScanFile[]> =>
+  Array.fromAsync(eachFileWith(deps, plan, condition));
 
 /** Counts, for each SQL condition, the matching rows in the files of a table scan. */
 export const countRows = async (
@@ -85,12 +96,30 @@ export const countRows = async (
   plan: ScanPlan,
   conditions: readonly string[],
 ): Promise<number[]> => {
-  let totals = conditions.map(() => 0);
   const counts = conditions.map((condition, at) => `count(*) FILTER (${condition}) AS n${at}`);
-  for (const files of inGroups(deps, plan.files)) {
-    using rows = await scanPlan(deps, { ...plan, files });
-    const [row] = await allRows(deps.session.connection, `SELECT ${counts.join(', ')} FROM ${rows.relation}`);
-    totals = totals.map((total, at) => total + Number(row?.[`n${at}`]));
+  const groups = await queryInGroups(deps, plan, (rows) => `SELECT ${counts.join(', ')} FROM ${rows}`);
+  return conditions.map((_, at) => sumOf(groups, (row) => Number(row[`n${at}`])));
+};
+
+/**
+ * Counts a plan's rows from the manifests and the position delete files. It reads a data file only if another engine
+ * gave it an equality delete file, or one that it shares with other files.
+ */
+export const countAll = async (deps: SessionDeps, plan: ScanPlan): Promise<number> => {
+  const { listed = [], scanned = [] } = Object.groupBy(plan.files, ({ file, deletes }) =>
+    deletes.every((each) => targetOf(each) === file.path) ? 'listed' : 'scanned',
+  );
+  const [inScanned = 0] = await countRows(deps, { ...plan, files: scanned }, ['true']);
+  let total = inScanned + sumOf(listed, ({ file }) => file.records);
+
+  const withDeletes = listed.filter(({ deletes }) => deletes.length > 0);
+  for (const group of inGroups(deps, withDeletes)) {
+    const paths = group.flatMap(({ deletes }) => deletes.map(({ path }) => path));
+    using held = await deps.files.hold(paths);
+    // Other engines may list a position twice.
+    const positions = `SELECT DISTINCT * FROM ${readSql(paths.map(held.localPath), positionFields)}`;
+    const [deleted] = await allRows(deps.session.connection, `SELECT count(*) AS n FROM (${positions})`);
+    total -= Number(deleted?.['n']);
   }
-  return totals;
+  return total;
 };

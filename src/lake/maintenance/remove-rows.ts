@@ -12,7 +12,7 @@ import { loadTable, overwriteFiles } from '../iceberg/tables.ts';
 import { streamDataFiles } from '../parquet/stream-writer.ts';
 import { scanPlan } from '../scan.ts';
 import { type RewriteDeps, retryConflicts } from './compact.ts';
-import { countRows, filesWith, queryInGroups } from './matching-files.ts';
+import { countRows, eachFileWith, queryInGroups } from './matching-files.ts';
 import { changedFiles, removalsOf } from './removed-rows.ts';
 
 /** The key, in a snapshot's summary, of the number of rows that a user's deletion or correction removed. */
@@ -53,23 +53,24 @@ export const stageRemoval = async (
   condition: string,
   signal?: AbortSignal,
 ): Promise<RowRemoval> => {
-  const hits = await filesWith(deps, plan, condition);
   const stays = `(${condition}) IS NOT TRUE`;
+  const replace: LiveFile[] = [];
   const written: DataFile[] = [];
   let rowsBefore = 0;
 
   // One file at a time, so that a large deletion needs working space for only one file.
-  for (const hit of hits) {
+  for await (const hit of eachFileWith(deps, plan, condition)) {
     signal?.throwIfAborted();
     const one = { ...plan, files: [hit] };
     const [total = 0, kept = 0] = await countRows(deps, one, ['true', stays]);
     rowsBefore += total;
+    replace.push(hit.file);
     if (kept === 0) continue;
 
     using old = await scanPlan(deps, one);
     written.push(...(await streamDataFiles(deps, plan.table, `(FROM ${old.relation} WHERE ${stays})`)));
   }
-  return { rows: rowsBefore - rowsIn(written), replace: hits.map(({ file }) => file), with: written };
+  return { rows: rowsBefore - rowsIn(written), replace, with: written };
 };
 
 export type TextRow = Readonly<Record<string, string | null>>;
@@ -81,11 +82,10 @@ export const sampleRows = async (
   condition: string,
   limit: number,
 ): Promise<TextRow[]> => {
-  const files = (await filesWith(deps, plan, condition)).slice(0, limit);
   const select = (rows: string): string =>
     `SELECT COLUMNS(*)::VARCHAR FROM (FROM ${rows} WHERE ${condition} LIMIT ${limit})`;
 
-  return (await queryInGroups(deps, { ...plan, files }, select, limit)) as TextRow[];
+  return (await queryInGroups(deps, plan, select, limit)) as TextRow[];
 };
 
 export type Deleted = { readonly rows: number; readonly files: number; readonly committed: Committed | null };

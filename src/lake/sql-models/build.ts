@@ -1,5 +1,4 @@
 import { plainCount } from '../../shared/wording/counted.ts';
-import { throwReadFailure } from '../cache/range-server.ts';
 import type { Change } from '../commit.ts';
 import { declareDescriptions, withDescriptions } from '../descriptions.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
@@ -20,7 +19,7 @@ import { lineageProperties, modelLineage } from '../lineage/model-lineage.ts';
 import { type Groups, ModelError, type SqlModel } from '../model-registry/model.ts';
 import { builtHashes, markModel } from '../model-registry/staleness.ts';
 import { claimTable, ensureTable, findTableToWrite } from '../privacy/ownership.ts';
-import { scanRanges } from '../scan.ts';
+import { scan } from '../scan.ts';
 import { checkResult } from './check-result.ts';
 import { changedColumns, floatingPointNotice, keptColumns } from './columns.ts';
 import { declareProtection } from './declarations.ts';
@@ -119,12 +118,12 @@ const buildOnce = async (
   const files = await writeFiles(model, result, table, writing);
   const properties = lineageProperties(table, lineage, table.metadata['last-sequence-number']);
   if (onChange) {
-    using old = found ? await scanRanges(deps, table, { filter: part?.filter }) : undefined;
+    using old = found ? await scan(deps, table, { filter: part?.filter }) : undefined;
     await onChange({
       columns: result.columns,
       after: await result.local(),
       before: old && within(old.relation, part),
-    }).catch(throwReadFailure);
+    });
   }
 
   const inexact = floatingPointNotice(model, columns, found);

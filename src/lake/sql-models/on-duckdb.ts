@@ -5,14 +5,13 @@ import { withHint } from '../../platform/duckdb/error-hints.ts';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
 import { allRows, inTimeZone, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { messageOf } from '../../shared/errors.ts';
-import { readFailure, throwReadFailure } from '../cache/range-server.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import { duckType, icebergType } from '../iceberg/schema/duckdb-types.ts';
 import type { Table } from '../iceberg/table.ts';
 import { ModelError, type SqlModel, subquery } from '../model-registry/model.ts';
 import { streamDataFiles } from '../parquet/stream-writer.ts';
 import type { LakeEngine } from '../query/engine.ts';
-import { scanRanges } from '../scan.ts';
+import { scan } from '../scan.ts';
 import { within } from './partitions.ts';
 import type { ModelColumn, ModelDeps, ModelResult, Part } from './result.ts';
 import { showInputs, showListedTables } from './session-tables.ts';
@@ -123,15 +122,15 @@ export const runOnDuckDb = async (
       relation: 'result',
       rows: async (query, reads = []) => {
         const shown = await showListedTables(deps, { sql: query, zone: model.zone, reads }, { held: kept });
-        return inTimeZone(connection, model.zone, () => allRows(connection, shown)).catch(throwReadFailure);
+        return inTimeZone(connection, model.zone, () => allRows(connection, shown));
       },
       local: async () => 'result',
-      previous: async (table) => kept.use(await scanRanges(deps, table, { filter: part?.filter })).relation,
+      previous: async (table) => kept.use(await scan(deps, table, { filter: part?.filter })).relation,
       write: (table, only) => streamDataFiles(deps, table, within(inTableTypes(columns, table), only)),
       [Symbol.asyncDispose]: () => kept.disposeAsync(),
     };
   } catch (error) {
     signal?.throwIfAborted();
-    throw failed(model, readFailure(error));
+    throw failed(model, error);
   }
 };

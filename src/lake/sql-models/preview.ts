@@ -1,13 +1,12 @@
 /** Computes what a build of a SQL model would change, and writes nothing. */
 
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
-import { throwReadFailure } from '../cache/range-server.ts';
 import { CacheLimitError } from '../cache/whole-files.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import { isSameType } from '../iceberg/schema/replace-columns.ts';
 import { findTable } from '../iceberg/tables.ts';
 import { ModelError, type SqlModel } from '../model-registry/model.ts';
-import { scanRanges } from '../scan.ts';
+import { scan } from '../scan.ts';
 import { checkResult } from './check-result.ts';
 import { chooseEngine } from './choose-engine.ts';
 import { changedColumns } from './columns.ts';
@@ -35,7 +34,7 @@ const inSession = (
   columns: readonly ModelColumn[],
 ): Pick<ModelResult, 'rows' | 'columns'> => ({
   columns,
-  rows: (sql) => allRows(session.connection, sql).catch(throwReadFailure),
+  rows: (sql) => allRows(session.connection, sql),
 });
 
 /** A preview runs on DuckDB, which alone can read other previews, unless only the cluster can compute the model. */
@@ -77,7 +76,7 @@ export const previewModel = async (deps: PreviewDeps, model: SqlModel): Promise<
   const keepsLayout = changedColumns(result.columns, table).length === 0 && isPartitioned(model, table);
   const by = keepsLayout ? model.incremental?.column : undefined;
 
-  using stored = await scanRanges(deps, table);
+  using stored = await scan(deps, table);
   const [before] = await inSession(deps, kept).rows(`SELECT count(*) AS n FROM ${stored.relation}`);
   const compared =
     kept.length === 0

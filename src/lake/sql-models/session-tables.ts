@@ -3,7 +3,6 @@
  * `AsyncDisposableStack` that it passed as `held`.
  */
 import { quoteName } from '../../platform/duckdb/session.ts';
-import { throwReadFailure } from '../cache/range-server.ts';
 import { planViews, type SessionView, viewSql } from '../engines/duckdb-views.ts';
 import { type LocalPath, planFiles, type ScanPlan, scanSql } from '../iceberg/scan/scan.ts';
 import { loadTable } from '../iceberg/tables.ts';
@@ -43,7 +42,7 @@ const createView = async (
   select: string,
   { held }: Options,
 ): Promise<void> => {
-  await session.connection.run(`CREATE OR REPLACE VIEW ${name} AS ${select}`).catch(throwReadFailure);
+  await session.connection.run(`CREATE OR REPLACE VIEW ${name} AS ${select}`);
   held.defer(async () => void (await session.connection.run(`DROP VIEW IF EXISTS ${name}`)));
 };
 

@@ -11,6 +11,7 @@ import { fileColumn, readSql, rowColumn, type ScanFile, type ScanPlan } from '..
 import { fieldIdsSql } from '../iceberg/schema/duckdb-types.ts';
 import type { Table } from '../iceberg/table.ts';
 import type { RewriteDeps } from '../maintenance/compact.ts';
+import { inFewestGroups } from '../maintenance/matching-files.ts';
 import { streamDataFiles } from '../parquet/stream-writer.ts';
 import { writeDataFiles } from '../parquet/writer.ts';
 import { scanPlan } from '../scan.ts';
@@ -80,10 +81,16 @@ export const replaceRows = async (deps: RewriteDeps, request: ReplaceRequest): P
   }
   const partial = rewritten.filter(({ file, rows }) => rows < file.records);
   if (partial.length === 0) return { replace, with: [...deletes, ...(await write(deps, table, add))] };
-  using old = await scanPlan(deps, { ...plan, files: partial }, { positions: true });
-  const kept = `SELECT * EXCLUDE (${fileColumn}, ${rowColumn}) FROM ${old.relation} o ANTI JOIN ${remove} r
-    ON r.${rowColumn} = o.${rowColumn} AND r.${fileColumn} = [${partial.map(({ at }) => at).join(', ')}][o.${fileColumn} + 1]`;
-  const written = await write(deps, table, `(SELECT * FROM ${add} UNION ALL BY NAME ${kept})`);
+
+  const written: DataFile[] = [];
+  for (const [index, files] of inFewestGroups(deps, partial).entries()) {
+    using old = await scanPlan(deps, { ...plan, files }, { positions: true });
+    const kept = `SELECT * EXCLUDE (${fileColumn}, ${rowColumn}) FROM ${old.relation} o ANTI JOIN ${remove} r
+      ON r.${rowColumn} = o.${rowColumn} AND r.${fileColumn} = [${files.map(({ at }) => at).join(', ')}][o.${fileColumn} + 1]`;
+    // The new rows go with the first group. The others take only their columns, which the table may have gained.
+    const added = `SELECT * FROM ${add} WHERE ${index === 0}`;
+    written.push(...(await write(deps, table, `(${added} UNION ALL BY NAME ${kept})`)));
+  }
   return { replace, with: [...deletes, ...written] };
 };
 

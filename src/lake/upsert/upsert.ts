@@ -4,8 +4,9 @@ import { currentSnapshot } from '../iceberg/metadata.ts';
 import { predicateSql } from '../iceberg/scan/predicate.ts';
 import { fileColumn, planFiles, rowColumn, type ScanFile, type ScanPlan } from '../iceberg/scan/scan.ts';
 import type { Table } from '../iceberg/table.ts';
-import type { RewriteDeps } from '../maintenance/compact.ts';
-import { scanPlan } from '../scan.ts';
+import { isJoinable, type RewriteDeps } from '../maintenance/compact.ts';
+import { inFewestGroups } from '../maintenance/matching-files.ts';
+import { scanGroups, scanRanges } from '../scan.ts';
 import { keyFilters } from './key-filters.ts';
 import { type ReplaceRequest, type RowReplacement, replaceRows } from './replace-rows.ts';
 
@@ -60,32 +61,45 @@ export const openUpsert = async (deps: RewriteDeps, table: Table, request: Upser
   const { ranges = [], values = [] } = isFiltered ? await keyFilters(deps.session, table, key, keys) : {};
   const plan = await planFiles(deps.lake, table, { filter: [...ranges, ...values] });
   await using held = new AsyncDisposableStack();
-  const { relation } = held.use(await scanPlan(deps, plan, { positions: true }));
   const selected = columns ? listOf([...new Set([...key, ...columns]), fileColumn, rowColumn]) : '*';
   const inRange = ranges.length > 0 ? ` WHERE ${predicateSql(plan.schema, ranges)}` : '';
-  let matched = `(SELECT ${selected} FROM ${relation}${inRange})`;
-  if (keys !== 'all' && plan.files.length > 0) {
-    const name = quoteName(`matched_${randomUUID()}`);
-    // DuckDB assumes that a key range is selective, and would build the join's hash table from the table
-    // instead of the keys.
-    await connection.run("SET disabled_optimizers = 'build_side_probe_side, join_order'");
-    await connection
-      .run(`CREATE TABLE ${name} AS SELECT * FROM ${matched} o SEMI JOIN ${keys} USING (${listOf(key)})`)
-      .finally(() => connection.run('RESET disabled_optimizers'));
-    held.defer(async () => void (await connection.run(`DROP TABLE ${name}`)));
-    matched = name;
+  const candidates = (rows: string): string => `(SELECT ${selected} FROM ${rows}${inRange})`;
+
+  let matched = quoteName(`matched_${randomUUID()}`);
+  if (keys === 'all' || plan.files.length === 0) {
+    matched = candidates(held.use(await scanRanges(deps, plan, { positions: true })).relation);
+  } else {
+    held.defer(async () => void (await connection.run(`DROP TABLE IF EXISTS ${matched}`)));
+    let store = `CREATE TABLE ${matched} AS`;
+    for await (const rows of scanGroups(deps, plan, inFewestGroups(deps, plan.files), { positions: true })) {
+      // DuckDB assumes that a key range is selective, and would build the join's hash table from the table
+      // instead of the keys.
+      await connection.run("SET disabled_optimizers = 'build_side_probe_side, join_order'");
+      await connection
+        .run(`${store} SELECT * FROM ${candidates(rows)} o SEMI JOIN ${keys} USING (${listOf(key)})`)
+        .finally(() => connection.run('RESET disabled_optimizers'));
+      store = `INSERT INTO ${matched}`;
+    }
   }
+
   const owned = held.move();
   const write: Upsert['write'] = async ({ erase, mergeSmallFiles, ...rows }) => {
     const rewrite = [
       ...(erase === undefined ? [] : await filesHolding(deps, plan, key, erase)),
-      ...(mergeSmallFiles ? gatheredFiles(await planFiles(deps.lake, table)) : []),
+      ...(mergeSmallFiles ? gatheredFiles(deps, await planFiles(deps.lake, table)) : []),
     ];
     const { table: target = table, remove = matched } = rows;
     return { table, ...(await replaceRows(deps, { ...rows, table: target, plan, remove, rewrite })) };
   };
   return { matched, write, [Symbol.asyncDispose]: () => owned.disposeAsync() };
 };
+
+/** Finds the rows with these keys as an upsert does, for a caller that only reads. */
+export const findByKey = (
+  deps: RewriteDeps,
+  table: Table,
+  request: UpsertKeys,
+): Promise<Omit<Upsert, 'write'>> => openUpsert(deps, table, request);
 
 const listOf = (names: readonly string[]): string => names.map(quoteName).join(', ');
 
@@ -97,12 +111,15 @@ const filesHolding = async (
   keys: string,
 ): Promise<ScanFile[]> => {
   const files = plan.files.map(({ file }) => ({ file, deletes: [] }));
-  using stored = await scanPlan(deps, { ...plan, files }, { positions: true });
-  const found = await allRows(
-    deps.session.connection,
-    `SELECT DISTINCT ${fileColumn} AS at FROM ${stored.relation} o SEMI JOIN ${keys} USING (${listOf(key)})`,
-  );
-  return found.flatMap(({ at }) => plan.files[Number(at)] ?? []);
+  const holding: ScanFile[] = [];
+  for await (const rows of scanGroups(deps, plan, inFewestGroups(deps, files), { positions: true })) {
+    const found = await allRows(
+      deps.session.connection,
+      `SELECT DISTINCT ${fileColumn} AS at FROM ${rows} o SEMI JOIN ${keys} USING (${listOf(key)})`,
+    );
+    holding.push(...found.flatMap(({ at }) => plan.files[Number(at)] ?? []));
+  }
+  return holding;
 };
 
 const filesPerTier = 8;
@@ -114,8 +131,9 @@ const minTierBytes = 8 * 1024;
  * Returns the files to merge: those in a size tier with at least `filesPerTier` files. A table with a commit
  * every few seconds then keeps a few dozen files, and a row is rewritten only when its file grows eightfold.
  */
-const gatheredFiles = ({ files }: ScanPlan): ScanFile[] => {
+const gatheredFiles = (deps: RewriteDeps, { files }: ScanPlan): ScanFile[] => {
   const tierOf = ({ file: { partition, bytes } }: ScanFile): string =>
     `${partition.join('/')} ${Math.floor(Math.log(Math.max(bytes, minTierBytes)) / Math.log(filesPerTier))}`;
-  return [...Map.groupBy(files, tierOf).values()].filter(({ length }) => length >= filesPerTier).flat();
+  const joinable = files.filter((each) => isJoinable(each, deps.files.groupBytes));
+  return [...Map.groupBy(joinable, tierOf).values()].filter(({ length }) => length >= filesPerTier).flat();
 };

@@ -132,7 +132,7 @@ const rewrite = async (
   recipe: Recipe,
 ): Promise<DataFile[]> => {
   await using session = await openSession(deps.lake, { temporaryParent: deps.workFolder });
-  using existing = await scan(deps, basis);
+  using existing = await scan({ ...deps, session }, basis);
   // Whole numbers such as 20260305 and 46086 (a spreadsheet serial number) are parsed as dates, as they would
   // be in a loaded file.
   const texts = retyped.filter(({ from, to }) => from === 'string' || (from === 'long' && to === 'date'));

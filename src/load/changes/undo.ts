@@ -4,7 +4,7 @@
 import {
   ancestry,
   type Change,
-  countRows,
+  countAll,
   currentSchema,
   duckType,
   formatTableName,
@@ -14,14 +14,13 @@ import {
   restoredColumns,
   rolledBackSnapshots,
   type ScanPlan,
-  scanPlan,
+  scanRanges,
   streamDataFiles,
   type Table,
 } from '../../lake/lake.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Run } from '../../platform/jobs/runs.ts';
-import { sumOf } from '../../shared/sum.ts';
 import { needsZone } from '../inputs/conversions.ts';
 import { columnIn, columnsOf, recipeOf } from '../recipe/recipe.ts';
 import { type Retyped, retypedRows } from '../writing/retype.ts';
@@ -82,8 +81,8 @@ const withoutRows = async (deps: UndoDeps, { now, own: loaded }: Plans): Promise
   );
   appends.delete(loaded.snapshotId ?? '');
   const files = now.files.filter(({ file }) => !appends.has(file.snapshotId));
-  const mixed = deps.scans.use(await scanPlan(deps, { ...now, files }));
-  const own = deps.scans.use(await scanPlan(deps, loaded));
+  const mixed = deps.scans.use(await scanRanges(deps, { ...now, files }));
+  const own = deps.scans.use(await scanRanges(deps, loaded));
 
   const ids = new Map(currentSchema(table.metadata).fields.map(({ name, id }) => [name, id]));
   const values = columnsOf(table).map(({ name, type }) => {
@@ -132,7 +131,7 @@ const withEarlierRows = async (
   }));
   if (retyped.some((column) => needsZone(column) && !column.zone)) return undefined;
 
-  const earlier = deps.scans.use(await scanPlan(deps, before));
+  const earlier = deps.scans.use(await scanRanges(deps, before));
   const converted = await retypedRows(
     deps.session,
     formatTableName(now.table.name),
@@ -151,14 +150,6 @@ const withEarlierRows = async (
   });
   const renamed = `(SELECT ${values.join(', ')} FROM ${converted})`;
   return byRewriting(deps, own, `(${await projectToTable(deps.session.connection, now.table, renamed)})`);
-};
-
-const rowsIn = async (deps: UndoDeps, plan: ScanPlan): Promise<number> => {
-  const { whole = [], partial = [] } = Object.groupBy(plan.files, ({ deletes }) =>
-    deletes.length === 0 ? 'whole' : 'partial',
-  );
-  const [remaining = 0] = await countRows(deps, { ...plan, files: partial }, ['true']);
-  return remaining + sumOf(whole, ({ file }) => file.records);
 };
 
 /** A load's place in the table's history. `before` is undefined for the first load, or if that state has expired. */
@@ -253,6 +244,6 @@ export const planUndo = async (
   if (!method) return undefined;
 
   const { rows = 0 } = counts as { rows?: number };
-  const restored = before ? (await rowsIn(deps, before)) + rows - (await rowsIn(deps, after)) : 0;
+  const restored = before ? (await countAll(deps, before)) + rows - (await countAll(deps, after)) : 0;
   return { stage: method.stage, restored, changesTable: method !== nothing };
 };

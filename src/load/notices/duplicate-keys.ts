@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { keyProperty, loadTable, scan } from '../../lake/lake.ts';
+import { duckType, findByKey, keyProperty, loadTable } from '../../lake/lake.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { findRun } from '../../platform/jobs/runs.ts';
 import { counted } from '../../shared/wording/counted.ts';
@@ -33,12 +33,21 @@ export const noteDuplicateKeys = async (work: Work, parts: readonly Part[]): Pro
   const columns = key.map(quoteName);
   const keysOf = (rows: string): string =>
     `SELECT ${columns.map((name) => `${name}::VARCHAR AS ${name}`).join(', ')} FROM ${rows}`;
-  using stored = await scan(deps, table);
+  await session.connection.run(
+    `CREATE OR REPLACE TABLE appended_keys AS ${keyed.map(({ rows }) => keysOf(rows)).join(' UNION ALL ')}`,
+  );
+
+  const inStoredTypes = target.columns
+    .filter(({ name }) => key.includes(name))
+    .map(({ name, type }) => `TRY_CAST(${quoteName(name)} AS ${duckType(type)}) AS ${quoteName(name)}`);
+  const keys = `(SELECT ${inStoredTypes.join(', ')} FROM appended_keys)`;
+  await using stored = await findByKey({ ...deps, session }, table, { key, keys, columns: [] });
+
   const [found] = await allRows(
     session.connection,
-    `SELECT count(*) AS n FROM (${keyed.map(({ rows }) => keysOf(rows)).join(' UNION ALL ')})
-     SEMI JOIN (${keysOf(stored.relation)}) USING (${columns.join(', ')})`,
+    `SELECT count(*) AS n FROM appended_keys SEMI JOIN (${keysOf(stored.matched)}) USING (${columns.join(', ')})`,
   );
+  await session.connection.run('DROP TABLE appended_keys');
   const count = Number(found?.['n']);
   if (count === 0) return;
 

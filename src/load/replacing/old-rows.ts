@@ -9,12 +9,13 @@ import {
   loadTable,
   type PrimitiveType,
   planFiles,
+  queryInGroups,
   type RowCondition,
-  scan,
   type Table,
 } from '../../lake/lake.ts';
-import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { sumOf } from '../../shared/sum.ts';
 import { columnIn, type NamedColumn, type Recipe } from '../recipe/recipe.ts';
 import type { Work } from '../work.ts';
 import { valuesText } from './file-values.ts';
@@ -61,12 +62,12 @@ const readPaths = async (
 ): Promise<string[]> => {
   if (groups.every(({ loaded }) => loaded.every(({ values }) => values?.[column]))) return [];
 
-  using stored = await scan(deps, table);
-  const found = await allRows(
-    session.connection,
-    `SELECT DISTINCT ${quoteName(column)} AS path FROM ${stored.relation}`,
+  const found = await queryInGroups(
+    { ...deps, session },
+    await planFiles(deps.lake, table),
+    (rows) => `SELECT DISTINCT ${quoteName(column)} AS path FROM ${rows}`,
   );
-  return found.map(({ path }) => path).filter((path) => typeof path === 'string');
+  return [...new Set(found.map(({ path }) => path))].filter((path) => typeof path === 'string');
 };
 
 const matchSql = ({ name, type }: NamedColumn, values: readonly Value[]): string => {
@@ -156,12 +157,13 @@ export const findOldRows = async (
       ),
     );
 
-  using stored = await scan(deps, table, { filter });
-  const found = await allRows(
-    session.connection,
-    `SELECT ${groupSql} AS "__group", count(*) AS n FROM ${stored.relation} GROUP BY 1`,
+  const found = await queryInGroups(
+    { ...deps, session },
+    await planFiles(deps.lake, table, { filter }),
+    (rows) => `SELECT ${groupSql} AS "__group", count(*) AS n FROM ${rows} GROUP BY 1`,
   );
-  const counts = groups.map((_, at) => Number(found.find((row) => row['__group'] === at)?.['n'] ?? 0));
+  const byGroup = Map.groupBy(found, (row) => row['__group']);
+  const counts = groups.map((_, at) => sumOf(byGroup.get(at) ?? [], ({ n }) => Number(n)));
 
   const mayBeUnlabelled = groups.find(
     ({ loaded }, at) =>

@@ -74,7 +74,7 @@ export const tableChanges = async (
   const { deps, request, session, runId } = work;
   const { table, changes: columns, retyped } = plan;
   const replace = request.replace === true;
-  using existing = retyped.length > 0 && !replace ? await scan(deps, basis) : undefined;
+  using existing = retyped.length > 0 && !replace ? await scan({ ...deps, session }, basis) : undefined;
   const converted =
     existing?.plan.files.length && (await retypedRows(session, request.table, existing.relation, retyped));
   const rewritten = converted ? `(${await projectToTable(session.connection, table, converted)})` : undefined;

@@ -2,7 +2,7 @@
 // existing format.
 
 import { documentOfTitle } from '../../files/files.ts';
-import { findTable, planFiles, scanPlan } from '../../lake/lake.ts';
+import { findTable, planFiles, scanRanges } from '../../lake/lake.ts';
 import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import type { Work } from '../work.ts';
 
@@ -45,7 +45,7 @@ const spellingOfTable = async (work: Work, name: string, shape: Shape): Promise<
   const plan = table && (await planFiles(deps.lake, table));
   if (!plan) return undefined;
   const files = plan.files.filter((_, at) => at === 0 || at === plan.files.length - 1);
-  using rows = await scanPlan(deps, { ...plan, files });
+  using rows = await scanRanges({ ...deps, session: work.session }, { ...plan, files });
   return await spellingIn(
     work,
     `SELECT ${quoteName(name)}::VARCHAR AS v FROM ${rows.relation} LIMIT 10000`,

@@ -34,7 +34,7 @@ export const openOverlapFilter = (
     const hasColumns = identity.every((name) => target.columns.some((column) => column.name === name));
     if (request.replace || !hasColumns) return [];
 
-    using existing = await scan(deps, await loadTable(deps.lake, request.table));
+    using existing = await scan({ ...deps, session }, await loadTable(deps.lake, request.table));
     return [
       await store(
         `SELECT ${identity.map(quoteName).join(', ')} FROM ${existing.relation} WHERE NOT (${isReplaced})`,

@@ -1,5 +1,5 @@
 import {
-  countRows,
+  countAll,
   dropTable,
   ensureTable,
   findTable,
@@ -10,7 +10,6 @@ import {
   tableFiles,
 } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/errors.ts';
-import { sumOf } from '../../shared/sum.ts';
 import { fileHistory, loadedFiles, loadKind } from '../journal.ts';
 import { withOrigin } from '../recipe/origin.ts';
 import { columnsOf, emptyRecipe, type Recipe, recipeOf, replacedRecipe } from '../recipe/recipe.ts';
@@ -53,17 +52,12 @@ export const findTarget = async ({ lake, pool }: LoadDeps, request: LoadRequest)
   };
 };
 
-/** Counts the table's current rows. Reads only the files that have deleted rows. */
+/** Counts the table's current rows. */
 export const countTargetRows = async ({ deps, request, session }: Work): Promise<number> => {
   const table = await findTable(deps.lake, request.table);
   if (!table) return 0;
 
-  const plan = await planFiles(deps.lake, table);
-  const { whole = [], partial = [] } = Object.groupBy(plan.files, ({ deletes }) =>
-    deletes.length > 0 ? 'partial' : 'whole',
-  );
-  const [inPartial = 0] = await countRows({ ...deps, session }, { ...plan, files: partial }, ['true']);
-  return inPartial + sumOf(whole, ({ file }) => file.records);
+  return countAll({ ...deps, session }, await planFiles(deps.lake, table));
 };
 
 /** Creates the table if it does not exist. An existing table keeps its columns and read permissions. */

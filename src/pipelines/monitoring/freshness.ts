@@ -82,14 +82,14 @@ const newestOf = async (
     );
   }
   if (by !== undefined) typeOf(by);
-  const { connection } = await session();
-  using held = await scan(deps, table);
+  const opened = await session();
+  using held = await scan({ ...deps, session: opened }, table);
   // As in the data quality checks, the age of a date counts from the end of that day, and a timestamp without
   // a zone is UTC.
   const end = type === 'date' ? ` + INTERVAL '1' DAY` : '';
   const part = by === undefined ? `''` : `coalesce(CAST(${quoteName(by)} AS VARCHAR), 'null')`;
   const rows = await allRows(
-    connection,
+    opened.connection,
     `SELECT ${part} AS part, strftime(CAST(max(${quoteName(column)})${end} AS TIMESTAMP), '%Y-%m-%dT%H:%M:%SZ') AS newest
      FROM ${held.relation} GROUP BY 1 ORDER BY 2 NULLS FIRST, 1 LIMIT ${maxParts}`,
   );

@@ -1,5 +1,5 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
-import { QueryError, rowsOf, typeName } from '../../lake/lake.ts';
+import { isDuckDbError, QueryError, rowsOf, typeName } from '../../lake/lake.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { Query } from './run-checks.ts';
 
@@ -13,6 +13,8 @@ export const sessionQuery = (connection: DuckDBConnection): Query =>
     await connection
       .run(`CREATE OR REPLACE TEMP TABLE lastro_check_rows AS ${sql}`)
       .catch((error: unknown) => {
+        if (!isDuckDbError(error)) throw error;
+
         const message = messageOf(error);
         const fault = /^(out of memory|io|internal|fatal) error/i.test(message) ? 'engine' : 'query';
         throw new QueryError(message, { cause: error, fault });

@@ -61,7 +61,7 @@ export const openScratch = (deps: PipelineDeps, session: DuckSession): Scratch =
   const held = new DisposableStack();
 
   const relationOf = async (table: Table, ref?: string): Promise<string> => {
-    const rows = await scan(deps, table, { ref });
+    const rows = await scan({ ...deps, session }, table, { ref });
     held.use(rows);
     return rows.relation;
   };

@@ -24,10 +24,20 @@ export type DuckSession = AsyncDisposable & {
   readonly memoryBytes: number;
   /** Opens another connection for concurrent work, also in UTC. It is closed with the session. */
   readonly connect: () => Promise<DuckDBConnection>;
+  /** From now on, a statement on any of the session's connections throws what `map` makes of its error. Streams do not. */
+  readonly mapErrors: (map: ErrorMap) => void;
   readonly close: () => Promise<void>;
 };
 
 export type RowObject = Record<string, Json>;
+
+type ErrorMap = (error: unknown) => unknown;
+
+/** The driver's `runAndRead…` methods call `run`, so this covers them too. */
+const mapRunErrors = (connection: DuckDBConnection, map: ErrorMap): void => {
+  const run = connection.run.bind(connection);
+  connection.run = (...args) => run(...args).catch((error: unknown) => Promise.reject(map(error)));
+};
 
 /**
  * Opens DuckDB with limits on memory, spill and threads, in UTC (timestamps would otherwise use the machine's
@@ -65,9 +75,11 @@ export const openDuckDb = async (options: DuckOptions = {}): Promise<DuckSession
       enable_external_file_cache: 'false',
     });
     const opened = instance;
+    const errorMaps: ErrorMap[] = [];
     const connect = async (): Promise<DuckDBConnection> => {
       const connection = await opened.connect();
       connections.push(connection);
+      for (const map of errorMaps) mapRunErrors(connection, map);
       return connection;
     };
     const connection = await connect();
@@ -77,6 +89,10 @@ export const openDuckDb = async (options: DuckOptions = {}): Promise<DuckSession
       folder,
       memoryBytes: bytesOf(memoryLimit),
       connect,
+      mapErrors: (map) => {
+        errorMaps.push(map);
+        for (const each of connections) mapRunErrors(each, map);
+      },
       close,
       [Symbol.asyncDispose]: close,
     };

@@ -154,7 +154,11 @@ export const scanLocations = (plan: ScanPlan): string[] => [
 export const fileColumn = '__lastro_file';
 export const rowColumn = '__lastro_row';
 
-export type ScanSqlOptions = { readonly positions?: boolean };
+export type ScanSqlOptions = {
+  readonly positions?: boolean;
+  /** The `fileColumn` of the plan's first file, if the plan is part of a larger one. */
+  readonly firstFile?: number;
+};
 
 /**
  * Returns the plan's rows as a subquery, `(SELECT …)`, with columns resolved by field id and deletes applied.
@@ -163,11 +167,11 @@ export type ScanSqlOptions = { readonly positions?: boolean };
 export const scanSql = (
   plan: ScanPlan,
   localPath: LocalPath,
-  { positions = false }: ScanSqlOptions = {},
+  { positions = false, firstFile = 0 }: ScanSqlOptions = {},
 ): string => {
   // Files are read together unless they have equality deletes, which differ from file to file.
   const groups = Map.groupBy(
-    plan.files.map((each, at) => ({ ...each, at })),
+    plan.files.map((each, at) => ({ ...each, at: firstFile + at })),
     ({ deletes, at }) =>
       deletes.some(({ content }) => content === 'equality-deletes') ? at : deletes.length > 0,
   );

@@ -7,7 +7,7 @@ import { planFiles, type ScanFile, type ScanPlan } from '../../iceberg/scan/scan
 import type { Table } from '../../iceberg/table.ts';
 import { loadTable } from '../../iceberg/tables.ts';
 import { type RewriteDeps, retryConflicts } from '../../maintenance/compact.ts';
-import { countRows, filesWith } from '../../maintenance/matching-files.ts';
+import { countRows, eachFileWith, filesWith } from '../../maintenance/matching-files.ts';
 import { writeDataFiles } from '../../parquet/writer.ts';
 import { scanPlan } from '../../scan.ts';
 import { mentionSql, rowMentionSql } from './mentions.ts';
@@ -143,17 +143,16 @@ export const eraseTable = (
     const plan = await planFiles(deps.lake, table);
     const { schema } = plan;
     const finds = rule?.finds ?? soughtSql(plan, sought);
-    const hits = await filesWith(deps, plan, finds);
-    const erasable = rule ? await filesWith(deps, { ...plan, files: hits }, rule.erasable) : [];
     const [replace, written, before, left]: [LiveFile[], DataFile[], Left[], Left[]] = [[], [], [], []];
     let rows = 0;
-    for (const hit of hits) {
+    for await (const hit of eachFileWith(deps, plan, finds)) {
       using old = await scanPlan(deps, { ...plan, files: [hit] });
       const found = await leftIn(deps, { relation: old.relation, schema }, rule, { cpf, finds });
       before.push(...found);
       // If the person's rows in a file are all marked as deleted already, rewriting the file loses no live
       // data.
-      const isRewritten = rule && (erasable.includes(hit) || found.length === 0);
+      const isRewritten =
+        rule && (found.length === 0 || (await filesWith(deps, old.plan, rule.erasable)).length > 0);
       const erased = isRewritten ? await erasedRows(deps, old.relation, rule) : undefined;
       if (!erased) {
         left.push(

@@ -8,7 +8,7 @@ import { loadTable } from '../../iceberg/tables.ts';
 import { memberSql } from '../../layouts/json-member.ts';
 import { eventFieldSql, failingRowsTable, rawColumns, rawLayouts } from '../../layouts/layouts.ts';
 import { rawKindOf } from '../../layouts/side-tables.ts';
-import { filesWith, stageRows } from '../../maintenance/matching-files.ts';
+import { eachFileWith, filesWith, stageRows } from '../../maintenance/matching-files.ts';
 import { type GovernedTable, rowHash } from '../../policies/decide.ts';
 import { scanPlan } from '../../scan.ts';
 import type { RowSearch } from '../links/linked-rows.ts';
@@ -162,7 +162,7 @@ const tracesInResponses = async (search: Search, bronze: Table): Promise<Trace[]
   const traces = subjects.map(() => new Map<string, Trace>());
   const plan = await planFiles(deps.lake, bronze);
   const condition = (await search.searchIn(formatTableName(bronze.name)))(plan);
-  for (const file of await filesWith(deps, plan, condition)) {
+  for await (const file of eachFileWith(deps, plan, condition)) {
     using rows = await scanPlan(deps, { ...plan, files: [file] });
     for await (const response of responsesIn(deps.session, rows.relation, condition))
       editResponse(response.body, source.records, (record) => {

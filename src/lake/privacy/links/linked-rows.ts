@@ -9,7 +9,7 @@ import { planFiles, type ScanPlan } from '../../iceberg/scan/scan.ts';
 import type { Field } from '../../iceberg/schema/schema.ts';
 import { failingRowsTable, rawColumns } from '../../layouts/layouts.ts';
 import { rawKindOf, sideTableOf } from '../../layouts/side-tables.ts';
-import { countRows, filesWith } from '../../maintenance/matching-files.ts';
+import { countRows, eachFileWith } from '../../maintenance/matching-files.ts';
 import { descriptionOf, type GovernedTable } from '../../policies/decide.ts';
 import { scanPlan } from '../../scan.ts';
 import type { SharedCode } from '../erasure/contract.ts';
@@ -103,7 +103,7 @@ const linkedResponsesSql = async (
 
   const [ids, digests]: [string[], string[]] = [[], []];
   for (const plan of await planAllVersions(deps.lake, bronze.table))
-    for (const file of await filesWith(deps, plan, mayHaveCode)) {
+    for await (const file of eachFileWith(deps, plan, mayHaveCode)) {
       using rows = await scanPlan(deps, { ...plan, files: [file] });
       const inFile: string[] = [];
       for await (const response of responsesIn(deps.session, rows.relation, mayHaveCode))

@@ -1,10 +1,12 @@
 import {
   type Change,
+  countAll,
   currentSchema,
   duckType,
   fileColumn,
   findTable,
   openUpsert,
+  planFiles,
   rowColumn,
   rowsIn,
   scan,
@@ -109,7 +111,7 @@ export const mergeOnDuckDb = async (
   };
   return {
     counts,
-    rowsBefore: async () => (table ? count(session, await whole(table)) : 0),
+    rowsBefore: async () => (table ? countAll(deps, await planFiles(deps.lake, table)) : 0),
     versions: async () => withEnded(begun),
     rows: async () => {
       if (!table) return fresh();

@@ -9,7 +9,7 @@ import { planFiles } from '../../../iceberg/scan/scan.ts';
 import type { Table } from '../../../iceberg/table.ts';
 import { findTable } from '../../../iceberg/tables.ts';
 import { inGroups } from '../../../maintenance/matching-files.ts';
-import { type ScanDeps, scanPlan } from '../../../scan.ts';
+import { type ScanDeps, scanGroups } from '../../../scan.ts';
 import { anyOf, listSql } from '../mentions.ts';
 import { anonymised, type Subject } from '../subjects.ts';
 import { keyPrefix, type Planned, type RecordShape, type ShapeColumn, shapeOf } from './identity.ts';
@@ -64,9 +64,8 @@ async function* storedRows(deps: Deps, table: Table, { earlier }: Write): AsyncG
   yield* earlier;
 
   const plan = await planFiles(deps.lake, table);
-  for (const files of inGroups(deps, plan.files)) {
-    using rows = await scanPlan(deps, { ...plan, files });
-    yield { rows: rows.relation, columns: plan.schema.fields };
+  for await (const rows of scanGroups(deps, plan, inGroups(deps, plan.files))) {
+    yield { rows, columns: plan.schema.fields };
   }
 }
 

@@ -14,7 +14,7 @@ import { planFiles, type ScanFile } from '../../../iceberg/scan/scan.ts';
 import { loadTable } from '../../../iceberg/tables.ts';
 import { rawColumns } from '../../../layouts/layouts.ts';
 import { rawKindOf, rawSourcesOf, sideTableOf } from '../../../layouts/side-tables.ts';
-import { filesWith } from '../../../maintenance/matching-files.ts';
+import { eachFileWith } from '../../../maintenance/matching-files.ts';
 import { filesBeforeRemovals } from '../../../maintenance/remove-rows.ts';
 import type { GovernedTable } from '../../../policies/decide.ts';
 import { builtInTables } from '../../../policies/policies.ts';
@@ -51,7 +51,7 @@ type Search = People & {
 async function* mentioningRows({ deps, sought, governed, files }: Search): AsyncGenerator<string> {
   const plan = await planFiles(deps.lake, await loadTable(deps.lake, governed.name));
   const mentions = sought(plan);
-  for (const file of await filesWith(deps, { ...plan, files: files ?? plan.files }, mentions)) {
+  for await (const file of eachFileWith(deps, { ...plan, files: files ?? plan.files }, mentions)) {
     using rows = await scanPlan(deps, { ...plan, files: [file] });
     yield `(FROM ${rows.relation} WHERE ${mentions})`;
   }
