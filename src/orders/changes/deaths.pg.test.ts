@@ -81,7 +81,13 @@ describe('a dated death', () => {
 
     expect(await Promise.all(orders.map(desk.read))).toMatchObject([
       { state: 'signed', contradicted: false },
-      { state: 'signed', contradicted: true },
+      {
+        state: 'signed',
+        contradicted: true,
+        presentation: {
+          details: expect.arrayContaining(['Consta que J faleceu antes da data de uma assinatura.']),
+        },
+      },
     ]);
   });
 

@@ -78,7 +78,7 @@ describe('period limit usage', () => {
     expect((await desk.sign(second, 'A')).signing?.signatures).toMatchObject([{ reason: 'no_power' }]);
   });
 
-  it('the first signature reserves a limit that was freed, so that another order cannot use it up meanwhile', async () => {
+  it('a freed limit is reserved when its holder signs, so that another order cannot use it up meanwhile', async () => {
     const { company, first, second } = await withSecondOverLimit(
       [b],
       [{ power: '*', signers: [{ diretor: 2 }] }],
@@ -169,6 +169,31 @@ describe("a change of a limit's use", () => {
 
     expect((await desk.sign(second, 'A')).state).toBe('signed');
     expect(await desk.messagesOf(second)).toEqual(['quorum_decided', 'redecided', 'signed']);
+  });
+
+  it('does not reserve a freed limit when somebody else signs', async () => {
+    const company = await desk.company(
+      [limitedA, b, representative('C', 'diretor')],
+      [{ power: '*', signers: [{ diretor: 2 }] }],
+    );
+    const [first, second] = [await place(company), await place(company)];
+    await withdraw(first);
+
+    await desk.sign(second, 'B');
+    expect(await desk.messagesOf(second)).toEqual(['quorum_decided', 'partially_signed']);
+    expect(combinationsOf(await place(company))).toHaveLength(3);
+  });
+
+  it('names the chosen signer in a refusal, although others are over their limits too', async () => {
+    const people = [...'ABCEFGH'].map((name) => representative(name, 'diretor', limit()));
+    const company = await desk.company(people, anyOne);
+    await place(company);
+
+    for (const name of 'AH') {
+      const { presentation } = await place(company, { signers: [cpfOfLetter(name)] });
+      expect(presentation.headline).toContain(`alçada de ${name} no período`);
+      expect(presentation.details).toEqual([`Para resolver, é preciso ampliar a alçada de ${name} por mês.`]);
+    }
   });
 
   it('decides again only the open orders that a late report leaves no room for', async () => {

@@ -19,16 +19,19 @@ import type { OrderView } from '../view/view.ts';
 
 /**
  * The mock partner's data by CNPJ: the last day of each attorney's term, or null to simulate an outage. Any
- * one attorney can sign alone.
+ * one attorney can sign alone, unless the company is in `signsJointly`.
  */
 const attorneys = new Map<string, Record<string, string | undefined> | null>();
+const signsJointly = new Set<string>();
 
 const service = createServer(async (request, response) => {
   const { cnpj, poder } = (await json(request)) as { cnpj: string; poder: string };
   const found = attorneys.get(cnpj);
   if (!found) return void response.writeHead(503).end();
   const people = Object.entries(found).map(([nome, ate]) => ({ cpf: cpfOfLetter(nome), nome, ate }));
-  const combinacoes = [{ id: 'a', exigencias: [{ grupo: 'procurador', minimo: 1 }] }];
+  const combinacoes = [
+    { id: 'a', exigencias: [{ grupo: 'procurador', minimo: signsJointly.has(cnpj) ? 2 : 1 }] },
+  ];
   response.writeHead(200, { 'content-type': 'application/json' }).end(
     JSON.stringify({
       cnpj,
@@ -124,6 +127,43 @@ it.each([
     expect(await desk.until(order.orderKey, ({ hold }) => hold === null, { as })).toMatchObject(expected);
   },
 );
+
+/** Two of three attorneys sign. P signs, the partner drops P, and Q signs. */
+const withDroppedCoSigner = async (): Promise<OrderView> => {
+  const cnpj = cnpjNumber(attorneys.size + 1);
+  attorneys.set(cnpj, { ...P, ...Q, R: undefined });
+  signsJointly.add(cnpj);
+
+  const order = await desk.sign(await desk.orderFor(cnpj), 'P');
+  serve(order, { ...Q, R: undefined });
+  return desk.sign(order, 'Q');
+};
+
+it('the review asks about the co-signer whom the partner dropped, and a denial keeps the other signature', async () => {
+  const order = await withDroppedCoSigner();
+  expect(order.signing?.hold?.questions).toMatchObject([
+    { text: expect.stringMatching(/^P ainda tinha poderes para este ato quando Q assinou/) },
+  ]);
+
+  await desk.answerAll(order, 'does_not_hold');
+  await desk.settle();
+  const after = await desk.until(order.orderKey, ({ hold }) => hold === null, { as: await desk.own() });
+  expect([after.state, reasonsOf(after)]).toEqual(['awaiting_signatures', ['power_ended', null]]);
+});
+
+it('the review is not needed once those who kept their powers suffice', async () => {
+  const order = await desk.sign(await withDroppedCoSigner(), 'R');
+  expect([order.state, reasonsOf(order)]).toEqual(['signed', ['power_ended', null, null]]);
+});
+
+it('the review asks whether the signatures sufficed if the rule changed', async () => {
+  const order = await place();
+  signsJointly.add(order.requester.document);
+
+  expect((await desk.sign(order, 'P')).signing?.hold?.questions).toMatchObject([
+    { text: expect.stringMatching(/^A assinatura de P bastava para este ato quando P assinou/) },
+  ]);
+});
 
 it("a signed order is flagged as contradicted only if the partner reports that the signer's term ended before the signature", async () => {
   const order = await desk.sign(await place(), 'P');

@@ -17,8 +17,6 @@ export type LimitUse = {
   powers: string[];
   channel: string;
   product: string | null;
-  /** The usage came after the instant for which it was read. */
-  isLater?: boolean;
   day: number;
   week: number;
   month: number;

@@ -62,6 +62,9 @@ export type PartyNow = {
   deadline: Date | null;
 };
 
+/** What is not known about the time of a signature: whether `people` had their powers, or were enough. */
+export type SignatureDoubt = { index: number; about: 'powers' | 'sufficiency'; people: string[] };
+
 export type PartySufficiency = {
   /** When the party's signatures first formed a valid combination of signers; null if they have not. */
   completedAt: Date | null;
@@ -69,8 +72,8 @@ export type PartySufficiency = {
   completions: string[][];
   /** The rejection reason of each signature, by index, or null if it counts. */
   rejections: (RejectionReason | null)[];
-  /** The indexes of the signatures that need a reviewer's answer. */
-  doubts: number[];
+  /** The signatures that need a reviewer's answer. */
+  doubts: SignatureDoubt[];
   /**
    * The signatures whose signers had the power, each with the engine input and decision (`reading`) that
    * shows it.
@@ -80,7 +83,13 @@ export type PartySufficiency = {
 
 type Decide = (input: QuorumInput) => Promise<QuorumOutput>;
 type Accepted = { index: number; person: string; groups: readonly string[]; reading: Reading };
-type Judged = { reading: Reading; rejection: RejectionReason | null; completes: boolean };
+type Judged = {
+  reading: Reading;
+  rejection: RejectionReason | null;
+  completes: boolean;
+  /** The better result, which needs a reviewer's answer. */
+  ifConfirmed?: Judged;
+};
 type Judging = { now: PartyNow; accepted: readonly Accepted[] };
 
 const findRejection = (reading: Reading, person: string, now: PartyNow): RejectionReason | null => {
@@ -130,20 +139,35 @@ const judge = ({ now, accepted }: Judging, reading: Reading, person: string): Ju
 const rank = ({ rejection, completes }: Judged): number => Number(rejection === null) + Number(completes);
 
 /** Chooses between two results that differ: the better one if a reviewer confirmed the power, else the worse one. */
-const chooseByAnswer = (hadPower: boolean | undefined, one: Judged, other: Judged): Judged | null => {
-  if (hadPower === undefined) return null;
-
+const chooseByAnswer = (hadPower: boolean | undefined, one: Judged, other: Judged): Judged => {
   const isOtherBetter = rank(one) < rank(other);
   const better = isOtherBetter ? other : one;
   const worse = isOtherBetter ? one : other;
+  if (hadPower === undefined) return { ...worse, ifConfirmed: better };
+
   return hadPower ? better : worse;
 };
 
-/**
- * Evaluates one signature. Returns null if the data from before and after the signature give different
- * results, and no reviewer has answered.
- */
-const judgeSignature = (judging: Judging, { person, readings, answer }: Signature): Judged | null => {
+/** Finds what separates the two results of a signature: the people whose powers differ, or else the rule. */
+const explainDoubt = (
+  { accepted }: Judging,
+  person: string,
+  worse: Judged,
+  better: Judged,
+): Omit<SignatureDoubt, 'index'> => {
+  const coSigners = better.completes
+    ? listValidSigners(better.reading, accepted).filter((id) => id !== person)
+    : [];
+  const kept = listValidSigners(worse.reading, accepted);
+  const lost = [...coSigners.filter((id) => !kept.includes(id)), ...(worse.rejection ? [person] : [])];
+
+  return lost.length > 0
+    ? { about: 'powers', people: lost }
+    : { about: 'sufficiency', people: [...coSigners, person] };
+};
+
+/** Evaluates one signature. It needs a reviewer if the data from before and after it give different results. */
+const judgeSignature = (judging: Judging, { person, readings, answer }: Signature): Judged => {
   const { earlier, later, current, listed } = readings;
 
   // An end date that the partner once reported still applies after it stops listing the former
@@ -161,19 +185,15 @@ const judgeSignature = (judging: Judging, { person, readings, answer }: Signatur
 
 /**
  * Evaluates a signature on paper, which counts if the signer had the power at some moment of its day. Anyone can
- * write an earlier day on a paper, so this returns null if the signature would be worth less on the day of its
- * report, and no reviewer has answered.
+ * write an earlier day on a paper, so it needs a reviewer if it would be worth less on the day of its report.
  * @param isDayConfirmed whether a reviewer has confirmed a signature of the same day
  */
-const judgeOnPaper = (judging: Judging, signature: Signature, isDayConfirmed: boolean): Judged | null => {
+const judgeOnPaper = (judging: Judging, signature: Signature, isDayConfirmed: boolean): Judged => {
   const { person, readings, onDay = [], answer } = signature;
 
-  const results: Judged[] = [];
-  for (const moment of onDay) {
-    const judged = judgeSignature(judging, { ...signature, readings: moment });
-    if (!judged) return null;
-    results.push(judged);
-  }
+  const results = onDay.map((moment) => judgeSignature(judging, { ...signature, readings: moment }));
+  const doubtful = results.find(({ ifConfirmed }) => ifConfirmed);
+  if (doubtful) return doubtful;
 
   const onItsDay = results.reduce((best, one) => (rank(one) > rank(best) ? one : best));
   const atReport = judge(judging, readings.later, person);
@@ -222,7 +242,10 @@ const wereSufficient = (valid: readonly Accepted[]): boolean =>
     isSufficient(reading, listValidSigners(reading, valid)),
   );
 
-/** Judges each signature at its own time, given those accepted before it. It leaves `completions` empty. */
+/**
+ * Judges each signature at its own time, given those accepted before it. One that needs a reviewer gets its worse
+ * result, so a party that is complete needs no answer. It leaves `completions` empty.
+ */
 const judgeInOrder = (signatures: readonly Signature[], now: PartyNow): PartySufficiency => {
   const getPaperDay = ({ onDay }: Signature) => onDay?.at(-1)?.earlier.input.at;
   const confirmedDays = new Set(signatures.filter(({ answer }) => answer).map(getPaperDay));
@@ -252,25 +275,30 @@ const judgeInOrder = (signatures: readonly Signature[], now: PartyNow): PartySuf
       ? judgeOnPaper(judging, signature, confirmedDays.has(getPaperDay(signature)))
       : judgeSignature(judging, signature);
 
-    if (!judged) {
-      result.rejections.push('unconfirmed');
-      result.doubts.push(index);
-      continue;
+    if (judged.ifConfirmed) {
+      result.doubts.push({ index, ...explainDoubt(judging, person, judged, judged.ifConfirmed) });
     }
     if (judged.rejection === null && signature.awaitsChange) {
       result.rejections.push('unconfirmed');
       continue;
     }
 
-    result.rejections.push(judged.rejection);
+    result.rejections.push(judged.rejection && judged.ifConfirmed ? 'unconfirmed' : judged.rejection);
     if (judged.rejection) continue;
 
     const { reading } = judged;
     accepted.push({ index, person, reading, groups: powersOf(reading, person) ?? [] });
-    if (judged.completes) result.completedAt ??= signedAt;
-  }
+    if (!judged.completes || result.completedAt) continue;
 
-  return result;
+    result.completedAt = signedAt;
+    for (const one of accepted) {
+      if (!stillCounts(reading, one)) result.rejections[one.index] = 'power_ended';
+    }
+  }
+  if (result.completedAt) return result;
+
+  for (const { index } of result.doubts) result.rejections[index] = 'unconfirmed';
+  return { ...result, accepted: accepted.filter(({ index }) => result.rejections[index] === null) };
 };
 
 /**

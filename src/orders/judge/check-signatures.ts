@@ -16,9 +16,9 @@ import {
 } from '../decide/sufficiency.ts';
 import type { ConditionalSigners, SignatureQuestion, SigningRow } from '../lifecycle/signing-state.ts';
 import type { OrderDecision, PartyDecision } from '../model.ts';
-import { orderWordings } from '../presentation/wording.ts';
 import { withConditionalSigners } from './conditional-signers.ts';
-import type { OrderToJudge, Proposal, ReportedSignature } from './snapshot.ts';
+import { buildQuestion, formatFactId } from './signature-questions.ts';
+import type { GatheredOrder, LimitClaim, OrderToJudge, Proposal, ReportedSignature } from './snapshot.ts';
 
 export type CheckDeps = { decisions: Pick<Decisions, 'decide'>; idOf: PersonIds };
 
@@ -109,13 +109,16 @@ const findAwaitingSignatures = async (
 const isStableAt = ({ output: { stableUntil } }: Reading, at: Date): boolean =>
   stableUntil === null || at < new Date(stableUntil);
 
-/**
- * Returns the instant at which to read period limit usage: no later than when the order's amount was reserved
- * against the limits. That amount belongs to the period of the order's decision, so later orders do not count
- * against this order.
- */
-export const limitsReadAt = ({ chargedAt }: SigningRow, at: Date): Date =>
-  chargedAt && chargedAt < at ? chargedAt : at;
+/** When a signature uses a limit. A paper has no hour, so it comes after the other uses of its day. */
+export const limitUsedAt = ({ at, moments }: ReportedSignature): Date => moments?.[0]?.at ?? at;
+
+/** When the order reserved the limits that a signer relies on. Null if it never asked them, or reserved nothing. */
+export const limitReservedAt = ({ signing, decisions }: GatheredOrder, person: string): Date | null =>
+  decisions.some(({ signers }) => signers.includes(person)) ? signing.chargedAt : null;
+
+/** Returns an instant in the period that a signature uses: that of its reservation, unless the signature is earlier. */
+export const limitsReadAt = (reservedAt: Date | null, at: Date): Date =>
+  reservedAt && reservedAt < at ? reservedAt : at;
 
 /**
  * Whether the current decision also holds for an instant: it is on the same day, no term begins or ends between the
@@ -133,8 +136,12 @@ const holdsAt = ({ facts, at: now }: RedecidedOrder, at: Date): boolean => {
   );
 };
 
-const findPastUses = ({ pastUses }: RedecidedOrder, facts: OrderFacts, at: Date): readonly LimitUse[] => {
-  const found = pastUses.find((one) => one.facts === facts && +one.at === +at);
+const findPastUses = (
+  { pastUses }: RedecidedOrder,
+  facts: OrderFacts,
+  { person, at }: LimitClaim,
+): readonly LimitUse[] => {
+  const found = pastUses.find((one) => one.facts === facts && one.person === person && +one.at === +at);
   if (!found) throw new Error(`the usage of limits at ${at.toISOString()} was not loaded`);
   return found.uses;
 };
@@ -146,19 +153,15 @@ const findPastUses = ({ pastUses }: RedecidedOrder, facts: OrderFacts, at: Date)
 const openPastReader = (deps: CheckDeps, decide: Decide, checked: RedecidedOrder) => {
   const last = new Map<OrderFacts, { key: string; readings: Reading[] }>();
 
-  return async (facts: OrderFacts, at: Date): Promise<Reading[]> => {
-    // Limit usage can change at any instant, so with period limits cache by instant instead of by day.
-    const key = limitedCompanies(facts).length > 0 ? at.toISOString() : dayInBrazil(at);
+  return async (facts: OrderFacts, at: Date, claim: LimitClaim): Promise<Reading[]> => {
+    // With period limits, a decision holds only for the same instant and usage.
+    const uses = findPastUses(checked, facts, claim);
+    const key = limitedCompanies(facts).length > 0 ? JSON.stringify([at, uses]) : dayInBrazil(at);
     const known = last.get(facts);
     const isReusable = known?.key === key && known.readings.every((one) => isStableAt(one, at));
     if (isReusable) return known.readings;
 
-    const { parties } = await decideAgain(deps, {
-      ...checked,
-      facts,
-      uses: findPastUses(checked, facts, at),
-      at,
-    });
+    const { parties } = await decideAgain(deps, { ...checked, facts, uses, at });
     const readings = await Promise.all(parties.map((party) => toReading(decide, party)));
     last.set(facts, { key, readings });
     return readings;
@@ -199,22 +202,27 @@ const readAtSigningTimes = async (
   const read = openPastReader(deps, decide, checked);
 
   const past: PastReadings[] = [];
-  for (const { facts, at, receipt, moments = [] } of checked.signatures) {
+  for (const signature of checked.signatures) {
+    const { person, facts, at, receipt, moments = [] } = signature;
+    const claim = { person, at: limitUsedAt(signature) };
+
     const isCurrent = Object.values(facts).includes(checked.facts) && holdsAt(checked, at);
     const sources = await mapSources(facts, async (one) =>
-      isCurrent && one === checked.facts ? current : read(one, at),
+      isCurrent && one === checked.facts ? current : read(one, at, claim),
     );
 
     const onDay: PastReadings['onDay'] = [];
     for (const moment of moments) {
       const readThen = openPastReader(deps, decide, checked);
-      onDay.push(await mapSources(moment.facts, (one) => readThen(one, moment.at)));
+      onDay.push(await mapSources(moment.facts, (one) => readThen(one, moment.at, claim)));
     }
 
     // Signatures are not necessarily received in the order in which they were made, so evaluate the time of
     // receipt with a fresh cache.
     const readAtReceipt = openPastReader(deps, decide, checked);
-    const atReceipt = receipt ? await readAtReceipt(receipt.facts, receipt.at) : sources.later;
+    const atReceipt = receipt
+      ? await readAtReceipt(receipt.facts, receipt.at, { person, at: receipt.at })
+      : sources.later;
 
     past.push({ ...sources, onDay, atReceipt });
   }
@@ -232,35 +240,20 @@ const combineRejections = (results: readonly PartySufficiency[], index: number):
   return reasons.find((reason) => reason !== 'not_a_representative') ?? 'not_a_representative';
 };
 
-const formatFactId = (orderKey: string, { person, signedAt }: ReportedSignature): string =>
-  `signature:${orderKey}:${person}:${signedAt.toISOString()}`;
-
-const buildQuestion = (orderKey: string, party: number, signature: ReportedSignature): SignatureQuestion => {
-  const words = orderWordings['pt-BR'];
-  const who = signature.name ?? words.unnamed;
-  const at = signature.signedAt.toISOString();
-
-  const text = signature.moments
-    ? `${who} assinou em ${words.day(at)}, quando tinha poderes para este ato`
-    : `${who} tinha poderes para este ato quando assinou, em ${words.moment(at)}`;
-  return { party, fact: formatFactId(orderKey, signature), text };
-};
-
-const listSignedActs = (
-  { signing, signatures, decisions }: RedecidedOrder,
-  parties: readonly PartySufficiency[],
-): SignedAct[] =>
+const listSignedActs = (checked: RedecidedOrder, parties: readonly PartySufficiency[]): SignedAct[] =>
   parties.flatMap(({ accepted, rejections }, party) => {
-    const asked = decisions.findLast((one) => one.party === party)?.signers ?? [];
+    const asked = checked.decisions.findLast((one) => one.party === party)?.signers ?? [];
     return accepted
       .filter(({ index }) => rejections[index] === null)
       .map(({ index, person, reading }) => {
-        const { facts, at } = signatures[index] as ReportedSignature;
+        const signature = checked.signatures[index] as ReportedSignature;
+        const usedAt = limitUsedAt(signature);
         return {
           person,
           reading,
-          facts: facts.earlier.parties[party] as PartyFacts,
-          at: limitsReadAt(signing, at),
+          facts: signature.facts.earlier.parties[party] as PartyFacts,
+          at: limitsReadAt(limitReservedAt(checked, person), usedAt),
+          usedAt,
           isAsked: asked.includes(person),
         };
       });
@@ -300,7 +293,7 @@ const selectReadings = (
 /** Judges an order's signatures for every party. */
 export const checkSignatures = async (deps: CheckDeps, checked: RedecidedOrder): Promise<SignatureCheck> => {
   const { signing, signatures, decisions, decision, at } = checked;
-  const { orderKey, deadline } = signing;
+  const { deadline } = signing;
   const decide = openDecider(deps, signing);
 
   const current = await Promise.all(decision.parties.map((party) => toReading(decide, party)));
@@ -356,7 +349,7 @@ export const checkSignatures = async (deps: CheckDeps, checked: RedecidedOrder):
       people.length > 0 ? [{ party, people }] : [],
     ),
     questions: parties.flatMap(({ doubts }, party) =>
-      doubts.map((index) => buildQuestion(orderKey, party, signatures[index] as ReportedSignature)),
+      doubts.map((doubt) => buildQuestion(checked, party, doubt)),
     ),
   };
 };

@@ -1,7 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
 import { parseApprovalId } from '../../quorum/quorum.ts';
-import type { Charge } from '../decide/limit-charges.ts';
-import type { LimitUse } from '../decide/period-limits.ts';
 import type { RedecidedOrder } from './check-signatures.ts';
 import type { Contact } from './snapshot.ts';
 
@@ -46,8 +44,8 @@ export const correctedContacts = ({ decision, participants }: RedecidedOrder): C
   );
 };
 
-/** Returns the order as it will be once its new decision and that decision's reservations are stored. */
-export const afterRedecision = (checked: RedecidedOrder, reservations: readonly Charge[]): RedecidedOrder => {
+/** Returns the order as it will be once its new decision is stored. */
+export const afterRedecision = (checked: RedecidedOrder): RedecidedOrder => {
   const added = checked.decision.parties.map(({ party, participants, output }) => ({
     party: party.index,
     signers: participants.filter(({ signer }) => signer).map(({ id }) => id),
@@ -56,14 +54,5 @@ export const afterRedecision = (checked: RedecidedOrder, reservations: readonly 
     stableUntil: output.stableUntil ? new Date(output.stableUntil) : null,
   }));
 
-  // Later orders do not count against a limit that this one has reserved.
-  const counts = (use: LimitUse): boolean =>
-    !use.isLater ||
-    !reservations.some(({ company, person }) => company === use.company && person === use.person);
-
-  return {
-    ...checked,
-    decisions: [...checked.decisions, ...added],
-    pastUses: checked.pastUses.map((past) => ({ ...past, uses: past.uses.filter(counts) })),
-  };
+  return { ...checked, decisions: [...checked.decisions, ...added] };
 };

@@ -31,7 +31,7 @@ import {
   type RedecidedOrder,
   type SignatureCheck,
 } from './check-signatures.ts';
-import { withDeathsNoted } from './deaths.ts';
+import { findDeadSigners, withDeathsNoted } from './deaths.ts';
 import { afterRedecision, asksDeclined, correctedContacts, isFromOtherData } from './decisions.ts';
 import { exhaustedLimits, hasFreedSigner, mayDisplaceOthers } from './limits.ts';
 import {
@@ -127,11 +127,16 @@ const applyCheck = (before: OrderChange, recheck: Recheck, check: SignatureCheck
   const signatures = countedSignatures(recheck, rejections);
 
   if (endedAt) {
-    const charged = acts.flatMap(({ person, reading }) => actingIn(reading.input, [person]));
+    const claims = acts.flatMap(({ person: signer, reading, usedAt }) =>
+      actingIn(reading.input, [signer]).map((person) => ({ person, at: usedAt })),
+    );
+    const charged = claims.map(({ person }) => person);
+    const hasReserved = recheck.signing.chargedAt !== null || Boolean(change.reservations?.length);
+
     const charges = chargesOfSignatures(acts);
     const displacesOthers = mayDisplaceOthers(recheck.decision, acts, charged);
     return withEvent(
-      { ...change, charges, displacesOthers },
+      { ...change, charges, displacesOthers, ...(hasReserved && { claims }) },
       { type: 'signed', endedAt, signatures, charged },
       recheck,
     );
@@ -174,7 +179,7 @@ const followPowers = async (
   const released = found.isChanged ? [] : await exhaustedLimits(deps, recheck);
   const change = { ...before, released };
 
-  const isChanged = found.isChanged || released.length > 0 || hasFreedSigner(recheck);
+  const isChanged = found.isChanged || released.length > 0 || hasFreedSigner(recheck, check);
   const plan = planRecheck(recheck.cause, { ...found, isChanged });
   const keepsQuorum = plan.step === 'keep' || plan.step === 'redecide';
   if (!keepsQuorum) return { change: await loseQuorum(deps, change, recheck, { ...plan, review }), check };
@@ -251,7 +256,7 @@ const redecide = async (
   const mayDiffer = check?.completedAt || check?.rejections.some((reason) => reason !== null);
   if (!mayDiffer) return { change, check };
 
-  return { change, check: await checkSignatures(deps, afterRedecision(recheck, reservations)) };
+  return { change, check: await checkSignatures(deps, afterRedecision(recheck)) };
 };
 
 const loseQuorum = async (
@@ -312,7 +317,8 @@ const judgeSigned = async (deps: JudgeDeps, before: OrderChange, recheck: Rechec
   }
 
   const areSufficient = check.completedAt !== null;
-  change = withEvent(change, { type: 'signatures_rechecked', areSufficient }, recheck);
+  const deceased = findDeadSigners(deps, recheck, check);
+  change = withEvent(change, { type: 'signatures_rechecked', areSufficient, deceased }, recheck);
 
   // The responses show why the flag was set or cleared, and the partner may later stop listing the signer.
   const isDisputed = !areSufficient || recheck.signing.contradictedAt !== null;

@@ -36,7 +36,7 @@ type Events = {
   extended: { previousDeadline: Date; deadline: Date; reason: string | null };
   /** A further signature counts for an order that is already signed. */
   signatures_changed: { signatures: CountedSignature[] };
-  signatures_rechecked: { areSufficient: boolean };
+  signatures_rechecked: { areSufficient: boolean; deceased: readonly string[] };
   /** The numbers of the parties who died before the order was complete. They replace those noted earlier. */
   deaths_noted: { parties: readonly number[] };
 };
@@ -284,14 +284,18 @@ const transitions: { [Type in keyof Events]: Rule<OrderEvent<Type>> } = {
 
   signatures_rechecked: {
     from: ['signed'],
-    to: (order, { areSufficient }, at) => {
+    to: (order, { areSufficient, deceased }, at) => {
       const wereSufficient = order.contradictedAt === null;
       if (areSufficient === wereSufficient) return null;
 
       const contradictedAt = areSufficient ? null : at;
       return {
         next: { ...inState('signed'), contradictedAt },
-        entry: { type: areSufficient ? 'contradiction_lifted' : 'contradicted', action: 'order.flag' },
+        entry: {
+          type: areSufficient ? 'contradiction_lifted' : 'contradicted',
+          action: 'order.flag',
+          ...(deceased.length > 0 && { detail: { deceased } }),
+        },
         message: { type: 'envelope.contradicted', fields: { signingState: 'signed', contradictedAt } },
       };
     },

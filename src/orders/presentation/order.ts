@@ -196,12 +196,28 @@ const deathWarnings = ({ parties, timeline }: PresentedOrder, words: OrderWordin
     .map(({ name, presentation }) => words.diedBeforeCompletion(name ?? words.unnamed, presentation.role));
 };
 
+/** Says that a signed order is flagged, and names the deaths behind the flag. */
+const contradiction = (
+  { contradictedAt, signatures }: Signing,
+  { parties, timeline }: PresentedOrder,
+  words: OrderWording,
+): string[] => {
+  if (!contradictedAt) return [];
+
+  const people = parties.flatMap(({ presentation }) => presentation.people);
+  const nameOf = (id: string): string =>
+    signatures.find(({ person }) => person === id)?.name ??
+    people.find((one) => one.id === id)?.name ??
+    words.unnamed;
+  const deceased = timeline?.findLast(({ type }) => type === 'contradicted')?.detail?.['deceased'];
+  const names = Array.isArray(deceased) ? deceased.map(nameOf) : [];
+
+  return [words.contradicted(words.moment(contradictedAt)), ...names.map(words.diedBeforeSignature)];
+};
+
 const signedState = (signing: Signing, order: PresentedOrder, words: OrderWording): State => {
   const { contradictedAt } = signing;
-  const warnings = [
-    ...(contradictedAt ? [words.contradicted(words.moment(contradictedAt))] : []),
-    ...deathWarnings(order, words),
-  ];
+  const warnings = [...contradiction(signing, order, words), ...deathWarnings(order, words)];
 
   return {
     tone: warnings.length > 0 ? 'warn' : 'good',

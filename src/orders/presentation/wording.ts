@@ -81,6 +81,7 @@ const ptBr = {
     'É uma falha de integração, não uma recusa, e esperar não resolve. Peça a quem administra o Lastro que confira o endereço, as credenciais e o adaptador dessa consulta (lastro doctor).',
   notTracked: (when: string) =>
     `Decidida em ${when}. As assinaturas e as mudanças de poderes posteriores não são acompanhadas.`,
+  diedBeforeSignature: (name: string) => `Consta que ${name} faleceu antes da data de uma assinatura.`,
   diedBeforeCompletion: (name: string, role: string) =>
     `${name} (${role.toLowerCase()}) faleceu antes de a ordem se completar. Consulte o jurídico antes de liberar a operação.`,
   unconfirmed: 'Um cadastro desta ordem precisa ser confirmado após uma restauração',
@@ -197,6 +198,7 @@ const english: OrderWording = {
   rejectedDetail:
     "This is an integration failure, not a refusal, and waiting does not resolve it. Ask an administrator to check the operation's address, credentials and adapter (lastro doctor).",
   notTracked: (when) => `Decided on ${when}. Signatures and later changes of powers are not followed.`,
+  diedBeforeSignature: (name) => `${name} is on record as having died before the date of a signature.`,
   diedBeforeCompletion: (name, role) =>
     `${role} ${name} died before the order was complete. Consult the legal department before paying out.`,
   unconfirmed: 'A record that this order needs must be confirmed after a restore',

@@ -1,16 +1,16 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
-import { limitsReadAt } from '../judge/check-signatures.ts';
+import { limitReservedAt, limitsReadAt, limitUsedAt } from '../judge/check-signatures.ts';
 import type { GatheredOrder, OrderToJudge, PastUses, ReportedSignature } from '../judge/snapshot.ts';
 import { readUses } from '../store/limits.ts';
 
-/** Returns each version of the powers by which a signature is evaluated, with its instant. */
+/** Returns each version of the powers by which a signature is evaluated, with the instant of its usage. */
 const evaluationsOf = (signature: ReportedSignature): Omit<PastUses, 'uses'>[] => {
-  const { moments = [], receipt } = signature;
-  const whenSigned = [signature, ...moments].flatMap(({ at, facts: sources }) =>
-    [...new Set(Object.values(sources))].map((facts) => ({ facts, at })),
-  );
-  return receipt ? [...whenSigned, receipt] : whenSigned;
+  const { person, moments = [], receipt } = signature;
+  const versions = new Set([signature, ...moments].flatMap(({ facts }) => Object.values(facts)));
+
+  const whenSigned = [...versions].map((facts) => ({ person, facts, at: limitUsedAt(signature) }));
+  return receipt ? [...whenSigned, { person, ...receipt }] : whenSigned;
 };
 
 /** Adds the present time, and the usage of limits per period now and at each signature. Without limits it reads nothing. */
@@ -24,12 +24,19 @@ export const withLimitUsage = async (
   const isSigned = signing.state === 'signed';
 
   const pastUses: PastUses[] = [];
-  for (const { facts, at } of signatures.flatMap(evaluationsOf)) {
-    if (pastUses.some((known) => known.facts === facts && +known.at === +at)) continue;
+  for (const { person, facts, at } of signatures.flatMap(evaluationsOf)) {
+    if (pastUses.some((known) => known.facts === facts && known.person === person && +known.at === +at))
+      continue;
 
-    const inPeriod = isSigned && chargedAt ? chargedAt : limitsReadAt(signing, at);
-    const uses = await readUses(db, facts, { at: inPeriod, idOf, orderKey, signedAt: at });
-    pastUses.push({ facts, at, uses });
+    const reservedAt = limitReservedAt(order, person);
+    const uses = await readUses(db, facts, {
+      at: limitsReadAt(reservedAt, at),
+      idOf,
+      orderKey,
+      signedAt: at,
+      ...(!isSigned && { reservedAt: reservedAt ?? clock() }),
+    });
+    pastUses.push({ person, facts, at, uses });
   }
 
   const at = clock();

@@ -3,6 +3,7 @@ import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { OrderFacts } from '../decide/facts.ts';
 import type { Charge } from '../decide/limit-charges.ts';
 import { type LimitUse, limitedCompanies, limitsOf, withDelegators } from '../decide/period-limits.ts';
+import type { LimitClaim } from '../judge/snapshot.ts';
 import { hasSignaturesSql } from './signing.ts';
 
 const powersSql = 'coalesce(poderes, array_remove(ARRAY[poder, outro_poder], NULL))';
@@ -14,10 +15,16 @@ const periodStartSql = (period: string, instant: string): string =>
     ? `(extract(year FROM ${localSql(instant)}), extract(month FROM ${localSql(instant)}) > 6)`
     : `date_trunc('${period}', ${localSql(instant)})`;
 
-/** Sums the usage in the period of `$2`. A decision also counts any later usage, because clocks differ. */
-const totalSql = (period: string): string =>
-  `coalesce(sum(valor_centavos) FILTER (WHERE ${periodStartSql(period, 'em')} = ${periodStartSql(period, '$2::timestamptz')}
-     OR ($4::timestamptz IS NULL AND em > $2)), 0)::float8 AS ${period}`;
+/**
+ * Sums the usage in the period of `$2`. A decision also counts any later usage, because clocks differ. An order
+ * that is reserved (`$7`) only for a later period comes after all the signed orders of this one.
+ */
+const totalSql = (period: string): string => {
+  const start = (instant: string): string => periodStartSql(period, instant);
+  return `coalesce(sum(valor_centavos) FILTER (
+    WHERE (${start('em')} = ${start('$2::timestamptz')} OR ($4::timestamptz IS NULL AND em > $2))
+      AND (comes_first OR (ended_at IS NOT NULL AND ${start('em')} < ${start('$7::timestamptz')}))), 0)::float8 AS ${period}`;
+};
 
 // Which usage comes before a signature made at `$4`. For a signed order, that of the orders that were completed
 // earlier. For an open one, also earlier reservations: before its own, or before the signature if it has none.
@@ -66,25 +73,26 @@ const usesSql = prepared(
        envelope_id, em FROM lost_limit_uses WHERE empresa = ANY ($1)
    )
    SELECT empresa AS company, pessoa_id AS person, poderes AS powers, canal AS channel, produto AS product,
-     em > $2 AS "isLater",
      ${['day', 'week', 'month', 'quarter', 'half_year', 'year'].map(totalSql).join(', ')}
-   FROM uso LEFT JOIN (SELECT is_signed, decidido_em, desfecho_em FROM order_states WHERE envelope_id = $3) own ON true
-   WHERE ${comesFirstSql}
-     AND em >= least(date_trunc('year', $2::timestamptz, 'America/Sao_Paulo'), date_trunc('week', $2::timestamptz, 'America/Sao_Paulo'))
-   GROUP BY empresa, pessoa_id, poderes, canal, produto, em > $2`,
+   FROM uso LEFT JOIN (SELECT is_signed, decidido_em, desfecho_em FROM order_states WHERE envelope_id = $3) own ON true,
+     -- OFFSET keeps the condition from being evaluated once for each period.
+     LATERAL (SELECT ${comesFirstSql} AS comes_first OFFSET 0) precedence
+   WHERE em >= least(date_trunc('year', $2::timestamptz, 'America/Sao_Paulo'), date_trunc('week', $2::timestamptz, 'America/Sao_Paulo'))
+   GROUP BY empresa, pessoa_id, poderes, canal, produto`,
 );
 
-type UseQuery = { at: Date; idOf: PersonIds; orderKey?: string; signedAt?: Date };
+type UseQuery = { at: Date; idOf: PersonIds; orderKey?: string; signedAt?: Date; reservedAt?: Date };
 
 /**
  * Returns limit usage in the periods that contain `at`. Skips the query if no party has period limits.
  * @param orderKey the order being decided, which does not count against itself
  * @param signedAt counts only the usage that comes before a signature made then
+ * @param reservedAt when the open order reserved the signer's limit, or else the present
  */
 export const readUses = async (
   db: Db,
   facts: OrderFacts,
-  { at, idOf, orderKey, signedAt }: UseQuery,
+  { at, idOf, orderKey, signedAt, reservedAt }: UseQuery,
 ): Promise<LimitUse[]> => {
   const users = limitsOf(facts).flatMap(({ company, person, groups }) => {
     const delegates = groups.flatMap(({ members }) => members.filter(({ source }) => source));
@@ -99,7 +107,8 @@ export const readUses = async (
   const currentIds = limitsOf(facts).flatMap(({ person }) =>
     (idOf.others?.(person) ?? []).map((other) => [other, idOf(person)]),
   );
-  return (await db.query<LimitUse>(usesSql([...given, JSON.stringify(Object.fromEntries(currentIds))]))).rows;
+  const values = [...given, JSON.stringify(Object.fromEntries(currentIds)), reservedAt ?? null];
+  return (await db.query<LimitUse>(usesSql(values))).rows;
 };
 
 /**
@@ -143,6 +152,9 @@ const queueSql = (orders: string): string => `
   SELECT envelope_id, row_number() OVER (ORDER BY min(em)) FROM (${orders}) o WHERE envelope_id <> $1 GROUP BY envelope_id
   ON CONFLICT (envelope_id) DO UPDATE SET marcada_em = excluded.marcada_em, tentar_em = excluded.tentar_em`;
 
+const heldForLimitSql = `SELECT envelope_id, decidido_em AS em FROM envelopes
+  WHERE suspensao IS NOT NULL AND suspensao->'overLimit' ?| $2`;
+
 /** Queues the orders that share a limit with a signed order and come after it: open ones, and those signed since. */
 export const recheckDisplaced = async (tx: Tx, orderKey: string): Promise<void> => {
   await tx.query(
@@ -152,6 +164,28 @@ export const recheckDisplaced = async (tx: Tx, orderKey: string): Promise<void> 
         AND (e.is_open OR (e.is_signed AND e.desfecho_em >= (SELECT desfecho_em FROM envelopes WHERE envelope_id = $1)))`),
     [orderKey],
   );
+};
+
+/**
+ * Moves a signed order's charges back to the days of their signatures, if it was decided on a later day. Queues the
+ * orders that may lose room in the earlier period, and the held ones that may gain it in the later one.
+ */
+export const backdateCharges = async (
+  tx: Tx,
+  orderKey: string,
+  claims: readonly LimitClaim[],
+): Promise<void> => {
+  const { rows } = await tx.query<{ person: string }>(
+    `UPDATE usos_de_limite u SET em = c.at
+     FROM (SELECT person, min(at) AS at FROM json_to_recordset($2::json) AS r (person text, at timestamptz) GROUP BY person) c
+     WHERE u.envelope_id = $1 AND u.pessoa_id = c.person AND ${periodStartSql('day', 'c.at')} < ${periodStartSql('day', 'u.em')}
+     RETURNING c.person`,
+    [orderKey, JSON.stringify(claims)],
+  );
+  if (rows.length === 0) return;
+
+  await recheckDisplaced(tx, orderKey);
+  await tx.query(queueSql(heldForLimitSql), [orderKey, rows.map(({ person }) => person)]);
 };
 
 /** Releases what an open order reserved for these people, and queues the held or partly signed orders that gain room. */
@@ -166,7 +200,7 @@ export const releaseReservations = async (
      ) ${queueSql(`
        SELECT envelope_id, em FROM released JOIN usos_de_limite USING (empresa, pessoa_id) JOIN order_states e USING (envelope_id)
        WHERE is_open AND ${hasSignaturesSql}
-       UNION ALL SELECT envelope_id, decidido_em FROM envelopes WHERE suspensao IS NOT NULL AND suspensao->'overLimit' ?| $2`)}`,
+       UNION ALL ${heldForLimitSql}`)}`,
     [orderKey, people],
   );
 };

@@ -1,6 +1,7 @@
 import { dayInBrazil } from '../../shared/brazil-time.ts';
-import type { Repair } from '../contract.ts';
+import type { QuorumOutput, Repair } from '../contract.ts';
 import { decideUnhashed } from '../engine/engine.ts';
+import { toVersion2 } from '../engine/upgrade-input.ts';
 import { liftingFacts, returnOf } from './facts.ts';
 import { companySummary } from './headline.ts';
 import { idleCompanies } from './idle-companies.ts';
@@ -12,7 +13,7 @@ import { cureSentence } from './refusal/sentences.ts';
 import { canBeFixed, nearestOf, type Remedy, remediesOf } from './remedies.ts';
 import { presentRestrictions } from './restrictions.ts';
 import { ruleSentence } from './rule-sentence.ts';
-import type { Scene, SignerScene } from './scene.ts';
+import { isLeftOut, type Scene, type SignerScene } from './scene.ts';
 import { presentPeople } from './standing.ts';
 
 export const combinationsOf = (scene: SignerScene): Presentation['combinations'] =>
@@ -37,6 +38,23 @@ const missingSigners = ({ input, output, party, say, person }: Scene): Remedy[] 
   }));
 };
 
+/** Returns the smallest fixes that let the order's named signers sign. If there are none, those for anybody. */
+const nearestForChosen = (scene: Scene): QuorumOutput['nearest'] => {
+  if (!scene.party.chosen) return nearestOf(scene);
+
+  // The engine lists only a few fixes. One more obstacle for each of the others puts the named signers' first.
+  const input = toVersion2(scene.input);
+  const people = input.people.map((person) =>
+    isLeftOut(scene, person.id)
+      ? { ...person, reservations: [...(person.reservations ?? []), { kind: 'suspended' as const }] }
+      : person,
+  );
+  const ways = nearestOf({ ...scene, full: decideUnhashed({ ...input, people }) });
+
+  const own = ways.filter(({ coalition }) => !coalition.some((id) => isLeftOut(scene, id)));
+  return own.length > 0 ? own : nearestOf(scene);
+};
+
 /**
  * Returns only the remedies that would give a quorum on their own. There are none while a data source is
  * unavailable or a forbidding rule is uninterpreted.
@@ -54,7 +72,7 @@ const sufficientRemedies = (scene: Scene, advisesWaiting: boolean): Remedy[] => 
   const awaitsReturn = (repair: Repair): boolean =>
     repair.action === 'renew_membership' && returnOf(scene, repair.group, repair.person) !== undefined;
   const ways = canBeFixed(scene)
-    ? nearestOf(scene).filter(({ repairs }) => !advisesWaiting || !repairs.some(awaitsReturn))
+    ? nearestForChosen(scene).filter(({ repairs }) => !advisesWaiting || !repairs.some(awaitsReturn))
     : output.coalitions.minimal.slice(0, 1).map((coalition) => ({ repairs: [], facts: [], coalition }));
   const lifting = liftingFacts(scene);
   return remediesOf(

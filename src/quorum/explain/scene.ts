@@ -95,6 +95,10 @@ export const sceneOf = (facts: Facts, wording: Pick<Scene, 'say' | 'rows'>, part
   };
 };
 
+/** Whether the order names its signers, and this person is not among them. Companies are never named. */
+export const isLeftOut = ({ input, party: { chosen } }: Scene, id: string): boolean =>
+  chosen !== undefined && !chosen.includes(id) && !input.people.some((one) => one.id === id && one.company);
+
 /** Returns the input's alternative that an entry of the decision's `alternatives` refers to. */
 export const alternativeOf = (
   { input }: Facts,

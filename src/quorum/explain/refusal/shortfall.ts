@@ -6,7 +6,7 @@ import {
 } from '../../engine/eligibility/in-play.ts';
 import { membershipOf } from '../facts.ts';
 import { fewestSigners } from '../rule-sentence.ts';
-import type { Scene } from '../scene.ts';
+import { isLeftOut, type Scene } from '../scene.ts';
 import { type Absence, causeFinder, isByChoice, remoteness } from './absences.ts';
 import type { Cause } from './cause.ts';
 
@@ -88,11 +88,19 @@ const tallyOf = (
   };
 };
 
+/** Whether removing a person's obstacle would not help, because the order does not name them either. */
+const isIrrelevant = (context: Context, absence: Absence): boolean =>
+  !isByChoice(absence) && isLeftOut(context, absence.person);
+
 const joinTallies = (context: Context, tallies: readonly Tally[]): Tally => {
   // List only as many absent people as each requirement lacks, so that one role does not crowd out the others.
   const absent = tallies.flatMap((tally) =>
     tally.absent
-      .toSorted((one, other) => remoteness(context, one) - remoteness(context, other))
+      .toSorted(
+        (one, other) =>
+          Number(isIrrelevant(context, one)) - Number(isIrrelevant(context, other)) ||
+          remoteness(context, one) - remoteness(context, other),
+      )
       .slice(0, Math.max(1, tally.count)),
   );
 
@@ -140,6 +148,7 @@ const nearestOf = (context: Context, shortfalls: readonly Shortfall[]): Shortfal
     Number(absent.length < count),
     Number(absent.length === 0 || !absent.every(isByChoice)),
     Number(count > 0 && absent.length === 0),
+    Number(absent.some((one) => isIrrelevant(context, one))),
     count + refused.length,
     count > 0 ? Math.max(-2, ...absent.map((one) => remoteness(context, one))) : 0,
   ];
