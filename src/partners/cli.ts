@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { Argument } from 'commander';
@@ -94,7 +95,8 @@ const create = async (
     throw codeOf(error) === 'EEXIST' ? new ExpectedError(`${file} already exists`, 1) : error;
   });
   const next = `Edit it, then run: LASTRO_PARTNERS=${target} lastro partner check ${operation}`;
-  const others = siblingsOf(operation).map(
+  const missing = siblingsOf(operation).filter((other) => !existsSync(join(target, `${other}.ts`)));
+  const others = missing.map(
     (other) =>
       `The partner ${partnerOf[other]} is also asked for ${other}, in the built-in protocol unless it has an adapter: lastro partner new ${other}`,
   );

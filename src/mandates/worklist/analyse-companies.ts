@@ -104,12 +104,14 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
   const ahead = own.filter((end) => isNear(end) && new Date(end.at) > now);
   const isRenewed = renewalsOf(records.own.content, now);
   const unrenewed = ahead.filter((end) => !isRenewed(end));
+  // If nobody can sign already, an expiry loses nothing more, but there is no quorum after it either.
+  const current = await currentLosses(deps, records, now);
   const lapses = withoutRepeats(records.own.content, unrenewed).map(({ day, kind, index, at }) => ({
     list: 'lapses',
     day,
     kind,
     ref: String(index),
-    loses_quorum: kind !== 'approval' && loses(at),
+    loses_quorum: kind !== 'approval' && (current.length > 0 || loses(at)),
   }));
   const losses = [...Map.groupBy(decisive, ({ day }) => day)].flatMap(([day, ofDay]) => {
     const outcomes = ofDay.map(({ at }) => loses(at));
@@ -129,7 +131,6 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
   // A term may leave its role vacant, so the company is analysed again on the day after it ends.
   const nextTerm = ahead.find(({ kind }) => kind === 'term');
   const isUnknown = ends.some((at) => loses(at) === null);
-  const current = await currentLosses(deps, records, now);
   return {
     items: [...lapses, ...vacant, ...current, ...losses],
     due:

@@ -296,3 +296,18 @@ describe('the work list', () => {
     expect(await search('Leo')).toMatchObject({ people: [{ roles: ['diretor'], formerRoles: [] }] });
   });
 });
+
+it('an expiry does not promise a quorum if a death has left nobody to sign', async () => {
+  const director = person(91, 'Otávio Lins', { until: inDays(3) });
+  await desk.apply({
+    companies: [company(91, 'Moinho', [director])],
+    people: [{ cpf: director.cpf, name: director.name, diedOn: inDays(-1) }],
+  });
+  await analyse();
+
+  expect(await lines('list=lapses&days=30')).toContainEqual([
+    'Moinho',
+    'Mandato de Otávio Lins (diretor)',
+    true,
+  ]);
+});

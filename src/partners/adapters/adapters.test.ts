@@ -209,4 +209,9 @@ it("names a partner's operations that are left on the built-in protocol", async 
   expect(builtInNotices(await loadAdapters(folder))).toContainEqual(
     expect.stringContaining('civilRecords has no adapter'),
   );
+
+  const second = await runCommand(register, ['partner', 'new', 'civilRecords', '--folder', folder], {
+    pool: undefined,
+  });
+  expect(second.stdout).not.toContain('lastro partner new');
 });

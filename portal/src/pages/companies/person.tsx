@@ -3,12 +3,14 @@ import { Link, useLocation } from '@tanstack/react-router';
 import type { PersonPowers } from '../../../../src/client/openapi.ts';
 import { document } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { ButtonLink } from '../../parts/links.tsx';
 import { Notice } from '../../parts/notice.tsx';
 import { Page } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
 import { Table } from '../../parts/table.tsx';
+import { useDesk } from '../../session/session.tsx';
 import { upperFirst } from '../../words/words.ts';
 import { useDownload } from './download.ts';
 import { EntryTerm } from './entry-state.tsx';
@@ -57,22 +59,35 @@ export const PersonPage = () => {
   const { cpf = '', name = 'Pessoa' } = useLocation().state.person ?? {};
   const powers = useApiQuery('POST /v1/mandates/people/powers', { body: { cpf }, when: cpf !== '' });
   const download = useDownload();
+  const { may } = useDesk();
 
-  const exportButton = (
-    <Button
-      variant="default"
-      loading={download.busy}
-      onClick={() => void download.run('/v1/mandates/people/powers/export', {}, { cpf })}
-    >
-      Exportar
-    </Button>
+  const actions = (
+    <>
+      {may('mandates:write') && (
+        <ButtonLink
+          to="/cadastros/$tipo"
+          params={{ tipo: 'pessoas' }}
+          state={{ person: { cpf, name: powers.data?.name ?? name } }}
+          variant="default"
+        >
+          Informar óbito ou dados civis
+        </ButtonLink>
+      )}
+      <Button
+        variant="default"
+        loading={download.busy}
+        onClick={() => void download.run('/v1/mandates/people/powers/export', {}, { cpf })}
+      >
+        Exportar
+      </Button>
+    </>
   );
   return (
     <Page
       title={powers.data?.name ?? name}
       above={companiesLink}
       about={cpf && document(cpf)}
-      actions={powers.data && exportButton}
+      actions={powers.data && actions}
     >
       {cpf === '' && (
         <Notice tone="off" title="O endereço desta página não leva o CPF">

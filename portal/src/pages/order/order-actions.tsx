@@ -233,25 +233,28 @@ export const OrderActions = ({ order }: { order: Order }) => {
           Registrar assinaturas
         </Button>
       )}
-      {order.certificate && (
-        <Button component="a" href={`/v1/orders/${orderKey}/document`} target="_blank" variant="default">
-          Comprovante em PDF
-        </Button>
-      )}
-      {may('orders:write') &&
-        (isOpen(order) || mayChange || order.state === 'not_tracked' ? (
-          <MoreActions order={order} copy={copy} open={setDialog} />
-        ) : (
-          <ButtonLink
-            to="/ordens/nova"
-            search={copy.search}
-            variant="default"
-            className="wide-only"
-            leftSection={<IconCopy size={15} aria-hidden />}
-          >
-            {copy.label}
-          </ButtonLink>
-        ))}
+      {/* These wrap together, so that the menu is never alone on a line. */}
+      <div className="actions">
+        {order.certificate && (
+          <Button component="a" href={`/v1/orders/${orderKey}/document`} target="_blank" variant="default">
+            Comprovante em PDF
+          </Button>
+        )}
+        {may('orders:write') &&
+          (isOpen(order) || mayChange || order.state === 'not_tracked' ? (
+            <MoreActions order={order} copy={copy} open={setDialog} />
+          ) : (
+            <ButtonLink
+              to="/ordens/nova"
+              search={copy.search}
+              variant="default"
+              className="wide-only"
+              leftSection={<IconCopy size={15} aria-hidden />}
+            >
+              {copy.label}
+            </ButtonLink>
+          ))}
+      </div>
       {OpenDialog && <OpenDialog order={order} close={() => setDialog(null)} />}
     </>
   );

@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import type { Order, OrderParty, ReviewQuestion } from '../../../../src/client/openapi.ts';
-import { date, day, instantInWords, wholeDocument } from '../../format.ts';
+import { date, day, instantInWords, isoDay, wholeDocument } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { useAreaNames, useNames } from '../../parts/names.ts';
 import { Notice } from '../../parts/notice.tsx';
@@ -78,6 +78,7 @@ export const Review = ({
       {isWaiting && isStaff && <ReviewOwner order={order} />}
       {!isBesideDocument && doubts}
       <ReviewDocuments {...documents} />
+      {questions.some(isAboutSignature) && <Signatures order={order} />}
       {order.parties
         .filter(({ presentation }) => presentation.people.length > 0)
         .map((party) => (
@@ -94,10 +95,33 @@ export const Review = ({
 };
 
 /** Says why the signature that a `fact` names needs a reviewer. */
-const signatureDoubt = (fact: string, { signing }: Order): string =>
-  signing?.signatures.find(({ person, signedAt }) => fact.endsWith(`:${person}:${signedAt}`))?.signedOn
-    ? 'Os poderes desse dia não são os de quando a assinatura foi registrada. Confira a data no documento assinado.'
-    : 'Os poderes mudaram, e a fonte não informa se antes ou depois da assinatura';
+const signatureDoubt = (fact: string, { signing }: Order): string => {
+  const signature = signing?.signatures.find(({ person, signedAt }) =>
+    fact.endsWith(`:${person}:${signedAt}`),
+  );
+  if (!signature?.signedOn)
+    return 'Os poderes mudaram, e a fonte não informa se antes ou depois da assinatura';
+
+  const { signedOn, reportedAt } = signature;
+  return reportedAt && signedOn === isoDay(new Date(reportedAt))
+    ? 'Os poderes mudaram no próprio dia da assinatura, então a hora decide. Procure uma prova da hora em que o documento foi assinado.'
+    : 'Os poderes desse dia não são os de quando a assinatura foi registrada. Confira a data no documento assinado e, se eles mudaram nesse mesmo dia, também a hora.';
+};
+
+/** Everybody who signed, including those who are no longer among the representatives. */
+const Signatures = ({ order }: { order: Order }) => (
+  <Section title="Quem assinou">
+    {order.signing?.signatures.map(({ person, name, signedAt, signedOn, reason }) => (
+      <p key={`${person} ${signedAt}`}>
+        <strong>{name ?? 'Nome não informado'}</strong>{' '}
+        <span className="soft">
+          {signedOn ? date(signedOn) : instantInWords(signedAt)}
+          {reason === 'power_ended' && '. Já não tem os poderes com que assinou'}
+        </span>
+      </p>
+    ))}
+  </Section>
+);
 
 /** Returns the text that a review question quotes, and a label that says where the text comes from. */
 const quoteOf = (question: ReviewQuestion, order: Order): [text: string, source: string] => {

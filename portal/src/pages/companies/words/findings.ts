@@ -23,7 +23,7 @@ const warnings: Names = {
   incapacity_removed:
     'Volta a assinar, porque esta alteração retira a incapacidade que consta no cadastro. Se ela ainda vale, mantenha-a.',
   death_recorded:
-    'Deixa de assinar, mas ainda conta para “todos” e “a maioria”. Encerre seus mandatos em cada empresa e cadastre quem fica com o cargo ou as quotas.',
+    'Deixa de assinar, mas ainda conta para “todos” e “a maioria”. Encerre seus mandatos em cada empresa e cadastre quem fica com o cargo ou as quotas. Se há data do óbito, as ordens que dependem de assinatura posterior a ela ficam marcadas com divergência.',
   band_gap: 'Há uma faixa de valor que nenhuma regra cobre. Corrija os limites ou inclua a regra que falta.',
   band_open_top:
     'Nenhuma regra cobre os valores mais altos. Inclua a regra que vale acima do limite, se o documento a tem.',
