@@ -45,7 +45,7 @@ export const register: RegisterCommands = (program, context) => {
     )
     .option(
       '--max-shrink <percent>',
-      'with --replace-by, hold back a day that would lose more than this share of its rows, such as 50%',
+      'with --replace or --replace-by, hold back a table or day that would lose more than this share of its rows, such as 50%',
       percentage,
     )
     .option('--key <columns>', 'upsert: replace the rows that have the same values in these columns', list)

@@ -1,9 +1,10 @@
-// Judges the files that would replace a day or partition: whether they were cut off, or have far fewer rows.
+// Judges the files that would replace a table, day or partition: whether they were cut off, or have far fewer rows.
 
 import { basename } from 'node:path';
 import type { InspectOptions } from '../files/files.ts';
 import { countRows, findTable, planFiles } from '../lake/lake.ts';
 import { quoteText } from '../platform/duckdb/session.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import { openDecoder } from '../platform/io/encoding.ts';
 import { chunksOf, type Source, tailOf } from '../platform/io/source.ts';
 import { sumOf } from '../shared/sum.ts';
@@ -16,11 +17,12 @@ import { type FileSummary, fileSummary } from './summary.ts';
 import type { Work } from './work.ts';
 import { isOfFileSql, lastReject, quarantineOf, rejectsOf } from './writing/quarantine.ts';
 import type { Part } from './writing/relations.ts';
+import { countTargetRows } from './writing/target.ts';
 
 /** A file that was read. `cutReason` says why its last row was rejected, if that row also has no line ending. */
 export type Delivered = { readonly file: FileSummary; readonly cutReason: string | undefined };
 
-/** Without `--max-shrink`, a loss of more than this percentage of a day's rows gets a notice. */
+/** Without `--max-shrink`, a loss of more than this percentage of the rows gets a notice. */
 const notablePercent = 50;
 
 const countLines = async ({ signal }: Work, file: Source, { encoding }: InspectOptions): Promise<number> => {
@@ -65,7 +67,8 @@ const withCutAdvice = (file: FileSummary): FileSummary => {
 export const describeDelivered = async (work: Work, part: Part, rows: number): Promise<Delivered> => {
   const file = fileSummary(part, rows, await rejectsOf(work.session, part));
   const cutReason = file.quarantined > 0 ? await findCut(work, part) : undefined;
-  const looksCut = work.request.replaceBy !== undefined && cutReason === 'missing-cells';
+  const { replace, replaceBy } = work.request;
+  const looksCut = (replace || replaceBy !== undefined) && cutReason === 'missing-cells';
   return { file: looksCut ? withCutAdvice(file) : file, cutReason };
 };
 
@@ -103,9 +106,58 @@ const findCutFile = async (
   return undefined;
 };
 
+/** A table, day or partition: its number of rows, the files that they came from, and those that would replace them. */
+type Delivery = {
+  readonly name: string;
+  readonly before: number;
+  readonly loaded: readonly LoadedFile[];
+  readonly delivered: readonly Delivered[];
+};
+
+/** Returns why a delivery is held back, if it is. One that loads although it is cut or much smaller gets a notice. */
+const judge = async (
+  work: Work,
+  { name, before, loaded, delivered }: Delivery,
+): Promise<string | undefined> => {
+  const { request, runId, notices } = work;
+  const { maxShrink, replaceBy } = request;
+  const after = sumOf(delivered, ({ file }) => file.rows);
+  if (after >= before) return undefined;
+
+  const cutFile = await findCutFile(work, delivered, loaded);
+  const cut = cutFile ? `, and ${cutFile} ends in the middle of a row` : '';
+  const change = `from ${counted(before, 'row')} to ${after.toLocaleString('en-US')}${cut}`;
+  const losesMoreThan = (percent: number): boolean => 100 * (before - after) > percent * before;
+  const hasLimit = maxShrink !== undefined;
+
+  if (cutFile && (replaceBy || hasLimit)) return `it would shrink ${change}`;
+  if (hasLimit && losesMoreThan(maxShrink)) return `it would shrink ${change}, by more than ${maxShrink}%`;
+
+  if (cutFile || losesMoreThan(notablePercent)) {
+    const undo = runId ? `If that is wrong, undo this load: lastro load rollback ${runId}. ` : '';
+    notices.push(`${name} shrinks ${change}. ${undo}--max-shrink ${notablePercent}% holds such files back`);
+  }
+  return undefined;
+};
+
+const checkWholeTable = async (work: Work, delivered: readonly Delivered[]): Promise<void> => {
+  const { request, target } = work;
+  if (target.columns.length === 0) return;
+
+  const before = await countTargetRows(work);
+  const reason = await judge(work, { name: request.table, before, loaded: target.loaded, delivered });
+  if (reason) {
+    throw new ExpectedError(
+      `${request.table} is held back, and stays as it was: ${reason}. Get the input again or, if it is right, pass --force`,
+      1,
+    );
+  }
+};
+
 /**
- * Checks each day or partition that would shrink, and adds a notice if it loses most of its rows.
- * @throws BrokenDeliveryError
+ * Checks the table, or each day or partition, whose rows a load replaces.
+ * @throws BrokenDeliveryError if days or partitions are held back, so that the others can load
+ * @throws ExpectedError if the whole table is held back
  */
 export const checkDeliveries = async (
   work: Work,
@@ -113,37 +165,23 @@ export const checkDeliveries = async (
   { oldRows }: Reading,
   delivered: readonly Delivered[],
 ): Promise<void> => {
-  const { request, runId, notices } = work;
-  if (!replacement || request.force) return;
+  const { request } = work;
+  if (request.force) return;
+  if (request.replace) return checkWholeTable(work, delivered);
+  if (!replacement) return;
 
   const byName = new Map(delivered.map((each) => [each.file.name, each]));
   const heldBack: HeldBack[] = [];
 
   for (const [at, { values, files, loaded }] of replacement.groups.entries()) {
     const names = files.map(({ name }) => name);
-    const own = names.flatMap((name) => byName.get(name) ?? []);
-    const before = oldRows?.counts[at] ?? 0;
-    const after = sumOf(own, ({ file }) => file.rows);
-    if (after >= before) continue;
-
-    const change = `from ${counted(before, 'row')} to ${after.toLocaleString('en-US')}`;
-    const losesMoreThan = (percent: number): boolean => 100 * (before - after) > percent * before;
-    const group = { values, files: names, command: forcingCommand(request, files) };
-    const cutFile = await findCutFile(work, own, loaded);
-
-    if (cutFile) {
-      heldBack.push({
-        ...group,
-        reason: `it would shrink ${change}, and ${cutFile} ends in the middle of a row`,
-      });
-    } else if (request.maxShrink !== undefined && losesMoreThan(request.maxShrink)) {
-      heldBack.push({ ...group, reason: `it would shrink ${change}, by more than ${request.maxShrink}%` });
-    } else if (losesMoreThan(notablePercent)) {
-      const undo = runId ? `If that is wrong, undo this load: lastro load rollback ${runId}. ` : '';
-      notices.push(
-        `${valuesText(values)} shrinks ${change}. ${undo}--max-shrink ${notablePercent}% holds such files back`,
-      );
-    }
+    const reason = await judge(work, {
+      name: valuesText(values),
+      before: oldRows?.counts[at] ?? 0,
+      loaded,
+      delivered: names.flatMap((name) => byName.get(name) ?? []),
+    });
+    if (reason) heldBack.push({ values, files: names, command: forcingCommand(request, files), reason });
   }
   if (heldBack.length > 0) throw new BrokenDeliveryError(heldBack);
 };

@@ -36,7 +36,7 @@ export type LoadRequest = OriginOptions & {
    * Replace the rows that have the input's values in these columns, which come from file names, folders or constants.
    */
   readonly replaceBy?: readonly string[];
-  /** With `replaceBy`: hold back a day or partition that would lose more than this percentage of its rows. */
+  /** Hold back a replaced table, day or partition that would lose more than this percentage of its rows. */
   readonly maxShrink?: number;
   /** Maps a column's old title to its new one. Files with either title fill the same column. */
   readonly rename?: Readonly<Record<string, string>>;

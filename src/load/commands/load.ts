@@ -127,8 +127,8 @@ const buildRequest = (context: CliContext, sources: readonly string[], flags: Lo
   if (table === undefined)
     throw new ExpectedError('expected --table NAMESPACE.NAME, such as --table credito.carteira');
   parseTableName(table);
-  if (flags.maxShrink !== undefined && !flags.replaceBy)
-    throw new ExpectedError('--max-shrink needs --replace-by');
+  if (flags.maxShrink !== undefined && !replace && !flags.replaceBy)
+    throw new ExpectedError('--max-shrink needs --replace or --replace-by');
 
   return {
     ...{ from, table, replace, key, evolve, force, maxQuarantined, readers },
@@ -186,6 +186,11 @@ export const rollbackCommand = async (
   if (undone.restored > 0) {
     lines.push(
       `${dryRun ? 'Would restore' : 'Restored'} ${plainCount(undone.restored, 'row')} that it had replaced.`,
+    );
+  }
+  if (!dryRun) {
+    lines.push(
+      'Its input no longer counts as loaded. If a file was wrong, correct or remove it, or the next load reads it again.',
     );
   }
   await writeOutput(context, json, undone, lines.join('\n'));

@@ -91,6 +91,37 @@ it('a much smaller day is held back by --max-shrink, and otherwise replaces with
   expect(await rowsByDay('menor')).toEqual({ 2: 2 });
 });
 
+describe('a whole table under --replace', () => {
+  const replace = async (content: string, ...flags: string[]) =>
+    t.load(await t.file('inteira.csv', content), 'h.inteira', '--replace', ...flags);
+  const limit = ['--max-shrink', '50%'];
+  beforeAll(async () => {
+    await replace(whole, ...limit);
+  });
+
+  it.each([
+    ['cut', 'conta,n\nA,1\nB,2\nC,3\nD', 'ends in the middle of a row'],
+    ['much smaller', 'conta,n\nA,1\n', 'from 4 rows to 1'],
+  ])(
+    'holds a %s file back with --max-shrink, and otherwise says how to undo it',
+    async (_, content, reason) => {
+      await expect(replace(content, ...limit)).rejects.toThrow(reason);
+      expect(await t.rows('FROM h.inteira')).toHaveLength(4);
+
+      const { runId, notices } = await replace(content);
+      expect(notices).toEqual([expect.stringMatching(`${reason}.*lastro load rollback ${runId}`)]);
+
+      const undo = ['load', 'rollback', runId ?? ''];
+      const { stdout } = await runCommandLine({ LASTRO_HOME: t.home }, async () => t.database.pool, undo);
+      expect(stdout).toMatch(/Restored 4 rows.*correct or remove it/s);
+    },
+  );
+
+  it('shrinks beyond the limit with --force', async () => {
+    expect(await replace('conta,n\nA,1\n', ...limit, '--force')).toMatchObject({ rows: 1, notices: [] });
+  });
+});
+
 it('a file of zero bytes holds back only its own day', async () => {
   expect(await deliver('vazio', { 1: '' }, '--readers', 'lake')).toMatchObject({ outcome: 'incomplete' });
   await deliver('vazio', { 2: whole });
