@@ -150,7 +150,7 @@ export {
 } from './model-registry/staleness.ts';
 export { cpfColumns } from './policies/cpf-columns.ts';
 export { grantedTables } from './policies/data-access.ts';
-export { type GovernedTable, governedTables, policyOfTable } from './policies/decide.ts';
+export { factsOf, type GovernedTable, governedTables, lineagesOf, policyOfTable } from './policies/decide.ts';
 export { exposedByRollback } from './policies/downgrade.ts';
 export { replayEndedAccess } from './policies/ended-access.ts';
 export { guardTables } from './policies/guard-tables.ts';

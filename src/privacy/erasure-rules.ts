@@ -1,6 +1,8 @@
 import {
+  factsOf,
   type GovernedTable,
   type LinkGraph,
+  lineagesOf,
   ownSubjects,
   type PersonalColumn,
   pathsToCpf,
@@ -20,11 +22,14 @@ export type ErasureRule = {
   readonly retain: NonNullable<PersonalColumn['retain']> | null;
 };
 
-/** Describes a table for the record of processing. `keptWith`: the tables whose `linked` periods keep its rows. */
+/**
+ * Describes a table for the record of processing. `keptWith`: the tables whose `linked` periods keep its rows.
+ * `derivedFrom`: the tables that its SQL reads.
+ */
 export const erasureRules = (
   graph: LinkGraph,
   table: GovernedTable,
-): { rules: ErasureRule[]; keptWith: string[] } => {
+): { rules: ErasureRule[]; keptWith: string[]; derivedFrom: readonly string[] } => {
   const isDeclared = ownSubjects(table).length > 0;
   const rules = subjectsOf(graph, table).map(
     (subject): ErasureRule => ({
@@ -35,7 +40,12 @@ export const erasureRules = (
     }),
   );
 
-  return { rules, keptWith: retainingTables(routesOfTable(graph, table)) };
+  const [lineage] = lineagesOf(graph.policies, table.name, factsOf(table.table));
+  return {
+    rules,
+    keptWith: retainingTables(routesOfTable(graph, table)),
+    derivedFrom: lineage?.tables ?? [],
+  };
 };
 
 /** Returns each path as `contrato > core.contratos.cod_cliente > core.clientes.cpf`. */

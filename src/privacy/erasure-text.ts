@@ -8,6 +8,17 @@ import { unsearchedText } from './unsearched-text.ts';
 const linkedAdvice = (table: string): string =>
   `if they must stay, add :linked to the --retain of ${table}, or "linked": true to its "retain"`;
 
+const derivedAdvice = ({ remaining, kept }: PersonErased['lake']): string[] => {
+  const models = new Set(
+    [...remaining, ...kept].flatMap(({ table, derivedFrom }) => (derivedFrom ? [table] : [])),
+  );
+  if (models.size === 0) return [];
+
+  return [
+    `check: kept rows still feed ${[...models].join(', ')}; if the person must leave one, such as a mailing list, see "Keeping a person out of a model" in docs/desk/customer-codes.md`,
+  ];
+};
+
 const uncertainText = ({ texts: { toCheck }, lake }: PersonErased): string[] => [
   ...toCheck.map(
     (place) =>
@@ -25,6 +36,11 @@ const uncertainText = ({ texts: { toCheck }, lake }: PersonErased): string[] => 
     ([retainedIn, owners]) =>
       `check: the retention period of ${retainedIn} does not keep the person's rows in ${owners.map(({ table }) => table).join(', ')}, which say whose the kept rows are; ${linkedAdvice(retainedIn)}`,
   ),
+  ...[...Map.groupBy(lake.besideRetained ?? [], ({ retainedIn }) => retainedIn)].map(
+    ([retainedIn, beside]) =>
+      `check: the retention period of ${retainedIn} does not keep the rows of ${beside.map(({ table }) => table).join(', ')}, which do not link to it; if a table's rows must stay, as a loan's payments do, link it to ${retainedIn} or give it its own "retain"`,
+  ),
+  ...derivedAdvice(lake),
   ...unsearchedText(lake.unsearched),
 ];
 

@@ -51,8 +51,12 @@ const keepingGrounds: readonly LakeRemainder['ground'][] = ['retention', 'legal_
 export const isLeftToDo = (remainder: LakeRemainder, lake: Exports): boolean =>
   !keepingGrounds.includes(remainder.ground) && !followsOrders(remainder, lake);
 
-const retentionReason = ({ until, keptWith, rows }: LakeRemainder): string => {
+export const derivedText = (tables: readonly string[]): string =>
+  `derived from the kept rows of ${tables.join(' and ')}`;
+
+const retentionReason = ({ until, keptWith, derivedFrom, rows }: LakeRemainder): string => {
   const period = `retention period ${until ? `ends on ${until}` : 'has not begun (no date to count from)'}`;
+  if (derivedFrom) return `${derivedText(derivedFrom)}, whose ${period}`;
   if (keptWith) return `linked to rows of ${keptWith.join(' or ')} whose ${period}`;
   return rows === 0 ? `it is built from rows whose ${period}` : `its ${period}`;
 };

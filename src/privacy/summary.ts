@@ -2,7 +2,7 @@
 
 import type { LakeRemainder } from '../lake/lake.ts';
 import { counted } from '../shared/wording/counted.ts';
-import { isLeftToDo, lakeReason } from './leftovers.ts';
+import { derivedText, isLeftToDo, lakeReason } from './leftovers.ts';
 import { type KeptByHold, keptRecords } from './receipt/outcome.ts';
 import type { ErasureResult } from './result.ts';
 
@@ -171,9 +171,9 @@ function* inLake(erasure: Erasure): Generator<Entry> {
       `${counted(rows, 'row')}, shared code: ${column} ${code} also belongs to somebody else`,
     ];
   }
-  for (const { table, rows, ground } of lake.kept) {
-    const what = rows > 0 ? counted(rows, 'row') : 'it is built from rows that are kept';
-    yield ['kept', table, `${what}, ${ground}`];
+  for (const { table, rows, ground, derivedFrom } of lake.kept) {
+    const count = rows > 0 ? `${counted(rows, 'row')}, ` : '';
+    yield ['kept', table, count + (derivedFrom ? `${derivedText(derivedFrom)} (${ground})` : ground)];
   }
 }
 

@@ -30,14 +30,22 @@ export const activityInPortuguese = (name: string, config: Config): ActivityWord
 
 type Declared = { readonly [Key in 'ground' | 'retain']?: PersonalColumn[Key] | null };
 
+type RelatedTables = {
+  /** The tables whose `linked` periods keep a table's rows. */
+  readonly keptWith?: readonly string[];
+  readonly derivedFrom?: readonly string[];
+};
+
+export const sourceWords = (tables: readonly string[]): string | undefined =>
+  tables.length > 0 ? `Derivada de ${tables.join(', ')}` : undefined;
+
 /** The legal grounds and the retention period that a lake table's personal columns declare, in Portuguese. */
 export const declaredWords = (
   table: string,
   columns: readonly Declared[],
   /** The table's retention period in words, if it has one. */
   expiry?: string,
-  /** The tables whose `linked` periods keep its rows. */
-  keptWith: readonly string[] = [],
+  { keptWith = [], derivedFrom = [] }: RelatedTables = {},
 ): { grounds: string[]; period: string } => {
   if (table.startsWith(`${heldNamespace}.`))
     return { grounds: [heldGround], period: 'Até o fim da guarda legal' };
@@ -54,7 +62,10 @@ export const declaredWords = (
   ];
   return {
     grounds: [...new Set(columns.flatMap(({ ground }) => ground ?? []))],
-    period: [...(expiry ? [expiry] : []), ...new Set(periods)].join('; ') || 'Sem prazo declarado',
+    period:
+      [...(expiry ? [expiry] : []), ...new Set(periods)].join('; ') ||
+      sourceWords(derivedFrom) ||
+      'Sem prazo declarado',
   };
 };
 

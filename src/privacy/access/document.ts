@@ -293,7 +293,7 @@ const purposesSection = (
       return [name, purpose, ground, retention];
     }),
     ...banksTables(lake).map(({ table, about, personal, keptWith, stated: { purposes, source } }) => {
-      const { grounds, period } = declaredWords(table, Object.values(personal), undefined, keptWith);
+      const { grounds, period } = declaredWords(table, Object.values(personal), undefined, { keptWith });
       return [
         `${about ?? `Tabela ${table}`}. Origem: ${source || 'não declarada'}`,
         purposes.length > 0 ? `Consulta permitida para: ${purposes.join('; ')}` : 'Não declarada',

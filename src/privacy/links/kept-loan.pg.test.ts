@@ -48,6 +48,7 @@ const models = {
   carteira: '-- readers: lake\nSELECT contrato, conta FROM core.contratos',
   mala: 'SELECT nome FROM core.clientes',
   etiquetas: 'SELECT nome FROM gold.mala',
+  ofertas: 'SELECT cpf, nome FROM core.clientes',
   outros: "SELECT cpf, nome FROM core.clientes WHERE cliente = 'RC'",
   total: 'SELECT count(*) AS n FROM core.clientes',
 };
@@ -110,6 +111,9 @@ describe('a borrower whose loan has a linked period, day by day', () => {
     expect(english).toMatch(/## Tables with no declared personal data\n[^#]*- gold.total/);
     expect(portuguese).toMatch(/## Tabelas sem dados pessoais declarados\n[^#]*gold.total/);
 
+    expect(english).toMatch(/## gold.mala\n[^#]*It is derived from core.clientes/);
+    expect(portuguese).toMatch(/gold.mala .* Derivada de core.clientes \| Derivada de core.clientes/);
+
     const path = 'core.contas.cliente > core.clientes.cpf';
     expect(english).toContain(
       `| core.contratos | conta > ${path} | delete | 1,825 days after fim, with its linked rows |`,
@@ -134,11 +138,17 @@ describe('a borrower whose loan has a linked period, day by day', () => {
       'campanhas,cartoes,compras,contas,contatos,contratos,pagamentos,parcelas,visitas',
     );
     expect(placesUnder(stdout, 'kept').join()).toBe(
-      'clientes,contas,contratos,gold.carteira,gold.etiquetas,gold.mala,pagamentos,parcelas,publication painel',
+      'clientes,contas,contratos,gold.carteira,gold.etiquetas,gold.mala,gold.ofertas,pagamentos,parcelas,publication painel',
     );
     expect(placesUnder(stdout, 'to do')).toEqual(['gold.apelidos', 'gold.carteira', 'publication painel']);
     expect(stdout).toContain('core.contratos: 1 row, its retention period has not begun');
-    expect(stdout).not.toMatch(/run_|check:/);
+    expect(stdout).toContain('gold.ofertas: 1 row, derived from the kept rows of core.clientes, whose');
+    expect(stdout).toContain('gold.etiquetas: derived from the kept rows of core.clientes, whose');
+    expect(stdout.match(/^check:.*/gm)).toEqual([
+      expect.stringContaining('core.contratos does not keep the rows of core.campanhas, core.cartoes, which'),
+      expect.stringMatching(/gold.ofertas.*Keeping a person out of a model/),
+    ]);
+    expect(stdout).not.toContain('run_');
     expect(exitCode).toBe(1);
   });
 
@@ -153,7 +163,11 @@ describe('a borrower whose loan has a linked period, day by day', () => {
       { id: 'gold.carteira', ground: 'retention' },
       { id: 'gold.mala', ground: 'retention' },
       { id: 'gold.etiquetas', ground: 'retention' },
+      { id: 'gold.ofertas', ground: 'retention' },
     ]);
+    expect(await receiptText()).toContain(
+      'gold.ofertas da base analítica","Dados derivados dos registros mantidos em: clientes',
+    );
     expect(await bank.attempt('quorum', 'verify', join(bank.folder, 'antes.pdf'))).toMatchObject({
       exitCode: 0,
     });
@@ -179,6 +193,18 @@ describe('a borrower whose loan has a linked period, day by day', () => {
       'core.parcelas ZP1 ZL1',
       'gold.carteira ZL1 ZA1',
     ]);
+  });
+
+  it('a model that joins a table from which she was erased loses her, and leaves the receipt', async () => {
+    await bank.file(
+      'transforms/gold/ofertas.sql',
+      `${models.ofertas} SEMI JOIN core.campanhas USING (cliente)`,
+    );
+    await bank.lastro('transform', 'run');
+    await bank.erase(zilda);
+
+    expect(await bank.lines('SELECT nome FROM gold.ofertas')).toEqual(['Regina']);
+    expect(await receiptText()).not.toContain('gold.ofertas');
   });
 
   it('once the period has ended, a second erasure leaves nothing of hers', async () => {

@@ -89,6 +89,6 @@ it('keyless models are listed with the ground on which their source keeps the ro
 
   expect(stdout).toContain('gold.nomes: it is built from rows that no declaration');
   expect(stdout).toContain('gold.lista: it is built from rows that no declaration');
-  expect(stdout).toContain('gold.pagadores: it is built from rows that are kept, Lei 9.613');
+  expect(stdout).toContain('gold.pagadores: derived from the kept rows of app.eventos (Lei 9.613)');
   expect(stdout).not.toContain('gold.total:');
 });

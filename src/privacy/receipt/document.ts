@@ -58,11 +58,18 @@ const keptSection = (
     return about ? `${about} (base analítica)` : recordWords[place](id);
   };
 
-  const records = kept.map(({ place, id, ground, until }) => {
+  const derivedWords = (tables: readonly string[]): string =>
+    `Dados derivados dos registros mantidos em: ${tables.map((table) => recordText('lake', table)).join('; ')}`;
+
+  const records = kept.map(({ place, id, ground, until, derivedFrom }) => {
     const [why, end] = place === 'lake' && ground === 'named_by_others' ? sharedWords : groundWords[ground];
     // A hold or an open order may outlast the retention period.
     const isDated = until !== null && ground !== 'legal_hold' && ground !== 'open';
-    return [recordText(place, id), why, isDated ? dateWords(until) : end];
+    return [
+      recordText(place, id),
+      derivedFrom ? derivedWords(derivedFrom) : why,
+      isDated ? dateWords(until) : end,
+    ];
   });
   const mentions = activities.map((activity) => {
     const { name, ground, retention } = activityInPortuguese(activity, config);
@@ -84,9 +91,9 @@ const keptSection = (
     ],
     rows: [
       ...records,
-      ...keptOnGrounds.map(({ table, rows, ground }) => [
+      ...keptOnGrounds.map(({ table, rows, ground, derivedFrom }) => [
         `${recordText('lake', table)}: ${rows > 0 ? quantity(rows, 'registro') : 'dados derivados'}`,
-        ground,
+        derivedFrom ? derivedWords(derivedFrom) : ground,
         'Enquanto durar o motivo',
       ]),
       ...texts,

@@ -13,6 +13,8 @@ export type KeptRecord = {
   /** The day on which its retention period ends. */
   readonly until: string | null;
   readonly holds: readonly string[];
+  /** For a SQL model: the tables from whose kept rows it is built. `ground` and `until` are theirs. */
+  readonly derivedFrom?: readonly string[];
 };
 
 /** What a receipt says. It counts what was erased, and names only what stays. */
@@ -119,11 +121,18 @@ export const keptRecords = (result: ErasureResult, general: readonly string[]): 
       const id = record === 'a person' ? null : record;
       return { place: 'mandates', id, ground, until: null, holds: [...new Set([...holds, ...general])] };
     }),
-    ...tables.map(({ table, ground, until, holds = [] }): KeptRecord => {
+    ...tables.map(({ table, ground, until, holds = [], derivedFrom }): KeptRecord => {
       if (ground === 'shared') return { place: 'lake', id: table, ground: 'named_by_others', until, holds };
 
       const isLegal = ground === 'legal_hold' || ground === 'retention';
-      return { place: 'lake', id: table, ground: isLegal ? ground : 'pending', until, holds };
+      return {
+        place: 'lake',
+        id: table,
+        ground: isLegal ? ground : 'pending',
+        until,
+        holds,
+        ...(derivedFrom && { derivedFrom }),
+      };
     }),
   ];
   return [

@@ -101,9 +101,10 @@ const englishMarkdown = ({
         ],
       ),
     ]),
-    ...lake.flatMap(({ table, about, readers, purposes, columns, undeclared, publications }) => [
+    ...lake.flatMap(({ table, about, readers, purposes, columns, undeclared, publications, derivedFrom }) => [
       `## ${table}`,
       `- About: ${about}\n- Readers: ${readers}\n- Unmasked for: ${purposes.join('; ') || 'no purpose'}`,
+      ...(derivedFrom.length > 0 ? [`It is derived from ${derivedFrom.join(', ')}.`] : []),
       ...publications.map((name) => `The publication ${name} copies it.`),
       ...undeclared.map((column) => `**Undeclared:** ${column} has CPFs, and is neither masked nor erased.`),
       markdownTable(

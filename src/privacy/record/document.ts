@@ -6,7 +6,7 @@ import { quantity } from '../../shared/wording/formats.ts';
 import type { PrivacyDocument } from '../documents.ts';
 import { type ErasureRule, pathTexts } from '../erasure-rules.ts';
 import { recipientsSection } from '../recipients.ts';
-import { activityInPortuguese, dateWords, declaredWords } from '../wording.ts';
+import { activityInPortuguese, dateWords, declaredWords, sourceWords } from '../wording.ts';
 import type { ProcessingRecord } from './record.ts';
 
 const monthsWords = (months: number): string =>
@@ -39,11 +39,15 @@ const lakeRow = (
     undeclared,
     publications,
     keptWith,
+    derivedFrom,
   }: ProcessingRecord['lake'][number],
   { tablePeriods }: ProcessingRecord,
 ): string[] => {
   const expiry = tablePeriods.find((each) => each.table === table);
-  const { grounds, period } = declaredWords(table, columns, expiry && expiryWords(expiry), keptWith);
+  const { grounds, period } = declaredWords(table, columns, expiry && expiryWords(expiry), {
+    keptWith,
+    derivedFrom,
+  });
   const data = [
     ...columns.map(({ column }) => column),
     ...undeclared.map((column) => `${column} (CPFs não declarados)`),
@@ -53,7 +57,7 @@ const lakeRow = (
     table,
     data.join(', ') || 'Dados brutos da origem',
     [readersWords[readers] ?? readers, ...publications.map((name) => `publicação ${name}`)].join('; '),
-    [...purposes, ...grounds].join('; ') || 'Não declarada',
+    [...purposes, ...grounds].join('; ') || sourceWords(derivedFrom) || 'Não declarada',
     table === archivedOrdersTable ? 'O prazo de guarda da área' : period,
   ];
 };
@@ -73,14 +77,14 @@ const erasureSection = ({ lake, tablePeriods }: ProcessingRecord): PrivacyDocume
     ['Ação', 0.15],
     ['Prazo', 0.3],
   ],
-  rows: lake.flatMap(({ table, rules, keptWith }) => {
+  rows: lake.flatMap(({ table, rules, keptWith, derivedFrom }) => {
     const expiry = tablePeriods.find((each) => each.table === table);
 
     return rules.map((rule) => [
       table,
       pathTexts(rule).join(' ou ') || `${rule.column} (vínculo inválido)`,
       actionWords[rule.action],
-      declaredWords(table, [rule], expiry && expiryWords(expiry), keptWith).period,
+      declaredWords(table, [rule], expiry && expiryWords(expiry), { keptWith, derivedFrom }).period,
     ]);
   }),
 });

@@ -46,7 +46,7 @@ const columnOf = (column: string, { shown, erase, retain, ground }: PersonalColu
 const lakeTablesOf = async ({ config, db }: Deps, { lake, publications }: Inventory) => {
   const policies = await configuredPolicies(config, db);
 
-  return lake.map(({ table: name, policy, undeclared, rules, keptWith }) => ({
+  return lake.map(({ table: name, policy, undeclared, rules, keptWith, derivedFrom }) => ({
     table: name,
     about: policy.closed ?? policy.about,
     readers: typeof policy.readers === 'string' ? policy.readers : policy.readers.areas.join(', '),
@@ -56,6 +56,7 @@ const lakeTablesOf = async ({ config, db }: Deps, { lake, publications }: Invent
     undeclared,
     rules,
     keptWith,
+    derivedFrom,
     publications: publications.filter((each) => each.tables.includes(name)).map((each) => each.name),
   }));
 };

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { GovernedTable } from '../../policies/decide.ts';
 import { fieldsOf, isCopyTable, type LinkGraph, ownSubjects, pathsToCpf } from '../links/graph.ts';
+import { retainingTables, routesOfTable } from '../links/retention-routes.ts';
 import type { LakeErasure } from './contract.ts';
 import { isLink, type Link, parseTarget, type Subject, unassignedColumns } from './subjects.ts';
 
@@ -13,17 +14,29 @@ const lacksPeriodOf = (link: Link, parent: GovernedTable): boolean =>
 
 const keepsOnlyItsRow = ({ retain }: Subject): boolean => retain !== undefined && !retain.linked;
 
-/** Returns the tables on the path from a table's retained rows to the person, unless the period keeps that path. */
-const unkeptPath = (graph: LinkGraph, governed: GovernedTable): string[] =>
-  ownSubjects(governed)
-    .filter(keepsOnlyItsRow)
-    .flatMap((subject) => pathsToCpf(graph, subject).flat())
-    .map((column) => parseTarget(column).table);
+/** Returns the tables on the path from these columns to the person. */
+const tablesOnPath = (graph: LinkGraph, subjects: readonly Subject[]): string[] =>
+  subjects.flatMap((subject) => pathsToCpf(graph, subject).flat()).map((column) => parseTarget(column).table);
+
+/** Whether a table without a period links to the path that `retaining` keeps, while nothing there keeps its rows. */
+const isBeside = (graph: LinkGraph, governed: GovernedTable, retaining: GovernedTable): boolean => {
+  const subjects = ownSubjects(governed);
+  if (isCopyTable(governed) || isCopyTable(retaining) || subjects.some(({ retain }) => retain)) return false;
+
+  const keptPath = tablesOnPath(
+    graph,
+    ownSubjects(retaining).filter(({ retain }) => retain?.linked),
+  );
+  const linksToPath = subjects
+    .filter(isLink)
+    .some(({ target }) => keptPath.includes(parseTarget(target).table));
+  return linksToPath && !retainingTables(routesOfTable(graph, governed)).includes(retaining.name);
+};
 
 export const findCautions = (
   graph: LinkGraph,
   { erased, remaining }: Pick<LakeErasure, 'erased' | 'remaining'>,
-): Pick<LakeErasure, 'unassigned' | 'linkedToRetained' | 'ownersOfRetained'> => {
+): Pick<LakeErasure, 'unassigned' | 'linkedToRetained' | 'ownersOfRetained' | 'besideRetained'> => {
   const tables = [...graph.tables.values()];
   const changed = tables.filter(({ name }) => erased.some(({ table }) => table === name));
 
@@ -34,12 +47,18 @@ export const findCautions = (
     }))
     .filter(({ columns }) => columns.length > 0);
 
-  const retaining = tables.filter((governed) => {
+  const withRetainedRows = tables.filter(({ name }) =>
+    remaining.some(({ table, ground }) => table === name && ground === 'retention'),
+  );
+  const besideRetained = withRetainedRows.flatMap((kept) =>
+    changed
+      .filter((governed) => isBeside(graph, governed, kept))
+      .map(({ name }) => ({ table: name, retainedIn: kept.name })),
+  );
+
+  const retaining = withRetainedRows.filter((governed) => {
     const subjects = ownSubjects(governed);
-    const hasRetainedRows = remaining.some(
-      ({ table, ground }) => table === governed.name && ground === 'retention',
-    );
-    return hasRetainedRows && (subjects.length === 0 || subjects.some(keepsOnlyItsRow));
+    return subjects.length === 0 || subjects.some(keepsOnlyItsRow);
   });
   const linkedToRetained = changed.flatMap((governed) => {
     const links = ownSubjects(governed).filter(isLink);
@@ -50,7 +69,7 @@ export const findCautions = (
   const ownersOfRetained = retaining
     .filter((governed) => !isCopyTable(governed))
     .flatMap((governed) => {
-      const path = unkeptPath(graph, governed);
+      const path = tablesOnPath(graph, ownSubjects(governed).filter(keepsOnlyItsRow));
       return changed
         .filter(({ name }) => path.includes(name))
         .map(({ name }) => ({ table: name, retainedIn: governed.name }));
@@ -58,6 +77,7 @@ export const findCautions = (
 
   return {
     ...(ownersOfRetained.length > 0 && { ownersOfRetained }),
+    ...(besideRetained.length > 0 && { besideRetained }),
     ...(unassigned.length > 0 && { unassigned }),
     ...(linkedToRetained.length > 0 && { linkedToRetained }),
   };

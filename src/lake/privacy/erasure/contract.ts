@@ -69,6 +69,8 @@ export type LakeRemainder = Omit<Left, 'ground'> & {
   readonly ref: string | null;
   /** For a table without a retention period of its own: the tables whose `linked` periods keep its rows. */
   readonly keptWith?: readonly string[];
+  /** For a SQL model with no ground of its own: the tables from whose kept rows it is built, directly or not. */
+  readonly derivedFrom?: readonly string[];
 };
 
 export type LakeErasure = {
@@ -99,8 +101,10 @@ export type LakeErasure = {
   readonly linkedToRetained?: readonly { table: string; retainedIn: string }[];
   /** Tables that had rows erased which say whose the retained rows of `retainedIn` are, such as a borrower's. */
   readonly ownersOfRetained?: readonly { table: string; retainedIn: string }[];
+  /** Tables that had rows erased which link to the path that the `linked` period of `retainedIn` keeps, but not to it. */
+  readonly besideRetained?: readonly { table: string; retainedIn: string }[];
   /** The rows that are retained on a legal ground which their table declares. `rows` is 0 for a model without a key. */
-  readonly kept: readonly { table: string; rows: number; ground: string }[];
+  readonly kept: readonly { table: string; rows: number; ground: string; derivedFrom?: readonly string[] }[];
   /** The descriptions of the tables in `erased`, `remaining` and `kept`, by name. */
   readonly descriptions?: Readonly<Record<string, string>>;
 };

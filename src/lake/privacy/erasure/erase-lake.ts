@@ -219,7 +219,9 @@ export const eraseFromLake = async (
     ...findCautions(graph, { ...outcome, remaining }),
     ...(descriptions.length > 0 && { descriptions: Object.fromEntries(descriptions) }),
     remaining: [...remaining.filter((each) => !isKeptOnGround(each)), ...shared],
-    kept: remaining.flatMap(({ table, rows, keptOn }) => (keptOn ? [{ table, rows, ground: keptOn }] : [])),
+    kept: remaining.flatMap(({ table, rows, keptOn, derivedFrom }) =>
+      keptOn ? [{ table, rows, ground: keptOn, ...(derivedFrom && { derivedFrom }) }] : [],
+    ),
     exported,
     unlinked: [...new Set([...unlinked, ...unsearched.map(({ table }) => table)])],
     unsearched,

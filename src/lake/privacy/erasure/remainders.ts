@@ -2,6 +2,7 @@
 
 import { recordedLineages, savedAtProperty } from '../../lineage/lineage.ts';
 import type { GovernedTable } from '../../policies/decide.ts';
+import { ownSubjects } from '../links/graph.ts';
 import { retainingTables, routesOfTable } from '../links/retention-routes.ts';
 import type { LakeRemainder } from './contract.ts';
 import { isKeptOnGround, type TableOutcome } from './erase-table.ts';
@@ -76,6 +77,20 @@ const keptWithoutKey = (walk: Walk, model: GovernedTable): LakeRemainder[] => {
   ];
 };
 
+/** Names the tables from which a model's remainder takes its retention period or its declared ground. */
+const withKeptSources = (walk: Walk, model: GovernedTable, remainder: LakeRemainder): LakeRemainder => {
+  const { ground, keptOn, rows } = remainder;
+  const isKept = ground === 'retention' || isKeptOnGround(remainder);
+  const hasOwnGround = rows > 0 && ownSubjects(model).length > 0;
+  if (!isKept || hasOwnGround) return remainder;
+
+  const tables = sourcesOf(walk, model)
+    .flatMap((name) => walk.visited.get(name)?.remaining ?? [])
+    .filter((each) => (keptOn ? each.keptOn === keptOn : each.ground === ground))
+    .flatMap(({ table, derivedFrom }) => derivedFrom ?? [table]);
+  return tables.length > 0 ? { ...remainder, derivedFrom: [...new Set(tables)] } : remainder;
+};
+
 const remainingInModel = async (
   walk: Walk,
   model: GovernedTable,
@@ -112,7 +127,9 @@ export const remainingRows = async (
   });
 
   const isModel = recordedLineages(table.metadata.properties).length > 0;
-  const remaining = isModel ? await remainingInModel(walk, governed, found) : found;
+  const remaining = isModel
+    ? (await remainingInModel(walk, governed, found)).map((each) => withKeptSources(walk, governed, each))
+    : found;
 
   const inherited = isModel ? await staleThroughModels(walk, governed) : [];
   const columns = [...new Set([...stale, ...(files === 0 ? computed : []), ...inherited])];
