@@ -164,7 +164,7 @@ const ratiosOf = (ours: Figures, theirs: Figures): Figures =>
 /** After a warm-up, the two versions take turns. Each figure is the median of the rounds. */
 export const measureSignedOrders = async (
   options: SignedOptions,
-  { baseline = '0.6.0', rounds = 3, settings }: Comparison = {},
+  { baseline = '0.8.0', rounds = 3, settings }: Comparison = {},
 ): Promise<object> => {
   await using closing = new AsyncDisposableStack();
   const released = await openClient(closing, installRelease(baseline), options, settings);

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { measureSignedOrders } from './signed-orders.ts';
 
-// Benchmarks signed orders against release 0.7.0, configured like a default `lastro up`. Facts are read from stored
+// Benchmarks signed orders against release 0.8.0, configured like a default `lastro up`. Facts are read from stored
 // mandates first. The sandbox's partner systems supply the rest, such as whether a signer is alive.
 
 const { values } = parseArgs({
@@ -22,7 +22,6 @@ const options = {
 const settings = { MANDATES_SERVE: '', MANDATES_FIRST: 'true' };
 
 const figures = await measureSignedOrders(options, {
-  baseline: '0.7.0',
   rounds: Number(values.rounds),
   settings,
 });

@@ -726,6 +726,7 @@ CREATE TABLE epocas (
   inicio timestamp with time zone NOT NULL DEFAULT now(),
   PRIMARY KEY (epoca)
 );
+CREATE TRIGGER journal AFTER INSERT ON epocas FOR EACH ROW EXECUTE FUNCTION journal_row('desk.epoch');
 
 -- src/platform: Keyed hashes of erased people's customer codes.
 CREATE TABLE erased_codes (
@@ -1636,6 +1637,7 @@ CREATE INDEX pipeline_sets_waiting ON pipeline_sets USING btree (pipeline, state
 CREATE INDEX pipeline_sets_latest ON pipeline_sets USING btree (pipeline, completed_at) WHERE state = 'merged'::text;
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER INSERT ON pipeline_sets DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.progress ? 'removes'::text) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE CONSTRAINT TRIGGER forbid_rollback_0_6 AFTER UPDATE OF progress ON pipeline_sets DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.progress #> '{layout,withheld}'::text[]) <> '[]'::jsonb) EXECUTE FUNCTION forbid_rollback_before('85');
+CREATE CONSTRAINT TRIGGER forbid_rollback_0_8 AFTER UPDATE OF progress ON pipeline_sets DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.progress #> '{layout,renamed}'::text[]) <> '[]'::jsonb) EXECUTE FUNCTION forbid_rollback_before('109');
 
 -- src/pipelines: The definition and the newest response that each silver table reflects.
 CREATE TABLE pipeline_silver (

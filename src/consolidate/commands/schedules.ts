@@ -40,7 +40,7 @@ export const addScheduleCommand = async (
   if (domains !== undefined) await loadDomains(domains);
   const input = inputOf(source.url, table, options);
   await withJobs(context, (jobs) => scheduleRun(jobs, consolidateRun, { cron, input }));
-  const text = `Scheduled ${source.url} → ${table} at "${cron}" (UTC). It runs only while a worker is running.`;
+  const text = `Scheduled ${source.url} → ${table} at "${cron}" (UTC). It runs only while a worker is running. A single pass (lastro worker --role data --once) also runs it.`;
   await writeOutput(context, options.json, { cron, ...withCurrentFolder(input) }, text);
 };
 
