@@ -163,11 +163,13 @@ export const loadCommand = async (
     const summary = await withDeps(context, (deps) => (flags.dryRun ? previewLoad : load)(deps, request));
     const { runId, heldBack = [] } = summary;
     const values = heldBack.map((each) => valuesText(each.values)).join('; ');
+    // A file that cannot be read is invalid input, whereas a suspect one can be forced.
+    const exitCode = heldBack.some(({ command }) => command === undefined) ? 2 : 1;
 
     return {
       result: { runId, fields: summary, incomplete: heldBack.map(heldBackText) },
       text: summaryText(summary),
-      failure: heldBack.length > 0 ? new ExpectedError(`held back ${values}`, 1) : undefined,
+      failure: heldBack.length > 0 ? new ExpectedError(`held back ${values}`, exitCode) : undefined,
     };
   });
 };

@@ -126,6 +126,6 @@ it('a file of zero bytes holds back only its own day', async () => {
   expect(await deliver('vazio', { 1: '' }, '--readers', 'lake')).toMatchObject({ outcome: 'incomplete' });
   await deliver('vazio', { 2: whole });
 
-  expect(await deliver('vazio', { 2: '', 3: whole })).toMatchObject({ exitCode: 1, heldBack: { length: 2 } });
+  expect(await deliver('vazio', { 2: '', 3: whole })).toMatchObject({ exitCode: 2, heldBack: { length: 2 } });
   expect(await rowsByDay('vazio')).toEqual({ 2: 4, 3: 4 });
 });
