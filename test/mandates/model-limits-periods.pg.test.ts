@@ -10,10 +10,10 @@ import { combinationsOf } from '../services/builders/mandates.ts';
 import { type DeclaredPerson, declaredOrder, declaredPeople } from '../services/builders/signing.ts';
 import { openTimedDesk, type TimedDesk } from '../services/builders/timed-desk.ts';
 import {
-  chargedOn,
   dailyLimit,
   dayOf,
   hasRoom,
+  isExceeded,
   type Order,
   type Step,
   storyOf,
@@ -95,9 +95,14 @@ const play = async (steps: readonly Step[]): Promise<void> => {
           : { signedAt: instant(signedOn, step.at) };
       const { state } = await sign(order.key, when);
 
-      const mustCount = fits(chargedOn({ ...order, signedOn })) && fits(order.askedOn ?? today);
-      expect(state === 'signed', story).toBe(mustCount);
-      if (mustCount) order.signedOn = signedOn;
+      const signed = { ...order, signedOn, askedOn: order.askedOn ?? today };
+      const hasRoomAfter = fits(signed.askedOn) && !isExceeded([...others, signed], signedOn);
+      // A blocked person also needs room in the signature's period. A paper of somebody who was asked ignores its reservations.
+      const isAskedPaper = step.do === 'paper' && order.askedOn !== undefined;
+      const hadRoom = isAskedPaper || fits(Math.min(signedOn, signed.askedOn));
+
+      expect(state === 'signed', story).toBe(hasRoomAfter && hadRoom);
+      if (state === 'signed') Object.assign(order, signed);
     }
   }
 
@@ -106,7 +111,7 @@ const play = async (steps: readonly Step[]): Promise<void> => {
     expect((await read(key)).contradicted, JSON.stringify(steps)).toBe(false);
 };
 
-it("papers that are reported the next day share their own day's limit, and leave the new day's free", () =>
+it("papers that are reported the next day share their own day's limit", () =>
   play([
     { do: 'place', amount: 60 },
     { do: 'place', amount: 60 },
@@ -120,6 +125,25 @@ it("papers that are reported the next day share their own day's limit, and leave
     { do: 'place', amount: 10 },
     { do: 'paper', order: 9, on: 0 },
     { do: 'place', amount: 70 },
+  ]));
+
+it("a paper ignores its day's reservations, and is charged to the day of its decision", () =>
+  play([
+    { do: 'place', amount: 80 },
+    { do: 'midnight' },
+    { do: 'place', amount: 80 },
+    { do: 'paper', order: 2, on: 0 },
+    { do: 'place', amount: 80 },
+    { do: 'sign', order: 0, at: 5 },
+  ]));
+
+it('a reservation does not admit a late report if a paper has used up its day', () =>
+  play([
+    { do: 'place', amount: 80 },
+    { do: 'midnight' },
+    { do: 'place', amount: 80 },
+    { do: 'paper', order: 2, on: 0 },
+    { do: 'sign', order: 0, at: 0 },
   ]));
 
 it('joint signatures that are completed the next day do not exceed the limit of the first', {

@@ -20,12 +20,15 @@ export type Order = { amount: number; askedOn?: number; signedOn?: number };
 export const dayOf = (steps: readonly Step[], at: number): number =>
   steps.slice(0, at + 1).filter((step) => step.do === 'midnight').length;
 
-/** An order counts on the day of its decision, or of the signature if that is earlier. */
-export const chargedOn = ({ askedOn = Infinity, signedOn = Infinity }: Order): number =>
-  Math.min(askedOn, signedOn);
+const total = (orders: readonly Order[]): number => orders.reduce((sum, { amount }) => sum + amount, 0);
 
+/** An order is charged to the day of its latest decision. */
 export const hasRoom = (others: readonly Order[], day: number, amount: number): boolean =>
-  others.filter((one) => chargedOn(one) === day).reduce((sum, one) => sum + one.amount, amount) <= dailyLimit;
+  total(others.filter(({ askedOn }) => askedOn === day)) + amount <= dailyLimit;
+
+/** Whether Ana signed more than her limit on a day, apart from the orders charged to an earlier one. */
+export const isExceeded = (orders: readonly Order[], day: number): boolean =>
+  total(orders.filter(({ signedOn, askedOn = day }) => signedOn === day && askedOn >= day)) > dailyLimit;
 
 /** Returns a random story of three days, in which most signatures are reported on a later day. */
 export const storyOf = (seed: number): Step[] => {

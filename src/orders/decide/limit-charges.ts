@@ -121,8 +121,6 @@ export type SignedAct = {
   facts: PartyFacts;
   /** An instant within the limit period that the signature was checked against. */
   at: Date;
-  /** The time of the signature. For a paper, the end of its day, or its report if that is earlier. */
-  usedAt: Date;
   /** Whether the order's latest decision lists this person as a signer. */
   isAsked: boolean;
 };

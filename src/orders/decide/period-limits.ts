@@ -17,6 +17,8 @@ export type LimitUse = {
   powers: string[];
   channel: string;
   product: string | null;
+  /** True if the amounts are by the dates of the signatures. They overlap the others, which are by those of the decisions. */
+  isBySignature?: boolean;
   day: number;
   week: number;
   month: number;
@@ -96,16 +98,18 @@ export const withUse = (
 ): Reservation => {
   if (reservation.kind !== 'period_limit') return reservation;
   const { powers, channels, products, period } = reservation;
-  const usedCents = uses
-    .filter(
-      (use) =>
-        use.company === company &&
-        use.person === person &&
-        use.powers.some((power) => matches(powers, power)) &&
-        matches(channels, use.channel) &&
-        matches(products, use.product),
-    )
-    .reduce((sum, use) => sum + use[period], 0);
-  // A request may declare usage of the limit outside Lastro, so take the larger amount.
-  return { ...reservation, usedCents: Math.max(usedCents, reservation.usedCents ?? 0) };
+  const own = uses.filter(
+    (use) =>
+      use.company === company &&
+      use.person === person &&
+      use.powers.some((power) => matches(powers, power)) &&
+      matches(channels, use.channel) &&
+      matches(products, use.product),
+  );
+
+  const totals = [...Map.groupBy(own, ({ isBySignature }) => isBySignature).values()].map((each) =>
+    each.reduce((sum, use) => sum + use[period], 0),
+  );
+  // A request may declare usage of the limit outside Lastro, so take the largest amount.
+  return { ...reservation, usedCents: Math.max(...totals, reservation.usedCents ?? 0) };
 };

@@ -5,7 +5,7 @@ import type { NotificationJob } from '../lifecycle/notification-queue.ts';
 import type { SigningRow } from '../lifecycle/signing-state.ts';
 import { type Effects, type Lifecycle, type OrderEvent, transition } from '../lifecycle/transitions.ts';
 import type { Actor, PartyDecision, StoredParty } from '../model.ts';
-import type { Contact, LimitClaim, StoredSignature } from './snapshot.ts';
+import type { Contact, StoredSignature } from './snapshot.ts';
 
 /** What an event needs to know of its order. */
 export type OrderHead = Lifecycle & Pick<SigningRow, 'orderKey' | 'areaId' | 'request' | 'notifies'>;
@@ -41,8 +41,6 @@ export type OrderChange = {
   reservations?: readonly Charge[];
   /** The limits per period that the signatures use, unless they are reserved already. */
   charges?: readonly Charge[];
-  /** When the signatures used each person's limit. A reservation of a later day moves there. */
-  claims?: readonly LimitClaim[];
   /** The people whose reservations are released, because their limits no longer cover the order. */
   released?: readonly string[];
   /** Other orders that use the same limits must be rechecked. */

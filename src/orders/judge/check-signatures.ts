@@ -18,7 +18,7 @@ import type { ConditionalSigners, SignatureQuestion, SigningRow } from '../lifec
 import type { OrderDecision, PartyDecision } from '../model.ts';
 import { withConditionalSigners } from './conditional-signers.ts';
 import { buildQuestion, formatFactId } from './signature-questions.ts';
-import type { GatheredOrder, LimitClaim, OrderToJudge, Proposal, ReportedSignature } from './snapshot.ts';
+import type { GatheredOrder, OrderToJudge, Proposal, ReportedSignature } from './snapshot.ts';
 
 export type CheckDeps = { decisions: Pick<Decisions, 'decide'>; idOf: PersonIds };
 
@@ -109,14 +109,11 @@ const findAwaitingSignatures = async (
 const isStableAt = ({ output: { stableUntil } }: Reading, at: Date): boolean =>
   stableUntil === null || at < new Date(stableUntil);
 
-/** When a signature uses a limit. A paper has no hour, so it comes after the other uses of its day. */
-export const limitUsedAt = ({ at, moments }: ReportedSignature): Date => moments?.[0]?.at ?? at;
-
 /** When the order reserved the limits that a signer relies on. Null if it never asked them, or reserved nothing. */
 export const limitReservedAt = ({ signing, decisions }: GatheredOrder, person: string): Date | null =>
   decisions.some(({ signers }) => signers.includes(person)) ? signing.chargedAt : null;
 
-/** Returns an instant in the period that a signature uses: that of its reservation, unless the signature is earlier. */
+/** Returns the instant at which a signature needs room: that of its reservation, unless the signature is earlier. */
 export const limitsReadAt = (reservedAt: Date | null, at: Date): Date =>
   reservedAt && reservedAt < at ? reservedAt : at;
 
@@ -139,7 +136,8 @@ const holdsAt = ({ facts, at: now }: RedecidedOrder, at: Date): boolean => {
 const findPastUses = (
   { pastUses }: RedecidedOrder,
   facts: OrderFacts,
-  { person, at }: LimitClaim,
+  person: string,
+  at: Date,
 ): readonly LimitUse[] => {
   const found = pastUses.find((one) => one.facts === facts && one.person === person && +one.at === +at);
   if (!found) throw new Error(`the usage of limits at ${at.toISOString()} was not loaded`);
@@ -153,9 +151,9 @@ const findPastUses = (
 const openPastReader = (deps: CheckDeps, decide: Decide, checked: RedecidedOrder) => {
   const last = new Map<OrderFacts, { key: string; readings: Reading[] }>();
 
-  return async (facts: OrderFacts, at: Date, claim: LimitClaim): Promise<Reading[]> => {
+  return async (facts: OrderFacts, at: Date, person: string): Promise<Reading[]> => {
     // With period limits, a decision holds only for the same instant and usage.
-    const uses = findPastUses(checked, facts, claim);
+    const uses = findPastUses(checked, facts, person, at);
     const key = limitedCompanies(facts).length > 0 ? JSON.stringify([at, uses]) : dayInBrazil(at);
     const known = last.get(facts);
     const isReusable = known?.key === key && known.readings.every((one) => isStableAt(one, at));
@@ -202,27 +200,22 @@ const readAtSigningTimes = async (
   const read = openPastReader(deps, decide, checked);
 
   const past: PastReadings[] = [];
-  for (const signature of checked.signatures) {
-    const { person, facts, at, receipt, moments = [] } = signature;
-    const claim = { person, at: limitUsedAt(signature) };
-
+  for (const { person, facts, at, receipt, moments = [] } of checked.signatures) {
     const isCurrent = Object.values(facts).includes(checked.facts) && holdsAt(checked, at);
     const sources = await mapSources(facts, async (one) =>
-      isCurrent && one === checked.facts ? current : read(one, at, claim),
+      isCurrent && one === checked.facts ? current : read(one, at, person),
     );
 
     const onDay: PastReadings['onDay'] = [];
     for (const moment of moments) {
       const readThen = openPastReader(deps, decide, checked);
-      onDay.push(await mapSources(moment.facts, (one) => readThen(one, moment.at, claim)));
+      onDay.push(await mapSources(moment.facts, (one) => readThen(one, moment.at, person)));
     }
 
     // Signatures are not necessarily received in the order in which they were made, so evaluate the time of
     // receipt with a fresh cache.
     const readAtReceipt = openPastReader(deps, decide, checked);
-    const atReceipt = receipt
-      ? await readAtReceipt(receipt.facts, receipt.at, { person, at: receipt.at })
-      : sources.later;
+    const atReceipt = receipt ? await readAtReceipt(receipt.facts, receipt.at, person) : sources.later;
 
     past.push({ ...sources, onDay, atReceipt });
   }
@@ -247,13 +240,11 @@ const listSignedActs = (checked: RedecidedOrder, parties: readonly PartySufficie
       .filter(({ index }) => rejections[index] === null)
       .map(({ index, person, reading }) => {
         const signature = checked.signatures[index] as ReportedSignature;
-        const usedAt = limitUsedAt(signature);
         return {
           person,
           reading,
           facts: signature.facts.earlier.parties[party] as PartyFacts,
-          at: limitsReadAt(limitReservedAt(checked, person), usedAt),
-          usedAt,
+          at: limitsReadAt(limitReservedAt(checked, person), signature.at),
           isAsked: asked.includes(person),
         };
       });

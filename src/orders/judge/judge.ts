@@ -127,16 +127,11 @@ const applyCheck = (before: OrderChange, recheck: Recheck, check: SignatureCheck
   const signatures = countedSignatures(recheck, rejections);
 
   if (endedAt) {
-    const claims = acts.flatMap(({ person: signer, reading, usedAt }) =>
-      actingIn(reading.input, [signer]).map((person) => ({ person, at: usedAt })),
-    );
-    const charged = claims.map(({ person }) => person);
-    const hasReserved = recheck.signing.chargedAt !== null || Boolean(change.reservations?.length);
-
+    const charged = acts.flatMap(({ person, reading }) => actingIn(reading.input, [person]));
     const charges = chargesOfSignatures(acts);
     const displacesOthers = mayDisplaceOthers(recheck.decision, acts, charged);
     return withEvent(
-      { ...change, charges, displacesOthers, ...(hasReserved && { claims }) },
+      { ...change, charges, displacesOthers },
       { type: 'signed', endedAt, signatures, charged },
       recheck,
     );

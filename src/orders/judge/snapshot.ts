@@ -86,11 +86,8 @@ export type GatheredOrder = Omit<OrderSnapshot, 'signatures'> & {
   proposals?: readonly Proposal[];
 };
 
-/** A signer, and the instant at which their signature uses a limit per period. */
-export type LimitClaim = { person: string; at: Date };
-
 /** The usage of limits per period at the time of a signature, for one version of the powers. */
-export type PastUses = LimitClaim & { facts: OrderFacts; uses: readonly LimitUse[] };
+export type PastUses = { person: string; at: Date; facts: OrderFacts; uses: readonly LimitUse[] };
 
 /** All that judging depends on. `at` is the present. */
 export type OrderToJudge = GatheredOrder & {

@@ -1,15 +1,15 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
-import { limitReservedAt, limitsReadAt, limitUsedAt } from '../judge/check-signatures.ts';
+import { limitReservedAt, limitsReadAt } from '../judge/check-signatures.ts';
 import type { GatheredOrder, OrderToJudge, PastUses, ReportedSignature } from '../judge/snapshot.ts';
 import { readUses } from '../store/limits.ts';
 
-/** Returns each version of the powers by which a signature is evaluated, with the instant of its usage. */
+/** Returns each version of the powers by which a signature is evaluated, with its instant. */
 const evaluationsOf = (signature: ReportedSignature): Omit<PastUses, 'uses'>[] => {
   const { person, moments = [], receipt } = signature;
-  const versions = new Set([signature, ...moments].flatMap(({ facts }) => Object.values(facts)));
-
-  const whenSigned = [...versions].map((facts) => ({ person, facts, at: limitUsedAt(signature) }));
+  const whenSigned = [signature, ...moments].flatMap(({ at, facts: sources }) =>
+    [...new Set(Object.values(sources))].map((facts) => ({ person, facts, at })),
+  );
   return receipt ? [...whenSigned, { person, ...receipt }] : whenSigned;
 };
 
@@ -34,7 +34,7 @@ export const withLimitUsage = async (
       idOf,
       orderKey,
       signedAt: at,
-      ...(!isSigned && { reservedAt: reservedAt ?? clock() }),
+      chargedAt: isSigned ? undefined : (reservedAt ?? clock()),
     });
     pastUses.push({ person, facts, at, uses });
   }

@@ -3,7 +3,6 @@ import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { OrderFacts } from '../decide/facts.ts';
 import type { Charge } from '../decide/limit-charges.ts';
 import { type LimitUse, limitedCompanies, limitsOf, withDelegators } from '../decide/period-limits.ts';
-import type { LimitClaim } from '../judge/snapshot.ts';
 import { hasSignaturesSql } from './signing.ts';
 
 const powersSql = 'coalesce(poderes, array_remove(ARRAY[poder, outro_poder], NULL))';
@@ -15,16 +14,35 @@ const periodStartSql = (period: string, instant: string): string =>
     ? `(extract(year FROM ${localSql(instant)}), extract(month FROM ${localSql(instant)}) > 6)`
     : `date_trunc('${period}', ${localSql(instant)})`;
 
+const periods = ['day', 'week', 'month', 'quarter', 'half_year', 'year'];
+
+/** Sums what is charged to the period of `$2`. A decision also counts any later charge, because clocks differ. */
+const chargedSql = (period: string): string =>
+  `coalesce(sum(valor_centavos) FILTER (WHERE ${periodStartSql(period, 'em')} = ${periodStartSql(period, '$2::timestamptz')}
+     OR ($4::timestamptz IS NULL AND em > $2)), 0)::float8 AS ${period}`;
+
 /**
- * Sums the usage in the period of `$2`. A decision also counts any later usage, because clocks differ. An order
- * that is reserved (`$7`) only for a later period comes after all the signed orders of this one.
+ * Sums what was signed in the period of `$4`, if the charges miss some of it: one of those signatures, or the one being
+ * judged (`$7`), is charged to a later period. A signature that is charged to an earlier period belongs to that one.
  */
-const totalSql = (period: string): string => {
+const signedSql = (period: string): string => {
   const start = (instant: string): string => periodStartSql(period, instant);
-  return `coalesce(sum(valor_centavos) FILTER (
-    WHERE (${start('em')} = ${start('$2::timestamptz')} OR ($4::timestamptz IS NULL AND em > $2))
-      AND (comes_first OR (ended_at IS NOT NULL AND ${start('em')} < ${start('$7::timestamptz')}))), 0)::float8 AS ${period}`;
+  const own = start('$4::timestamptz');
+  const ownCharge = start('$7::timestamptz');
+  const isSignedThen = `${start('signed_at')} = ${own}`;
+  const isAnyChargedLater = `bool_or(bool_or(${isSignedThen} AND ${start('em')} > ${own})) OVER (PARTITION BY empresa, pessoa_id)`;
+
+  return `coalesce(CASE WHEN ${ownCharge} > ${own} OR (${ownCharge} = ${own} AND ${isAnyChargedLater})
+    THEN sum(valor_centavos) FILTER (WHERE ${isSignedThen} AND ${start('em')} >= ${own}) END, 0)::float8`;
 };
+
+// When a person used their limit in a signed order. A delegator who did not sign takes the order's first signature.
+const signatureSql = `SELECT coalesce((assinada_no_dia + time '12:00') AT TIME ZONE 'America/Sao_Paulo', assinada_em) AS signed_at
+  FROM assinaturas a WHERE a.envelope_id = uso.envelope_id AND a.motivo_recusa IS NULL
+  ORDER BY a.pessoa_id = uso.pessoa_id DESC, signed_at LIMIT 1`;
+
+const longestPeriodStartSql = (instant: string): string =>
+  `least(date_trunc('year', ${instant}::timestamptz, 'America/Sao_Paulo'), date_trunc('week', ${instant}::timestamptz, 'America/Sao_Paulo'))`;
 
 // Which usage comes before a signature made at `$4`. For a signed order, that of the orders that were completed
 // earlier. For an open one, also earlier reservations: before its own, or before the signature if it has none.
@@ -64,7 +82,7 @@ const usesSql = prepared(
            'lax $.** ? ((@.id == $id || @.person == $id) && @.reservations[*].kind == "period_limit")',
            jsonb_build_object('id', l.pessoa_id)))
      GROUP BY e.envelope_id, e.plataforma_id, e.parametros->>'product', e.valor_centavos, e.decidido_em, l.empresa, l.pessoa_id
-   ), uso AS (
+   ), uso AS NOT MATERIALIZED (
      SELECT empresa, pessoa_id, ${powersSql} AS poderes, canal, produto, valor_centavos, em, envelope_id,
        (SELECT desfecho_em FROM envelopes e WHERE e.envelope_id = u.envelope_id AND $4::timestamptz IS NOT NULL) AS ended_at
      FROM usos_de_limite u WHERE empresa = ANY ($1) AND envelope_id IS DISTINCT FROM $3
@@ -73,26 +91,34 @@ const usesSql = prepared(
        envelope_id, em FROM lost_limit_uses WHERE empresa = ANY ($1)
    )
    SELECT empresa AS company, pessoa_id AS person, poderes AS powers, canal AS channel, produto AS product,
-     ${['day', 'week', 'month', 'quarter', 'half_year', 'year'].map(totalSql).join(', ')}
-   FROM uso LEFT JOIN (SELECT is_signed, decidido_em, desfecho_em FROM order_states WHERE envelope_id = $3) own ON true,
-     -- OFFSET keeps the condition from being evaluated once for each period.
-     LATERAL (SELECT ${comesFirstSql} AS comes_first OFFSET 0) precedence
-   WHERE em >= least(date_trunc('year', $2::timestamptz, 'America/Sao_Paulo'), date_trunc('week', $2::timestamptz, 'America/Sao_Paulo'))
+     false AS "isBySignature", ${periods.map(chargedSql).join(', ')}
+   FROM uso LEFT JOIN (SELECT is_signed, decidido_em, desfecho_em FROM order_states WHERE envelope_id = $3) own ON true
+   WHERE ${comesFirstSql} AND em >= ${longestPeriodStartSql('$2')}
+   GROUP BY empresa, pessoa_id, poderes, canal, produto
+   UNION ALL SELECT empresa, pessoa_id, poderes, canal, produto, true, ${periods.map(signedSql).join(', ')}
+   FROM uso, LATERAL (${signatureSql}) signature
+   WHERE $7::timestamptz IS NOT NULL AND ended_at IS NOT NULL AND em >= ${longestPeriodStartSql('$4')}
    GROUP BY empresa, pessoa_id, poderes, canal, produto`,
 );
 
-type UseQuery = { at: Date; idOf: PersonIds; orderKey?: string; signedAt?: Date; reservedAt?: Date };
+type UseQuery = {
+  at: Date;
+  idOf: PersonIds;
+  orderKey?: string;
+  signedAt?: Date;
+  chargedAt?: Date | undefined;
+};
 
 /**
  * Returns limit usage in the periods that contain `at`. Skips the query if no party has period limits.
  * @param orderKey the order being decided, which does not count against itself
  * @param signedAt counts only the usage that comes before a signature made then
- * @param reservedAt when the open order reserved the signer's limit, or else the present
+ * @param chargedAt when that signature is charged. Adds what was signed in its period; see `signedSql`.
  */
 export const readUses = async (
   db: Db,
   facts: OrderFacts,
-  { at, idOf, orderKey, signedAt, reservedAt }: UseQuery,
+  { at, idOf, orderKey, signedAt, chargedAt }: UseQuery,
 ): Promise<LimitUse[]> => {
   const users = limitsOf(facts).flatMap(({ company, person, groups }) => {
     const delegates = groups.flatMap(({ members }) => members.filter(({ source }) => source));
@@ -107,7 +133,7 @@ export const readUses = async (
   const currentIds = limitsOf(facts).flatMap(({ person }) =>
     (idOf.others?.(person) ?? []).map((other) => [other, idOf(person)]),
   );
-  const values = [...given, JSON.stringify(Object.fromEntries(currentIds)), reservedAt ?? null];
+  const values = [...given, JSON.stringify(Object.fromEntries(currentIds)), chargedAt ?? null];
   return (await db.query<LimitUse>(usesSql(values))).rows;
 };
 
@@ -152,9 +178,6 @@ const queueSql = (orders: string): string => `
   SELECT envelope_id, row_number() OVER (ORDER BY min(em)) FROM (${orders}) o WHERE envelope_id <> $1 GROUP BY envelope_id
   ON CONFLICT (envelope_id) DO UPDATE SET marcada_em = excluded.marcada_em, tentar_em = excluded.tentar_em`;
 
-const heldForLimitSql = `SELECT envelope_id, decidido_em AS em FROM envelopes
-  WHERE suspensao IS NOT NULL AND suspensao->'overLimit' ?| $2`;
-
 /** Queues the orders that share a limit with a signed order and come after it: open ones, and those signed since. */
 export const recheckDisplaced = async (tx: Tx, orderKey: string): Promise<void> => {
   await tx.query(
@@ -164,28 +187,6 @@ export const recheckDisplaced = async (tx: Tx, orderKey: string): Promise<void> 
         AND (e.is_open OR (e.is_signed AND e.desfecho_em >= (SELECT desfecho_em FROM envelopes WHERE envelope_id = $1)))`),
     [orderKey],
   );
-};
-
-/**
- * Moves a signed order's charges back to the days of their signatures, if it was decided on a later day. Queues the
- * orders that may lose room in the earlier period, and the held ones that may gain it in the later one.
- */
-export const backdateCharges = async (
-  tx: Tx,
-  orderKey: string,
-  claims: readonly LimitClaim[],
-): Promise<void> => {
-  const { rows } = await tx.query<{ person: string }>(
-    `UPDATE usos_de_limite u SET em = c.at
-     FROM (SELECT person, min(at) AS at FROM json_to_recordset($2::json) AS r (person text, at timestamptz) GROUP BY person) c
-     WHERE u.envelope_id = $1 AND u.pessoa_id = c.person AND ${periodStartSql('day', 'c.at')} < ${periodStartSql('day', 'u.em')}
-     RETURNING c.person`,
-    [orderKey, JSON.stringify(claims)],
-  );
-  if (rows.length === 0) return;
-
-  await recheckDisplaced(tx, orderKey);
-  await tx.query(queueSql(heldForLimitSql), [orderKey, rows.map(({ person }) => person)]);
 };
 
 /** Releases what an open order reserved for these people, and queues the held or partly signed orders that gain room. */
@@ -200,7 +201,7 @@ export const releaseReservations = async (
      ) ${queueSql(`
        SELECT envelope_id, em FROM released JOIN usos_de_limite USING (empresa, pessoa_id) JOIN order_states e USING (envelope_id)
        WHERE is_open AND ${hasSignaturesSql}
-       UNION ALL ${heldForLimitSql}`)}`,
+       UNION ALL SELECT envelope_id, decidido_em FROM envelopes WHERE suspensao IS NOT NULL AND suspensao->'overLimit' ?| $2`)}`,
     [orderKey, people],
   );
 };

@@ -9,7 +9,7 @@ import { notificationQueue } from '../lifecycle/notification-queue.ts';
 import type { Actor } from '../model.ts';
 import { runChangeStatement } from './change-statement.ts';
 import { insertRefusal, updateContacts } from './decisions.ts';
-import { backdateCharges, insertCharges, recheckDisplaced, releaseReservations } from './limits.ts';
+import { insertCharges, recheckDisplaced, releaseReservations } from './limits.ts';
 import { retryRecheck, scheduleRecheck } from './recheck-queue.ts';
 
 export type WriteDeps = Subscribers & { jobs: Pick<Jobs, 'enqueue' | 'enqueueAll'> };
@@ -26,7 +26,6 @@ const planFurtherSteps = (change: OrderChange): Step[] => {
     contacts = [],
     reservations = [],
     charges = [],
-    claims = [],
     released = [],
     displacesOthers,
     queued,
@@ -44,7 +43,6 @@ const planFurtherSteps = (change: OrderChange): Step[] => {
     steps.push((tx) => insertCharges(tx, orderKey, reservations.filter(isCharged), 'replace'));
   }
   if (charges.length > 0) steps.push((tx) => insertCharges(tx, orderKey, charges.filter(isCharged), 'keep'));
-  if (claims.length > 0) steps.push((tx) => backdateCharges(tx, orderKey, claims));
   if (displacesOthers) steps.push((tx) => recheckDisplaced(tx, orderKey));
 
   if (queued?.outcome === 'retry') steps.push((tx) => retryRecheck(tx, { orderKey, ...queued }));
