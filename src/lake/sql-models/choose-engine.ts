@@ -73,7 +73,7 @@ export const chooseEngine = async (deps: ModelDeps, model: SqlModel, groups?: Gr
   const written = await reviewAsWritten(deps, model);
   if ('obstacle' in written)
     return stays(first?.reason ?? `${written.obstacle}. Models are translated only for TRANSFORM_ENGINE`);
-  if (!written.hasPitfall) return { engine, columns };
+  if (!written.pitfall) return { engine, columns };
 
   const second = await translateModel(deps, model, { ...request, isEstablished: true });
   if ('reason' in second) return stays(second.reason);
@@ -128,7 +128,7 @@ const refusedByDuckDb = (error: unknown): ModelError => {
 export const reviewAsWritten = async (
   deps: ModelDeps,
   model: SqlModel,
-): Promise<{ obstacle: string } | { hasPitfall: boolean; types: string[] }> => {
+): Promise<{ obstacle: string } | { pitfall: string | undefined; types: string[] }> => {
   const { lake, session, signal } = deps;
   if (model.zone !== undefined) return { obstacle: 'it has a time zone' };
 
@@ -159,7 +159,7 @@ export const reviewAsWritten = async (
       sources,
       engine: (await otherEngine(deps, model)) ?? '',
     });
-    return { hasPitfall: pitfall !== undefined, types: columns.map(({ type }) => type) };
+    return { pitfall, types: columns.map(({ type }) => type) };
   } catch (error) {
     if (isSqlError(error)) return { obstacle: `the other engine does not accept it (${messageOf(error)})` };
     throw error;

@@ -111,26 +111,54 @@ export const runModel = async (
   return result;
 };
 
+type Build<T> = (model: SqlModel) => Promise<T>;
+
+/**
+ * Builds a model that only a pitfall kept on DuckDB, and whose sources exceed the cache, on the other engine as it is
+ * written. Its rows are right unless the data meets the pitfall. Rethrows any other error.
+ */
+const buildDespitePitfall = async <T>(
+  deps: ModelDeps,
+  model: SqlModel,
+  build: Build<T>,
+  error: unknown,
+): Promise<T> => {
+  if (!(error instanceof CacheLimitError) || model.dialect !== undefined) throw error;
+
+  const portable: SqlModel = { ...model, dialect: 'portable' };
+  const { engine } = await chooseEngine(deps, portable);
+  if (engine === 'duckdb') throw error;
+
+  const written = await reviewAsWritten(deps, model);
+  if ('obstacle' in written || !written.pitfall) throw error;
+
+  deps.notice?.(
+    `${model.label} runs untranslated on ${engine} instead, because its sources exceed LAKE_CACHE. It has ${written.pitfall}, which may give other rows than on DuckDB. To build it there, run \`lastro extension install\``,
+  );
+  return build(portable);
+};
+
 /**
  * Calls `build`, and again if the model's translation fails. A portable model is then sent as it is written, because its
  * sources may be too large for this machine. Any other is built on DuckDB.
  */
-export const withFallback = async <T>(
-  deps: ModelDeps,
-  model: SqlModel,
-  build: (model: SqlModel) => Promise<T>,
-): Promise<T> => {
+export const withFallback = async <T>(deps: ModelDeps, model: SqlModel, build: Build<T>): Promise<T> => {
+  const asLastResort = (error: unknown): Promise<T> => buildDespitePitfall(deps, model, build, error);
+
   try {
     return await build(model);
   } catch (error) {
-    if (!(error instanceof TranslationFailure)) throw error;
+    if (!(error instanceof TranslationFailure)) return asLastResort(error);
 
     const written = error.isGuard ? undefined : await reviewAsWritten(deps, model);
-    if (written && 'hasPitfall' in written && !written.hasPitfall)
-      return build({ ...model, dialect: 'portable' });
+    const isPortable = written && 'pitfall' in written && !written.pitfall;
+    if (isPortable) return build({ ...model, dialect: 'portable' });
 
     deps.notice?.(`${model.label} ${describePlacement({ engine: 'duckdb', reason: error.message })}`);
-    return build({ ...model, dialect: 'duckdb' });
+    const local = build({ ...model, dialect: 'duckdb' });
+
+    // A guard proves that the engines differ on this data.
+    return error.isGuard ? local : local.catch(asLastResort);
   }
 };
 

@@ -85,4 +85,11 @@ export const checkedEngine = async (
   const plan = await runCommand(transformCommands, ['transform', 'plan', 'grande.media'], context);
   expect(plan.stdout).toMatch(/a new table with 1 row\s+runs on (Trino|Athena)/);
   expect(await build('media')).toEqual([1428.56]);
+
+  await folder.write({
+    'grande/ambos.sql': 'SELECT count(*) AS n FROM grande.contas WHERE taxa < 5 AND id < ALL (SELECT 3)',
+  });
+  const untranslated = await runCommand(transformCommands, ['transform', 'run', 'grande.ambos'], context);
+  expect(untranslated.stderr).toMatch(/runs untranslated .* a comparison that may meet NaN/);
+  expect(await fixture.rows('grande.ambos')).toEqual([{ n: '2' }]);
 };
