@@ -261,8 +261,10 @@ const leaveToOthers = async <Input extends object>(
   job: RunJob<Input>,
 ): Promise<boolean> => {
   const { input, returns = 0 } = job;
+  if (permanentRole === undefined || returns >= maxReturns) return false;
+
   const hasFolders = (kind.folders?.(input) ?? []).every(existsSync);
-  if (hasFolders || permanentRole === undefined || returns >= maxReturns) return false;
+  if (hasFolders) return false;
 
   // The delay varies, so that the same worker is not always the next one to poll.
   const options = { key: kind.subject(input), afterSeconds: randomInt(1, 6) };
