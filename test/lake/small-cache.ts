@@ -114,7 +114,9 @@ const expectCompactionToWork = async (t: SmallCacheSite): Promise<void> => {
   const advice = 'LAKE_CACHE must hold four files to compact them: raise it to at least 2MB';
 
   expect(await health()).toContain('run `lastro table compact`');
-  expect(await t.lastro('table', 'compact', 'banco.mov')).toMatchObject({ filesBefore: 30, filesAfter: 15 });
+  const first = await t.site.attempt('table', 'compact', 'banco.mov', '--json');
+  expect(JSON.parse(first.stdout)).toMatchObject({ filesBefore: 30, filesAfter: 15 });
+  expect(first.stderr).toContain(advice);
 
   expect(await health()).toContain(advice);
   expect(await t.site.attempt('table', 'compact', 'banco.mov')).toMatchObject({

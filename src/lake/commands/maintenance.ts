@@ -253,8 +253,9 @@ const compact = (
         ),
     });
 
-    const obstacle =
-      !committed && (await compactionObstacle(lake, table, { targetFileBytes: options.target }));
+    const obstacle = await compactionObstacle(lake, committed?.table ?? table, {
+      targetFileBytes: options.target,
+    });
     if (obstacle) context.stderr.write(`warning: ${obstacle}\n`);
 
     const { filesBefore, bytesBefore, filesAfter, bytesAfter, partitions } = counts;
