@@ -297,3 +297,6 @@ export const partiesAsStored = ({ parties }: OrderDecision): StoredParty[] =>
       checked: null,
     }),
   );
+
+/** Whether no later check follows an order's first decision, which therefore needs every source's current answer. */
+export const isDecidedOnce = ({ terms }: { terms: OrderTerms }): boolean => terms.tracksSignatures === false;

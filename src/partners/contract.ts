@@ -69,6 +69,8 @@ export type Call = {
    * called.
    */
   readonly recorded?: RecordedResult;
+  /** Accepts no cached response, even if the partner fails. */
+  readonly skipsCache?: boolean;
 };
 
 /** The part of a partner's result that is stored as evidence. */

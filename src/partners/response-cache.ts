@@ -159,7 +159,7 @@ export const openResponseCache = (deps: {
     ) => {
       // A response replayed from stored evidence bypasses the cache, so that it is never confused with a
       // current response.
-      if (call.recorded) return load(call);
+      if (call.recorded || call.skipsCache) return load(call);
       let answer = pending.get(key) as Promise<PartnerResult<T>> | undefined;
       if (!answer) {
         // Omit the caller's signal, because other callers share this load. Its cost is attributed to the

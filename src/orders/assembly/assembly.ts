@@ -15,7 +15,7 @@ import type { EvidenceItem, OrderFacts } from '../decide/facts.ts';
 import { chargesOfDecision } from '../decide/limit-charges.ts';
 import { limitedCompanies } from '../decide/period-limits.ts';
 import type { OrderMessage } from '../lifecycle/messages.ts';
-import { type OpenOrder, type OrderDecision, secondsToNextAttempt } from '../model.ts';
+import { isDecidedOnce, type OpenOrder, type OrderDecision, secondsToNextAttempt } from '../model.ts';
 import type { DecidedOrder } from '../order-metrics.ts';
 import { insertEvidence } from '../store/evidence.ts';
 import { insertCharges, lockLimits, readUses } from '../store/limits.ts';
@@ -29,6 +29,7 @@ import {
 import {
   deleteParties,
   effectsOf,
+  lockWaitReason,
   type Outcome,
   writeOutcome,
   writeOutcomeInBatch,
@@ -143,8 +144,9 @@ export const assemble = async (
   if (isOutdatedJob) return;
 
   using _marking = markLater(deps, orderKey);
+  const reusable = isDecidedOnce(order) ? [] : loaded.evidence;
   const facts = await gatherFacts(
-    { ...deps, evidenceStore: openEvidenceStore(deps, orderKey, loaded.evidence) },
+    { ...deps, evidenceStore: openEvidenceStore(deps, orderKey, reusable) },
     order,
     { requestId, signal, account: { areaId: order.areaId, flow: 'assembly' } },
   );
@@ -264,11 +266,12 @@ const waitForMore = async (
   if (!wait) throw new Error(`order ${order.orderKey} is undetermined but has no wait reason`);
   const error = wait.partner ? facts.errors?.get(wait.partner) : undefined;
 
-  const isNew =
-    order.wait !== wait.reason || wait.cause !== (await lastWaitCause(open ?? deps.db, order.orderKey));
-  const effects = effectsOf(order, { type: 'waiting', wait, isNew, decideBy: order.decideBy }, at);
-
   await runInTransaction(deps, open, async (tx) => {
+    // A simultaneous attempt may have announced this wait since the order was loaded.
+    const current = { ...order, wait: await lockWaitReason(tx, order.orderKey) };
+    const isNew = current.wait !== wait.reason || wait.cause !== (await lastWaitCause(tx, order.orderKey));
+    const effects = effectsOf(current, { type: 'waiting', wait, isNew, decideBy: order.decideBy }, at);
+
     await deleteParties(tx, order.orderKey);
     const written = await writeOutcome(tx, {
       orderKey: order.orderKey,

@@ -13,7 +13,7 @@ import {
 import type { OrderFacts, PartyFacts, PartyPowers } from '../decide/facts.ts';
 import { actTerms, partyPower } from '../decide/party-act.ts';
 import { approvalsFor } from '../decide/review/approvals.ts';
-import { actsOf, type OrderParty, type OrderTerms, partiesOf } from '../model.ts';
+import { actsOf, isDecidedOnce, type OrderParty, type OrderTerms, partiesOf } from '../model.ts';
 import { declaredPowers } from '../request/declared-signing.ts';
 import type { Act } from '../request/request.ts';
 import { attorneysOf } from './attorneys.ts';
@@ -26,7 +26,7 @@ type GatherDeps = {
   evidenceStore?: EvidenceStore | undefined;
   /**
    * Wait for contacts from the bank's register of people however slow it is, because it may report a death or
-   * legal incapacity.
+   * legal incapacity. An order that is decided only once always waits.
    */
   waitsForContacts?: boolean | undefined;
   /** Called with the name of each step reached, so that crash tests can stop the process there. */
@@ -48,7 +48,8 @@ const contactGraceMs = 50;
  * what it can.
  */
 export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): Promise<OrderFacts> => {
-  const ask = asking(call, deps.evidenceStore);
+  const waitsForContacts = deps.waitsForContacts || isDecidedOnce(order);
+  const ask = asking({ ...call, skipsCache: isDecidedOnce(order) }, deps.evidenceStore);
   const parties = actsOf(order.request);
 
   const [records, powers] = await Promise.all([
@@ -78,7 +79,7 @@ export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): P
     (found) =>
       typeof found === 'object' && found?.representatives.some(({ name, company }) => !name && !company),
   );
-  const waits = deps.waitsForContacts || lacksNames || (isStored && deps.partners.storesPeople);
+  const waits = waitsForContacts || lacksNames || (isStored && deps.partners.storesPeople);
   const [foundContacts, named] = await Promise.all([
     waits ? contacts : Promise.race([contacts, late]),
     Promise.race([names, late]),
@@ -86,7 +87,7 @@ export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): P
   await deps.reached?.('registry-answered');
   // Snapshot the evidence, so that contacts arriving later are not listed as used by this decision.
   const evidence = [...ask.used];
-  const needsPeople = records === null || (deps.waitsForContacts && !ask.unconfigured.has('people'));
+  const needsPeople = records === null || (waitsForContacts && !ask.unconfigured.has('people'));
   const missing = [...ask.missing].filter((partner) => partner !== 'people' || needsPeople);
   await ask.keepNew();
   await deps.reached?.('evidence-kept');

@@ -52,3 +52,14 @@ it('retries an order after two simultaneous attempts found its partner down', as
   // The partner's circuit breaker may still be open.
   await expect.poll(() => verdictAfterQueuedJobs(orderKey), { interval: 500 }).toBe('quorum');
 });
+
+it('announces a review once if two simultaneous attempts ask for it', async () => {
+  const { orderKey } = await desk.place(orderOf('unread_restriction'));
+  const job = { orderKey, requestId: 'req', attempt: 0 };
+
+  await run(job, () => run(job));
+
+  const { rows } = await desk.db.query('SELECT tipo FROM mensagens WHERE envelope_id = $1', [orderKey]);
+  expect(rows).toEqual([{ tipo: 'envelope.needs_review' }]);
+  expect((await desk.order(orderKey)).timeline.filter(({ type }) => type === 'waiting')).toHaveLength(1);
+});

@@ -6,6 +6,7 @@ import { type Decided, type Decisions, isInside, isOutOfOffice, namesIn } from '
 import {
   decidingParty,
   type FailureReason,
+  isDecidedOnce,
   type OrderDecision,
   type OrderTerms,
   type Participant,
@@ -98,6 +99,12 @@ const explainWait = (facts: OrderFacts, parties: readonly PartyDecision[]): Orde
     : { reason: 'needs_review', partner: null };
 };
 
+/** Leaves a party undetermined while a death may be unknown, if no later check would find it. */
+const awaitingPeople = (order: DecisionFacts, input: QuorumInput): QuorumInput => {
+  const mustWait = isDecidedOnce(order) && order.facts.missing.includes('people');
+  return mustWait ? { ...input, unavailable: input.unavailable ?? ['groups'] } : input;
+};
+
 const decideParty = async (
   decide: Decide,
   order: DecisionFacts,
@@ -108,7 +115,8 @@ const decideParty = async (
 
   if (powers === null) {
     const { records, contacts } = order.facts;
-    const { input, documents, relatives } = personInput(facts, records, { attorneys, contacts });
+    const { input: own, documents, relatives } = personInput(facts, records, { attorneys, contacts });
+    const input = awaitingPeople(order, own);
     const people = documents.map((document) => ({
       ...describeParticipant(order, document, null),
       ...relatives.get(document),
@@ -126,7 +134,9 @@ const decideParty = async (
   // Run the quorum engine even if the partner that holds the signing powers did not respond, so that the
   // "undetermined" verdict has recorded reasons.
   const given = powers === 'unavailable' ? unknownPowers : powers;
-  const asGiven = await yieldAfter(() => companyInput(facts, given, operators, order.facts.contacts));
+  const asGiven = await yieldAfter(() =>
+    awaitingPeople(order, companyInput(facts, given, operators, order.facts.contacts)),
+  );
   const decided = await decide(asGiven);
 
   // Treat a response that the engine's parser rejects as missing, since deciding from it would be a guess.

@@ -212,3 +212,12 @@ export const deleteParties = async (tx: Tx, orderKey: string): Promise<void> => 
     [orderKey],
   );
 };
+
+/** Locks an order, and returns what its first decision is waiting for. */
+export const lockWaitReason = async (tx: Tx, orderKey: string): Promise<OpenOrder['wait']> => {
+  const { rows } = await tx.query<Pick<OpenOrder, 'wait'>>(
+    'SELECT motivo_espera AS wait FROM envelopes WHERE envelope_id = $1 FOR NO KEY UPDATE',
+    [orderKey],
+  );
+  return rows[0]?.wait ?? null;
+};
