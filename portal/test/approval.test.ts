@@ -86,3 +86,19 @@ it('says who signs only after a review', () => {
     'Ana ganha poder de assinar; Rui ganha poder de assinar só com revisão',
   );
 });
+
+it('names once a director who loses a power now and gains a new term', () => {
+  const acts = [
+    { from: null, gained: [['Rui']], lost: [['Ana']] },
+    { from: '2027-01-21', gained: [['Ana', 'Rui']], lost: [] },
+  ] as MandatePreview['acts'];
+  const effects = { acts, gains: ['Ana', 'Rui'], loses: ['Ana'], losesCosigner: [], departures: [] };
+  const officeChanges = [{ name: 'Ana', before: ['Presidente'], after: 'Diretora Técnica' }];
+
+  expect(headlineOf({ ...effects, officeChanges })).toBe(
+    'Rui ganha poder de assinar; Ana passa a assinar como Diretora Técnica',
+  );
+  expect(headlineOf(effects)).toBe(
+    'Rui ganha poder de assinar; Ana ganha poder de assinar em alguns casos a partir de 21/01/2027 e perde em outros',
+  );
+});

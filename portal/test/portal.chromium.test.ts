@@ -8,6 +8,7 @@ import { analystTests } from './chromium/analyst.ts';
 import { companyTests } from './chromium/companies.ts';
 import { customerTests } from './chromium/customer.ts';
 import { dataTests } from './chromium/data.ts';
+import { deathTests } from './chromium/deaths.ts';
 import { electionTests } from './chromium/election.ts';
 import { failureTests } from './chromium/failures.ts';
 import { findingOrderTests } from './chromium/finding-orders.ts';
@@ -78,6 +79,7 @@ describe.skipIf(missing !== undefined)(
     orderPageTests();
     reachingSignerTests();
     electionTests();
+    deathTests();
     // Late, so that the pages show what the other tests stored.
     layoutTests();
     // Late, because it starts alert evaluation, which adds load.

@@ -3326,6 +3326,7 @@ export type MandateConversion = {
 
 export type PersonPowers = {
   name: string;
+  diedOn?: string;
   companies: {
     cnpj: string;
     name: string;
@@ -3497,7 +3498,8 @@ export type MandateChange = {
         | 'fewer_signers'
         | 'more_signers'
         | 'other_signers'
-        | 'decided_again';
+        | 'decided_again'
+        | 'death_noted';
     }[];
     isWhole: boolean;
   };

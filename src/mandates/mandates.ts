@@ -20,6 +20,7 @@ export { approvalOfFact, covers } from './model/approval-terms.ts';
 export { isAfterDeath } from './model/deaths.ts';
 export { amount as amountSchema, centsOf, cnpj as cnpjSchema, day as daySchema } from './model/fields.ts';
 export { isSameOffice, wholeGroupOf } from './model/groups.ts';
+export { asCompany } from './model/individuals/attorneys.ts';
 export { asGuarantor, withDebtor } from './model/reading/implied-acts.ts';
 export { isRevoked } from './model/terms.ts';
 export type { Warning } from './model/warning.ts';
@@ -47,7 +48,7 @@ export {
   putContent,
   readContent,
 } from './store/documents.ts';
-export { type Hindsight, isOrBranchOfSql, withRepresented } from './store/history.ts';
+export { type Hindsight, isOrBranchOfSql, type ProposedVersion, withRepresented } from './store/history.ts';
 export { readRecords } from './store/records.ts';
 export { readStandingActs } from './store/standing-acts.ts';
 export { releaseUndoneDocuments } from './store/undone-documents.ts';

@@ -103,6 +103,21 @@ describe('an order of an area that does not track signatures', () => {
     expect(combinationsOf(await desk.orderFor(record.cnpj))).toEqual(['A', 'B']);
   });
 
+  it.each([
+    ['the same role', b],
+    ['another role', representative('B', 'presidente')],
+  ])("is refused for its named signer's limit, although somebody in %s could sign", async (_, other) => {
+    const limited = { ...a, limits: [{ per: 'year', upTo: '50000.00' }] };
+    const { cnpj } = await desk.company(
+      [limited, other],
+      [...anyOne, { power: '*', allow: [{ [other.role]: 1 }] }],
+    );
+
+    expect((await desk.orderFor(cnpj, { signers: [a.cpf] })).presentation.headline).toContain(
+      'excede o saldo da alçada de A no período',
+    );
+  });
+
   it('is withdrawn again after a restore', async () => {
     const { orderKey } = await desk.orderFor(company.cnpj);
     const entry = { order: orderKey, area: area.id, cause: null, endedAt: new Date(), signatures: [] };

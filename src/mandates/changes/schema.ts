@@ -223,8 +223,11 @@ const affectedOrderSchema = z.object({
       'more_signers',
       'other_signers',
       'decided_again',
+      'death_noted',
     ])
-    .describe('As in `correctedOrders`, or how the decision changes. `decided_again`: not known beforehand.'),
+    .describe(
+      'As in `correctedOrders`, or how the decision changes. `decided_again`: not known beforehand. `death_noted`: the signed order will say that a party died before it was complete.',
+    ),
 });
 
 export type AffectedOrder = z.output<typeof affectedOrderSchema>;

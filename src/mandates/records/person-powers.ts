@@ -23,6 +23,7 @@ import { isStaff } from '../access.ts';
 import { audit, auditReads } from '../audit.ts';
 import { downloadResponse, sendDownload } from '../download.ts';
 import { cpf } from '../model/fields.ts';
+import { readRecord } from '../store/records.ts';
 import { overviewOf, readKeyNames, statesWithDoubts } from '../view/company.ts';
 import { momentOf, readRecordsAt } from '../view/reading.ts';
 import { type CompanyView, entryStateSchema } from '../view/schema.ts';
@@ -54,6 +55,7 @@ const companySchema = z.object({
 const powersSchema = z
   .object({
     name: z.string(),
+    diedOn: z.string().optional().describe("The day of death in the person's record. Not given to a client."),
     companies: z.array(companySchema).describe('The texts are in Portuguese.'),
     isWhole: z.boolean().describe(`false: the person is in more than ${maxCompanies} companies.`),
   })
@@ -153,8 +155,14 @@ const readPowers = async (deps: Deps, request: FastifyRequest, document: string)
       ...(await readCompanyPowers(deps, { cnpj, document, caller: callerKey(principal), names })),
     );
 
+  const own = isStaff(principal) ? await readRecord(deps.db, 'people', document) : null;
   await auditReads(deps, request, ['people', ...shown]);
-  return { name: rows[0].name, companies, isWhole: shown.length === cnpjs.length };
+  return {
+    name: rows[0].name,
+    diedOn: own?.content.diedOn,
+    companies,
+    isWhole: shown.length === cnpjs.length,
+  };
 };
 
 const stateWords = {

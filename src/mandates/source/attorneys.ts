@@ -24,11 +24,15 @@ const readCurrent = async ({ db, hindsight }: SourceDeps, cpf: string): Promise<
  * too, unless `ignoresCorrections` is set.
  */
 const readPast = async (
-  { db, ignoresCorrections }: SourceDeps,
+  { db, ignoresCorrections, hindsight }: SourceDeps,
   cpf: string,
   at: Date,
 ): Promise<Versioned | null> => {
-  const rows = await readVersionsSince(db, { kind: 'people', key: cpf, at });
+  const rows = await readVersionsSince(
+    db,
+    { kind: 'people', key: cpf, at },
+    { proposed: hindsight?.proposed },
+  );
   const versions = rows.map((row) => ({ ...row, content: asCompany(row.content) }));
   const [first, ...later] = versions;
   if (!first) return null;

@@ -5,7 +5,7 @@ import { prepared, unnestBatch } from '../../platform/postgres/pool.ts';
 import { headOfficeOf, isCnpj } from '../../shared/cpf-cnpj.ts';
 import { isLocalDate, startOfDay } from '../../shared/local-days.ts';
 import type { Person } from '../model/schema.ts';
-import { type PastInstant, readPersonAt } from '../store/deaths.ts';
+import { type PastInstant, proposedPerson, readPersonAt } from '../store/deaths.ts';
 import { readInForce } from '../store/history.ts';
 import { readRecord } from '../store/records.ts';
 
@@ -72,6 +72,11 @@ const readOutgoingContacts = async (
   });
 };
 
+const contactOf = (person: Person): PersonContact => {
+  const { cpf: document, name, email = null, phone = null, deceased } = person;
+  return { document, name, email, phone, alive: !deceased, ...civilStatusOf(person) };
+};
+
 /**
  * Returns the contact details of those of these people who are stored. With `asOf`, whether each is alive and
  * legally capable is taken from their record at that instant.
@@ -82,7 +87,12 @@ export const readContacts = async (
   when: PastInstant = {},
 ): Promise<PersonContact[]> => {
   const { asOf } = when;
-  const listed = await readCurrentContacts(db, asked);
+  const stored = await readCurrentContacts(db, asked);
+  const listed = [
+    ...stored.filter(({ document }) => !proposedPerson(when, document)),
+    ...asked.documents.flatMap((document) => proposedPerson(when, document) ?? []).map(contactOf),
+  ];
+
   const documents = asked.documents.filter((document) => !listed.some((one) => one.document === document));
   const contacts = [
     ...listed,
@@ -154,9 +164,11 @@ const recordsOf = async (
 ): Promise<CivilRecord[]> => {
   const contacts = await readContacts(db, { documents, companies: [] }, when);
   return Promise.all(
-    contacts.map(async (contact) =>
-      civilRecordOf(contact, (await readRecord(db, 'people', contact.document, when.asOf))?.content),
-    ),
+    contacts.map(async (contact) => {
+      const proposed = when.asOf ? undefined : proposedPerson(when, contact.document);
+      const person = proposed ?? (await readRecord(db, 'people', contact.document, when.asOf))?.content;
+      return civilRecordOf(contact, person);
+    }),
   );
 };
 

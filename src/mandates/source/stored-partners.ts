@@ -15,7 +15,7 @@ import { impliedActsOf } from '../model/reading/implied-acts.ts';
 import { type Catalog, parametersOf, referenceDataOf, withBuiltIn } from '../model/reference-data.ts';
 import { readCompanyAsKnown } from '../store/as-known.ts';
 import { afterDelegatorDeaths, type PastInstant } from '../store/deaths.ts';
-import { type Hindsight, readInForce } from '../store/history.ts';
+import { readInForce } from '../store/history.ts';
 import {
   readHoldings,
   readOwnOrHeadOffice,
@@ -33,7 +33,6 @@ import { responseOf } from './responses.ts';
 export type SourceDeps = PastInstant & {
   db: Pool;
   clock: () => Date;
-  hindsight?: Hindsight | undefined;
 };
 
 /**

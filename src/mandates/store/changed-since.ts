@@ -9,6 +9,7 @@ import { type CompanyVersion, withCorrections } from './corrections.ts';
 import { companyAsKnown } from './known-at.ts';
 
 type StoredVersion = CompanyVersion & { storedAt: number };
+type RecordVersion = Omit<StoredVersion, 'content'> & { content: Company | Person };
 
 /** The work grows with the square of the versions. For a company with more, its whole past is taken as changed. */
 const maxVersions = 60;
@@ -132,21 +133,22 @@ const deathChangedSince = (versions: readonly { content: Partial<Person>; stored
 
 /**
  * Returns the earliest instant at which a version of a stored company or person can change a power.
- * @param next a company's version that would follow it, to ask about that one instead
+ * @param next a version that would follow it, to ask about that one instead
  */
 export const readChangedSince = async (
   db: Db,
   document: string,
   version: number,
-  next?: StoredVersion,
+  next?: RecordVersion,
 ): Promise<Date> => {
   const isCompany = document.length === 14;
-  const { rows } = await db.query<Omit<StoredVersion, 'content'> & { content: Company | Person }>(
+  const { rows } = await db.query<RecordVersion>(
     `SELECT conteudo::json AS content, correcao AS "isCorrection",
        floor(extract(epoch FROM vigente_desde) * 1000)::float8 AS "storedAt"
      FROM versoes_mandato WHERE tipo = $1 AND chave = $2 AND versao <= $3 ORDER BY versao DESC LIMIT ${maxVersions + 1}`,
     [isCompany ? 'companies' : 'people', document, version],
   );
+  if (next) rows.unshift(next);
 
   // Only a death and powers of attorney can be backdated in a person's record.
   const ofDeath = deathChangedSince(rows);
@@ -157,5 +159,5 @@ export const readChangedSince = async (
   const versions = rows
     .reverse()
     .map(({ content, ...row }) => ({ ...row, content: 'cpf' in content ? asCompany(content) : content }));
-  return new Date(Math.max(0, Math.min(ofDeath, companyChangedSince(next ? [...versions, next] : versions))));
+  return new Date(Math.max(0, Math.min(ofDeath, companyChangedSince(versions))));
 };

@@ -3,7 +3,7 @@ import { endingSubDelegations, isAfterDeath } from '../model/deaths.ts';
 import type { Versioned } from '../model/holdings.ts';
 import { earliest } from '../model/instruments.ts';
 import type { Company, Person } from '../model/schema.ts';
-import { readVersionsSince } from './history.ts';
+import { type Hindsight, readVersionsSince } from './history.ts';
 import { readRecords } from './records.ts';
 
 /** A past instant at which records are read. Without `asOf`, they are read as they are now. */
@@ -13,15 +13,24 @@ export type PastInstant = {
   powersAsOf?: Date | undefined;
   /** Reads the versions stored at `asOf`, without the dates that later versions give. */
   ignoresCorrections?: boolean | undefined;
+  hindsight?: Hindsight | undefined;
 };
+
+/** Returns the record that is to be read as a person's current one, although it is not stored yet. */
+export const proposedPerson = ({ hindsight }: PastInstant, cpf: string): Person | undefined =>
+  hindsight?.proposed?.get(cpf)?.person;
 
 /** Returns a person's record at an instant. A dated death counts from its day, whenever it was recorded. */
 export const readPersonAt = async (
   db: Db,
   cpf: string,
-  { asOf, powersAsOf, ignoresCorrections }: PastInstant & { asOf: Date },
+  { asOf, powersAsOf, ignoresCorrections, hindsight }: PastInstant & { asOf: Date },
 ): Promise<Person | undefined> => {
-  const versions = await readVersionsSince(db, { kind: 'people', key: cpf, at: asOf });
+  const versions = await readVersionsSince(
+    db,
+    { kind: 'people', key: cpf, at: asOf },
+    { proposed: hindsight?.proposed },
+  );
   const [first] = versions;
   if (!first) return undefined;
 
@@ -48,7 +57,9 @@ const readPeople = async (
     db,
     cpfs.map((key) => ({ kind: 'people', key })),
   );
-  return records.map((record) => record?.content as Person | undefined);
+  return cpfs.map(
+    (cpf, index) => proposedPerson(when, cpf) ?? (records[index]?.content as Person | undefined),
+  );
 };
 
 /** Ends a record's sub-delegations whose delegators have died. It reads nothing for a record without any. */

@@ -1,12 +1,15 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { isErasedSeat } from '../../shared/wording/erased-seat.ts';
 import type { Versioned } from '../model/holdings.ts';
-import type { Company, Content, Kind, Representative } from '../model/schema.ts';
+import type { Company, Content, Kind, Person, Representative } from '../model/schema.ts';
 import { type CompanyVersion, withCorrections } from './corrections.ts';
 import { companyAsKnown } from './known-at.ts';
 import { awaitsContract, withOutgoingContracts } from './outgoing-contracts.ts';
 
-/** What a reader of the past knows besides the stored versions. Both are by CNPJ. */
+/** A version that is not stored yet. For an individual, `content` has the powers of attorney, and `person` the record. */
+export type ProposedVersion = CompanyVersion & { person?: Person };
+
+/** What a reader of the past knows besides the stored versions. Both are by CNPJ or CPF. */
 export type Hindsight = {
   /**
    * The version that was read at or after the instant. A later one was not committed yet, whatever its date says, so
@@ -14,7 +17,7 @@ export type Hindsight = {
    */
   seenVersions?: Readonly<Record<string, number>> | undefined;
   /** Versions that are not stored yet, to see what they would do. */
-  proposed?: ReadonlyMap<string, CompanyVersion> | undefined;
+  proposed?: ReadonlyMap<string, ProposedVersion> | undefined;
 };
 
 type Asked<K extends Kind> = { kind: K; key: string; at: Date };
@@ -61,14 +64,12 @@ export const readVersionsSince = async <K extends Kind>(
     [kind, key, at, seenVersions?.[key] ?? null],
   );
 
-  const [last, next] = [rows.at(-1), proposed?.get(key)];
-  if (!last || !next) return rows;
+  const { content: company, person, isCorrection = false } = proposed?.get(key) ?? {};
+  const content = kind === 'people' ? person : company;
+  if (!content) return rows;
 
-  const { content, isCorrection = false } = next;
-  return [
-    ...rows,
-    { version: last.version + 1, content: content as Content<K>, isCorrection, isLater: true },
-  ];
+  const version = (rows.at(-1)?.version ?? 0) + 1;
+  return [...rows, { version, content: content as Content<K>, isCorrection, isLater: true }];
 };
 
 /** Returns a company's versions up to a number, or all of them for 0, oldest first. */

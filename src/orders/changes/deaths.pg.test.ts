@@ -21,10 +21,13 @@ const daysAgo = (days: number): string => dayInBrazil(new Date(Date.now() - days
 const anyOne = [{ power: '*', allow: [{ diretor: 1 }, { procurador: 1 }] }];
 const director = representative('D', 'diretor');
 
+const recordOf = (name: string, more: object) => ({
+  people: [{ cpf: cpfOfLetter(name), name, born: '1955-02-02', maritalStatus: 'widowed', ...more }],
+});
+
 const storePerson = async (name: string, more: object = {}) => {
-  const person = { cpf: cpfOfLetter(name), name, born: '1955-02-02', maritalStatus: 'widowed', ...more };
   await desk.tick();
-  const result = await desk.apply({ people: [person] });
+  const result = await desk.apply(recordOf(name, more));
   await desk.settle();
   return result;
 };
@@ -46,6 +49,10 @@ describe('a guarantor who signs and then dies', () => {
     const signed = await desk.sign(order, 'D');
     expect(signed).toMatchObject({ state: 'signed', contradicted: false, presentation: { tone: 'warn' } });
     expect(signed.presentation.details.at(-1)).toContain('G (fiador) faleceu antes de a ordem se completar');
+    expect(signed.presentation).toMatchObject({
+      label: 'Assinada, com parte falecida',
+      headline: 'Assinada por G e D; consta o falecimento de G',
+    });
 
     await storePerson('G');
     expect((await desk.read(order)).presentation.tone).toBe('good');
@@ -60,9 +67,14 @@ describe('a dated death', () => {
     };
     await storePerson('H', grant);
     const order = await desk.sign(await guaranteedBy('H'), 'DP');
+    const effectOf = async (diedOn: string) =>
+      (await desk.affectedBy(recordOf('H', { ...grant, diedOn })))[order.orderKey];
+    expect(await effectOf(daysAgo(0))).toBe('death_noted');
+    expect(await effectOf(daysAgo(11))).toBe('contradicted');
 
     await storePerson('H', { ...grant, diedOn: daysAgo(11) });
     expect(await desk.read(order)).toMatchObject({ state: 'signed', contradicted: true });
+    expect(await effectOf(daysAgo(0))).toBe('contradiction_lifted');
 
     const { stdout, stderr } = await storePerson('H', { ...grant, diedOn: daysAgo(0) });
     expect(stdout + stderr).toContain('postpones the day of death');
@@ -75,7 +87,10 @@ describe('a dated death', () => {
       const signatures = [{ document: cpfOfLetter('J'), signedOn }];
       return (await desk.post(await desk.orderFor(cnpj), 'signatures', { signatures })).body;
     };
-    const orders = [await signOn(daysAgo(5)), await signOn(daysAgo(4))];
+    const orders = [await signOn(daysAgo(5)), await signOn(daysAgo(4))] as const;
+    expect(await desk.affectedBy(recordOf('J', { diedOn: daysAgo(5) }))).toEqual({
+      [orders[1].orderKey]: 'contradicted',
+    });
 
     await storePerson('J', { diedOn: daysAgo(5) });
 

@@ -1,13 +1,16 @@
 import {
   type AffectedOrder,
+  asCompany,
   type FindAffectedOrders,
   type Hindsight,
+  type ProposedVersion,
   readChangedSince,
   withRepresented,
 } from '../../mandates/mandates.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { sum } from '../../shared/sum.ts';
 import { usableMembers } from '../decide/review/relevance.ts';
+import { findDeadParties } from '../judge/deaths.ts';
 import type { OrderDecision, PartyDecision } from '../model.ts';
 import { type Rehearsal, type RehearsalDeps, rehearseRecheck } from '../recheck/rehearsal.ts';
 import { involvesSql, previewedOrderSql } from '../store/affected-orders.ts';
@@ -54,6 +57,9 @@ const effectOnSignatures = ({ signing, signatures, check }: Rehearsal): Effect |
   return changed.some(({ rejection }) => rejection !== null) ? 'signature_counts' : 'signature_lost';
 };
 
+const notesDeath = (rehearsal: Rehearsal): boolean =>
+  findDeadParties(rehearsal).some((party) => !rehearsal.deceasedParties.includes(party));
+
 /** Returns the people who may sign only if a reviewer confirms it. */
 const uncertainSigners = ({ input: json, output }: PartyDecision): string[] => {
   const input = JSON.parse(json) as QuorumInput;
@@ -91,7 +97,8 @@ const effectOn = async (
   if (!rehearsal) return undefined;
 
   const effect = effectOnSignatures(rehearsal);
-  if (effect || !isOpen) return effect;
+  if (effect) return effect;
+  if (!isOpen) return notesDeath(rehearsal) ? 'death_noted' : null;
 
   const current = await rehearseRecheck(deps, order.orderKey);
   return current ? effectOnDecision(current.decision, rehearsal.decision) : undefined;
@@ -110,14 +117,21 @@ export const affectedOrdersFinder =
     ];
     if (documents.length === 0) return { orders: [], isWhole: true };
 
-    // Only a new version of a stored company can be rehearsed.
+    // A new company is not rehearsed. A person is rehearsed only for signed orders, since all their open ones are listed.
     const stored = companies.filter(({ basedOn }) => basedOn > 0);
-    const proposed = new Map(stored.map((record) => [record.content.cnpj, record]));
+    const forOpen = new Map<string, ProposedVersion>(stored.map((record) => [record.content.cnpj, record]));
+    const forSigned = new Map(forOpen);
+    for (const { content: person } of people) {
+      forSigned.set(person.cpf, { content: asCompany(person), person });
+    }
+
     const isCorrection = stored.some((record) => record.isCorrection);
     const storedAt = clock().getTime();
     let since = storedAt;
-    for (const [cnpj, record] of proposed)
-      since = Math.min(since, +(await readChangedSince(db, cnpj, record.basedOn, { ...record, storedAt })));
+    for (const record of [...stored, ...people]) {
+      const key = record.kind === 'people' ? record.content.cpf : record.content.cnpj;
+      since = Math.min(since, +(await readChangedSince(db, key, record.basedOn, { ...record, storedAt })));
+    }
 
     const involved = await withRepresented(db, documents);
     const { rows } = await db.query<Candidate>(candidatesSql, [involved, new Date(since), isCorrection]);
@@ -126,14 +140,15 @@ export const affectedOrdersFinder =
     let isWhole = true;
     for (const candidate of rows) {
       const { order, stage, isOpen, position } = candidate;
+      const proposed = isOpen ? forOpen : forSigned;
       const isInReach = position <= maxExamined[stage] || (isCorrection && stage === 'started');
-      const effect = isInReach && stored.length > 0 ? await effectOn(deps, candidate, proposed) : undefined;
+      const effect = isInReach && proposed.size > 0 ? await effectOn(deps, candidate, proposed) : undefined;
       const isUnknown = effect === undefined || stored.length < documents.length;
 
       if (effect) orders.push({ ...order, effect });
       else if (isOpen && isUnknown) orders.push({ ...order, effect: 'decided_again' });
 
-      const missesSignatures = stored.length > 0 && hasSignatures(stage);
+      const missesSignatures = proposed.size > 0 && hasSignatures(stage);
       if (effect === undefined && missesSignatures) isWhole = false;
     }
 

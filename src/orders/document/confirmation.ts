@@ -154,6 +154,13 @@ const situationOf = ({
     : 'Decisão vencida: não assine com base neste documento';
 };
 
+/** Returns the public page's headline if the order's quorum can no longer be relied on, as after a withdrawal. */
+export const confirmationWarning = (confirmation: Confirmation): string | undefined => {
+  const { signingState, signable, contradicted } = confirmation;
+  const isSettled = signingState === null || signingState === 'signed' || signingState === 'not_tracked';
+  return signable || (isSettled && !contradicted) ? undefined : situationOf(confirmation);
+};
+
 /**
  * Returns the label and value rows of a document's public verification page. The order's current state comes
  * first.

@@ -218,7 +218,12 @@ describe('the public verification page', () => {
   it("the public verification page confirms an order's document without showing the company or any person", async () => {
     const page = await check(order, 'text/html');
     expect(page.headers.get('content-security-policy')).toContain("default-src 'none'");
-    for (const text of [order.orderKey, 'a ordem pode ser assinada', '31/12/2099'])
+    for (const text of [
+      '<h1>Documento confirmado',
+      order.orderKey,
+      'a ordem pode ser assinada',
+      '31/12/2099',
+    ])
       expect(page.text).toContain(text);
     const { company } = demo('joint');
     for (const secret of [company.nome, company.cnpj, order.parties[0]?.people[0]?.name ?? ''])
@@ -240,7 +245,7 @@ describe('the public verification page', () => {
     expect((await check(second)).body).toMatchObject({ superseded: false, signable: true });
     await desk.call('POST', `/v1/orders/${first.orderKey}/not-signed`);
     expect((await check(second)).body).toMatchObject({ signingState: 'withdrawn', signable: false });
-    expect((await check(second, 'text/html')).text).toContain('Retirada: a ordem não pode ser assinada');
+    expect((await check(second, 'text/html')).text).toContain('<h1>Retirada: a ordem não pode ser assinada');
     if (!hasPoppler) return;
     const pages = pagesOf(await pdfOf(desk, first.orderKey));
     expect(pages[0]).toMatch(/RETIRADA .* Ninguém mais pode assiná-la/);

@@ -12,7 +12,13 @@ import { conflict } from '../problems.ts';
 import { readVerifiedSignatures } from '../signed-document/verified.ts';
 import { getOrder } from '../view/find-orders.ts';
 import { attachmentsOf } from './attachments.ts';
-import { codeOf, confirm, confirmationFacts, confirmationSchema } from './confirmation.ts';
+import {
+  codeOf,
+  confirm,
+  confirmationFacts,
+  confirmationSchema,
+  confirmationWarning,
+} from './confirmation.ts';
 
 const operation = operationsOf('desk');
 
@@ -111,7 +117,7 @@ export const documentRoutes =
       async (request, reply) => {
         const found = await confirm(deps, request.params.orderKey, request.params.code);
         if (!request.headers.accept?.includes('text/html')) return found;
-        return sendConfirmation(reply, confirmationFacts(found)) as never;
+        return sendConfirmation(reply, confirmationFacts(found), confirmationWarning(found)) as never;
       },
     );
   };

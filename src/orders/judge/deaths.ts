@@ -8,13 +8,8 @@ import { type OrderChange, withEvent } from './change.ts';
 import type { CheckDeps, SignatureCheck } from './check-signatures.ts';
 import type { OrderToJudge } from './snapshot.ts';
 
-/**
- * Notes in the order's timeline which parties died before it was complete, if that has changed. Their earlier
- * signatures stand, but the lender must know before paying out.
- */
-export const withDeathsNoted = (change: OrderChange, recheck: OrderToJudge & Actor): OrderChange => {
-  const { order, facts, signing, deceasedParties } = recheck;
-
+/** Returns the indexes of the parties who died before the order was complete. */
+export const findDeadParties = ({ order, facts, signing, deceasedParties }: OrderToJudge): number[] => {
   const diedWhileOpen = ({ document, index }: OrderParty): boolean => {
     const { alive, diedOn } = facts.records?.get(document) ?? {};
     if (alive) return false;
@@ -22,10 +17,18 @@ export const withDeathsNoted = (change: OrderChange, recheck: OrderToJudge & Act
     return diedOn ? diedOn <= dayInBrazil(signing.endedAt) : deceasedParties.includes(index);
   };
 
-  const parties = partiesOf(order.request)
+  return partiesOf(order.request)
     .filter(diedWhileOpen)
     .map(({ index }) => index);
-  if (isDeepStrictEqual(parties, deceasedParties)) return change;
+};
+
+/**
+ * Notes the dead parties in the order's timeline, if they have changed. Their earlier signatures stand, but the lender
+ * must know before paying out.
+ */
+export const withDeathsNoted = (change: OrderChange, recheck: OrderToJudge & Actor): OrderChange => {
+  const parties = findDeadParties(recheck);
+  if (isDeepStrictEqual(parties, recheck.deceasedParties)) return change;
 
   return withEvent(change, { type: 'deaths_noted', parties }, recheck);
 };

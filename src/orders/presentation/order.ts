@@ -188,12 +188,15 @@ const completion = (
   ];
 };
 
-const deathWarnings = ({ parties, timeline }: PresentedOrder, words: OrderWording): string[] => {
+const deadParties = (
+  { parties, timeline }: PresentedOrder,
+  words: OrderWording,
+): { name: string; role: string }[] => {
   const noted = timeline?.findLast(({ type }) => type === 'deaths_noted')?.detail?.['parties'];
 
   return parties
     .filter((_, index) => Array.isArray(noted) && noted.includes(index))
-    .map(({ name, presentation }) => words.diedBeforeCompletion(name ?? words.unnamed, presentation.role));
+    .map(({ name, presentation }) => ({ name: name ?? words.unnamed, role: presentation.role }));
 };
 
 /** Says that a signed order is flagged, and names the deaths behind the flag. */
@@ -217,12 +220,19 @@ const contradiction = (
 
 const signedState = (signing: Signing, order: PresentedOrder, words: OrderWording): State => {
   const { contradictedAt } = signing;
-  const warnings = [...contradiction(signing, order, words), ...deathWarnings(order, words)];
+  const dead = deadParties(order, words);
+  const warnings = [
+    ...contradiction(signing, order, words),
+    ...dead.map(({ name, role }) => words.diedBeforeCompletion(name, role)),
+  ];
+
+  const label = dead.length > 0 ? words.label.partyDied : words.label.signed;
+  const deaths = dead.length > 0 ? words.andDeathOf(words.all(dead.map(({ name }) => name))) : '';
 
   return {
     tone: warnings.length > 0 ? 'warn' : 'good',
-    label: contradictedAt ? words.label.contradicted : words.label.signed,
-    headline: words.signed(words.all(signerNames(signing, words))),
+    label: contradictedAt ? words.label.contradicted : label,
+    headline: words.signed(words.all(signerNames(signing, words))) + deaths,
     details: [...completion(signing, order.timeline, words), ...warnings],
   };
 };

@@ -63,6 +63,7 @@ const ptBr = {
     outdated: 'Decisão vencida',
     signed: 'Assinada',
     contradicted: 'Assinada, com divergência',
+    partyDied: 'Assinada, com parte falecida',
     withdrawn: 'Retirada',
     expired: 'Expirada',
     cancelada: 'Cancelada',
@@ -81,6 +82,7 @@ const ptBr = {
     'É uma falha de integração, não uma recusa, e esperar não resolve. Peça a quem administra o Lastro que confira o endereço, as credenciais e o adaptador dessa consulta (lastro doctor).',
   notTracked: (when: string) =>
     `Decidida em ${when}. As assinaturas e as mudanças de poderes posteriores não são acompanhadas.`,
+  andDeathOf: (names: string) => `; consta o falecimento de ${names}`,
   diedBeforeSignature: (name: string) => `Consta que ${name} faleceu antes da data de uma assinatura.`,
   diedBeforeCompletion: (name: string, role: string) =>
     `${name} (${role.toLowerCase()}) faleceu antes de a ordem se completar. Consulte o jurídico antes de liberar a operação.`,
@@ -183,6 +185,7 @@ const english: OrderWording = {
     outdated: 'Decision outdated',
     signed: 'Signed',
     contradicted: 'Signed, contradicted',
+    partyDied: 'Signed, a party died',
     withdrawn: 'Withdrawn',
     expired: 'Expired',
     cancelada: 'Cancelled',
@@ -198,6 +201,7 @@ const english: OrderWording = {
   rejectedDetail:
     "This is an integration failure, not a refusal, and waiting does not resolve it. Ask an administrator to check the operation's address, credentials and adapter (lastro doctor).",
   notTracked: (when) => `Decided on ${when}. Signatures and later changes of powers are not followed.`,
+  andDeathOf: (names) => `; ${names} died`,
   diedBeforeSignature: (name) => `${name} is on record as having died before the date of a signature.`,
   diedBeforeCompletion: (name, role) =>
     `${role} ${name} died before the order was complete. Consult the legal department before paying out.`,

@@ -21,7 +21,7 @@ export type Rehearsal = RedecidedOrder & { check: SignatureCheck };
 
 /**
  * Judges an order's signatures as a recheck would now, from the partners' last recorded responses. It stores nothing.
- * @param proposed company versions to read as if they were stored
+ * @param proposed versions to read as if they were stored
  * @returns null if the order is gone, or a partner without a recorded response is down
  */
 export const rehearseRecheck = async (
@@ -38,7 +38,11 @@ export const rehearseRecheck = async (
     account: { areaId: order.areaId, flow: 'assembly' },
   } as const;
   const partners = deps.partners.asOf?.(undefined, undefined, { proposed }) ?? deps.partners;
-  const evidenceStore = recordedEvidence(evidence.filter((item) => !isOnlyFromMandates(item)));
+
+  // A response about people merges the partner's data with their stored records, so it would hide a proposed one.
+  const changesPeople = [...(proposed?.values() ?? [])].some(({ person }) => person);
+  const reusable = changesPeople ? evidence.filter(({ partner }) => partner !== 'people') : evidence;
+  const evidenceStore = recordedEvidence(reusable.filter((item) => !isOnlyFromMandates(item)));
   const facts = await gatherFacts({ partners, evidenceStore, waitsForContacts: true }, order, call);
   if (facts.missing.length > 0) return null;
 

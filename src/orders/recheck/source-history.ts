@@ -28,7 +28,7 @@ export type SourceHistory = {
   /** Every stored response, oldest first. */
   evidence: readonly EvidenceItem[];
   call: Call;
-  /** Company versions to read as if they were stored. */
+  /** Versions to read as if they were stored. */
   proposed?: Hindsight['proposed'];
 };
 

@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Registry } from 'prom-client';
@@ -161,6 +161,7 @@ it('every generated adapter template loads and passes the conformance suite, and
   const create = (operation: string) =>
     runCommand(register, ['partner', 'new', operation, '--folder', folder], { pool: undefined });
   for (const operation of Object.keys(partnerOf)) await create(operation);
+  expect(await readFile(join(folder, 'powers.ts'), 'utf8')).toContain("signers: 'representante'");
   await expect(create('powers')).rejects.toThrow('already exists');
   const person = {
     document: cpf,

@@ -20,6 +20,8 @@ const templates: Record<Operation, Template> = {
     result: `{
       representatives: body.signers.map(({ cpf, name }) => ({ document: cpf, name })),
       groups: [{ id: 'signers', members: body.signers.map(({ cpf }) => ({ person: cpf })) }],
+      // What pages and PDFs call a member of each group, in Portuguese.
+      groupNames: { signers: 'representante' },
       rules: [
         {
           id: 'main',

@@ -12,18 +12,19 @@ export const inBrasilia = (instant: string): string =>
   `${timeInBrazil.format(new Date(instant))} (horário de Brasília)`;
 
 /**
- * Sends an HTML page that confirms a document's authenticity. `facts` are not escaped, so they must never
- * contain untrusted text.
+ * Sends an HTML page that confirms a document's authenticity. `facts` and `headline` are not escaped, so they
+ * must never contain untrusted text.
  */
 export const sendConfirmation = (
   reply: FastifyReply,
   facts: readonly (readonly [name: string, value: string])[],
+  headline = 'Documento confirmado',
 ): FastifyReply =>
   reply
     .headers({ 'content-security-policy': policy, 'referrer-policy': 'no-referrer' })
     .type('text/html; charset=utf-8')
     .serializer((text: string) => text)
     .send(`<!doctype html><html lang="pt-BR"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-<title>Documento confirmado</title><style>${style}</style><h1>Documento confirmado</h1>
+<title>${headline}</title><style>${style}</style><h1>${headline}</h1>
 <p>Este documento foi emitido aqui. Compare os dados abaixo com os dele; o conteúdo não é mostrado.</p>
 <dl>${facts.map(([name, value]) => `<dt>${name}</dt><dd>${value}</dd>`).join('')}</dl></html>`);

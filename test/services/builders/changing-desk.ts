@@ -1,3 +1,4 @@
+import type { AffectedOrder } from '../../../src/mandates/mandates.ts';
 import { followChanges } from '../../../src/orders/changes/follow.ts';
 import type { OrderView } from '../../../src/orders/view/view.ts';
 import { openDecisions } from '../../../src/quorum/quorum.ts';
@@ -114,6 +115,20 @@ export const openChangingDesk = async (env: Record<string, string | undefined> =
       };
       const answer = await post(order, 'review', review, reviewer);
       if (answer.status >= 300) throw new Error(`the review was refused: ${JSON.stringify(answer.body)}`);
+    },
+    /** Returns the effect on each order that the approver of these records would see. The proposal is then withdrawn. */
+    affectedBy: async (records: object): Promise<Record<string, string>> => {
+      type Change = { id: string; affectedOrders: { items: AffectedOrder[] } };
+      const clerk = await desk.token('*', 'mandates:read mandates:write orders:read');
+      const send = (path: string, fields = {}) =>
+        desk.call<Change>('POST', `/v1/mandates/changes${path}`, {
+          as: clerk,
+          body: { ...fields, reason: 'Documento recebido.' },
+        });
+
+      const { id, affectedOrders } = (await send('', { records })).body;
+      await send(`/${id}/reject`);
+      return Object.fromEntries(affectedOrders.items.map(({ orderKey, effect }) => [orderKey, effect]));
     },
     messagesOf: async ({ orderKey }: OrderView): Promise<string[]> => {
       const sql = 'SELECT tipo FROM mensagens WHERE envelope_id = $1 ORDER BY sequencia';

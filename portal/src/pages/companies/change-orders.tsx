@@ -15,6 +15,7 @@ const effects: Record<Order['effect'], [Tone, string]> = {
   signature_counts: ['warn', 'Uma assinatura antiga passa a valer'],
   contradiction_lifted: ['warn', 'Já assinada: deixa de estar contestada'],
   contradicted: ['bad', 'Já assinada: fica contestada pelo cadastro'],
+  death_noted: ['bad', 'Já assinada: passa a avisar que uma parte faleceu'],
   signature_lost: ['bad', 'Uma assinatura deixa de valer'],
   quorum_lost: ['bad', 'Fica suspensa, sem perder as assinaturas'],
   quorum_gained: ['warn', 'Volta a ter quórum'],

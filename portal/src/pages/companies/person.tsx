@@ -1,7 +1,7 @@
 import { Button } from '@mantine/core';
 import { Link, useLocation } from '@tanstack/react-router';
 import type { PersonPowers } from '../../../../src/client/openapi.ts';
-import { document } from '../../format.ts';
+import { date, document } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { ButtonLink } from '../../parts/links.tsx';
 import { Notice } from '../../parts/notice.tsx';
@@ -96,8 +96,9 @@ export const PersonPage = () => {
       )}
       {download.problem && <ProblemNotice problem={download.problem} />}
       <QueryResult to={powers} waiting="Carregando os poderes">
-        {({ companies, isWhole }) => (
+        {({ diedOn, companies, isWhole }) => (
           <>
+            {diedOn && <Notice tone="warn" title={`Faleceu em ${date(diedOn)}`} />}
             {!isWhole && (
               <Notice tone="warn" title={`A lista mostra só as primeiras ${companies.length} empresas`} />
             )}

@@ -20,7 +20,15 @@ import { effectNotes, titleOf } from './words/headline.ts';
 type Props = { preview: MandatePreview; names: Names };
 
 /** Shows who gains and who loses signing power through a proposed change, and the warnings about it. */
-export const Impact = ({ preview, word = preview.name }: { preview: MandatePreview; word?: string }) => {
+export const Impact = ({
+  preview,
+  word = preview.name,
+  title = titleOf(preview),
+}: {
+  preview: MandatePreview;
+  word?: string;
+  title?: string;
+}) => {
   const { acts, isWhole } = preview;
   const notes = effectNotes(preview);
   return (
@@ -28,7 +36,7 @@ export const Impact = ({ preview, word = preview.name }: { preview: MandatePrevi
       <Verdict
         tone={acts.length > 0 || !isWhole || notes.length > 0 ? 'warn' : 'off'}
         word={word}
-        title={titleOf(preview)}
+        title={title}
         detail={notes.join(' ')}
       />
       <OfficeChanges preview={preview} />
@@ -163,7 +171,7 @@ export const RecordPreview = ({
         <Differences differences={preview.differences} names={known} />
       </Section>
       {children}
-      <Impact preview={rest} word={word ?? preview.name} />
+      <Impact preview={rest} word={word ?? preview.name} title={titleOf(preview)} />
       <SignerChanges preview={preview} names={known} side="gained" />
       <SignerChanges preview={preview} names={known} side="lost" />
     </>

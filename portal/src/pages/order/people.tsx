@@ -7,6 +7,7 @@ import { unbroken } from '../../parts/unbroken.tsx';
 import { partyName } from '../../words/words.ts';
 import { InvitationLine, useInvitations } from './invitation.tsx';
 import styles from './people.module.css';
+import { signatureOf } from './who-signs.ts';
 
 type Props = { order: Order; party: OrderParty };
 
@@ -17,13 +18,8 @@ export const isAwaited = ({ signing, parties }: Order, id: string, party?: Order
       (!party || parties[one.party] === party) && (one.anyOf.length >= 5 || one.anyOf.flat().includes(id)),
   ) ?? false;
 
-const signatureOf = ({ signing }: Order, id: string) => {
-  const own = signing?.signatures.filter(({ person }) => person === id) ?? [];
-  return own.find(({ counts }) => counts) ?? own.at(-1);
-};
-
 const situationOf = ({ order, party }: Props, { id, standing, notes }: PresentedPerson): string => {
-  const signature = signatureOf(order, id);
+  const signature = signatureOf(order, party, id);
   if (signature?.reason === 'unconfirmed') return 'Assinou; falta confirmar os poderes';
   if (signature?.reason) return `Assinou, mas não conta: ${rejectionWords[signature.reason]}`;
   if (signature?.signedOn)
@@ -41,7 +37,7 @@ const situationOf = ({ order, party }: Props, { id, standing, notes }: Presented
 
 /** Only a signature that counts gets the green tick in an order that had a quorum. */
 export const SignatureGlyph = ({ order, party, person }: Props & { person: PresentedPerson }) => {
-  const signature = signatureOf(order, person.id);
+  const signature = signatureOf(order, party, person.id);
   if (signature?.counts) return <Glyph tone="good" label="Assinou" />;
   if (signature?.reason === 'unconfirmed') return <Glyph tone="warn" label="Assinatura a confirmar" />;
 

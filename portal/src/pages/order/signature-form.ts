@@ -2,6 +2,7 @@ import type { Order } from '../../../../src/client/openapi.ts';
 import { violationText } from '../../../../src/shared/wording/violations/violations.ts';
 import type { Violation } from '../../api/problem.ts';
 import { date, document as masked, plainDocument } from '../../format.ts';
+import { signatureOf } from './who-signs.ts';
 
 export type SignatureForm = {
   /** The CPFs of the order's people who signed. */
@@ -26,17 +27,20 @@ export const paperDaysOf = ({ signing }: Pick<Order, 'signing'>): Map<string, st
   );
 
 /**
- * Returns the order's people who have no accepted signature yet, or one on paper whose day can be corrected, without
- * duplicates. Those who were asked to sign come first.
+ * Returns the order's people who lack an accepted signature for a party, or have one on paper whose day can be
+ * corrected, without duplicates. Those who were asked to sign come first.
  */
 export const signersToAsk = ({ parties, signing }: Order): { document: string; name: string }[] => {
-  const signed = new Set(signing?.signatures.filter(({ counts }) => counts).map(({ person }) => person));
   const days = paperDaysOf({ signing });
   const correction = (day?: string): string => (day ? `: corrigir a data de ${date(day)}` : '');
 
   const people = parties
-    .flatMap((party) => party.people)
-    .filter(({ id, document }) => (!signed.has(id) || days.has(document)) && isCpf(document));
+    .flatMap((party) =>
+      party.people.filter(
+        ({ id, document }) => !signatureOf({ signing }, party, id)?.counts || days.has(document),
+      ),
+    )
+    .filter(({ document }) => isCpf(document));
   const ordered = people.toSorted((one, other) => Number(other.signer) - Number(one.signer));
   return [...Map.groupBy(ordered, ({ document }) => document)].map(([document, [first]]) => ({
     document,

@@ -21,6 +21,14 @@ export const whoSigns = ({ people, presentation }: OrderParty): { sentence: stri
   return { sentence: headline, unsaid: isNamed ? [] : sets };
 };
 
+/** Returns a person's signature for a party: the one that counts, or else the latest. */
+export const signatureOf = ({ signing }: Pick<Order, 'signing'>, { document }: OrderParty, id: string) => {
+  const own = (signing?.signatures ?? []).filter(
+    ({ person, parties }) => person === id && (!parties || parties.includes(document)),
+  );
+  return own.find(({ counts }) => counts) ?? own.at(-1);
+};
+
 /** The server lists at most this many ways to complete a party. */
 const maxWays = 5;
 

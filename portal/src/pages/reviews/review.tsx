@@ -1,5 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import type { Order, OrderParty, ReviewQuestion } from '../../../../src/client/openapi.ts';
+import { given } from '../../../../src/shared/wording/mandates.ts';
 import { date, day, instantInWords, isoDay, wholeDocument } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { useAreaNames, useNames } from '../../parts/names.ts';
@@ -104,8 +105,8 @@ const signatureDoubt = (fact: string, { signing }: Order): string => {
 
   const { signedOn, reportedAt } = signature;
   return reportedAt && signedOn === isoDay(new Date(reportedAt))
-    ? 'Os poderes mudaram no próprio dia da assinatura, então a hora decide. Procure uma prova da hora em que o documento foi assinado.'
-    : 'Os poderes desse dia não são os de quando a assinatura foi registrada. Confira a data no documento assinado e, se eles mudaram nesse mesmo dia, também a hora.';
+    ? 'Os poderes mudaram no próprio dia da assinatura, então a hora decide. Procure uma prova da hora em que o documento foi assinado'
+    : 'Os poderes desse dia não são os de quando a assinatura foi registrada. Confira a data no documento assinado e, se eles mudaram nesse mesmo dia, também a hora';
 };
 
 /** Everybody who signed, including those who are no longer among the representatives. */
@@ -186,14 +187,18 @@ const Doubt = ({ question, order }: { question: ReviewQuestion; order: Order }) 
 
   const [text, source] = quoteOf(question, order);
   const act = actNameOf(question, order);
+  const notes = given([
+    source,
+    party?.role === 'guarantor' && `Garantia de ${partyName(party)}`,
+    act && `Ato: ${act}`,
+  ]);
+
   return (
     <blockquote className="quoted-clause">
-      <q>{text}</q>
-      <footer>
-        {source}
-        {party?.role === 'guarantor' && `. Garantia de ${partyName(party)}`}
-        {act && `. Ato: ${act}`}
-      </footer>
+      <p>
+        <q>{text}</q>
+      </p>
+      <footer>{notes.map((note) => note.replace(/\.?$/, '.')).join(' ')}</footer>
     </blockquote>
   );
 };

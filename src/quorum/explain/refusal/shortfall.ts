@@ -92,6 +92,10 @@ const tallyOf = (
 const isIrrelevant = (context: Context, absence: Absence): boolean =>
   !isByChoice(absence) && isLeftOut(context, absence.person);
 
+/** Whether the order's `signers` omit a person. What blocks a named signer explains a refusal better. */
+const isUnnamed = (context: Context, { person }: Pick<Absence, 'person'>): boolean =>
+  isLeftOut(context, person) && !context.party.declined?.includes(person);
+
 const joinTallies = (context: Context, tallies: readonly Tally[]): Tally => {
   // List only as many absent people as each requirement lacks, so that one role does not crowd out the others.
   const absent = tallies.flatMap((tally) =>
@@ -99,6 +103,7 @@ const joinTallies = (context: Context, tallies: readonly Tally[]): Tally => {
       .toSorted(
         (one, other) =>
           Number(isIrrelevant(context, one)) - Number(isIrrelevant(context, other)) ||
+          Number(isUnnamed(context, one)) - Number(isUnnamed(context, other)) ||
           remoteness(context, one) - remoteness(context, other),
       )
       .slice(0, Math.max(1, tally.count)),
@@ -144,8 +149,13 @@ const isUnmet = ({ count, refused }: Shortfall): boolean => count + refused.leng
  * that needs a vacant office filled. `distance` lists the criteria in order of priority; lower is better.
  */
 const nearestOf = (context: Context, shortfalls: readonly Shortfall[]): Shortfall | undefined => {
+  const namesSigners = context.input.people.some(({ id }) => isUnnamed(context, { person: id }));
+  const areNamed = (absent: readonly Absence[]): boolean =>
+    absent.length > 0 && !absent.some((one) => isUnnamed(context, one));
+
   const distance = ({ count, absent, refused }: Shortfall): number[] => [
     Number(absent.length < count),
+    Number(namesSigners && !areNamed(absent)),
     Number(absent.length === 0 || !absent.every(isByChoice)),
     Number(count > 0 && absent.length === 0),
     Number(absent.some((one) => isIrrelevant(context, one))),

@@ -5,7 +5,10 @@ import { amountWords, and, given } from '../../../../../src/shared/wording/manda
 import { date } from '../../../format.ts';
 import { lowerFirst } from '../../../words/words.ts';
 
-type Effects = Pick<MandatePreview, 'gains' | 'loses' | 'losesCosigner' | 'acts' | 'departures' | 'signing'>;
+type Effects = Pick<
+  MandatePreview,
+  'gains' | 'loses' | 'losesCosigner' | 'acts' | 'departures' | 'signing' | 'officeChanges'
+>;
 
 const peopleWords = (people: readonly string[], one: string, many: string): string[] => {
   if (people.length === 0) return [];
@@ -23,6 +26,11 @@ const deferredTo = ({ acts }: Effects, name: string, side: 'gained' | 'lost'): s
 const needsReview = ({ acts }: Effects, name: string): boolean => {
   const own = acts.filter(({ gained }) => gained.some((set) => set.includes(name)));
   return own.length > 0 && own.every(({ ifReviewed }) => ifReviewed);
+};
+
+const gainWords = (effects: Effects, name: string): string => {
+  const later = deferredTo(effects, name, 'gained');
+  return `${needsReview(effects, name) ? ' só com revisão' : ''}${later ? ` a partir de ${date(later)}` : ''}`;
 };
 
 const keptWords = (keeps: Effects['departures'][number]['keeps']): string =>
@@ -64,31 +72,39 @@ const raisedLimit = ({ acts }: Effects, name: string): string | undefined => {
   return others ? undefined : amounts;
 };
 
+/** Says in one phrase what happens to a person who both gains and loses: in the singular, and in the plural. */
+const mixedWords = (effects: Effects, name: string): [one: string, many: string] => {
+  const office = effects.officeChanges?.find((change) => change.name === name)?.after;
+  if (office) {
+    const later = deferredTo(effects, name, 'lost');
+    const words = `a assinar como ${office}${later ? ` a partir de ${date(later)}` : ''}`;
+    return [`passa ${words}`, `passam ${words}`];
+  }
+
+  const gain = `poder de assinar em alguns casos${gainWords(effects, name)}`;
+  const loss = `em outros${lossWords(effects, name)}`;
+  return [`ganha ${gain} e perde ${loss}`, `ganham ${gain} e perdem ${loss.replace('segue', 'seguem')}`];
+};
+
 export const headlineOf = (effects: Effects): string => {
   const { gains, loses, losesCosigner, departures } = effects;
   const losers = loses.filter((name) => !losesCosigner.includes(name));
-  const gainWords = (name: string): string => {
-    const later = deferredTo(effects, name, 'gained');
-    return `${needsReview(effects, name) ? ' só com revisão' : ''}${later ? ` a partir de ${date(later)}` : ''}`;
-  };
 
   const undated = losers.filter((name) => lossWords(effects, name) === '');
-  const mixed = undated.filter((name) => gains.includes(name) && gainWords(name) === '');
+  const mixed = losers.filter((name) => gains.includes(name));
   const joint = undated.filter((name) => !gains.includes(name) && becomesJoint(effects, name));
   const isPlain = (name: string): boolean => !mixed.includes(name) && !joint.includes(name);
 
   return [
     ...[...Map.groupBy(gains.filter(isPlain), (name) => raisedLimit(effects, name))].flatMap(
       ([amounts, same]) => {
-        if (!amounts) return grouped(same, 'ganha', gainWords);
+        if (!amounts) return grouped(same, 'ganha', (name) => gainWords(effects, name));
         const words = `a assinar isoladamente ${lowerFirst(amounts)}`;
         return peopleWords(same, `passa ${words}`, `passam ${words}`);
       },
     ),
-    ...peopleWords(
-      mixed,
-      'ganha poder de assinar em alguns casos e perde em outros',
-      'ganham poder de assinar em alguns casos e perdem em outros',
+    ...[...Map.groupBy(mixed, (name) => mixedWords(effects, name).join()).values()].flatMap((same) =>
+      peopleWords(same, ...mixedWords(effects, same[0] ?? '')),
     ),
     ...peopleWords(joint, 'passa a assinar só em conjunto', 'passam a assinar só em conjunto'),
     ...grouped(losers.filter(isPlain), 'perde', (name) => lossWords(effects, name)),
