@@ -1,5 +1,5 @@
 // npm run bench -- start-up [--runs 15]
-// Times short commands of the compiled package, and of release 0.4.0 compiled in the same way.
+// Times short commands of the compiled package, and of release 0.8.0 compiled in the same way.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { mkdtempDisposable } from 'node:fs/promises';
@@ -39,7 +39,7 @@ const commands: Record<string, string[]> = {
 };
 
 try {
-  const programs = [compile(checkout, 'current'), compile(installRelease('0.4.0'), 'released')];
+  const programs = [compile(checkout, 'current'), compile(installRelease('0.8.0'), 'released')];
   console.log(machine());
   for (const [name, args] of Object.entries(commands)) {
     const results = programs.map((): Measured[] => []);
@@ -49,7 +49,7 @@ try {
     const [current, released] = results.map((runs) => median(runs.slice(1))) as [Measured, Measured];
     const ratio = (of: 'seconds' | 'cpuSeconds'): string => (current[of] / released[of]).toFixed(2);
     console.log(
-      `${name.padEnd(14)} ${current.seconds.toFixed(3)} s; 0.4.0 ${released.seconds.toFixed(3)} s; ${ratio('seconds')}x its time, ${ratio('cpuSeconds')}x its CPU`,
+      `${name.padEnd(14)} ${current.seconds.toFixed(3)} s; 0.8.0 ${released.seconds.toFixed(3)} s; ${ratio('seconds')}x its time, ${ratio('cpuSeconds')}x its CPU`,
     );
   }
 } finally {

@@ -21,7 +21,7 @@ import { smallFiles } from './consolidate-data.ts';
 // compare,linear,s3]
 // [-- --parts shared --shared-sizes 500000,1000000]: two processes share one consolidation
 // [-- --parts parquet --files 1000000]: the sizes of the files that are written
-// [-- --parts release --release 0.6.0]: compares this checkout with a release
+// [-- --parts release --release 0.8.0]: compares this checkout with a release
 const { values } = parseArgs({
   options: {
     files: { type: 'string', default: '70000' },
@@ -31,7 +31,7 @@ const { values } = parseArgs({
     's3-files': { type: 'string', default: '70000' },
     latency: { type: 'string', default: '20' },
     'shared-sizes': { type: 'string', default: '500000,1000000' },
-    release: { type: 'string', default: '0.6.0' },
+    release: { type: 'string', default: '0.8.0' },
     parts: { type: 'string', default: 'compare,linear,s3' },
   },
 });

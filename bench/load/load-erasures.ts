@@ -52,7 +52,7 @@ const erasedIds = Array.from({ length: erasures }, (_, at) => Math.floor((at * r
 const few = await writeCustomers('few.csv', erasedIds);
 const all = await writeCustomers('all.csv', [...Array(rows).keys()]);
 
-const install = async (version: 'current' | '0.6.0', erased: readonly number[]) => {
+const install = async (version: 'current' | '0.8.0', erased: readonly number[]) => {
   const source = version === 'current' ? checkout : installRelease(version);
   const lastro = join(source, 'src/entry/lastro.ts');
   const home = await mkdtemp(join(folder, 'home-'));
@@ -101,7 +101,7 @@ const install = async (version: 'current' | '0.6.0', erased: readonly number[]) 
 const sites = [
   await install('current', []),
   await install('current', erasedIds),
-  await install('0.6.0', []),
+  await install('0.8.0', []),
 ] as const;
 for (let run = 0; run < runs; run++)
   for (const { erased, load, results } of sites) {
@@ -120,7 +120,7 @@ console.table(
     erasures: erased,
     'median seconds': Number(median(results).seconds.toFixed(2)),
     'CPU seconds': Number(median(results).cpuSeconds.toFixed(2)),
-    'ratio to 0.6.0': Number((median(results).seconds / median(sites[2].results).seconds).toFixed(2)),
+    'ratio to 0.8.0': Number((median(results).seconds / median(sites[2].results).seconds).toFixed(2)),
     'ratio to no erasures': Number((median(results).seconds / median(sites[0].results).seconds).toFixed(2)),
   })),
 );

@@ -11,14 +11,14 @@ import { type Measured, measure, median } from '../processes.ts';
 import { bankCsv, portfolioCsv, respelledCsv } from './load-data.ts';
 
 // npm run bench -- load [--sizes 100,1000 --runs 1 --parts ordinary,clean,bank,key,upsert,dlt]
-// [--parts release --release 0.6.0]: compares this checkout with a release
+// [--parts release --release 0.8.0]: compares this checkout with a release
 // Whole processes are timed, from start to exit. dlt runs only for the first value of --sizes, and the upsert
 // only for the last.
 const { values } = parseArgs({
   options: {
     sizes: { type: 'string', default: '100,1000' },
     runs: { type: 'string', default: '1' },
-    release: { type: 'string', default: '0.6.0' },
+    release: { type: 'string', default: '0.8.0' },
     parts: { type: 'string', default: 'ordinary,clean,bank,key,upsert,dlt' },
   },
 });

@@ -27,7 +27,7 @@ if (values.help) {
   process.exit(0);
 }
 
-const baseline = '0.6.0';
+const baseline = '0.8.0';
 const attorneys = Number(values.attorneys);
 const rounds = Array.from({ length: Number(values.rounds) }, (_, round) => round);
 

@@ -8,7 +8,7 @@ import { openClient, placeOrders } from './signed-orders.ts';
 // Measures invitations beside a released version, from the first order's request until the sandbox's mail server has
 // the last e-mail. That server greets after 100 ms, and has no TLS or login. Both versions have default settings.
 
-const baseline = '0.6.0';
+const baseline = '0.8.0';
 const { values } = parseArgs({
   options: { orders: { type: 'string', default: '500' }, rounds: { type: 'string', default: '3' } },
 });

@@ -19,13 +19,13 @@ const { values } = parseArgs({
 
 if (values.help) {
   process.stdout.write(`npm run bench -- order-changes [--orders 10000]
-Removes a director of a company with that many open orders, beside 0.6.0.
+Removes a director of a company with that many open orders, beside 0.8.0.
 Fails if a read of another area then takes over 200 ms.\n`);
   process.exit(0);
 }
 
 const orders = Number(values.orders);
-const baseline = '0.6.0';
+const baseline = '0.8.0';
 const limitMs = 200;
 const round = (value: number): number => Number(value.toFixed(1));
 const report = (name: string, result: unknown): void =>

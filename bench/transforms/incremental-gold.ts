@@ -10,7 +10,7 @@ import { machine, quantile } from '../machine.ts';
 import { measure } from '../processes.ts';
 
 // Times the refresh of a gold table that is incremental by day, after one row changes in 100 days of sales.
-// Alternates between this checkout and release 0.7.0, and reads each duration from the `runs` table.
+// Alternates between this checkout and release 0.8.0, and reads each duration from the `runs` table.
 // npm run bench -- incremental-gold [--rows 3000000] [--runs 9]
 
 const { values } = parseArgs({
@@ -78,7 +78,7 @@ const install = async (folder: string): Promise<(value: number) => Promise<numbe
   };
 };
 
-const [current, released] = [await install(checkout), await install(installRelease('0.7.0'))];
+const [current, released] = [await install(checkout), await install(installRelease('0.8.0'))];
 const [ours, theirs]: [number[], number[]] = [[], []];
 for (let round = 1; round <= runs; round++) {
   ours.push(await current(round));
@@ -87,4 +87,4 @@ for (let round = 1; round <= runs; round++) {
 
 const [own, peer] = [quantile(ours, 0.5), quantile(theirs, 0.5)];
 console.log(`${machine()}; ${rows} rows; median of ${runs}`);
-console.log(`this checkout: ${own} s; release 0.7.0: ${peer} s; ${(own / peer).toFixed(2)} x its time`);
+console.log(`this checkout: ${own} s; release 0.8.0: ${peer} s; ${(own / peer).toFixed(2)} x its time`);
