@@ -268,9 +268,12 @@ const operationSteps = {
     return id === (await bank.fromFirstDay('alert', () => id));
   }, true),
   'a drill passes, and is listed beside the earlier one': step(
-    async ({ cli }) => {
-      await cli('backup base');
+    async ({ cli, lastro }) => {
+      const stopBackups = await lastro.serve(['backup']);
+      await until('a complete backup', async () => (await lastro.run('backup', 'status')).code === 0);
       await cli('drill');
+      await stopBackups();
+
       return (await cli('drill list')).map(({ passed }) => passed);
     },
     [true],
