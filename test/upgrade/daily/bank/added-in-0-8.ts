@@ -270,7 +270,10 @@ const operationSteps = {
   'a drill passes, and is listed beside the earlier one': step(
     async ({ cli, lastro }) => {
       const stopBackups = await lastro.serve(['backup']);
-      await until('a complete backup', async () => (await lastro.run('backup', 'status')).code === 0);
+      await until('a base backup', async () => (await cli('backup list')).length > 0);
+      await until('the backup service to catch up', async () =>
+        (await lastro.run('doctor')).stdout.includes('once their WAL is in the backup store'),
+      );
       await cli('drill');
       await stopBackups();
 
