@@ -13,7 +13,7 @@ import { changedColumns } from './columns.ts';
 import { runOnDuckDb } from './on-duckdb.ts';
 import { comparePartitions, differs, isPartitioned, type PartitionReport } from './partitions.ts';
 import type { ModelColumn, ModelDeps, ModelResult } from './result.ts';
-import { onBothEngines, runModel } from './run-model.ts';
+import { onBothEngines, runModel, withFallback } from './run-model.ts';
 
 export type Preview = {
   readonly isNew: boolean;
@@ -44,7 +44,9 @@ const compute = async (deps: PreviewDeps, model: SqlModel): Promise<ModelResult>
   return runOnDuckDb(deps, model, undefined).catch(async (error: unknown) => {
     const readsPreview = model.reads.some((table) => deps.previews.has(table));
     if (!deps.lake.cluster || readsPreview) throw error;
-    if (error instanceof CacheLimitError) return runModel(deps, model, undefined);
+    if (error instanceof CacheLimitError) {
+      return withFallback(deps, model, (placed) => runModel(deps, placed, undefined));
+    }
 
     // A build sends the cluster what DuckDB rejects. If both reject it, DuckDB's error is the useful one.
     if (!(await chooseEngine(deps, model)).rejection) throw error;

@@ -89,6 +89,8 @@ export const checkedEngine = async (
   await folder.write({
     'grande/ambos.sql': 'SELECT count(*) AS n FROM grande.contas WHERE taxa < 5 AND id < ALL (SELECT 3)',
   });
+  const planned = await runCommand(transformCommands, ['transform', 'plan', 'grande.ambos'], context);
+  expect(planned.stdout).toContain('a new table with 1 row');
   const untranslated = await runCommand(transformCommands, ['transform', 'run', 'grande.ambos'], context);
   expect(untranslated.stderr).toMatch(/runs untranslated .* a comparison that may meet NaN/);
   expect(await fixture.rows('grande.ambos')).toEqual([{ n: '2' }]);
