@@ -62,14 +62,15 @@ const sign = (key: string, when: { signedAt: string } | { signedOn: string }, wh
 
 const play = async (steps: readonly Step[]): Promise<void> => {
   const place = openCompany();
-  const orders = new Map<number, Order & { key: string }>();
+  const orders = new Map<number, Order & { key: string; askedAt: number[] }>();
 
   for (const [now, step] of steps.entries()) {
     const story = JSON.stringify(steps.slice(0, now + 1));
     const today = dayOf(steps, now);
     goTo(instant(today, now));
 
-    if (step.do === 'place') orders.set(now, { amount: step.amount, key: await place(step.amount) });
+    if (step.do === 'place')
+      orders.set(now, { amount: step.amount, key: await place(step.amount), askedAt: [] });
     const order = orders.get('order' in step ? step.order : now);
     if (!order) continue;
 
@@ -85,7 +86,10 @@ const play = async (steps: readonly Step[]): Promise<void> => {
     }
     if (step.do === 'place' || step.do === 'revalidate') {
       expect(await asksAna(order.key), story).toBe(fits(today));
-      if (fits(today)) order.askedOn = today;
+      if (fits(today)) {
+        order.askedOn = today;
+        order.askedAt.push(now);
+      }
     }
     if (step.do === 'sign' || step.do === 'paper') {
       const signedOn = step.do === 'paper' ? step.on : dayOf(steps, step.at);
@@ -95,7 +99,11 @@ const play = async (steps: readonly Step[]): Promise<void> => {
           : { signedAt: instant(signedOn, step.at) };
       const { state } = await sign(order.key, when);
 
-      const signed = { ...order, signedOn, askedOn: order.askedOn ?? today };
+      const asking = order.askedAt.findLast((at) =>
+        step.do === 'paper' ? dayOf(steps, at) < signedOn : at <= step.at,
+      );
+      const wasCovered = asking !== undefined && dayOf(steps, asking) < signedOn;
+      const signed = { ...order, signedOn, wasCovered, askedOn: order.askedOn ?? today };
       const hasRoomAfter = fits(signed.askedOn) && !isExceeded([...others, signed], signedOn);
       // A blocked person also needs room in the signature's period. A paper of somebody who was asked ignores its reservations.
       const isAskedPaper = step.do === 'paper' && order.askedOn !== undefined;
@@ -145,6 +153,37 @@ it('a reservation does not admit a late report if a paper has used up its day', 
     { do: 'paper', order: 2, on: 0 },
     { do: 'sign', order: 0, at: 0 },
   ]));
+
+it("revalidation keeps a signature that an earlier day's reservation covered", async () => {
+  const place = openCompany(2);
+  goTo(instant(0));
+  const first = await place(80);
+
+  goTo(instant(1));
+  await sign(first, { signedAt: instant(1) });
+  goTo(instant(1, 10));
+  const second = await place(80);
+  await sign(second, { signedAt: instant(1, 10) });
+
+  goTo(instant(2));
+  await recheckOrder(timed.deps, first, { cause: 'request', author: 'test', requestId: 'req_test' });
+  for (const key of [first, second])
+    expect((await sign(key, { signedAt: instant(2) }, 'bia')).state).toBe('signed');
+});
+
+it('a late paper does not displace a signature that already counts on an open order', async () => {
+  const place = openCompany(2);
+  goTo(instant(0));
+  const first = await place(80);
+  await sign(first, { signedAt: instant(0) });
+
+  goTo(instant(1));
+  const second = await place(80);
+  await sign(second, { signedOn: instant(0).slice(0, 10) });
+
+  expect((await sign(second, { signedAt: instant(1) }, 'bia')).state).toBe('awaiting_signatures');
+  expect((await sign(first, { signedAt: instant(1) }, 'bia')).state).toBe('signed');
+});
 
 it('joint signatures that are completed the next day do not exceed the limit of the first', {
   tags: ['long'],

@@ -15,7 +15,13 @@ export type Step =
   | { do: 'paper'; order: number; on: number };
 
 /** `askedOn` is the day of the last decision that asked Ana, and `signedOn` that of her signature if it counts. */
-export type Order = { amount: number; askedOn?: number; signedOn?: number };
+export type Order = {
+  amount: number;
+  askedOn?: number;
+  signedOn?: number;
+  /** Whether an earlier day's reservation was in force when she signed. */
+  wasCovered?: boolean;
+};
 
 export const dayOf = (steps: readonly Step[], at: number): number =>
   steps.slice(0, at + 1).filter((step) => step.do === 'midnight').length;
@@ -26,9 +32,13 @@ const total = (orders: readonly Order[]): number => orders.reduce((sum, { amount
 export const hasRoom = (others: readonly Order[], day: number, amount: number): boolean =>
   total(others.filter(({ askedOn }) => askedOn === day)) + amount <= dailyLimit;
 
-/** Whether Ana signed more than her limit on a day, apart from the orders charged to an earlier one. */
+/** Whether Ana signed more than her limit on a day, apart from what an earlier day's reservation covered. */
 export const isExceeded = (orders: readonly Order[], day: number): boolean =>
-  total(orders.filter(({ signedOn, askedOn = day }) => signedOn === day && askedOn >= day)) > dailyLimit;
+  total(
+    orders.filter(
+      ({ signedOn, askedOn, wasCovered }) => signedOn === day && (askedOn === day || !wasCovered),
+    ),
+  ) > dailyLimit;
 
 /** Returns a random story of three days, in which most signatures are reported on a later day. */
 export const storyOf = (seed: number): Step[] => {

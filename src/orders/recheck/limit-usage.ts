@@ -29,12 +29,16 @@ export const withLimitUsage = async (
       continue;
 
     const reservedAt = limitReservedAt(order, person);
+    const asking = order.decisions.findLast(
+      ({ decidedAt, signers }) => decidedAt <= at && signers.includes(person),
+    );
     const uses = await readUses(db, facts, {
       at: limitsReadAt(reservedAt, at),
       idOf,
       orderKey,
       signedAt: at,
       chargedAt: isSigned ? undefined : (reservedAt ?? clock()),
+      askedAt: asking?.decidedAt,
     });
     pastUses.push({ person, facts, at, uses });
   }

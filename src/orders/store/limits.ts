@@ -22,23 +22,30 @@ const chargedSql = (period: string): string =>
      OR ($4::timestamptz IS NULL AND em > $2)), 0)::float8 AS ${period}`;
 
 /**
- * Sums what was signed in the period of `$4`, if the charges miss some of it: one of those signatures, or the one being
- * judged (`$7`), is charged to a later period. A signature that is charged to an earlier period belongs to that one.
+ * Sums what was signed in the period of `$4`, if the charges miss some of it because they lie in a later period. `$7` and
+ * `$8` are the `em` and `asked_at` of the signature being judged. One that an earlier period's reservation covered is left out.
  */
 const signedSql = (period: string): string => {
-  const start = (instant: string): string => periodStartSql(period, instant);
-  const own = start('$4::timestamptz');
-  const ownCharge = start('$7::timestamptz');
-  const isSignedThen = `${start('signed_at')} = ${own}`;
-  const isAnyChargedLater = `bool_or(bool_or(${isSignedThen} AND ${start('em')} > ${own})) OVER (PARTITION BY empresa, pessoa_id)`;
+  const start = (instant: string): string => periodStartSql(period, `${instant}::timestamptz`);
+  const isChargedThen = (chargedAt: string): string => `${start(chargedAt)} = ${start('$4')}`;
+  const isMissed = (chargedAt: string, askedAt: string): string =>
+    `(${start(chargedAt)} > ${start('$4')} AND (${start(askedAt)} < ${start('$4')}) IS NOT TRUE)`;
 
-  return `coalesce(CASE WHEN ${ownCharge} > ${own} OR (${ownCharge} = ${own} AND ${isAnyChargedLater})
-    THEN sum(valor_centavos) FILTER (WHERE ${isSignedThen} AND ${start('em')} >= ${own}) END, 0)::float8`;
+  const isSignedThen = `${start('signed_at')} = ${start('$4')}`;
+  const isAnyMissed = `bool_or(bool_or(${isSignedThen} AND ${isMissed('em', 'asked_at')})) OVER (PARTITION BY empresa, pessoa_id)`;
+  const total = `sum(valor_centavos) FILTER (WHERE ${isSignedThen} AND (${isChargedThen('em')} OR ${isMissed('em', 'asked_at')}))`;
+
+  return `coalesce(CASE WHEN ${isMissed('$7', '$8')} OR (${isChargedThen('$7')} AND ${isAnyMissed}) THEN ${total} END, 0)::float8`;
 };
 
-// When a person used their limit in a signed order. A delegator who did not sign takes the order's first signature.
-const signatureSql = `SELECT coalesce((assinada_no_dia + time '12:00') AT TIME ZONE 'America/Sao_Paulo', assinada_em) AS signed_at
-  FROM assinaturas a WHERE a.envelope_id = uso.envelope_id AND a.motivo_recusa IS NULL
+// When a person signed an order, and which replaced decision asked them at that time. A paper counts from the start of its
+// day. A delegator takes the first signature of a signed order.
+const signatureSql = `SELECT signed_at, (
+    SELECT max(at) FROM outras_decisoes d, LATERAL (SELECT (d.entrada::json->>'at')::timestamptz AS at) decided
+    WHERE d.envelope_id = a.envelope_id AND a.pessoa_id = ANY (d.signatarios) AND at <= signed_at) AS asked_at
+  FROM assinaturas a,
+    LATERAL (SELECT coalesce(assinada_no_dia::timestamp AT TIME ZONE 'America/Sao_Paulo', assinada_em) AS signed_at) signed
+  WHERE a.envelope_id = uso.envelope_id AND a.motivo_recusa IS NULL AND (a.pessoa_id = uso.pessoa_id OR ended_at IS NOT NULL)
   ORDER BY a.pessoa_id = uso.pessoa_id DESC, signed_at LIMIT 1`;
 
 const longestPeriodStartSql = (instant: string): string =>
@@ -97,7 +104,7 @@ const usesSql = prepared(
    GROUP BY empresa, pessoa_id, poderes, canal, produto
    UNION ALL SELECT empresa, pessoa_id, poderes, canal, produto, true, ${periods.map(signedSql).join(', ')}
    FROM uso, LATERAL (${signatureSql}) signature
-   WHERE $7::timestamptz IS NOT NULL AND ended_at IS NOT NULL AND em >= ${longestPeriodStartSql('$4')}
+   WHERE $7::timestamptz IS NOT NULL AND em >= ${longestPeriodStartSql('$4')}
    GROUP BY empresa, pessoa_id, poderes, canal, produto`,
 );
 
@@ -107,6 +114,7 @@ type UseQuery = {
   orderKey?: string;
   signedAt?: Date;
   chargedAt?: Date | undefined;
+  askedAt?: Date | undefined;
 };
 
 /**
@@ -114,11 +122,12 @@ type UseQuery = {
  * @param orderKey the order being decided, which does not count against itself
  * @param signedAt counts only the usage that comes before a signature made then
  * @param chargedAt when that signature is charged. Adds what was signed in its period; see `signedSql`.
+ * @param askedAt the last decision before that signature which asked its signer
  */
 export const readUses = async (
   db: Db,
   facts: OrderFacts,
-  { at, idOf, orderKey, signedAt, chargedAt }: UseQuery,
+  { at, idOf, orderKey, signedAt, chargedAt, askedAt }: UseQuery,
 ): Promise<LimitUse[]> => {
   const users = limitsOf(facts).flatMap(({ company, person, groups }) => {
     const delegates = groups.flatMap(({ members }) => members.filter(({ source }) => source));
@@ -133,7 +142,12 @@ export const readUses = async (
   const currentIds = limitsOf(facts).flatMap(({ person }) =>
     (idOf.others?.(person) ?? []).map((other) => [other, idOf(person)]),
   );
-  const values = [...given, JSON.stringify(Object.fromEntries(currentIds)), chargedAt ?? null];
+  const values = [
+    ...given,
+    JSON.stringify(Object.fromEntries(currentIds)),
+    chargedAt ?? null,
+    askedAt ?? null,
+  ];
   return (await db.query<LimitUse>(usesSql(values))).rows;
 };
 
