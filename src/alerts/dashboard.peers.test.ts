@@ -104,10 +104,14 @@ it.skipIf(!there)(
       },
       () => [...silent].join(', '),
     );
-    const { result } = await ask<{ result: { metric: { instance: string } }[] }>('query', {
+    const { result } = await ask<{ result: { metric: { instance: string; part: string } }[] }>('query', {
       query: 'lastro_running',
     });
-    expect(result.map(({ metric }) => metric.instance)).toEqual(['cd189a93', 'cd189a93']);
+    expect(result.map(({ metric }) => `${metric.part} ${metric.instance}`).sort()).toEqual([
+      'api cd189a93',
+      'data cd189a93',
+      'worker cd189a93',
+    ]);
     const judged = await eventually('every rule to be evaluated', async () => {
       const { groups } = await ask<{ groups: { rules: { name: string; health: string }[] }[] }>('rules');
       const rules = groups.flatMap((group) => group.rules);

@@ -153,5 +153,12 @@ export const rangeCommandsSuite = (extension: string): void => {
     }
   });
 
-  it('erasure, compaction, holds, deletion and retention work', () => expectRewritesToWork(t));
+  it('erasure, compaction, holds, deletion and retention work', async () => {
+    // An erasure searches every table, so its downloads are measured without the large tables of the other tests.
+    const own = await openSmallCacheSite();
+    onTestFinished(own.close);
+    await own.lastro('extension', 'install', '--from', extension);
+
+    await expectRewritesToWork(own);
+  });
 };
