@@ -24,6 +24,17 @@ describe('directory store', () => {
     return found;
   };
 
+  it.each(['1', '1000'])(
+    'reads one whole version of an object that is replaced by %j meanwhile',
+    async (next) => {
+      await store.put('head', '99');
+      const body = await store.get('head');
+      await store.put('head', next);
+
+      expect(['99', next]).toContain(String(await body.bytes()));
+    },
+  );
+
   it('refuses to follow a symbolic link out of its root', async () => {
     await mkdir(join(folder, 'outside'));
     await writeFile(join(folder, 'outside', 'secret'), 'x');

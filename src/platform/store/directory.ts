@@ -156,7 +156,7 @@ const get = async (
       highWaterMark: readAtOnce,
     });
   };
-  return { size: end - start, bytes: () => readRange(at, key, path, start, end), stream };
+  return { size: end - start, bytes: () => readRange(at, key, path, range), stream };
 };
 
 /**
@@ -169,14 +169,16 @@ const readRange = async (
   at: Root,
   key: string,
   path: string,
-  start: number,
-  end: number,
+  range: { start: number; end?: number } | undefined,
 ): Promise<Buffer> => {
   await using file = await open(path, fsConstants.O_RDONLY | fsConstants.O_NOFOLLOW).catch(
     (error: unknown) => {
       throw explain(at, key, error);
     },
   );
+
+  // The object may have been replaced since `get`, so the size must be that of the open file.
+  const { start, end } = sliceRange(key, (await file.stat()).size, range);
   const buffer = Buffer.allocUnsafe(end - start);
   let filled = 0;
   while (filled < buffer.length) {
