@@ -46,6 +46,10 @@ export const electionTests = (): void => {
     ]);
 
     await approve(new URL(page.url()).pathname.replace('/portal', ''));
-    expect((await place()).presentation.headline).toMatch(/^(?!.*Heitor).*Iolanda/);
+
+    // The worker may still be applying the election to open orders, and then checks this one too.
+    const { orderKey } = await place();
+    const order = await desk.until(orderKey, ({ presentation }) => presentation.signable === true);
+    expect(order.presentation.headline).toMatch(/^(?!.*Heitor).*Iolanda/);
   });
 };
