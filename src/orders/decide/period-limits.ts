@@ -1,4 +1,5 @@
 import type { Group, Reservation } from '../../quorum/contract.ts';
+import { sumOf } from '../../shared/sum.ts';
 import type { OrderParty } from '../model.ts';
 import type { OrderFacts, PartyPowers } from './facts.ts';
 
@@ -108,7 +109,7 @@ export const withUse = (
   );
 
   const totals = [...Map.groupBy(own, ({ isBySignature }) => isBySignature).values()].map((each) =>
-    each.reduce((sum, use) => sum + use[period], 0),
+    sumOf(each, (use) => use[period]),
   );
   // A request may declare usage of the limit outside Lastro, so take the largest amount.
   return { ...reservation, usedCents: Math.max(...totals, reservation.usedCents ?? 0) };

@@ -20,6 +20,7 @@ import { syncFolder } from '../sync-folder.ts';
 import { checkKey, temporaryPrefix } from './keys.ts';
 import { sliceRange } from './ranges.ts';
 import {
+  type GetOptions,
   type ObjectBody,
   ObjectExistsError,
   ObjectNotFoundError,
@@ -130,7 +131,7 @@ const makeFolders = async (at: Root, key: string): Promise<void> => {
 const get = async (
   at: Root,
   key: string,
-  range: { start: number; end?: number } | undefined,
+  range: GetOptions['range'],
   signal: AbortSignal | undefined,
 ): Promise<ObjectBody> => {
   signal?.throwIfAborted();
@@ -169,7 +170,7 @@ const readRange = async (
   at: Root,
   key: string,
   path: string,
-  range: { start: number; end?: number } | undefined,
+  range: GetOptions['range'],
 ): Promise<Buffer> => {
   await using file = await open(path, fsConstants.O_RDONLY | fsConstants.O_NOFOLLOW).catch(
     (error: unknown) => {
