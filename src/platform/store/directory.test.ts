@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { access, mkdir, mkdtemp, readdir, rm, symlink, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { openDirectoryStore } from './directory.ts';
@@ -28,10 +29,11 @@ describe('directory store', () => {
     'reads one whole version of an object that is replaced by %j meanwhile',
     async (next) => {
       await store.put('head', '99');
-      const body = await store.get('head');
+      const [body, streamed] = [await store.get('head'), await store.get('head')];
       await store.put('head', next);
 
       expect(['99', next]).toContain(String(await body.bytes()));
+      expect(['99', next]).toContain(await text(streamed.stream()));
     },
   );
 

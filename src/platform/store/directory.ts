@@ -148,8 +148,8 @@ const get = async (
   const { start, end } = sliceRange(key, size, range);
   const stream = (): Readable => {
     const flags = fsConstants.O_RDONLY | fsConstants.O_NOFOLLOW;
-    // A stream's `end` is inclusive; an empty object has no last byte.
-    const limits = end > start ? { start, end: end - 1 } : { start: 0, end: 0 };
+    // The object may have been replaced since `get`, so a whole read ends where the open file does.
+    const limits = range && { start, end: end - 1 };
     return createReadStream(path, {
       flags: flags as unknown as string,
       ...limits,
