@@ -51,6 +51,10 @@ const signatureSql = `SELECT signed_at, (
 const longestPeriodStartSql = (instant: string): string =>
   `least(date_trunc('year', ${instant}::timestamptz, 'America/Sao_Paulo'), date_trunc('week', ${instant}::timestamptz, 'America/Sao_Paulo'))`;
 
+// `signedSql` is zero unless something is charged to a later day than the signature's. That is rare, and the sum is costly.
+const nextDaySql = `((date_trunc('day', ${localSql('$4::timestamptz')}) + interval '1 day') AT TIME ZONE 'America/Sao_Paulo')`;
+const hasLaterChargeSql = `($7::timestamptz >= ${nextDaySql} OR EXISTS (SELECT FROM uso WHERE em >= ${nextDaySql}))`;
+
 // Which usage comes before a signature made at `$4`. For a signed order, that of the orders that were completed
 // earlier. For an open one, also earlier reservations: before its own, or before the signature if it has none.
 const comesFirstSql = `CASE
@@ -104,7 +108,7 @@ const usesSql = prepared(
    GROUP BY empresa, pessoa_id, poderes, canal, produto
    UNION ALL SELECT empresa, pessoa_id, poderes, canal, produto, true, ${periods.map(signedSql).join(', ')}
    FROM uso, LATERAL (${signatureSql}) signature
-   WHERE $7::timestamptz IS NOT NULL AND em >= ${longestPeriodStartSql('$4')}
+   WHERE $7::timestamptz IS NOT NULL AND ${hasLaterChargeSql} AND em >= ${longestPeriodStartSql('$4')}
    GROUP BY empresa, pessoa_id, poderes, canal, produto`,
 );
 
