@@ -65,3 +65,10 @@ it('accepts a migration plan made by Lastro 0.2 as long as the source tables in 
     'have changed',
   );
 });
+
+it("accepts a plan in which 0.8.0 recorded no database name, but not another database's plan", () => {
+  const planFor = (database: string) => designMigration({ ...model, database }, { name: 'p' }).plan;
+
+  expect(() => requireSameModel(planFor(''), model)).not.toThrow();
+  expect(() => requireSameModel(planFor('other'), model)).toThrow('The plan is for the database other');
+});

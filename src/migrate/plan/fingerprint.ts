@@ -50,13 +50,17 @@ export const modelHash = ({ tables, views }: Pick<SourceModel, 'tables' | 'views
 export const objectHash = (object: SourceTable | SourceView): string =>
   hashOf(structureOf(object)).slice(0, 16);
 
+/** Whether a plan may be for this database. Releases up to 0.8.0 recorded no name for some Azure SQL databases. */
+export const isPlanFor = ({ source }: Plan, database: string): boolean =>
+  source.database === '' || source.database === database;
+
 /**
  * Checks that the plan's tables and views have the same structure in the source as when the plan was made.
  * Other objects may change freely.
  * @throws ExpectedError if the source does not match the plan
  */
 export const requireSameModel = (plan: Plan, model: SourceModel): void => {
-  if (model.database !== plan.source.database)
+  if (!isPlanFor(plan, model.database))
     throw new ExpectedError(
       `The plan is for the database ${plan.source.database}, but the source is ${model.database}`,
     );

@@ -1,17 +1,18 @@
 import { hash } from 'node:crypto';
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { Design } from '../plan/design.ts';
+import { isPlanFor } from '../plan/fingerprint.ts';
 import type { Plan } from '../plan/plan-file.ts';
 import type { PlanSql } from '../plan/plan-folder.ts';
 import { type MigrationRecord, readRecord } from './record.ts';
 
 // In a target, a migration's name belongs to the first plan that runs under it.
 
-const tablesOf = ({ source, tables }: Plan): string =>
-  `${tables
+const tablesOf = ({ tables }: Plan): string =>
+  tables
     .map((table) => table.source)
     .sort()
-    .join(', ')} of ${source.database}`;
+    .join(', ');
 
 /** Whether a plan has the tables of the recorded one, or extends the files that have already run. */
 export const continuesRecord = async (
@@ -19,7 +20,7 @@ export const continuesRecord = async (
   record: MigrationRecord,
   { plan, files }: { plan: Plan; files: readonly PlanSql[] },
 ): Promise<boolean> => {
-  if (tablesOf(plan) === tablesOf(record.plan)) return true;
+  if (isPlanFor(record.plan, plan.source.database) && tablesOf(plan) === tablesOf(record.plan)) return true;
 
   const { rows } = await target.query<{ path: string; sha256: string }>(
     'SELECT path, sha256 FROM lastro_migrate.files WHERE migration = $1',
@@ -58,7 +59,7 @@ export const freeName = async (
 };
 
 export const nameTakenText = ({ plan, folder }: MigrationRecord): string =>
-  `the name ${plan.name} belongs to another plan${folder ? `, ${folder}` : ''}, with the tables ${tablesOf(plan)}`;
+  `the name ${plan.name} belongs to another plan${folder ? `, ${folder}` : ''}, with the tables ${tablesOf(plan)} of ${plan.source.database}`;
 
 export const nameTakenAdvice =
   'Plan with another --name, or run `lastro migrate rollback` with that plan first';
