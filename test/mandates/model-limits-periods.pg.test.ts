@@ -34,9 +34,9 @@ const goTo = (at: string): void => {
 };
 
 const centsPerUnit = 1_000;
-const limited = {
-  reservations: [{ kind: 'period_limit', period: 'day', maxCents: dailyLimit * centsPerUnit, usedCents: 0 }],
-};
+const limitedTo = (units: number) => ({
+  reservations: [{ kind: 'period_limit', period: 'day', maxCents: units * centsPerUnit, usedCents: 0 }],
+});
 
 /** Returns a function that places orders for a new company. */
 const openCompany = (signers = 1, bia: object = {}) => {
@@ -44,7 +44,7 @@ const openCompany = (signers = 1, bia: object = {}) => {
   const requester = { type: 'company', document: cnpjOf(`73${String(companies).padStart(6, '0')}0001`) };
   return (amount: number) =>
     timed.decide(
-      declaredOrder({ ana: limited, bia, caio: {} }, signers, {
+      declaredOrder({ ana: limitedTo(dailyLimit), bia, caio: {} }, signers, {
         requester,
         amountCents: amount * centsPerUnit,
       }),
@@ -86,6 +86,7 @@ const play = async (steps: readonly Step[]): Promise<void> => {
     }
     if (step.do === 'place' || step.do === 'revalidate') {
       expect(await asksAna(order.key), story).toBe(fits(today));
+      order.decidedOn = today;
       if (fits(today)) {
         order.askedOn = today;
         order.askedAt.push(now);
@@ -108,8 +109,9 @@ const play = async (steps: readonly Step[]): Promise<void> => {
       // A blocked person also needs room in the signature's period. A paper of somebody who was asked ignores its reservations.
       const isAskedPaper = step.do === 'paper' && order.askedOn !== undefined;
       const hadRoom = isAskedPaper || fits(Math.min(signedOn, signed.askedOn));
+      const isAskedOrFreed = order.askedOn !== undefined || fits(order.decidedOn);
 
-      expect(state === 'signed', story).toBe(hasRoomAfter && hadRoom);
+      expect(state === 'signed', story).toBe(hasRoomAfter && hadRoom && isAskedOrFreed);
       if (state === 'signed') Object.assign(order, signed);
     }
   }
@@ -152,6 +154,17 @@ it('a reservation does not admit a late report if a paper has used up its day', 
     { do: 'place', amount: 80 },
     { do: 'paper', order: 2, on: 0 },
     { do: 'sign', order: 0, at: 0 },
+  ]));
+
+it('a new period frees a blocked person only on an order that is revalidated', () =>
+  play([
+    { do: 'place', amount: 80 },
+    { do: 'place', amount: 80 },
+    { do: 'place', amount: 80 },
+    { do: 'midnight' },
+    { do: 'sign', order: 1, at: 4 },
+    { do: 'revalidate', order: 2 },
+    { do: 'sign', order: 2, at: 6 },
   ]));
 
 it("revalidation keeps a signature that an earlier day's reservation covered", async () => {
@@ -205,10 +218,10 @@ it('joint signatures that are completed the next day do not exceed the limit of 
 it("a blocked person's signature of the next day uses that day, whatever the order reserved for others", {
   tags: ['long'],
 }, async () => {
-  const place = openCompany(1, limited);
+  const place = openCompany(1, limitedTo(2 * dailyLimit));
   goTo(instant(0));
-  await sign(await place(90), { signedAt: instant(0) });
-  const blocked = await place(60);
+  const [blocker, blocked] = [await place(90), await place(60)];
+  await withdraw(blocker);
 
   goTo(instant(1));
   expect((await sign(blocked, { signedAt: instant(1) })).state).toBe('signed');

@@ -17,6 +17,7 @@ export type Step =
 /** `askedOn` is the day of the last decision that asked Ana, and `signedOn` that of her signature if it counts. */
 export type Order = {
   amount: number;
+  decidedOn?: number;
   askedOn?: number;
   signedOn?: number;
   /** Whether an earlier day's reservation was in force when she signed. */

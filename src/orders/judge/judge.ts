@@ -174,7 +174,7 @@ const followPowers = async (
   const released = found.isChanged ? [] : await exhaustedLimits(deps, recheck);
   const change = { ...before, released };
 
-  const isChanged = found.isChanged || released.length > 0 || hasFreedSigner(recheck, check);
+  const isChanged = found.isChanged || released.length > 0 || (await hasFreedSigner(deps, recheck, check));
   const plan = planRecheck(recheck.cause, { ...found, isChanged });
   const keepsQuorum = plan.step === 'keep' || plan.step === 'redecide';
   if (!keepsQuorum) return { change: await loseQuorum(deps, change, recheck, { ...plan, review }), check };

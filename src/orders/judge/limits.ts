@@ -1,6 +1,5 @@
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { actingIn, peopleOverLimit, type SignedAct } from '../decide/limit-charges.ts';
-import { limitedCompanies } from '../decide/period-limits.ts';
 import type { OrderDecision } from '../model.ts';
 import { type CheckDeps, decideAgain, type RedecidedOrder, type SignatureCheck } from './check-signatures.ts';
 
@@ -11,21 +10,27 @@ const asks = ({ parties }: OrderDecision, { party, id }: { party: number; id: st
   parties[party]?.participants.some((person) => person.id === id && person.signer) ?? false;
 
 /**
- * Whether a new signature is by somebody whom the stored decision does not ask, and the current one does. One that
- * had no room in its own period reserves nothing in this one.
+ * Whether a new signature is by somebody whom the stored decision does not ask, and who has room in three periods:
+ * the decision's, the signature's and the present one. A new period alone therefore frees nobody.
  */
-export const hasFreedSigner = (
-  { facts, signatures, participants, decision }: RedecidedOrder,
+export const hasFreedSigner = async (
+  deps: CheckDeps,
+  checked: RedecidedOrder,
   check: SignatureCheck | null,
-): boolean => {
-  if (limitedCompanies(facts).length === 0) return false;
+): Promise<boolean> => {
+  const { signatures, participants, decision, decisionUses } = checked;
+  if (!decisionUses) return false;
 
   const reported = signatures
     .filter(({ rejection }, index) => rejection === 'unconfirmed' && check?.rejections[index] !== 'no_power')
     .map(({ person }) => person);
-  return participants.some(
+  const withRoomNow = participants.filter(
     (person) => !person.signer && reported.includes(person.id) && asks(decision, person),
   );
+  if (withRoomNow.length === 0) return false;
+
+  const inOwnPeriod = await decideAgain(deps, { ...checked, uses: decisionUses });
+  return withRoomNow.some((person) => asks(inOwnPeriod, person));
 };
 
 /** Returns the people whose limits no longer cover what the order reserved for its signers. */

@@ -96,4 +96,6 @@ export type OrderToJudge = GatheredOrder & {
   pastUses: readonly PastUses[];
   /** The usage that comes before an open order's reservation. Absent if it has reserved nothing. */
   priorUses?: readonly LimitUse[] | undefined;
+  /** The usage in the period of the latest decision. Present if limits apply, and somebody whom it does not ask has signed. */
+  decisionUses?: readonly LimitUse[] | undefined;
 };

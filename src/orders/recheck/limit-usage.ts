@@ -1,5 +1,6 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
+import { type LimitUse, limitedCompanies } from '../decide/period-limits.ts';
 import { limitReservedAt, limitsReadAt } from '../judge/check-signatures.ts';
 import type { GatheredOrder, OrderToJudge, PastUses, ReportedSignature } from '../judge/snapshot.ts';
 import { readUses } from '../store/limits.ts';
@@ -12,6 +13,11 @@ const evaluationsOf = (signature: ReportedSignature): Omit<PastUses, 'uses'>[] =
   );
   return receipt ? [...whenSigned, { person, ...receipt }] : whenSigned;
 };
+
+/** Whether a limit may have blocked somebody who has signed. */
+const mayBeBlocked = ({ facts, participants, signatures }: GatheredOrder): boolean =>
+  limitedCompanies(facts).length > 0 &&
+  participants.some(({ id, signer }) => !signer && signatures.some(({ person }) => person === id));
 
 /** Adds the present time, and the usage of limits per period now and at each signature. Without limits it reads nothing. */
 export const withLimitUsage = async (
@@ -45,8 +51,12 @@ export const withLimitUsage = async (
 
   const at = clock();
   const uses = await readUses(db, order.facts, { at, idOf, orderKey });
-  if (isSigned || !chargedAt) return { ...order, at, pastUses, uses };
+  if (isSigned) return { ...order, at, pastUses, uses };
 
-  const priorUses = await readUses(db, order.facts, { at: chargedAt, idOf, orderKey, signedAt: at });
-  return { ...order, at, pastUses, uses, priorUses };
+  const usesInPeriodOf = (instant: Date): Promise<LimitUse[]> =>
+    readUses(db, order.facts, { at: instant, idOf, orderKey, signedAt: at });
+  const latest = order.decisions.at(-1);
+  const priorUses = chargedAt ? await usesInPeriodOf(chargedAt) : undefined;
+  const decisionUses = latest && mayBeBlocked(order) ? await usesInPeriodOf(latest.decidedAt) : undefined;
+  return { ...order, at, pastUses, uses, priorUses, decisionUses };
 };
