@@ -83,6 +83,20 @@ it.for([
 describe('PostgreSQL', () => {
   beforeEach(({ skip }) => skip(sourceMissing.postgres !== undefined, sourceMissing.postgres));
 
+  it('does not take a column of a recreated table for the renamed one in its position', async () => {
+    await t.postgres.run(
+      "CREATE TABLE lojas (id int PRIMARY KEY, fax text); INSERT INTO lojas VALUES (1, 'x')",
+    );
+    await t.propose('lojas', t.postgres.url);
+    await t.pipeline('run', 'lojas');
+
+    await t.postgres.run(`DROP TABLE lojas; CREATE TABLE lojas (id int PRIMARY KEY, ativa boolean);
+      INSERT INTO lojas VALUES (1, true)`);
+
+    expect(await t.pipeline('run', 'lojas', '--refill')).not.toContain('the source renamed');
+    expect(await t.rows('SELECT id, fax, ativa FROM silver.lojas')).toEqual([[1, null, true]]);
+  });
+
   it('a proposed pipeline follows its table, and the comparison and a backfill deal with what a cursor misses', async () => {
     await t.postgres.run(
       `CREATE TABLE contratos (id bigint PRIMARY KEY, valor numeric(14,2), "dataDeVencimento" date, atualizado_em timestamptz NOT NULL);

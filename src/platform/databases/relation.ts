@@ -20,7 +20,7 @@ export type TextRow = (string | null)[];
 
 export type SourceColumn = {
   readonly name: string;
-  /** What a rename leaves unchanged: PostgreSQL's `attnum`, or MySQL's position and type. Absent for a query. */
+  /** What a rename leaves unchanged: PostgreSQL's `attrelid` and `attnum`, or MySQL's position and type. Absent for a query. */
   readonly identity?: string;
   /** The type as the database names it. Empty for a query's column. */
   readonly sourceType: string;

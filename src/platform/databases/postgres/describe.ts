@@ -11,7 +11,7 @@ type CatalogColumn = Pick<
 
 // Servers before version 12 lack `attgenerated`, so it is read through JSON.
 const columnsSql = `
-  SELECT attname AS name, attnum::text AS identity, format_type(atttypid, atttypmod) AS "sourceType",
+  SELECT attname AS name, concat(attrelid, ' ', attnum) AS identity, format_type(atttypid, atttypmod) AS "sourceType",
     col_description(attrelid, attnum) AS comment, to_json(a) ->> 'attgenerated' <> '' AS "isGenerated",
     has_column_privilege(attrelid, attnum, 'SELECT') AS "isGranted",
     EXISTS (SELECT FROM pg_index WHERE indrelid = attrelid AND indkey[0] = attnum AND indpred IS NULL) AS "isIndexed"
