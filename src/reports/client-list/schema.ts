@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { deliveryFields, purposeSchema } from '../requests/body.ts';
+import { deliveryFields, purposeSchema, withoutControlCharacters } from '../requests/body.ts';
 import { reportRequestSchema } from '../requests/parse.ts';
 import { reportSchema } from '../view-schema.ts';
 
@@ -14,7 +14,7 @@ export const clientListRequestSchema = z
       .string()
       .trim()
       .max(200)
-      .regex(/^\P{Cc}*$/u)
+      .check(withoutControlCharacters)
       .optional()
       .describe('Part of a `contractId`, in any case.'),
     from,

@@ -9,6 +9,12 @@ import { queryKind } from '../report.ts';
 import { parseReportRequest } from './parse.ts';
 import { parseQueryRequest } from './query-request.ts';
 
+export const withoutControlCharacters = z.regex(
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: what can't be stored or breaks a line of the trail
+  /^[^\u0000-\u001f\u007f]*$/,
+  failsWith({ code: 'characters', message: 'expected text without control characters' }),
+);
+
 /**
  * The purpose of a request for personal data (LGPD, art. 6, I and art. 37). It is stored with the report and
  * in the audit trail.
@@ -18,11 +24,7 @@ export const purposeSchema = z
   .trim()
   .min(5, failsWith(violation('purpose_required')))
   .max(500, failsWith(violation('purpose_required')))
-  .regex(
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: what can't be stored or breaks a line of the trail
-    /^[^\u0000-\u001f\u007f]*$/,
-    failsWith({ code: 'characters', message: 'expected text without control characters' }),
-  )
+  .check(withoutControlCharacters)
   .refine(
     (text) => text.isWellFormed(),
     failsWith({ code: 'characters', message: 'expected well-formed Unicode' }),
