@@ -34,6 +34,7 @@ resource "aws_cloudwatch_log_group" "this" {
 }
 
 resource "aws_ecs_task_definition" "this" {
+  # checkov:skip=CKV_AWS_249:The roles differ. Checkov takes two instances of one module for the same role.
   family                   = var.name
   requires_compatibilities = ["FARGATE"]
   network_mode             = "awsvpc"
