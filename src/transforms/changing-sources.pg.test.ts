@@ -180,4 +180,4 @@ it("after any changes of columns, each model has its query's result, or its run 
     },
   );
   await fc.assert(property, { numRuns: times(1, 15), unbiased: true, endOnFailure: true });
-}, 600_000);
+});

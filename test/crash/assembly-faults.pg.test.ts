@@ -79,7 +79,7 @@ describe('order jobs interrupted at failpoints', () => {
       { numRuns: times(8, 300), seed: 20_261_122 },
     );
     await expectFinalizedOnce(desk.db, desk.sandbox, expected);
-  }, 600_000);
+  });
 
   it('resumes an order from the stored partner responses without querying the partners again', async () => {
     const joint = decidable[0];

@@ -130,7 +130,7 @@ describe('report crashes', () => {
       { numRuns: times(6, 300), seed: 20_261_125 },
     );
     expect(await readdir(fixture.folder)).toEqual([]);
-  }, 240_000);
+  });
 
   it('fails a report cleanly if every process that starts it dies', async () => {
     const id = await fixture.place('unlucky', 'ord-poison', notifyingAll);

@@ -21,11 +21,12 @@ import { openMemoryStore } from '../services/servers/memory-store.ts';
 import { describeStore } from '../services/suites/store-suite.ts';
 
 let aws: AwsEmulator;
+// The first run on a machine installs the emulator.
 beforeAll(async () => {
   process.env['AWS_ACCESS_KEY_ID'] ??= 'test';
   process.env['AWS_SECRET_ACCESS_KEY'] ??= 'test';
   aws = await startAws();
-});
+}, 900_000);
 afterAll(() => aws?.close());
 
 describeStore({
