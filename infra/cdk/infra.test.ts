@@ -51,6 +51,7 @@ describe('task roles', () => {
       'sources',
       'source_keys',
       'config_keys',
+      'current_orders',
       'streams',
       'stream_keys',
       'source_database_users',
