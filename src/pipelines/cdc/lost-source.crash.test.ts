@@ -30,14 +30,24 @@ it('fails a pending statement when the source host disappears', async () => {
   proxy.comeBack();
 }, 60_000);
 
+const countStreams = () =>
+  withPostgres(source.url, async (db) => {
+    const { rowCount } = await db.query("SELECT FROM pg_stat_replication WHERE state = 'streaming'");
+    return rowCount;
+  });
+
 it('fails a WAL read when the source host disappears', async () => {
   const { read } = pgLogicalSource({ urlFrom: 'SOURCE_URL', table: 't', publication: 'p' });
   const signal = AbortSignal.timeout(60_000);
   const request = { from: new Date(), to: new Date(), slice: {}, watermark: null, signal };
   const ask = (next: string | null) => read({ ...request, next, env: { SOURCE_URL: proxy.url } });
   const { next } = await ask(null);
-  setTimeout(proxy.lose, 1_000);
+  await expect.poll(countStreams).toBe(0);
+
   // The WAL never reaches this position, so the stream keeps waiting.
   const endless = ask(JSON.stringify({ ...JSON.parse(next ?? ''), upTo: 'F/0' }));
+  await expect.poll(countStreams).toBe(1);
+  proxy.lose();
+
   await expect(endless).rejects.toThrow('the database stopped responding');
 }, 60_000);
