@@ -54,6 +54,23 @@ const setWait = async (): Promise<void> => {
   await expect.poll(waits).toBe(true);
 };
 
+/**
+ * Commits until a commit is blocked, and returns that one. The server's checkpointer enables the wait, which can be
+ * later than the sessions show the setting.
+ */
+const commitUntilBlocked = async (): Promise<{ blocked?: Promise<void> }> => {
+  let pending: Promise<void> | undefined;
+  const countBlocked = async () => {
+    pending ??= server.act('during the wait').finally(() => {
+      pending = undefined;
+    });
+    return (await server.db.query("SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep'")).rowCount;
+  };
+
+  await expect.poll(countBlocked).toBe(1);
+  return { blocked: pending };
+};
+
 it('an owner grants the rights that it may, and returns the statements for the rest', async () => {
   expect(await grantAs('aurora', 'desk')).toEqual([]);
   expect(await grantAs('owner', 'desk')).toEqual([
@@ -95,9 +112,10 @@ it('only a service with the rights sets the wait, and it needs no restart once t
 
 it('a command lifts the wait for a stopped receiver if no service is running', async () => {
   await setWait();
+  const { blocked } = await commitUntilBlocked();
   await using _command = supervise('desk', { isService: false });
 
-  await server.act('by a command');
+  await blocked;
   await expect.poll(waits).toBe(false);
 });
 
@@ -112,7 +130,7 @@ it('a wait that no service can lift pages the person on call, and an upgrade lif
   closing.use(supervise('weak', { isService: true }));
   await setWait();
 
-  const blocked = server.act('while nobody can lift the wait');
+  const { blocked } = await commitUntilBlocked();
   const waitedSeconds = async () =>
     (await metrics.getSingleMetric('lastro_database_commit_wait_seconds').get()).values[0]?.value ?? 0;
   await expect.poll(waitedSeconds, { interval: 500 }).toBeGreaterThan(10);
