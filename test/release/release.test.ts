@@ -1,10 +1,11 @@
-import { mkdtempSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { shardOf } from '../services/runner/shard.ts';
 import { suiteNamed } from '../services/runner/suites.ts';
 import { scenarios } from '../upgrade/scenarios.ts';
+import { recordDurations } from './durations.ts';
 import { releaseJobs } from './jobs.ts';
 import { resultOf, runJob } from './run-jobs.ts';
 
@@ -75,4 +76,26 @@ it('records nothing for an interrupted job', async () => {
 
   await expect(runJob(check, job('sleep 100'))).rejects.toThrow('aborted');
   expect(resultOf(check, job(''))).toBeUndefined();
+});
+
+it('adds passed jobs to the table of durations, and keeps the rows of the others', () => {
+  const file = join(newCheck().folder, 'durations.md');
+  const result = (commit, changes = {}) => ({
+    commit,
+    seconds: 61,
+    outcome: 'passed',
+    skips: [],
+    ...changes,
+  });
+  const record = (results) => recordDurations(file, new Map(Object.entries(results)));
+  const skips = [{ reason: 'no server' }, { reason: 'no server' }];
+
+  record({ kept: result('aaa'), repeated: result('aaa'), removed: result('aaa') });
+  record({ kept: undefined, repeated: result('bbb', { skips }), new: result('bbb', { outcome: 'failed' }) });
+
+  expect(readFileSync(file, 'utf8').match(/^\| `.*/gm)).toEqual([
+    '| `kept` | 2 | aaa |  |',
+    '| `repeated` | 2 | bbb | 2: no server |',
+    '| `new` | | none | |',
+  ]);
 });

@@ -8,12 +8,14 @@ import { recordDurations } from './durations.ts';
 import { type Job, releaseJobs } from './jobs.ts';
 import { type Check, logFile, resultOf, runJob } from './run-jobs.ts';
 
+const durationsFile = 'test/release/durations.md';
+
 const program = new Command('npm run test:release --')
   .description('Run the release jobs that have not yet passed on this commit.')
   .argument('[jobs...]', "names or patterns, such as 'crash-*' (default: all)")
   .option('--list', 'show the jobs and their results, and run nothing')
   .option('--names', "print the jobs' names as JSON, and run nothing")
-  .option('--record', 'write the durations to test/release/durations.md, once all jobs have passed')
+  .option('--record [commit]', `add the jobs that passed on a commit to ${durationsFile} (default: this one)`)
   .option('--seed <number>', 'the seed of property tests that name none', '1')
   .parse();
 const options = program.opts();
@@ -59,10 +61,14 @@ const chosen = program.args.length > 0 ? [...new Set(program.args.flatMap(jobsMa
 if (options.names) {
   console.log(JSON.stringify(chosen.map(({ name }) => name)));
 } else if (options.record) {
-  if (!all.every(hasPassed))
-    program.error('--record: not every job has passed on this commit; --list shows them');
+  const commit = options.record === true ? check.commit : git('rev-parse', `${options.record}^{commit}`);
+  const results = new Map(all.map((job) => [job.name, resultOf({ ...check, commit }, job)]));
 
-  await recordDurations(check.commit, new Map(all.map((job) => [job.name, resultOf(check, job)])));
+  const passed = [...results.values()].filter((result) => result?.outcome === 'passed');
+  if (passed.length === 0) program.error(`--record: no job has passed on ${commit}; run some first`);
+
+  recordDurations(durationsFile, results);
+  console.log(`recorded ${passed.length} of ${all.length} jobs on ${commit}`);
 } else {
   for (const job of chosen) {
     process.stdout.write(job.name.padEnd(24));
