@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Route } from 'playwright-core';
 import readWorkbook from 'read-excel-file/node';
 import { expect, it } from 'vitest';
 import { daysBetween } from '../../../sandbox/apis/calendar.ts';
@@ -20,6 +21,19 @@ const maskedCpf = '***.982.247-**';
 
 const lastro = (register: RegisterCommands, ...args: string[]) =>
   runCommand(register, args, { pool: desk.db, env: { LASTRO_HOME: desk.home } });
+
+/** Types `first`, which makes the editor request a table's columns, and `rest` before they arrive. */
+const typeWhileColumnsLoad = async (first: string, rest: string): Promise<void> => {
+  const requested = Promise.withResolvers<Route>();
+  await page.route('**/v1/tables/*', requested.resolve, { times: 1 });
+  await page.keyboard.insertText(first);
+  const request = await requested.promise;
+
+  await page.keyboard.type(rest);
+  // The editor asks for completions 100 ms after the last key.
+  await page.waitForTimeout(300);
+  await request.continue();
+};
 
 /** Loads 100,000 contracts of eight states from a commented PostgreSQL table. Half are São Paulo's. */
 const loadContracts = async (): Promise<void> => {
@@ -235,7 +249,7 @@ export const analystTests = (): void => {
       .waitFor();
     await editor.pressSequentially('FROM orden');
     await page.getByRole('option', { name: 'gold.ordens', exact: true }).click();
-    await page.keyboard.type(' o SELECT vlor / 2, o.doc');
+    await typeWhileColumnsLoad(' o SELECT ', 'vlor / 2, o.doc');
     await page.getByRole('option', { name: 'documento_pseudonimo' }).click();
     await page.keyboard.press('Control+Enter');
     await page.getByText('A coluna “vlor” não existe').waitFor();

@@ -51,11 +51,16 @@ const completeNames =
       ),
     );
 
-    if (context.matchBefore(/\.\w*/))
-      return schemaCompletionSource({ dialect, schema: Object.fromEntries(entries) })(context);
+    // Never null: CodeMirror would then not ask again about what was typed while the columns were loading.
+    const nothing = { from: context.pos, options: [] };
+
+    if (context.matchBefore(/\.\w*/)) {
+      const afterDot = schemaCompletionSource({ dialect, schema: Object.fromEntries(entries) });
+      return (await afterDot(context)) ?? nothing;
+    }
 
     const word = context.matchBefore(/[\w$]+/);
-    if (!word && !context.explicit) return null;
+    if (!word && !context.explicit) return nothing;
 
     const options = context.matchBefore(/\b(from|join|describe|summarize)\s+\w*/i)
       ? tables.map((table) => ({ label: table, apply: sqlTable(table), boost: 1 }))
