@@ -19,7 +19,6 @@ const whyNotWritable = async (options: pg.ClientConfig, host: Host): Promise<str
     connectionTimeoutMillis: probeMs,
     query_timeout: probeMs,
   });
-  client.on('error', () => {});
   try {
     await client.connect();
     const { rows } = await client.query<{ transaction_read_only: string }>('SHOW transaction_read_only');

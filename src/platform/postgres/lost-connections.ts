@@ -96,7 +96,6 @@ const activeAmong = async (
   server: string | undefined,
 ): Promise<Set<number>> => {
   const client = new TlsClient({ ...options, connectionTimeoutMillis: 5_000, query_timeout: 5_000 });
-  client.on('error', () => {});
   try {
     await client.connect();
     const { rows } = await client.query<{ self: number; server: string; active: number[] }>(

@@ -105,9 +105,6 @@ export const openPool = ({
     application_name: name,
   });
   pool.on('error', () => {});
-  // A fatal server error can arrive together with the previous response, before the client's next user has
-  // added a listener. An unhandled `error` event would crash the process.
-  pool.on('connect', (client) => client.on('error', () => {}));
   addresses.set(pool, url);
   return pool;
 };

@@ -44,6 +44,10 @@ export class TlsClient extends pg.Client {
   constructor(options: pg.ClientConfig = {}) {
     super(options);
     this.#options = options;
+
+    // A fatal server error can arrive together with the handshake or the previous response, before the client's next
+    // user has added a listener. An unhandled `error` event would crash the process.
+    this.on('error', () => {});
   }
 
   override connect(): Promise<this>;
