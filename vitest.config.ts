@@ -3,10 +3,10 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { leftOutReporter } from './test/services/runner/left-out-reporter.ts';
 import { ProgressReporter } from './test/services/runner/progress-reporter.ts';
-import { separateSuites, suiteNamed } from './test/services/runner/suites.ts';
+import { partOf, separateSuites, suiteNamed } from './test/services/runner/suites.ts';
 
 const name = process.env.LASTRO_TEST_SUITE ?? 'everyday';
-const suite = suiteNamed(name);
+const suite = partOf(suiteNamed(name), process.env.LASTRO_TEST_PART);
 const isEveryday = name !== 'long' && !separateSuites.includes(name);
 
 const briefReporter = process.stdout.isTTY ? 'dot' : new ProgressReporter();
@@ -38,6 +38,7 @@ export default defineConfig({
       { name: 'slow', description: "Takes two seconds or more, and is not its capability's end-to-end test" },
       { name: 'long', description: 'A long variation of a scenario that a quicker test covers' },
       { name: 'chained', description: "The file's long tests build on the tests before them" },
+      { name: 'extended', description: 'Left to a release job when all CI stages share one machine' },
     ],
     ...(suite.tagsFilter && { tagsFilter: [suite.tagsFilter] }),
     globalSetup: [name === 'package' ? 'test/package/setup.ts' : 'test/services/runner/run-setup.ts'],

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 // @module-tag chained
 import { afterAll, afterEach, beforeAll, beforeEach, describe } from 'vitest';
 import { avoidMidnight } from '../../test/services/runner/midnight.ts';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { MandateCompany, MandateRepresentative, MandateRule } from '../../src/client/openapi.ts';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { describe, expect, it } from 'vitest';
 import { eachTestArchive } from '../../test/archive/each-test-archive.ts';
 import { type MemoryOrders, memoryOrders } from '../../test/archive/memory-orders.ts';

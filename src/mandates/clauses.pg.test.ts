@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { copyFile, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import fc from 'fast-check';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import giro from '../../examples/models/giro-pj.ts';
 import { type CreditLake, openCreditPortfolio } from '../../test/models/credit-lake.ts';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runCommand } from '../../test/services/builders/command-line.ts';

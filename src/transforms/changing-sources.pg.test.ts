@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { readFile, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import fc from 'fast-check';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type PipelineFixture, pipelineFixture } from '../../test/services/builders/pipelines.ts';

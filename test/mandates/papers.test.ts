@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { expect, test } from 'vitest';
 import { mandateOf } from '../../src/mandates/model/powers.ts';
 import { caseFor, caseOf } from '../../src/mandates/model/quorum-case.ts';

@@ -8,3 +8,8 @@ export const guides = Object.entries({
   operations: 'connections identity monitoring own-scheduler recovery schedules upgrading',
   reference: 'library',
 }).flatMap(([folder, names]) => names.split(' ').map((name) => `docs/${folder}/${name}.md`));
+
+/** The guides of the data systems that the README lists first. The tutorial covers the desk. */
+export const mainGuides = guides.filter((page) =>
+  /\/(archive|consolidate|pipelines|migrate)\.md$/.test(page),
+);

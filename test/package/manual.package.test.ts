@@ -1,7 +1,7 @@
 import { it } from 'vitest';
 import { processesNaming } from '../services/servers/lastro-process.ts';
 import { examplesOf } from './examples.ts';
-import { guides, tutorial } from './guides.ts';
+import { mainGuides, tutorial } from './guides.ts';
 import { expectToRun, expectToRunBesideUp, project } from './project.ts';
 
 it.concurrent('the tutorial runs as typed', async ({ expect }) => {
@@ -10,7 +10,7 @@ it.concurrent('the tutorial runs as typed', async ({ expect }) => {
   await expect.poll(() => processesNaming(place.folder), { timeout: 60_000 }).toEqual([]);
 });
 
-it.concurrent.each(guides)(
+it.concurrent.each(mainGuides)(
   'the first example of %s runs as typed in a fresh project folder',
   async (page) => {
     await expectToRunBesideUp(await project(page), (await examplesOf(page)).slice(0, 1));

@@ -1,3 +1,5 @@
+// @module-tag extended
+
 // Runs the examples of released manuals on this package. They are read from the release's commit, so they cannot be
 // edited to suit a later release. `LASTRO_TEST_RELEASES=all` adds the releases before the latest.
 import { execFileSync } from 'node:child_process';
@@ -88,7 +90,7 @@ describe.each(versions)('the manual of %s', (version) => {
   });
 
   for (const { page, examples } of pages?.filter(({ examples }) => !isStillInManual(examples)) ?? [])
-    it(`${page} runs as typed`, async () => {
+    it.concurrent(`${page} runs as typed`, async () => {
       const place = await project(`${version} ${page}`);
       execFileSync('tar', ['-x'], {
         cwd: place.folder,

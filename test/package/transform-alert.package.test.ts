@@ -1,3 +1,5 @@
+// @module-tag extended
+
 import { expect, it, onTestFinished } from 'vitest';
 import { examplesOf } from './examples.ts';
 import { launcher, start } from './install.ts';

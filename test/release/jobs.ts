@@ -146,8 +146,16 @@ const gitInstallJob: Job = onlyTitles(
   'from a git URL',
 );
 
+/** The files that `.ci/run` leaves out when it runs all stages on one machine. */
+const extendedJobs: Job[] = ['slow', 'package'].map((suite) => ({
+  name: `extended-${suite}`,
+  command: npm(`test:${suite}`),
+  env: { LASTRO_TEST_PART: 'extended' },
+}));
+
 export const releaseJobs = (): Job[] => [
   gitInstallJob,
+  ...extendedJobs,
   ...upgradeJobs(),
   { name: 'long', command: npm('test:long') },
   ...jobsOfSuite('crash', crashGroups),

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { shardOf } from '../services/runner/shard.ts';
-import { suiteNamed } from '../services/runner/suites.ts';
+import { partOf, suiteNamed } from '../services/runner/suites.ts';
 import { scenarios } from '../upgrade/scenarios.ts';
 import { recordDurations } from './durations.ts';
 import { releaseJobs } from './jobs.ts';
@@ -39,6 +39,24 @@ it('runs each file with long tests in exactly one suite', () => {
     expect.arrayContaining(['test/mandates/model-limits.pg.test.ts', 'portal/test/portal.chromium.test.ts']),
   );
   expect(new Set(files).size).toBe(files.length);
+});
+
+it.each(['slow', 'package'])('gives a job the files of test:%s that are not in its core part', (name) => {
+  const suite = suiteNamed(name);
+  const [core, extended] = ['core', 'extended'].map((part) => partOf(suite, part).files);
+  const jobs = releaseJobs().filter(({ env }) => env?.LASTRO_TEST_PART === 'extended');
+
+  expect(extended).not.toEqual([]);
+  expect([...core, ...extended].sort()).toEqual(suite.files.toSorted());
+  expect(jobs.flatMap(({ command }) => command)).toContain(`test:${name}`);
+  expect(() => partOf(suite, 'short')).toThrow('expected core or extended');
+});
+
+it('keeps the tests that the guarantees name in the core part', () => {
+  const guarantees = readFileSync(join(import.meta.dirname, '../../docs/guarantees.md'), 'utf8');
+  const { files } = partOf(suiteNamed('slow'), 'extended');
+
+  expect(files.filter((path) => guarantees.includes(path))).toEqual([]);
 });
 
 it('gives every case to exactly one shard', () => {

@@ -44,6 +44,7 @@ const execute = async (check: Check, job: Job): Promise<Result['outcome']> => {
     NO_COLOR: '1',
     LASTRO_TEST_SEED: check.seed,
     LASTRO_TEST_SHARD: '1/1',
+    LASTRO_TEST_PART: '',
     ...job.env,
   };
   await using log = await open(logFile(check, job), 'w');

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { ageOrders, archiveDesk, bodyRows } from '../../../test/archive/desk-archive.ts';
 import { doomedAt, expireLeases } from '../../../test/crash/dying.ts';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 // @module-tag chained
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openModelDesk } from '../../../test/models/model-desk.ts';

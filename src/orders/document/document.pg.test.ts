@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { execFile, spawnSync } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sandboxCases } from '../../../sandbox/cases.ts';
 import { newRandom } from '../../../test/quorum/random.ts';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import fc from 'fast-check';
 import pg from 'pg';
 import { afterAll, beforeAll, expect, it } from 'vitest';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';

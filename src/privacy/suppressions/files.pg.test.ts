@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';

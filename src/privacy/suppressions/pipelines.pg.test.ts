@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { openReturnsSite, type ReturnsSite } from '../../../test/erasure/returns-site.ts';

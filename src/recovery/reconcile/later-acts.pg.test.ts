@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { mintToken } from '../../../sandbox/token.ts';

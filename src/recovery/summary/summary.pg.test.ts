@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { openBackedUp, type Server, startReceiver } from '../../../test/recovery/backed-up.ts';
 import { backupStoreChecks } from '../../entry/doctor/backup-store-checks.ts';

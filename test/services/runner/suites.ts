@@ -5,6 +5,7 @@
  * - `long`, on a test, runs it only before a release: in `npm run test:long`, or in `npm run test:crash` if that runs
  *   its whole file.
  * - `chained`, as `@module-tag`, says that a file's long tests build on the tests before them.
+ * - `extended`, as `@module-tag`, takes a file of `test:slow` or `test:package` out of its suite's core part.
  *
  * Vitest imports a file before it filters by tag, which takes about as long as running a quick one. The files are
  * therefore chosen here, by their text.
@@ -30,7 +31,10 @@ const read = (path: string): string => readFileSync(join(checkout, path), 'utf8'
 const isOfKind = (path: string, kinds: string[]): boolean =>
   kinds.some((kind) => path.includes(`.${kind}.test.`));
 
-const isSlow = (path: string): boolean => /^\/\/ @module-tag slow$/m.test(read(path));
+const hasModuleTag = (path: string, tag: string): boolean =>
+  new RegExp(`^// @module-tag ${tag}$`, 'm').test(read(path));
+
+const isSlow = (path: string): boolean => hasModuleTag(path, 'slow');
 
 /** A file's text, with that of the files in a subfolder whose tests it declares, as the portal's files do. */
 const declarationsOf = (path: string): string => {
@@ -45,8 +49,7 @@ const hasTag = (path: string, tag: string): boolean => declarationsOf(path).incl
 /** Whether a file has tests that do more in the crash suite, such as trying more random cases. */
 const hasLongVariants = (path: string): boolean => read(path).includes("runner/times.ts'");
 
-const runsWholeInCrash = (path: string): boolean =>
-  hasLongVariants(path) || /^\/\/ @module-tag chained$/m.test(read(path));
+const runsWholeInCrash = (path: string): boolean => hasLongVariants(path) || hasModuleTag(path, 'chained');
 
 /** Returns the files of a suite. `everyday`, which runs a file by name, has all that need no separate suite. */
 export const suiteNamed = (name: string): Suite => {
@@ -90,5 +93,25 @@ export const suiteNamed = (name: string): Suite => {
     }
     default:
       return { files: named(name), leftOut: {} };
+  }
+};
+
+/** Returns the `core` or the `extended` part of a suite, or without a part the whole suite. */
+export const partOf = (suite: Suite, part?: string): Suite => {
+  if (!part) {
+    return suite;
+  }
+
+  const { core = [], extended = [] } = Object.groupBy(suite.files, (path) =>
+    hasModuleTag(path, 'extended') ? 'extended' : 'core',
+  );
+
+  switch (part) {
+    case 'core':
+      return { ...suite, files: core, leftOut: { ...suite.leftOut, 'test:release': extended.length } };
+    case 'extended':
+      return { ...suite, files: extended, leftOut: {} };
+    default:
+      throw new Error(`LASTRO_TEST_PART: expected core or extended, found ${part}`);
   }
 };
