@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cnpjNumber } from '../../test/services/builders/document-numbers.ts';
 import {

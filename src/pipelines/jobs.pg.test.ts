@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

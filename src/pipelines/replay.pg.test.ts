@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { describe, it } from 'vitest';
 import { replaysAgree } from '../../test/crash/pipeline-replay.ts';
 

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 // What an erasure and a withdrawal of access do to other people's work.
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { hash } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { readSheet } from 'read-excel-file/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Desk, demo, openDesk, orderOf } from '../../test/services/builders/desk.ts';

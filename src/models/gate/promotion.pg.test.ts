@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 // @module-tag chained
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { mintToken } from '../../../sandbox/token.ts';
 import {

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startMailSink } from '../../../sandbox/mail.ts';
 import {

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { hash } from 'node:crypto';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Bank, openBank } from '../../../test/guarantees/bank.ts';

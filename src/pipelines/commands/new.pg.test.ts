@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';

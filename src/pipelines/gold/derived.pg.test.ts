@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';

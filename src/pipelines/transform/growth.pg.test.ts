@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { changingTable, randomChanges, record } from '../../../test/services/builders/changing-table.ts';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { dotted, type ErasureDesk, openErasureDesk } from '../../../test/erasure/erasure-desk.ts';

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import {

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { openReturnsSite } from '../../../test/erasure/returns-site.ts';

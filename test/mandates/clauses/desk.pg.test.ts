@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { prepareRollback } from '../../../src/entry/downgrade.ts';
