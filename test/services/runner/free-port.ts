@@ -1,8 +1,47 @@
 import { randomInt } from 'node:crypto';
-import { once } from 'node:events';
+import { createSocket } from 'node:dgram';
+import { type EventEmitter, once } from 'node:events';
 import { createServer } from 'node:net';
 
-const given = new Set<number>();
+const firstPort = 12_000;
+const portCount = 20_000;
+
+const startsListening = async (socket: EventEmitter): Promise<boolean> => {
+  try {
+    await once(socket, 'listening');
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EADDRINUSE') {
+      return false;
+    }
+    throw error;
+  }
+};
+
+/**
+ * Reserves a port among all test processes, until this one ends. The lock is a UDP socket, which the kernel releases
+ * even after a kill. It has another number than the port, because some programs listen on both TCP and UDP.
+ */
+const reserve = async (port: number): Promise<boolean> => {
+  const lock = createSocket('udp4').unref();
+
+  const isReserved = await startsListening(lock.bind(port + portCount, '127.0.0.1'));
+  if (!isReserved) {
+    lock.close();
+  }
+
+  return isReserved;
+};
+
+const isUnused = async (port: number): Promise<boolean> => {
+  const server = createServer().listen(port, '127.0.0.1');
+  if (!(await startsListening(server))) {
+    return false;
+  }
+
+  await once(server.close(), 'close');
+  return true;
+};
 
 /**
  * A port on which nothing listens now, for a program that cannot choose one itself. It is below the ephemeral range,
@@ -10,18 +49,9 @@ const given = new Set<number>();
  */
 export const freePort = async (): Promise<number> => {
   for (;;) {
-    const port = randomInt(12_000, 32_000);
-    if (given.has(port)) continue;
-    given.add(port);
-    const server = createServer().listen(port, '127.0.0.1');
-    try {
-      await once(server, 'listening');
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'EADDRINUSE') continue;
-      throw error;
+    const port = firstPort + randomInt(portCount);
+    if ((await reserve(port)) && (await isUnused(port))) {
+      return port;
     }
-    server.close();
-    await once(server, 'close');
-    return port;
   }
 };
