@@ -71,9 +71,12 @@ const readStored = async (lastro: Lastro, read: Read, filled: Filled): Promise<v
       [`receipt ${index}`, () => printed('archive', 'receipt', id)],
       [`archived order ${index}`, () => printed('archive', 'show', id)],
     );
+
+  // Up to 0.8.0, a command can fail if it starts just as another stops the embedded PostgreSQL.
+  const concurrency = lastro.root === checkout ? 2 : 1;
   const queue = reads.values();
   await Promise.all(
-    [0, 1].map(async () => {
+    Array.from({ length: concurrency }, async () => {
       for (const [name, look] of queue) await read(name, look);
     }),
   );

@@ -76,6 +76,30 @@ const hold = async (command = [process.execPath, holder, home]) => {
 };
 
 describe('one server, many processes', () => {
+  it('a client that gets its lease while the server shuts down starts a new server', async () => {
+    await prepare();
+    const last = await hold();
+    const leaving = new pg.Client(last.answer.url.replace(/lastro$/, 'postgres'));
+    await leaving.connect();
+    const leases = `SELECT (classid::bigint << 32) + objid::bigint AS key FROM pg_locks WHERE locktype = 'advisory'`;
+    const [{ key }] = (await leaving.query(leases)).rows;
+    await last.kill('SIGKILL');
+    await leaving.query('SELECT pg_advisory_lock($1)', [key]);
+
+    const coming = start();
+    const patience = { timeout: 30_000 };
+    await expect
+      .poll(async () => (await leaving.query(`${leases} AND NOT granted`)).rowCount, patience)
+      .toBe(1);
+
+    // SIGTERM lets sessions go on, so the waiting session is sure to outlive the one that holds the lock.
+    process.kill((await running()).pid, 'SIGTERM');
+    await expect.poll(running, patience).toMatchObject({ ready: false });
+    await leaving.end();
+
+    expect(await query((await coming).url, 'SELECT 1 AS one')).toEqual([{ one: 1 }]);
+  });
+
   it('the server uses UTF-8, UTC and SCRAM, keeps its data and port across restarts, and stops when its last client leaves', async () => {
     await prepare();
     const first = await start();

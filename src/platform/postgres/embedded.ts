@@ -157,8 +157,17 @@ const acquireLease = async (
       await launchServer(target, fixedPort);
       continue;
     }
+
     const client = server.ready ? await tryLease(addressOf(password, server.port, 'postgres')) : undefined;
-    if (client) return { client, server, reused };
+    if (client) {
+      // A shutdown ends sessions one by one, so a waiting session can get the lock just before it is ended too.
+      const isStillReady = (await findServer(target))?.ready;
+      if (isStillReady) {
+        return { client, server, reused };
+      }
+      await client.end().catch(() => {});
+    }
+
     if (++waited % 50 === 0) log('waiting for PostgreSQL to start or stop');
     await sleep(50);
   }
