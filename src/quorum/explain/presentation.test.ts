@@ -16,6 +16,29 @@ const explained = (name: string) => {
 
 describe('the presentation', () => {
   it.each([
+    [0, 'já usou R$ 0,00'],
+    [50, 'já usou ou reservou R$ 0,50'],
+  ])("a signer's note speaks of reservations only if some of the limit is taken: %i", (usedCents, note) => {
+    const { input: base } = explained('on-leave');
+    const alternatives = [{ id: 'a', mandatory: ['a'] }];
+    const input: QuorumInput = {
+      ...base,
+      version: 2,
+      act: { ...base.act, amountCents: 101 },
+      people: [
+        { id: 'a', reservations: [{ kind: 'period_limit', period: 'month', maxCents: 100, usedCents }] },
+      ],
+      groups: [],
+      rules: [{ id: 'r', version: 1, coverage: 'complete', power: '*', alternatives }],
+    };
+
+    const { presentation } = explainInParts(input, decide(input), { language: 'pt-BR' });
+    expect(presentation.people[0].notes[0].replace(/\s/g, ' ')).toBe(
+      `Alçada de até R$ 1,00 por mês, ${note}`,
+    );
+  });
+
+  it.each([
     ['a', 'a assina isoladamente'],
     ['ab', 'a e b assinam em conjunto'],
     ['a b', 'a ou b assina isoladamente'],

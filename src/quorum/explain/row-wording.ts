@@ -24,10 +24,10 @@ const ptBr = {
       case 'value_limit':
         return `Alçada de até ${money(reservation.maxCents)}`;
       case 'period_limit': {
-        const used =
-          reservation.usedCents === null
-            ? 'uso não informado'
-            : `já usou ou reservou ${money(reservation.usedCents)}`;
+        // Any usage may include orders that the person has yet to sign.
+        const { usedCents } = reservation;
+        const verb = usedCents === 0 ? 'já usou' : 'já usou ou reservou';
+        const used = usedCents === null ? 'uso não informado' : `${verb} ${money(usedCents)}`;
         return `Alçada de até ${money(reservation.maxCents)} por ${periods[reservation.period]}, ${used}`;
       }
       case 'validity':
