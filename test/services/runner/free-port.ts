@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { type EventEmitter, once } from 'node:events';
-import { createServer } from 'node:net';
+import { listenError } from '../../../src/entry/ports.ts';
 
 const firstPort = 12_000;
 const portCount = 20_000;
@@ -34,13 +34,12 @@ const reserve = async (port: number): Promise<boolean> => {
 };
 
 const isUnused = async (port: number): Promise<boolean> => {
-  const server = createServer().listen(port, '127.0.0.1');
-  if (!(await startsListening(server))) {
-    return false;
+  const error = await listenError('127.0.0.1', port);
+  if (error !== undefined && error.code !== 'EADDRINUSE') {
+    throw error;
   }
 
-  await once(server.close(), 'close');
-  return true;
+  return error === undefined;
 };
 
 /**
