@@ -5,8 +5,8 @@ import { openMigrationFixture, type StandInFixture } from '../../test/services/b
 let fixture: StandInFixture;
 beforeAll(async () => {
   fixture = await openMigrationFixture(`CREATE TABLE Valor (Texto nvarchar(99))
-    CREATE TABLE Data (Dia date, Hora datetime, Exata datetime2, A varchar(3), B char(2))
-    INSERT Data VALUES ('20240131', '20240131 10:20:30', '2024-01-31 10:20:30.5', 'ab', 'cd')`);
+    CREATE TABLE Data (Dia date, Hora datetime, Exata datetime2, A varchar(3), B char(2), Nota varchar(30), Longa varchar(max))
+    INSERT Data VALUES ('20240131', '20240131 10:20:30', '2024-01-31 10:20:30.5', 'ab', 'cd', '2024-01-31 10:20:30', '2024-01-31 10:20:30 pago')`);
 });
 afterAll(() => fixture.close());
 
@@ -36,6 +36,10 @@ it.for([
   ],
   ['CONVERT(char(6), Dia, 112)', '202401'],
   ['CONVERT(varchar, Exata, 120)', '2024-01-31 10:20:30'],
+  ['CONVERT(varchar, Nota, 103)', '2024-01-31 10:20:30'],
+  ['CONVERT(varchar, Longa, 103)', '2024-01-31 10:20:30 pago'],
+  ["CONVERT(varchar, '2024-01-31 10:20:30', 103)", '2024-01-31 10:20:30'],
+  ['CONVERT(varchar, CAST(1.5 AS float), 103)', '1.5'],
 ] as const)('computes %s', async ([expression, value]) => {
   expect(await skippedBy(`DELETE Valor\nINSERT Valor SELECT ${expression} FROM Data`)).toEqual([]);
   expect(await firstValues('TABLE valor')).toEqual([value]);

@@ -17,6 +17,9 @@ const dateStyles = {
 
 const stylesSql = Object.entries(dateStyles).map(([style, format]) => `WHEN ${style} THEN '${format}'`);
 
+/** Matches a value of `datetime2` or `datetimeoffset`, which are stored as `text`, as is text of unlimited length. */
+const storedMoment = '^\\d{4}-\\d\\d-\\d\\d \\d\\d:[-+:.\\d Z]+$';
+
 /** `sys.moment` reads a constant, or a value of a type that is stored as text, unless that would change it. */
 export const functionsSql = `
   CREATE TABLE IF NOT EXISTS sys.last_identity AS SELECT NULL::numeric AS value;
@@ -34,10 +37,14 @@ export const functionsSql = `
   CREATE OR REPLACE FUNCTION sys.date_plus(text, interval) RETURNS timestamp LANGUAGE sql STABLE RETURN sys.moment($1) + $2;
   CREATE OR REPLACE FUNCTION sys.styled_date(timestamp, integer) RETURNS text LANGUAGE sql STABLE
     RETURN to_char($1, CASE $2 ${stylesSql.join(' ')} END);
+  CREATE OR REPLACE FUNCTION sys.styled_date(date, integer) RETURNS text LANGUAGE sql STABLE
+    RETURN sys.styled_date($1::timestamp, $2);
   CREATE OR REPLACE FUNCTION sys.styled_date(text, integer) RETURNS text LANGUAGE sql STABLE
-    RETURN CASE WHEN $1 ~ '^\\d{4}-\\d\\d-\\d\\d \\d\\d:' THEN sys.styled_date(left($1, 19)::timestamp, $2) ELSE $1 END;
+    RETURN CASE WHEN $1 ~ '${storedMoment}' THEN sys.styled_date(left($1, 19)::timestamp, $2) ELSE $1 END;
+  CREATE OR REPLACE FUNCTION sys.styled_date(varchar, integer) RETURNS text LANGUAGE sql STABLE RETURN $1;
+  CREATE OR REPLACE FUNCTION sys.styled_date(bpchar, integer) RETURNS text LANGUAGE sql STABLE RETURN $1;
   CREATE OR REPLACE FUNCTION sys.styled_date(time, integer) RETURNS text LANGUAGE sql STABLE RETURN left($1::text, 8);
-  CREATE OR REPLACE FUNCTION sys.styled_date(numeric, integer) RETURNS text LANGUAGE sql STABLE RETURN $1::text;
+  CREATE OR REPLACE FUNCTION sys.styled_date(anyelement, integer) RETURNS text LANGUAGE sql STABLE AS 'SELECT $1::text';
   CREATE OR REPLACE FUNCTION sys.joined(text, text) RETURNS text LANGUAGE sql IMMUTABLE RETURN $1 || $2;
   DO $$ BEGIN
     CREATE OPERATOR sys.+ (FUNCTION = sys.joined, LEFTARG = text, RIGHTARG = text);
@@ -83,8 +90,13 @@ export const valueFunctions: Readonly<Record<string, (args: readonly string[]) =
   day: datePart('day'),
 };
 
-/** Translates a CONVERT to text in a date style. Returns undefined for any other. */
+/** Translates a CONVERT to text in a date style. Returns undefined for any other, and for a string constant. */
 export const styledDate = (value: string, type: string, style = ''): string | undefined => {
   const [isText, length = '30'] = /^n?(?:var)?char\s*(?:\(\s*(\d+)\s*\))?$/.exec(type) ?? [];
-  return isText && style in dateStyles ? `left(sys.styled_date(${value}, ${style}), ${length})` : undefined;
+  const isString = /^'(?:[^']|'')*'$/.test(value);
+  if (!isText || isString || !(style in dateStyles)) {
+    return undefined;
+  }
+
+  return `left(sys.styled_date(${value}, ${style}), ${length})`;
 };

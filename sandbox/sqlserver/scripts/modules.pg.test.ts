@@ -32,3 +32,10 @@ it('reports a function that no GO ends, but not a procedure that creates a table
       { line: 3, statement: 'CREATE FUNCTION dbo.f', reason: expect.stringContaining('needs a GO') },
     ]);
   }));
+
+it('does not take a permission for the start of another definition', () =>
+  withMigration('', async ({ server }) => {
+    const body = 'GRANT CREATE TABLE, CREATE VIEW TO ana; REVOKE CREATE PROCEDURE FROM ana;';
+
+    expect((await server.load(`CREATE PROCEDURE p AS BEGIN ${body} END`)).skipped).toEqual([]);
+  }));

@@ -2,13 +2,16 @@ import { type Node, sourceText, treeOf } from '../dialect.ts';
 
 // Views, functions, procedures and triggers, whose definition is the whole rest of their batch.
 
+/** A list of permissions, which have names such as CREATE VIEW. */
+const permissions = / (grant|deny|revoke) .*? (to|from)(?= )/g;
+
 /** Whether a definition runs on into a statement that cannot be part of it, because the script lacks a GO. */
 export const lacksSeparator = (text: string): boolean => {
   const [, kind] = /^(?:create\s+or\s+alter|create|alter)\s+(view|function|proc|trigger)/i.exec(text) ?? [];
   if (kind === undefined) return false;
 
   const words = treeOf(text).flatMap((node) => (node.kind === 'word' ? node.text.toLowerCase() : []));
-  const body = words.slice(3).join(' ');
+  const body = words.slice(3).join(' ').replaceAll(permissions, '');
   const mayCreateTables = /proc|trigger/i.test(kind);
   return (
     mayCreateTables ? / (create|alter) (view|function|proc|procedure|trigger) / : / (create|alter|drop) /
