@@ -94,6 +94,7 @@ const simulationQuery = z.object({
   purpose: z
     .string()
     .optional()
+    .catch(undefined)
     .describe(
       '`comparison` leaves the calls to partners out of the cost per order. Other values are ignored.',
     ),
