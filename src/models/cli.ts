@@ -68,7 +68,10 @@ Examples:
     )
     .option('--good <value>', 'its value for a repaid loan (repeatable; default: all others)', repeated)
     .option('--id <column>', 'unique key column (default: one named like a key, or else a hash of the row)')
-    .option('--stable-id', 'leave the outcome out of that hash, for a table whose outcomes can still change')
+    .option(
+      '--stable-id',
+      "if outcomes can still change: use the table's key, or leave them out of that hash",
+    )
     .option('--weight <column>', 'sampling weight: the number of applications that a row stands for')
     .option('--date <column>', 'the application date, for out-of-time evaluation and monthly metrics')
     .option('--months <n>', 'outcome window of the target, in months', integerOption(1, 60), 12)

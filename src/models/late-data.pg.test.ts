@@ -29,26 +29,26 @@ const propose = (name: string, ...options: string[]) =>
   desk.text('new', name, '--from', `c.${name}`, '--target', 'mau', ...options);
 
 describe('the proposed id', () => {
-  test("is the table's declared key", async () => {
+  test("is the table's declared key with --stable-id", async () => {
     await desk.load('c.chave', csvOf(loans), '--key', 'loan');
 
-    expect(await propose('chave')).toContain('proposta_id is loan ');
+    expect(await propose('chave', '--stable-id')).toContain('proposta_id is loan ');
   });
 
   test('is a unique column that is named like one, whatever the declared key', async () => {
     await desk.load('c.ambas', csvOf(loans.map((loan, id) => ({ id, ...loan }))), '--key', 'loan');
 
-    expect(await propose('ambas')).toContain('proposta_id is id ');
+    expect(await propose('ambas', '--stable-id')).toContain('proposta_id is id ');
   });
 
   test('is computed from a declared key of several columns', async () => {
     await desk.load('c.dupla', csvOf(loans), '--key', 'loan,atrasos');
 
-    expect(await propose('dupla')).toContain('proposta_id is computed from loan, atrasos (');
+    expect(await propose('dupla', '--stable-id')).toContain('proposta_id is computed from loan, atrasos (');
   });
 
   test('has all columns by default, as in earlier releases, and says when that is wrong', async () => {
-    await desk.load('c.final', csvOf(loans));
+    await desk.load('c.final', csvOf(loans), '--key', 'loan');
 
     expect(await propose('final')).toMatch(/computed from all columns.*\n.*repeat with --stable-id/);
   });

@@ -25,7 +25,7 @@ type KeyOptions = {
   readonly variables: readonly { readonly name: string; readonly kind: VariableKind }[];
   /** SQL for whether a row defaulted. */
   readonly isBad: string;
-  /** Whether to leave out the outcome. It changes which rows are held out, and so the model. */
+  /** Whether to leave out the outcome. */
   readonly stableId?: boolean | undefined;
 };
 

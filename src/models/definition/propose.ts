@@ -16,6 +16,7 @@ import { readTarget, type Target, type TargetOptions } from './target.ts';
 
 export type ProposalOptions = TargetOptions & {
   readonly id?: string | undefined;
+  /** Whether the id must survive a change of the outcome. It changes which rows are held out, and so the model. */
   readonly stableId?: boolean | undefined;
   readonly date?: string | undefined;
   readonly weight?: string | undefined;
@@ -199,7 +200,8 @@ export const proposeModel = async (
     type: columns.get(name) ?? '',
     ...((counts['valores'] as unknown[])[at] as NumberProfile),
   }));
-  const declaredKey = tableKey.every((name) => names.includes(name) && name !== target) ? tableKey : [];
+  const isKeyUsable = tableKey.every((name) => names.includes(name) && name !== target);
+  const declaredKey = options.stableId && isKeyUsable ? tableKey : [];
   const id = options.id ? columnFor(columns, 'id', options.id) : recogniseId(profiles, rows, declaredKey);
 
   const skipped: Record<string, string> = {};
