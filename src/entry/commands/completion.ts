@@ -3,10 +3,15 @@ import { type CliContext, type RegisterCommands, write } from '../../platform/cl
 import { effect } from '../../platform/cli/effects.ts';
 
 /** The subcommands and flags that may follow a command such as `lastro pipeline run`. */
-type Completions = { path: string; subcommands: string[]; flags: string[] };
+type Completions = { path: string; subcommands: string[]; flags: string[]; takesArguments: boolean };
 
-const completionsOf = (path: string, commands: readonly Command[], flags: string[]): Completions[] => [
-  { path, subcommands: commands.map((command) => command.name()), flags },
+const completionsOf = (
+  path: string,
+  commands: readonly Command[],
+  flags: string[],
+  takesArguments = false,
+): Completions[] => [
+  { path, subcommands: commands.map((command) => command.name()), flags, takesArguments },
   ...commands.flatMap((command) =>
     completionsOf(
       `${path} ${command.name()}`,
@@ -15,6 +20,7 @@ const completionsOf = (path: string, commands: readonly Command[], flags: string
         .createHelp()
         .visibleOptions(command)
         .flatMap(({ long }) => long ?? []),
+      command.registeredArguments.length > 0,
     ),
   ),
 ];
@@ -39,6 +45,17 @@ _lastro() {
 complete -o default -F _lastro lastro
 `;
 
+/** Fish also offers file names, unless a rule says that only a subcommand can follow. */
+const fishRulesOf = ({ path, subcommands, flags, takesArguments }: Completions): string[] => {
+  const takesOnlySubcommands = subcommands.length > 0 && !takesArguments;
+
+  return [
+    ...(takesOnlySubcommands ? ['--no-files'] : []),
+    ...subcommands.map((name) => `-a ${name}`),
+    ...flags.map((flag) => `-l ${flag.slice(2)}`),
+  ].map((rule) => `complete -c lastro -n '__lastro_at ${path}' ${rule}\n`);
+};
+
 const fish = (all: Completions[]): string => `function __lastro_at
     set -l known ${all.map(({ path }) => `'${path}'`).join(' ')}
     set -l line lastro
@@ -48,13 +65,7 @@ const fish = (all: Completions[]): string => `function __lastro_at
     test "$line" = "$argv"
 end
 
-${all
-  .flatMap(({ path, subcommands, flags }) =>
-    [...subcommands.map((name) => `-a ${name}`), ...flags.map((flag) => `-l ${flag.slice(2)}`)].map(
-      (word) => `complete -c lastro -n '__lastro_at ${path}' ${word}\n`,
-    ),
-  )
-  .join('')}`;
+${all.flatMap(fishRulesOf).join('')}`;
 
 const shells = {
   bash,
