@@ -5,6 +5,7 @@ import { configuredServiceNow } from '../platform/jobs/incidents.ts';
 import { holderName } from '../platform/ledger/leases.ts';
 import type { Senders } from '../platform/messaging/senders.ts';
 import { refreshPeriodically } from '../platform/periodic-refresh.ts';
+import { isReachable } from '../platform/postgres/database-metrics.ts';
 import { awsRequests } from '../platform/proxy.ts';
 import { publicUrl } from '../platform/public-url.ts';
 import { watchBlocked } from './actions/blocked.ts';
@@ -140,8 +141,13 @@ export const openAlerts = async (deps: AlertsDeps) => {
     isBlocked: blocked.isBlocked,
     /** Lastro's ECS services, if it runs on Amazon ECS. */
     services,
-    /** Starts periodic evaluation, which runs until `close`. */
-    start: (): void => {
+    /**
+     * Starts periodic evaluation, which runs until `close`. It first opens the probe connection, by which
+     * `lastro status` counts this process. An unreachable database is left to the evaluation to report.
+     */
+    start: async (): Promise<void> => {
+      await isReachable(deps.probe);
+
       void watch.tick();
       timer = setInterval(() => void watch.tick(), evaluationIntervalMs).unref();
     },

@@ -115,7 +115,7 @@ export const up = async ({
   const api = await startApi(desk);
   starting.defer(api.close);
   notice(`API started (${api.url})`);
-  desk.alerts.start();
+  await desk.alerts.start();
 
   const record: UpRecord = {
     pid: process.pid,

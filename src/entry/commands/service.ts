@@ -49,7 +49,7 @@ const run = async <Opened extends Pick<Parts, 'alerts' | 'db' | 'close'>>(
   await stopServing();
   const { line, closers } = await start(parts);
   for (const close of closers) closing.defer(close);
-  parts.alerts.start();
+  await parts.alerts.start();
   await write(stdout, `${JSON.stringify({ service, pid: process.pid, ...line })}\n`);
   if (!signal.aborted) await once(signal, 'abort');
   stderr.write(`lastro: stopping the ${service} once running requests and jobs are finished\n`);

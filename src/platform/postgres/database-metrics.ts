@@ -13,7 +13,8 @@ const probeTimeoutMs = 3_000;
  */
 const waits = { everyMs: 1_000, samples: 5 };
 
-const isReachable = (pool: pg.Pool): Promise<boolean> => {
+/** Whether the database answers within the probe's timeout. */
+export const isReachable = (pool: pg.Pool): Promise<boolean> => {
   const late = sleep(probeTimeoutMs, false, { ref: false });
   return Promise.race([pool.query('SELECT 1').then(() => true), late]).catch(() => false);
 };
