@@ -40,13 +40,18 @@ export const missingLine = (output, expected) => {
   );
 };
 
+/** No setting moves the SQL Server stand-in, so its default port is first made explicit. */
+const withPorts = (script, ports) =>
+  script
+    .replaceAll('sandbox consorcio --serve', '$& --port 1433')
+    .replaceAll(/\b(1433|8080|8081|9090)\b/g, (port) => ports[port] ?? port);
+
 /**
  * Runs a script in bash, with the manual's ports replaced by `ports`, and then interrupts whatever it left in the
  * background. Returns its exit code and both outputs, interleaved.
  */
 export const runScript = async (cwd, script, ports, env) => {
-  const moved = script.replaceAll(/\b(8080|8081|9090)\b/g, (port) => ports[port] ?? port);
-  const child = spawn('bash', ['-e', '-c', `exec 2>&1\n${moved}`], {
+  const child = spawn('bash', ['-e', '-c', `exec 2>&1\n${withPorts(script, ports)}`], {
     cwd,
     env: { ...userEnv, LASTRO_PORT: ports[8080], LASTRO_SANDBOX_PORT: ports[8081], ...env },
     stdio: ['ignore', 'pipe', 'ignore'],

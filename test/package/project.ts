@@ -17,6 +17,7 @@ export const project = async (name: string): Promise<Project> => {
   await symlink(join(installation, 'node_modules'), join(folder, 'node_modules'));
   await cp(join(installation, 'package.json'), join(folder, 'package.json'));
   const ports = {
+    1433: String(await freePort()),
     8080: String(await freePort()),
     8081: String(await freePort()),
     9090: String(await freePort()),
