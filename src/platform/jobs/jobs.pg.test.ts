@@ -341,8 +341,14 @@ it('finishes running jobs on close, and leaks no connections on close or a faile
   await expect(
     openJobs({ url: database.url, queues: unnamed, works: true, log: silentLog() }),
   ).rejects.toThrow();
-  const { rows } = await database.pool.query(
-    "SELECT pid FROM pg_stat_activity WHERE application_name = 'lastro-jobs' AND datname = current_database()",
-  );
-  expect(rows).toEqual([]);
+
+  const connections = async () => {
+    const { rows } = await database.pool.query(
+      "SELECT pid, query FROM pg_stat_activity WHERE application_name = 'lastro-jobs' AND datname = current_database()",
+    );
+    return rows;
+  };
+  // A pool ends before its backends have exited. The timeout must stay below the ten seconds after which a leaked pool
+  // would close its idle connections by itself.
+  await expect.poll(connections, { timeout: 5_000 }).toEqual([]);
 });
