@@ -68,7 +68,7 @@ export const place = async (bank: Bank, contract: string, fields = {}) => {
 
   return until('the decision', async () => {
     const order = await bank.system.call(`/v1/orders/${body.orderKey}`);
-    // In every release, an order placed just after its mandate changed can be held until it has been checked again.
+    // An order placed just after its mandate changed can be held until it has been checked again.
     const isPending = order.state === 'deciding' || order.signing?.hold?.reason === 'changed';
     return !isPending && order;
   });
