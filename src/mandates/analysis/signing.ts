@@ -1,6 +1,6 @@
 import type { Approval } from '../../partners/contract.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
-import { checkSigners, decideUnhashed, factsInPlay } from '../../quorum/quorum.ts';
+import { checkSigners, decideUnhashed, factsInPlay, namesIn } from '../../quorum/quorum.ts';
 import { approvalOfFact } from '../model/approval-terms.ts';
 import { caseFor } from '../model/quorum-case.ts';
 import { contains, spanOf } from '../model/terms.ts';
@@ -172,19 +172,34 @@ export const lossesByPower = (input: QuorumInput, ends: readonly string[], budge
   if (ends.length === 0) return [];
 
   const reduce = openReduction([withAllFacts(input)]);
+  const moments = ends.map((at) => ({ at, time: Date.parse(at), justBefore: Date.parse(at) - 1_000 }));
   const losses: QuorumLoss[] = [];
   for (const { kind, act } of actsOf([input])) {
+    if (!budget.hasTime()) {
+      return losses;
+    }
+
     const reduced = reduce(act);
     const prospectAt = (instant: string): number =>
       prospects[decideUnhashed({ ...(reduced.at(instant).cases[0] as QuorumInput), limit: 1 }).verdict];
 
-    for (const at of ends) {
-      if (!budget.hasTime()) return losses;
-      if (losses.some((known) => known.at === at && known.power === kind.power)) continue;
+    // The verdict changes only when a date of this act's own rules or signers passes.
+    const dates = namesIn(reduced.withoutSpare(), ['from', 'to']).map((date) => Date.parse(date));
+
+    for (const { at, time, justBefore } of moments) {
+      const passesDate = dates.some((date) => justBefore <= date && date <= time);
+      const isKnown = losses.some((known) => known.at === at && known.power === kind.power);
+      if (!passesDate || isKnown) {
+        continue;
+      }
+      if (!budget.hasTime()) {
+        return losses;
+      }
 
       const after = prospectAt(at);
-      const justBefore = new Date(Date.parse(at) - 1_000).toISOString();
-      if (after < prospects.quorum && after < prospectAt(justBefore)) losses.push({ at, power: kind.power });
+      if (after < prospects.quorum && after < prospectAt(new Date(justBefore).toISOString())) {
+        losses.push({ at, power: kind.power });
+      }
     }
   }
   return losses;
