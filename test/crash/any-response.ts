@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import type { Pipeline } from '../../src/pipelines/definition/declaration.ts';
 import { definePipeline } from '../../src/pipelines/definition/define.ts';
 import { dayMs } from '../../src/pipelines/definition/windows.ts';
-import type { WindowOutcome } from '../../src/pipelines/run.ts';
+import type { WindowOutcome } from '../../src/pipelines/load-window.ts';
 import { type PipelineFixture, pipelineFixture, rawResponse } from '../services/builders/pipelines.ts';
 import { testDatabase } from '../services/servers/postgres.ts';
 
