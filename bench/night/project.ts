@@ -53,10 +53,11 @@ export const publishResponses = async (
   };
 
   await mkdir(join(home, 'api'), { recursive: true });
-  for (const [api, select] of Object.entries(responses))
+  for (const [api, select] of Object.entries(responses)) {
     await connection.run(
       `COPY (${select} ORDER BY 1, 2) TO ${quoteText(join(home, 'api', `${api}.json`))} (PRESERVE_ORDER true)`,
     );
+  }
 };
 
 /** Writes the events of some days as Kafka Connect's S3 sink does. */
