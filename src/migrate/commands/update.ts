@@ -2,6 +2,7 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { languageNotices } from '../copy/session.ts';
+import { conversionNotices } from '../plan/conversions.ts';
 import { unplannedText } from '../plan/drift.ts';
 import { readPlan } from '../plan/plan-file.ts';
 import { earlierFolder, newVersionEnding } from '../plan/plan-folder.ts';
@@ -81,7 +82,8 @@ export const updateCommand = async (
   const { undecided } = updated.plan.generated;
   for (const caveat of model.caveats ?? []) context.stderr.write(`Warning: ${caveat}\n`);
   const ofLanguage = await languageNotices(sourceOf(context.config(), source), updated.plan, model);
-  for (const notice of [...updated.notices, ...ofLanguage]) context.stderr.write(`Warning: ${notice}\n`);
+  for (const notice of [...updated.notices, ...conversionNotices(updated.plan), ...ofLanguage])
+    context.stderr.write(`Warning: ${notice}\n`);
   if (undecided.length > 0) context.stderr.write(`Warning: ${unplannedText(undecided)}.\n`);
 
   const hasNewLanguage = language && languageKey(language) !== languageKey(earlier.source.language);

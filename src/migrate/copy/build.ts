@@ -8,8 +8,8 @@ import type { Build, Outcome, Part } from '../state/transformation.ts';
 import type { MigrateRequest } from './deps.ts';
 import { type Refusal, rebuild } from './rebuild.ts';
 import { TransformError } from './transform-failure.ts';
-import { transformedObjects, truncatedTables } from './transformed-objects.ts';
-import { createdTables, namedTables } from './transformed-tables.ts';
+import { truncatedTables } from './transformed-objects.ts';
+import { createdTables } from './transformed-tables.ts';
 
 // Decides whether the files of transform/ run in place or on an empty schema, and keeps the record of that.
 
@@ -31,13 +31,6 @@ export const isOutdated = (build: Build, due: Pick<Outcome, 'files'>, files: Pla
   build.files === null ||
   build.files.some(({ sha256 }, at) => sha256 !== due.files[at]?.sha256) ||
   (build.inputs !== undefined && build.inputs !== inputsOf(files));
-
-/** The tables that a statement of the files would create, but that are not the transformation's. */
-const unownedTables = async (tx: Tx, { plan, files }: Request): Promise<string[]> => {
-  const own = (await transformedObjects(tx, { plan, files })).map(({ identity }) => identity);
-  const named = await namedTables(tx, plan, files.transform, ({ creates }) => creates);
-  return named.filter((name) => !own.includes(name));
-};
 
 /** Runs `work`, and returns the parts that it added to copied tables. */
 const withAddedParts = async <Result>(
@@ -105,8 +98,7 @@ export const buildTransformed = async <Result>(
     const outcome = await rebuild(tx, request, earlier, run);
     if ('result' in outcome) {
       const { result, added } = outcome.result;
-      const unowned = hasRun ? await unownedTables(tx, request) : [];
-      return { result, build: { ...earlier, ...current, written: [], parts: added, unowned } };
+      return { result, build: { ...earlier, ...current, written: [], parts: added } };
     }
     if (outcome.failure && !hasRun) {
       throw outcome.failure;
@@ -132,13 +124,11 @@ export const buildTransformed = async <Result>(
 
   const suspects = refusal?.written ?? earlier.written;
   const truncated = suspects.length > 0 ? await truncatedTables(tx, request) : [];
-  const stillUnowned = earlier.unowned.length > 0 ? await unownedTables(tx, request) : [];
   const build: Build = {
     ...earlier,
     ...(obstacle ? { files: null, obstacle } : current),
     written: suspects.filter((name) => !truncated.includes(name)),
     parts: [...earlier.parts, ...added],
-    unowned: earlier.unowned.filter((name) => stillUnowned.includes(name)),
   };
   return { result, build };
 };

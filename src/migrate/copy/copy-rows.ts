@@ -2,6 +2,7 @@ import pg from 'pg';
 import { ExpectedError } from '../../platform/errors.ts';
 import { copyInto } from '../../platform/postgres/copy.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
+import { conversionAdvice, isUnambiguousDate, parsesDates } from '../plan/conversions.ts';
 import { isRespelled, respeller } from '../plan/numbers.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
 import { keyPositionReader, targetColumns } from '../state/key-position.ts';
@@ -49,14 +50,26 @@ const placeOf = async (table: PlanTable, text: RowsText, error: pg.DatabaseError
   return placeText(table, column, line);
 };
 
-/** Spells numbers for the types that the plan gives them. @throws ExpectedError for one that PostgreSQL would round */
+/**
+ * Spells numbers for the types that the plan gives them.
+ * @throws ExpectedError for a number that PostgreSQL would round, or a text that it may read as another date
+ */
 const respelled = (table: PlanTable, text: RowsText): ReturnType<RowsText> => {
   const columns = table.columns.flatMap((column, at) =>
     isRespelled(column) ? { ...column, at, respell: respeller(column) } : [],
   );
-  if (columns.length === 0) return text();
+  const dates = table.columns.flatMap((column, at) => (parsesDates(column) ? { ...column, at } : []));
+  if (columns.length + dates.length === 0) return text();
 
   return mapRows(text(), (fields) => {
+    const doubtful = dates.find(({ at }) => !isUnambiguousDate(fields[at] ?? ''));
+    if (doubtful) {
+      throw new MisfitError(
+        `Cannot load ${placeText(table, doubtful.target, fields.join('\t'))}: the text does not begin with yyyy-mm-dd, so ${doubtful.targetType} could exchange its day and month. ${conversionAdvice}`,
+        1,
+      );
+    }
+
     for (const { at, respell, target, targetType } of columns) {
       const value = respell(fields[at] ?? '');
       if (value === undefined) {

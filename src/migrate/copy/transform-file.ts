@@ -14,13 +14,17 @@ const maxRows = 1_000;
 /** Values stay as PostgreSQL prints them, and columns may share a name. */
 const asText = { rowMode: 'array', types: { getTypeParser: () => String } } as const;
 
+const listingAdvice =
+  'To list all such rows with their keys, see "Finding the rows that fail" in docs/data/migrate-transform.md.';
+
 const rejection = (
   place: string,
   { code, message, detail, hint, where }: pg.DatabaseError,
 ): TransformError => {
   // The message of a data exception, such as a failed cast, quotes the value.
   const shown = code?.startsWith('22') ? message.replace(/["«»].*["«»]/s, '"…"') : message;
-  const details = [message, detail, hint, where].filter(Boolean).join('\n');
+  const ofValue = shown === message ? undefined : listingAdvice;
+  const details = [message, detail, hint, where, ofValue].filter(Boolean).join('\n');
   const advice = message.includes('nondeterministic collations')
     ? `. Write COLLATE ${unicodeCollation} after the text column`
     : '';

@@ -246,6 +246,23 @@ describe.each(targetVersions)('a transformation on PostgreSQL %i', (version) => 
     }),
   );
 
+  it('lists all rows with a bad date by the check to which the failure points', () =>
+    withProject(
+      `CREATE TABLE dbo.Simulacao (Id int PRIMARY KEY, Dia varchar(10));
+       INSERT INTO dbo.Simulacao VALUES (1, '31/02/2026'), (2, '01/02/2026'), (3, 'ontem'), (4, NULL)`,
+      async ({ draft, write, run }) => {
+        await draft();
+        await write('transform/10.sql', "SELECT to_date(dia, 'DD/MM/YYYY') FROM simulacao");
+        const [, heading = '', page = ''] =
+          /see "(.*)" in (\S+)\.$/m.exec((await failureOf(run())).details) ?? [];
+
+        const guide = await readFile(join(import.meta.dirname, '../../..', page), 'utf8');
+        const [, recipe = ''] = /```sql\n(.*?)```/s.exec(guide.split(`## ${heading}`)[1] ?? '') ?? [];
+        await write('transform/05.check.sql', recipe.replace('legado.', ''));
+        expect((await failureOf(run())).details).toBe('["id","dia"]\n["1","31/02/2026"]\n["3","ontem"]\n');
+      },
+    ));
+
   it('lists a table that it did not create apart, only notes its changes, and never drops it', () =>
     withModel(async ({ write, run, validate, sql, lastro, plan }) => {
       await sql('CREATE TABLE public.carga (id int PRIMARY KEY); INSERT INTO public.carga VALUES (1)');

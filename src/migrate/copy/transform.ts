@@ -17,12 +17,27 @@ import {
 import { quotedPath } from '../tsql/names.ts';
 import { buildTransformed, isOutdated } from './build.ts';
 import type { MigrateDeps, MigrateRequest } from './deps.ts';
+import {
+  claimedTables,
+  foreignTables,
+  mayRemoveRows,
+  requireUnharmed,
+  unownedTables,
+} from './foreign-tables.ts';
+import { runRefilling, startRefills } from './query-tables.ts';
 import { continueSerials } from './serials.ts';
 import { changeTarget, loadedRanges, markForReload, type Target } from './target.ts';
 import { forgetFailure, TransformError } from './transform-failure.ts';
-import { runCheck, runDeferred, runStatements } from './transform-file.ts';
+import { runCheck, runDeferred } from './transform-file.ts';
 import { newHorizon } from './transformed-objects.ts';
-import { createdTables, hashTable, namedTables, readActivity, writtenBetween } from './transformed-tables.ts';
+import {
+  createdTables,
+  harmedBetween,
+  hashTable,
+  namedTables,
+  readActivity,
+  writtenBetween,
+} from './transformed-tables.ts';
 
 type Request = Pick<MigrateRequest, 'plan' | 'files'>;
 
@@ -38,6 +53,14 @@ const commits = ({ sql }: PlanSql): boolean =>
 export const hashFiles = (files: readonly PlanSql[]): Pick<Transformation, 'files' | 'checks'> => {
   const hashed = files.map(({ path, sql }) => ({ path, sha256: sqlHash(sql) }));
   return { files: hashed.filter((file) => !isCheck(file)), checks: hashed.filter(isCheck) };
+};
+
+/** The unowned tables that an earlier release has already filled, without a record of it. A new target has none. */
+const claimedEarlier = async ({ pool, migration }: Target, request: Request): Promise<string[]> => {
+  const { rowCount } = await pool.query('SELECT FROM lastro_migrate.ranges WHERE migration = $1 LIMIT 1', [
+    migration,
+  ]);
+  return rowCount === 0 ? [] : claimedTables(pool, request);
 };
 
 /**
@@ -61,7 +84,8 @@ export const markTransformationDue = async (target: Target, { plan, files }: Req
     }
   }
 
-  const build = buildOf(last);
+  const recorded = buildOf(last);
+  const build = { ...recorded, claimed: recorded.claimed ?? (await claimedEarlier(target, { plan, files })) };
   const hasObjects = last !== undefined || (await createdTables(target.pool, plan)).length > 0;
   const hasWork = files.transform.length > 0 || (hasObjects && isOutdated(build, hashed, files));
   const due: Due = {
@@ -88,12 +112,20 @@ const copiedTables = async (tx: Tx, { tables }: Plan): Promise<Map<string | unde
   return new Map(tables.map((table, at) => [rows[at]?.identity, table]));
 };
 
-/** Runs the files. Returns the tables that they wrote, each with the files that changed a row of it. */
+type Ran = {
+  /** The tables that the files wrote, each with the files that changed a row of it. */
+  readonly written: Map<string, string[]>;
+  readonly stale: readonly string[];
+};
+
+/** Runs the files. @throws ExpectedError if one of them takes rows from a `foreign` table */
 const runFiles = async (
   tx: Tx,
   { plan, files }: Request,
+  foreign: readonly string[],
   onStart: (path: string | undefined) => void,
-): Promise<Map<string, string[]>> => {
+): Promise<Ran> => {
+  const refills = await startRefills(tx, { plan, files });
   const writers = new Map<string, string[]>();
   let activity = await readActivity(tx);
 
@@ -105,8 +137,14 @@ const runFiles = async (
     }
 
     const before = activity;
-    await recordCreated(tx, plan.name, () => runStatements(tx, file));
+    await recordCreated(tx, plan.name, () => runRefilling(tx, file, refills));
     activity = await readActivity(tx);
+
+    const harmed = harmedBetween(before, activity);
+    requireUnharmed(
+      file.path,
+      foreign.filter((name) => harmed.includes(name)),
+    );
     for (const name of writtenBetween(before, activity)) {
       writers.set(name, [...(writers.get(name) ?? []), file.path]);
     }
@@ -117,7 +155,10 @@ const runFiles = async (
   onStart(undefined);
 
   const written = activity.filter(({ name, isAddressed }) => isAddressed || writers.has(name));
-  return new Map(written.map(({ name }) => [name, writers.get(name) ?? []]));
+  return {
+    written: new Map(written.map(({ name }) => [name, writers.get(name) ?? []])),
+    stale: refills.stale,
+  };
 };
 
 type Notify = MigrateDeps['notify'];
@@ -182,11 +223,13 @@ export const transform = async (
     return due;
   }
 
+  const foreign = await foreignTables(target.pool, request, due.build);
+
   // The files may run twice, and the first failure is the one that is reported.
   let failedFile: string | undefined;
-  const runOnce = async (tx: Tx): Promise<Map<string, string[]>> => {
+  const runOnce = async (tx: Tx): Promise<Ran> => {
     let running: string | undefined;
-    return runFiles(tx, request, (path) => {
+    return runFiles(tx, request, foreign, (path) => {
       running = path;
     }).finally(() => {
       failedFile ??= running;
@@ -194,16 +237,40 @@ export const transform = async (
   };
 
   const work = async (tx: Tx): Promise<Outcome> => {
+    // What a file has committed cannot be undone, so it does not get to try.
+    if (due.committingFile !== undefined && request.files.transform.some(mayRemoveRows)) {
+      requireUnharmed('transform/', foreign);
+    }
+
     const building = { due, isFrozen, notify, runFiles: () => runOnce(tx) };
-    const { result: written, build } = await buildTransformed(tx, request, building);
+    const { result, build } = await buildTransformed(tx, request, building);
     failedFile = undefined;
-    return recordSuccess(tx, request, { due, build, written, notify });
+
+    // The tables of a file that commits are never recorded as created, which has its own notice.
+    const unowned = due.committingFile === undefined ? await unownedTables(tx, request) : [];
+    const found = {
+      unowned: unowned.map(({ identity }) => identity),
+      claimed: await claimedTables(tx, request, foreign),
+      stale: result.stale,
+    };
+    return recordSuccess(tx, request, {
+      due,
+      build: { ...build, ...found },
+      written: result.written,
+      notify,
+    });
+  };
+
+  const recordFailure = async (tx: Tx): Promise<void> => {
+    // A file that commits leaves its new tables behind.
+    const left = due.committingFile === undefined ? [] : await claimedTables(tx, request, foreign);
+    const build = { ...due.build, claimed: [...new Set([...(due.build.claimed ?? []), ...left])] };
+    await recordOutcome(tx, plan.name, { ...due, state: 'failed', failedFile, build });
   };
 
   return changeTarget(target, work).catch(async (error: unknown) => {
     // If this write fails too, the transformation stays due, and nothing is signed either.
-    const failed: Outcome = { ...due, state: 'failed', failedFile };
-    await changeTarget(target, (tx) => recordOutcome(tx, plan.name, failed)).catch(() => {});
+    await changeTarget(target, recordFailure).catch(() => {});
     throw error instanceof TransformError && home !== undefined ? await error.save(home, plan.name) : error;
   });
 };

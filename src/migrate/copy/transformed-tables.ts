@@ -26,6 +26,8 @@ type Activity = {
   /** Whether the transaction holds its exclusive lock, so that no other session can have replaced its storage. */
   readonly isHeld: boolean;
   readonly writes: number;
+  /** The writes that updated or deleted a row. */
+  readonly removals: number;
   /** Whether a statement was aimed at the table, even one that changed no row. */
   readonly isAddressed: boolean;
 };
@@ -38,6 +40,7 @@ export const readActivity = async (tx: Tx): Promise<Activity[]> => {
     `SELECT c.oid, i.identity AS name, relfilenode AS storage,
        (pg_stat_get_xact_tuples_inserted(c.oid) + pg_stat_get_xact_tuples_updated(c.oid)
          + pg_stat_get_xact_tuples_deleted(c.oid))::float8 AS writes,
+       (pg_stat_get_xact_tuples_updated(c.oid) + pg_stat_get_xact_tuples_deleted(c.oid))::float8 AS removals,
        ${isLocked('RowExclusiveLock')} AS "isAddressed", ${isLocked('AccessExclusiveLock')} AS "isHeld"
      FROM pg_class c, pg_identify_object(c.tableoid, coalesce(pg_partition_root(c.oid)::oid, c.oid), 0) AS i
      WHERE c.oid >= 16384 AND relkind IN ('r', 'p', 'm') AND relpersistence <> 't' AND i.schema <> 'lastro_migrate'`,
@@ -56,7 +59,19 @@ export const writtenBetween = (before: readonly Activity[], after: readonly Acti
   return [...new Set(written.map(({ name }) => name))];
 };
 
-const holdsRows = ({ type }: TargetObject): boolean => type === 'table' || type === 'materialized view';
+/** The names of the tables that were dropped or truncated, or had a row updated or deleted, between two readings. */
+export const harmedBetween = (before: readonly Activity[], after: readonly Activity[]): string[] => {
+  const later = new Map(after.map((each) => [each.oid, each]));
+  const harmed = before.filter(({ oid, storage, removals }) => {
+    const now = later.get(oid);
+    return !now || (now.isHeld && now.storage !== storage) || now.removals > removals;
+  });
+
+  return harmed.map(({ name }) => name);
+};
+
+export const holdsRows = ({ type }: TargetObject): boolean =>
+  type === 'table' || type === 'materialized view';
 
 /** The tables that the statements of these files name as the ones that they create or change. */
 export const namedTables = async (

@@ -1,4 +1,5 @@
 import { ExpectedError } from '../../platform/errors.ts';
+import { conversionNotices } from './conversions.ts';
 import { newIndexes } from './fingerprint.ts';
 import { nameOf, type SourceModel } from './model.ts';
 import type { Plan } from './plan-file.ts';
@@ -21,7 +22,7 @@ export const driftNotices = (
   { plan, files }: { plan: Plan; files: PlanFiles },
   model: SourceModel,
 ): string[] => {
-  const notices: string[] = [];
+  const notices = conversionNotices(plan);
 
   const indexes = newIndexes(plan, model);
   if (indexes.length > 0) {

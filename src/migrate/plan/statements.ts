@@ -27,9 +27,10 @@ const tokenPattern = new RegExp(
   'gu',
 );
 
-type Span = { readonly tokens: string[]; readonly start: number; end: number };
+/** A statement's tokens, without comments. The numbers are offsets in its file. */
+type Span = { readonly tokens: string[]; readonly offsets: number[]; readonly start: number; end: number };
 
-const spansOf = (sql: string): Span[] => {
+export const spansOf = (sql: string): Span[] => {
   const spans: Span[] = [];
   let current: Span | undefined;
   let depth = 0;
@@ -42,16 +43,45 @@ const spansOf = (sql: string): Span[] => {
     }
 
     if (!current) {
-      current = { tokens: [], start: index, end: index };
+      current = { tokens: [], offsets: [], start: index, end: index };
       spans.push(current);
     }
     // The body of a routine can have semicolons between BEGIN ATOMIC and END.
     const opens = /^(\(|case)$/i.test(token) || /^begin atomic$/i.test(`${current.tokens.at(-1)} ${token}`);
     depth += Number(opens) - Number(/^(\)|end)$/i.test(token));
     current.tokens.push(token);
+    current.offsets.push(index);
     current.end = index + token.length;
   }
   return spans;
+};
+
+/** The index of the parenthesis that closes the one at `from`, or `from` itself if it has another token. */
+export const closingAt = (tokens: readonly string[], from: number): number => {
+  let depth = 0;
+
+  for (let at = from; at < tokens.length; at += 1) {
+    depth += Number(tokens[at] === '(') - Number(tokens[at] === ')');
+    if (depth <= 0) {
+      return at;
+    }
+  }
+  return tokens.length;
+};
+
+/** The tokens of each item of the list in parentheses that opens at `from`. Empty if none does. */
+export const itemsOf = (tokens: readonly string[], from: number): string[][] => {
+  const items: string[][] = [];
+  const end = closingAt(tokens, from);
+  let start = from + 1;
+
+  for (let at = start; at <= end; at = closingAt(tokens, at) + 1) {
+    if (tokens[at] === ',' || at === end) {
+      items.push(tokens.slice(start, at));
+      start = at + 1;
+    }
+  }
+  return items;
 };
 
 const path = String.raw`${identifier}(?: \. ${identifier})?`;

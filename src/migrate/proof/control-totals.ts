@@ -57,8 +57,8 @@ const sumsOf = ({ source, target, type, read, unstorable }: PlanColumn): Sums | 
     // a `max` type.
     return {
       source: added('0', `LEN(REPLACE(CONVERT(nvarchar(max), ${own}), N' ', N'_'))`),
-      target: `sum(${units(other)})::numeric`,
-      or: `sum(length(${other}))::numeric`,
+      target: `sum(${units(`${other}::text`)})::numeric`,
+      or: `sum(length(${other}::text))::numeric`,
     };
   if (name === 'varbinary')
     return { source: added('0', `DATALENGTH(${own})`), target: `sum(octet_length(${other}))::numeric` };

@@ -1,10 +1,11 @@
 import type { Db } from '../../platform/postgres/pool.ts';
+import { parsesDates } from '../plan/conversions.ts';
 import { spellAlike } from '../plan/numbers.ts';
 import type { Plan, PlanColumn, PlanTable } from '../plan/plan-file.ts';
 import { quotedPath } from '../tsql/names.ts';
 
 /**
- * Returns the plan with the numeric types that the target's columns really have. The DDL decides them, so a `targetType`
+ * Returns the plan with the numeric and date types that the target's columns really have. The DDL decides them, so a `targetType`
  * that was edited in plan.json alone must not change how values are spelled.
  */
 export const withRealTypes = async (db: Db, plan: Plan, notify?: (notice: string) => void): Promise<Plan> => {
@@ -18,7 +19,8 @@ export const withRealTypes = async (db: Db, plan: Plan, notify?: (notice: string
 
   const realColumn = ({ target }: PlanTable, column: PlanColumn): PlanColumn => {
     const type = types.get(`${quotedPath(target)}.${column.target}`);
-    if (type === undefined || spellAlike(column, type)) {
+    const readsAlike = parsesDates(column) === parsesDates({ ...column, targetType: type ?? '' });
+    if (type === undefined || (spellAlike(column, type) && readsAlike)) {
       return column;
     }
 

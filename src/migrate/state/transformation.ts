@@ -25,8 +25,12 @@ export type Build = {
   readonly written: readonly string[];
   /** What the files added to copied tables. */
   readonly parts: readonly Part[];
-  /** The tables that edited files would create, but that existed before and are not the transformation's. */
+  /** The tables that the files would create, but that existed before and are not the transformation's. */
   readonly unowned: readonly string[];
+  /** The unowned tables that had no rows of others when the files first wrote them. Missing if that is not known. */
+  readonly claimed?: readonly string[] | undefined;
+  /** The tables whose `CREATE … IF NOT EXISTS … AS` was skipped, and that could not be filled again. */
+  readonly stale?: readonly string[] | undefined;
   /** Why the last edit ran in place. `failingFiles` is the hash of the files, if they fail on an empty schema. */
   readonly obstacle?: { readonly reason: string; readonly failingFiles?: string } | undefined;
   /** The files that wrote each table. */
@@ -56,12 +60,20 @@ export const buildOf = (outcome: Outcome | undefined): Build => {
     return outcome.build;
   }
 
-  const files = outcome?.state === 'done' ? outcome.files : null;
-  return { files, tables: outcome?.tables ?? [], written: [], parts: [], unowned: [] };
+  const done = outcome?.state === 'done' ? outcome : undefined;
+  const claimed = done?.otherTables.map(({ name }) => name);
+  return {
+    files: done?.files ?? null,
+    tables: outcome?.tables ?? [],
+    written: [],
+    parts: [],
+    unowned: [],
+    claimed,
+  };
 };
 
 /** Says why the transformed tables may not be what the files give on a new target. */
-export const differenceNotices = ({ obstacle, unowned }: Build): string[] => {
+export const differenceNotices = ({ obstacle, unowned, stale = [] }: Build): string[] => {
   const reasons = obstacle ? [obstacle.reason] : [];
   if (unowned.length > 0) {
     reasons.push(
@@ -69,9 +81,15 @@ export const differenceNotices = ({ obstacle, unowned }: Build): string[] => {
     );
   }
 
-  return reasons.map(
-    (reason) => `transform/ ran in place, so its tables may differ from a fresh target's: ${reason}.`,
-  );
+  return [
+    ...reasons.map(
+      (reason) => `transform/ ran in place, so its tables may differ from a fresh target's: ${reason}.`,
+    ),
+    ...stale.map(
+      (name) =>
+        `${name} keeps its earlier rows: it exists, so the query of its CREATE … IF NOT EXISTS … AS did not run. End that statement with WITH NO DATA, and fill it with statements of its own.`,
+    ),
+  ];
 };
 
 /** Returns undefined if only releases up to 0.9.0 have run the migration. */

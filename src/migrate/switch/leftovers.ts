@@ -34,7 +34,8 @@ export const keepingTransformed = async <Result>(
   const written = await writtenTables(tx, request, earlier);
 
   const result = await removeCopy();
-  if ((await transformedObjects(tx, request)).length === 0) {
+  const { claimed } = earlier;
+  if ((await transformedObjects(tx, request)).length === 0 && !claimed?.length) {
     await tx.query('DELETE FROM lastro_migrate.transformations WHERE migration = $1', [plan.name]);
     return result;
   }
@@ -49,7 +50,7 @@ export const keepingTransformed = async <Result>(
     tables: [],
     otherTables: [],
     overwrites: [],
-    build: { files: null, tables, written, parts: [], unowned: [] },
+    build: { files: null, tables, written, parts: [], unowned: [], claimed },
   };
   await recordOutcome(tx, plan.name, outcome);
   return result;

@@ -1,0 +1,81 @@
+import { ExpectedError } from '../../platform/errors.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
+import type { PlanSql } from '../plan/plan-folder.ts';
+import { statementsOf, storedIdentifier } from '../plan/statements.ts';
+import { findObjects, inventoryOf, type TargetObject } from '../state/objects.ts';
+import type { Build } from '../state/transformation.ts';
+import type { MigrateRequest } from './deps.ts';
+import { hashTable, holdsRows } from './transformed-tables.ts';
+
+// `CREATE TABLE IF NOT EXISTS` passes over another team's table of the same name, and the TRUNCATE after it would empty
+// that table. A file that creates a table means its own, so it may remove rows only from one that it made or found empty.
+
+type Request = Pick<MigrateRequest, 'plan' | 'files'>;
+
+/** The tables that a statement of the files would create, but that exist and are not the migration's. */
+export const unownedTables = async (db: Db, { plan, files }: Request): Promise<TargetObject[]> => {
+  const statements = files.transform.flatMap(({ sql }) => statementsOf(sql));
+  const searched = statements.flatMap(
+    ({ text }) =>
+      /^set (?:local |session )?search_path (?:to|=) '?([^ ']+)/i
+        .exec(text)
+        ?.slice(1)
+        .map(storedIdentifier) ?? [],
+  );
+  const names = statements.flatMap(({ creates, subject }) => (creates && subject) || []);
+
+  const found = await findObjects(
+    db,
+    `o.classid = 'pg_class'::regclass AND o.oid IN (
+       SELECT c.oid FROM unnest($1::text[]) AS given, parse_ident(given) AS parts, pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+       WHERE relname = parts[cardinality(parts)]::name
+         AND CASE cardinality(parts) WHEN 1 THEN nspname = ANY ($2) ELSE nspname = parts[1] END)`,
+    [names, [plan.name, ...searched]],
+  );
+  const { owned } = await inventoryOf(db, plan.name);
+  return found.filter((table) => holdsRows(table) && !owned.some(({ oid }) => oid === table.oid));
+};
+
+/** The names of the unowned tables whose rows may be someone else's. */
+export const foreignTables = async (db: Db, request: Request, build: Build): Promise<string[]> => {
+  const foreign: string[] = [];
+
+  for (const { identity, type } of await unownedTables(db, request)) {
+    if (type !== 'table' || build.claimed?.includes(identity)) {
+      continue;
+    }
+
+    // A dump without comments loses the ownership of a table, but not the hash of its rows.
+    const { rows, hash } = await hashTable(db, identity);
+    const isAsBuilt = hash !== null && build.tables.some((own) => own.name === identity && own.hash === hash);
+    if (rows !== 0 && !isAsBuilt) {
+      foreign.push(identity);
+    }
+  }
+  return foreign;
+};
+
+/** The names of the unowned tables that the transformation may go on emptying, because they are not `foreign`. */
+export const claimedTables = async (
+  db: Db,
+  request: Request,
+  foreign: readonly string[] = [],
+): Promise<string[]> =>
+  (await unownedTables(db, request))
+    .map(({ identity }) => identity)
+    .filter((name) => !foreign.includes(name));
+
+export const mayRemoveRows = ({ sql }: PlanSql): boolean => /\b(truncate|delete|update|drop)\b/i.test(sql);
+
+/** @throws ExpectedError if there is any table in `harmed` */
+export const requireUnharmed = (path: string, harmed: readonly string[]): void => {
+  if (harmed.length === 0) {
+    return;
+  }
+
+  throw new ExpectedError(
+    `${path} would remove or change rows of ${harmed.join(', ')}, which the transformation did not create. Nothing was transformed. ` +
+      'Give your table another name. If you do mean the existing table, remove its CREATE statement from transform/',
+    1,
+  );
+};

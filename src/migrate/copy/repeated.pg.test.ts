@@ -1,0 +1,139 @@
+// @module-tag slow
+import { describe, expect, it } from 'vitest';
+import {
+  type MigrationProject,
+  migrationProjects,
+  targetVersions,
+} from '../../../test/services/builders/migration-project.ts';
+
+const script = `CREATE TABLE dbo.Cota (Id int PRIMARY KEY, Credito int NOT NULL, Dia varchar(10) NULL);
+  INSERT INTO dbo.Cota VALUES (1, 100, '01/02/2026'), (2, 200, NULL)`;
+
+const path = 'transform/10-modelo.sql';
+const sale = 'INSERT INTO dbo.Cota VALUES (3, 700, NULL)';
+
+describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => {
+  const withProject = migrationProjects(version);
+  const withPlan = (work: (project: MigrationProject) => Promise<void>) =>
+    withProject(script, async (project) => {
+      await project.draft();
+      await work(project);
+    });
+
+  it('fills the tables of CREATE … IF NOT EXISTS … AS again, also in a cutover', () =>
+    withPlan(async ({ write, run, sql, server, cutover, validate }) => {
+      await write(
+        path,
+        `CREATE TABLE IF NOT EXISTS public.a AS SELECT id, credito::numeric * 1.0 AS credito FROM cota; -- one
+         ALTER TABLE public.a ADD IF NOT EXISTS nota text;
+         CREATE UNLOGGED TABLE IF NOT EXISTS public."B" (credito) WITH (fillfactor = 90) AS (SELECT sum(credito) FROM public.a) WITH DATA;
+         CREATE MATERIALIZED VIEW IF NOT EXISTS public.c AS TABLE public."B";
+         CREATE TEMP TABLE IF NOT EXISTS passo AS TABLE cota;
+         DROP TABLE IF EXISTS public.d;
+         CREATE TABLE IF NOT EXISTS public.d AS TABLE passo;
+         CREATE TABLE IF NOT EXISTS public.diario AS TABLE cota WITH NO DATA;
+         INSERT INTO public.diario SELECT * FROM cota WHERE id = 1`,
+      );
+      const sums = ['a', '"B"', 'c', 'd'].map((name) => `SELECT sum(credito)::int FROM public.${name}`);
+      await run();
+      await sql('CREATE VIEW public.painel AS TABLE public.a');
+
+      await server.run(sale);
+      expect((await run()).stderr).not.toContain('Warning');
+      expect(await sql(sums.join(';'))).toEqual([1000, 1000, 1000, 1000]);
+      expect(await sql('SELECT count(*)::int FROM public.diario')).toEqual([2]);
+      await validate();
+
+      await server.run('DELETE FROM dbo.Cota WHERE Id = 1');
+      await cutover();
+      expect(await sql(sums.join(';'))).toEqual([900, 900, 900, 900]);
+    }));
+
+  it('names such a table in the run and the certificate if a foreign key needs its rows', () =>
+    withPlan(async ({ write, run, sql, server, validate }) => {
+      const warning = 'public.a keeps its earlier rows';
+      await write(path, 'CREATE TABLE IF NOT EXISTS public.a AS TABLE cota');
+      await run();
+      await sql(`ALTER TABLE public.a ADD PRIMARY KEY (id);
+        CREATE TABLE public.lance (id int REFERENCES public.a ON DELETE CASCADE); INSERT INTO public.lance VALUES (1)`);
+
+      await server.run(sale);
+      expect((await run()).stderr).toContain(warning);
+      expect((await validate()).notProven?.join()).toContain(warning);
+      expect(await sql('TABLE public.lance')).toEqual([1]);
+    }));
+
+  const create = 'CREATE TABLE IF NOT EXISTS novo.proposta (id int PRIMARY KEY, credito int);';
+  const fill = 'INSERT INTO novo.proposta SELECT id, credito FROM p.cota';
+  const refill = `${create} TRUNCATE novo.proposta; ${fill}`;
+
+  it("takes no row from another team's table that a file would create", () =>
+    withPlan(async ({ write, run, sql }) => {
+      await sql(`CREATE SCHEMA novo; ${create} INSERT INTO novo.proposta VALUES (1, 777)`);
+
+      for (const text of [
+        refill,
+        `${create} DO $$ BEGIN DELETE FROM novo.proposta; END $$; ${fill}`,
+        `${create} ${fill} ON CONFLICT (id) DO UPDATE SET credito = excluded.credito`,
+        `DROP TABLE IF EXISTS novo.proposta; ${create}`,
+        `SET LOCAL search_path = novo; ${refill.replaceAll('novo.', '')}`,
+        `BEGIN; ${refill}; COMMIT`,
+      ]) {
+        await write(path, text);
+        await expect(run(), text).rejects.toThrow('would remove or change rows of novo.proposta');
+        expect(await sql('TABLE novo.proposta')).toEqual([1, 777]);
+      }
+
+      // Adding rows is allowed, and gives no right to remove any later.
+      await write(path, `${create} ${fill} ON CONFLICT DO NOTHING`);
+      expect((await run()).stderr).toContain('novo.proposta was not created by the transformation');
+      await write(path, refill);
+      await expect(run()).rejects.toThrow('remove its CREATE statement');
+
+      await write(path, refill.replace(create, ''));
+      await run();
+      expect(await sql('SELECT credito FROM novo.proposta ORDER BY id')).toEqual([100, 200]);
+    }));
+
+  it('goes on refilling a table that it found empty, also after a rollback or an earlier release', () =>
+    withPlan(async ({ write, run, sql, server, lastro, plan }) => {
+      await sql(`CREATE SCHEMA novo; ${create}`);
+      await write(path, refill);
+      await run();
+      await lastro('rollback', plan);
+      await run();
+      await sql("UPDATE lastro_migrate.transformations SET outcome = outcome::jsonb - 'build'");
+      await run();
+
+      await sql('DELETE FROM lastro_migrate.transformations');
+      await server.run(sale);
+      await run();
+      expect(await sql('SELECT sum(credito)::int FROM novo.proposta')).toEqual([1000]);
+    }));
+
+  it('goes on refilling the table that a file committed before it failed', () =>
+    withPlan(async ({ write, run, sql }) => {
+      const committed = `BEGIN; CREATE SCHEMA IF NOT EXISTS novo; ${refill}; COMMIT;`;
+      await write(path, `${committed} SELECT falta`);
+      await expect(run()).rejects.toThrow('"falta" does not exist');
+
+      await write(path, committed);
+      await run();
+      expect(await sql('SELECT sum(credito)::int FROM novo.proposta')).toEqual([300]);
+    }));
+
+  it('stores no text as a date whose day and month could be exchanged', () =>
+    withPlan(async ({ review, update, run, sql, server, validate }) => {
+      await review(({ tables: [table] }) => {
+        Object.assign(table?.columns[2] ?? {}, { targetType: 'date' });
+      });
+      expect((await update()).stderr).toMatch(/dbo.Cota.Dia is text, .* convert it in transform/);
+      await expect(run()).rejects.toThrow('p.cota, column dia, id = 1: the text does not begin with yyyy');
+      expect(await sql('TABLE p.cota')).toEqual([]);
+
+      await server.run("UPDATE dbo.Cota SET Dia = '2026-02-01' WHERE Id = 1");
+      await run();
+      await validate();
+      expect(await sql('SELECT dia::text FROM p.cota ORDER BY id')).toEqual(['2026-02-01', null]);
+    }));
+});
