@@ -19,7 +19,8 @@ import { sum } from '../../src/shared/sum.ts';
 
 const { values: options } = parseArgs({
   options: {
-    samples: { type: 'string', default: '60' },
+    // With 60 samples, a median moves by as much as the differences between the rows.
+    samples: { type: 'string', default: '1000' },
     seed: { type: 'string', default: '1' },
     'min-defaults': { type: 'string', default: String(minCalibrationDefaults) },
   },
@@ -147,7 +148,7 @@ const summarise = (
   const errors = samples.map((sample, at) => errorFactor(sample, fits[at])).sort((one, next) => one - next);
 
   return [
-    `median error ${errors[Math.floor(errors.length / 2)]?.toFixed(2)}×`,
+    `median error ${errors[Math.floor(errors.length / 2)]?.toFixed(3)}×`,
     `within 1.5× ${share(errors.map((error) => error <= 1.5))}`,
     `change found ${share(fits.map((fitted) => fitted?.sample.afterChange !== undefined))}`,
     `month left out ${share(fits.map((fitted) => fitted?.sample.unusualMonth !== undefined))}`,
