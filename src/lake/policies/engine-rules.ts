@@ -1,4 +1,3 @@
-import { columnMaskRules } from '../../platform/duckdb/mask-sql.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { TableName } from '../iceberg/catalog.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
@@ -6,6 +5,7 @@ import type { TableProperties } from '../iceberg/governance.ts';
 import type { Policies } from '../iceberg/policy-schema.ts';
 import type { Field, Schema } from '../iceberg/schema/schema.ts';
 import { textLiteral } from '../query/trino-types.ts';
+import { columnMaskSql, type RegexDialect } from './column-masks.ts';
 import { decidePolicy } from './decide.ts';
 import { missingColumnsMessage } from './policies.ts';
 import { personalColumns, type TablePolicy } from './table-policy.ts';
@@ -118,26 +118,24 @@ const trinoMasks = (policy: TablePolicy, current: Schema, snapshotSchemas: reado
     for (const field of schema.fields) {
       const shown = personal.get(field.name);
       if (!shown || isReplaced(field)) continue;
-      const mask = trinoMask(field, shown);
+      const mask = trinoMask(policy, field, shown);
       masks.set(field.name, (masks.get(field.name) ?? mask) === mask ? mask : 'NULL');
     }
   }
   return [...masks].map(([name, mask]) => ({ name, mask }));
 };
 
-const trinoMask = ({ name, type }: Field, shown: 'masked' | 'hidden'): string => {
-  if (shown === 'masked' && type === 'string') return maskedText(quoted(name));
-  if (shown === 'masked' && typeof type !== 'string' && type.type === 'list' && type.element === 'string')
-    return `transform(${quoted(name)}, x -> ${maskedText('x')})`;
-  return 'NULL';
+const trino: RegexDialect = {
+  matches: (value, pattern) => `regexp_like(${value}, ${textLiteral(pattern)})`,
+  replaced: (value, [pattern, stays]) =>
+    `regexp_replace(${value}, ${textLiteral(pattern)}, ${textLiteral(stays)})`,
 };
 
-const maskedText = (value: string): string => {
-  const cases = columnMaskRules.map(
-    ([pattern, stays]) =>
-      `WHEN regexp_like(${value}, ${textLiteral(pattern)}) THEN regexp_replace(${value}, ${textLiteral(pattern)}, ${textLiteral(stays)})`,
-  );
-  return `CASE ${cases.join(' ')} END`;
+const trinoMask = (policy: TablePolicy, { name, type }: Field, shown: 'masked' | 'hidden'): string => {
+  if (shown === 'masked' && type === 'string') return columnMaskSql(trino, policy, name, quoted(name));
+  if (shown === 'masked' && typeof type !== 'string' && type.type === 'list' && type.element === 'string')
+    return `transform(${quoted(name)}, x -> ${columnMaskSql(trino, policy, name, 'x')})`;
+  return 'NULL';
 };
 
 /**

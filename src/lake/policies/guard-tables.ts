@@ -1,11 +1,12 @@
-import { columnMaskSql } from '../../platform/duckdb/mask-sql.ts';
-import { quoteName } from '../../platform/duckdb/session.ts';
+import { replacedSql } from '../../platform/duckdb/mask-sql.ts';
+import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import type { Principal } from '../../platform/http/auth.ts';
 import type { Policies } from '../iceberg/policy-schema.ts';
 import { duckType } from '../iceberg/schema/duckdb-types.ts';
 import type { Field } from '../iceberg/schema/schema.ts';
 import { QueryError } from '../query/engine.ts';
 import type { Guard, TableAccess, TableRead } from '../query/guard.ts';
+import { columnMaskSql, type RegexDialect } from './column-masks.ts';
 import { loadPolicy } from './decide.ts';
 import { builtInTables, missingColumnsMessage } from './policies.ts';
 import {
@@ -94,7 +95,7 @@ export const guardTables =
       masks: new Map(
         masked.flatMap((field) => {
           const shown = personal.get(field.name);
-          return shown ? [[field.name, maskOf(field, shown)] as const] : [];
+          return shown ? [[field.name, maskOf(policy, field, shown)] as const] : [];
         }),
       ),
     };
@@ -115,14 +116,19 @@ const rowsOf = (
   return [{ column: column.name, op: 'in', values: [...areas] }];
 };
 
+const duckDb: RegexDialect = {
+  matches: (value, pattern) => `regexp_matches(${value}, ${quoteText(pattern)})`,
+  replaced: replacedSql,
+};
+
 /**
  * Returns the SQL that replaces a personal column. Only strings and lists of strings can be masked; other
  * types become NULL.
  */
-const maskOf = ({ name, type }: Field, shown: 'masked' | 'hidden'): string => {
+const maskOf = (policy: TablePolicy, { name, type }: Field, shown: 'masked' | 'hidden'): string => {
   const column = quoteName(name);
-  if (shown === 'masked' && type === 'string') return columnMaskSql(column);
+  if (shown === 'masked' && type === 'string') return columnMaskSql(duckDb, policy, name, column);
   if (shown === 'masked' && typeof type !== 'string' && type.type === 'list' && type.element === 'string')
-    return `list_transform(${column}, lambda x: ${columnMaskSql('x')})`;
+    return `list_transform(${column}, lambda x: ${columnMaskSql(duckDb, policy, name, 'x')})`;
   return `CAST(NULL AS ${duckType(type)})`;
 };

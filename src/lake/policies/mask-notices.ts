@@ -1,4 +1,3 @@
-import { visibleCnpj } from '../../platform/duckdb/mask-sql.ts';
 import type { QueryNotice } from '../../shared/wording/query-notices.ts';
 import { comparedNames, observeComparisons } from '../lineage/comparisons.ts';
 import { type Relation, UntraceableError } from '../lineage/expressions.ts';
@@ -7,6 +6,7 @@ import { type Trace, traceQuery } from '../lineage/trace-query.ts';
 import { givenValue, type Statement } from '../query/duckdb-statement.ts';
 import type { MaskNotice, TableAccess, TableRead } from '../query/guard.ts';
 import { type Node, nodes, text } from '../query/parse-tree/node.ts';
+import { visibleCnpj } from './column-masks.ts';
 import { pseudonymName, pseudonymSuffix } from './pseudonyms.ts';
 
 type TableSource = Pick<TableRead, 'table' | 'schema' | 'columns'> & { readonly access: TableAccess };

@@ -75,6 +75,28 @@ const run = async (sql: string, { area = 'CRD01', granted = false } = {}) => {
   return { values: batches.flatMap(({ rows }) => rows.flat()), reads, notices };
 };
 
+it("a phone number without punctuation gets a phone's mask, never a CPF's or a CNPJ's", async () => {
+  const names = ['celular', 'chave_pix', 'cpf'];
+  const table = await test.create('an.fones', {
+    columns: names.map((name) => ({ name, type: 'string' }) as const),
+    readers: 'lake',
+    owner: 'test',
+  });
+  await declarePersonal(test.lake, table, { celular: 'masked', chave_pix: 'masked', cpf: 'masked' });
+  await test.add(
+    'an.fones',
+    `(SELECT x AS celular, x AS chave_pix, x AS cpf
+      FROM unnest(['11987650112', '52998224725', '01511987650112', '(11) 98765-0112']) t (x))`,
+  );
+
+  expect((await run("SELECT concat_ws(' ', celular, chave_pix, cpf) FROM an.fones")).values).toEqual([
+    '***0112 ***0112 ***.876.501-**',
+    '***4725 ***.982.247-** ***.982.247-**',
+    '***0112 01511987650112 01511987650112',
+    '***0112 ***0112 ***0112',
+  ]);
+});
+
 describe('a pseudonym', () => {
   const ofPerson =
     "SELECT DISTINCT unnest([cpf_pseudonimo, cpf_numero_pseudonimo]) FROM an.t WHERE uf = 'SP'";

@@ -6,6 +6,7 @@ import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import type { Policies } from '../iceberg/policy-schema.ts';
 import type { Field, Schema } from '../iceberg/schema/schema.ts';
 import { QueryError } from '../query/engine.ts';
+import { documentName } from './column-masks.ts';
 import { personalColumns, type TablePolicy } from './table-policy.ts';
 
 export const pseudonymSuffix = '_pseudonimo';
@@ -20,7 +21,6 @@ export const pseudonymPattern = `^(.+)-[0-9a-f]{${hashLength}}$`;
 
 export const pseudonymName = (column: string): string => `${column.toLowerCase()}${pseudonymSuffix}`;
 
-const documentName = /cpf|cnpj|documento/i;
 const contactName = /(^|_)(e_?mail|nome|name|telefone|fone|celular|phone|endereco)s?(_|$)/i;
 
 /** A mask shows nothing of a number, which may be a salary, so a number must be named or declared as a CPF. */

@@ -31,29 +31,6 @@ export const maskSql = (value: string): string => {
   return `CASE WHEN strlen(${value}) = 11 AND regexp_full_match(${value}, '\\d{11}') THEN concat('***.', ${value}[4:6], '.', ${value}[7:9], '-**') WHEN regexp_matches(${value}, ${suspicion}) THEN ${masked} ELSE ${value} END`;
 };
 
-const cnpjPatterns = [
-  '((?:[1-9A-Z][0-9A-Z]{2}|0[1-9A-Z][0-9A-Z]|00[1-9A-Z])[0-9A-Z]{9}\\d{2})',
-  '([0-9A-Z]{2}\\.[0-9A-Z]{3}\\.[0-9A-Z]{3}/[0-9A-Z]{4}-\\d{2})',
-];
-
-/** Matches the values that a `masked` text column shows unchanged. */
-export const visibleCnpj = new RegExp(`^(?:${cnpjPatterns.join('|')})$`);
-
-/**
- * The masking rules of a `masked` column. A value is hidden unless one rule matches all of it. A CNPJ stays
- * visible, because it identifies a company, unless it starts with 000 and so may be a zero-padded CPF. The
- * patterns end in `\z`, because Trino's `$` also matches before a final line break.
- */
-export const columnMaskRules = [
-  ['(\\d{3})(\\d{3})(\\d{3})\\d{2}', '***.$2.$3-**'] as const,
-  ...cnpjPatterns.map((pattern) => [pattern, '$1'] as const),
-  ...maskRules,
-].map(([pattern, stays]) => [`^(?:${pattern})\\z`, stays] as const);
-
-/** Returns SQL that masks the expression `value` of a `masked` column, and yields null if no rule matches. */
-export const columnMaskSql = (value: string): string =>
-  `CASE ${columnMaskRules.map((rule) => `WHEN regexp_matches(${value}, ${quoteText(rule[0])}) THEN ${replacedSql(value, rule)}`).join(' ')} END`;
-
 /** Returns SQL that masks each string of the list expression `list`. */
 export const maskListSql = (list: string): string => `list_transform(${list}, lambda x: ${maskSql('x')})`;
 
