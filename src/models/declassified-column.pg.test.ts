@@ -1,4 +1,5 @@
 // @module-tag slow
+import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { cpfOf } from '../../sandbox/documents.ts';
@@ -119,4 +120,21 @@ test('a misspelt column is reported and lifts nothing, and both changes are audi
     "SELECT acao FROM trilha_auditoria WHERE detalhe::jsonb ->> 'column' = 'idade' ORDER BY sequencia",
   );
   expect(rows).toEqual([{ acao: 'lake.declassify' }, { acao: 'lake.reclassify' }]);
+});
+
+test('a line that an earlier release read as a comment lifts no mask until its file is edited', async () => {
+  const explain = async () => (await project.lastro('access', 'explain', '--table', 'gold.base')).stdout;
+  const files = base('-- declassify idade: not until the officer agrees');
+  await project.edit(files);
+  // An earlier release records the file's hash, and no declassification.
+  await database.pool.query("UPDATE sql_models SET hash = $1 WHERE table_name = 'gold.base'", [
+    hash('sha256', files['transforms/gold/base.sql']),
+  ]);
+
+  const { stderr } = await project.lastro('transform', 'run', '--rebuild');
+  expect(stderr).toContain('idade keeps its mask');
+  expect(await explain()).toContain('idade hidden');
+
+  await build(base('-- declassify idade: whole years only'));
+  expect(await explain()).toContain('idade declassified');
 });

@@ -3,9 +3,14 @@ import { recordAudit } from '../../platform/security/audit.ts';
 import type { CommitDeps } from '../commit.ts';
 import type { Table } from '../iceberg/table.ts';
 import { setProperties } from '../iceberg/tables.ts';
-import { declassificationChanges, declassifiedColumnOf } from '../lineage/declassification.ts';
+import {
+  declassificationChanges,
+  declassifiedColumnOf,
+  recordedDeclassification,
+} from '../lineage/declassification.ts';
 import type { SqlModel } from '../model-registry/model.ts';
 import { declarePersonal } from '../privacy/ownership.ts';
+import type { ModelDeps } from './result.ts';
 
 /** What a model's definition says about the protection of its table. */
 export type DeclaredProtection = Pick<SqlModel, 'table' | 'personal' | 'declassify' | 'declassifiedColumns'>;
@@ -36,6 +41,32 @@ export const declareProtection = async (
     });
   }
   return setProperties(lake, model.table, changes);
+};
+
+/**
+ * For a model whose file is unchanged since its last build: lifts no mask that this build left in place. Releases up to
+ * 0.10.0 read `-- declassify COLUMN:` as a comment, so its author may not have meant to show the column.
+ */
+export const withoutFormerComments = (
+  { notice }: Pick<ModelDeps, 'notice'>,
+  table: Table,
+  model: SqlModel,
+): SqlModel => {
+  const { declassifiedColumns: recorded = {} } = recordedDeclassification(table.metadata.properties);
+  const former = Object.keys(model.declassifiedColumns ?? {}).filter(
+    (name) => !Object.hasOwn(recorded, name),
+  );
+  if (former.length === 0) {
+    return model;
+  }
+
+  for (const column of former) {
+    notice?.(
+      `${model.label}: \`-- declassify ${column}:\` was not in force when this file was last built, so ${column} keeps its mask. ` +
+        'Reword the line if it is a comment: the next edit of the file lifts the mask.',
+    );
+  }
+  return { ...model, declassifiedColumns: recorded };
 };
 
 /** Returns a notice for each declassified column that the model's result lacks. */

@@ -8,11 +8,11 @@ import type { SqlModel } from '../model-registry/model.ts';
 import { isModelOwner, mayTakeOver } from '../model-registry/removed-definitions.ts';
 import { builtHashes } from '../model-registry/staleness.ts';
 import { claimTable, ensureTable, findTableToWrite, TableOwnerError } from '../privacy/ownership.ts';
-import { declareProtection } from './declarations.ts';
+import { declareProtection, withoutFormerComments } from './declarations.ts';
 import { declaredLayout } from './layout.ts';
 import type { ModelColumn, ModelDeps } from './result.ts';
 
-type Deps = Pick<ModelDeps, 'lake' | 'pool'>;
+type Deps = Pick<ModelDeps, 'lake' | 'pool' | 'notice'>;
 
 const otherOwner = ({ metadata }: Table, { owner }: Pick<SqlModel, 'owner'>): string | undefined => {
   const current = metadata.properties[ownerProperty];
@@ -51,12 +51,12 @@ export const claimModelTable = async (deps: Deps, model: SqlModel): Promise<Tabl
     );
   }
 
-  const wasBuilt = (await builtHashes(pool, [model.table])).size > 0;
+  const built = (await builtHashes(pool, [model.table])).get(model.table);
   const claimed = await claimTable(lake, table, {
     ...model,
-    adopts: ({ metadata }) => wasBuilt || metadata.snapshots.length === 0,
+    adopts: ({ metadata }) => built !== undefined || metadata.snapshots.length === 0,
   });
-  return declare(deps, claimed, model);
+  return declare(deps, claimed, built === model.hash ? withoutFormerComments(deps, claimed, model) : model);
 };
 
 /** Whether a table exists, but has nothing of this model: the model takes it over, or its first build did not commit. */
