@@ -57,6 +57,16 @@ it.each<[Partial<PipelineInput>, string[]]>([
     },
     ['range of id cannot run'],
   ],
+  [
+    {
+      silver: { columns: { id: { type: 'int' }, valor_brl: { type: 'int', from: 'valor' } }, key: ['id'] },
+      checks: [
+        { kind: 'range', column: 'valor', min: 0 },
+        { kind: 'unique', columns: ['ID', 'valor_blr', 'canal'] },
+      ],
+    },
+    ['reads valor, which is not in silver.columns; did you mean valor_brl?', 'reads valor_blr'],
+  ],
 ])('an option without effect gets a warning (case %#)', (fields, expected) => {
   const pipeline = definePipeline({
     name: 'p',

@@ -1,11 +1,12 @@
 /** The options of a valid pipeline that have no effect. */
 import { nearest } from '../shared/edit-distance.ts';
-import { sourceSlice } from './definition/column-rules.ts';
-import type { CustomSource, HttpSource, Pipeline } from './definition/declaration.ts';
+import { sourceFields, sourceSlice } from './definition/column-rules.ts';
+import type { Check, CustomSource, HttpSource, Pipeline } from './definition/declaration.ts';
 import { requestBody } from './definition/http-requests.ts';
 import { templateTexts } from './definition/url-template.ts';
 import { isIncremental } from './definition/windows.ts';
 import { customSourceEffects, httpSourceEffects } from './edit-effects.ts';
+import { checkName, lacksBounds } from './quality/check-sql.ts';
 
 /** A custom source may keep fields of its own, so only those that look like a mistake count. */
 const customSourceWarnings = (source: CustomSource): string[] => {
@@ -71,12 +72,27 @@ const windowWarnings = (pipeline: Pipeline): string[] => {
   );
 };
 
-const checkWarnings = ({ checks = [] }: Pipeline): string[] =>
+/** Silver also has a column for each undeclared field, so only a name that looks like a mistake counts. */
+const checkedColumnWarnings = ({ silver }: Pipeline, check: Check): string[] => {
+  const declared = Object.keys(silver.columns);
+  const checked = 'columns' in check ? check.columns : 'column' in check ? [check.column] : [];
+  const isDeclared = (column: string): boolean =>
+    declared.some((name) => name.toLowerCase() === column.toLowerCase());
+  const unknown = silver.sql === undefined ? checked.filter((column) => !isDeclared(column)) : [];
+
+  return unknown.flatMap((column) => {
+    const renamed = declared.find((name) => sourceFields(silver, name).includes(column));
+    const meant = renamed ?? (column.length > 4 ? nearest(column, declared) : undefined);
+    return meant
+      ? `checks: "${checkName(check)}" reads ${column}, which is not in silver.columns; did you mean ${meant}?`
+      : [];
+  });
+};
+
+const boundWarnings = ({ checks = [] }: Pipeline): string[] =>
   checks.flatMap((check) => {
-    const hasNoBounds =
-      (check.kind === 'range' || check.kind === 'row_count') && (check.min ?? check.max) === undefined;
     const subject = check.kind === 'range' ? `range of ${check.column}` : check.kind;
-    return hasNoBounds ? [`checks: ${subject} cannot run; give it min, max or both`] : [];
+    return lacksBounds(check) ? [`checks: ${subject} cannot run; give it min, max or both`] : [];
   });
 
 /** Says what has no effect in a pipeline, each with its likely correction. */
@@ -84,5 +100,6 @@ export const pipelineWarnings = (pipeline: Pipeline): string[] => [
   ...(pipeline.source.kind === 'custom' ? customSourceWarnings(pipeline.source) : []),
   ...sliceWarnings(pipeline),
   ...windowWarnings(pipeline),
-  ...checkWarnings(pipeline),
+  ...boundWarnings(pipeline),
+  ...(pipeline.checks ?? []).flatMap((check) => checkedColumnWarnings(pipeline, check)),
 ];

@@ -6,6 +6,8 @@ import type { Check } from '../definition/declaration.ts';
 /** The relation that a check reads (anything valid after FROM), with its columns as the engine names them. */
 export type CheckTarget = {
   readonly relation: string;
+  /** The relation's name in messages. Default: the relation itself. */
+  readonly table?: string;
   readonly columns: readonly Column[];
   /** For a `source` check: the relation of the rows that differ from the source, or why it could not be read. */
   readonly source?: string | Error | undefined;
@@ -45,12 +47,13 @@ export const checkName = (check: Check): string => {
   return 'column' in check ? `${check.kind} ${check.column}` : check.kind;
 };
 
-const columnOf = ({ relation, columns }: CheckTarget, name: string): Column => {
+const columnOf = ({ relation, table = relation, columns }: CheckTarget, name: string): Column => {
   const column = columns.find((each) => each.name.toLowerCase() === name.toLowerCase());
   if (column) return column;
-  throw new CheckError(
-    `no column ${JSON.stringify(name)} in ${relation}; its columns are ${columns.map((each) => each.name).join(', ')}`,
-  );
+
+  // The incoming rows have working columns, such as `_registro`.
+  const names = columns.map((each) => each.name).filter((each) => !each.startsWith('_'));
+  throw new CheckError(`no column ${JSON.stringify(name)} in ${table}; its columns are ${names.join(', ')}`);
 };
 
 const numeric = /^(tinyint|smallint|integer|bigint|hugeint|real|double|decimal)\b/;
@@ -205,3 +208,6 @@ const isFresh = (newest: unknown, hours: number, now: Date): boolean => {
   const at = Date.parse(isDay || newest.endsWith('Z') ? newest : `${newest}Z`) + (isDay ? 86_400_000 : 0);
   return now.getTime() - at <= hours * 3_600_000;
 };
+
+export const lacksBounds = (check: Check): boolean =>
+  (check.kind === 'range' || check.kind === 'row_count') && (check.min ?? check.max) === undefined;

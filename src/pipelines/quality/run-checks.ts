@@ -36,6 +36,8 @@ export type QualityReport = {
   readonly results: readonly CheckResult[];
   /** Every failing row as a line of JSON: `{ check, kind, reason, pointer, row }`. See quality-tables.ts. */
   readonly failing: { readonly file: string; readonly lines: number; readonly longestLine: number };
+  /** The names of the `quarantine` checks whose error does not stop the run. */
+  readonly excused?: readonly string[];
 };
 
 export type ChecksRequest = Pick<CheckTarget, 'source' | 'erasedRows'> & {
@@ -67,7 +69,7 @@ export const runChecks = async (
   { table, relation = table, pointer, checks, file, source, erasedRows, erasureNotes }: ChecksRequest,
 ): Promise<QualityReport> => {
   const checkedAt = clock();
-  const target = { relation, source, erasedRows, columns: await columnsOf(query, relation) };
+  const target = { table, relation, source, erasedRows, columns: await columnsOf(query, relation) };
   const checkedRows = Number(await figureOf(query, `SELECT count(*) AS figure FROM ${relation}`));
   const results: CheckResult[] = [];
   const handle = await open(file, 'w');
@@ -75,7 +77,8 @@ export const runChecks = async (
   try {
     for (const check of checks) {
       const about = { name: checkName(check), kind: check.kind, onFail: check.onFail ?? 'warn' };
-      const isTwice = results.some(({ name }) => name === about.name);
+      // A check that quarantines decides what silver holds, so it runs whatever its name.
+      const isTwice = about.onFail !== 'quarantine' && results.some(({ name }) => name === about.name);
       const found = isTwice
         ? nameless
         : await runCheck(check, { query, target, pointer, now: checkedAt, out });
@@ -90,11 +93,15 @@ export const runChecks = async (
 };
 
 /**
- * Returns the check results that stop the pipeline run: those with `onFail: 'stop'` that failed or could not
- * be evaluated.
+ * Returns the results that stop the run: of a `stop` check that did not pass, and of a `quarantine` check that could
+ * not run, since the rows that it should set aside would enter silver.
  */
-export const blockingResults = ({ results }: QualityReport): CheckResult[] =>
-  results.filter(({ outcome, onFail }) => outcome !== 'pass' && onFail === 'stop');
+export const blockingResults = ({ results, excused = [] }: QualityReport): CheckResult[] =>
+  results.filter(({ name, outcome, onFail }) =>
+    onFail === 'quarantine'
+      ? outcome === 'error' && !excused.includes(name)
+      : onFail === 'stop' && outcome !== 'pass',
+  );
 
 type Out = { readonly handle: FileHandle; lines: number; longestLine: number };
 

@@ -58,6 +58,44 @@ it('quarantines the rows that fail a quarantine check, and loads the others', as
   ]);
 });
 
+it('stops, and keeps silver, if a quarantine check names a column that was renamed', async () => {
+  rows = [
+    { id: 1, valor: 10 },
+    { id: 2, valor: -5 },
+  ];
+  const before = make('renomeada', [{ kind: 'range', column: 'valor', min: 0, onFail: 'quarantine' }]);
+  const columns = { id: { type: 'int' }, valor_brl: { type: 'decimal(10,2)', from: 'valor' } } as const;
+  await fixture.run(before);
+
+  await expect(fixture.run({ ...before, silver: { ...before.silver, columns } })).rejects.toThrow(
+    'no column "valor" in silver.renomeada',
+  );
+  expect(await fixture.rows('silver.renomeada', 'id')).toEqual([{ id: 1 }]);
+});
+
+it('applies two quarantine checks of the same name', async () => {
+  rows = [-5, 5, 5000].map((valor, id) => ({ id, valor }));
+  const check = { kind: 'range', column: 'valor', onFail: 'quarantine' } as const;
+  await fixture.run(
+    make('gemeas', [
+      { ...check, min: 0 },
+      { ...check, max: 100 },
+    ]),
+  );
+
+  expect(await fixture.rows('silver.gemeas', 'id')).toEqual([{ id: 1 }]);
+});
+
+it("says that rows were loaded unchecked while a quarantine check's table does not exist", async () => {
+  rows = [{ id: 1, valor: 1 }];
+  const check = { kind: 'reference', column: 'id', table: 'silver.futura', to: 'id' } as const;
+  const { windows } = await fixture.run(make('precoce', [{ ...check, onFail: 'quarantine' }]));
+
+  expect(windows).toMatchObject([
+    { state: 'done', report: { notices: [expect.stringContaining('loaded unchecked')] } },
+  ]);
+});
+
 it('commits only the check results and failing rows when a blocking check fails', async () => {
   rows = [
     { id: 1, valor: 1 },

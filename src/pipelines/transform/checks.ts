@@ -6,6 +6,7 @@ import { countSuppressed } from '../../platform/privacy/suppressions.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { Check, Pipeline } from '../definition/declaration.ts';
 import { PipelineError } from '../errors.ts';
+import { checkName, lacksBounds } from '../quality/check-sql.ts';
 import { goldInputs } from '../quality/outcomes.ts';
 import {
   blockingResults,
@@ -27,6 +28,28 @@ export const quarantines = ({ onFail }: Check): boolean => onFail === 'quarantin
 
 const failingFile = ({ session }: CheckDeps): string =>
   join(session.folder, `failing-${randomUUID()}.ndjson`);
+
+/**
+ * Names the checks whose error is no reason to stop. One without rows or bounds rejects nothing. The table of a
+ * `reference` check may be missing in a first pass, because pipelines run in any order.
+ */
+const excusedChecks = async (
+  { lake }: CheckDeps,
+  checks: readonly Check[],
+  { results }: QualityReport,
+): Promise<string[]> => {
+  const errors = checks.filter((_, index) => results[index]?.outcome === 'error');
+  const hasRows = results.some(({ checkedRows }) => checkedRows > 0);
+
+  const excused: string[] = [];
+  for (const check of errors) {
+    const lacksTable = check.kind === 'reference' && !(await findTable(lake, check.table));
+    if (!hasRows || lacksBounds(check) || lacksTable) {
+      excused.push(checkName(check));
+    }
+  }
+  return excused;
+};
 
 /**
  * Runs on the incoming rows the quality checks that quarantine failing rows, and moves those rows out of the
@@ -64,7 +87,7 @@ export const quarantineByChecks = async (
         `SELECT _line FROM ${lines} WHERE _registro IN (${rejectedSql(faults)})`,
       );
     }
-    return report;
+    return { ...report, excused: await excusedChecks(deps, checks, report) };
   });
 };
 
@@ -165,6 +188,15 @@ const shown = ({ name, outcome, expected, found }: CheckResult): string =>
 /** Returns a message for each data quality check in the report that failed or could not be run. */
 export const qualityNotices = (report: QualityReport | undefined): string[] =>
   (report?.results ?? []).filter(({ outcome }) => outcome !== 'pass').map(shown);
+
+/** Returns a message for each `quarantine` check that could not run, although there were rows to check. */
+export const uncheckedNotices = ({ name }: Pipeline, report: QualityReport | undefined): string[] =>
+  (report?.results ?? [])
+    .filter(({ outcome, checkedRows }) => outcome === 'error' && checkedRows > 0)
+    .map(
+      (result) =>
+        `${shown(result)}. The rows were loaded unchecked; once the check can run: lastro pipeline run ${name} --rebuild`,
+    );
 
 /**
  * Runs `work` with session views of the tables that the checks reference. Silver's view shows the rows of

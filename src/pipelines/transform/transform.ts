@@ -33,7 +33,13 @@ import { commitSilver, type MergeSilverRequest } from './4-commit/commit.ts';
 import { writeQuarantine } from './4-commit/quarantine.ts';
 import { appendChanges, type StagedChanges, stageChanges } from './changes/change-table.ts';
 import { diffSnapshots, guardSnapshot } from './changes/snapshot-diff.ts';
-import { checkSilver, qualityNotices, quarantineByChecks, requireQuality } from './checks.ts';
+import {
+  checkSilver,
+  qualityNotices,
+  quarantineByChecks,
+  requireQuality,
+  uncheckedNotices,
+} from './checks.ts';
 import { describeLostField, findLostFields, type LostField } from './lost-fields.ts';
 import { budgetNotices } from './quarantine-budget.ts';
 import { describeWidenedColumns } from './widened-columns.ts';
@@ -285,6 +291,7 @@ export const withProposal = async <T>(
         ...(notice ? [notice] : []),
         ...kept,
         ...budget,
+        ...uncheckedNotices(pipeline, ofRows),
         ...qualityNotices(ofTables),
       ],
       checks: [ofRows, ofTables].filter((report) => report !== undefined),
