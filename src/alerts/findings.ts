@@ -71,13 +71,16 @@ const transformAlert: Finder = async (db, { table, alert, key = '' }) => {
   return found.shown === null ? count : `Valores: ${found.shown}\n${count}`;
 };
 
-/** An alert without a title, as from an earlier release's rule file, stands for all findings of its severity. */
+/**
+ * An alert without a title, as from an earlier release's rule file, stands for all findings of its severity. A finding
+ * that has become critical is still a warning too.
+ */
 const modelFinding =
   (severity: Alert['severity']): Finder =>
   async (db, { model, title = '' }) => {
     const { rows } = await db.query<{ words: string }>(
-      `SELECT words FROM model_reports, jsonb_to_recordset(report -> 'alerts') AS alert (severity text, title text, words text)
-       WHERE model = $1 AND severity = $2 AND $3 IN ('', title)`,
+      `SELECT words FROM model_reports, jsonb_to_recordset(report -> 'alerts') AS alert (severity text, title text, words text, escalated boolean)
+       WHERE model = $1 AND (severity = $2 OR escalated) AND $3 IN ('', title)`,
       [model, severity, title],
     );
     return rows.map(({ words }) => words).join('\n') || undefined;

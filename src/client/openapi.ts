@@ -3724,6 +3724,7 @@ export type CreditModelEffect = {
   applications: number;
   from: string | null;
   to: string | null;
+  awaitsMonitoring?: true;
   before: { version: number; cutOff: number; approvalRate: number | null; defaultRate: number | null } | null;
   after: { version: number; cutOff: number; approvalRate: number | null; defaultRate: number | null };
   comparison?: {
@@ -3742,6 +3743,10 @@ export type CreditModelEffect = {
     unknown: number;
     lastRefusedAt: string | null;
     words: string[];
+  };
+  definition?: {
+    fields: { field: string; before: string | null; after: string | null }[];
+    endsTwoPeople: boolean;
   };
 };
 
@@ -3815,6 +3820,7 @@ export type CreditModel = {
       | 'early_defaults';
     source?: 'decisions';
     severity: 'warning' | 'critical';
+    direction?: 'above' | 'below';
     escalated?: boolean;
     month: string;
     pooledSince?: string;

@@ -11,6 +11,7 @@ import type { LookupDeps } from './decisions/by-customer.ts';
 import type { DecisionDeps } from './decisions/decisions.ts';
 import { openFeatureLookup } from './decisions/feature-lookup.ts';
 import { addDecisions, addReviews } from './decisions/routes.ts';
+import { readDefinition } from './definition/registry.ts';
 import { openLakeReading } from './dependencies.ts';
 import {
   CutOffUnitError,
@@ -189,7 +190,7 @@ const visibleVersion = async (
 
 /** Applies a change on behalf of the caller, and returns the updated model. */
 const changeModel = async (
-  { db, clock }: DecisionDeps,
+  { db, clock, config }: ModelRoutesDeps,
   principal: Principal,
   { model, reason }: { model: string; reason: string },
   change: (tx: Tx, requester: Requester) => Promise<unknown>,
@@ -199,6 +200,7 @@ const changeModel = async (
     names: principal.names,
     reason,
     at: clock(),
+    definition: await readDefinition(config, model),
     requirePerson: () => requirePerson(principal, 'request or approve a change of this model'),
   };
   try {
@@ -218,7 +220,7 @@ const changeModel = async (
 const twoPeople =
   'If the model requires two people, the first request only appears under `pending`; the same request from another person applies it.';
 
-const addCutOff = (app: Parameters<Routes>[0], deps: DecisionDeps): void => {
+const addCutOff = (app: Parameters<Routes>[0], deps: ModelRoutesDeps): void => {
   app.post(
     '/v1/models/:model/cut-off',
     operation('models:write', {
@@ -259,7 +261,7 @@ const addCutOff = (app: Parameters<Routes>[0], deps: DecisionDeps): void => {
   );
 };
 
-const addRoles = (app: Parameters<Routes>[0], deps: DecisionDeps): void => {
+const addRoles = (app: Parameters<Routes>[0], deps: ModelRoutesDeps): void => {
   const { db } = deps;
   app.post(
     '/v1/models/:model/promote',

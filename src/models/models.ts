@@ -19,6 +19,7 @@ export { loadModels } from './definition/registry.ts';
 export { promotionWords } from './lifecycle/effect.ts';
 export { openModelMetrics } from './monitoring/metrics.ts';
 export { replayModels } from './versions/after-restore.ts';
+export { modelWarnings } from './warnings.ts';
 
 const instant = z.string().describe('RFC 3339, UTC.');
 const role = z.enum(['champion', 'challenger']);

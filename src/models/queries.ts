@@ -114,6 +114,10 @@ export type QueryOptions = {
 
 export const partFile = ({ folder }: DuckSession, part: string): string => join(folder, `${part}.parquet`);
 
+/** The result of the latest `readQuery` for a part, as a SQL relation. */
+export const partRelation = (session: DuckSession, part: string): string =>
+  `read_parquet(${quoteText(partFile(session, part))})`;
+
 /**
  * Runs a model's SQL with the model's permissions, and writes the result to a Parquet file named after
  * `query.part`.
@@ -129,7 +133,7 @@ export const readQuery = async (
     { file, format: 'parquet', isTemporary: true },
     { ...options, guard: modelGuard(policies, query) },
   );
-  const relation = `read_parquet(${quoteText(file)})`;
+  const relation = partRelation(session, query.part);
   return { relation, columns: await columnsOf(session, relation) };
 };
 

@@ -1,5 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { vi } from 'vitest';
 import { loadCommands as loadLakeCommands } from '../../src/lake/cli.ts';
 import { register as loadCommands, registerTableChanges } from '../../src/load/cli.ts';
 import { register as modelCommands } from '../../src/models/cli.ts';
@@ -37,6 +38,11 @@ export const openModelDesk = async ({ portfolio = true } = {}) => {
     load,
     alter: (...args) => run(tableCommands, ['table', 'alter', ...args]),
     text,
+    runAs: (person, ...args) => {
+      vi.stubEnv('LASTRO_RUN_BY', person);
+      const running = runCommand(modelCommands, ['model', ...args], { pool: desk.db, env });
+      return running.finally(() => vi.unstubAllEnvs());
+    },
     model: async (...args) => JSON.parse(await text(...args, '--json')),
     sql: async (query) => JSON.parse(await run(lakeCommands, ['sql', query, '--json'])),
     define: (declaration) =>

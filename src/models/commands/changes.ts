@@ -3,6 +3,7 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { runOrigin } from '../../platform/jobs/runs.ts';
 import { openCommandOutbox } from '../../platform/messaging/command-outbox.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
+import { readDefinition } from '../definition/registry.ts';
 import { cutOffWarnings } from '../gate/fairness.ts';
 import { judge } from '../gate/objections.ts';
 import { callersOf } from '../lifecycle/callers.ts';
@@ -15,12 +16,14 @@ import {
   standingObjections,
   type WantedCutOff,
 } from '../lifecycle/changes.ts';
+import { definitionChangeOf } from '../lifecycle/definition-change.ts';
 import { effectOf } from '../lifecycle/effect.ts';
 import { objectionLine, objectionText } from '../versions/objection-wording.ts';
 import { currentRoles, formerChampion, promote } from '../versions/roles.ts';
 import { findVersion } from '../versions/versions.ts';
-import { callerLines, effectLines } from './effect-text.ts';
-import { compareWithChampion, cutOffMeaning, showCutOff } from './gate.ts';
+import { warnOfEdits, warnOfManualCutOff } from './edits.ts';
+import { callerLines, definitionLines, effectLines } from './effect-text.ts';
+import { compareWithChampion, cutOffMeaning, showCutOff, statedCutOff } from './gate.ts';
 
 export type ChangeOptions = Overruling & { reason: string; dryRun?: boolean; json?: boolean };
 
@@ -41,8 +44,12 @@ export const promoteCommand = async (
   const pool = await context.postgres();
   const version = await findVersion(pool, name, named);
   await compareWithChampion(context, version);
+  await warnOfEdits(context, name, version.number);
+  await warnOfManualCutOff(context, version);
+
   const request = {
     ...requester(options.reason),
+    definition: await readDefinition(context.config(), name),
     overrule: options.overrule,
     despiteObjections: options.despiteObjections,
   };
@@ -101,15 +108,18 @@ export const rollbackCommand = async (
     transaction(pool, (tx) => promote(outbox, tx, version, change)),
   );
 
+  await warnOfEdits(context, name, former);
   const meaning = await cutOffMeaning(pool, name, former);
+  const definition = await definitionChangeOf(pool, name, from, former);
   await writeOutput(
     context,
     json,
-    { model: name, champion: former, ...meaning, callers },
+    { model: name, champion: former, ...meaning, callers, definition },
     [
       `version ${former} of ${name} is the champion`,
       `it ${showCutOff(meaning)}`,
       ...callerLines(callers),
+      ...definitionLines(definition),
     ].join('\n'),
   );
 };
@@ -124,19 +134,20 @@ export const cutOffCommand = async (
   requireCutOffUnit(wanted);
   const pool = await context.postgres();
   const effect = await effectOf(pool, name, { cutOff: wanted });
+  const request = { ...requester(reason), definition: await readDefinition(context.config(), name) };
   const status = dryRun
     ? ('dry_run' as const)
-    : await transaction(pool, (tx) => requestCutOff(tx, name, wanted, requester(reason)));
+    : await transaction(pool, (tx) => requestCutOff(tx, name, wanted, request));
 
   const { version: champion, cutOff } = effect.after;
+  await warnOfEdits(context, name, champion);
   for (const warning of await cutOffWarnings(pool, { model: name, number: champion }, cutOff))
     context.stderr.write(`warning: at ${cutOff} points, ${objectionText(warning)}\n`);
 
   const meaning = await cutOffMeaning(pool, name, champion);
-  const stated = typeof wanted === 'number' ? wanted : `${Number((wanted.probability * 100).toFixed(4))}%`;
   const lines = {
     applied: [`${name} ${showCutOff(meaning)}`, ...effectLines(effect)],
-    requested: [`cut-off ${stated} ${awaitsSecondPerson}`, ...effectLines(effect)],
+    requested: [`cut-off ${statedCutOff(wanted)} ${awaitsSecondPerson}`, ...effectLines(effect)],
     dry_run: [...effectLines(effect), nothingChanged],
   }[status];
   await writeOutput(context, json, { model: name, ...meaning, status, effect }, lines.join('\n'));

@@ -1,8 +1,10 @@
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { AucComparison } from '../gate/comparisons.ts';
 import type { Callers } from '../lifecycle/callers.ts';
+import type { DefinitionChange } from '../lifecycle/definition-change.ts';
 import type { Effect } from '../lifecycle/effect.ts';
 import { minBacktestDefaults } from '../training/periods.ts';
+import { objectionText } from '../versions/objection-wording.ts';
 import { percent } from './percent.ts';
 
 const shareText = (share: number | null): string => (share === null ? 'none' : percent(share));
@@ -87,8 +89,34 @@ export const callerLines = (callers: Callers | undefined): string[] => {
 
 export const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
+/** A longer value, such as a query, gets a line for each side. */
+const maxInlineLength = 80;
+
+const fieldLines = ({ field, before, after }: DefinitionChange['fields'][number]): string[] => {
+  const sides = [before ?? 'not set', after ?? 'not set'];
+  const inline = sides.join(' → ');
+
+  return inline.length <= maxInlineLength
+    ? [`${field}: ${inline}`]
+    : [`${field}:`, `  from ${sides[0]}`, `  to   ${sides[1]}`];
+};
+
+/** Empty if the two versions have the same definition. */
+export const definitionLines = (change: DefinitionChange | undefined): string[] => {
+  if (!change || change.fields.length === 0) {
+    return [];
+  }
+
+  const warnings = change.endsTwoPeople ? [`warning: ${objectionText({ code: 'one-person' })}`] : [];
+  return ['the definition changes:', ...indented(change.fields.flatMap(fieldLines)), ...warnings];
+};
+
 export const effectLines = (effect: Effect): string[] => [
   ...approvalLines(effect),
+  ...(effect.awaitsMonitoring
+    ? ['warning: there are newer applications; to use them, run `lastro model monitor` first']
+    : []),
   ...comparisonLines(effect.comparison),
   ...callerLines(effect.callers),
+  ...definitionLines(effect.definition),
 ];

@@ -4,6 +4,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { openModelDeps } from '../dependencies.ts';
 import { compareStored } from '../gate/comparisons.ts';
 import { judge } from '../gate/objections.ts';
+import type { WantedCutOff } from '../lifecycle/changes.ts';
 import { probabilityOf } from '../scorecard/calibration.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
@@ -36,6 +37,10 @@ const meaningOf = ({ approve, calibration }: Artefact): CutOffMeaning => ({
 
 export const cutOffMeaning = async (db: Db, model: string, number: number): Promise<CutOffMeaning> =>
   meaningOf(await loadWithCutOff(db, model, number));
+
+/** A cut-off as `lastro model cut-off` takes it. */
+export const statedCutOff = (wanted: WantedCutOff): string =>
+  typeof wanted === 'number' ? String(wanted) : `${Number((wanted.probability * 100).toFixed(4))}%`;
 
 export const showCutOff = ({ cutOff, maxProbability }: CutOffMeaning): string =>
   `approves from ${cutOff} points, a default probability of up to ${(maxProbability * 100).toFixed(1)} %`;

@@ -15,12 +15,13 @@ import { openModelDeps } from '../dependencies.ts';
 import type { FeatureTime } from '../features/add-features.ts';
 import { NoChampionError } from '../lifecycle/changes.ts';
 import { completeValidation } from '../lifecycle/train.ts';
-import { readMonitoringResult } from '../monitoring/monitor.ts';
+import { lastMonitoredMonth, readMonitoringResult } from '../monitoring/monitor.ts';
 import { monitoringReport } from '../report/monitoring-report.ts';
 import { validationReport } from '../report/validation-report.ts';
 import { readValidation } from '../training/validation.ts';
 import { currentRoles } from '../versions/roles.ts';
 import { findVersion, listVersions, type Version } from '../versions/versions.ts';
+import { warnOfEdits } from './edits.ts';
 import { compareWithChampion } from './gate.ts';
 import { driftLines, psiText } from './monitoring-text.ts';
 
@@ -56,8 +57,9 @@ const writeMonitoringReport = async (
 
   const result = await readMonitoringResult(pool, name);
   if (!result) {
+    const when = (await lastMonitoredMonth(pool, name)) ? 'since it became the champion' : 'yet';
     throw new ExpectedError(
-      `Version ${champion} of ${name} has not been monitored yet. Run \`lastro model monitor ${name}\` first.`,
+      `Version ${champion} of ${name} has not been monitored ${when}. Run \`lastro model monitor ${name}\` first.`,
       1,
     );
   }
@@ -155,6 +157,10 @@ export const scoreCommand = async (
     const number = named ?? (await currentRoles(deps.pool, name)).champion;
     if (number === undefined) throw new NoChampionError(name);
     const version = await findVersion(deps.pool, name, String(number));
+    if (named === undefined) {
+      await warnOfEdits(context, name, version.number);
+    }
+
     const engine = withFileReader(deps.engine, {
       workFolder: () => workFolder(context.config().LASTRO_HOME),
       reader: {},

@@ -1,5 +1,6 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { explainBrokenFile } from '../../platform/cli/declared-files.ts';
+import { formatWarning } from '../../platform/cli/definition-warnings.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { loadModels } from '../definition/registry.ts';
@@ -15,7 +16,9 @@ import { cutOffHistory } from '../versions/cut-off.ts';
 import { objectionLine, objectionText } from '../versions/objection-wording.ts';
 import { currentRoles, roleHistory } from '../versions/roles.ts';
 import { findVersion, listVersions, loadArtefact, type Version } from '../versions/versions.ts';
+import { modelWarnings } from '../warnings.ts';
 import { calibrationLines, cutOffInterval, intervalLines } from './calibration-text.ts';
+import { warnOfEdits, warnOfMissingFile } from './edits.ts';
 import { comparisonLines, effectLines, indented, smallSampleLines } from './effect-text.ts';
 import { cutOffMeaning, showCutOff } from './gate.ts';
 import { percent } from './percent.ts';
@@ -102,6 +105,13 @@ export const listCommand = async (context: CliContext, { json }: { json?: boolea
   const { LASTRO_MODELS, LASTRO_HOME } = context.config();
   const { listed, broken } = await loadModels(LASTRO_MODELS, LASTRO_HOME);
   const pool = await context.postgres();
+  for (const warning of await modelWarnings(
+    { listed, broken },
+    { db: pool, folder: LASTRO_MODELS ?? 'models' },
+  )) {
+    context.stderr.write(`warning: ${formatWarning(warning)}\n`);
+  }
+
   const rows = await Promise.all(
     listed.map(async ({ model: { name, about, area }, file }) => ({
       name,
@@ -172,6 +182,11 @@ export const showCommand = async (
   );
   const [cutOffs, pending] = [await cutOffHistory(pool, name), await pendingChanges(pool, name)];
   const champion = history.find(({ role, to }) => role === 'champion' && to === null)?.number;
+  await warnOfEdits(context, name, champion ?? versions[0]?.number ?? 1);
+  if (champion !== undefined) {
+    await warnOfMissingFile(context, name, champion);
+  }
+
   const changes = [
     ...(champion === undefined
       ? []

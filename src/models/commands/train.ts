@@ -3,8 +3,9 @@ import { type CliContext, withOpened, writeOutput } from '../../platform/cli/con
 import { ExpectedError } from '../../platform/errors.ts';
 import { configuredServiceNow, reportOutcome } from '../../platform/jobs/incidents.ts';
 import { runOrigin } from '../../platform/jobs/runs.ts';
+import { ignoredFields } from '../definition/ignored-fields.ts';
 import { modelNamed } from '../definition/registry.ts';
-import { type ModelDeps, openModelDeps } from '../dependencies.ts';
+import { openModelDeps } from '../dependencies.ts';
 import { readAucComparison } from '../gate/comparisons.ts';
 import { judge, verdictJson } from '../gate/objections.ts';
 import { callersOf } from '../lifecycle/callers.ts';
@@ -19,6 +20,7 @@ import { changesBeyondWording } from '../versions/rewording.ts';
 import { currentRoles } from '../versions/roles.ts';
 import { findVersion, listVersions, loadTrained } from '../versions/versions.ts';
 import { cutOffInterval, intervalLines } from './calibration-text.ts';
+import { warnOfEdits, warnOfManualCutOff, warnOfMissingFile } from './edits.ts';
 import { callerLines, comparisonLines, indented } from './effect-text.ts';
 import { cutOffMeaning, showCutOff } from './gate.ts';
 import { monitoringText, nothingMeasured, tooLittleMeasured } from './monitoring-text.ts';
@@ -39,10 +41,13 @@ const awaitsOutcomes = ({ code }: Objection): boolean =>
   ['backtest', 'worse-calibration', 'few-defaults', 'not-better'].includes(code);
 
 const gateAdvice = (objections: readonly Objection[]): string => {
-  const remedies = [
-    ...(objections.every(awaitsOutcomes) ? [] : ['correct the definition']),
-    ...(objections.some(awaitsOutcomes) ? ['train again when another month of loans has matured'] : []),
-  ];
+  // Stalled contracts distort every figure, so the other objections say little.
+  const remedies = objections.some(({ code }) => code === 'stalled')
+    ? ['train again on complete outcomes']
+    : [
+        ...(objections.every(awaitsOutcomes) ? [] : ['correct the definition']),
+        ...(objections.some(awaitsOutcomes) ? ['train again when another month of loans has matured'] : []),
+      ];
   return `it did not pass the gate: ${remedies.join(' and ')}, or promote it with --overrule and the id in brackets`;
 };
 
@@ -57,11 +62,16 @@ export const trainCommand = async (
   requireDay(asOf);
   await withOpened(openModelDeps(context), async (deps) => {
     const model = modelNamed(deps.catalogue, name);
+    for (const warning of ignoredFields(model)) {
+      context.stderr.write(`warning: ${warning}\n`);
+    }
+
     const { signal } = context;
     const { champion } = await currentRoles(deps.pool, name);
     const { version, isNew, role } = await trainModel(deps, model, { asOf, reason, signal });
     const isAutomatic = isPromotedByGate(model, reason);
     const verdict = await judge(deps.pool, version, { isAutomatic });
+    await warnOfManualCutOff(context, version);
 
     const next = {
       champion: 'it is now the champion',
@@ -145,17 +155,6 @@ export const rewordCommand = (
 
 export type MonitorCommandOptions = { asOf?: string; check?: boolean; strict?: boolean; json?: boolean };
 
-/** Whether the model's file has been edited, beyond its wording, since a version was trained. */
-const isEditedSince = async (
-  { pool, catalogue }: ModelDeps,
-  name: string,
-  number: number,
-): Promise<boolean> => {
-  const current = catalogue.listed.find(({ model }) => model.name === name)?.model;
-  const { declaration } = await loadTrained(pool, name, number);
-  return current !== undefined && changesBeyondWording(declaration, current).length > 0;
-};
-
 /** Runs `lastro model monitor`, which measures the champion and prints its alerts and figures. */
 export const monitorCommand = async (
   context: CliContext,
@@ -172,10 +171,15 @@ export const monitorCommand = async (
       if (check) throw new NoChampionError(name);
       return;
     }
-    if (await isEditedSince(deps, name, watch.number))
+
+    const current = deps.catalogue.listed.find(({ model }) => model.name === name)?.model;
+    const { declaration } = await loadTrained(deps.pool, name, watch.number);
+    if (current && changesBeyondWording(declaration, current).length > 0)
       context.stderr.write(
         `The file of ${name} has changed; version ${watch.number} was measured with the definition that it was trained from.\n`,
       );
+    await warnOfEdits(context, name, watch.number);
+    await warnOfMissingFile(context, name, watch.number);
 
     const { isStored, ...result } = watch;
     const { alerts, measured } = watch.report;

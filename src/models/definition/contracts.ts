@@ -2,7 +2,7 @@
 
 import { quoteName } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
-import type { Columns } from '../queries.ts';
+import type { Columns, QueryResult } from '../queries.ts';
 
 export type ProposedContracts = {
   /** The select-list items of the query, after the key. */
@@ -37,11 +37,12 @@ export const suggestContracts = (
 
 /**
  * Proposes the query for a target that holds the days of default. Without `data_contrato`, each approved application is
- * a contract of its own day. `isBad` is SQL for whether a row defaulted, and null until its outcome has matured.
+ * a contract of its own day. `isBad` is SQL for whether a row defaulted, and null unless its outcome had matured by the
+ * table's last day, since the table may be older than today.
  * @throws ExpectedError if the applications have no date
  */
 export const contractsFromDefaultDates = (
-  columns: Columns,
+  { relation, columns }: QueryResult,
   { target, date, months }: { target: string; date: string | undefined; months: number },
 ): { contracts: ProposedContracts; isBad: string } => {
   if (date === undefined) {
@@ -60,6 +61,8 @@ export const contractsFromDefaultDates = (
   ];
 
   const end = `${signedOn}::DATE + INTERVAL ${months} MONTH`;
-  const isBad = `CASE WHEN ${where} AND ${end} <= current_date THEN coalesce(${quoteName(target)}::DATE <= ${end}, false) END`;
+  const days = `greatest(${signedOn}::DATE, ${quoteName(target)}::DATE)`;
+  const lastDay = `least(current_date, (SELECT max(${days}) FROM ${relation}))`;
+  const isBad = `CASE WHEN ${where} AND ${end} <= ${lastDay} THEN coalesce(${quoteName(target)}::DATE <= ${end}, false) END`;
   return { contracts: { selected, where }, isBad };
 };

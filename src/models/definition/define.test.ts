@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import giro from '../../../examples/models/giro-pj.ts';
+import { definitionWith, type Edit } from '../../../test/models/edited-model.ts';
 import { groupsOf, inputsOf } from './declaration.ts';
 import { defineModel, modelKit } from './define.ts';
 
@@ -53,3 +54,56 @@ test.each([
     expect(withVariable('x', fields)).toThrow(message);
   },
 );
+
+const [nota, vinculo, table] = ['variables.nota', 'variables.vinculo', 'features.0'];
+const feature = `${table}.values.atrasos`;
+const setting = (value: unknown, paths: string[]): Edit[] => paths.map((path) => ({ [path]: value }));
+
+const mistakes: Edit[] = [
+  ...setting(undefined, [
+    'name',
+    'about',
+    'area',
+    'applications',
+    'months',
+    'variables',
+    'approve',
+    'customer',
+    'features',
+  ]),
+  ...setting(undefined, [`${nota}.kind`, `${nota}.reason`, `${nota}.source`, 'approve.maxProbability']),
+  ...setting(undefined, [`${table}.table`, `${table}.key`, `${table}.knownAt`, `${table}.values`]),
+  ...setting(undefined, [`${feature}.aggregate`, `${feature}.days`]),
+  ...setting(1, ['promotion', 'monitoring', 'group', 'outOfTime', 'approve.exploration']),
+  ...setting(1, [`${nota}.bin`, `${nota}.reasons.lo`, `${table}.maxAge`, `${feature}.filter`]),
+  ...setting('x', ['promote', `${nota}.kind`, `${nota}.trend`, `${nota}.unknown`, `${nota}.outOfRange`]),
+  ...setting('x', [`${table}.keyType`, `${feature}.aggregate`]),
+  ...setting(20, ['approve.from', 'approve.maxProbability', 'approve.explore', 'approve.maxMissing']),
+  ...[[700, 500], [500, 500], [['a']]].map((bins) => ({ [`${nota}.bins`]: bins })),
+  ...[
+    [1, 2],
+    [['clt'], ['clt', 'autonomo']],
+  ].map((bins) => ({ [`${vinculo}.bins`]: bins })),
+  ...['renda', 'Renda', 'vínculo'].map((word) => ({ barred: [word] })),
+  { [`${vinculo}.special`]: [9] },
+  { [`${vinculo}.outOfRange`]: 'refer' },
+  { groups: ['vinculo'] },
+  { weight: 'nota' },
+  { name: 'Pessoal' },
+  { onnx: { file: 'a.onnx' } },
+  { 'features.1': definitionWith({}).features[0] },
+  { [feature]: { latest: 'valor' } },
+  { [feature]: { latest: 'valor', maxAgeDays: 9, days: 5 } },
+  { [feature]: { latest: 'valor', maxAgeDays: 9, where: { tipo: 'atraso' } } },
+  { [`${feature}.latest`]: 'valor', [`${table}.maxAgeDays`]: 9 },
+  { [`${feature}.aggregate`]: 'sum' },
+  { [`${feature}.where.tipo`]: [] },
+];
+
+test('accepts the definition that the mistakes are made in', () => {
+  expect(defineModel(definitionWith({})).name).toBe('pessoal');
+});
+
+test.each(mistakes)('refuses the mistake %o', (edit) => {
+  expect(() => defineModel(definitionWith(edit))).toThrow('is not valid');
+});

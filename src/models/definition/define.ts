@@ -80,7 +80,8 @@ const featureUseErrors = ({
   ];
 };
 
-const errorsOf = (declaration: ModelDeclaration): string[] => {
+/** The errors of a definition that fits the schema. */
+export const errorsOf = (declaration: ModelDeclaration): string[] => {
   const inputs = inputsOf(declaration);
   const named = (variables: Variable[], check: (variable: Variable) => string | undefined): string[] =>
     variables.flatMap((variable) => {
@@ -99,6 +100,14 @@ const errorsOf = (declaration: ModelDeclaration): string[] => {
   ];
 };
 
+export const schemaErrors = (declaration: ModelDeclaration): string[] =>
+  (declarationSchema.safeParse(declaration).error?.issues ?? []).map(
+    ({ path, message }) => `${path.join('.') || 'the declaration'}: ${message}`,
+  );
+
+export const invalidModelText = (name: unknown, faults: readonly string[]): string =>
+  `model ${String(name)} is not valid:\n${faults.map((fault) => `  ${fault}`).join('\n')}`;
+
 type InPoints = { approve: { from: number } };
 
 /**
@@ -108,14 +117,10 @@ type InPoints = { approve: { from: number } };
 export function defineModel(declaration: ModelDeclaration & InPoints): Model & InPoints;
 export function defineModel(declaration: ModelDeclaration): Model;
 export function defineModel(declaration: ModelDeclaration): Model {
-  const { success, data, error } = declarationSchema.safeParse(declaration);
-  const faults = success
-    ? errorsOf(data)
-    : error.issues.map(({ path, message }) => `${path.join('.') || 'the declaration'}: ${message}`);
+  const { data } = declarationSchema.safeParse(declaration);
+  const faults = data ? errorsOf(data) : schemaErrors(declaration);
   if (faults.length > 0 || !data) {
-    throw new ExpectedError(
-      `model ${String(declaration?.name)} is not valid:\n${faults.map((fault) => `  ${fault}`).join('\n')}`,
-    );
+    throw new ExpectedError(invalidModelText(declaration?.name, faults));
   }
   return { ...data, checked: true };
 }

@@ -174,7 +174,10 @@ const readLabels = async (
   }
 
   if (hasDefaultDates) {
-    const { contracts, isBad } = contractsFromDefaultDates(columns, { target, date, months: options.months });
+    const { contracts, isBad } = contractsFromDefaultDates(
+      { relation, columns },
+      { target, date, months: options.months },
+    );
     return { target, date, contracts, outcome: { sql: isBad, bad: [], good: [] } };
   }
 

@@ -7,9 +7,10 @@ import {
   loadOtherFiles,
 } from '../../platform/cli/declared-files.ts';
 import { registeredFiles } from '../../platform/cli/registered-files.ts';
+import type { Config } from '../../platform/config.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Model } from './declaration.ts';
-import { modelKit } from './define.ts';
+import { invalidModelText, modelKit, schemaErrors } from './define.ts';
 import { type Features, featuresSchema } from './features.ts';
 
 export type Listed = {
@@ -17,6 +18,8 @@ export type Listed = {
   readonly file: string;
   /** True if the file was found without LASTRO_MODELS. */
   readonly isRegistered?: boolean;
+  /** The models that the file exports by name. They are not loaded. */
+  readonly otherExports?: readonly { readonly name: string; readonly declared: Model }[];
 };
 export type Catalogue = { readonly listed: readonly Listed[]; readonly broken: readonly BrokenFile[] };
 
@@ -69,9 +72,25 @@ export const loadModels = async (folder: string | undefined, home?: string): Pro
     }
     const { declared: model, file } = each;
     if (!isModel(model)) continue;
+
+    // A file may have changed the result of `defineModel`, as in `{ ...base, name: 'variante' }`.
+    const { checked: _, ...declaration } = model;
+    const faults = schemaErrors(declaration);
     const other = listed.find((one) => one.model.name === model.name);
-    if (other) broken.push({ file, error: `model ${model.name} is declared twice: first in ${other.file}` });
-    else listed.push({ model: withFileBeside(model, file), file, isRegistered: registered.includes(each) });
+    if (faults.length > 0) {
+      broken.push({ file, error: invalidModelText(model.name, faults) });
+    } else if (other) {
+      broken.push({ file, error: `model ${model.name} is declared twice: first in ${other.file}` });
+    } else {
+      listed.push({
+        model: withFileBeside(model, file),
+        file,
+        isRegistered: registered.includes(each),
+        otherExports: each.otherExports.flatMap(({ name, declared }) =>
+          isModel(declared) ? { name, declared } : [],
+        ),
+      });
+    }
   }
   return { listed, broken };
 };
@@ -85,6 +104,13 @@ const isFeatures = (value: unknown): boolean =>
 
 const isModel = (value: unknown): value is Model =>
   typeof value === 'object' && value !== null && 'checked' in value && value.checked === true;
+
+/** Reads a model's current definition. Undefined if no file that loads declares it. */
+export const readDefinition = async (
+  { LASTRO_MODELS, LASTRO_HOME }: Pick<Config, 'LASTRO_MODELS' | 'LASTRO_HOME'>,
+  name: string,
+): Promise<Model | undefined> =>
+  (await loadModels(LASTRO_MODELS, LASTRO_HOME)).listed.find(({ model }) => model.name === name)?.model;
 
 /**
  * Finds a model by name.

@@ -48,6 +48,9 @@ export const readSource = async (
   return withEventTimes(source);
 };
 
+/** The part as which `addFeatures` reads the feature table at this index. */
+export const sourcePart = (index: number): string => `fonte-${index}`;
+
 export type FeatureUse = {
   readonly area: string;
   /** The column with the customer's key. */
@@ -101,7 +104,7 @@ export const addFeatures = async (
   const sources: FeatureSource[] = [];
   for (const [index, each] of features.entries()) {
     sources.push(
-      await readSource(deps, each, { ...sourceQuery(each, area), part: `fonte-${index}` }, options),
+      await readSource(deps, each, { ...sourceQuery(each, area), part: sourcePart(index) }, options),
     );
   }
 

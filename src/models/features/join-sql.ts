@@ -116,16 +116,23 @@ const timeConditions = (
   return { isUsed: `${isKnown} AND _evento >= ${since(longestWindow(features))}`, since };
 };
 
+/** Returns SQL for one entry of a feature's `where`. */
+export const whereSql = (
+  name: string,
+  values: NonNullable<FeatureValue['where']>[string],
+  columns: FeatureSource['columns'],
+): string => {
+  const read = (sql: string): string => (columns.get(name) === 'VARCHAR' ? foldSql(sql) : sql);
+  const listed = [values].flat().map((each) => (typeof each === 'string' ? read(quoteText(each)) : each));
+  return `${read(quoteName(name))} IN (${listed.join(', ')})`;
+};
+
 const aggregateSql = (
   { aggregate, column, where = {} }: FeatureValue,
   { columns }: FeatureSource,
   inWindow: string,
 ): string => {
-  const conditions = Object.entries(where).map(([name, values]) => {
-    const read = (sql: string): string => (columns.get(name) === 'VARCHAR' ? foldSql(sql) : sql);
-    const listed = [values].flat().map((each) => (typeof each === 'string' ? read(quoteText(each)) : each));
-    return `${read(quoteName(name))} IN (${listed.join(', ')})`;
-  });
+  const conditions = Object.entries(where).map(([name, values]) => whereSql(name, values, columns));
   const filter = `FILTER (${[inWindow, ...conditions].join(' AND ')})`;
   if (column === undefined) return `count(*) ${filter}`;
   const name = quoteName(column);

@@ -5,6 +5,7 @@ import { looksLikePercentage } from '../scorecard/calibration.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
 import { readValidation, type Validation } from '../training/validation.ts';
+import { endsTwoPeople } from '../versions/approvals.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
 import { type Objection, objectionId, objectionText } from '../versions/objection-wording.ts';
 import { isRewording } from '../versions/rewording.ts';
@@ -85,7 +86,7 @@ const examine = async (db: Db, version: Version, isAutomatic: boolean): Promise<
   const artefact = await loadWithCutOff(db, model, number);
   const validation = await readValidation(db, version);
 
-  const notices = variableNotices(artefact, declaration, evaluation);
+  const notices = [...variableNotices(artefact, declaration, evaluation), ...(evaluation.unmatched ?? [])];
   if (pairing?.trainingRows === 'absent') notices.push({ code: 'other-rows' });
 
   // A version that is already the champion, as after an automatic promotion, is compared with its predecessor.
@@ -96,6 +97,9 @@ const examine = async (db: Db, version: Version, isAutomatic: boolean): Promise<
     notices.push(
       ...uncheckedGroupNotices(declaration, { number: replaced, declaration: earlier.declaration }),
     );
+    if (endsTwoPeople(earlier.declaration, declaration)) {
+      notices.push({ code: 'one-person' });
+    }
   }
   notices.push(...smallCalibrationNotices(artefact, evaluation, validation));
 

@@ -2,6 +2,7 @@ import { ExpectedError } from '../../platform/errors.ts';
 import type { OutboxDeps } from '../../platform/messaging/outbox.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
+import type { ModelDeclaration } from '../definition/declaration.ts';
 import { judge } from '../gate/objections.ts';
 import { cutOffFor, looksLikePercentage } from '../scorecard/calibration.ts';
 import { approveChange, type ModelChange, needsTwoPeople } from '../versions/approvals.ts';
@@ -22,6 +23,8 @@ export type Requester = {
   readonly names?: readonly string[] | undefined;
   readonly reason: string;
   readonly at: Date;
+  /** The model's current definition, if this process can read its file. */
+  readonly definition?: ModelDeclaration | undefined;
   /** Called if the change needs two people; throws unless the requester is known to be a person. */
   readonly requirePerson?: () => void;
 };
@@ -34,9 +37,9 @@ const authorize = async (
   tx: Tx,
   version: Version,
   change: ModelChange,
-  { by, names, reason, at, requirePerson }: Requester,
+  { by, names, reason, at, definition, requirePerson }: Requester,
 ): Promise<string | undefined> => {
-  if (!(await needsTwoPeople(tx, version))) return reason;
+  if (!(await needsTwoPeople(tx, version, definition))) return reason;
   requirePerson?.();
   const { model, areaId } = version;
   const first = await approveChange(

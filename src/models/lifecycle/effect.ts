@@ -6,17 +6,19 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { sum } from '../../shared/sum.ts';
 import { aucComparisonSchema, readAucComparison, readPairing } from '../gate/comparisons.ts';
 import { enoughApplications } from '../monitoring/drift.ts';
-import { readMonitoringResult } from '../monitoring/monitor.ts';
+import { lastMonitoredMonth, readMonitoringResult } from '../monitoring/monitor.ts';
 import { rate } from '../monitoring/report.ts';
 import { cutOffFor, probabilityOf } from '../scorecard/calibration.ts';
 import { type Distribution, distributionSchema, recentDistribution } from '../training/distribution.ts';
 import { applicationsOf, readValidation, type Segment } from '../training/validation.ts';
 import type { ModelChange } from '../versions/approvals.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
+import { objectionWords } from '../versions/objection-wording.ts';
 import { currentRoles } from '../versions/roles.ts';
 import { listVersions } from '../versions/versions.ts';
 import { callersOf, callersSchema } from './callers.ts';
 import { NoChampionError, type WantedCutOff } from './changes.ts';
+import { definitionChangeOf, definitionChangeSchema } from './definition-change.ts';
 import { callerWords, comparisonWords } from './effect-words.ts';
 
 const policy = z.object({
@@ -36,6 +38,10 @@ export const effectSchema = z
         'The recent applications behind both sides. If the versions scored none in common, it is 0 and the rates are null.',
       ),
     ...distributionSchema.pick({ from: true, to: true }).shape,
+    awaitsMonitoring: z
+      .literal(true)
+      .optional()
+      .describe('Present if there are newer applications, which the champion scores at its next monitoring.'),
     before: policy.nullable().describe('Null if there is no champion.'),
     after: policy,
     comparison: aucComparisonSchema
@@ -47,6 +53,7 @@ export const effectSchema = z
       })
       .optional()
       .describe('Present if the version would replace another.'),
+    definition: definitionChangeSchema.optional().describe('Present if the version would replace another.'),
   })
   .meta({
     title: 'CreditModelEffect',
@@ -69,17 +76,27 @@ export type Proposed = { readonly version?: number | undefined; readonly cutOff?
 const monthsAtTraining = async (db: Db, model: string, number: number): Promise<readonly Segment[]> =>
   (await readValidation(db, { model, number }))?.months ?? [];
 
-/** A version's recent applications: those of its last monitoring, unless they are older or too few. */
+/** The recent applications of a version's comparisons with later versions, which may have replaced it for a while. */
+const scoredInComparisons = async (db: Db, model: string, number: number): Promise<Distribution[]> => {
+  const later = (await listVersions(db, model)).filter((each) => each.number > number);
+  const pairings = await Array.fromAsync(later, (each) => readPairing(db, model, number, each.number));
+  return pairings.flatMap((pairing) => pairing?.recent?.[0] ?? []);
+};
+
+/** A version's recent applications: those of its last monitoring or else comparison, unless they are older or too few. */
 const scoredByOne = async (db: Db, model: string, number: number): Promise<Distribution> => {
   const trained = recentDistribution(await monthsAtTraining(db, model, number));
+  const needed = Math.min(enoughApplications, applicationsOf(trained.scores) / 2);
+  const hasEnough = ({ scores }: Distribution): boolean => applicationsOf(scores) >= needed;
+  const lastMonth = ({ to }: Distribution): string => to ?? '';
+
   const monitored = (await readMonitoringResult(db, model))?.report.scores?.recent;
-  if (!monitored) {
-    return trained;
+  if (monitored) {
+    return lastMonth(monitored) >= lastMonth(trained) && hasEnough(monitored) ? monitored : trained;
   }
 
-  const isOlder = (monitored.to ?? '') < (trained.to ?? '');
-  const needed = Math.min(enoughApplications, applicationsOf(trained.scores) / 2);
-  return isOlder || applicationsOf(monitored.scores) < needed ? trained : monitored;
+  const compared = await scoredInComparisons(db, model, number);
+  return compared.find((each) => lastMonth(each) > lastMonth(trained) && hasEnough(each)) ?? trained;
 };
 
 /** The same recent applications, as each of two versions scores them. */
@@ -108,9 +125,13 @@ const scoredByBoth = async (
   return [recentDistribution(one.filter(isShared)), recentDistribution(other.filter(isShared))];
 };
 
+/** Whether the monitoring of a former champion has seen later applications than these. */
+const lacksNewerMonths = async (db: Db, model: string, { to }: Distribution): Promise<boolean> =>
+  !(await readMonitoringResult(db, model)) && ((await lastMonitoredMonth(db, model)) ?? '') > (to ?? '');
+
 /**
  * Returns the cut-off, approval rate and predicted defaults before and after a change. For another version, it also
- * compares the AUC, and says what callers must add.
+ * compares the AUC and the definitions, and says what callers must add.
  * @throws NoChampionError if there is neither a champion nor a proposed version
  */
 export const effectOf = async (db: Db, model: string, proposed: Proposed): Promise<Effect> => {
@@ -139,16 +160,20 @@ export const effectOf = async (db: Db, model: string, proposed: Proposed): Promi
 
   const [before, after] = await scoredByBoth(db, model, champion ?? next, next);
   const comparison = await readAucComparison(db, { model, number: next }, champion);
-  const callers = champion !== undefined && champion !== next && (await callersOf(db, model, champion, next));
+  const awaitsMonitoring = champion === next && (await lacksNewerMonths(db, model, after));
+  const replaces = champion !== undefined && champion !== next;
+  const callers = replaces && (await callersOf(db, model, champion, next));
 
   return {
     applications: Math.round(applicationsOf(after.scores)),
     from: after.from,
     to: after.to,
+    ...(awaitsMonitoring && { awaitsMonitoring }),
     before: champion === undefined ? null : await policyOf(champion, before),
     after: await policyOf(next, after, proposed.cutOff),
     ...(comparison && { comparison }),
     ...(callers && { callers: { ...callers, words: callerWords(callers) } }),
+    ...(replaces && { definition: await definitionChangeOf(db, model, champion, next) }),
   };
 };
 
@@ -160,8 +185,12 @@ export const promotionWords = async (db: Db, model: string, version: number): Pr
     return [];
   }
 
-  const { comparison, callers } = await effectOf(db, model, { version });
-  return [...(comparison ? [comparisonWords(comparison)] : []), ...(callers?.words ?? [])];
+  const { comparison, callers, definition } = await effectOf(db, model, { version });
+  return [
+    ...(comparison ? [comparisonWords(comparison)] : []),
+    ...(callers?.words ?? []),
+    ...(definition?.endsTwoPeople ? [objectionWords({ code: 'one-person' })] : []),
+  ];
 };
 
 /** The effect of a change that awaits a second person. */

@@ -99,7 +99,7 @@ const assignRole = async (
 
   const refusesRequests = async (): Promise<boolean> =>
     champion !== undefined && (await callersOf(tx, version.model, champion, version.number)).refused > 0;
-  if (isAutomatic && !(await needsTwoPeople(tx, version)) && !(await refusesRequests())) {
+  if (isAutomatic && !(await needsTwoPeople(tx, version, declaration)) && !(await refusesRequests())) {
     await promote(deps, tx, version, given);
     return 'champion';
   }

@@ -1,3 +1,4 @@
+import { dayWords } from '../../shared/wording/formats.ts';
 import { decimal, monthText, percent } from '../wording.ts';
 import { psiActionThreshold } from './figures.ts';
 import type { Drift, ModelAlert, MonthFigures } from './report.ts';
@@ -39,14 +40,15 @@ const outcomeAlerts = (months: readonly MonthFigures[]): ModelAlert[] => {
       name: 'default_rate' as const,
       isOff: defaultRateDeviates,
       words: `Inadimplência real ${percent(real.defaultRate)}, esperada ${percent(expected.defaultRate)}`,
+      direction: real.defaultRate > expected.defaultRate ? ('above' as const) : ('below' as const),
     },
   ];
   return checks
     .filter(({ isOff }) => isOff(last))
-    .map(({ name, isOff, words }) => {
+    .map(({ name, isOff, words, direction }) => {
       // One deviating month may be chance, so only two in a row are critical.
       const severity = before && isOff(before) ? 'critical' : 'warning';
-      return { name, severity, month, subject: 'pontuacao', words };
+      return { name, severity, month, subject: 'pontuacao', words, ...(direction && { direction }) };
     });
 };
 
@@ -74,6 +76,17 @@ const qualityAlert = (month: string, what: string, drift: Drift): ModelAlert[] =
   }
   return [];
 };
+
+/** No variable can have this name. */
+export const stallSubject = '(contracts)';
+
+export const stallAlert = (lastDay: string): ModelAlert => ({
+  name: 'quality',
+  severity: 'critical',
+  month: `${lastDay.slice(0, 7)}-01`,
+  subject: stallSubject,
+  words: `Nenhum contrato ou inadimplência no lake depois de ${dayWords(lastDay)}; o desempenho foi medido só até esse dia`,
+});
 
 /** Missing or new values explain a drift, and are reported instead. A drift that is `open` has not ended, so it stays. */
 export const driftAlert = (month: string, drift: Drift, open: readonly ModelAlert[]): ModelAlert[] => {

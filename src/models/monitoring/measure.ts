@@ -14,8 +14,9 @@ import {
 import { dateSql } from '../training/periods.ts';
 import { approvalSql } from '../training/referral.ts';
 import { type Scores, scoresOf } from '../training/scores.ts';
+import { findStall, markUnobserved } from '../training/stall.ts';
 import { scoringDeclaration, type TrainedVersion } from '../versions/versions.ts';
-import { alertsOf } from './alerts.ts';
+import { alertsOf, stallAlert } from './alerts.ts';
 import { firstUnseenMonth, newestDriftOf } from './drift.ts';
 import { figuresOf, maturedPartOf, type ScoredPeople } from './figures.ts';
 import { oncePerFinding } from './findings.ts';
@@ -91,13 +92,16 @@ const gatherCurrent = async (
 };
 
 /** Returns each month's share of applications for which the SQL condition holds. */
-const sharesByMonth = async ({ session }: PeopleDeps, condition: string): Promise<Map<unknown, number>> => {
+const sharesByMonth = async (
+  { session }: PeopleDeps,
+  condition: string,
+): Promise<Map<string | null, number>> => {
   const rows = await allRows(
     session.connection,
     `SELECT _mes::VARCHAR AS mes, coalesce(sum(_amostra) FILTER (${condition}), 0)::DOUBLE / sum(_amostra)::DOUBLE AS parcela
      FROM ${people} GROUP BY 1`,
   );
-  return new Map(rows.map((row) => [row['mes'], Number(row['parcela'])]));
+  return new Map(rows.map((row) => [String(row['mes']), Number(row['parcela'])]));
 };
 
 /** Measures the champion on the lake's applications as of a given day. */
@@ -110,6 +114,12 @@ export const measure = async (
   const { artefact, declaration } = version;
   const champion = { artefact, trainedAsOf: version.moment.asOf };
   await gatherCurrent(deps, version, { asOf, snapshots: await currentSnapshots(deps, declaration) }, signal);
+
+  const stalledOn = await findStall(deps.session, declaration, asOf);
+  if (stalledOn) {
+    await markUnobserved(deps.session, declaration, stalledOn);
+  }
+  const observedUntil = stalledOn ?? asOf;
 
   const { score, isFresh, card } = await scoresOf(deps, artefact);
   // Applicants whose outcome had not matured at training time also count as out of sample.
@@ -124,6 +134,7 @@ export const measure = async (
     `SELECT 1 FROM ${people} WHERE NOT _aprovada LIMIT 1`,
   );
   const hasApprovals = hasContracts || refusals.length > 0;
+  const isGrantedOnly = hasContracts && refusals.length === 0;
 
   const { calibration } = artefact;
   // A table that records no refusals always shows 100 %, so the model's own approval is judged instead.
@@ -133,13 +144,13 @@ export const measure = async (
   const months = await countBy(deps, '_mes', scores, { where: `_mes > ${undatedMonth}`, isApproved });
   const vintages = await readVintages(deps, { ...scores, calibration, hasContracts, decided });
   const modelApproval = await sharesByMonth(deps, isApprovedByModel);
-  const lastDue = lastDueMonth({ asOf, months: artefact.months });
+  const lastDue = lastDueMonth({ asOf: observedUntil, months: artefact.months });
   const figures = [...months].map(([month, some]) => ({
     month: month ?? '',
     ...figuresOf(some, artefact, { hasContracts }),
     modelApprovalRate: modelApproval.get(month),
     ...(month !== null && month <= lastDue && maturedPartOf(some, artefact)),
-    ...ageFigures(vintages, month ?? '', { asOf, months: artefact.months, hasContracts }),
+    ...ageFigures(vintages, month ?? '', { asOf, observedUntil, months: artefact.months, hasContracts }),
   }));
   const groups: Report['groups'] = [];
   for (const group of groupsOf(declaration)) {
@@ -152,9 +163,15 @@ export const measure = async (
   const drift = await newestDriftOf(deps, champion, recentMonths(figures, asOf));
 
   const alerts = oncePerFinding([
+    ...(stalledOn ? [stallAlert(stalledOn)] : []),
     ...alertsOf(figures, drift, open),
-    ...defaultAlerts(vintages, { asOf, calibration, errors, open }),
-    ...portfolioAlerts(vintages, { asOf, hasContracts, open }),
+    ...defaultAlerts(vintages, { asOf: observedUntil, calibration, errors, open }),
+    ...portfolioAlerts(vintages, {
+      asOf,
+      hasContracts,
+      open,
+      modelApproval: isGrantedOnly ? modelApproval : undefined,
+    }),
   ]);
   return { scores, report: { asOf, hasApprovals, alerts, figures, drift, groups } };
 };

@@ -42,6 +42,15 @@ export const readMonitoringResult = async (db: Db, model: string): Promise<Monit
   return rows[0];
 };
 
+/** The newest month of applications that the last run scored, even if its version is no longer the champion. */
+export const lastMonitoredMonth = async (db: Db, model: string): Promise<string | undefined> => {
+  const { rows } = await db.query<{ month: string | null }>(
+    `SELECT report #>> '{scores,recent,to}' AS month FROM model_reports WHERE model = $1`,
+    [model],
+  );
+  return rows[0]?.month ?? undefined;
+};
+
 /** Whether the stored report is about a later day. Today always counts as the latest, though UTC may be a day ahead. */
 const hasLaterReport = async ({ pool, clock }: TrainDeps, model: string, asOf: string): Promise<boolean> => {
   const { rowCount } = await pool.query(
@@ -147,7 +156,8 @@ export const monitorModel = async (
       const { retrain, retraining } = decideRetraining(report.alerts, {
         model,
         isImported,
-        versions,
+        // A version that was trained on stalled contracts has not used the month's outcomes.
+        versions: versions.filter(({ evaluation }) => evaluation.stalledOn === undefined),
         trainedAsOf,
         asOf,
       });

@@ -21,6 +21,12 @@ const alert = z.object({
     .optional()
     .describe('Present if the alert is about live decisions rather than the lake.'),
   severity: z.enum(['warning', 'critical']),
+  direction: z
+    .enum(['above', 'below'])
+    .optional()
+    .describe(
+      'Whether a rate is above or below what was expected. Absent in measurements before release 0.11.',
+    ),
   escalated: z.boolean().optional().describe('True if a critical finding began as a warning.'),
   month: z.string(),
   pooledSince: z

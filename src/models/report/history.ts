@@ -7,6 +7,13 @@ import { roleHistory } from '../versions/roles.ts';
 import type { Version } from '../versions/versions.ts';
 import { type Html, table } from './html.ts';
 
+/** Translates the parts of a stored reason that Lastro wrote itself. */
+const reasonWords = (reason: string): string =>
+  reason
+    .replace(/^asked for at a terminal$/, 'Pedido na linha de comando')
+    .replace(/^kept at promotion$/, 'Mantido na promoção')
+    .replace(' (requested by ', ' (pedido por ');
+
 /** Lists a version's training, promotions, overruled objections and cut-offs, oldest first. */
 export const versionHistory = async (db: Db, version: Version): Promise<Html> => {
   const { model, number, trainedAt, trainedBy } = version;
@@ -41,7 +48,7 @@ export const versionHistory = async (db: Db, version: Version): Promise<Html> =>
   ].sort((one, next) => one.at.getTime() - next.at.getTime());
   return table(
     ['Quando (Brasília)', 'Evento', 'Quem', 'Motivo'],
-    events.map(({ at, what, by, reason }) => [timeInBrazil.format(at), what, by, reason]),
+    events.map(({ at, what, by, reason }) => [timeInBrazil.format(at), what, by, reasonWords(reason)]),
     4,
   );
 };

@@ -63,6 +63,11 @@ const psiCell = ({ psi, psiLimit }: Pick<MonthFigures, 'psi' | 'psiLimit'>): Con
 const monthCell = ({ month, unfinished }: MonthFigures): string =>
   `${monthText(month)}${unfinished ? '*' : ''}`;
 
+const isProvisional = ({ result, matured }: MonthFigures): boolean => Boolean(result) && matured === false;
+
+const resultCell = (month: MonthFigures): string =>
+  `${optional(month.result || null, formatInteger)}${isProvisional(month) ? '†' : ''}`;
+
 const volumeTable = ({ figures, hasApprovals = true }: Report): Html =>
   table(
     ['Mês', 'Propostas', 'Aprovação registrada', 'Pelo modelo', 'Conversão', 'Concedido', 'Resultado', 'PSI'],
@@ -76,7 +81,7 @@ const volumeTable = ({ figures, hasApprovals = true }: Report): Html =>
         optional(hasApprovals ? each.modelApprovalRate : each.approvalRate, percent),
         optional(each.conversion, percent),
         optional(each.granted || null, formatInteger),
-        optional(each.result || null, formatInteger),
+        resultCell(each),
         psiCell(each),
       ]),
   );
@@ -118,10 +123,12 @@ export const monthlyFigures = (report: Report): Html => {
     return html`<p>O lake não tem propostas datadas, nem linhas carregadas depois do treino.</p>`;
   }
 
-  const note =
+  const notes = [
     figures.some(({ unfinished }) => unfinished) &&
-    html`<p class="soft">* O mês ainda recebe propostas ou contratos.</p>`;
-  return html`<div class="plots">${plots(report)}</div><h3>Propostas e concessão</h3>${volumeTable(report)}${note}<h3>Desempenho</h3>${performanceTable(figures)}`;
+      html`<p class="soft">* O mês ainda recebe propostas ou contratos.</p>`,
+    figures.some(isProvisional) && html`<p class="soft">† Provisório: a safra ainda não maturou.</p>`,
+  ];
+  return html`<div class="plots">${plots(report)}</div><h3>Propostas e concessão</h3>${volumeTable(report)}${notes}<h3>Desempenho</h3>${performanceTable(figures)}`;
 };
 
 const maxAges = 6;
@@ -168,10 +175,18 @@ const driftTable = (drift: readonly Drift[]): Html =>
       ]),
   );
 
-export const variableDrift = ({ drift }: Report): Html =>
-  drift.length === 0
+/** The baseline of drift is wider than the validation report's training sample. */
+const baselineWords = ({ scores }: Report): string => {
+  const { from, to } = scores?.training ?? {};
+  return from && to
+    ? ` Aqui, são todas as propostas de ${monthText(from)} a ${monthText(to)}, inclusive as de teste e as fora do tempo.`
+    : '';
+};
+
+export const variableDrift = (report: Report): Html =>
+  report.drift.length === 0
     ? html`<p>Não há propostas recentes para comparar com as do treino.</p>`
-    : html`<p>As propostas do mês mais recente, comparadas com as do treino.</p>${driftTable(drift)}`;
+    : html`<p>As propostas do mês mais recente, comparadas com as do treino.${baselineWords(report)}</p>${driftTable(report.drift)}`;
 
 export const liveDecisions = ({ months, recent }: Live): Html =>
   html`${table(

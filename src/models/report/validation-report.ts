@@ -111,7 +111,7 @@ const binWords = {
   others: 'outras',
   special: 'código',
   all: 'qualquer valor',
-  number: new Intl.NumberFormat('pt-BR', { maximumSignificantDigits: 15 }).format,
+  number: new Intl.NumberFormat('pt-BR', { maximumSignificantDigits: 17 }).format,
   and: ' e ',
 };
 

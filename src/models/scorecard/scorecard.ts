@@ -165,6 +165,12 @@ export type BinWords = {
   readonly and?: string;
 };
 
+/** A computed ratio's edge may be 0.6000000000000001, which reads as 0.6. A fraction such as 7/48 needs all its digits. */
+const readableEdge = (edge: number): number => {
+  const rounded = Number(edge.toPrecision(15));
+  return rounded === Number(edge.toPrecision(12)) ? rounded : edge;
+};
+
 /** The range of the bin `at` as text, such as `> 10, ≤ 20`. */
 export const binLabel = (bins: readonly Bin[], at: number, words: BinWords): string => {
   const [before, bin] = [bins[at - 1], bins[at]];
@@ -172,11 +178,10 @@ export const binLabel = (bins: readonly Bin[], at: number, words: BinWords): str
   if ('special' in bin) return `${words.special} ${bin.special}`;
   if ('values' in bin) return bin.values.map((value) => value ?? `(${words.others})`).join(', ');
 
-  // A computed ratio's edge may be 0.6000000000000001.
-  const { number = (value: number) => String(Number(value.toPrecision(15))), and = ', ' } = words;
+  const { number = String, and = ', ' } = words;
   const limits = [
-    ...(before && 'upTo' in before ? [`> ${number(before.upTo ?? 0)}`] : []),
-    ...(bin.upTo === null ? [] : [`≤ ${number(bin.upTo)}`]),
+    ...(before && 'upTo' in before ? [`> ${number(readableEdge(before.upTo ?? 0))}`] : []),
+    ...(bin.upTo === null ? [] : [`≤ ${number(readableEdge(bin.upTo))}`]),
   ];
   return limits.join(and) || words.all;
 };

@@ -7,6 +7,7 @@ import { bandsOfCells, type Cell, compareScores } from '../scorecard/compare.ts'
 import { ks, peopleOf, type ScoredBand, totalOf } from '../scorecard/counts.ts';
 import type { Candidate, Regression } from '../scorecard/fit-scorecard.ts';
 import { type Bin, type Characteristic, isMeasured } from '../scorecard/scorecard.ts';
+import type { Objection } from '../versions/objection-wording.ts';
 import type { Artefact } from './artefact.ts';
 import { type Distribution, readDistribution } from './distribution.ts';
 import { maturedSql, type PeopleDeps, people } from './people.ts';
@@ -70,6 +71,10 @@ export type Diagnostics = {
 
 /** A version's performance on applicants outside its training data. */
 export type Evaluation = {
+  /** The notices about what the definition names, but the data lacked. Absent if there are none. */
+  readonly unmatched?: readonly Objection[];
+  /** The last day in `contracts`, if they had stalled. */
+  readonly stalledOn?: string;
   /**
    * The number of matured outcomes, in training and hold-out together. `bad` counts the defaults among them.
    */

@@ -18,6 +18,8 @@ import { gatherPeople, maturedSql, type PeopleDeps, people, type TrainingAsOf } 
 import { dateSql, type Periods, splitPeriods } from './periods.ts';
 import { describePopulation } from './population.ts';
 import { type Scores, scoresOf } from './scores.ts';
+import { findStall } from './stall.ts';
+import { findUnmatched } from './unmatched.ts';
 
 export type FittedVersion = WrittenArtefact & {
   readonly artefact: Artefact;
@@ -190,8 +192,12 @@ export const fitVersion = async (
   };
   const evaluated = await evaluate(deps, declaration, artefact, scores);
   const diagnostics = { ...(await diagnose(deps, artefact, scores)), ...(regression && { regression }) };
+  const unmatched = await findUnmatched(deps.session, declaration, periods);
+  const stalledOn = await findStall(deps.session, declaration, moment.asOf);
   const evaluation = {
     ...outcomes,
+    ...(unmatched.length > 0 && { unmatched }),
+    ...(stalledOn && { stalledOn }),
     left: Object.fromEntries(left),
     candidates,
     diagnostics,

@@ -1,5 +1,6 @@
 import { isSamePerson } from '../../platform/http/same-person.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import type { ModelDeclaration } from '../definition/declaration.ts';
 import { type Objection, objectionText, overruledColumns, overruledSql } from './objection-wording.ts';
 
 /** A promotion or cut-off change, with its effects: the resulting cut-off and any overruled objections. */
@@ -25,20 +26,34 @@ export type ChangeRequest = ModelChange & {
 };
 
 /**
- * Whether changes need two people. The champion's definition counts too: otherwise one person could avoid the rule by
- * training a version without it.
+ * Whether changes need two people: if the current definition says so, or that of the version or of the champion. The
+ * champion's counts, because otherwise one person could avoid the rule by training a version without it.
+ * @param current undefined if this process cannot read the file. The newest version and the open requests then show
+ *   what the file said.
  */
 export const needsTwoPeople = async (
   db: Db,
   { model, number }: { model: string; number: number },
+  current: Pick<ModelDeclaration, 'promote'> | undefined,
 ): Promise<boolean> => {
+  const isUnknown = current === undefined;
+  if (current?.promote === 'two_people' || (isUnknown && (await pendingChanges(db, model)).length > 0)) {
+    return true;
+  }
+
   const { rowCount } = await db.query(
     `SELECT FROM model_versions WHERE model = $1 AND declaration::jsonb ->> 'promote' = 'two_people'
-       AND (number = $2 OR number = (SELECT number FROM model_roles WHERE model = $1 AND role = 'champion' AND upper_inf(during)))`,
-    [model, number],
+       AND (number = $2
+         OR number = (SELECT number FROM model_roles WHERE model = $1 AND role = 'champion' AND upper_inf(during))
+         OR $3 AND number = (SELECT max(number) FROM model_versions WHERE model = $1))`,
+    [model, number, isUnknown],
   );
   return Boolean(rowCount);
 };
+
+/** Whether the definition `after` gives up the two-people rule of `before`. */
+export const endsTwoPeople = (before: ModelDeclaration, after: ModelDeclaration): boolean =>
+  before.promote === 'two_people' && after.promote !== 'two_people';
 
 /** The changes that wait for a second person. */
 export const pendingChanges = async (db: Db, model: string): Promise<ChangeRequest[]> => {

@@ -1,5 +1,5 @@
 import { plainCount } from '../../shared/wording/counted.ts';
-import { quantity } from '../../shared/wording/formats.ts';
+import { dayWords, quantity } from '../../shared/wording/formats.ts';
 import { otherSegment } from '../training/validation.ts';
 import { decimal } from '../wording.ts';
 
@@ -8,7 +8,7 @@ import { decimal } from '../wording.ts';
  * the promotions that overrule them, so codes and fields keep their names.
  */
 export type Objection =
-  | { readonly code: 'unexplored' | 'worse-calibration' | 'other-rows' }
+  | { readonly code: 'unexplored' | 'worse-calibration' | 'other-rows' | 'one-person' }
   | { readonly code: 'incomparable'; readonly isRekeyed?: true }
   | { readonly code: 'missing' | 'identifier' | 'protected' | 'constant' | 'empty'; readonly subject: string }
   /** `iv` is null if the evidence is a bin in which nearly everybody defaulted. */
@@ -42,6 +42,15 @@ export type Objection =
   | { readonly code: 'not-compared'; readonly champion: number; readonly command: string }
   | { readonly code: 'duplicates'; readonly variables: readonly string[]; readonly correlation: number }
   | { readonly code: 'labels'; readonly variables: readonly string[] }
+  | { readonly code: 'absent-value'; readonly field: string; readonly value: string }
+  | {
+      readonly code: 'misspelt-column';
+      readonly part: string;
+      readonly column: string;
+      readonly meant: string;
+    }
+  | { readonly code: 'few-months'; readonly months: number }
+  | { readonly code: 'stalled'; readonly lastDay: string }
   /** An objection of which an earlier release stored only the English text. */
   | { readonly code: 'recorded'; readonly text: string };
 
@@ -57,6 +66,8 @@ const english: Sentences = {
       : 'the newest matured months have no good or no bad outcomes',
   'other-rows': () =>
     "the champion's training rows were not found, so the comparison takes these applications to be new ones",
+  'one-person': () =>
+    "this version drops `promote: 'two_people'`: with it, one person can promote and change the cut-off, unless the file has the rule",
   'worse-calibration': () => 'it predicts the number of recent defaults worse than the champion',
   missing: ({ subject }) =>
     `applicants without ${subject} default far more often than others: explain in \`missing\` why it is missing, or remove the variable`,
@@ -97,6 +108,14 @@ const english: Sentences = {
     `${variables.join(' and ')} are duplicates (correlation ${correlation.toFixed(2)}): remove one of them`,
   labels: ({ variables }) =>
     `applicants would be given column names as reasons: write the \`reason\` of ${variables.join(', ')}`,
+  'absent-value': ({ field, value }) =>
+    `${field} names ${JSON.stringify(value)}, which no row has: check its spelling`,
+  'misspelt-column': ({ part, column, meant }) =>
+    `the column ${column} of \`${part}\` has no effect: if you mean ${meant}, select it under that name`,
+  'few-months': ({ months }) =>
+    `\`outOfTimeMonths: ${months}\` leaves at most one matured month for training: lower it, or remove it`,
+  stalled: ({ lastDay }) =>
+    `\`contracts\` has no contract or default after ${lastDay}, so loans that were still open then count as good: load the later rows, or train with --as-of ${lastDay}`,
   recorded: ({ text }) => text,
 };
 
@@ -108,6 +127,8 @@ const portuguese: Sentences = {
       : 'Os últimos meses conhecidos não bastam para comparar as versões.',
   'other-rows': () =>
     'As propostas do treino da versão que decide não foram encontradas; a comparação supõe que estas são outras.',
+  'one-person': () =>
+    'Esta versão não exige duas pessoas, como a anterior: com ela, uma só pessoa pode promover versões e mudar o corte.',
   'worse-calibration': () => 'Prevê a inadimplência recente pior do que a versão que decide.',
   missing: ({ subject }) => `Quem não tem ${subject} paga muito pior, e o modelo não diz por que falta.`,
   identifier: ({ subject }) => `${subject} parece um identificador.`,
@@ -136,6 +157,13 @@ const portuguese: Sentences = {
     `Ainda não foi comparada com a versão ${champion}, que decide. Para comparar: ${command}`,
   duplicates: ({ variables }) => `${variables.join(' e ')} repetem a mesma informação.`,
   labels: ({ variables }) => `O cliente lê o nome da coluna como motivo: ${variables.join(', ')}.`,
+  'absent-value': ({ field, value }) =>
+    `A definição cita “${value}” em ${field}, mas nenhuma linha tem esse valor.`,
+  'misspelt-column': ({ column, meant }) => `A coluna ${column} é ignorada; o modelo só reconhece ${meant}.`,
+  'few-months': ({ months }) =>
+    `Com ${quantity(months, 'mês', 'meses')} fora do tempo, resta no máximo um mês maturado para o treino.`,
+  stalled: ({ lastDay }) =>
+    `Não há contratos nem inadimplências depois de ${dayWords(lastDay)}: os contratos então em aberto contam como bons.`,
   recorded: ({ text }) => text,
 };
 

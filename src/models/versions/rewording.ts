@@ -1,33 +1,21 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
+import { differencesOf, isWording } from '../definition/differences.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { findVersion, loadArtefact, readProvenance, type Version } from './versions.ts';
 
 // A rewording is a version that scores every applicant as another does, and differs only in the texts that
 // customers read.
 
-/** The fields of a definition by their path, without the wording and the place of an imported model's file. */
-const substanceOf = ({
-  about: _about,
-  checked: _checked,
-  variables,
-  onnx,
-  ...rest
-}: ModelDeclaration & { checked?: true }): Record<string, unknown> => {
-  const fields = Object.entries(variables).map(([name, { reason: _, reasons: __, source: ___, ...own }]) => [
-    `variables.${name}`,
-    own,
-  ]);
-  return JSON.parse(JSON.stringify({ ...rest, onnx: onnx?.learnedUntil, ...Object.fromEntries(fields) }));
-};
-
-/** The fields in which two definitions differ, other than `about` and a variable's `reason`, `reasons` and `source`. */
+/** The fields in which two definitions differ, other than in their wording. A variable counts as one field. */
 export const changesBeyondWording = (one: ModelDeclaration, other: ModelDeclaration): string[] => {
-  const [before, after] = [substanceOf(one), substanceOf(other)];
-  return Object.keys({ ...before, ...after }).filter(
-    (field) => !isDeepStrictEqual(before[field], after[field]),
-  );
+  const fields = differencesOf(one, other)
+    .map(({ field }) => field)
+    .filter((field) => !isWording(field));
+  return [
+    ...new Set(fields.map((field) => field.split('.', field.startsWith('variables.') ? 2 : 1).join('.'))),
+  ];
 };
 
 const scoringOf = ({ definition: _, variables: __, ...scoring }: Artefact): unknown =>

@@ -1,5 +1,6 @@
-/** The options of pipelines and consolidations that have no effect. */
+/** The options of pipelines, consolidations and credit models that have no effect. */
 import { consolidationWarnings } from '../../consolidate/consolidate.ts';
+import { loadModels, modelWarnings } from '../../models/models.ts';
 import { pipelineWarnings } from '../../pipelines/pipelines.ts';
 import { isInline } from '../../platform/yaml-file.ts';
 import type { WarningSource } from './context.ts';
@@ -8,6 +9,9 @@ export const pipelineOptions: WarningSource = ({ pipelines }) =>
   pipelines.listed
     .filter(({ own }) => own)
     .flatMap(({ pipeline, file }) => pipelineWarnings(pipeline).map((text) => ({ file, text })));
+
+export const creditModels: WarningSource = async ({ config: { LASTRO_MODELS, LASTRO_HOME }, stored }) =>
+  modelWarnings(await loadModels(LASTRO_MODELS, LASTRO_HOME), { db: stored?.pool, folder: LASTRO_MODELS });
 
 export const consolidationOptions: WarningSource = ({ config, consolidations, stored }) => {
   const setting = config.LASTRO_CONSOLIDATIONS;

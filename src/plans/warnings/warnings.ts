@@ -6,7 +6,7 @@ import { formatWarning, unlessInvalid } from '../../platform/cli/definition-warn
 import type { WarningContext, WarningDeps, WarningSource } from './context.ts';
 import { describedColumns, domainFiles, transformHeaders } from './derived-tables.ts';
 import { ignoredBesideTransforms, ignoredExports, ignoredScripts } from './files.ts';
-import { consolidationOptions, pipelineOptions } from './options.ts';
+import { consolidationOptions, creditModels, pipelineOptions } from './options.ts';
 import { policyEntries, routeLabels } from './references.ts';
 
 const sources: readonly WarningSource[] = [
@@ -18,6 +18,7 @@ const sources: readonly WarningSource[] = [
   domainFiles,
   ignoredBesideTransforms,
   transformHeaders,
+  creditModels,
   routeLabels,
   policyEntries,
 ];

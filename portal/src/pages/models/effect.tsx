@@ -46,9 +46,35 @@ const Callers = ({
     </Notice>
   );
 
+const Definition = ({
+  change: { fields, endsTwoPeople },
+}: {
+  change: NonNullable<CreditModelEffect['definition']>;
+}) => (
+  <>
+    {endsTwoPeople && (
+      <Notice tone="warn" title="Esta versão não exige duas pessoas">
+        Com ela, uma só pessoa pode promover versões e mudar o corte, salvo se o arquivo da definição mantiver
+        a regra.
+      </Notice>
+    )}
+    {fields.length > 0 && (
+      <Table
+        items={fields}
+        keyOf={({ field }) => field}
+        columns={[
+          { name: 'Muda na definição', className: 'model-field', of: ({ field }) => field },
+          { name: 'Hoje', className: 'model-field', of: ({ before }) => before ?? '–' },
+          { name: 'Depois', className: 'model-field', of: ({ after }) => <strong>{after ?? '–'}</strong> },
+        ]}
+      />
+    )}
+  </>
+);
+
 /** Shows what a promotion or a new cut-off changes. */
 export const Effect = ({ effect }: { effect: CreditModelEffect }) => {
-  const { applications, before, after, comparison, callers } = effect;
+  const { applications, before, after, comparison, callers, definition } = effect;
   const hasTwoVersions = before !== null && before.version !== after.version;
 
   return (
@@ -66,10 +92,12 @@ export const Effect = ({ effect }: { effect: CreditModelEffect }) => {
         {applications === 0
           ? 'Não há propostas pontuadas em comum para medir o efeito.'
           : `Medido em ${quantity(applications, 'proposta', 'propostas')}${periodWords(effect)}. A inadimplência é a das aprovadas${hasTwoVersions ? ', como cada versão a prevê' : ''}.`}
+        {effect.awaitsMonitoring && ' Há propostas mais novas, que entram no próximo monitoramento.'}
         {comparison &&
           ` A AUC é a dos mesmos contratos, fora do treino de ambas; o erro da diferença é de ${decimal(comparison.error, 3)}.`}
       </p>
       {callers && <Callers callers={callers} />}
+      {definition && <Definition change={definition} />}
     </div>
   );
 };

@@ -75,3 +75,12 @@ test('the gate promotes a retrained version only if the pooled rule was not the 
 
   expect([isAutomatic('2026-01-01'), isAutomatic('2025-01-01')]).toEqual([false, true]);
 });
+
+test('only an open excess of defaults lowers the limits, and a shortfall does not', () => {
+  const nearLimit = vintagesOf(6, () => defaulted(118));
+  const [excess] = defaultAlerts(lasting, context);
+
+  expect(defaultAlerts(nearLimit, context)).toEqual([]);
+  expect(defaultAlerts(nearLimit, { ...context, open: [excess] })).toHaveLength(1);
+  expect(defaultAlerts(nearLimit, { ...context, open: [{ ...excess, direction: 'below' }] })).toEqual([]);
+});

@@ -7,8 +7,8 @@ import type { ModelAlert } from '../report.ts';
 import { pooledReason } from '../retraining.ts';
 import {
   type Comparison,
+  deviationOf,
   findDeviation,
-  periodOf,
   periodText,
   pooled,
   singleAndPooled,
@@ -94,7 +94,7 @@ const excessAlerts = (
     // Defaults are reported late, so a shortfall says nothing.
     direction: 'above',
     minGap: ({ expected }) => minExcess * expected,
-    isOpen: open.some((alert) => alert.name === name && alert.severity === 'critical'),
+    open: open.filter((alert) => alert.name === name && alert.severity === 'critical'),
   });
   if (!found) {
     return [];
@@ -102,7 +102,7 @@ const excessAlerts = (
 
   const figures = `${formatInteger(found.actual)} contratos inadimplentes; o esperado até agora é ${formatInteger(found.expected)}`;
   const words = `${what} (${periodText(found)}): ${figures}`;
-  return [{ name, severity: 'critical', ...periodOf(found), subject: 'pontuacao', words }];
+  return [{ name, severity: 'critical', ...deviationOf(found), subject: 'pontuacao', words }];
 };
 
 /** Alerts on an excess of defaults in the newest matured months together, and in any months that are still young. */

@@ -4,6 +4,7 @@
 import { sum } from '../../../shared/sum.ts';
 import { monthNumber } from '../../months.ts';
 import { monthText } from '../../wording.ts';
+import type { ModelAlert } from '../report.ts';
 
 /** A total over the months from `since` to `month`, beside what is expected of them at their age. */
 export type Comparison = {
@@ -23,8 +24,8 @@ export type Limits = {
   readonly direction: 'above' | 'below' | 'either';
   /** The smallest gap that matters, however certain it is. */
   readonly minGap: (comparison: Comparison) => number;
-  /** Whether the previous run reported this deviation. */
-  readonly isOpen: boolean;
+  /** The previous run's alerts on this figure. */
+  readonly open: readonly Pick<ModelAlert, 'direction'>[];
 };
 
 const pooledMonths = 6;
@@ -64,26 +65,35 @@ export const singleAndPooled = (months: readonly Comparison[]): Comparison[] => 
   ...pooled(months),
 ];
 
+const directionOf = ({ actual, expected }: Comparison): 'above' | 'below' =>
+  actual > expected ? 'above' : 'below';
+
 /** Returns the most significant of the comparisons that exceed the limits, if any does. */
 export const findDeviation = (
   comparisons: readonly Comparison[],
-  { direction, minGap, isOpen }: Limits,
+  { direction, minGap, open }: Limits,
 ): Comparison | undefined => {
   const gap = ({ actual, expected }: Comparison): number =>
     ({ above: actual - expected, below: expected - actual, either: Math.abs(actual - expected) })[direction];
   const significance = (each: Comparison): number =>
     gap(each) / Math.sqrt(each.variance + each.sharedError ** 2);
 
-  const share = isOpen ? closingShare : 1;
-  return comparisons
-    .filter((each) => gap(each) > share * minGap(each) && significance(each) > share * minSignificance)
-    .sort((one, next) => significance(next) - significance(one))[0];
+  const exceedsLimits = (each: Comparison): boolean => {
+    // A finding in the opposite direction is another finding. Alerts of earlier releases have no direction.
+    const isOpen = open.some(
+      (alert) => alert.direction === undefined || alert.direction === directionOf(each),
+    );
+    const share = isOpen ? closingShare : 1;
+    return gap(each) > share * minGap(each) && significance(each) > share * minSignificance;
+  };
+  return comparisons.filter(exceedsLimits).sort((one, next) => significance(next) - significance(one))[0];
 };
 
-/** The fields of an alert that say which months it is about. */
-export const periodOf = ({ since, month }: Comparison): { month: string; pooledSince?: string } => ({
-  month,
-  ...(since !== month && { pooledSince: since }),
+/** The fields of an alert that say which months deviate, and in which direction. */
+export const deviationOf = (found: Comparison): Pick<ModelAlert, 'month' | 'pooledSince' | 'direction'> => ({
+  month: found.month,
+  ...(found.since !== found.month && { pooledSince: found.since }),
+  direction: directionOf(found),
 });
 
 export const periodText = ({ since, month }: Pick<Comparison, 'since' | 'month'>): string =>

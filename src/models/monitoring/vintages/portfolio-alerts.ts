@@ -2,13 +2,15 @@ import { sum } from '../../../shared/sum.ts';
 import { monthNumber, monthStart } from '../../months.ts';
 import { formatInteger, monthText, percent } from '../../wording.ts';
 import type { ModelAlert } from '../report.ts';
-import { type Comparison, findDeviation, periodOf, periodText, singleAndPooled } from './deviation.ts';
+import { type Comparison, deviationOf, findDeviation, periodText, singleAndPooled } from './deviation.ts';
 import { ageOf, earlierThan, type Progress, progressAt } from './progress.ts';
 import type { Vintage } from './vintages.ts';
 
 export type PortfolioContext = {
   readonly asOf: string;
   readonly hasContracts: boolean;
+  /** Each month's share that the model approves. Set if the data have only granted loans, whose approval is always 100 %. */
+  readonly modelApproval?: ReadonlyMap<string | null, number> | undefined;
   /** The alerts of the previous run. */
   readonly open: readonly ModelAlert[];
 };
@@ -23,8 +25,8 @@ const median = (values: readonly number[]): number =>
 
 const lastEndedMonth = (asOf: string): string => monthStart(monthNumber(asOf) - 1);
 
-const isOpen = ({ open }: PortfolioContext, subject: string): boolean =>
-  open.some((alert) => alert.subject === subject && alert.source === undefined);
+const openOn = ({ open }: PortfolioContext, subject: string): ModelAlert[] =>
+  open.filter((alert) => alert.subject === subject && alert.source === undefined);
 
 /** A month's mean over `size` applications or loans, and the variance of one of them. */
 type Sample = { readonly size: number; readonly mean: number; readonly variance: number };
@@ -73,21 +75,31 @@ const compareShares = (
 const shareText = (found: Comparison): string =>
   `${percent(found.actual / found.size)}; o usual é ${percent(found.expected / found.size)} (${periodText(found)})`;
 
+const withApprovalShare = (vintage: Vintage, share = 0): Vintage => ({
+  ...vintage,
+  statedApprovals: share * vintage.applications,
+  signings: [],
+});
+
 /** Months are not pooled, or a deliberate change of the cut-off would be reported for most of a year. */
 const approvalAlerts: Rule = (vintages, context) => {
   const subject = 'aprovacao';
-  const months = compareShares(vintages, context.asOf, ['approvals', 'applications']);
+  const { modelApproval } = context;
+  const judged = modelApproval
+    ? vintages.map((each) => withApprovalShare(each, modelApproval.get(each.month)))
+    : vintages;
+  const months = compareShares(judged, context.asOf, ['approvals', 'applications']);
   const found = findDeviation(months.slice(-1), {
     direction: 'either',
     minGap: ({ size, expected }) => Math.min(0.1 * size, expected / 3),
-    isOpen: isOpen(context, subject),
+    open: openOn(context, subject),
   });
   if (!found) {
     return [];
   }
 
-  const words = `Aprovação de ${shareText(found)}`;
-  return [{ name: 'approval_rate', severity: 'warning', ...periodOf(found), subject, words }];
+  const words = `Aprovação${modelApproval ? ' pelo modelo' : ''} de ${shareText(found)}`;
+  return [{ name: 'approval_rate', severity: 'warning', ...deviationOf(found), subject, words }];
 };
 
 const conversionAlerts: Rule = (vintages, context) => {
@@ -96,14 +108,14 @@ const conversionAlerts: Rule = (vintages, context) => {
   const found = findDeviation(singleAndPooled(months), {
     direction: 'either',
     minGap: ({ size }) => 0.15 * size,
-    isOpen: isOpen(context, subject),
+    open: openOn(context, subject),
   });
   if (!found) {
     return [];
   }
 
   const words = `Conversão de ${shareText(found)}`;
-  return [{ name: 'portfolio', severity: 'warning', ...periodOf(found), subject, words }];
+  return [{ name: 'portfolio', severity: 'warning', ...deviationOf(found), subject, words }];
 };
 
 /**
@@ -137,14 +149,14 @@ const profitAlerts: Rule = (vintages, context) => {
   const found = findDeviation(singleAndPooled(months), {
     direction: 'below',
     minGap: ({ expected }) => Math.abs(expected) / 4,
-    isOpen: isOpen(context, subject),
+    open: openOn(context, subject),
   });
   if (!found) {
     return [];
   }
 
   const words = `Resultado de ${formatInteger(found.actual)}; o usual é ${formatInteger(found.expected)} para ${formatInteger(found.size)} contratos (${periodText(found)})`;
-  return [{ name: 'portfolio', severity: 'warning', ...periodOf(found), subject, words }];
+  return [{ name: 'portfolio', severity: 'warning', ...deviationOf(found), subject, words }];
 };
 
 /** A month without applications counts as zero. */

@@ -63,11 +63,19 @@ const defaultsByAge = (vintage: Vintage, asOf: string, months: number): number[]
   return shares;
 };
 
+type AgeContext = {
+  readonly asOf: string;
+  /** The last day whose defaults are known. Default: `asOf`. */
+  readonly observedUntil?: string;
+  readonly months: number;
+  readonly hasContracts: boolean;
+};
+
 /** The figures of a month that depend on its age. Only `contracts` say when a loan defaulted. */
 export const ageFigures = (
   vintages: readonly Vintage[],
   month: string,
-  { asOf, months, hasContracts }: { asOf: string; months: number; hasContracts: boolean },
+  { asOf, observedUntil = asOf, months, hasContracts }: AgeContext,
 ): Pick<MonthFigures, 'unfinished' | 'matured' | 'defaultsSoFar' | 'defaultsByAge'> => {
   const vintage = vintages.find((each) => each.month === month);
   if (!vintage) {
@@ -79,6 +87,6 @@ export const ageFigures = (
     unfinished: isUnfinished(vintages, month, asOf),
     matured: vintage.isMatured,
     ...(loans > 0 && { defaultsSoFar: sum(vintage.defaults.map(({ all }) => all)) / loans }),
-    ...(hasContracts && { defaultsByAge: defaultsByAge(vintage, asOf, months) }),
+    ...(hasContracts && { defaultsByAge: defaultsByAge(vintage, observedUntil, months) }),
   };
 };

@@ -1,0 +1,48 @@
+import type { CliContext } from '../../platform/cli/context.ts';
+import { loadModels, readDefinition } from '../definition/registry.ts';
+import { loadWithCutOff } from '../versions/cut-off.ts';
+import { unappliedEdits } from '../versions/unapplied-edits.ts';
+import { loadArtefact, type Version } from '../versions/versions.ts';
+import { undeclaredText } from '../warnings.ts';
+import { statedCutOff } from './gate.ts';
+
+const warn = ({ stderr }: CliContext, text: string | undefined): void => {
+  if (text !== undefined) {
+    stderr.write(`warning: ${text}\n`);
+  }
+};
+
+/** Warns if a model's file differs from the definition of the version that a command is about. */
+export const warnOfEdits = async (context: CliContext, name: string, number: number): Promise<void> => {
+  const current = await readDefinition(context.config(), name);
+  warn(context, current && (await unappliedEdits(await context.postgres(), current, number)));
+};
+
+/** Warns if no file declares a champion. A file that does not load may declare it. */
+export const warnOfMissingFile = async (
+  context: CliContext,
+  name: string,
+  champion: number,
+): Promise<void> => {
+  const { LASTRO_MODELS, LASTRO_HOME } = context.config();
+  const { listed, broken } = await loadModels(LASTRO_MODELS, LASTRO_HOME);
+  if (broken.length === 0 && !listed.some(({ model }) => model.name === name)) {
+    warn(context, undeclaredText(name, champion));
+  }
+};
+
+/** Warns if a version has, or would inherit, another cut-off than its definition states. */
+export const warnOfManualCutOff = async (context: CliContext, { model, number }: Version): Promise<void> => {
+  const pool = await context.postgres();
+  const { from, maxProbability: probability } = (await loadArtefact(pool, model, number)).approve;
+  const inForce = (await loadWithCutOff(pool, model, number)).approve.from;
+  if (inForce === from) {
+    return;
+  }
+
+  const stated = statedCutOff(probability === undefined ? from : { probability });
+  warn(
+    context,
+    `version ${number} keeps a cut-off of ${inForce} points that was set by hand, although its definition states ${stated}; to return to that, run \`lastro model cut-off ${model} ${stated}\` once it is the champion`,
+  );
+};

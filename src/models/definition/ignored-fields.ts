@@ -1,0 +1,44 @@
+import { groupsOf, type ModelDeclaration } from './declaration.ts';
+import { errorsOf } from './define.ts';
+import { featureNames } from './features.ts';
+
+const ignoredInVariable = ({
+  kind,
+  trend,
+  reasons = {},
+}: ModelDeclaration['variables'][string]): string[] => {
+  if (kind === 'number') {
+    const texts = Object.keys(reasons.values ?? {}).filter((value) => Number.isNaN(Number(value)));
+    return texts.map(
+      (value) => `reasons.values.${value} has no effect on a number; use \`low\` and \`high\``,
+    );
+  }
+
+  return [
+    ...(trend === undefined || trend === 'any' ? [] : ['trend has no effect on a category; remove it']),
+    ...(['low', 'high'] as const)
+      .filter((side) => reasons[side] !== undefined)
+      .map((side) => `reasons.${side} has no effect on a category; use \`values\``),
+  ];
+};
+
+/**
+ * Returns a line for each field of a definition that has no effect. It also repeats the checks of `defineModel`, whose
+ * result a file may have changed.
+ */
+export const ignoredFields = (declaration: ModelDeclaration): string[] => {
+  const { variables, features, approve, weight } = declaration;
+  const used = [...Object.keys(variables), ...groupsOf(declaration), weight];
+  const limitsNothing = approve.exploreUpToCents !== undefined && approve.explore === undefined;
+
+  return [
+    ...errorsOf(declaration),
+    ...Object.entries(variables).flatMap(([name, variable]) =>
+      ignoredInVariable(variable).map((text) => `variables.${name}.${text}`),
+    ),
+    ...(limitsNothing ? ['approve.exploreUpToCents has no effect without `explore`'] : []),
+    ...(featureNames(features).some((name) => used.includes(name)) || features === undefined
+      ? []
+      : ['features has no effect, because `variables` lists none of their values']),
+  ];
+};

@@ -1,0 +1,125 @@
+// @module-tag slow
+// A book of granted loans, whose files arrive late, stop, or are broken.
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { csvOf } from '../../../test/models/applicants.ts';
+import { bookModel, loanBook } from '../../../test/models/loan-book.ts';
+import { openModelDesk } from '../../../test/models/model-desk.ts';
+import { findingOf } from '../../alerts/findings.ts';
+
+const granted = loanBook().filter(({ aprovada }) => aprovada);
+const asOf = ['--as-of', '2027-01-02'];
+
+let desk: Awaited<ReturnType<typeof openModelDesk>>;
+const load = (rows: object[], table = 'credito.livro') => desk.load(table, csvOf(rows), '--replace');
+const monitor = () => desk.model('monitor', 'livro', ...asOf);
+const change = (...args: string[]) => desk.text(...args, '--reason', 'x');
+
+/** The book as it was known on a day, except that the applications go on. */
+const withContractsUntil = (day: string) =>
+  granted.map((row) => ({
+    ...row,
+    data_contrato: row.data_contrato <= day ? row.data_contrato : null,
+    data_inadimplencia:
+      row.data_inadimplencia && row.data_inadimplencia <= day ? row.data_inadimplencia : null,
+  }));
+
+beforeAll(async () => {
+  desk = await openModelDesk({ portfolio: false });
+  await load(granted);
+  await desk.define(bookModel);
+  await desk.model('train', 'livro', '--as-of', '2026-02-01');
+  await change('promote', 'livro', '1', '--despite-objections');
+});
+afterAll(() => desk?.close());
+
+test('contracts that are a month late are no finding', async () => {
+  await load(withContractsUntil('2026-11-30'));
+
+  const { report } = await monitor();
+  expect(report.alerts.filter(({ severity }) => severity === 'critical')).toEqual([]);
+});
+
+test('stalled contracts are named, block retraining, and do not count as good loans', async () => {
+  await load(withContractsUntil('2026-03-28'));
+
+  const { report, retraining } = await monitor();
+  expect(report.alerts.filter(({ severity }) => severity === 'critical')).toMatchObject([
+    { name: 'quality', words: expect.stringContaining('depois de 28/03/2026') },
+  ]);
+  expect(report.figures.findLast(({ real }) => real).month).toBe('2025-09-01');
+  expect(retraining).toContain('blocked');
+});
+
+test('the gate objects to a version that was trained on them, and its advice works', async () => {
+  await desk.define({ ...bookModel, name: 'parado' });
+
+  expect(await desk.text('train', 'parado', ...asOf)).toContain('or train with --as-of 2026-03-28 [stalled]');
+  expect((await desk.model('train', 'parado', '--as-of', '2026-03-28')).objectionIds).not.toContain(
+    'stalled',
+  );
+});
+
+test('a proposal counts only the loans that had matured when its table ends', async () => {
+  const known = withContractsUntil('2025-12-28').filter(({ data_contrato }) => data_contrato);
+  await load(
+    known.map(({ mau: _, ...row }) => row),
+    'credito.antigo',
+  );
+  const matured = known.filter(({ data_contrato }) => data_contrato <= '2025-06-28');
+  const rate = matured.filter(({ mau }) => mau).length / matured.length;
+
+  const options = ['--from', 'credito.antigo', '--target', 'data_inadimplencia', '--months', '6'];
+  expect(await desk.text('new', 'antigo', ...options)).toContain(`default rate ${(100 * rate).toFixed(1)} %`);
+});
+
+test("without refusals, a fall in the model's own approval is a finding", async () => {
+  await load(
+    granted.map((row) => (row.data_proposta >= '2026-12' ? { ...row, bureau: row.bureau - 80 } : row)),
+  );
+
+  const { alerts, figures } = (await monitor()).report;
+  expect(figures.at(-1)).toMatchObject({ approvalRate: 1, conversion: 1 });
+  expect(alerts).toContainEqual(
+    expect.objectContaining({
+      name: 'approval_rate',
+      direction: 'below',
+      words: expect.stringContaining('pelo modelo'),
+    }),
+  );
+  expect(alerts.map(({ subject }) => subject)).not.toContain('conversao');
+});
+
+test('the warning of a finding that has become critical still gives its figures', async () => {
+  const finding = { severity: 'critical', escalated: true, title: 'Mudou', words: 'PSI 0,30' };
+  await desk.db.query(`UPDATE model_reports SET report = jsonb_insert(report, '{alerts,0}', $1)`, [finding]);
+
+  const labels = { model: 'livro', title: 'Mudou' };
+  expect(await findingOf(desk.db, { name: 'CreditModelWarning', labels })).toBe('PSI 0,30');
+});
+
+test("the committee's report marks provisional results, and names the baseline of drift", async () => {
+  await load(granted);
+  await monitor();
+
+  const file = join(desk.home, 'r.html');
+  await desk.text('report', 'livro', '--monitoring', '--output', file);
+  const page = await readFile(file, 'utf8');
+  expect(page.match(/\d†/g)).toHaveLength(6);
+  expect(page).toContain('todas as propostas de 01/2025 a 08/2025');
+});
+
+test('after a rollback, a preview uses the newest applications that the version scored, and says if there are newer ones', async () => {
+  await desk.model('train', 'livro', '--as-of', '2026-10-31');
+  await change('promote', 'livro', '2', '--despite-objections');
+  await monitor();
+  await change('rollback', 'livro');
+
+  const preview = () => desk.text('cut-off', 'livro', '15%', '--dry-run');
+  expect(await preview()).toMatch(/from 2026-08 to 2026-10:.*there are newer applications/s);
+  await expect(desk.text('report', 'livro', '--monitoring')).rejects.toThrow('since it became the champion');
+
+  await monitor();
+  expect(await preview()).not.toContain('newer applications');
+});
