@@ -4555,6 +4555,7 @@ export type SubjectReport = {
   unsearched?: unknown[];
   unreadable?: unknown[];
   sharedCodes?: unknown[];
+  possibleRows?: unknown[];
   recipients: unknown[];
   reads: unknown[];
   notes: string[];
@@ -4568,6 +4569,7 @@ export type Suppression = {
   id: string;
   reference: string;
   startedAt: string;
+  lastRunAt?: string;
   endedAt: string | null;
   endedBy: string | null;
   blockedAt?: string | null;
@@ -4577,6 +4579,7 @@ export type Suppression = {
     records: number;
     firstAt: string;
     lastAt: string;
+    erasedAt?: string;
   }[];
 };
 

@@ -73,7 +73,7 @@ const erase = async (context: CliContext, cpf: string, options: EraseOptions): P
   const receipt = dryRun ? '' : `\nreceipt: lastro report erasure ${shellWord(reference)} --out recibo.pdf`;
   const blocked =
     block && !dryRun
-      ? `\nblocked: new lake rows of the person stay out until \`lastro suppression ${shellWord(reference)} --unblock\``
+      ? `\nblocked: new lake rows of the person stay out of the tables that declare erase, until \`lastro suppression ${shellWord(reference)} --unblock\``
       : '';
   await writeOutput(context, json, erased, `${erasureText(erased)}${unread}${blocked}${receipt}`);
 

@@ -27,6 +27,11 @@ export const erasureTests = (): void => {
 
     await showOnLaptop('erasures');
 
+    await lastro('erase', '82640193740', '--reference', 'LGPD-205');
+    await page.reload();
+    await page.getByRole('cell', { name: 'Eliminado de novo' }).waitFor();
+    expect(await page.getByText(/Chegaram dados novos|repita a eliminação/).count()).toBe(0);
+
     await page.getByLabel('Motivo').fill('Abriu nova conta');
     await button('Voltar a aceitar os registros').click();
     await page.getByText('Reenvios liberados por').waitFor();

@@ -34,7 +34,7 @@ export const byRetention = 'retention';
 /** What the erasure did with a record; `new` if it never saw it. */
 export type Verdict = {
   readonly treatment: Treatment | 'new';
-  readonly suppression: Request;
+  readonly suppression: Request & Partial<Pick<Suppression, 'isBlocked'>>;
   /** The erasure had to keep every record that it found. */
   readonly isDeferred?: boolean;
   /** Set if an erased person's record must be stored intact: the id of the legal hold, or `byRetention`. */
@@ -82,6 +82,7 @@ export type Screening = ErasedPeople & {
 
 type Tally = Request &
   Pick<Verdict, 'isDeferred' | 'deferredBy' | 'isByBlock' | 'isAfterEnd' | 'isRepeat' | 'afterUnblock'> & {
+    readonly isBlocked?: boolean;
     readonly place: string;
     readonly outcome: ReturnOutcome;
     records: number;
@@ -140,10 +141,19 @@ export const showReferences = (all: readonly string[]): string => {
 const eraseAgain = 'repeat `lastro erase CPF --reference REFERENCE`';
 
 type NoticeKind =
-  ReturnOutcome | 'deferred' | 'blocked' | 'blocked_anonymised' | 'after_end' | 'unblocked' | 'old_code';
+  | ReturnOutcome
+  | 'deferred'
+  | 'blocked'
+  | 'blocked_anonymised'
+  | 'despite_block'
+  | 'after_end'
+  | 'unblocked'
+  | 'old_code';
 
 const noticeKindOf = ({
+  place,
   outcome,
+  isBlocked,
   isDeferred,
   deferredBy,
   isByBlock,
@@ -154,13 +164,16 @@ const noticeKindOf = ({
   if (isAfterEnd) return 'after_end';
   if (afterUnblock) return afterUnblock;
   if (isByBlock) return outcome === 'anonymised' ? 'blocked_anonymised' : 'blocked';
-  return isDeferred ? 'deferred' : outcome;
+  if (isDeferred) return 'deferred';
+  return outcome === 'stored' && isBlocked && place !== 'mandates' ? 'despite_block' : outcome;
 };
 
 const wording: Record<NoticeKind, (records: string, references: string) => string> = {
   blocked: (records, references) => `${records} left out, as the person is blocked (${references})`,
   blocked_anonymised: (records, references) =>
     `${records} anonymised, as the person is blocked (${references}); undeclared columns, and a shortened or unknown name in a text, are unchanged`,
+  despite_block: (records, references) =>
+    `${records} of people who were erased (${references}) accepted as new, although they are blocked: a block acts only on a CPF or code in a column that declares erase. If the records are theirs, declare that column, with --personal or in the table's definition (docs/desk/erasure.md), and then ${eraseAgain}`,
   unblocked: (records, references) =>
     `${records} accepted as new, as the person was unblocked (${references})`,
   old_code: (records, references) =>
@@ -241,11 +254,14 @@ export const openScreening = async (deps: SuppressionDeps | undefined): Promise<
       judges.set(place, judge);
       return judge;
     },
-    count: (place, { treatment, suppression: { id, reference }, deferredBy, afterUnblock, ...verdict }) => {
+    count: (
+      place,
+      { treatment, suppression: { id, reference, isBlocked = false }, deferredBy, afterUnblock, ...verdict },
+    ) => {
       if (treatment === 'keep') return;
 
       const { isDeferred = false, isByBlock = false, isAfterEnd = false, isRepeat = false } = verdict;
-      const flags = { isDeferred, isByBlock, isAfterEnd, isRepeat, deferredBy, afterUnblock };
+      const flags = { isBlocked, isDeferred, isByBlock, isAfterEnd, isRepeat, deferredBy, afterUnblock };
       const key = `${id} ${treatment} ${place} ${Object.values(flags)}`;
       const records = (tallies.get(key)?.records ?? 0) + 1;
       tallies.set(key, { id, reference, place, outcome: outcomes[treatment], records, ...flags });

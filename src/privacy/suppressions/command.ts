@@ -25,23 +25,28 @@ const day = (instant: string): string => dayInBrazil(new Date(instant));
 const showSuppression = ({
   reference,
   startedAt,
+  lastRunAt,
   endedAt,
   endedBy,
   blockedAt,
   returns,
 }: SuppressionView): string => {
   const ended = endedAt ? `; suppression ended on ${day(endedAt)} by ${endedBy}` : '';
+  const repeated = lastRunAt ? `, last repeated on ${day(lastRunAt)}` : '';
   const blocked = blockedAt ? `; blocked since ${day(blockedAt)}` : '';
-  const lines = returns.map(({ place, outcome, records, lastAt }) => {
+  const lines = returns.map(({ place, outcome, records, lastAt, erasedAt }) => {
     const what =
       outcome === 'unchecked'
         ? 'written without the check'
         : `${plainCount(records, 'record')} ${outcome.replace('_', ' ')}`;
-    return `${place}: ${what}, last on ${day(lastAt)}`;
+    const erased = erasedAt ? `; erased again on ${day(erasedAt)}` : '';
+    return `${place}: ${what}, last on ${day(lastAt)}${erased}`;
   });
 
   const details = lines.length > 0 ? lines : ['nothing has arrived'];
-  return [`${reference}: erasure run on ${day(startedAt)}${blocked}${ended}`, ...details].join('\n  ');
+  return [`${reference}: erasure run on ${day(startedAt)}${repeated}${blocked}${ended}`, ...details].join(
+    '\n  ',
+  );
 };
 
 /** `lastro suppression` */
@@ -90,7 +95,9 @@ export const suppressionCommand = async (
     return listSuppressions(db, { id: running.id });
   });
 
-  const hasStored = items.some(({ returns }) => returns.some(({ outcome }) => outcome === 'stored'));
+  const hasStored = items.some(({ returns }) =>
+    returns.some(({ outcome, erasedAt }) => outcome === 'stored' && !erasedAt),
+  );
   const advice =
     block && hasStored
       ? ['A block does not remove rows that are stored already: repeat `lastro erase` for those.']

@@ -21,6 +21,10 @@ const returnSchema = z.object({
   records: z.int().describe('A record counts each time that it arrives.'),
   firstAt: z.string(),
   lastAt: z.string(),
+  erasedAt: z
+    .string()
+    .optional()
+    .describe('For `stored` and `unchecked`: when a later erasure left nothing of the person in this place.'),
 });
 
 export const suppressionExample = {
@@ -45,6 +49,10 @@ export const suppressionSchema = z
     id: z.string(),
     reference: z.string(),
     startedAt: z.string(),
+    lastRunAt: z
+      .string()
+      .optional()
+      .describe('The latest erasure under this reference, if it was run more than once.'),
     endedAt: z.string().nullable(),
     endedBy: z.string().nullable(),
     blockedAt: z
@@ -68,24 +76,40 @@ type Filter = {
 const isoSql = (column: string): string =>
   `to_char(${column} AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`;
 
+/** SQL for the first erasure after the return `e` of the suppression `s` that left nothing in its place. */
+const erasedAtSql = `
+  SELECT min(erased_at) AS erased_at FROM erasure_receipts later
+  WHERE e.outcome IN ('stored', 'unchecked') AND later.person_ids && s.person_ids AND later.erased_at > e.last_at
+    AND NOT later.outcome->'remaining' ? ('lake ' || e.place)
+    AND NOT EXISTS (
+      SELECT FROM jsonb_to_recordset(later.outcome->'kept') AS kept (place text) WHERE kept.place = e.place)
+    AND NOT EXISTS (
+      SELECT FROM jsonb_to_recordset(later.outcome->'keptOnGrounds') AS kept ("table" text) WHERE kept."table" = e.place)`;
+
+const lastRunSql = `
+  SELECT max(erased_at) AS at FROM erasure_receipts run
+  WHERE run.reference = s.reference AND run.person_ids && s.person_ids HAVING count(*) > 1`;
+
 /** Lists suppressions: first the running ones whose person may be stored again, then the newest. */
 export const listSuppressions = async (
   db: Db,
   { id, references, personIds, limit }: Filter,
 ): Promise<SuppressionView[]> => {
-  const { rows } = await db.query<SuppressionView>(
+  const { rows } = await db.query<Omit<SuppressionView, 'lastRunAt'> & { lastRunAt: string | null }>(
     `SELECT suppression_id AS id, reference, ${isoSql('started_at')} AS "startedAt", ${isoSql('ended_at')} AS "endedAt",
-       ended_by AS "endedBy", ${isoSql('blocked_at')} AS "blockedAt", coalesce(r.returns, '[]') AS returns
-     FROM suppressions s, LATERAL (
-       SELECT max(last_at) FILTER (WHERE outcome IN ('stored', 'unchecked')) AS stored_at,
-         json_agg(json_build_object('place', place, 'outcome', outcome, 'records', records,
-           'firstAt', ${isoSql('first_at')}, 'lastAt', ${isoSql('last_at')}) ORDER BY place, outcome) AS returns
-       FROM erasure_returns WHERE suppression_id = s.suppression_id) r
+       ended_by AS "endedBy", ${isoSql('blocked_at')} AS "blockedAt", coalesce(r.returns, '[]') AS returns,
+       ${isoSql('last_run.at')} AS "lastRunAt"
+     FROM suppressions s LEFT JOIN LATERAL (${lastRunSql}) last_run ON true, LATERAL (
+       SELECT max(last_at) FILTER (WHERE outcome IN ('stored', 'unchecked') AND erased_at IS NULL) AS stored_at,
+         json_agg(json_strip_nulls(json_build_object('place', place, 'outcome', outcome, 'records', records,
+           'firstAt', ${isoSql('first_at')}, 'lastAt', ${isoSql('last_at')},
+           'erasedAt', ${isoSql('erased_at')})) ORDER BY place, outcome) AS returns
+       FROM erasure_returns e, LATERAL (${erasedAtSql}) again WHERE suppression_id = s.suppression_id) r
      WHERE coalesce(suppression_id = $1, true) AND coalesce(reference = ANY ($2), true) AND coalesce(person_ids && $3, true)
      ORDER BY ended_at IS NOT NULL, r.stored_at DESC NULLS LAST, started_at DESC LIMIT $4`,
     [id, references, personIds, limit],
   );
-  return rows;
+  return rows.map(({ lastRunAt, ...row }) => ({ ...row, ...(lastRunAt && { lastRunAt }) }));
 };
 
 /**

@@ -27,12 +27,17 @@ const outcomeWords: Record<Outcome, (records: number) => string> = {
   unchecked: () => 'Sem conferência',
 };
 
-const stateOf = ({ endedAt, returns }: Suppression) => {
-  const has = (wanted: Outcome): boolean => returns.some(({ outcome }) => outcome === wanted);
+/** Whether something arrived with this outcome, and no later erasure removed it. */
+const stillHas = ({ returns }: Suppression, wanted: Outcome): boolean =>
+  returns.some(({ outcome, erasedAt }) => outcome === wanted && !erasedAt);
+
+const stateOf = (request: Suppression) => {
+  const { endedAt, returns } = request;
 
   if (endedAt) return <span className="soft">Reenvios aceitos</span>;
-  if (has('stored')) return <StateWord tone="warn">Chegaram dados novos</StateWord>;
-  if (has('unchecked')) return <StateWord tone="warn">Houve carga sem conferência</StateWord>;
+  if (stillHas(request, 'stored')) return <StateWord tone="warn">Chegaram dados novos</StateWord>;
+  if (stillHas(request, 'unchecked')) return <StateWord tone="warn">Houve carga sem conferência</StateWord>;
+  if (returns.some(({ erasedAt }) => erasedAt)) return <StateWord tone="good">Eliminado de novo</StateWord>;
   return <StateWord tone="good">{returns.length > 0 ? 'Reenvios barrados' : 'Nada voltou'}</StateWord>;
 };
 
@@ -87,7 +92,7 @@ export const ErasuresPage = () => {
               {
                 name: 'Eliminação',
                 className: 'number soft',
-                of: ({ startedAt }) => shortInstant(startedAt),
+                of: ({ startedAt, lastRunAt }) => shortInstant(lastRunAt ?? startedAt),
               },
             ]}
           />
@@ -107,14 +112,20 @@ const RequestPanel = ({ request, close }: { request: Suppression; close: () => v
       <Section title="O que chegou depois">
         <div className="erasure-part">
           {returns.length === 0 && <p className="soft">Nenhum registro desta pessoa.</p>}
-          {returns.map(({ place, outcome, records, lastAt }) => (
+          {returns.map(({ place, outcome, records, lastAt, erasedAt }) => (
             <p key={`${place} ${outcome}`}>
               <strong>{place === 'mandates' ? 'Mandatos' : place}</strong>
               <br />
               {outcomeWords[outcome](records)} <span className="soft">· último: {shortInstant(lastAt)}</span>
+              {erasedAt && (
+                <>
+                  <br />
+                  Eliminado de novo <span className="soft">· {shortInstant(erasedAt)}</span>
+                </>
+              )}
             </p>
           ))}
-          {!endedAt && returns.some(({ outcome }) => outcome === 'stored' || outcome === 'unchecked') && (
+          {!endedAt && (stillHas(request, 'stored') || stillHas(request, 'unchecked')) && (
             <p className="soft">
               Se a pessoa não tem um novo vínculo, peça à operação que repita a eliminação.
             </p>
