@@ -257,6 +257,9 @@ export {
 export { type ConfiguredLake, formerAddresses, openConfiguredLake } from './open-lake.ts';
 export { removeOrderList } from './order-list-name.ts';
 export { reviewConfiguredPolicies } from './policy-review.ts';
+export { searchLake } from './privacy/access/holdings.ts';
+export { answerCells, isAboutOtherPerson, type Omission, omissionsIn } from './privacy/access/omissions.ts';
+export { sourceGroundsOf } from './privacy/access/source-grounds.ts';
 export {
   completeAwaitedBuilds,
   completeEarlierBuilds,
@@ -272,12 +275,23 @@ export type {
 export { eraseFromLake } from './privacy/erasure/erase-lake.ts';
 export { readLakeInventory } from './privacy/erasure/inventory.ts';
 export { findOwnValues, type OwnValue } from './privacy/erasure/own-values.ts';
-export { declaredCpfs, searchLake, withLakeDeps } from './privacy/erasure/people.ts';
+export { declaredCpfs, withLakeDeps } from './privacy/erasure/people.ts';
 export { keyOf as declaredKeyOf } from './privacy/erasure/returns/identity.ts';
 export { screenPartialRows } from './privacy/erasure/returns/partial-rows.ts';
 export { screenEvents, screenRejectedEvents, screenResponse } from './privacy/erasure/returns/raw.ts';
 export { type ScreenedRows, screenRows } from './privacy/erasure/returns/rows.ts';
-export { linkedTables, unassignedColumns, unassignedText } from './privacy/erasure/subjects.ts';
+export {
+  deletingColumns,
+  deletingColumnsText,
+  erasureAdvice,
+  subjectName,
+} from './privacy/erasure/several-people.ts';
+export {
+  declaredSubjects,
+  linkedTables,
+  unassignedColumns,
+  unassignedText,
+} from './privacy/erasure/subjects.ts';
 export { heldCopyText, listHeldCopies } from './privacy/holds/holds.ts';
 export { type KeptRead, mayHaveRead, mayRepeatRead, noteReads } from './privacy/kept-reads.ts';
 export { checkNewLinks, requireSoundLinks } from './privacy/links/declarations.ts';

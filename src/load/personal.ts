@@ -4,7 +4,11 @@ import {
   cpfColumns,
   type DataFile,
   declaredPersonal,
+  declaredSubjects,
   declarePersonal,
+  deletingColumns,
+  deletingColumnsText,
+  erasureAdvice,
   type Field,
   findPossibleLinks,
   findTable,
@@ -16,6 +20,7 @@ import {
   type PersonalColumn,
   parsePersonal,
   personalSchema,
+  subjectName,
   type Table,
   unassignedColumns,
   unassignedText,
@@ -142,6 +147,31 @@ const withRetain = async ({ deps, request }: Work): Promise<PersonalColumns | un
   return Object.fromEntries(declared);
 };
 
+/** Warns of declarations by which an erasure would miss a person's columns, or newly delete somebody else's row. */
+const noteSeveralPeople = (
+  { deps: { policies }, request, notices }: Work,
+  table: Table | null,
+  personal: PersonalColumns,
+  fields: readonly Pick<Field, 'name' | 'type'>[],
+): void => {
+  const listed = policies ? ownPolicy(policies, request.table).personal : [];
+  const policyWith = (added: PersonalColumns) => ({
+    personal: mergePersonal([...parsePersonal(withStored(table, added)), ...listed]),
+  });
+  const deletingWith = (added: PersonalColumns): string[] =>
+    deletingColumns(declaredSubjects(policyWith(added), { fields })).map(subjectName);
+
+  const unassigned = unassignedColumns(policyWith(personal), fields);
+  if (unassigned.length > 0) {
+    notices.push(unassignedText(request.table, unassigned));
+  }
+
+  const deleting = deletingWith(personal);
+  if (deleting.length > deletingWith({}).length) {
+    notices.push(deletingColumnsText(deleting));
+  }
+};
+
 /**
  * Returns `work` with the column names of `--personal` and `--retain` changed to the table's spelling of them.
  * @throws ExpectedError if a declaration names an unknown column, which would leave the intended column
@@ -179,15 +209,9 @@ export const withPersonalColumns = async (
     ]),
   );
 
-  const merged = withStored(await findTable(deps.lake, request.table), personal);
-  await checkNewLinks(deps.lake, request.table, columns, merged);
-
-  const listed = deps.policies ? ownPolicy(deps.policies, request.table).personal : [];
-  const unassigned = unassignedColumns(
-    { personal: mergePersonal([...parsePersonal(merged), ...listed]) },
-    columns,
-  );
-  if (unassigned.length > 0) work.notices.push(unassignedText(request.table, unassigned));
+  const table = await findTable(deps.lake, request.table);
+  await checkNewLinks(deps.lake, request.table, columns, withStored(table, personal));
+  noteSeveralPeople(work, table, personal, columns);
 
   return { ...work, request: { ...request, personal } };
 };
@@ -300,9 +324,10 @@ export const noteUndeclared = async (
 
   const others = columns.filter(({ name }) => !personal.has(name.toLowerCase()) && !request.personal?.[name]);
   const found = await cpfColumns(session, relation, others);
+  const declared = [...personal.values(), ...Object.values(request.personal ?? {})];
   if (found.length > 0)
     notices.push(
-      `CPFs in ${found.join(', ')} are not declared personal, so they are neither masked nor erased: add --personal ${found[0]} to mask them, or --personal ${found[0]}:delete to let \`lastro erase\` delete their rows too`,
+      `CPFs in ${found.join(', ')} are not declared personal, so they are neither masked nor erased: add --personal ${found[0]} to mask them, or ${erasureAdvice(found, declared)}`,
     );
 
   const texts = others.filter(({ name, type }) => type === 'string' && !found.includes(name));

@@ -18,7 +18,13 @@ export type PersonsOrder = {
   orderId: string;
   areaId: string;
   createdAt: Date;
-  kept: { ground: 'open' | 'legal_hold' | 'retention'; until: Date | null; holds?: string[] } | null;
+  kept: {
+    ground: 'open' | 'legal_hold' | 'retention';
+    until: Date | null;
+    holds?: string[];
+    /** Under a legal hold: the end of the retention period that keeps the order too. */
+    retainedUntil?: Date;
+  } | null;
 };
 
 /**
@@ -61,13 +67,25 @@ export const ordersOfPerson = async (db: Pool, cpf: string, now: Date): Promise<
   }));
 };
 
-const keptBy = (row: OrderRow, now: Date): PersonsOrder['kept'] => {
-  if (row.holds.length > 0) return { ground: 'legal_hold', until: null, holds: row.holds };
+const keptWithoutHold = (row: OrderRow, now: Date): PersonsOrder['kept'] => {
   if (row.decidido_em === null) return { ground: 'open', until: null };
   if (row.retained_until !== null && row.retained_until <= now) return null;
   return row.first_failure === 'cancelada' || row.first_failure === 'abandoned'
     ? null
     : { ground: 'retention', until: row.retained_until };
+};
+
+const keptBy = (row: OrderRow, now: Date): PersonsOrder['kept'] => {
+  const kept = keptWithoutHold(row, now);
+  if (row.holds.length === 0) {
+    return kept;
+  }
+  return {
+    ground: 'legal_hold',
+    until: null,
+    holds: row.holds,
+    ...(kept?.until && { retainedUntil: kept.until }),
+  };
 };
 
 /**

@@ -45,6 +45,7 @@ export type LakeErasureRequest = Pick<ErasureRequest, 'cpf' | 'at' | 'dryRun'> &
   RowHolds & {
     readonly personIds?: readonly string[];
     readonly codes?: Subject['codes'];
+    readonly namesAndEmails?: Subject['namesAndEmails'];
     readonly suppressionIds?: readonly string[] | undefined;
     readonly keepsSnapshots?: boolean;
   };

@@ -19,6 +19,7 @@ import { parseConfig } from '../platform/config.ts';
 import { answerDocument } from './access/document.ts';
 import { register } from './cli.ts';
 import { registerHold, registerRetention, registerSubjectReports } from './privacy.ts';
+import { receiptDocument } from './receipt/document.ts';
 
 let desk: Desk;
 let dynamo: OrdersStandIn;
@@ -125,6 +126,20 @@ describe('a person whose order is only in DynamoDB, before anything is archived'
     });
     const receipt = await run(registerSubjectReports, ['erasure', 'LGPD-1'], {});
     expect(JSON.parse(receipt.stdout)).toMatchObject({ isComplete: false });
+  });
+
+  it('differs from a person without one, whose receipt calls such orders unsearched only if they were', async () => {
+    const stranger = '90000030325';
+    const notesAfter = async (settings: Record<string, string>): Promise<string> => {
+      await erase(stranger, settings);
+      const { stdout } = await run(registerSubjectReports, ['erasure', 'LGPD-1', '--cpf', stranger], {});
+      return JSON.stringify(receiptDocument(JSON.parse(stdout), stranger, parseConfig(searching)).notes);
+    };
+
+    expect(await notesAfter(searching)).not.toContain('nunca foram arquivadas');
+    expect(await notesAfter({ ...searching, LASTRO_ORDERS_TABLE: 'absent' })).toContain(
+      'nunca foram arquivadas',
+    );
   });
 
   it('is erased with a notice if the table cannot be read', async () => {

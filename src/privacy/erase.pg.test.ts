@@ -92,6 +92,16 @@ describe('lastro erase', () => {
     await desk.db.query(`UPDATE envelopes SET motivo_falha = 'no_rule' WHERE envelope_id = $1`, [orderKey]);
     expect((await erase()).desk.kept).toMatchObject([{ kept: { ground: 'retention' } }]);
     expect((await desk.order(orderKey)).status).toBe('failed');
+
+    await desk.db.query(
+      `INSERT INTO archive_areas (area_id, hold_reason, hold_since, hold_by) VALUES ('CRD01', 'Processo 2', now(), 'x')`,
+    );
+    await erase();
+    await desk.db.query('DELETE FROM archive_areas');
+    const { rows } = await desk.db.query(
+      "SELECT outcome->'kept' AS kept FROM erasure_receipts ORDER BY erased_at DESC LIMIT 1",
+    );
+    expect(rows[0].kept).toMatchObject([{ ground: 'legal_hold', until: expect.stringMatching(/^\d{4}-/) }]);
   });
 
   it('gold.ordens follows the kept order, so nothing is pending', { tags: ['slow'] }, async () => {

@@ -8,6 +8,7 @@ import {
   pathsToCpf,
   retainingTables,
   routesOfTable,
+  subjectName,
   subjectsOf,
 } from '../lake/lake.ts';
 
@@ -33,7 +34,7 @@ export const erasureRules = (
   const isDeclared = ownSubjects(table).length > 0;
   const rules = subjectsOf(graph, table).map(
     (subject): ErasureRule => ({
-      column: subject.parts ? [subject.column, ...(subject.member ?? [])].join('.') : subject.column,
+      column: subjectName(subject),
       paths: pathsToCpf(graph, subject),
       action: isDeclared ? subject.erase : 'follow',
       retain: subject.retain ?? null,

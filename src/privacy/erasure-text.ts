@@ -1,9 +1,10 @@
 import { otherCopiesText, unprotectedText } from '../archive/archive.ts';
-import { unassignedText } from '../lake/lake.ts';
+import { deletingColumnsText, unassignedText } from '../lake/lake.ts';
+import { counted } from '../shared/wording/counted.ts';
 import type { PersonErased } from './erase.ts';
 import { expiringText } from './leftovers.ts';
 import { type SummaryLine, summariseErasure } from './summary.ts';
-import { unsearchedText } from './unsearched-text.ts';
+import { possibleRowsText, unsearchedText } from './unsearched-text.ts';
 
 const linkedAdvice = (table: string): string =>
   `if they must stay, add :linked to the --retain of ${table}, or "linked": true to its "retain"`;
@@ -45,6 +46,18 @@ const uncertainText = ({ texts: { toCheck }, lake, unsearchedOrders }: PersonEra
   ...unsearchedText(lake.unsearched),
 ];
 
+/** The rows whose treatment may be wrong for this person: somebody else's that go, and theirs that may stay. */
+const rowChecks = ({ sharedRows = [], possibleRows = [] }: PersonErased['lake']): string[] => [
+  ...sharedRows.map(
+    ({ table, rows, columns }) =>
+      `check: ${table} loses ${counted(rows, 'row')} shared with somebody else: ${deletingColumnsText(columns)}`,
+  ),
+  ...possibleRows.map(
+    (found) =>
+      `check: ${found.table}: ${possibleRowsText(found)}. Such a row may be somebody else's, so it is not erased. If it is the person's, remove it in the source and with \`lastro table delete ${found.table} --where …\`; a later erasure may not find it again`,
+  ),
+];
+
 const returnAdvice = ({ lake: { keyedByCpf }, isBlocked, dryRun }: PersonErased): string[] => {
   if (!keyedByCpf || isBlocked) {
     return [];
@@ -71,6 +84,7 @@ export const erasureText = (result: PersonErased): string => {
     ...section(dryRun ? 'would be kept' : 'kept', kept),
     ...section(dryRun ? 'to do afterwards' : 'to do', toDo),
     '',
+    ...rowChecks(result.lake),
     ...(archive ? unprotectedText(archive, dryRun) : []),
     // The copies in DynamoDB are under the headings.
     ...(archive ? otherCopiesText({ ...archive, copies: [] }) : []),

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import {
   configuredPolicies,
   findOwnValues,
+  isAboutOtherPerson,
   type LinkGraph,
   type OwnValue,
   readLinkGraph,
@@ -12,7 +13,6 @@ import {
 } from '../lake/lake.ts';
 import { isNameField, mayBeNameField } from '../platform/privacy/search.ts';
 import type { Search } from './contract.ts';
-import { isAboutOtherPerson } from './lake-record.ts';
 import type { Subject } from './lookup.ts';
 
 const isNameOrAddress = ({ column, value }: OwnValue): boolean =>
@@ -36,11 +36,16 @@ export const withLakeAliases = async (
   const shared = textsOf(values.filter(({ isShared }) => isShared));
   const certain = textsOf(values.filter(isNameOrAddress)).filter((text) => !shared.includes(text));
   const aliases = [...new Set([...subject.aliases, ...certain])];
+  const ownNames = textsOf(
+    values.filter(({ column }) => mayBeNameField(column) && !isAboutOtherPerson(column)),
+  );
+
   return {
     ...subject,
     codes,
     aliases,
-    ownNames: textsOf(values.filter(({ column }) => mayBeNameField(column) && !isAboutOtherPerson(column))),
+    ownNames,
+    namesAndEmails: [...new Set([...aliases, ...ownNames, ...textsOf(values.filter(isNameOrAddress))])],
     possibleAliases: textsOf(values).filter((text) => !aliases.includes(text)),
   };
 };

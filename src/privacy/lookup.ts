@@ -12,6 +12,8 @@ export type Subject = Person & {
   readonly possibleAliases?: readonly string[];
   /** The names in the person's lake rows, including names that somebody else also has. */
   readonly ownNames?: readonly string[];
+  /** `aliases`, and the names and e-mail addresses in their lake rows that other rows have too. */
+  readonly namesAndEmails?: readonly string[];
   /** The codes, such as customer numbers, that identify the person in lake tables; see `withLakeAliases`. */
   readonly codes?: readonly PersonCode[];
   /** Their opaque ids, the current one first. */

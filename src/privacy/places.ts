@@ -3,9 +3,11 @@ import { searchMembers } from '../consorcio/consorcio.ts';
 import {
   builtInTables,
   eraseFromLake,
+  type LakeErasure,
   linkGraph,
   readLakeInventory,
   searchLake,
+  sourceGroundsOf,
   withLakeDeps,
 } from '../lake/lake.ts';
 import { eraseFromMandates, mandatesOfPerson } from '../mandates/mandates.ts';
@@ -138,6 +140,14 @@ const aboutPeople = async (): Promise<(table: string) => boolean> => {
   return (table) => !impersonal.includes(table);
 };
 
+type Possible = Pick<LakeErasure, 'possibleRows'>;
+
+/** Drops the matches in public data, where a town may have the person's name. */
+const possibleAmong = (found: Possible, mayBePersonal: (table: string) => boolean): Possible => {
+  const possibleRows = found.possibleRows?.filter(({ table }) => mayBePersonal(table)) ?? [];
+  return possibleRows.length > 0 ? { possibleRows } : {};
+};
+
 const lake = {
   list: ({ config, db: pool, lake }) =>
     withLakeDeps({ config, pool, lake }, async (deps) => {
@@ -154,13 +164,14 @@ const lake = {
           table: each.name,
           policy: each.policy,
           undeclared: each.undeclared,
+          sourceGrounds: sourceGroundsOf(graph, each),
           ...erasureRules(graph, each),
         })),
       };
     }),
-  find: async ({ config, db: pool, lake, cpf, codes, personIds }) => {
+  find: async ({ config, db: pool, lake, cpf, codes, personIds, namesAndEmails }) => {
     const found = await withLakeDeps({ config, pool, lake }, (deps) =>
-      searchLake(deps, { cpf, codes, personIds }),
+      searchLake(deps, { cpf, codes, personIds, namesAndEmails }),
     );
     const mayBePersonal = await aboutPeople();
     return {
@@ -168,11 +179,12 @@ const lake = {
       unsearched: found.unsearched.filter(({ table }) => mayBePersonal(table)),
       ...(found.unreadable && { unreadable: found.unreadable }),
       sharedCodes: found.sharedCodes,
+      ...possibleAmong(found, mayBePersonal),
     };
   },
   erase: async ({ config, db, lake, ...request }) => {
     const captures = (await loadPipelines()).captureIndex(db);
-    const erased = await withLakeDeps({ config, pool: db, lake }, (deps) =>
+    const { possibleRows, ...erased } = await withLakeDeps({ config, pool: db, lake }, (deps) =>
       eraseFromLake(deps, {
         ...request,
         captures,
@@ -183,6 +195,7 @@ const lake = {
     const mayBePersonal = await aboutPeople();
     const tables = {
       ...erased,
+      ...possibleAmong({ possibleRows }, mayBePersonal),
       unlinked: erased.unlinked.filter(mayBePersonal),
       unsearched: erased.unsearched.filter(({ table }) => mayBePersonal(table)),
     };

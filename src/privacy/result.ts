@@ -18,6 +18,8 @@ export type ErasureResult = Leftovers & {
   readonly lake: LakeErasure;
   readonly finalLoads: readonly FinalLoads[];
   readonly database: readonly DatabaseFinding[];
+  /** Set if DynamoDB was scanned for unarchived orders, and no item was left in doubt. */
+  readonly wereUnarchivedOrdersSearched?: boolean;
   /**
    * The table of unarchived orders, if it could not be read, or has incomplete items that may be the person's. That is a
    * doubt, and does not count as remaining data.

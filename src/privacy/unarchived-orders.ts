@@ -69,24 +69,27 @@ export const incompleteItemsText = (count: number, keys: readonly string[]): str
 export const unarchivedLeftovers = async (
   config: Config,
   search: Search,
-): Promise<Pick<ErasureResult, 'remaining' | 'unsearchedOrders'>> => {
+): Promise<Pick<ErasureResult, 'remaining' | 'unsearchedOrders' | 'wereUnarchivedOrdersSearched'>> => {
   if (!searchesDynamoDb(config)) return { remaining: [] };
 
   const place = dynamoDbPlace + config.LASTRO_ORDERS_TABLE;
   try {
     const { orderIds, doubtfulKeys } = await findOrders(config, search);
-    const doubt = doubtfulKeys.length > 0 && {
-      unsearchedOrders: { place, why: incompleteItemsText(doubtfulKeys.length, doubtfulKeys) },
-    };
+    const coverage =
+      doubtfulKeys.length > 0
+        ? {
+            unsearchedOrders: { place, why: incompleteItemsText(doubtfulKeys.length, doubtfulKeys) },
+          }
+        : { wereUnarchivedOrdersSearched: true };
     if (orderIds.length === 0) {
-      return { remaining: [], ...doubt };
+      return { remaining: [], ...coverage };
     }
 
     const duty = search.isHeld
       ? 'keep them under the legal hold'
       : 'remove the person from those that no retention period, legal hold or open signing keeps';
     const why = `unarchived orders name the person (${orderIds.join(', ')}); the order service must ${duty}`;
-    return { remaining: [{ place, rows: orderIds.length, why, needsAction: !search.isHeld }], ...doubt };
+    return { remaining: [{ place, rows: orderIds.length, why, needsAction: !search.isHeld }], ...coverage };
   } catch (error) {
     search.signal.throwIfAborted();
     const why = `its unarchived orders could not be searched; erase again once it can be read: ${maskText(messageOf(error))}`;

@@ -19,7 +19,7 @@ const tableText = ({
   const columns = declared.join(' or ');
   const problem =
     empty === rows
-      ? `no CPF or code at all in ${columns}, as in rows that were anonymised`
+      ? `no CPF or code at all in ${columns}, so Lastro cannot tell whose they are`
       : `no CPF, and no code with a known owner, in ${columns}${empty > 0 ? ` (empty or anonymised in ${empty})` : ''}`;
   const reason = declared.length > 0 ? `: ${problem}` : '';
   const advice = link
@@ -39,6 +39,13 @@ export const unsearchedText = (tables: readonly UnsearchedTable[]): string[] => 
 
   return [...named.map(tableText), ...(others > 0 ? [rest] : [])].map((line) => `not searched: ${line}`);
 };
+
+/** Describes rows that have only the person's name or e-mail address. */
+export const possibleRowsText = ({
+  rows,
+  columns,
+}: NonNullable<LakeErasure['possibleRows']>[number]): string =>
+  `${counted(rows, 'row')} with the person's name or e-mail address in ${columns.join(', ')}, but no CPF or known code`;
 
 export const sharedCodesText = (codes: LakeErasure['sharedCodes']): string[] =>
   codes.map(

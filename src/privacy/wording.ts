@@ -34,6 +34,8 @@ type RelatedTables = {
   /** The tables whose `linked` periods keep a table's rows. */
   readonly keptWith?: readonly string[];
   readonly derivedFrom?: readonly string[];
+  /** The legal grounds of a derived table's sources. */
+  readonly sourceGrounds?: readonly string[];
 };
 
 export const sourceWords = (tables: readonly string[]): string | undefined =>
@@ -45,7 +47,7 @@ export const declaredWords = (
   columns: readonly Declared[],
   /** The table's retention period in words, if it has one. */
   expiry?: string,
-  { keptWith = [], derivedFrom = [] }: RelatedTables = {},
+  { keptWith = [], derivedFrom = [], sourceGrounds = [] }: RelatedTables = {},
 ): { grounds: string[]; period: string } => {
   if (table.startsWith(`${heldNamespace}.`))
     return { grounds: [heldGround], period: 'Até o fim da guarda legal' };
@@ -61,7 +63,10 @@ export const declaredWords = (
     ...keptWith.map((other) => `No mínimo o prazo dos registros vinculados em ${other}`),
   ];
   return {
-    grounds: [...new Set(columns.flatMap(({ ground }) => ground ?? []))],
+    grounds: [
+      ...new Set(columns.flatMap(({ ground }) => ground ?? [])),
+      ...sourceGrounds.map((ground) => `${ground} (da tabela de origem)`),
+    ],
     period:
       [...(expiry ? [expiry] : []), ...new Set(periods)].join('; ') ||
       sourceWords(derivedFrom) ||
@@ -78,6 +83,9 @@ export const unarchivedOrdersNote =
 
 export const unlinkedRowsNote =
   'Registros da base analítica que têm só um código, como o de cliente ou de conta, não foram pesquisados se esse código não está associado ao seu CPF. Você pode pedir ao controlador que os verifique.';
+
+export const namedRowsNote =
+  'Registros da base analítica sem CPF nem código não estão abrangidos, mesmo que tenham o seu nome ou e-mail, pois podem ser de outra pessoa. Você pode pedir ao controlador que os verifique.';
 
 export const documentWords = (document: string): string => documentSpellings(document).at(-1) ?? document;
 

@@ -34,6 +34,6 @@ export const checkPersonalData = (config: Config): Promise<Finding> =>
 
     return warn(
       `CPFs that are neither masked nor erased: ${columns.join(', ')}`,
-      'Declare them, with `lastro load … --personal COLUMN:delete` or `personal` in their pipeline; see docs/reference/access-policies.md.',
+      'Declare them, with `lastro load … --personal COLUMN:delete` or `personal` in their pipeline; see docs/reference/access-policies.md. For a second person in a row, such as a spouse, see docs/desk/two-people.md instead.',
     );
   });

@@ -40,7 +40,7 @@ const notesFor = (config: Config): string[] => [
   'issuedReports lists the reports that name the person. Reports on a whole area may include the person without naming them; their files are deleted after the retention period, and the requester and purpose stay in the audit trail.',
   'database, store and lake list every place in which `lastro erase` finds the person. lake[].records has up to 1,000 rows of the tables that declare whose rows they are, and of SQL models that copy such a CPF column; elsewhere the rows are only counted, because they may be about someone else.',
   'lake[].purposes are those for which unmasked access may be granted: by default, all. lake[].stated.purposes are those declared for the table.',
-  'Not searched: the content of uploaded documents, backups, and names without a CPF in the lake.',
+  'Not searched: the content of uploaded documents, backups, and names in the free text of the lake. Rows that have only the name or e-mail address are counted in `possibleRows`.',
   "Not searched: lake rows that have only a code of the person, such as a customer or account number, unless their table declares a link (`via`). `unsearched` lists their tables. The rows of `sharedCodes` are left out, because they may be somebody else's.",
   searchesDynamoDb(config)
     ? `archive also has the orders that are still in DynamoDB table ${config.LASTRO_ORDERS_TABLE}. Other tables are not searched.`

@@ -15,6 +15,7 @@ import {
   dateWords,
   declaredWords,
   documentWords,
+  namedRowsNote,
   unarchivedOrdersNote,
   unlinkedRowsNote,
 } from '../wording.ts';
@@ -296,15 +297,20 @@ const purposesSection = (
       const { name, purpose, ground, retention } = activityInPortuguese(activity, config);
       return [name, purpose, ground, retention];
     }),
-    ...banksTables(lake).map(({ table, about, personal, keptWith, stated: { purposes, source } }) => {
-      const { grounds, period } = declaredWords(table, Object.values(personal), undefined, { keptWith });
-      return [
-        `${about ?? `Tabela ${table}`}. Origem: ${source || 'não declarada'}`,
-        purposes.length > 0 ? `Consulta permitida para: ${purposes.join('; ')}` : 'Não declarada',
-        grounds.join('; ') || 'Não declarada',
-        period,
-      ];
-    }),
+    ...banksTables(lake).map(
+      ({ table, about, personal, keptWith, sourceGrounds, stated: { purposes, source } }) => {
+        const { grounds, period } = declaredWords(table, Object.values(personal), undefined, {
+          keptWith,
+          sourceGrounds,
+        });
+        return [
+          `${about ?? `Tabela ${table}`}. Origem: ${source || 'não declarada'}`,
+          purposes.length > 0 ? `Consulta permitida para: ${purposes.join('; ')}` : 'Não declarada',
+          grounds.join('; ') || 'Não declarada',
+          period,
+        ];
+      },
+    ),
   ],
 });
 
@@ -342,6 +348,7 @@ export const answerDocument = (report: SubjectReport, cpf: string, config: Confi
           ]
         : []),
       ...(report.unsearched.length > 0 ? [unlinkedRowsNote] : []),
+      ...(report.possibleRows ? [namedRowsNote] : []),
       ...(report.unreadable
         ? [
             `Não foi possível ler ${quantity(report.unreadable.length, 'tabela', 'tabelas')} da base analítica. Pode haver dados seus ali, e você pode pedir ao controlador que verifique.`,

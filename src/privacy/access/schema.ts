@@ -42,6 +42,12 @@ export const subjectReportSchema = z
       .optional()
       .describe('Lake tables that were not searched, because Lastro cannot read them.'),
     sharedCodes: held.readonly().optional().describe("The person's codes that are somebody else's too."),
+    possibleRows: held
+      .readonly()
+      .optional()
+      .describe(
+        "Lake tables with rows that have the person's name or e-mail address, but nobody's CPF or code.",
+      ),
     recipients: held.describe("The systems that were sent the person's data."),
     reads: held.describe('Who read or exported the records that name the person, newest first.'),
     notes: z.array(z.string()),

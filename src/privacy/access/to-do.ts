@@ -1,17 +1,26 @@
+import { erasureAdvice } from '../../lake/lake.ts';
 import type { Config } from '../../platform/config.ts';
 import { bankNameOf } from '../../platform/settings/documents.ts';
 import { counted } from '../../shared/wording/counted.ts';
 import { dynamoDbPlace, incompleteItemsText } from '../unarchived-orders.ts';
+import { possibleRowsText } from '../unsearched-text.ts';
 import type { SubjectReport } from './answer.ts';
 import { banksTables } from './document.ts';
 
 type ToDo = { readonly place: string; readonly text: string };
 type Holding = SubjectReport['lake'][number];
 
-const missingValues = ({ rows, records, columns, isIndirect, withheldColumns }: Holding): string[] => {
+const missingValues = ({
+  rows,
+  records,
+  columns,
+  personal,
+  isIndirect,
+  withheldColumns,
+}: Holding): string[] => {
   if (withheldColumns) {
     return [
-      `the answer leaves out ${withheldColumns.join(', ')}, which a join may have taken from somebody else; read the values with \`lastro sql\`, and add those that are the person's`,
+      `the answer leaves out ${withheldColumns.join(', ')}, which its SQL may have taken from somebody else's row or columns; read the values with \`lastro sql\`, and add those that are the person's`,
     ];
   }
   if (isIndirect || rows <= records.length) {
@@ -19,16 +28,22 @@ const missingValues = ({ rows, records, columns, isIndirect, withheldColumns }: 
   }
 
   const missing = `the answer lacks the values of ${counted(rows - records.length, 'row')}`;
-  const declaration = `--personal ${columns[0] ?? 'COLUMN'}:delete`;
   return records.length > 0
     ? [`${missing}; read them with \`lastro sql\`, and add those that are the person's`]
     : [
-        `${missing}. If they are the person's, declare it, as with \`lastro load … ${declaration}\`, and repeat this command`,
+        `${missing}. If they are the person's, load the table with ${erasureAdvice(columns, Object.values(personal))}, and repeat this command`,
       ];
 };
 
-const missingGround = ({ personal }: Holding): string[] =>
-  Object.values(personal).some(({ ground }) => ground)
+const missingColumns = ({ unattributedColumns }: Holding): string[] =>
+  unattributedColumns
+    ? [
+        `the answer leaves out ${unattributedColumns.join(', ')}, because the row may also be about somebody else. Give each CPF or code column a "with" that lists all of that person's own columns, as in --personal COLUMN:with=A+B (docs/desk/two-people.md), and repeat this command`,
+      ]
+    : [];
+
+const missingGround = ({ personal, sourceGrounds }: Holding): string[] =>
+  sourceGrounds || Object.values(personal).some(({ ground }) => ground)
     ? []
     : [
         'the answer says "Base legal: Não declarada"; give its CPF column a "ground" (docs/reference/access-policies.md)',
@@ -36,13 +51,22 @@ const missingGround = ({ personal }: Holding): string[] =>
 
 /** What the officer must fix or add before sending an answer. */
 export const answerToDo = (
-  { lake, unreadable = [], archive: { skipped } }: SubjectReport,
+  { lake, unreadable = [], possibleRows = [], archive: { skipped } }: SubjectReport,
   config: Config,
 ): ToDo[] => {
   const lines = banksTables(lake).flatMap((holding) =>
-    [...missingValues(holding), ...missingGround(holding)].map((text) => ({ place: holding.table, text })),
+    [...missingValues(holding), ...missingColumns(holding), ...missingGround(holding)].map((text) => ({
+      place: holding.table,
+      text,
+    })),
   );
 
+  for (const found of possibleRows) {
+    lines.push({
+      place: found.table,
+      text: `${possibleRowsText(found)}; read them with \`lastro sql\`, and add those that are the person's`,
+    });
+  }
   for (const { table, problem } of unreadable) {
     lines.push({
       place: table,

@@ -8,6 +8,7 @@ import {
   activityInPortuguese,
   dateWords,
   documentWords,
+  namedRowsNote,
   unarchivedOrdersNote,
   unlinkedRowsNote,
 } from '../wording.ts';
@@ -82,7 +83,10 @@ const keptSection = (
     // A hold or an open order may outlast the retention period.
     const isDated = until !== null && ground !== 'legal_hold' && ground !== 'open';
     const isAlsoRetained = ground === 'legal_hold' && until !== null && until > (runs.at(-1)?.at ?? '');
-    const undated = isAlsoRetained ? `${end}, e no mínimo até ${dateWords(until)}` : end;
+    // An erasure does not look up the retention period of held lake rows.
+    const mayBeRetained = ground === 'legal_hold' && place === 'lake';
+    const open = mayBeRetained ? `${end} e do prazo de guarda, se houver` : end;
+    const undated = isAlsoRetained ? `${end}, e no mínimo até ${dateWords(until)}` : open;
     return [
       recordText(place, id),
       derivedFrom ? derivedWords(derivedFrom) : why,
@@ -126,9 +130,18 @@ const keptSection = (
 const blockNotes = ({ blockedAt }: Receipt): string[] =>
   blockedAt
     ? [
-        `Desde ${dateWords(blockedAt)}, um bloqueio descarta ou anonimiza novos registros seus na base analítica, salvo os que devam ser guardados.`,
+        `Desde ${dateWords(blockedAt)}, um bloqueio descarta ou anonimiza novos registros seus nas tabelas da base analítica configuradas para eliminação, salvo os que devam ser guardados.`,
       ]
     : [];
+
+const sourceOrderNotes = ({ remaining, wereUnarchivedOrdersSearched }: Receipt): string[] => {
+  if (remaining.some((place) => place.startsWith(dynamoDbPlace))) {
+    return [
+      'Ordens que ainda estão no sistema de origem não foram alteradas. A eliminação nelas depende do controlador.',
+    ];
+  }
+  return wereUnarchivedOrdersSearched ? [] : [unarchivedOrdersNote];
+};
 
 const endWords = ({ suppressionEndedAt }: Receipt): string =>
   suppressionEndedAt
@@ -185,11 +198,10 @@ export const receiptDocument = (
       ...blockNotes(receipt),
       'Este comprovante abrange os sistemas de ordens de assinatura e a base analítica, e não outros sistemas do controlador.',
       unlinkedRowsNote,
+      namedRowsNote,
       'Textos livres que citam você sem o CPF, o nome completo ou o e-mail cadastrados podem ter permanecido.',
       'Na base analítica, um texto livre, como a descrição de uma transferência, pode ainda citar o seu nome.',
-      receipt.remaining.some((place) => place.startsWith(dynamoDbPlace))
-        ? 'Ordens que ainda estão no sistema de origem não foram alteradas. A eliminação nelas depende do controlador.'
-        : unarchivedOrdersNote,
+      ...sourceOrderNotes(receipt),
       `As cópias de segurança são guardadas por ${quantity(config.BACKUP_KEEP_DAYS, 'dia')} e depois descartadas. Se uma delas for restaurada, a eliminação é aplicada de novo.`,
       ...(receipt.expiring.length > 0
         ? [

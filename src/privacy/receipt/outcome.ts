@@ -41,6 +41,7 @@ export type Outcome = {
   readonly keptOnGrounds?: ErasureResult['lake']['kept'];
   /** The description of each lake table in which rows were erased or retained, by table name. */
   readonly descriptions?: ErasureResult['lake']['descriptions'];
+  readonly wereUnarchivedOrdersSearched?: boolean;
 };
 
 const keptByLaw = (
@@ -108,7 +109,7 @@ export const keptRecords = (result: ErasureResult, general: readonly string[]): 
 
   const records: KeptRecord[] = [
     ...desk.kept.map(({ orderId, kept }): KeptRecord => {
-      const until = kept?.until?.toISOString().slice(0, 10) ?? null;
+      const until = (kept?.until ?? kept?.retainedUntil)?.toISOString().slice(0, 10) ?? null;
       return {
         place: 'desk',
         id: orderId,
@@ -193,6 +194,7 @@ export const outcomeOf = (result: ErasureResult, kept: readonly KeptRecord[], is
     awaitedBuilds: awaitedBuilds(lake),
     ...(lake.kept.length > 0 && { keptOnGrounds: lake.kept }),
     ...(lake.descriptions && { descriptions: lake.descriptions }),
+    ...(result.wereUnarchivedOrdersSearched && { wereUnarchivedOrdersSearched: true }),
     remaining: placesOf(result.remaining),
     expiring: placesOf(result.expiring),
     activities: activitiesOf(database.filter(({ treatment }) => treatment === 'kept')),

@@ -101,23 +101,38 @@ const englishMarkdown = ({
         ],
       ),
     ]),
-    ...lake.flatMap(({ table, about, readers, purposes, columns, undeclared, publications, derivedFrom }) => [
-      `## ${table}`,
-      `- About: ${about}\n- Readers: ${readers}\n- Unmasked for: ${purposes.join('; ') || 'no purpose'}`,
-      ...(derivedFrom.length > 0 ? [`It is derived from ${derivedFrom.join(', ')}.`] : []),
-      ...publications.map((name) => `The publication ${name} copies it.`),
-      ...undeclared.map((column) => `**Undeclared:** ${column} has CPFs, and is neither masked nor erased.`),
-      markdownTable(
-        ['Column', 'Shown', 'On erasure', 'Retention', 'Ground'],
-        columns.map(({ column, shown, erase, retention, ground }) => [
-          column,
-          shown,
-          erase,
-          retention,
-          ground,
-        ]),
-      ),
-    ]),
+    ...lake.flatMap(
+      ({
+        table,
+        about,
+        readers,
+        purposes,
+        columns,
+        undeclared,
+        publications,
+        derivedFrom,
+        sourceGrounds,
+      }) => [
+        `## ${table}`,
+        `- About: ${about}\n- Readers: ${readers}\n- Unmasked for: ${purposes.join('; ') || 'no purpose'}`,
+        ...(derivedFrom.length > 0 ? [`It is derived from ${derivedFrom.join(', ')}.`] : []),
+        ...(sourceGrounds ? [`Ground of its sources: ${sourceGrounds.join('; ')}`] : []),
+        ...publications.map((name) => `The publication ${name} copies it.`),
+        ...undeclared.map(
+          (column) => `**Undeclared:** ${column} has CPFs, and is neither masked nor erased.`,
+        ),
+        markdownTable(
+          ['Column', 'Shown', 'On erasure', 'Retention', 'Ground'],
+          columns.map(({ column, shown, erase, retention, ground }) => [
+            column,
+            shown,
+            erase,
+            retention,
+            ground,
+          ]),
+        ),
+      ],
+    ),
   ].join('\n\n');
 
 const documentMarkdown = ({ title, facts, notes, sections }: TableDocument): string =>

@@ -40,6 +40,7 @@ const lakeRow = (
     publications,
     keptWith,
     derivedFrom,
+    sourceGrounds,
   }: ProcessingRecord['lake'][number],
   { tablePeriods }: ProcessingRecord,
 ): string[] => {
@@ -47,6 +48,7 @@ const lakeRow = (
   const { grounds, period } = declaredWords(table, columns, expiry && expiryWords(expiry), {
     keptWith,
     derivedFrom,
+    sourceGrounds,
   });
   const data = [
     ...columns.map(({ column }) => column),

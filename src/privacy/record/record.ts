@@ -46,7 +46,7 @@ const columnOf = (column: string, { shown, erase, retain, ground }: PersonalColu
 const lakeTablesOf = async ({ config, db }: Deps, { lake, publications }: Inventory) => {
   const policies = await configuredPolicies(config, db);
 
-  return lake.map(({ table: name, policy, undeclared, rules, keptWith, derivedFrom }) => ({
+  return lake.map(({ table: name, policy, undeclared, rules, keptWith, derivedFrom, sourceGrounds }) => ({
     table: name,
     about: policy.closed ?? policy.about,
     readers: typeof policy.readers === 'string' ? policy.readers : policy.readers.areas.join(', '),
@@ -57,6 +57,7 @@ const lakeTablesOf = async ({ config, db }: Deps, { lake, publications }: Invent
     rules,
     keptWith,
     derivedFrom,
+    ...(sourceGrounds.length > 0 && { sourceGrounds }),
     publications: publications.filter((each) => each.tables.includes(name)).map((each) => each.name),
   }));
 };

@@ -32,6 +32,8 @@ export type LakeRequest = ErasureRequest &
      * to erase from a document in which the person is a party.
      */
     readonly ownNames?: readonly string[];
+    /** All the person's full names and e-mail addresses, shared ones too. Rows that have only these are reported. */
+    readonly namesAndEmails?: readonly string[] | undefined;
     /**
      * Returns SQL that reads the date in `column` from a row that a file load rejected. Such a row is stored as a list
      * of cells without column names. If the column's position in that list is unknown, the SQL uses `otherwise`.
@@ -91,6 +93,10 @@ export type LakeErasure = {
   /** The tables that were not searched at all, because Lastro cannot read them. */
   readonly unreadable?: readonly { table: string; problem: string }[];
   readonly sharedCodes: readonly SharedCode[];
+  /** Deleted rows that were somebody else's too, because several `columns` declare `delete`. */
+  readonly sharedRows?: readonly SharedRows[];
+  /** Rows that identify nobody, but have the person's name or e-mail address in `columns`. They are not erased. */
+  readonly possibleRows?: readonly PossibleRows[];
   /**
    * Columns of personal data that were left in anonymised rows, because the table's settings do not say which person in
    * the row (payer or payee, for example) they describe.
@@ -144,5 +150,10 @@ export type SharedCode = {
   readonly code: string;
   readonly rows: number;
 };
+
+type RowsByColumns = { readonly table: string; readonly rows: number; readonly columns: readonly string[] };
+
+export type SharedRows = RowsByColumns;
+export type PossibleRows = RowsByColumns;
 
 export type ProposedLink = { readonly column: string; readonly via: string };

@@ -22,6 +22,7 @@ import { type LinkGraph, linkGraph, ownSubjects } from '../links/graph.ts';
 import { resolveHeldCodes } from '../links/held-codes.ts';
 import { findSharedCodes, type RowSearch, searchByCodes, silversOf } from '../links/linked-rows.ts';
 import { markPolicyFileTables } from '../links/policy-file.ts';
+import { findPossibleRows } from '../links/possible-rows.ts';
 import { resolveCodes } from '../links/resolve.ts';
 import { withLinkedPeriods } from '../links/retained-codes.ts';
 import type { Route } from '../links/retention-routes.ts';
@@ -176,6 +177,7 @@ export const eraseFromLake = async (
   const codes = given.codes ?? (await resolveCodes(deps, graph, given.cpf, given.suppressionIds));
   const request = { ...given, codes, heldCodes: await resolveHeldCodes(deps, graph, given) };
   const unsearched = await findUnsearched(deps, graph, banksTables, request);
+  const possibleRows = await findPossibleRows(deps, graph, banksTables, request);
   const { unreadable } = await surveyTables(deps.lake);
   const sharedCodes = await findSharedCodes(deps, graph, request);
 
@@ -231,6 +233,7 @@ export const eraseFromLake = async (
       unreadable: unreadable.map(({ name, problem }) => ({ table: name, problem })),
     }),
     sharedCodes,
+    ...(possibleRows.length > 0 && { possibleRows }),
   };
 };
 
@@ -239,7 +242,9 @@ export const eraseFromLake = async (
  */
 const summarise = async (
   walk: Walk,
-): Promise<Pick<LakeErasure, 'erased' | 'remaining' | 'expiring' | 'inSnapshots' | 'unlinked'>> => {
+): Promise<
+  Pick<LakeErasure, 'erased' | 'remaining' | 'expiring' | 'inSnapshots' | 'unlinked' | 'sharedRows'>
+> => {
   const { deps, request, tables, visited, builtIn } = walk;
 
   const namesWhere = (matches: (done: Done) => boolean): string[] =>
@@ -250,6 +255,7 @@ const summarise = async (
   const expiring = namesWhere((done) => done.isExpiring);
   const inSnapshots = namesWhere((done) => done.isInSnapshots);
   const unlinked = namesWhere((done) => done.isUnlinked);
+  const sharedRows = [...visited.values()].flatMap((done) => done.sharedRows ?? []);
 
   const remaining = [...visited.values()].flatMap((done) => done.remaining);
   for (const [name, done] of visited)
@@ -267,5 +273,5 @@ const summarise = async (
 
   for (const each of await findInDropped(deps, request.cpf))
     remaining.push({ ...each, ground: 'dropped', ref: null });
-  return { erased, remaining, expiring, inSnapshots, unlinked };
+  return { erased, remaining, expiring, inSnapshots, unlinked, ...(sharedRows.length > 0 && { sharedRows }) };
 };

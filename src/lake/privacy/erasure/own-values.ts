@@ -4,10 +4,10 @@ import { currentSchema } from '../../iceberg/metadata.ts';
 import { planFiles } from '../../iceberg/scan/scan.ts';
 import { countRows } from '../../maintenance/matching-files.ts';
 import type { GovernedTable } from '../../policies/decide.ts';
+import { recordsOf } from '../access/records.ts';
 import type { LinkGraph } from '../links/graph.ts';
 import type { LakeDeps } from './contract.ts';
 import { isAnyPersonSql, type SoughtPerson } from './matching.ts';
-import { recordsOf } from './records.ts';
 import { declaredSubjects } from './subjects.ts';
 
 /** A text in a column that is declared as the person's, in lower case. `isShared`: somebody else's row has it too. */

@@ -59,7 +59,8 @@ const stagedName = (target: string): string => quoteName(`codes of ${target}`);
 const isKnownCodeSql = (value: string, target: string): string =>
   `coalesce(${value} IN (FROM ${stagedName(target)}), false)`;
 
-const isIdentifiedSql = (subjects: readonly Subject[], fields: readonly Field[]): string =>
+/** SQL for whether a row has a CPF, a CNPJ or a code with a known owner. It needs the codes that `findUnsearched` stages. */
+export const isIdentifiedSql = (subjects: readonly Subject[], fields: readonly Field[]): string =>
   anyOf(
     subjects.map((subject) => {
       const value = subjectValueSql(subject, fields);
@@ -148,6 +149,11 @@ const quarantineCheck = (
   };
 };
 
+/** Whether all of a table's rows come from other lake tables. */
+export const isDerivedTable = ({ policies }: LinkGraph, governed: GovernedTable): boolean =>
+  isCopyTable(governed) ||
+  lineagesOf(policies, governed.name, factsOf(governed.table)).some(({ tables }) => tables.length > 0);
+
 /**
  * Returns the tables that could not be fully searched. Tables with a column that might identify the person come first.
  * @param tables the tables to report on, as they were before the erasure
@@ -176,9 +182,7 @@ export const findUnsearched = async (
   for (const governed of tables) {
     const [{ name, table }, fields] = [governed, fieldsOf(governed)];
     const own = [...ownSubjects(governed), ...scoredLinks(graph, governed)];
-    const isDerived =
-      isCopyTable(governed) ||
-      lineagesOf(graph.policies, name, factsOf(table)).some((lineage) => lineage.tables.length > 0);
+    const isDerived = isDerivedTable(graph, governed);
     const isDeclaredStream = own.length > 0 && rawKindOf(table) === 'events';
     const check =
       isDerived && !isDeclaredStream

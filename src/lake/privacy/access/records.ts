@@ -5,26 +5,29 @@ import { planFiles } from '../../iceberg/scan/scan.ts';
 import { filesWith, queryInGroups } from '../../maintenance/matching-files.ts';
 import { type GovernedTable, rowHash } from '../../policies/decide.ts';
 import type { TablePolicy } from '../../policies/table-policy.ts';
-import type { LakeDeps } from './contract.ts';
-import { hasOtherPersonSql, isPersonSql, type SoughtPerson } from './matching.ts';
-import { anyOf } from './mentions.ts';
-import { withoutParties } from './parties.ts';
-import { needsExactCopy } from './rules.ts';
-import { ownersAmong, type Subject } from './subjects.ts';
+import type { LakeDeps } from '../erasure/contract.ts';
+import { hasOtherPersonSql, isPersonSql, type SoughtPerson } from '../erasure/matching.ts';
+import { anyOf } from '../erasure/mentions.ts';
+import { withoutParties } from '../erasure/parties.ts';
+import { needsExactCopy } from '../erasure/rules.ts';
+import { ownersAmong, type Subject } from '../erasure/subjects.ts';
 
-const maxRecords = 1_000;
+export const maxRecords = 1_000;
 
 /** The placeholder that replaces another person's fields in a JSON document. */
 const otherParty = '(omitido: outra pessoa)';
 
-type Row = Record<string, unknown>;
+export type Row = Record<string, unknown>;
+
+/** `traced`: a SQL model's columns that are known to come from the rows of the person in this column. */
+export type TracedSubject = Subject & { readonly traced?: readonly string[] };
 
 /**
  * Returns the columns that certainly describe the person whom `subject` identifies. If a SQL model copied `cpf` from a
- * source, that is `cpf` alone: a join may have taken `nome` from somebody else's row.
+ * source, a join may have taken `nome` from somebody else's row, so only the traced columns count.
  */
-const certainColumns = (subject: Subject): readonly string[] =>
-  'sources' in subject ? [subject.column] : subject.own;
+const certainColumns = (subject: TracedSubject): readonly string[] =>
+  'sources' in subject ? [subject.column, ...(subject.traced ?? [])] : subject.own;
 
 /**
  * Removes other people's data from a row.
@@ -70,7 +73,7 @@ const withoutOthers = (
 export const recordsOf = async (
   deps: LakeDeps,
   { table, policy }: GovernedTable,
-  subjects: readonly Subject[],
+  subjects: readonly TracedSubject[],
   person: SoughtPerson,
 ): Promise<Row[]> => {
   if (subjects.length === 0) return [];
