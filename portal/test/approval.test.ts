@@ -22,6 +22,15 @@ it('warns once of an ended term, with its act, day and remedy, and keeps remarks
   });
 });
 
+it("names the edited settings that an area's open orders do not follow", () => {
+  const finding = { severity: 'warning' as const, code: 'open_orders_unchanged', field: '', message: '' };
+  const findings = [{ ...finding, parameters: ['product', 'maxAmount'], openOrders: 2 }];
+
+  expect(sortFindings({ findings, names: {} }).warnings).toEqual([
+    expect.stringMatching(/^A mudança de “Produto” e “Valor máximo” não alcança 2 ordens em aberto/),
+  ]);
+});
+
 it('joins the acts that gain the same signers, with the general rule first', () => {
   const row = {
     channel: null,

@@ -1,6 +1,7 @@
 import { consolidationEffects } from '../../src/consolidate/edit-effects.ts';
 import { sqlFileEffects } from '../../src/lake/sql-models/sql-file/edit-effects.ts';
 import { recipeColumnEffects, recipeEffects } from '../../src/load/recipe/edit-effects.ts';
+import { type AreaEffect, areaEffects } from '../../src/mandates/model/area-effects.ts';
 import * as pipelines from '../../src/pipelines/edit-effects.ts';
 import { goldEffects } from '../../src/pipelines/gold/edit-effects.ts';
 import type { EditEffect } from '../../src/shared/edit-effect.ts';
@@ -41,6 +42,26 @@ const kinds: Record<string, Readonly<Record<string, EditEffect>>> = {
   'Recipe column': recipeColumnEffects,
 };
 
+const areaMeanings: Record<AreaEffect, string> = {
+  admission: 'Checked only when an order is placed',
+  term: 'An order keeps the value with which it was placed',
+  current: 'The current value applies, also to an extension of an open order',
+  retention: 'A [longer period](../desk/retention.md#the-other-settings) also applies to stored orders',
+};
+
+const areasSection = (): string[] => {
+  const rows = Object.entries(areaMeanings).map(([effect, meaning]) => {
+    const fields = Object.entries(areaEffects).filter(([, own]) => own === effect);
+    return [meaning, fields.map(([field]) => code(field)).join(', ')];
+  });
+
+  return [
+    '## Areas',
+    'An [edit of an area](mandates-file.md#editing-an-area) applies to every later order. For earlier orders, it depends on the field.',
+    table(['Effect', 'Fields'], rows),
+  ];
+};
+
 export const editsPage = (): string => {
   const titles = Object.values(effects).map(([title]) => title);
   const rows = Object.entries(kinds).map(([kind, fields]) => [
@@ -60,6 +81,7 @@ export const editsPage = (): string => {
       table(['Effect', 'Meaning'], Object.values(effects)),
       table(['Definition', ...titles], rows),
       "An edited check with `onFail: 'quarantine'` rebuilds silver. A recipe is applied by `lastro table alter --recipe`, not by a pass.",
+      ...areasSection(),
     ],
   );
 };

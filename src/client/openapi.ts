@@ -3478,6 +3478,9 @@ export type MandatePreview = {
   findings: {
     severity: 'error' | 'warning' | 'info';
     roles?: { held: string; named: string };
+    products?: { written: string; alike: string };
+    parameters?: string[];
+    openOrders?: number;
     code: string;
     field: string;
     power?: string;

@@ -12,6 +12,7 @@ import { valueAt } from '../shared/json-pointer.ts';
 import { recordWarnings } from './conversion/open-readings.ts';
 import { mandatesPlace, screenEntry } from './erasure/erased-returns.ts';
 import { type FileIssue, fieldOf, type RawEntry } from './file/read.ts';
+import { areaWarnings } from './model/area-warnings.ts';
 import { checkEntry, documentsUsed, type KeyUse, keysUsed, unknownKey } from './model/check.ts';
 import { withBuiltIn } from './model/reference-data.ts';
 import type { Issue, Kind } from './model/schema.ts';
@@ -112,6 +113,9 @@ export const applyEntries = async <Preview>(
       known[entry.kind].push(entry.content);
     if (entry.kind === 'companies' && warnings.length < maxWarnings)
       warnings.push(...(await recordWarnings(entry.content, setting)).map(located));
+    if (entry.kind === 'areas') {
+      warnings.push(...areaWarnings(entry.content).map(located));
+    }
     const row = rowOf(options.isCorrection ? entry : await keepingFormerHolders(staging.db, entry));
     const documents = cited.filter(({ sha256 }) => row.conteudo.includes(sha256));
     const named =

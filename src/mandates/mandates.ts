@@ -14,7 +14,7 @@ export {
 export type { AffectedOrder, OpenOrders } from './changes/schema.ts';
 export { parseOption } from './commands/options.ts';
 export { openSources } from './commands/sources.ts';
-export { findWarnings } from './conversion/stored-warnings.ts';
+export { findAreaWarnings, findWarnings } from './conversion/stored-warnings.ts';
 export { eraseFromMandates, type MandateErasure, namesErasedPerson } from './erasure/erasure.ts';
 export { approvalOfFact, covers } from './model/approval-terms.ts';
 export { isAfterDeath } from './model/deaths.ts';

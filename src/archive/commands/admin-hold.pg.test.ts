@@ -47,6 +47,13 @@ it('holds an area that has no orders yet, and warns that this protects no order'
   expect((await archive('hold', 'CDR01', '--release')).stderr).toBe('');
 });
 
+it('warns of an age for an unknown area', async () => {
+  const { stderr } = await archive('area', 'PORD2', '--older-than', '12mo');
+
+  expect(stderr).toMatch(/order of area PORD2, so this age applies to no order yet.*Known areas: /);
+  expect((await archive('area', 'PORD2', '--older-than', 'default')).stderr).toBe('');
+});
+
 it('refuses a retention period for a customer instead of an area', async () => {
   await expect(archive('area', '43464097000104', '--retention-months', '60')).rejects.toThrow(
     /that is a CPF or CNPJ.*client-orders.*lastro archive area AREA --re/,

@@ -33,7 +33,7 @@ import { readVersions } from '../table/read-versions.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import { compactArchive } from '../writing/compact.ts';
 import type { OrderStore } from '../writing/dependencies.ts';
-import { checkArea } from './area-check.ts';
+import { checkAgedArea, checkArea } from './area-check.ts';
 import { notArchivedText, restoreDesk, showDeskOrder } from './desk.ts';
 
 type Json = { json?: boolean };
@@ -343,7 +343,10 @@ export const areaCommand = (
     const change = areaChange(options);
     const protection = protectionOf(change);
     const warning =
-      protection && areaId !== undefined && (await checkArea({ db: pool, lake }, areaId, protection));
+      areaId !== undefined &&
+      (protection
+        ? await checkArea({ db: pool, lake }, areaId, protection)
+        : change.olderThan && (await checkAgedArea(pool, areaId)));
     if (Object.values(change).some((value) => value !== undefined)) {
       if (areaId === undefined) throw new ExpectedError('expected the id of an area to change');
       if (!options.dryRun) {

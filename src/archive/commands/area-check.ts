@@ -17,6 +17,11 @@ const knownAreas = async (db: Db): Promise<string[]> => {
   return rows.map(({ id }) => id);
 };
 
+const unknownAreaText = (id: string, areas: readonly string[], consequence: string): string => {
+  const listed = [...areas.slice(0, maxListed), ...(areas.length > maxListed ? ['…'] : [])];
+  return `neither the desk nor the archive has an order of area ${id}, so ${consequence}. Known areas: ${listed.join(', ') || 'none'}`;
+};
+
 const areaOfOrder = async (deps: Deps, orderId: string): Promise<string | undefined> => {
   const { rows } = await deps.db.query<{ area_id: string }>(
     `SELECT area_id FROM envelopes WHERE envelope_id = $1
@@ -56,6 +61,11 @@ export const checkArea = async (
       `nothing was changed: that is a CPF or CNPJ, and a ${rule} covers a whole area. The report \`client-orders\` shows the areas of a customer's orders; for each, run \`${commandFor('AREA')}\``,
     );
 
-  const listed = [...areas.slice(0, maxListed), ...(areas.length > maxListed ? ['…'] : [])];
-  return `neither the desk nor the archive has an order of area ${id}, so this ${rule} protects no order yet. Known areas: ${listed.join(', ') || 'none'}`;
+  return unknownAreaText(id, areas, `this ${rule} protects no order yet`);
+};
+
+/** Returns a warning if an age for archiving is about to be set on an id that is no known area. */
+export const checkAgedArea = async (db: Db, id: string): Promise<string | undefined> => {
+  const areas = await knownAreas(db);
+  return areas.includes(id) ? undefined : unknownAreaText(id, areas, 'this age applies to no order yet');
 };

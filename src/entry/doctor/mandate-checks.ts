@@ -36,14 +36,18 @@ const descriptions: Record<Exclude<Warning['code'], Alias>, string> = {
 const maxNamedFor = (code: string): number => (code.startsWith('role_') ? 20 : Number.POSITIVE_INFINITY);
 
 /**
- * The `lastro doctor` check that lists the companies whose stored mandates have warnings, such as a rule that
+ * The `lastro doctor` check that lists the companies and areas whose stored records have warnings, such as a rule that
  * needs a role that nobody holds.
  */
 export const checkMandates = (config: Config): Promise<Finding> =>
   checkStoredData(config, async (pool) => {
-    const { findWarnings } = await import('../../mandates/mandates.ts');
+    const { findAreaWarnings, findWarnings } = await import('../../mandates/mandates.ts');
     const { checked, companies } = await findWarnings(pool, new Date());
-    if (companies.length === 0) return ok(`no warnings (companies checked: ${checked})`);
+    const ofAreas = await findAreaWarnings(pool, new Date());
+    if (companies.length + ofAreas.length === 0) {
+      return ok(`no warnings (companies checked: ${checked})`);
+    }
+
     const lines = Object.entries(descriptions).flatMap(([code, description]) => {
       const names = companies
         .filter(({ codes }) => codes.some((one) => one === code))
@@ -53,7 +57,7 @@ export const checkMandates = (config: Config): Promise<Finding> =>
       return names.length > 0 ? [`${description}: ${names.slice(0, maxNamed).join(', ')}${more}`] : [];
     });
     return warn(
-      lines.join('; '),
+      [...lines, ...ofAreas].join('; '),
       'For details, run `lastro mandates export | lastro mandates apply - --dry-run`; see "Warnings" in docs/reference/mandates-file.md.',
     );
   });

@@ -1,6 +1,7 @@
 import type { AreaParameters } from '../../partners/partners.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { decimalText } from '../../shared/decimal.ts';
+import { type AreaEffect, areaEffects } from '../model/area-effects.ts';
 import type { Preview } from './schema.ts';
 
 export type ParameterChange = Preview['parameters'][number];
@@ -137,4 +138,14 @@ export const changedParameters = (before: AreaParameters, after: AreaParameters)
     valuesOf(after, statesMax),
     (name) => loosening[name] ?? (() => true),
   );
+};
+
+const effects: Readonly<Partial<Record<string, AreaEffect>>> = areaEffects;
+
+/** Whether an order that was placed before this change may differ from one placed after it. */
+export const isKeptByOrders = ({ name, before, after, loosens }: ParameterChange): boolean => {
+  // A wider admission still admits the earlier orders. A list may be both widened and narrowed.
+  const onlyWidens = name === 'callbacks' ? after === true : loosens && !loosening[name]?.(after, before);
+
+  return effects[name] === 'term' || (effects[name] === 'admission' && !onlyWidens);
 };

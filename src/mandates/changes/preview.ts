@@ -8,6 +8,7 @@ import { grantWarnings } from '../model/individuals/check-grants.ts';
 import { type Area, type Company, type Entry, keyOf, type Person } from '../model/schema.ts';
 import { readRepresentedNames } from '../store/history.ts';
 import { doubtOf } from '../view/reading.ts';
+import { areaFindings } from './area-findings.ts';
 import {
   type CompanyImpact,
   companyImpact,
@@ -25,6 +26,7 @@ import {
   readServedPowers,
 } from './in-force.ts';
 import { keptPowerFindings } from './kept-powers.ts';
+import { misspeltProducts } from './misspelt-products.ts';
 import { officeChangesOf } from './office-changes.ts';
 import type { Preview } from './schema.ts';
 
@@ -63,6 +65,7 @@ export const previewRecords = async (
       kind === 'companies' ? [[content.cnpj, { content, version: 0 }] as const] : [],
     ),
   );
+  const misspelt = isDecided ? [] : await misspeltProducts(db, records);
   const previews: Preview[] = [];
   for (const record of records) {
     await setImmediate();
@@ -82,6 +85,13 @@ export const previewRecords = async (
             at,
           )
         : await personImpact(deps, record, { before, compared }, at);
+    const ofArea =
+      record.kind === 'areas' && !isDecided
+        ? await areaFindings(deps, record.content, {
+            isNew: before === null,
+            parameters: compared.parameters,
+          })
+        : [];
     previews.push({
       kind: record.kind,
       key,
@@ -97,6 +107,10 @@ export const previewRecords = async (
         ...keptPowerFindings(before, record, at),
         ...(record.notices ?? []).map((notice) => ({ ...notice, severity: 'warning' as const, field: '' })),
         ...(isDecided ? [] : sourceFindings(deps, record, compared)),
+        ...misspelt
+          .filter((one) => one.kind === record.kind && one.key === key)
+          .map(({ finding }) => finding),
+        ...ofArea,
         ...impact.findings,
       ],
     });

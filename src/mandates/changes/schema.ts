@@ -142,6 +142,17 @@ export const previewSchema = z
           .object({ held: z.string(), named: z.string() })
           .optional()
           .describe("With `role_not_named`: the entry's spelling of its role, and a rule's."),
+        products: z
+          .object({ written: z.string(), alike: z.string() })
+          .optional()
+          .describe("With `product_similar`: the record's spelling of a product, and another record's."),
+        parameters: z
+          .array(z.string())
+          .optional()
+          .describe(
+            "With `open_orders_unchanged`: the area's edited settings that its open orders do not follow.",
+          ),
+        openOrders: z.int().optional().describe('With `open_orders_unchanged`: the number of those orders.'),
         code: z.string(),
         field: z.string().describe('Path within the record, such as `rules[1]`.'),
         power: z.string().optional().describe('The act concerned, if the finding is about one.'),

@@ -22,7 +22,7 @@ import { readRecords } from '../store/records.ts';
 import { type Correction, correctedOrderText, reviewCorrection } from './correct.ts';
 import { parseOption } from './options.ts';
 import { openSources } from './sources.ts';
-import { stagedKeptPowers } from './staged-warnings.ts';
+import { omittedAreasNote, stagedKeptPowers, stagedProductWarnings } from './staged-warnings.ts';
 import { findingLines, previewText } from './text.ts';
 
 export type ApplyCommandOptions = {
@@ -93,11 +93,13 @@ export const importCommand = async (
 
 const maxPreviews = 20;
 
+/** Previews the first changed records of the file, and after them every other changed area. */
 const previewStaged = async (context: CliContext, db: Db, only?: 'findings'): Promise<Preview[]> => {
   const { rows } = await db.query<Proposed>(
-    `SELECT tipo AS kind, conteudo::json AS content, coalesce(m.versao, 0) AS "basedOn"
-     FROM staged s LEFT JOIN mandatos m USING (tipo, chave)
-     WHERE m.hash_sha256 IS DISTINCT FROM s.hash_sha256 ORDER BY linha LIMIT ${maxPreviews}`,
+    `SELECT tipo AS kind, conteudo::json AS content, coalesce(versao, 0) AS "basedOn"
+     FROM (SELECT tipo, conteudo, versao, row_number() OVER (ORDER BY linha) AS place
+       FROM staged s LEFT JOIN mandatos m USING (tipo, chave) WHERE m.hash_sha256 IS DISTINCT FROM s.hash_sha256) changed
+     WHERE place <= ${maxPreviews} OR tipo = 'areas' ORDER BY place`,
   );
   return withOpened(openSources(context), (sources) =>
     previewRecords({ ...sources, only }, rows, new Date()),
@@ -154,7 +156,8 @@ const store = async (
   const { dryRun = false, json, document, correction } = options;
   const review = async (staged: Db) => ({
     preview: dryRun ? await previewStaged(context, staged) : await checkStaged(context, staged),
-    urgent: await stagedKeptPowers(staged, new Date()),
+    urgent: [...(await stagedKeptPowers(staged, new Date())), ...(await stagedProductWarnings(staged))],
+    note: await omittedAreasNote(staged),
     corrected: correction && (await reviewCorrection(staged, correction, dryRun)),
   });
 
@@ -188,10 +191,15 @@ const store = async (
     );
   }
   const { counts } = result;
-  const { preview = [], urgent = [], corrected } = result.preview ?? {};
+  const { preview: checked = [], urgent = [], note = '', corrected } = result.preview ?? {};
+  const preview = checked.slice(0, maxPreviews);
   const warnings = [...urgent, ...result.warnings];
   await write(context.stderr, lines(warnings, 'warning: '));
-  if (!dryRun) await write(context.stderr, findingLines(preview, warnings).join(''));
+  // A dry run prints the findings of the first records within their previews.
+  await write(
+    context.stderr,
+    findingLines(checked.slice(dryRun ? maxPreviews : 0), warnings).join('') + note,
+  );
   if (retentionDays !== (await evidenceDaysOf(db))) await write(context.stderr, retentionNotice);
   const changes = sum(Object.values(counts).map(({ created, changed }) => created + changed));
   const output = [
@@ -210,7 +218,7 @@ const store = async (
     ...(Object.keys(counts).length === 0 ? ['The file has no entries.'] : []),
     ...(dryRun ? ['Dry run: nothing was stored.'] : []),
   ];
-  const findings = preview.flatMap(({ kind, key, findings: own }) =>
+  const findings = checked.flatMap(({ kind, key, findings: own }) =>
     own.filter(({ severity }) => severity !== 'info').map((finding) => ({ kind, key, ...finding })),
   );
   await writeOutput(
@@ -221,7 +229,7 @@ const store = async (
       ...counts,
       warnings,
       ...sheet,
-      ...(dryRun ? { preview } : findings.length > 0 && { findings }),
+      ...(dryRun ? { preview: checked } : findings.length > 0 && { findings }),
       ...(corrected && { correctedOrders: corrected.orders }),
     },
     output.join('\n'),

@@ -1,5 +1,6 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { keptPowerFields, keptPowerFindings } from '../changes/kept-powers.ts';
+import { stagedMisspeltProducts } from '../changes/misspelt-products.ts';
 import type { FileIssue } from '../file/read.ts';
 import type { Entry } from '../model/schema.ts';
 
@@ -31,4 +32,34 @@ export const stagedKeptPowers = async (db: Db, now: Date): Promise<FileIssue[]> 
         warnings.push({ line: row.line, field, message });
   }
   return warnings;
+};
+
+/** Warns about the products in the whole file that seem misspelt. */
+export const stagedProductWarnings = async (db: Db): Promise<FileIssue[]> =>
+  (await stagedMisspeltProducts(db)).map(({ line, finding: { field, message } }) => ({
+    line,
+    field,
+    message,
+  }));
+
+const maxAreasNamed = 10;
+
+/**
+ * Returns a note that names the active areas that a file with areas leaves out, since removing or renaming an area in
+ * the file does not close it. It is no warning, because a file may well hold only some areas.
+ */
+export const omittedAreasNote = async (db: Db): Promise<string> => {
+  const { rows } = await db.query<{ id: string }>(
+    `SELECT chave AS id FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)
+     WHERE tipo = 'areas' AND conteudo::json ->> 'active' IS DISTINCT FROM 'false'
+       AND EXISTS (SELECT FROM staged WHERE tipo = 'areas')
+       AND chave NOT IN (SELECT chave FROM staged WHERE tipo = 'areas') ORDER BY chave`,
+  );
+  if (rows.length === 0) {
+    return '';
+  }
+
+  const named = rows.slice(0, maxAreasNamed).map(({ id }) => id);
+  const more = rows.length > named.length ? ` and ${rows.length - named.length} more` : '';
+  return `note: stored areas that are not in this file stay active: ${named.join(', ')}${more}. To close one, list it with "active: false"\n`;
 };

@@ -1,7 +1,9 @@
 import type { Db } from '../../platform/postgres/pool.ts';
+import { fieldOf } from '../file/read.ts';
 import { recordsOf } from '../file/write.ts';
+import { areaWarnings } from '../model/area-warnings.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
-import type { Company } from '../model/schema.ts';
+import type { Area, Company } from '../model/schema.ts';
 import type { Warning } from '../model/warning.ts';
 import { readStoredCatalog } from '../store/records.ts';
 import { recordWarnings } from './open-readings.ts';
@@ -25,4 +27,16 @@ export const findWarnings = async (db: Db, now: Date): Promise<{ checked: number
     if (codes.length > 0) companies.push({ cnpj: company.cnpj, name: company.name, codes });
   }
   return { checked, companies };
+};
+
+/** Returns a line for each warning about the settings of an active area. */
+export const findAreaWarnings = async (db: Db, now: Date): Promise<string[]> => {
+  const texts = await Array.fromAsync(recordsOf(db, 'areas', { before: now }));
+
+  return texts
+    .map((text): Area => JSON.parse(text))
+    .filter(({ active }) => active !== false)
+    .flatMap((area) =>
+      areaWarnings(area).map(({ path, message }) => `area ${area.id}: ${fieldOf(path)}: ${message}`),
+    );
 };

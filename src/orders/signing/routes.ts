@@ -203,9 +203,10 @@ export const signingRoutes =
           }),
           operationId: 'revalidateOrder',
           problems: [...problems, 'partner-unavailable'],
-          summary: 'Revalidate an order that is awaiting signatures against current data',
+          summary:
+            'Revalidate an order that is awaiting signatures against current mandates and partner data',
           description:
-            'A quorum replaces the decision and its certificate. Without a quorum the order is withdrawn, unless `hold` is true. If a review is needed, the order goes on hold and the response is 409.',
+            'The order keeps the settings that its area had when it was placed. A quorum replaces the decision and its certificate. Without a quorum the order is withdrawn, unless `hold` is true. If a review is needed, the order goes on hold and the response is 409.',
         },
         { serialPerClient: true },
       ),

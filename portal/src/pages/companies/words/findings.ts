@@ -2,10 +2,12 @@
 // and warnings such as an amount range that no rule covers.
 
 import type { CompanyMandate, MandatePreview } from '../../../../../src/client/openapi.ts';
-import { given, type Names, named } from '../../../../../src/shared/wording/mandates.ts';
+import { quantity } from '../../../../../src/shared/wording/formats.ts';
+import { and, given, type Names, named } from '../../../../../src/shared/wording/mandates.ts';
 import { entryOf, shownFindings } from '../../../../../src/shared/wording/shown-findings.ts';
 import { date } from '../../../format.ts';
 import { upperFirst } from '../../../words/words.ts';
+import { parameterNames } from './parameter-names.ts';
 
 export const lapseWords = ({ kind, name, role, what = name }: CompanyMandate['lapses'][number]): string =>
   ({ term: `Mandato de ${name} (${role})`, rule: what, approval: upperFirst(name) })[kind];
@@ -103,6 +105,10 @@ const warnings: Names = {
     'Este cadastro substitui os dados do sistema parceiro, que não respondeu para a comparação. Abra a proposta de novo quando ele voltar.',
   not_in_force:
     'As ordens consultam o sistema parceiro e não vão ler este cadastro. Faça a alteração no sistema parceiro.',
+  area_id_similar:
+    'Já existe uma área com este código, com outras maiúsculas e minúsculas. Esta alteração cria uma segunda área. Para alterar a que existe, use o código dela.',
+  deadline_above_maximum:
+    'O prazo para assinar passa do máximo, que só limita o prazo pedido numa ordem ou prorrogação. Reduza o prazo ou aumente o máximo.',
   term_ended:
     'O mandato terminou nessa data. Lance a ata que o renova, ou indique que os eleitos seguem no cargo.',
 };
@@ -116,6 +122,24 @@ const remarks: Names = {
   unread_restriction: 'Esta proibição manda as ordens para revisão.',
   grant_open_ended: 'A procuração não tem prazo. Confira se o contrato social ou o estatuto admite isso.',
   not_fully_checked: 'As regras são extensas demais para uma conferência completa.',
+};
+
+const parameterWords = (name: string): string => `“${parameterNames[name] ?? name}”`;
+
+/** Words the findings about an area's settings that carry their own details. */
+const areaWords = ({ code, field, products, parameters = [], openOrders }: Finding): string | undefined => {
+  if (products) {
+    return `O produto é “${products.written}”, e outro cadastro cita “${products.alike}”. Regras e limites só valem para o produto com a mesma grafia. Se são o mesmo, corrija-a.`;
+  }
+  if (code === 'setting_without_effect') {
+    return `${parameterWords(field)} não tem efeito com os outros parâmetros desta área. Confira-os.`;
+  }
+  if (openOrders === undefined) {
+    return undefined;
+  }
+
+  const orders = quantity(openOrders, 'ordem em aberto', 'ordens em aberto');
+  return `A mudança de ${and.format(parameters.map(parameterWords))} não alcança ${orders}: cada ordem mantém os parâmetros de quando foi criada. Se uma delas deve seguir a mudança, cancele-a ou retire-a, e crie outra.`;
 };
 
 /** Words a finding after the entry, the acts and the day that it is about. */
@@ -136,7 +160,7 @@ export const findingWords = (finding: Finding, names: Names): string => {
     code === 'death_removed' &&
     entry === 'diedOn' &&
     'Assinaturas posteriores ao óbito podem voltar a contar, porque esta alteração retira ou adia a data. Se não foi um engano, mantenha-a.';
-  const specific = postponed || spelling;
+  const specific = postponed || (spelling ?? areaWords(finding));
 
   return given([about, specific ?? warnings[code] ?? remarks[code] ?? message]).join(': ');
 };

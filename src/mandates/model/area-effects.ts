@@ -1,0 +1,44 @@
+import type { Area } from './schema.ts';
+
+/**
+ * What an edit of an area's field means for the orders that were placed before it.
+ *
+ * - `admission`: checked only when an order is placed.
+ * - `term`: copied into the order when it is placed, and used by all its decisions.
+ * - `current`: read whenever it is needed.
+ * - `retention`: a longer period reaches stored orders, and a shorter one does not.
+ */
+export type AreaEffect = 'admission' | 'term' | 'current' | 'retention';
+
+export const areaEffects: Readonly<Record<Exclude<keyof Area, 'id'>, AreaEffect>> = {
+  active: 'admission',
+  platforms: 'admission',
+  signatureMethods: 'admission',
+  powers: 'admission',
+  requesters: 'admission',
+  amountRequired: 'admission',
+  minAmount: 'admission',
+  maxAmount: 'admission',
+  minGuarantors: 'admission',
+  maxGuarantors: 'admission',
+  signingHosts: 'admission',
+  callbacks: 'admission',
+  product: 'term',
+  declaredPowers: 'term',
+  guarantorPower: 'term',
+  securesOwnDebt: 'term',
+  requiresCivilRecords: 'term',
+  decisionDeadlineDays: 'term',
+  tracksSignatures: 'term',
+  signingDeadlineDays: 'term',
+  awaitPendingChanges: 'term',
+  draftRetentionDays: 'term',
+  signingUrl: 'term',
+  notify: 'term',
+  refusalEmail: 'term',
+  name: 'current',
+  acronym: 'current',
+  costCenter: 'current',
+  maxSigningDeadlineDays: 'current',
+  evidenceRetentionDays: 'retention',
+};
