@@ -259,7 +259,7 @@ export type Cadence = {
   readonly lookback?: number;
   /**
    * Max time range of one request, in minutes, hours or days according to `every`. Longer ranges are split.
-   * Default 366, or 1 if a key column comes from the request.
+   * Default 366, or 1 if the key has only one end of the request's range.
    */
   readonly requestSpan?: number;
   /**

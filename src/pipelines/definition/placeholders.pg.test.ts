@@ -135,3 +135,27 @@ it('a report whose key is the requested day gets one row for each day', async ()
     { dia: '2024-01-02', n: 2 },
   ]);
 });
+
+it('a report whose key has both ends of the request gets one row for the period', async () => {
+  served = ['2024-01-01', '2024-01-02', '2024-01-02'].map((time, id) => ({ id, time }));
+  fixture.setClock('2024-01-03T03:00:00Z');
+
+  await fixture.run(
+    definePipeline({
+      name: 'periods',
+      about: 'calls per period',
+      source: { kind: 'http', base: 'http://127.0.0.1:9', path: '/total?from={from:date}&to={to:date}' },
+      windows: [{ every: 'day', from: '2024-01-01' }],
+      silver: {
+        columns: {
+          de: { type: 'date', from: { request: 'from' } },
+          ate: { type: 'date', from: { request: 'to' } },
+          n: { type: 'int' },
+        },
+        key: ['de', 'ate'],
+      },
+    }),
+  );
+
+  expect(await fixture.rows('silver.periods', 'de::VARCHAR AS de, n')).toEqual([{ de: '2024-01-01', n: 3 }]);
+});

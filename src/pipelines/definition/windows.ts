@@ -140,16 +140,23 @@ export type RangeRequest = { readonly slice: Slice; readonly from: Date; readonl
 const rangedCadence = (pipeline: Pipeline, name: CadenceName): Cadence | undefined =>
   pipeline.source.kind === 'stream' || isIncremental(pipeline) ? undefined : cadenceNamed(pipeline, name);
 
-/** Whether a key column comes from the request's range, as the day of a report of totals does. */
-export const isKeyedByRequest = ({ silver: { key, columns } }: Pipeline): boolean =>
-  key.some((name) => {
-    const from = columns[name]?.from;
-    return typeof from === 'object' && 'request' in from;
-  });
+/** The ends of the request's range that are key columns, as the day of a report of totals is. */
+const keyedEnds = ({ silver: { key, columns } }: Pipeline): Set<'from' | 'to'> =>
+  new Set(
+    key.flatMap((name) => {
+      const from = columns[name]?.from;
+      return typeof from === 'object' && 'request' in from ? [from.request] : [];
+    }),
+  );
 
-/** Max windows in one request. If the range is part of the key, a wider request would give one row for several. */
+export const isKeyedByRequest = (pipeline: Pipeline): boolean => keyedEnds(pipeline).size > 0;
+
+/**
+ * Max windows in one request. A key with one end of the range names one window, so a wider request would give one row
+ * for several. A key with both ends describes a range of any length.
+ */
 export const requestSpanOf = (pipeline: Pipeline, { requestSpan }: Cadence): number =>
-  requestSpan ?? (isKeyedByRequest(pipeline) ? 1 : 366);
+  requestSpan ?? (keyedEnds(pipeline).size === 1 ? 1 : 366);
 
 /** The earlier range that a window which begins at `start` requests again. It is empty without a `lookback`. */
 export const lookbackOf = (pipeline: Pipeline, name: CadenceName, start: Date): Window => {
