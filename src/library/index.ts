@@ -29,6 +29,8 @@ export { definePipeline, defineSqlModel, type PipelineKit, secret } from '../pip
 export type {
   GoldInput,
   HttpSourceInput,
+  HttpSourceShorthand,
   PipelineInput,
+  PipelineShorthand,
   SilverColumnInput,
 } from '../pipelines/definition/input.ts';

@@ -17,7 +17,7 @@ import {
 } from './declaration.ts';
 import { goldErrors, shapeErrors } from './declaration-schema.ts';
 import { httpSourceErrors, requestSlices } from './http-faults.ts';
-import { type GoldInput, normalizeGold, normalizeInput, type PipelineInput } from './input.ts';
+import { type GoldInput, normalizeGold, normalizeInput, type PipelineShorthand } from './input.ts';
 import { readsFullLists, returnsChanges } from './windows.ts';
 
 const columnShape = /^[a-z][a-z0-9_]*$/;
@@ -174,7 +174,7 @@ const adaptedSource = (source: CustomSource, silver: Silver): CustomSource => {
  * Validates a declaration. A pipeline file exports the result as its default.
  * @throws ExpectedError listing all validation errors
  */
-export const definePipeline = (input: PipelineInput): Pipeline => {
+export const definePipeline = (input: PipelineShorthand): Pipeline => {
   const errors = shapeErrors(input);
   try {
     errors.push(...checkConsistency(normalizeInput(input)));

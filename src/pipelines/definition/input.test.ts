@@ -4,6 +4,7 @@ import { silverHash } from './code-hash.ts';
 import { silverRule } from './column-rules.ts';
 import type { PipelineDeclaration } from './declaration.ts';
 import { definePipeline } from './define.ts';
+import type { PipelineInput, PipelineShorthand } from './input.ts';
 
 const source = { kind: 'http', base: { env: 'API', default: 'http://localhost' }, path: '/list' } as const;
 const declaration: PipelineDeclaration = {
@@ -54,4 +55,25 @@ it('the error for a date pattern with single letters names the rules that read s
   expect(ruleReader(silverRule({ rules: 'common' }, { ...born, format: 'yyyy-MM-dd' }))('1996-5-30')).toBe(
     '1996-05-30',
   );
+});
+
+/** A program's helper. It compiles only while a `PipelineInput` has no shorthand. */
+const fieldsOf = ({ source, gold = [] }: PipelineInput): string[] => [
+  ...(source.kind === 'http' ? [source.base.default, source.auth?.url.default ?? 'no auth'] : []),
+  ...gold.flatMap(({ incremental }) => (incremental ? [incremental.of] : [])),
+];
+
+it('a program reads the full fields of a definition that was written in shorthand', () => {
+  const shorthand: PipelineShorthand = {
+    name: 'taxas',
+    about: 'rates',
+    source: { kind: 'http', base: 'https://api.example', path: '/taxas' },
+    windows: { full: true, every: 'day' },
+    silver: { columns: { dia: { type: 'date' } }, key: ['dia'] },
+    gold: [
+      { name: 'dias', sql: 'SELECT dia FROM silver.taxas', key: ['dia'], incremental: { column: 'dia' } },
+    ],
+  };
+
+  expect(fieldsOf(definePipeline(shorthand))).toEqual(['https://api.example', 'no auth', 'dia']);
 });

@@ -16,15 +16,19 @@ type BodyInput = {
   readonly body?: RequestBody;
 };
 
-export type HttpSourceInput = Omit<HttpSource, 'base' | 'auth' | 'body' | 'parent'> &
+export type HttpSourceInput = Omit<HttpSource, 'body' | 'parent'> &
   BodyInput & {
-    /** A URL, or `{ env, default }` to let a variable override it. */
-    readonly base: BaseUrl | string;
-    /** OAuth authentication. By default, only `headers` are sent. */
-    readonly auth?: Omit<ClientCredentials, 'url'> & { readonly url: BaseUrl | string };
     /** Requests `path` once for each record of another list: `/orders/{slice.order}/items`. */
     readonly parent?: Omit<ParentRequest, 'body'> & BodyInput;
   };
+
+/** An `HttpSourceInput` whose addresses may be plain URLs. */
+export type HttpSourceShorthand = Omit<HttpSourceInput, 'base' | 'auth'> & {
+  /** A URL, or `{ env, default }` to let a variable override it. */
+  readonly base: BaseUrl | string;
+  /** OAuth authentication. By default, only `headers` are sent. */
+  readonly auth?: Omit<ClientCredentials, 'url'> & { readonly url: BaseUrl | string };
+};
 
 export type SilverColumnInput = Omit<SilverColumn, 'from'> & {
   /**
@@ -39,13 +43,21 @@ export type GoldInput = Omit<Gold, 'incremental'> & {
   readonly incremental?: { readonly column: string; readonly of?: string };
 };
 
-/** What `definePipeline` accepts: a declaration in which `body` may also be an object, `base` a URL, and `from` a list. */
-export type PipelineInput = Omit<PipelineDeclaration, 'source' | 'silver' | 'gold'> & {
-  readonly gold?: readonly GoldInput[];
+/** A declaration in which `body` may also be an object, and `from` a list. */
+export type PipelineInput = Omit<PipelineDeclaration, 'source' | 'silver'> & {
   readonly source: Exclude<Source, HttpSource> | HttpSourceInput;
   readonly silver: Omit<Silver, 'columns'> & {
     readonly columns: Readonly<Record<string, SilverColumnInput>>;
   };
+};
+
+/**
+ * What `definePipeline` accepts: a `PipelineInput` that may have plain URLs, and omit `incremental.of`. It is a separate
+ * type because programs read those fields from a `PipelineInput`.
+ */
+export type PipelineShorthand = Omit<PipelineInput, 'source' | 'gold'> & {
+  readonly source: Exclude<Source, HttpSource> | HttpSourceShorthand;
+  readonly gold?: readonly GoldInput[];
 };
 
 const normalizeRequest = <Request extends BodyInput>({ body, ...request }: Request) => ({
@@ -57,14 +69,14 @@ const normalizeRequest = <Request extends BodyInput>({ body, ...request }: Reque
 const normalizeUrl = (url: BaseUrl | string): BaseUrl =>
   typeof url === 'string' ? { env: '', default: url } : url;
 
-const isNormal = (source: HttpSourceInput): source is HttpSource =>
+const isNormal = (source: HttpSourceShorthand): source is HttpSource =>
   [source.body, source.parent?.body].every((body) => typeof body !== 'object') &&
   [source.base, source.auth?.url].every((url) => typeof url !== 'string');
 
 /** Pipelines that share a source object share a rate limit, so each source has one normal form. */
-const normalSources = new WeakMap<HttpSourceInput, HttpSource>();
+const normalSources = new WeakMap<HttpSourceShorthand, HttpSource>();
 
-const normalizeSource = (source: HttpSourceInput): HttpSource => {
+const normalizeSource = (source: HttpSourceShorthand): HttpSource => {
   if (isNormal(source)) {
     return source;
   }
@@ -98,7 +110,7 @@ export const normalizeGold = ({ incremental, ...gold }: GoldInput): Gold =>
  * Converts a user's input to the internal form: an object `body` moves to `jsonBody`, and `from: ['a', 'b']` becomes
  * `from: 'a', fallbackFrom: ['b']`. Other values stay as written, so hashes computed from them are unaffected.
  */
-export const normalizeInput = (input: PipelineInput): PipelineDeclaration => {
+export const normalizeInput = (input: PipelineShorthand): PipelineDeclaration => {
   const { source, silver, gold, ...rest } = input;
   const columns = Object.entries(silver.columns).map(
     ([name, column]) => [name, normalizeColumn(column)] as const,
