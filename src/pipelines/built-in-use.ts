@@ -1,3 +1,6 @@
+import { glob, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { registeredModels } from '../lake/lake.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import type { Pipeline } from './definition/declaration.ts';
 import type { Listed } from './registry.ts';
@@ -24,7 +27,29 @@ export const isConfigured = (deps: UseDeps, pipeline: Pipeline, listed: readonly
   return hasFile || (downstream !== undefined && isConfigured(deps, downstream.pipeline, listed));
 };
 
-/** Leaves out the built-in pipelines that nobody has configured or run. They still run when they are named. */
+/** The text of what may read a table: own pipelines, SQL files, and the sources of the models that have been tried. */
+const readerTexts = async ({ db, env }: UseDeps, listed: readonly Listed[]): Promise<string[]> => {
+  const texts = [
+    ...listed
+      .filter(({ own }) => own)
+      .map(({ pipeline: { silver, gold, checks } }) => JSON.stringify([silver.sql, gold, checks])),
+    ...(await registeredModels(db)).flatMap(({ reads }) => reads),
+  ];
+
+  const folder = env?.['LASTRO_TRANSFORMS'];
+  if (folder) {
+    for await (const file of glob('**/*.sql', { cwd: folder })) {
+      // The transform's own run reports a file that cannot be read.
+      texts.push(await readFile(join(folder, file), 'utf8').catch(() => ''));
+    }
+  }
+  return texts;
+};
+
+/**
+ * Leaves out the built-in pipelines that nobody has configured or run. They still run when they are named. One that reads
+ * a file gives empty tables without it, so it also stays if a definition mentions it.
+ */
 export const pipelinesInUse = async (deps: UseDeps, listed: readonly Listed[]): Promise<Listed[]> => {
   const unconfigured = listed
     .filter(({ own, pipeline }) => !own && !isConfigured(deps, pipeline, listed))
@@ -35,5 +60,11 @@ export const pipelinesInUse = async (deps: UseDeps, listed: readonly Listed[]): 
   );
 
   const unused = new Set(rows.map(({ name }) => name));
+  for (const name of Object.keys(neededBy).filter((each) => unused.has(each))) {
+    const texts = await readerTexts(deps, listed);
+    if (texts.some((text) => text.toLowerCase().includes(name))) {
+      unused.delete(name);
+    }
+  }
   return listed.filter(({ pipeline }) => !unused.has(pipeline.name));
 };

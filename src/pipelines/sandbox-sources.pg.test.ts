@@ -1,3 +1,6 @@
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { testDatabase } from '../../test/services/servers/postgres.ts';
 import { parseConfig } from '../platform/config.ts';
@@ -33,4 +36,13 @@ it('a worker without a sandbox schedules only the pipelines whose API has a non-
   expect(await scheduled({ LASTRO_STATE_HOLIDAYS: '/feriados.csv' })).toEqual(['feriados_uf']);
   expect(await scheduled({ BRASILAPI_URL: 'https://brasilapi.example' })).toContain('feriados_uf');
   expect(await scheduled({ OIDC_ISSUER: `${sandbox}/oidc`, LASTRO_SANDBOX_PIPELINES: 'false' })).toEqual([]);
+
+  const transforms = await mkdtemp(join(tmpdir(), 'transforms-'));
+  onTestFinished(() => rm(transforms, { recursive: true }));
+  await mkdir(join(transforms, 'gold'));
+  await writeFile(join(transforms, 'gold/um.sql'), 'SELECT 1');
+  expect(await scheduled({ LASTRO_TRANSFORMS: transforms })).toEqual([]);
+
+  await writeFile(join(transforms, 'gold/uteis.sql'), 'SELECT dia FROM silver.feriados_uf');
+  expect(await scheduled({ LASTRO_TRANSFORMS: transforms })).toEqual(['feriados_uf']);
 });

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { listRuns } from '../../platform/jobs/runs.ts';
@@ -242,6 +242,25 @@ describe('lastro pipeline', () => {
     await call('backfill', 'since', '--from', '2023-06-01', '--to', '2023-06-02');
     expect((await call('status', 'since')).stdout).toContain(' 0 holes');
     await rm(path);
+  });
+
+  it('status lists an unused built-in pipeline only as JSON, and does not check it', async () => {
+    const { pool, drop } = await testDatabase();
+    onTestFinished(drop);
+    const sandboxDefaults = Object.fromEntries(
+      ['BCB_SGS_URL', 'BCB_PTAX_URL', 'IBGE_URL', 'BRASILAPI_URL'].map((name) => [
+        name,
+        'http://127.0.0.1:8081/apis/x',
+      ]),
+    );
+    const env = { ...sandboxDefaults, LASTRO_HOME: home, LASTRO_SANDBOX_PIPELINES: 'false' };
+    const status = async (...flags: string[]): Promise<string> =>
+      (await runCommand(register, ['pipeline', 'status', '--check', ...flags], { pool, env })).stdout;
+
+    expect(await status()).not.toContain('feriados_uf');
+    expect(JSON.parse(await status('--json'))).toContainEqual(
+      expect.objectContaining({ pipeline: 'feriados_uf', unused: true }),
+    );
   });
 
   it('status names the backfill that loads a range which was never planned', async () => {

@@ -265,17 +265,24 @@ export const statusCommand = (
   { check, json }: { check?: boolean; json?: boolean },
 ): Promise<void> =>
   withDeps(context, async (deps) => {
-    const pipelines = await chosen(context, deps, names, { all: names.length === 0, hasSandbox: false });
+    const wanted = await chosen(context, deps, names, { all: names.length === 0, hasSandbox: false });
+    // Programs look up any pipeline in the JSON, so it also has the built-in ones that are not in use.
+    const pipelines = json && names.length === 0 ? deps.pipelines : wanted;
     const graph = await withSession(deps, ({ connection }) => goldGraph(connection, deps.pipelines));
     const found: PipelineStatus[] = [];
     for (const pipeline of pipelines) found.push(await pipelineStatus(deps, pipeline, graph));
+
+    const isWanted = ({ pipeline }: PipelineStatus): boolean => wanted.some(({ name }) => name === pipeline);
     await writeOutput(
       context,
       json,
-      found,
+      found.map((status) => (isWanted(status) ? status : { ...status, unused: true })),
       found.map(showStatus).join('\n') || 'No pipeline is in use; see lastro pipeline list.',
     );
-    const troubled = found.filter(needsAttention).map(({ pipeline }) => pipeline);
+
+    const troubled = found
+      .filter((status) => isWanted(status) && needsAttention(status))
+      .map(({ pipeline }) => pipeline);
     if (names.length === 0) troubled.push(...deps.catalogue.broken.map(({ file }) => file));
     if (check && troubled.length > 0) throw new ExpectedError(`check failed for ${troubled.join(', ')}`, 1);
   });
