@@ -423,3 +423,18 @@ tests:
             exp_annotations:
               summary: api ocupa 1,8GiB de memória
               runbook: docs/runbooks/memory-high.md
+  - name: failed reports of one kind raise one alert
+    interval: 1m
+    input_series:
+      - { series: 'lastro_run_failed{kind="report",subject="rpt_1"}', values: 1+0x3 }
+      - { series: 'lastro_run_failed{kind="report",subject="rpt_2"}', values: 1+0x3 }
+      - { series: 'lastro_reports_failed{kind="report",subject="rpt_1",report="area-orders"}', values: 2+0x3 }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: RunFailed
+        exp_alerts:
+          - exp_labels:
+              { type: application, severity: warning, action: retry, kind: report, subject: rpt_1, report: area-orders }
+            exp_annotations:
+              summary: 'Relatórios area-orders que falharam: 2'
+              runbook: docs/runbooks/run-failed.md

@@ -219,7 +219,7 @@ groups:
           summary: 'Tarefas de {{ $labels.queue }} que pararam: {{ $value }}'
           runbook: docs/runbooks/jobs-dead.md
       - alert: RunFailed
-        expr: max by (kind, subject) (lastro_run_failed{kind!="transform"}) == 1
+        expr: max by (kind, subject) (lastro_run_failed{kind!="transform",kind!="report"}) == 1
         labels: { type: application, severity: warning, action: retry }
         annotations:
           summary: 'A última execução de {{ $labels.kind }} em {{ $labels.subject }} falhou'
@@ -229,6 +229,12 @@ groups:
         labels: { type: application, severity: warning, table: '{{ $labels.subject }}' }
         annotations:
           summary: 'A última execução de {{ $labels.kind }} em {{ $labels.subject }} falhou'
+          runbook: docs/runbooks/run-failed.md
+      - alert: RunFailed
+        expr: max by (kind, subject, report) (lastro_reports_failed) > 0
+        labels: { type: application, severity: warning, action: retry }
+        annotations:
+          summary: 'Relatórios {{ $labels.report }} que falharam: {{ $value }}'
           runbook: docs/runbooks/run-failed.md
       - alert: PipelineFileBroken
         expr: max(lastro_pipeline_files_broken) > 0

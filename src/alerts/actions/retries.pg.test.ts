@@ -194,17 +194,24 @@ it('failed reports raise one alert for their kind, which retries them all and en
     ).catch(() => {});
   const metrics = new Registry();
   watchRuns({ db: database.pool, metrics, log: silentLog() });
-  const firing = async (): Promise<string[]> => {
-    const text = await metrics.getSingleMetricAsString('lastro_run_failed');
-    return [...text.matchAll(/kind="report",subject="(.*)"} 1/g)].map(([, subject = '']) => subject).sort();
+  const firing = async (metric: string): Promise<string[]> => {
+    const series = (await metrics.getSingleMetric(metric)?.get())?.values ?? [];
+    return series
+      .filter(({ labels, value }) => labels['kind'] === 'report' && value > 0)
+      .map(({ labels, value }) => [...Object.values(labels), value].join(' '))
+      .sort();
   };
 
   await report('rpt_1', 'client-orders as csv', 'failed');
   await report('rpt_2', 'client-orders as pdf', 'failed');
   await report('rpt_3', 'area-orders as csv', 'failed');
-  expect(await firing()).toEqual(['area-orders', 'client-orders']);
+  expect(await firing('lastro_run_failed')).toEqual(['report rpt_1 1', 'report rpt_2 1', 'report rpt_3 1']);
+  expect(await firing('lastro_reports_failed')).toEqual([
+    'report rpt_1 client-orders 2',
+    'report rpt_3 area-orders 1',
+  ]);
 
-  const labels = { kind: 'report', subject: 'client-orders' };
+  const labels = { kind: 'report', subject: 'rpt_1' };
   expect(await findingOf(database.pool, { name: 'RunFailed', labels })).toMatch(
     /is away.*Pedidos que falharam: 2/s,
   );
@@ -213,10 +220,11 @@ it('failed reports raise one alert for their kind, which retries them all and en
   const retries = {
     report: async (_: unknown, { subject }: { subject: string }) => void retried.push(subject),
   };
-  await openActions({ db: database.pool, jobs, retries }).retry.run('report client-orders');
+  await openActions({ db: database.pool, jobs, retries }).retry.run('report rpt_1');
   expect(retried).toEqual(['rpt_2', 'rpt_1']);
 
   await report('rpt_4', 'client-orders as xlsx', 'done');
-  expect(await firing()).toEqual(['area-orders']);
+  expect(await firing('lastro_run_failed')).toEqual(['report rpt_3 1']);
+  expect(await firing('lastro_reports_failed')).toEqual(['report rpt_3 area-orders 1']);
   expect(await listRuns(database.pool, { kinds: ['report'], state: 'failed' })).toHaveLength(3);
 });

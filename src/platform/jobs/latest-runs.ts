@@ -40,11 +40,8 @@ export const openFailuresSql = `SELECT failed.* FROM runs failed
 /** SQL for a run's label `kind` in `RunFailed`. A domain's failure takes its consolidation's route, whichever run built it. */
 export const alertKindSql = `CASE kind WHEN 'domains' THEN 'consolidate' ELSE kind END`;
 
-/**
- * SQL for a run's label `subject` in `RunFailed`. Each report request is a subject of its own, and most are never
- * repeated, so reports alert by their kind: the first word of the run's source.
- */
-export const alertSubjectSql = `CASE kind WHEN 'report' THEN split_part(source, ' ', 1) ELSE subject END`;
+/** SQL for the kind of a report, which is the first word of its run's source. */
+export const reportKindSql = `split_part(source, ' ', 1)`;
 
 /** SQL for the open failures that raise `RunFailed`: a report's does so only until a report of its kind succeeds. */
 export const alertingFailuresSql = `SELECT * FROM (${openFailuresSql}) failure
@@ -54,11 +51,16 @@ export const alertingFailuresSql = `SELECT * FROM (${openFailuresSql}) failure
 
 type RunSubject = Pick<Run, 'kind' | 'subject'>;
 
-/** The subjects whose failures raised `RunFailed` with these labels, the latest first. Only reports have several. */
+/**
+ * The subjects whose failures raised `RunFailed` with these labels, the latest first. Only reports have several: those of
+ * one kind share an alert, whose subject is the earliest request.
+ */
 export const failedSubjects = async (db: Db, labels: RunSubject): Promise<[RunSubject, ...RunSubject[]]> => {
   const { rows } = await db.query<RunSubject>(
-    `SELECT kind, subject FROM (${alertingFailuresSql}) f WHERE ${alertKindSql} = $1 AND ${alertSubjectSql} = $2
-     ORDER BY seq DESC`,
+    `SELECT kind, subject FROM (
+       SELECT *, CASE kind WHEN 'report' THEN min(subject) OVER (PARTITION BY ${reportKindSql}) ELSE subject END AS label
+       FROM (${alertingFailuresSql}) f WHERE ${alertKindSql} = $1
+     ) labelled WHERE label = $2 ORDER BY seq DESC`,
     [labels.kind, labels.subject],
   );
 

@@ -1,5 +1,5 @@
 import { type GaugeDeps, queriedGauge } from '../postgres/queried-gauge.ts';
-import { alertingFailuresSql, alertKindSql, alertSubjectSql } from './latest-runs.ts';
+import { alertingFailuresSql, alertKindSql, reportKindSql } from './latest-runs.ts';
 
 const recentRuns = 2_000;
 
@@ -18,7 +18,7 @@ export const watchRuns = (deps: GaugeDeps): void => {
   const labelNames = ['kind', 'subject'];
   // Reads only the most recent runs, since the table keeps years of history.
   const newestRuns = (value: string, condition = 'true'): string =>
-    `SELECT DISTINCT ON (kind, subject) kind, subject, source, ${value} AS value
+    `SELECT DISTINCT ON (kind, subject) kind, subject, ${value} AS value
      FROM (SELECT * FROM runs ORDER BY seq DESC LIMIT ${recentRuns}) r
      WHERE (state = 'done' AND ${condition}) OR (state = 'failed' AND NOT interactive)
      ORDER BY kind, subject, seq DESC`;
@@ -29,19 +29,30 @@ export const watchRuns = (deps: GaugeDeps): void => {
       help: 'Duration of the latest finished run, by kind and subject.',
       labelNames,
     },
-    `SELECT kind, subject, value FROM (${newestRuns('extract(epoch FROM finished_at - started_at)::float')}) newest`,
+    newestRuns('extract(epoch FROM finished_at - started_at)::float'),
   );
   queriedGauge(
     deps,
     {
       name: 'lastro_run_failed',
-      help: '1 if the latest finished run failed, otherwise 0. Incomplete runs and failures at a terminal do not count. The subject of reports is their kind.',
+      help: '1 if the latest finished run failed, otherwise 0. Incomplete runs and failures at a terminal do not count.',
       labelNames,
     },
-    `SELECT ${alertKindSql} AS kind, ${alertSubjectSql} AS subject, max(value) AS value FROM (
+    `SELECT ${alertKindSql} AS kind, subject, max(value) AS value FROM (
        (${newestRuns('0', "NOT details ? 'incomplete'")})
-       UNION ALL SELECT kind, subject, source, 1 FROM (${alertingFailuresSql}) failed WHERE ${isAlertingSql}
+       UNION ALL SELECT kind, subject, 1 FROM (${alertingFailuresSql}) failed WHERE ${isAlertingSql}
      ) series GROUP BY 1, 2`,
+  );
+  // Each report request is a subject of its own, and most are never repeated, so reports alert by their kind.
+  queriedGauge(
+    deps,
+    {
+      name: 'lastro_reports_failed',
+      help: 'Reports that failed since the last success of their kind. The subject is the earliest of those requests.',
+      labelNames: [...labelNames, 'report'],
+    },
+    `SELECT kind, min(subject) AS subject, ${reportKindSql} AS report, count(*)::int AS value
+     FROM (${alertingFailuresSql}) failed WHERE kind = 'report' GROUP BY 1, 3 HAVING bool_or(${isAlertingSql})`,
   );
   // Failures of a source that has only ever been tried at a terminal are left out.
   queriedGauge(

@@ -245,8 +245,9 @@ describe("a query's report", () => {
     watchRuns({ db: desk.db, metrics, log: desk.parts.log });
 
     expect(failure?.reason).toBe('query_invalid');
-    expect(await metrics.getSingleMetricAsString('lastro_run_failed')).toContain(
-      'kind="report",subject="query"} 0',
+    expect(await metrics.getSingleMetricAsString('lastro_reports_failed')).not.toContain('report="query"');
+    expect(await metrics.getSingleMetricAsString('lastro_run_failed')).not.toContain(
+      `kind="report",subject="${reportId}"} 1`,
     );
     expect(
       (await desk.db.query('SELECT state, error FROM runs WHERE subject = $1', [reportId])).rows,
