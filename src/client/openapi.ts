@@ -206,6 +206,7 @@ export type PartyPresentation = {
   remedies: { steps: { person: string | null; text: string }[]; signers: string[]; outcome: string }[];
   lastValidDay: string | null;
   validity: string | null;
+  powersEnd?: { at: string; text: string };
   role: string;
   spouseNote?: string;
   reviews: string[];
@@ -4219,6 +4220,7 @@ export type Presentation = {
   remedies: { steps: { person: string | null; text: string }[]; signers: string[]; outcome: string }[];
   lastValidDay: string | null;
   validity: string | null;
+  powersEnd?: { at: string; text: string };
 };
 
 export type PresentationRequest = {

@@ -51,7 +51,7 @@ const dateLines = (order: NoticeSubject, signedFor: readonly PresentedParty[]): 
 
   return [
     ...(decidedAt ? [`Quórum conferido em ${words.day(decidedAt)}.`] : []),
-    ...new Set(signedFor.flatMap(({ presentation }) => presentation.validity ?? [])),
+    ...new Set(signedFor.flatMap(({ presentation }) => presentation.powersEnd?.text ?? [])),
     ...(order.deadline ? [words.deadline(words.moment(order.deadline.toISOString()))] : []),
   ];
 };

@@ -1,4 +1,5 @@
 import type { Verdict } from '../../quorum/contract.ts';
+import { firstPowersEnd } from '../../quorum/quorum.ts';
 import { headlineOf, signerSentences } from '../../shared/wording/party-headlines.ts';
 import { withSingleStops } from '../../shared/written/sentence.ts';
 import { upgradeFactPrefix } from '../lifecycle/signing-state.ts';
@@ -69,8 +70,11 @@ const reasoning = (party: Party): string[] => {
 
 /** The end of the decision's validity. An order that is decided only once has each party's warning instead. */
 const validityOf = ({ parties, isDecidedOnce }: PresentedOrder): string[] => {
-  const stated = isDecidedOnce ? parties.flatMap(actsOf) : [firstToLapse(parties)];
-  return [...new Set(stated.flatMap((party) => party?.presentation.validity ?? []))];
+  const presentations = parties.flatMap(actsOf).map(({ presentation }) => presentation);
+  const ends = isDecidedOnce
+    ? presentations.map(({ powersEnd }) => powersEnd)
+    : [firstPowersEnd(presentations)];
+  return [...new Set(ends.flatMap((end) => end?.text ?? []))];
 };
 
 const withQuorum = (

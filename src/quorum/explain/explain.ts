@@ -145,13 +145,13 @@ export const explain = (input: QuorumInput, output: QuorumOutput, options: Expla
 
 const textOf = (facts: Facts, scene: Scene, presentation: Presentation): string => {
   const { words } = facts;
-  const { verdict, headline, rule, validity, notChecked = null, people, restrictions = [] } = presentation;
+  const { verdict, headline, rule, powersEnd, notChecked = null, people, restrictions = [] } = presentation;
   const remaining: Facts = { ...facts, output: { ...facts.output, ...scene.remaining } };
 
   const sections: Section[] = [
     { lines: [words.headline[verdict]] },
     {
-      lines: [`${headline}.`, rule, ...recordNotes(scene), notChecked, validity].filter(
+      lines: [`${headline}.`, rule, ...recordNotes(scene), notChecked, powersEnd?.text ?? null].filter(
         (line) => line !== null,
       ),
     },

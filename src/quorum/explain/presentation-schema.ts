@@ -66,6 +66,12 @@ export const presentationSchema = z
       .describe(
         'The same as a sentence. If the order does not track signatures: only a warning of powers that end within 90 days.',
       ),
+    powersEnd: z
+      .object({ at: z.string().describe('The first instant without those powers.'), text: z.string() })
+      .optional()
+      .describe(
+        'The sentence to show a person. Unlike `validity`, it ignores the end date of an attorney who cannot sign this order.',
+      ),
   })
   .meta({
     title: 'Presentation',

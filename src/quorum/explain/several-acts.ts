@@ -7,6 +7,7 @@ import { presentationEnglish } from './presentation-en.ts';
 import { type PresentationWording, presentationPtBr } from './presentation-pt-br.ts';
 import type { Presentation, PresentedPerson } from './presentation-schema.ts';
 import { collators, type Scene } from './scene.ts';
+import { firstPowersEnd } from './validity.ts';
 
 type PresentedAct = { powerName: string; presentation: Presentation };
 
@@ -67,6 +68,7 @@ export const presentActs = (acts: readonly PresentedAct[], language: Language): 
   const earliestFirst = each
     .filter(({ lastValidDay }) => lastValidDay !== null)
     .sort((one, other) => compare(one.lastValidDay ?? '', other.lastValidDay ?? ''));
+  const powersEnd = firstPowersEnd(each);
   const notChecked = [...new Set(each.flatMap((act) => act.notChecked ?? []))].join(' ');
   const rules = acts.map((act) =>
     about(act, act.presentation.rule ?? withFullStop(act.presentation.headline)),
@@ -84,5 +86,6 @@ export const presentActs = (acts: readonly PresentedAct[], language: Language): 
     remedies: [],
     lastValidDay: earliestFirst[0]?.lastValidDay ?? null,
     validity: earliestFirst.find(({ validity }) => validity !== null)?.validity ?? null,
+    ...(powersEnd && { powersEnd }),
   };
 };

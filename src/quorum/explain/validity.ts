@@ -37,7 +37,7 @@ const endOfPowers = ({ input, output, coalitions }: Scene, last?: string): strin
 };
 
 /** Says until when a quorum holds. If nobody follows the powers afterwards, it only warns of a near end. */
-export const validityOf = (scene: Scene): Pick<Presentation, 'lastValidDay' | 'validity'> => {
+export const validityOf = (scene: Scene): Pick<Presentation, 'lastValidDay' | 'validity' | 'powersEnd'> => {
   const { verdict, party, say } = scene;
   const { stableUntil } = scene.output;
   if (verdict !== 'quorum' || stableUntil === null || Number.isNaN(Date.parse(stableUntil))) {
@@ -56,10 +56,27 @@ export const validityOf = (scene: Scene): Pick<Presentation, 'lastValidDay' | 'v
         ),
     );
     const end = hasIdleAttorney ? endOfPowers(scene) : stableUntil;
-    return { lastValidDay, validity: end === undefined ? null : say.validUntil(endInWords(scene, end)) };
+    return {
+      lastValidDay,
+      validity: say.validUntil(endInWords(scene, stableUntil)),
+      ...(end !== undefined && { powersEnd: { at: end, text: say.validUntil(endInWords(scene, end)) } }),
+    };
   }
 
   // The extra day covers powers that last until the midnight after the horizon's last day.
   const end = endOfPowers(scene, daysAfter(scene.input.at, horizon.days + 1));
-  return { lastValidDay, validity: end === undefined ? null : say.powersEnd(endInWords(scene, end)) };
+  if (end === undefined) {
+    return { lastValidDay, validity: null };
+  }
+
+  const text = say.powersEnd(endInWords(scene, end));
+  return { lastValidDay, validity: text, powersEnd: { at: end, text } };
 };
+
+/** Returns the earliest of several decisions' ends, as a person should read it. */
+export const firstPowersEnd = (
+  presentations: readonly Pick<Presentation, 'powersEnd'>[],
+): Presentation['powersEnd'] =>
+  presentations
+    .flatMap(({ powersEnd }) => powersEnd ?? [])
+    .toSorted((one, other) => Date.parse(one.at) - Date.parse(other.at))[0];

@@ -43,7 +43,7 @@ export const ResultPanel = ({
 }) => {
   if (!decision || !presentation) return <Panel label="Resposta">{null}</Panel>;
   const name = (id: string): string => nameIn(state, id);
-  const { verdict, headline, details, validity, combinations, combinationsTotal } = presentation;
+  const { verdict, headline, details, powersEnd, combinations, combinationsTotal } = presentation;
   // If the act is forbidden, no change to people can produce a quorum.
   const nearest = decision.reasons.includes('forbidden') ? [] : decision.nearest;
   const steps = nearest.length + (lowerCents === undefined ? 0 : 1);
@@ -53,7 +53,7 @@ export const ResultPanel = ({
         <Verdict
           {...verdicts[verdict]}
           title={verdict === 'quorum' ? quorumHeadline(presentation, 'pt-BR') : headline}
-          detail={[...details, validity ?? ''].join(' ').trim()}
+          detail={[...details, powersEnd?.text ?? ''].join(' ').trim()}
         />
       </div>
       {combinations.length > 0 && (

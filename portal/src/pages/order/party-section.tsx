@@ -31,8 +31,10 @@ export const PartySection = ({ order, party }: Props) => (
 );
 
 const Rule = ({ party }: { party: OrderParty }) => {
-  const { rule, restrictions = [], spouseNote, validity } = party.presentation;
-  const sentences = [rule, ...restrictions.map(({ text }) => text), spouseNote, validity].filter(Boolean);
+  const { rule, restrictions = [], spouseNote, powersEnd } = party.presentation;
+  const sentences = [rule, ...restrictions.map(({ text }) => text), spouseNote, powersEnd?.text].filter(
+    Boolean,
+  );
   if (sentences.length === 0) return null;
 
   return (
