@@ -39,6 +39,7 @@ import { BrokenDeliveryError, type HeldBack, heldBackText } from './replacing/he
 import type { LoadDeps, LoadRequest } from './request.ts';
 import { openLoadSession } from './session.ts';
 import { databaseName } from './sources/database.ts';
+import { sourceLabel } from './sources/files.ts';
 import { checkTypedFile } from './sources/typed-files.ts';
 import { summaryOf } from './summarise.ts';
 import type { LoadSummary } from './summary.ts';
@@ -216,8 +217,7 @@ export const load = async (deps: LoadDeps, request: LoadRequest): Promise<LoadSu
   const { from, table, signal, retryArguments } = request;
   parseTableName(table);
   requireTransactions(deps.lake, 'a load');
-  const source =
-    'url' in from ? databaseName(from) : `${from[0]}${from.length > 1 ? ` and ${from.length - 1} more` : ''}`;
+  const source = 'url' in from ? databaseName(from) : sourceLabel(from);
   const input = retryArguments && { table, arguments: retryArguments };
   return runUnderLease(
     { pool: deps.pool, clock: deps.lake.clock, signal },

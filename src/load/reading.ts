@@ -7,7 +7,7 @@ import { FileError } from '../platform/io/file-error.ts';
 import { describeInput, type Input, type SourceFile } from './inputs/input.ts';
 import { learnFrom, withTypes } from './inputs/learn.ts';
 import { withPartitions } from './inputs/partitions.ts';
-import { selectKeyed } from './inputs/precedence.ts';
+import { selectKeyed, type UnchangedFiles } from './inputs/precedence.ts';
 import { planRenames, renameNotices, withRenames } from './inputs/renames.ts';
 import { type Repeated, splitRepeated } from './inputs/repeated.ts';
 import { planSchema, type Schema, zoneIn } from './inputs/schema.ts';
@@ -34,8 +34,7 @@ export type Selection = {
   /** The recipe that the load starts from, with the files' partition columns. */
   readonly recipe: Recipe;
   readonly repeated: readonly Repeated[];
-  /** See `KeyedSelection`. */
-  readonly unchanged?: ReadonlySet<string> | undefined;
+  readonly unchanged?: UnchangedFiles | undefined;
   /** The groups of files, such as days, whose rows `--replace-by` replaces. Undefined without that option. */
   readonly replacement: Replacement | undefined;
   readonly heldBack: readonly HeldBack[];
@@ -109,7 +108,7 @@ export const selectFiles = async (
 ): Promise<Selection> => {
   const { request, target, notices } = work;
   const { current, skipped } = withoutOutdated(work, files);
-  const keyed = request.key && selectKeyed(work, current);
+  const keyed = request.key && (await selectKeyed(work, current));
   const { fresh, repeated, replacement } = request.replaceBy
     ? selectReplacing(work, recipe, current, heldBack)
     : { ...(keyed ?? splitRepeated(request, target.loaded, current)), replacement: undefined };

@@ -54,3 +54,36 @@ it('a file that returns to its earlier content is changed, and one that is named
   await t.load(`${t.folder}/again/a.csv`, 'p.again', '--key', 'id');
   expect(await valuesOf('again')).toEqual(['first']);
 });
+
+it("a key that is removed from a file takes an earlier file's row again", async () => {
+  await deliver('removed', 'a', '1,a\n2,a');
+  await deliver('removed', 'c', '2,wrong\n3,c');
+
+  expect(await deliver('removed', 'c', '3,c')).toMatchObject({ notices: [] });
+  expect(await valuesOf('removed')).toEqual(['a', 'a', 'c']);
+});
+
+it.each([
+  ['outside', 'correction.csv'],
+  ['inside', 'inside/a.csv'],
+])('an edited file does not make the others undo a correction from %s the folder', async (folder, path) => {
+  await deliver(folder, 'a', '1,right');
+  await deliver(folder, 'b', '1,wrong');
+  await deliver(folder, 'c', '2,first');
+  await t.load(await t.file(path, 'id,v\n1,right\n'), `p.${folder}`, '--key', 'id');
+
+  const { notices } = await deliver(folder, 'c', '2,second');
+  expect(notices).toEqual([expect.stringMatching(/removed from .*c.csv, its row stays.*--force/)]);
+  expect(await valuesOf(folder)).toEqual(['right', 'second']);
+});
+
+it('an edited file does not make the others apply again after an erasure', async () => {
+  await deliver('erased', 'a', '1,a');
+  await deliver('erased', 'c', '2,first');
+  await t.database.pool.query(
+    `INSERT INTO erasure_receipts (receipt_id, reference, person_ids, erased_by, erased_at, hold_ids, outcome)
+     VALUES ('era_1', 'P1', '{}', 'dpo', now(), '{}', '{"erasedByTable": {"p.erased": 1}}')`,
+  );
+
+  expect(await deliver('erased', 'c', '2,second')).toMatchObject({ rows: 1 });
+});

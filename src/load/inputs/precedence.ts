@@ -1,9 +1,12 @@
 /**
- * Which file gives a key its row when a folder is loaded with `--key`. An unchanged file never changes a key that no
- * new or changed file has, so a correction survives the next load. For the other keys, the precedence decides:
+ * Which file gives a key its row when a folder is loaded with `--key`. An unchanged file changes no key that the new or
+ * changed files lack, so a correction survives the next load. For the other keys, the precedence decides:
  *
  *   name      the later name wins, even if its file is unchanged
  *   arrival   the new or changed file wins, and among those the later name
+ *
+ * An edited file may have lost a line whose key an earlier file has. With `name`, all files therefore apply again after an
+ * edit, if the table has had no correction that this would undo.
  */
 import { loadTable, setProperties } from '../../lake/lake.ts';
 import { forbidRollbackTo } from '../../platform/postgres/upgrade/rollback-guard.ts';
@@ -11,16 +14,19 @@ import { counted } from '../../shared/wording/counted.ts';
 import type { LoadedFile } from '../journal.ts';
 import { isListedBy, recordedName } from '../sources/files.ts';
 import type { Work } from '../work.ts';
+import { isCorrected } from './corrections.ts';
 import type { SourceFile } from './input.ts';
 import { type Repeated, splitRepeated } from './repeated.ts';
 
 export const precedenceProperty = 'lastro.precedence';
 
+/** The unchanged files that a load reads. Unless `appliesAll`, it reads them only for the keys that the others have. */
+export type UnchangedFiles = { readonly names: ReadonlySet<string>; readonly appliesAll: boolean };
+
 export type KeyedSelection<File> = {
   readonly fresh: File[];
   readonly repeated: Repeated[];
-  /** The names of the unchanged files in `fresh`. They are read only for the keys that the others have. */
-  readonly unchanged: ReadonlySet<string>;
+  readonly unchanged?: UnchangedFiles;
 };
 
 /** Returns a lookup of the load that read a file of a listed folder or pattern, if the file has not changed since. */
@@ -37,11 +43,35 @@ const unchangedSince = ({ request: { from } }: Work, loaded: readonly LoadedFile
   };
 };
 
+/** Whether an edit calls for all files to apply again. If a correction prevents that, it leaves a notice. */
+const mustApplyAll = async (
+  work: Work,
+  files: readonly SourceFile[],
+  isUnchanged: (file: SourceFile) => boolean,
+): Promise<boolean> => {
+  const { request, target, notices } = work;
+  const known = new Set(target.loaded.map(({ name }) => name));
+  const firstUnchanged = files.findIndex(isUnchanged);
+  const later = firstUnchanged < 0 ? [] : files.slice(firstUnchanged);
+  const edited = later.find((file) => !isUnchanged(file) && known.has(recordedName(file.name)));
+  if (!edited) {
+    return false;
+  }
+
+  if (await isCorrected(work, files)) {
+    notices.push(
+      `if a line was removed from ${edited.name}, its row stays: the unchanged files were not applied again, because that could undo other changes to ${request.table}. To apply them anyway, add --force`,
+    );
+    return false;
+  }
+  return true;
+};
+
 /** Chooses the files that a load with `--key` reads. */
-export const selectKeyed = <File extends SourceFile>(
+export const selectKeyed = async <File extends SourceFile>(
   work: Work,
   files: readonly File[],
-): KeyedSelection<File> => {
+): Promise<KeyedSelection<File>> => {
   const { request, target } = work;
   const precedence = request.precedence ?? target.precedence;
 
@@ -57,13 +87,16 @@ export const selectKeyed = <File extends SourceFile>(
 
   const all = splitRepeated(request, isChanging ? [] : loaded, files);
   if (request.replace || request.force || all.fresh.length === 0) {
-    return { ...all, unchanged: new Set() };
+    return all;
   }
 
+  const isUnchanged = (file: SourceFile): boolean => loadedBy(file) !== undefined;
+  const appliesAll = precedence === 'name' && (await mustApplyAll(work, files, isUnchanged));
+
   // An unchanged file can win only against a new one with an earlier name.
-  const firstNew = files.findIndex((file) => loadedBy(file) === undefined);
+  const firstNew = files.findIndex((file) => !isUnchanged(file));
   const mayWin = (at: number): boolean => precedence === 'name' && firstNew >= 0 && at > firstNew;
-  const fresh = files.filter((file, at) => loadedBy(file) === undefined || mayWin(at));
+  const fresh = files.filter((file, at) => appliesAll || !isUnchanged(file) || mayWin(at));
   const read = new Set(fresh);
 
   return {
@@ -71,7 +104,7 @@ export const selectKeyed = <File extends SourceFile>(
     repeated: files
       .filter((file) => !read.has(file))
       .map((file) => ({ name: file.name, runId: loadedBy(file) })),
-    unchanged: new Set(fresh.filter((file) => loadedBy(file) !== undefined).map(({ name }) => name)),
+    unchanged: { names: new Set(fresh.filter(isUnchanged).map(({ name }) => name)), appliesAll },
   };
 };
 

@@ -39,6 +39,10 @@ const hasPattern = (text: string): boolean => /[*?[{]/.test(text);
 export const recordedName = (name: string): string =>
   /^\w+:\/\/|^standard input/.test(name) ? name : resolve(name);
 
+/** How a run records the paths that it was given. */
+export const sourceLabel = (from: readonly string[]): string =>
+  `${from[0]}${from.length > 1 ? ` and ${from.length - 1} more` : ''}`;
+
 /** Athena, Glue and Hive write files without an extension. */
 const isUnnamedPart = (path: string): boolean =>
   /[\\/][^.\\/]+$/.test(path) && isPartitionFolder(basename(dirname(path)));

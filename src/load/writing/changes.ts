@@ -10,6 +10,7 @@ import {
   streamDataFiles,
   type Table,
 } from '../../lake/lake.ts';
+import type { UnchangedFiles } from '../inputs/precedence.ts';
 import type { Schema } from '../inputs/schema.ts';
 import type { Work } from '../work.ts';
 import type { Part } from './relations.ts';
@@ -23,8 +24,7 @@ export type LoadedRows = {
   readonly data: readonly DataFile[];
   /** The rows that `--replace-by` removes. Undefined if there are none, as when the load only adds a new day. */
   readonly replaced: RowCondition | undefined;
-  /** See `KeyedSelection`. */
-  readonly unchanged?: ReadonlySet<string> | undefined;
+  readonly unchanged?: UnchangedFiles | undefined;
 };
 
 export type TableChanges = {

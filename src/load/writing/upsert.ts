@@ -1,6 +1,6 @@
 import { type Change, openUpsert, streamDataFiles, type Table } from '../../lake/lake.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
-import { lostKeysNotice } from '../inputs/precedence.ts';
+import { lostKeysNotice, type UnchangedFiles } from '../inputs/precedence.ts';
 import type { Schema } from '../inputs/schema.ts';
 import type { Work } from '../work.ts';
 import type { Part } from './relations.ts';
@@ -9,8 +9,7 @@ export type KeyedLoad = {
   readonly schema: Schema;
   readonly parts: readonly Part[];
   readonly replace: boolean;
-  /** See `KeyedSelection`. */
-  readonly unchanged?: ReadonlySet<string> | undefined;
+  readonly unchanged?: UnchangedFiles | undefined;
   /**
    * A relation with the table's existing rows converted to the new column types. Set only if all rows must be
    * rewritten.
@@ -43,11 +42,11 @@ const maxNamedLosers = 5;
 
 /**
  * Returns a relation of the keys to write. If there are several files, `__file` is the index of the one that wins each
- * key. A key that only unchanged files have is left out.
+ * key. A key that only unchanged files have is left out, unless they all apply.
  */
 const winningKeys = async (
   { session: { connection }, notices }: Work,
-  { parts, unchanged = new Set() }: KeyedLoad,
+  { parts, unchanged }: KeyedLoad,
   keyList: string,
 ): Promise<string> => {
   if (parts.length <= 1) {
@@ -57,12 +56,12 @@ const winningKeys = async (
   const names = parts.map(({ input }) => input.file.name);
   const numbered = parts.map(
     ({ keys, input }, at) =>
-      `(SELECT ${at} AS "__file", ${!unchanged.has(input.file.name)} AS "__new", * FROM ${keys})`,
+      `(SELECT ${at} AS "__file", ${!unchanged?.names.has(input.file.name)} AS "__new", * FROM ${keys})`,
   );
   await connection.run(
     `CREATE OR REPLACE TABLE latest_keys AS
      SELECT ${keyList}, max("__file") AS "__file", max("__file") FILTER ("__new") AS "__newest"
-     FROM ${union(numbered)} GROUP BY ${keyList} HAVING bool_or("__new")`,
+     FROM ${union(numbered)} GROUP BY ${keyList} ${unchanged?.appliesAll ? '' : 'HAVING bool_or("__new")'}`,
   );
 
   const losses = await allRows(
@@ -99,7 +98,7 @@ export const upsertChange = async (
   const keyList = key.map(quoteName).join(', ');
   const keys = await winningKeys(work, load, keyList);
   const latest = parts.map(({ rows, input }, at) =>
-    at === parts.length - 1 && !load.unchanged?.has(input.file.name)
+    at === parts.length - 1 && !load.unchanged?.names.has(input.file.name)
       ? rows
       : `(FROM ${rows} n SEMI JOIN (FROM ${keys} WHERE "__file" = ${at}) USING (${keyList}))`,
   );
