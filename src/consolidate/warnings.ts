@@ -6,7 +6,13 @@ import type { Db } from '../platform/postgres/pool.ts';
 import { nearest } from '../shared/edit-distance.ts';
 import type { Consolidation } from './declared.ts';
 import { currentFolder } from './domains/stored-folder.ts';
-import { type EventSchemas, schemaOfTopic, schemaSuffix, subjectSuffix } from './parsing/event-schemas.ts';
+import {
+  type EventSchemas,
+  schemaOfTopic,
+  schemaProblem,
+  schemaSuffix,
+  subjectSuffix,
+} from './parsing/event-schemas.ts';
 
 /** The topics of the files that a table has loaded. Undefined if it has loaded none, so that any topic may still come. */
 const loadedTopics = async (db: Db, table: string): Promise<string[] | undefined> => {
@@ -69,12 +75,19 @@ export const unusedSchemaNotices = async (
     schemas.flatMap(({ topic }) => topic ?? []),
   );
 
-  return [...unused]
-    .filter(([name]) => !referenced.some((address) => address.endsWith(name + schemaSuffix)))
-    .map(([name, text]) => `${name}${schemaSuffix}: ${text}`);
+  return schemas.flatMap(({ topic, problem }) => {
+    if (topic === undefined) {
+      return problem ? [`--schema: ${problem}`] : [];
+    }
+
+    const name = topic + schemaSuffix;
+    const isReferenced = referenced.some((address) => address.endsWith(name));
+    const text = problem ?? (isReferenced ? undefined : unused.get(topic));
+    return text ? [`${name}: ${text}`] : [];
+  });
 };
 
-/** Reads only names and texts, since compiling the schemas would slow every pass. */
+/** Reads only names and texts, since compiling all schemas would slow every pass. */
 const schemaWarnings = async (
   path: string,
   table: string,
@@ -92,11 +105,15 @@ const schemaWarnings = async (
   for (const [at, file] of files.entries()) {
     const text = texts[at] ?? '';
     const isResponse = /"schemaType"\s*:\s*"JSON"/.test(text) && !/"id"\s*:\s*\d/.test(text);
-    if (isResponse && !file.endsWith(subjectSuffix + schemaSuffix)) {
-      warnings.push({
-        file,
-        text: 'it accepts every event, because it is a response of the registry; keep only the schema in its field "schema"',
-      });
+    if (!isResponse) {
+      continue;
+    }
+
+    const problem = file.endsWith(subjectSuffix + schemaSuffix)
+      ? await schemaProblem(file)
+      : 'it accepts every event, because it is a response of the registry; keep only the schema in its field "schema"';
+    if (problem !== undefined) {
+      warnings.push({ file, text: problem });
     }
   }
 

@@ -9,7 +9,7 @@ import {
 import { parseDomain } from '../domains/models.ts';
 import { replayQuarantine } from '../replay.ts';
 import { listQuarantine } from '../writing/quarantine.ts';
-import { loadEventSchemas, openEventCheck } from './event-schemas.ts';
+import { loadEventSchemas, openEventCheck, schemaProblem } from './event-schemas.ts';
 
 let fixture: ConsolidateFixture;
 eachTestConsolidates((made) => {
@@ -154,4 +154,24 @@ it('names a schema that has checked no event', async () => {
   expect((await fixture.run({ schemas })).notices).toEqual([
     expect.stringContaining('did you mean pedidos.schema.json?'),
   ]);
+});
+
+it("a registry's response whose schema cannot be resolved gets a notice, and the other schemas apply", async () => {
+  const schemas = await schemasIn({
+    'outro-value.schema.json': {
+      subject: 'outro-value',
+      schemaType: 'JSON',
+      schema: '{"$ref":"comum.json"}',
+    },
+    'pedidos-value.schema.json': schema,
+  });
+  await fixture.put('pedidos+0+0000000000.json', '{"id":1}\n{}');
+
+  expect(await fixture.run({ schemas })).toMatchObject({
+    summary: { quarantined: 1 },
+    notices: [expect.stringMatching(/^outro-value.schema.json: it checks no event.*comum.json/)],
+  });
+  expect(await schemaProblem(join(fixture.folder, 'schemas/outro-value.schema.json'))).toContain(
+    'comum.json',
+  );
 });

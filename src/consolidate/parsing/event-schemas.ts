@@ -8,8 +8,13 @@ import { messageOf } from '../../shared/errors.ts';
 import { compileSchema, missingReference, type SchemaWithReferences } from './compile-schema.ts';
 import type { ParseFailure, PieceWithBytes } from './documents.ts';
 
+type EventSchema = SchemaWithReferences & {
+  /** Why the file's own schema could not be used. It then accepts every event. */
+  readonly problem?: string;
+};
+
 /** Plain JSON, because it is sent to threads and to other workers. A schema without a topic applies to every document. */
-export type EventSchemas = readonly (SchemaWithReferences & { readonly topic?: string })[];
+export type EventSchemas = readonly (EventSchema & { readonly topic?: string })[];
 
 /** Returns the first rule of its topic's schema that a well-formed document breaks. */
 export type CheckEvent = (
@@ -28,36 +33,60 @@ export const isSchemaReason = (reason: string): boolean => reason.startsWith('sc
 const isRegistryResponse = ({ schemaType, schema }: AnySchemaObject): boolean =>
   schemaType === 'JSON' && typeof schema === 'string';
 
-const parseSchema = (text: string, file: string): AnySchemaObject => {
+const parseObject = (text: string): AnySchemaObject => {
   const schema: AnySchemaObject | null = JSON.parse(text);
   if (typeof schema !== 'object' || schema === null || Array.isArray(schema)) {
     throw new Error('it is not an object');
   }
+  return schema;
+};
+
+const parseSchema = (text: string, file: string): AnySchemaObject => {
+  const schema = parseObject(text);
 
   // A response without an id is itself a valid schema, which accepts everything. It stays one, and gets a warning.
   const isUnwrapped = 'id' in schema || file.endsWith(subjectSuffix + schemaSuffix);
   return isRegistryResponse(schema) && isUnwrapped ? parseSchema(schema['schema'], file) : schema;
 };
 
-/** Reads a schema, and the files of its folder that its `$ref`s name. */
-const readSchema = async (file: string): Promise<SchemaWithReferences> => {
-  try {
-    const schema = parseSchema(await readTextFile(file), file);
-    const references: Record<string, AnySchemaObject> = {};
+/** Adds the files of a schema's folder that its `$ref`s name. */
+const withReferences = async (schema: AnySchemaObject, file: string): Promise<SchemaWithReferences> => {
+  const references: Record<string, AnySchemaObject> = {};
 
-    for (;;) {
-      const missing = await missingReference({ schema, references });
-      if (missing === undefined) {
-        return { schema, ...(Object.keys(references).length > 0 && { references }) };
-      }
-
-      const neighbour = join(dirname(file), basename(missing));
-      references[missing] = parseSchema(await readTextFile(neighbour), neighbour);
+  for (;;) {
+    const missing = await missingReference({ schema, references });
+    if (missing === undefined) {
+      return { schema, ...(Object.keys(references).length > 0 && { references }) };
     }
+
+    const neighbour = join(dirname(file), basename(missing));
+    references[missing] = parseSchema(await readTextFile(neighbour), neighbour);
+  }
+};
+
+const readSchema = async (file: string): Promise<EventSchema> => {
+  let isValidAsWritten = false;
+  try {
+    const text = await readTextFile(file);
+    const written = parseObject(text);
+    isValidAsWritten = isRegistryResponse(written) && !('id' in written);
+
+    return await withReferences(parseSchema(text, file), file);
   } catch (error) {
+    // Releases up to 0.10.0 accept such a file without opening it, so it must not stop a run.
+    if (isValidAsWritten && file.endsWith(subjectSuffix + schemaSuffix)) {
+      return {
+        schema: {},
+        problem: `it checks no event, because its schema is not valid: ${messageOf(error)}`,
+      };
+    }
     throw new ExpectedError(`${file}: expected a JSON Schema: ${messageOf(error)}`);
   }
 };
+
+/** Says why a file that is accepted checks no event. A file that is refused has no such warning. */
+export const schemaProblem = async (file: string): Promise<string | undefined> =>
+  (await readSchema(file).catch(() => undefined))?.problem;
 
 /**
  * Loads one schema for all documents, or a folder with `TOPIC.schema.json` or `TOPIC-value.schema.json` for each Kafka
