@@ -86,7 +86,11 @@ const allowRollback = async (context: CliContext, { to, json }: RollbackOptions)
   } finally {
     await postgres.close();
   }
-  const text = `Release ${to} can start, until this version stores another restriction.`;
+
+  const text = [
+    `Release ${to} can start, until this version stores another restriction.`,
+    'The job queue stays upgraded, so that release cannot read it with a read-only role. Run its `jobs` and `schedules` with a role that can write.',
+  ].join('\n');
   await writeOutput(context, json, { allowed: true }, text);
 };
 
