@@ -9,6 +9,7 @@ import { openModelDesk } from '../../../test/models/model-desk.ts';
 import { definitionWarnings } from '../../plans/plans.ts';
 import { registerFile } from '../../platform/cli/registered-files.ts';
 import { parseConfig } from '../../platform/config.ts';
+import { versionHistory } from '../report/history.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
 import { modelWarnings } from '../warnings.ts';
 import { loadModels } from './registry.ts';
@@ -132,12 +133,13 @@ describe('the two-people rule', () => {
   };
 
   test('binds a version that was trained before the file had it', async () => {
-    await given('depois');
+    const version = await given('depois');
     await define('depois', rule);
 
     expect((await promote('ana', 'depois', 1)).stdout).toContain('requested');
     expect((await promote('bia', 'depois', 1)).stdout).toContain('is the champion');
     expect((await as('ana', 'cut-off', 'depois', '500')).stdout).toContain('requested');
+    expect(JSON.stringify(await versionHistory(desk.db, version))).toContain('(pedido por ana: x)');
   });
 
   test('binds an API without the file while a request is open', async () => {
@@ -177,13 +179,15 @@ describe('the two-people rule', () => {
     await given('retira', rule);
     await promote('ana', 'retira', 1);
     await promote('bia', 'retira', 1);
-    await given('retira', { 'approve.explore': 0.2 });
+    const applications = `${definitionWith({}).applications} WHERE renda > 0`;
+    await given('retira', { 'approve.explore': 0.2, applications });
 
     const warning = 'one person can promote and change the cut-off';
     const request = (await promote('ana', 'retira', 2)).stdout;
     for (const text of [request, await desk.text('show', 'retira')]) {
       expect(text).toContain('approve.explore: not set → 0.2');
-      expect(text).toContain('promote: "two_people" → not set');
+      expect(text).toContain('promote: two_people → not set');
+      expect(text).toContain('… vinculo, regiao FROM credito.propostas WHERE renda > 0');
       expect(text).toContain(warning);
     }
     expect((await desk.model('show', 'retira', '2')).notices).toContainEqual(

@@ -6,7 +6,10 @@ import { differencesOf } from '../definition/differences.ts';
 import { endsTwoPeople } from '../versions/approvals.ts';
 import { findVersion, readProvenance } from '../versions/versions.ts';
 
-const side = z.string().nullable().describe('As JSON; null if that definition lacks the field.');
+const side = z
+  .string()
+  .nullable()
+  .describe('The edited part of a text, or else JSON; null if that definition lacks the field.');
 
 export const definitionChangeSchema = z.object({
   fields: z
@@ -17,7 +20,35 @@ export const definitionChangeSchema = z.object({
 
 export type DefinitionChange = z.output<typeof definitionChangeSchema>;
 
-const asJson = (value: unknown): string | null => (value === undefined ? null : JSON.stringify(value));
+const asText = (value: unknown): string | null => {
+  if (value === undefined) {
+    return null;
+  }
+
+  return typeof value === 'string' ? value : JSON.stringify(value);
+};
+
+/** The words that stay on each side of a text's edited part. */
+const contextWords = 4;
+
+const sharedWords = (one: readonly string[], other: readonly string[]): number => {
+  const first = one.findIndex((word, at) => word !== other[at]);
+  return first === -1 ? one.length : first;
+};
+
+/** Puts a text, such as a query, on one line, without the beginning and the end that it shares with the other. */
+const editedPart = (text: string, other: string): string => {
+  const [words, others] = [text.split(/\s+/), other.split(/\s+/)];
+  const atStart = sharedWords(words, others);
+  const atEnd = sharedWords(words.slice(atStart).reverse(), others.slice(atStart).reverse());
+
+  const from = Math.max(0, atStart - contextWords);
+  const to = words.length - atEnd + contextWords;
+  return `${from > 0 ? '… ' : ''}${words.slice(from, to).join(' ')}${to < words.length ? ' …' : ''}`;
+};
+
+const shown = (value: unknown, other: unknown): string | null =>
+  typeof value === 'string' && typeof other === 'string' ? editedPart(value, other) : asText(value);
 
 export const definitionChangeOf = async (
   db: Db,
@@ -31,8 +62,8 @@ export const definitionChangeOf = async (
 
   const fields = differencesOf(former, later).map(({ field, before, after }) => ({
     field,
-    before: asJson(before),
-    after: asJson(after),
+    before: shown(before, after),
+    after: shown(after, before),
   }));
   return { fields, endsTwoPeople: endsTwoPeople(former, later) };
 };

@@ -203,3 +203,11 @@ test('finds a significant AUC difference only if one score is really better', ()
 test("a computed edge's label has no floating-point noise", () => {
   expect(binLabel([{ upTo: 0.2 * 3 }], 0, {})).toBe('≤ 0.6');
 });
+
+test('a printed bin edge hides rounding noise, but keeps the digits that decide a bin', () => {
+  const words = { missing: '', others: '', special: '', all: '' };
+  const labelOf = (upTo: number) => binLabel([{ upTo, points: 0, good: 1, bad: 1, woe: 0 }], 0, words);
+
+  expect(labelOf(0.1 * 6)).toBe('≤ 0.6');
+  expect(Number(labelOf(7_000 / 48_000).slice(2))).toBe(7_000 / 48_000);
+});

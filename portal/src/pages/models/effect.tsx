@@ -59,15 +59,16 @@ const Definition = ({
       </Notice>
     )}
     {fields.length > 0 && (
-      <Table
-        items={fields}
-        keyOf={({ field }) => field}
-        columns={[
-          { name: 'Muda na definição', className: 'model-field', of: ({ field }) => field },
-          { name: 'Hoje', className: 'model-field', of: ({ before }) => before ?? '–' },
-          { name: 'Depois', className: 'model-field', of: ({ after }) => <strong>{after ?? '–'}</strong> },
-        ]}
-      />
+      <div>
+        <p className="soft">O que muda na definição:</p>
+        <ul className="dotted model-fields">
+          {fields.map(({ field, before, after }) => (
+            <li key={field}>
+              <code>{field}</code>: {before ?? 'não definido'} → <strong>{after ?? 'não definido'}</strong>
+            </li>
+          ))}
+        </ul>
+      </div>
     )}
   </>
 );

@@ -32,7 +32,7 @@ export const Versions = ({ model: { model, champion, formerChampion } }: { model
         </>
       ),
     },
-    { name: 'Treinada', className: 'wide-only', of: ({ trainedAt }) => day(trainedAt) },
+    { name: 'Treinada', className: 'unbroken wide-only', of: ({ trainedAt }) => day(trainedAt) },
     { name: 'AUC', className: 'number wide-only', of: ({ evaluation }) => decimal(evaluation.auc, 3) },
     {
       name: 'Critérios',
