@@ -7,12 +7,12 @@ import { bandsOfCells, type Cell, compareScores } from '../scorecard/compare.ts'
 import { ks, peopleOf, type ScoredBand, totalOf } from '../scorecard/counts.ts';
 import type { Candidate, Regression } from '../scorecard/fit-scorecard.ts';
 import { type Bin, type Characteristic, isMeasured } from '../scorecard/scorecard.ts';
-import type { Objection } from '../versions/objection-wording.ts';
 import type { Artefact } from './artefact.ts';
 import { type Distribution, readDistribution } from './distribution.ts';
 import { maturedSql, type PeopleDeps, people } from './people.ts';
 import { dateSql } from './periods.ts';
 import { type Scores, scoresOf } from './scores.ts';
+import type { Unmatched } from './unmatched.ts';
 import { approvalRate } from './validation.ts';
 
 /**
@@ -72,7 +72,7 @@ export type Diagnostics = {
 /** A version's performance on applicants outside its training data. */
 export type Evaluation = {
   /** The notices about what the definition names, but the data lacked. Absent if there are none. */
-  readonly unmatched?: readonly Objection[];
+  readonly unmatched?: readonly Unmatched[];
   /** The last day in `contracts`, if they had stalled. */
   readonly stalledOn?: string;
   /**

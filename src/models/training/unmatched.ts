@@ -8,9 +8,18 @@ import { sourcePart } from '../features/add-features.ts';
 import { whereSql } from '../features/join-sql.ts';
 import { columnsOf, partRelation } from '../queries.ts';
 import { fold } from '../scorecard/spelling.ts';
-import type { Objection } from '../versions/objection-wording.ts';
 import { maturedSql, people } from './people.ts';
 import { dateSql, type Periods } from './periods.ts';
+
+export type Unmatched =
+  | { readonly code: 'absent-value'; readonly field: string; readonly value: string }
+  | {
+      readonly code: 'misspelt-column';
+      readonly part: string;
+      readonly column: string;
+      readonly meant: string;
+    }
+  | { readonly code: 'few-months'; readonly months: number };
 
 const hasRow = async ({ connection }: DuckSession, relation: string, where: string): Promise<boolean> =>
   (await allRows(connection, `SELECT 1 FROM ${relation} WHERE ${where} LIMIT 1`)).length > 0;
@@ -20,8 +29,8 @@ const categoryKey = (text: string): string => readBooleanWord(fold(text)) ?? fol
 const absentCategories = async (
   session: DuckSession,
   declaration: ModelDeclaration,
-): Promise<Objection[]> => {
-  const notices: Objection[] = [];
+): Promise<Unmatched[]> => {
+  const notices: Unmatched[] = [];
   for (const { name, kind, bins = [], reasons } of inputsOf(declaration)) {
     const named = [
       ...bins.flat().map((value) => ({ field: `variables.${name}.bins`, value: String(value) })),
@@ -49,8 +58,8 @@ const absentCategories = async (
 const absentFilterValues = async (
   session: DuckSession,
   { features = [] }: ModelDeclaration,
-): Promise<Objection[]> => {
-  const notices: Objection[] = [];
+): Promise<Unmatched[]> => {
+  const notices: Unmatched[] = [];
   for (const [index, { values }] of features.entries()) {
     const relation = partRelation(session, sourcePart(index));
     const columns = await columnsOf(session, relation);
@@ -72,10 +81,10 @@ const absentFilterValues = async (
 
 const optionalColumns = { applications: ['valor', 'aprovada', 'propensao'], contracts: ['resultado'] };
 
-const misspeltColumns = async (session: DuckSession, declaration: ModelDeclaration): Promise<Objection[]> => {
+const misspeltColumns = async (session: DuckSession, declaration: ModelDeclaration): Promise<Unmatched[]> => {
   const used = [...Object.keys(declaration.variables), ...groupsOf(declaration), declaration.weight];
 
-  const notices: Objection[] = [];
+  const notices: Unmatched[] = [];
   for (const part of (['applications', 'contracts'] as const).filter(
     (each) => declaration[each] !== undefined,
   )) {
@@ -94,7 +103,7 @@ const tooFewMonths = async (
   session: DuckSession,
   { outOfTimeMonths: months, onnx }: ModelDeclaration,
   { trainedUntil }: Periods,
-): Promise<Objection[]> => {
+): Promise<Unmatched[]> => {
   if (months === undefined || onnx) {
     return [];
   }
@@ -109,7 +118,7 @@ export const findUnmatched = async (
   session: DuckSession,
   declaration: ModelDeclaration,
   periods: Periods,
-): Promise<Objection[]> => [
+): Promise<Unmatched[]> => [
   ...(await absentCategories(session, declaration)),
   ...(await absentFilterValues(session, declaration)),
   ...(await misspeltColumns(session, declaration)),

@@ -1,5 +1,6 @@
 import { plainCount } from '../../shared/wording/counted.ts';
 import { dayWords, quantity } from '../../shared/wording/formats.ts';
+import type { Unmatched } from '../training/unmatched.ts';
 import { otherSegment } from '../training/validation.ts';
 import { decimal } from '../wording.ts';
 
@@ -42,14 +43,7 @@ export type Objection =
   | { readonly code: 'not-compared'; readonly champion: number; readonly command: string }
   | { readonly code: 'duplicates'; readonly variables: readonly string[]; readonly correlation: number }
   | { readonly code: 'labels'; readonly variables: readonly string[] }
-  | { readonly code: 'absent-value'; readonly field: string; readonly value: string }
-  | {
-      readonly code: 'misspelt-column';
-      readonly part: string;
-      readonly column: string;
-      readonly meant: string;
-    }
-  | { readonly code: 'few-months'; readonly months: number }
+  | Unmatched
   | { readonly code: 'stalled'; readonly lastDay: string }
   /** An objection of which an earlier release stored only the English text. */
   | { readonly code: 'recorded'; readonly text: string };
