@@ -94,6 +94,7 @@ const birthday = (born: string, age: number): string => {
   return isLocalDate(date) ? date : `${date.slice(0, 4)}-03-01`;
 };
 
+/** Returns the instants in São Paulo at which a person born on a day, such as `1990-12-31`, turns 16 and 18. */
 export const birthdaysOf = (born: string): NonNullable<CivilRecord['birthdays']> => ({
   sixteenth: startOfDay(birthday(born, 16)),
   eighteenth: startOfDay(birthday(born, 18)),

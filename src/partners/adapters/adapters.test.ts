@@ -178,6 +178,9 @@ it('every generated adapter template loads and passes the conformance suite, and
     name: 'A',
     email: null,
     phone: null,
+    born: '1990-12-31',
+    capacity: 'full',
+    marriage: { spouse: null, regime: 'comunhao_parcial' },
     active: true,
     accountAccess: true,
   };

@@ -1,6 +1,8 @@
 import type { Operation } from './adapter.ts';
 
 type Template = {
+  /** Further imports of `lastro/partners`, each followed by a comma. */
+  readonly helpers?: string;
   readonly input: string;
   readonly request: string;
   readonly schema: string;
@@ -112,16 +114,33 @@ const templates: Record<Operation, Template> = {
   civilRecords: {
     ...documents,
     request: "http.post('/v1/people', { documents, withRelatives: true })",
-    schema: `{ people: z.array(z.object({ ${contact} })) }`,
-    result: `body.people.map((person) => ({
+    helpers: 'birthdaysOf, ',
+    schema: `{
+  people: z.array(
+    z.object({
+      ${contact},
+      born: z.iso.date(),
+      capacity: z.enum(['full', 'assisted', 'represented']),
+      marriage: z.object({ spouse: z.string().nullable(), regime: z.string() }).nullable(),
+    }),
+  ),
+}`,
+    result: `body.people.map(({ born, capacity, marriage, ...person }) => ({
+      // Return the people in \`documents\`, their spouses and their assistants.
+      // Below, null means "not known". If the decision needs that field, a person reviews the order.
       ...person,
-      // null: not known, so a person reviews the order.
       alive: null,
-      birthdays: null,
+      // The instants at which the person turns 16 and 18.
+      birthdays: birthdaysOf(born),
       emancipated: false,
-      capacity: null,
+      // 'full' signs alone, 'assisted' signs with all assistants, and 'represented' cannot sign.
+      capacity,
+      // The CPFs of those who sign with a minor or an assisted person.
       assistants: null,
-      marriage: null,
+      // \`spouse\` is a CPF. \`separate\` is true only under separação convencional, where a fiança needs no spouse.
+      marriage: marriage
+        ? { married: true, separate: marriage.regime === 'separacao_convencional', spouse: marriage.spouse }
+        : { married: false },
     }))`,
   },
   registry: {
@@ -166,8 +185,8 @@ const notFound = `
 
 /** The text of a new adapter file, for a made-up service. */
 export const adapterTemplate = (operation: Operation): string => {
-  const { input, request, schema, result, example } = templates[operation];
-  return `import { definePartnerAdapter, z } from 'lastro/partners';
+  const { helpers = '', input, request, schema, result, example } = templates[operation];
+  return `import { ${helpers}definePartnerAdapter, z } from 'lastro/partners';
 
 // Change the request, this schema and the conversion to match your service. See docs/desk/partners.md.
 const schema = z.object(${schema});
