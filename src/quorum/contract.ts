@@ -271,7 +271,7 @@ const newInputSchema = (version: 1 | 2 | 3) => {
       onlyLimits: third(z.boolean()),
       /** Facts that lift a prohibition. */
       unless: facts,
-      /** The clause as written, for the reviewer of a rule that could not be read. */
+      /** The clause as written: for the reviewer of a rule that could not be read, and for a prohibition's refusal. */
       text: second(z.string()),
       alternatives: z.array(alternative).optional(),
     })

@@ -32,6 +32,7 @@ export { namesIn } from './explain/named-ids.ts';
 export { isOutOfOffice } from './explain/out-of-office.ts';
 export { type Presentation, presentationSchema } from './explain/presentation-schema.ts';
 export { presentActs } from './explain/several-acts.ts';
+export { type UpheldReservation, upheldIn } from './explain/upheld.ts';
 export { firstPowersEnd } from './explain/validity.ts';
 export { forecast } from './forecast/forecast.ts';
 export { decisionExample, inputExample } from './http-schema.ts';

@@ -8,7 +8,7 @@ import type { Contact } from './snapshot.ts';
  * the same. It also strips the mandate version from approval ids.
  */
 const withoutIncidentals = (key: string, value: unknown): unknown => {
-  if (key === 'at' || key === 'version' || key === 'usedCents') return undefined;
+  if (['at', 'version', 'usedCents', 'upheldReservations'].includes(key)) return undefined;
 
   const approval = key === 'id' && typeof value === 'string' && parseApprovalId(value);
   return approval ? [approval.prefix, approval.position] : value;

@@ -73,6 +73,23 @@ describe('deciding after a review', () => {
     },
   );
 
+  it('explains a restriction that applies as that restriction, and not as a suspension', async () => {
+    const order = await waitingOrder('other_reservation');
+    await review(order, [
+      { kind: 'reservation', party: 0, person: personOf(order), reservation: 0, outcome: 'applies' },
+    ]);
+
+    const { presentation, parties } = await desk.until(order.orderKey, isDecided);
+    expect(presentation.headline).toMatch(/uma ressalva impede .* de assinar este ato$/);
+    expect(presentation.details[0]).toContain('obter um documento que afaste a ressalva de');
+    expect(parties[0]?.people[0]?.impediments).toEqual([
+      expect.stringMatching(/^Ressalva que se aplica a este ato: “Depende de autorização prévia do conselho/),
+    ]);
+    expect(JSON.stringify([presentation, parties[0]?.presentation, parties[0]?.explanation])).not.toMatch(
+      /suspens[oã]/i,
+    );
+  });
+
   const readText = [{ id: 'ata', requires: [{ group: 'A', min: 1 }] }];
   const asksForTwo = [{ id: 'ata', requires: [{ group: 'A', min: 2 }] }];
 

@@ -1,5 +1,6 @@
 import type { QuorumInput, QuorumOutput, Reservation } from '../contract.ts';
 import { compareTexts, isInside, ruleApplies } from '../engine/rule-scope.ts';
+import { type ExplainedReservation, upheldIn } from './upheld.ts';
 import type { Wording } from './wording-pt-br.ts';
 
 export type Section = { title?: string; lines: string[] };
@@ -150,12 +151,19 @@ export const reservationOf = (
   facts: Facts,
   owner: { person: string; group?: string },
   index: number,
-): Reservation => {
+): ExplainedReservation => {
   const holder =
     owner.group === undefined
       ? facts.input.people.find(({ id }) => id === owner.person)
       : membershipOf(facts, owner.group, owner.person);
   const reservation = holder?.reservations?.[index];
   if (!reservation) throw new Error(`the decision names reservation ${index}, which the input lacks`);
-  return printableReservation(reservation);
+
+  const shown = printableReservation(reservation);
+  const upheld = upheldIn(facts.input).find(
+    (one) => one.person === owner.person && one.group === owner.group && one.reservation === index,
+  );
+  return upheld && shown.kind === 'suspended'
+    ? { ...shown, kind: 'upheld', text: upheld.text && printable(upheld.text) }
+    : shown;
 };

@@ -92,6 +92,7 @@ export const presentationEnglish: PresentationWording = {
     noWay: { company: 'only an amendment allows the act', grant: 'it does not cover this act or amount' },
   },
 
+  forbiddenText: (text) => `The prohibition reads: “${text}”.`,
   forbiddenDetail: 'A prohibition applies: nobody may sign it.',
   noRule: 'No rule of the company covers this act and amount',
   noRuleDetail: 'The by-laws or a power of attorney must state who signs for this amount.',

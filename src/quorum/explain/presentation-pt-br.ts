@@ -124,6 +124,7 @@ export const presentationPtBr = {
     },
   },
 
+  forbiddenText: (text: string) => `A vedação diz: “${text}”.`,
   forbiddenDetail: 'Ninguém pode assiná-lo enquanto a vedação constar dos documentos da empresa.',
   noRule: 'Nenhuma regra da empresa vale para este ato e valor',
   noRuleDetail: 'O contrato social ou a procuração precisa dizer quem assina nesta alçada.',

@@ -1,5 +1,5 @@
 import { periods } from '../../shared/wording/mandates.ts';
-import type { Reservation } from '../contract.ts';
+import type { ExplainedReservation } from './upheld.ts';
 import type { Wording } from './wording-pt-br.ts';
 
 const isBefore = (one: string, other: string): boolean => Date.parse(one) <= Date.parse(other);
@@ -17,7 +17,7 @@ export const isOfAttorneys = (group: string): boolean => /procura|attorney/i.tes
 const ptBr = {
   reservation: (
     { money, lastDay, instant }: Wording,
-    reservation: Reservation,
+    reservation: ExplainedReservation,
     { at, isAttorney }: { at: string; isAttorney: boolean },
   ): string => {
     switch (reservation.kind) {
@@ -36,13 +36,15 @@ const ptBr = {
           : `Mandato começa em ${instant(reservation.from ?? '')}`;
       case 'suspended':
         return 'Poderes suspensos para este ato';
+      case 'upheld':
+        return `Ressalva que se aplica a este ato${reservation.text === undefined ? '' : `: “${reservation.text}”`}`;
       case 'other':
         return `Ressalva pendente de revisão${reservation.text === undefined ? '' : `: “${reservation.text}”`}`;
     }
   },
   fix: (
     { day }: Wording,
-    reservation: Reservation,
+    reservation: ExplainedReservation,
     { name, amount, at }: { name: string; amount: string | null; at: string },
   ): string => {
     switch (reservation.kind) {
@@ -56,6 +58,8 @@ const ptBr = {
           : `Renovar o mandato de ${name}`;
       case 'suspended':
         return `Retirar a suspensão de ${name}`;
+      case 'upheld':
+        return `Obter um documento que afaste a ressalva de ${name}`;
       case 'other':
         return `Revisar a ressalva de ${name}`;
     }
@@ -92,6 +96,8 @@ const english: RowWording = {
           : `Term begins on ${instant(reservation.from ?? '')}`;
       case 'suspended':
         return 'Suspended for this act';
+      case 'upheld':
+        return `Reservation that applies to this act${reservation.text === undefined ? '' : `: “${reservation.text}”`}`;
       case 'other':
         return `Reservation pending review${reservation.text === undefined ? '' : `: “${reservation.text}”`}`;
     }
@@ -108,6 +114,8 @@ const english: RowWording = {
           : `Renew the term of ${name}`;
       case 'suspended':
         return `Lift the suspension of ${name}`;
+      case 'upheld':
+        return `Obtain a document that lifts the reservation of ${name}`;
       case 'other':
         return `Review the reservation of ${name}`;
     }

@@ -1,4 +1,5 @@
-import type { Alternative, InexactField, Requirement, Reservation, Source } from '../contract.ts';
+import type { Alternative, InexactField, Requirement, Source } from '../contract.ts';
+import type { ExplainedReservation } from './upheld.ts';
 import { formatsOf, type RuleName } from './wording.ts';
 import type { Wording } from './wording-pt-br.ts';
 
@@ -39,7 +40,7 @@ const amount = ({ min, by }: Requirement): string => {
 const onlyFor = (keys: readonly string[], one: string, more: string): string =>
   keys.length === 0 ? '' : `; only for ${keys.length > 1 ? more : one} ${list(keys)}`;
 
-const restriction = ({ powers = [], channels = [], products = [] }: Reservation): string =>
+const restriction = ({ powers = [], channels = [], products = [] }: ExplainedReservation): string =>
   onlyFor(powers, 'the power', 'the powers') +
   onlyFor(channels, 'the channel', 'the channels') +
   onlyFor(products, 'the product', 'the products');
@@ -145,6 +146,8 @@ export const english: Wording = {
         return `validity period (signs only ${period(reservation.from ?? null, reservation.to ?? null)}${scope})`;
       case 'suspended':
         return `suspension${scope === '' ? '' : ` (${scope.slice(2)})`}`;
+      case 'upheld':
+        return `reservation (${reservation.text === undefined ? 'no text' : `“${reservation.text}”`}${scope})`;
       case 'other':
         return `free-text reservation (${reservation.text === undefined ? 'no text' : `“${reservation.text}”`}${scope})`;
     }
@@ -154,6 +157,7 @@ export const english: Wording = {
     period_limit: (value) => `the amount of this act is ${value}`,
     validity: () => 'may not sign outside that period',
     suspended: () => 'the power to sign is suspended',
+    upheld: () => 'a review found that it applies to this act',
     other: () => 'requires manual review',
   },
   operatorReason: {

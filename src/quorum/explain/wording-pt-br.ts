@@ -1,5 +1,6 @@
 import { renewalAdvice } from '../../shared/wording/renewals.ts';
-import type { Alternative, InexactField, Repair, Requirement, Reservation, Source } from '../contract.ts';
+import type { Alternative, InexactField, Repair, Requirement, Source } from '../contract.ts';
+import type { ExplainedReservation } from './upheld.ts';
 import type { RuleName } from './wording.ts';
 import { formatsOf } from './wording.ts';
 
@@ -42,7 +43,7 @@ const amount = ({ min, by }: Requirement): string => {
 const onlyFor = (keys: readonly string[], one: string, more: string): string =>
   keys.length === 0 ? '' : `; só para ${keys.length > 1 ? more : one} ${list(keys)}`;
 
-const restriction = ({ powers = [], channels = [], products = [] }: Reservation): string =>
+const restriction = ({ powers = [], channels = [], products = [] }: ExplainedReservation): string =>
   onlyFor(powers, 'o poder', 'os poderes') +
   onlyFor(channels, 'o canal', 'os canais') +
   onlyFor(products, 'o produto', 'os produtos');
@@ -173,7 +174,7 @@ export const ptBr = {
    * Describes a restriction on a signer (reservation) as a noun phrase, with its limit, dates or text, and
    * the acts that it applies to.
    */
-  reservation: (reservation: Reservation): string => {
+  reservation: (reservation: ExplainedReservation): string => {
     const scope = restriction(reservation);
     switch (reservation.kind) {
       case 'value_limit':
@@ -184,6 +185,8 @@ export const ptBr = {
         return `ressalva de prazo (assina somente ${period(reservation.from ?? null, reservation.to ?? null)}${scope})`;
       case 'suspended':
         return `ressalva de suspensão${scope === '' ? '' : ` (${scope.slice(2)})`}`;
+      case 'upheld':
+        return `ressalva (${reservation.text === undefined ? 'sem texto' : `“${reservation.text}”`}${scope})`;
       case 'other':
         return `ressalva não interpretada (${reservation.text === undefined ? 'sem texto' : `“${reservation.text}”`}${scope})`;
     }
@@ -194,8 +197,9 @@ export const ptBr = {
     period_limit: (value: string) => `este ato é de ${value}`,
     validity: () => 'fora desse período não assina',
     suspended: () => 'o poder de assinar está suspenso',
+    upheld: () => 'a revisão concluiu que ela se aplica a este ato',
     other: () => 'precisa ser lida por uma pessoa',
-  } satisfies Record<Reservation['kind'], (value: string) => string>,
+  } satisfies Record<ExplainedReservation['kind'], (value: string) => string>,
   operatorReason: {
     company_no_quorum: 'quem assina por ela não completa nenhuma das alternativas das regras dela',
     company_undetermined: 'não se pôde afirmar quem assina por ela',

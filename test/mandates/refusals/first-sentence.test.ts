@@ -1,6 +1,7 @@
 // @module-tag slow
 
 import { expect, test } from 'vitest';
+import type { QuorumInput } from '../../../src/quorum/contract.ts';
 import { cnpjNumber } from '../../services/builders/document-numbers.ts';
 import { company, director } from '../records.ts';
 import { presentationFor, wordCount } from './present.ts';
@@ -62,6 +63,24 @@ test.each([
 });
 
 const pair = [{ power: '*', allow: [{ diretor: 2 }] }];
+
+test("a prohibition's refusal quotes its text", () => {
+  const record = company([director('A'), director('B')], pair);
+  const text = 'CNPJ com situação Baixada';
+  const edit = (input: QuorumInput): QuorumInput => ({
+    ...input,
+    rules: [
+      ...input.rules,
+      { id: 'baixada', version: 1, effect: 'forbid', power: '*', coverage: 'complete', text },
+    ],
+  });
+
+  expect(presentationFor(record, order, { names, edit })).toMatchObject({
+    headline: 'A empresa proíbe este ato',
+    details: [expect.stringContaining('Ninguém pode'), `A vedação diz: “${text}”.`],
+  });
+});
+
 const formerBoard = ['A', 'B'].map((name) => director(name, { until: '2026-04-30' }));
 
 test('one election renews both terms', () => {

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { QuorumInput } from '../../../quorum/contract.ts';
+import type { RedecidedOrder } from '../../judge/check-signatures.ts';
+import { isFromOtherData } from '../../judge/decisions.ts';
 import { checkResolutions } from '../../review/check-resolutions.ts';
 import type { OrderView } from '../../view/view.ts';
 import { applyResolutions } from './resolution.ts';
@@ -46,6 +48,19 @@ describe('a reviewed free-text restriction on a signer (reservation)', () => {
     expect(applyResolutions(seen, settled('does_not_apply')).people[0]?.reservations).toEqual([
       { kind: 'value_limit', maxCents: Number.MAX_SAFE_INTEGER, powers: ['sign'] },
     ]);
+  });
+
+  it('an order that was decided without the note of upheld restrictions is not taken to have changed', () => {
+    const upheld = applyResolutions(seen, settled('applies'));
+    const { upheldReservations, ...context } = upheld.context ?? {};
+    const stored = { ...upheld, context };
+    const again = {
+      inputs: [JSON.stringify(stored)],
+      decision: { parties: [{ input: JSON.stringify(upheld) }] },
+    };
+
+    expect(upheldReservations).toEqual([{ person: 'p1', reservation: 0, text: 'depende do conselho' }]);
+    expect(isFromOtherData(again as unknown as RedecidedOrder)).toBe(false);
   });
 
   it("ignores the reviewer's answer if the partner has since changed the restriction's text", () => {

@@ -6,7 +6,7 @@ import type {
   Restriction,
   Rule,
 } from '../../../quorum/contract.ts';
-import { namesIn } from '../../../quorum/quorum.ts';
+import { namesIn, type UpheldReservation, upheldIn } from '../../../quorum/quorum.ts';
 import { aboutFact, aboutTerm, hashesOfRule, hashOf } from './about.ts';
 import type { Resolution } from './schema.ts';
 
@@ -56,6 +56,7 @@ export const applyResolutions = (input: QuorumInput, settlements: readonly Bound
     ? input
     : {
         ...input,
+        ...withUpheld(input, settlements),
         ...(input.facts && { facts: input.facts.map((fact) => settledFact(fact, settlements)) }),
         groups: input.groups.map((group) => ({
           ...group,
@@ -86,9 +87,61 @@ const withoutDismissed = (
   );
 };
 
+type Owner = { person: string; group?: string | undefined };
+
+/** Returns a reviewer's answer about the restriction at `index` of a person or membership. */
+const outcomeOf = (
+  settlements: readonly BoundResolution[],
+  { person, group }: Owner,
+  reservation: Reservation,
+  index: number,
+): 'applies' | 'does_not_apply' | undefined => {
+  const settled = settlements.find(
+    (settlement) =>
+      settlement.kind === 'reservation' &&
+      settlement.person === person &&
+      settlement.group === group &&
+      settlement.reservation === index &&
+      settlement.about === hashOf(reservation),
+  );
+  return settled?.kind === 'reservation' ? settled.outcome : undefined;
+};
+
+/** Lists in `context` the restrictions that a reviewer upholds, so that no explanation calls them suspensions. */
+const withUpheld = (
+  input: QuorumInput,
+  settlements: readonly BoundResolution[],
+): Pick<QuorumInput, 'context'> => {
+  const holders = [
+    ...input.people.map(({ id, reservations }) => ({ owner: { person: id }, reservations })),
+    ...input.groups.flatMap(({ id: group, members }) =>
+      members.map(({ person, reservations }) => ({ owner: { person, group }, reservations })),
+    ),
+  ];
+
+  const upheld = holders.flatMap(({ owner, reservations = [] }) =>
+    reservations.flatMap((reservation, index): UpheldReservation[] =>
+      reservation.kind === 'other' && outcomeOf(settlements, owner, reservation, index) === 'applies'
+        ? [
+            {
+              ...owner,
+              reservation: index,
+              ...(reservation.text !== undefined && { text: reservation.text }),
+            },
+          ]
+        : [],
+    ),
+  );
+  if (upheld.length === 0) {
+    return {};
+  }
+
+  return { context: { ...input.context, upheldReservations: [...upheldIn(input), ...upheld] } };
+};
+
 const withSettledReservations = <Holder extends { reservations?: Reservation[] | undefined }>(
   holder: Holder,
-  { person, group }: { person: string; group?: string },
+  owner: Owner,
   settlements: readonly BoundResolution[],
   act: QuorumInput['act'],
 ): Holder =>
@@ -98,17 +151,8 @@ const withSettledReservations = <Holder extends { reservations?: Reservation[] |
         ...holder,
         reservations: holder.reservations.map((reservation, index): Reservation => {
           if (reservation.kind !== 'other') return reservation;
-          const settled = settlements.find(
-            (settlement) =>
-              settlement.kind === 'reservation' &&
-              settlement.person === person &&
-              settlement.group === group &&
-              settlement.reservation === index &&
-              settlement.about === hashOf(reservation),
-          );
-          return settled?.kind === 'reservation'
-            ? settledReservation(reservation, settled.outcome, act)
-            : reservation;
+          const outcome = outcomeOf(settlements, owner, reservation, index);
+          return outcome ? settledReservation(reservation, outcome, act) : reservation;
         }),
       };
 
@@ -163,8 +207,6 @@ const settledRule = (rule: Rule, settlements: readonly BoundResolution[]): Rule[
   if (rule.effect === 'forbid') return [{ ...rule, coverage: 'complete' }];
   return [{ ...rule, coverage: 'complete', alternatives: settled.alternatives ?? [] }];
 };
-
-type Owner = { person: string; group?: string | undefined };
 
 const membershipsOf = ({ groups }: QuorumInput, { person, group }: Owner): Membership[] =>
   groups.find(({ id }) => id === group)?.members.filter((member) => member.person === person) ?? [];

@@ -1,10 +1,11 @@
-import type { MembershipReason, PersonReason, Reservation } from '../../contract.ts';
+import type { MembershipReason, PersonReason } from '../../contract.ts';
 import { inPlayOf } from '../../engine/eligibility/in-play.ts';
 import { compareTexts } from '../../engine/rule-scope.ts';
 import { type Facts, isDeceased, membershipOf, reservationOf, returnOf, revocationText } from '../facts.ts';
 import { isOfAttorneys } from '../row-wording.ts';
 import { papersWithoutAct } from '../rule-sentence.ts';
 import type { Scene } from '../scene.ts';
+import type { ExplainedReservation } from '../upheld.ts';
 import type { Cause } from './cause.ts';
 
 // Maps the engine's reasons why a person cannot sign to more specific causes for users. For example, the engine's
@@ -24,7 +25,11 @@ const endCause = (facts: Facts, { person, group }: Holder, at: string): Cause =>
   };
 };
 
-const reservationCause = (facts: Facts, holder: Holder, reservation: Reservation): Cause | undefined => {
+const reservationCause = (
+  facts: Facts,
+  holder: Holder,
+  reservation: ExplainedReservation,
+): Cause | undefined => {
   switch (reservation.kind) {
     case 'value_limit':
     case 'period_limit':
@@ -35,6 +40,8 @@ const reservationCause = (facts: Facts, holder: Holder, reservation: Reservation
         : { code: 'not_begun', at: reservation.from ?? '' };
     case 'suspended':
       return { code: isDeceased(facts, holder.person) ? 'deceased' : 'suspended' };
+    case 'upheld':
+      return { code: 'upheld' };
     case 'other':
       return undefined;
   }

@@ -1,6 +1,7 @@
 type DatedCause = 'revoked' | 'term_ended' | 'grant_ended' | 'not_begun' | 'on_leave';
 type PlainCause =
   | 'suspended'
+  | 'upheld'
   | 'deceased'
   | 'not_granted'
   | 'source'

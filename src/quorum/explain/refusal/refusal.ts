@@ -1,7 +1,7 @@
 import { withFullStop } from '../../../shared/written/sentence.ts';
 import { inPlayOf, withGroups } from '../../engine/eligibility/in-play.ts';
 import { amountOf, ruleApplies } from '../../engine/rule-scope.ts';
-import { amountText, sentence } from '../facts.ts';
+import { amountText, printable, sentence } from '../facts.ts';
 import type { Presentation } from '../presentation-schema.ts';
 import type { Remedy } from '../remedies.ts';
 import { signerTexts } from '../rule-sentence.ts';
@@ -50,7 +50,11 @@ const prohibition = (scene: Scene, company?: string): Summary | undefined => {
   if (found.refused.length > 0) return refusedApproval(scene, found.rule, found.refused);
 
   const forbids = say.refusal.forbids(sourceWords(scene, found.rule, say.refusal.company));
-  return { headline: sentence(withThreshold(scene, found.rule, forbids)), details: [say.forbiddenDetail] };
+  const text = printable(('text' in found.rule && found.rule.text) || '');
+  return {
+    headline: sentence(withThreshold(scene, found.rule, forbids)),
+    details: [say.forbiddenDetail, ...(text ? [say.forbiddenText(text)] : [])],
+  };
 };
 
 const ofShortfall = (scene: Scene, shortfall: Shortfall, remedies: readonly Remedy[]): Summary =>

@@ -23,6 +23,8 @@ const absence: RefusalWording['absence'] = ({ day, lastDay, money }, cause, name
       return `${who} ${has} too little of this period's limit left`;
     case 'suspended':
       return `the powers of ${who} are suspended`;
+    case 'upheld':
+      return `a reservation bars ${who} from this act`;
     case 'deceased':
       return `the death of ${who} is on record`;
     case 'not_granted':

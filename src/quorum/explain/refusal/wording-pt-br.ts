@@ -24,6 +24,8 @@ const absence = ({ day, lastDay, money }: Wording, cause: Cause, names: readonly
       return `este ato excede o saldo da alçada de ${who} no período`;
     case 'suspended':
       return `os poderes de ${who} estão suspensos`;
+    case 'upheld':
+      return `uma ressalva impede ${who} de assinar este ato`;
     case 'deceased':
       return `consta o falecimento de ${who}`;
     case 'not_granted':
