@@ -8,6 +8,7 @@ import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-num
 import { avoidMidnight } from '../../test/services/runner/midnight.ts';
 import { chromiumMissing } from '../../test/services/servers/chromium.ts';
 import { document } from '../src/format.ts';
+import { codeTests, numberedDomains, numberedOrder } from './chromium/codes.ts';
 import { box, line, step } from './chromium/editor.ts';
 import {
   as,
@@ -28,7 +29,7 @@ import {
 } from './chromium/fixture.ts';
 import { attach, send } from './chromium/papers.ts';
 
-const [cnpj, lapsed] = [cnpjNumber(301), cnpjNumber(302)];
+const [cnpj, lapsed, conditional] = [cnpjNumber(301), cnpjNumber(302), cnpjNumber(306)];
 const director = (n: number, name: string) => ({ cpf: cpfNumber(n), name, role: 'diretor' });
 const paula = { cpf: cpfNumber(303), name: 'Paula Vasconcelos', role: 'procurador' };
 const grants = ['primeira', 'renovada'];
@@ -43,19 +44,19 @@ const grant = (id: string, until: string) => ({
 
 /** A bank whose platforms, signature methods and acts are each numbered from 1. */
 const bank = {
-  platforms: [
-    { key: '1', name: 'Bankline', kind: 'internal' },
-    { key: '2', name: 'Portal externo', kind: 'external' },
+  ...numberedDomains,
+  areas: [
+    ...['10', 'CRD01'].map((id) => ({ id, name: `Câmbio ${id}`, notify: false })),
+    {
+      id: '20',
+      name: 'Câmbio 20',
+      notify: false,
+      platforms: ['1'],
+      signatureMethods: ['2'],
+      powers: ['2'],
+      maxGuarantors: 1,
+    },
   ],
-  signatureMethods: [
-    { key: '1', name: 'Digital' },
-    { key: '2', name: 'Eletrônica' },
-  ],
-  powers: [
-    { key: '1', name: 'Contratar crédito' },
-    { key: '2', name: 'Contratar câmbio' },
-  ],
-  areas: ['10', 'CRD01'].map((id) => ({ id, name: `Câmbio ${id}`, notify: false })),
   companies: [
     {
       cnpj,
@@ -73,6 +74,16 @@ const bank = {
       name: 'Olaria Antiga S.A.',
       people: [{ ...director(304, 'Nair Couto'), until: '2025-04-30' }],
       rules: [{ power: '*', allow: [{ diretor: 1 }], clause: 'art. 18' }],
+    },
+    {
+      cnpj: conditional,
+      name: 'Tecelagem Rio Claro S.A.',
+      instruments: [{ id: 'ata', kind: 'ata' }],
+      people: [director(306, 'Lia Fontes')],
+      rules: [
+        { power: '*', allow: [{ diretor: 1 }], needs: ['conselho'] },
+        { power: '1', channels: ['1'], above: '900000.00', forbid: true, instrument: 'ata' },
+      ],
     },
   ],
 };
@@ -98,15 +109,7 @@ const openBank = async (): Promise<void> => {
   expect(applied).toMatchObject({ exitCode: 0 });
 
   const requester = { type: 'company', document: cnpj };
-  const order = {
-    areaId: '10',
-    contractId: 'CB-FX',
-    platform: '1',
-    signatureMethod: '2',
-    power: '2',
-    amountCents: 10_000_000,
-    requester,
-  };
+  const order = { ...numberedOrder, areaId: '10', contractId: 'CB-FX', requester };
   ({ orderKey } = await desk.decide(order, { as: await desk.token('*', 'orders:read orders:write') }));
   await runCommand(registerHold, ['hold', 'CB-FX', '--reason', 'Processo 123'], options);
 };
@@ -229,5 +232,7 @@ describe.skipIf(missing !== undefined)(
       await step('Empresa');
       expect(await box('Documento').getByLabel('Prazo máximo').inputValue()).toBe('12');
     });
+
+    codeTests({ cnpj, conditional });
   },
 );

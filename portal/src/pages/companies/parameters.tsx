@@ -16,6 +16,17 @@ const valueNames: Names = {
   represented: 'representada',
 };
 
+/** The settings whose values are acts or people. Any other value, such as a number, may equal an act's code. */
+const namedSettings = [
+  'powers',
+  'declaredPowers',
+  'avalPowers',
+  'guarantorPower',
+  'alsoIs',
+  'assistants',
+  'spouse',
+];
+
 const valueWords = (name: string, value: unknown, names: Names): string => {
   if (value === null || value === undefined) return /^(min|max)|Deadline/.test(name) ? 'Sem limite' : '–';
   if (typeof value === 'boolean') return value ? 'Sim' : 'Não';
@@ -25,7 +36,7 @@ const valueWords = (name: string, value: unknown, names: Names): string => {
   const wordsOf = (text: string): string =>
     name === 'platforms' || name === 'signatureMethods'
       ? nameIn(name, text, names)
-      : (names[text] ?? valueNames[text] ?? text);
+      : ((namedSettings.includes(name) ? names : valueNames)[text] ?? text);
   return texts.map(wordsOf).join(', ') || 'Nenhum';
 };
 

@@ -1,3 +1,4 @@
+import { nameIn } from '../../../../src/shared/wording/mandates.ts';
 import { amount, centsOf, date, plainDocument } from '../../format.ts';
 import { type FieldSpec, type RecordKind, specsOf } from './kinds.ts';
 
@@ -65,11 +66,15 @@ export const valueWords = (
   if (typeof stored === 'boolean') return stored ? 'sim' : 'não';
   if (spec.type === 'day') return date(String(stored));
   if (spec.type === 'amount') return `R$\u00a0${shown(spec, stored)}`;
-  const known = typeof spec.options === 'string' ? names : spec.options;
-  return (
-    [shown(spec, stored)]
-      .flat()
-      .map((text) => (known && Object.hasOwn(known, text) ? known[text] : text))
-      .join(', ') || 'nenhum'
-  );
+
+  const { options = {} } = spec;
+  const nameOf = (key: string): string => {
+    if (options === 'platforms' || options === 'signatureMethods') {
+      return nameIn(options, key, names);
+    }
+
+    const known = options === 'powers' ? names : options;
+    return Object.hasOwn(known, key) ? String(known[key]) : key;
+  };
+  return [shown(spec, stored)].flat().map(nameOf).join(', ') || 'nenhum';
 };
