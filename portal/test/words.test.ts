@@ -167,6 +167,13 @@ describe('validation messages', () => {
     expect(checkInput(input)).toMatchObject([{ code }]);
   });
 
+  it('says that it is the CPF, and not the paper, that has two names', () => {
+    const people = ['Paula Reis', 'Paula Rios'].map((name) => ({ cpf: '52998224725', name, role: name }));
+    const { issues } = checkEntry('companies', { cnpj: '12ABC34501DE35', name: 'Alfa', people });
+
+    expect(issues.map(translateViolation)).toContain('Este CPF ou CNPJ já aparece com outro nome.');
+  });
+
   it('quotes an unknown validation error inside a generic message', () => {
     expect(translateViolation({ code: 'constructor', message: 'expected the moon' })).toBe(
       'Valor não aceito (expected the moon).',

@@ -9,6 +9,7 @@ import { type ErasureDesk, openErasureDesk } from '../../test/erasure/erasure-de
 import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
 import { parseConfig } from '../platform/config.ts';
 import { watchStoredAgain } from '../platform/privacy/stored-again.ts';
+import { answerDocument } from './access/document.ts';
 import { receiptDocument } from './receipt/document.ts';
 
 let desk: ErasureDesk;
@@ -60,7 +61,9 @@ describe('a legal hold by contract number', () => {
         { place: 'archive', id: 'dyn-2' },
       ]),
     );
-    expect(await receiptText('LGPD-51')).toContain('Ordem de assinatura do contrato CCB-77');
+    expect(await receiptText('LGPD-51')).toMatch(
+      /"Ordem de assinatura do contrato CCB-77","[^"]*","Fim da guarda legal, e no mínimo até \d\d\/\d\d\/\d{4}"/,
+    );
 
     expect(await desk.lastro('hold', 'CCB-77', '--release')).toMatch(
       /lifted .* contract CCB-77.*--reference LGPD-51/s,
@@ -152,6 +155,27 @@ describe('an access answer', () => {
 
     const stranger = subject.with(2, cpfNumber(56));
     expect((await desk.attempt(stranger, { BANK_NAME: 'Banco Araçá' })).stderr).toBe('');
+  });
+
+  it("says in the customer's words which paper gave her a post, and what a stored file is", async () => {
+    const [her, company] = [cpfNumber(57), cnpjNumber(57)];
+    const record = {
+      cnpj: company,
+      name: 'Olaria',
+      people: [{ cpf: her, name: 'Nair Couto', role: 'diretor', instrument: 'ata' }],
+      rules: [{ power: '*', allow: [{ diretor: 1 }] }],
+    };
+    await desk.apply({ companies: [{ ...record, instruments: [{ id: 'ata', kind: 'ata' }] }] });
+
+    const report = await desk.subjectReport(her);
+    const documents = [{ sha256: '0'.repeat(64), uploadedAt: '2027-01-04T12:00:00Z' }];
+    const withFile = { ...report, mandates: { ...report.mandates, documents } } as typeof report;
+    const text = JSON.stringify(answerDocument(withFile, her, parseConfig({})));
+
+    expect(text).toContain('diretor, conforme ata');
+    expect(text).toContain(
+      'Documento que trata de você, como uma procuração ou certidão, recebido em 04/01/2027',
+    );
   });
 
   it('reads the archive in a copy of the home', async () => {

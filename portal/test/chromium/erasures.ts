@@ -25,6 +25,7 @@ export const erasureTests = (): void => {
       await page.getByText(text).waitFor();
     expect(await inaccessible()).toEqual([]);
 
+    await page.getByText(/^Hoje as cargas descartam os registros eliminados/).waitFor();
     await showOnLaptop('erasures');
 
     await lastro('erase', '82640193740', '--reference', 'LGPD-205');
