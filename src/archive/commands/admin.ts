@@ -1,4 +1,4 @@
-import { findTable } from '../../lake/lake.ts';
+import { findTable, withLakeDeps } from '../../lake/lake.ts';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
 import { ExpectedError } from '../../platform/errors.ts';
@@ -13,7 +13,7 @@ import { parsePublicJwks, publicJwks } from '../../platform/security/signing-key
 import { messageOf } from '../../shared/errors.ts';
 import { maskJsonText } from '../../shared/mask.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import { withArchive } from '../dependencies.ts';
+import { type OpenedArchive, withArchive } from '../dependencies.ts';
 import { parseAge, parseMonth } from '../eligibility.ts';
 import { changedText, findChangedOrder } from '../erasure/changed-orders.ts';
 import { type AreaChange, changeArea } from '../erasure/retention.ts';
@@ -29,6 +29,7 @@ import { receiptShape, type Statement, verifyReceipt } from '../receipts/receipt
 import { restoreOrders } from '../run/restore.ts';
 import { archiveStatus } from '../run/status.ts';
 import { type StoragePrices, savingText } from '../saving.ts';
+import { findArchivedOrders } from '../table/find-orders.ts';
 import { readVersions } from '../table/read-versions.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import { compactArchive } from '../writing/compact.ts';
@@ -229,6 +230,19 @@ export const restoreCommand = (
       context.setExitCode(1);
   });
 
+/** The error for an unknown order id. If it is a contract id, the error names the contract's orders. */
+const notArchived = async (archive: OpenedArchive, name: string): Promise<ExpectedError> => {
+  const orderIds = await withLakeDeps(archive, (deps) =>
+    findArchivedOrders(deps, [{ kind: 'contrato', value: name }]),
+  );
+
+  const message =
+    orderIds.length > 0
+      ? `${name} is a contract id; name one of its archived orders: ${orderIds.join(', ')}`
+      : `order ${name} is not in the archive`;
+  return new ExpectedError(message, 1);
+};
+
 /**
  * Implements `lastro archive show ORDER`. Every access is audited, and personal data is masked unless a
  * reason is given.
@@ -262,7 +276,7 @@ export const showCommand = (
       await write(context.stderr, `order ${orderId} is not as it was archived: ${changedText}\n`);
       return print(itemOf(changed));
     }
-    if (!version) throw new ExpectedError(`order ${orderId} is not in the archive`, 1);
+    if (!version) throw await notArchived(archive, orderId);
     if ((await findBatch(archive.pool, version.batchId))?.source === deskSource)
       return showDeskOrder(context, archive, orderId, unmasked);
     for await (const { item } of readVersions(archive.lake, [version])) await print(item);

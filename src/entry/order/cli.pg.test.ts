@@ -66,6 +66,30 @@ it("fails for a stranger's signature, and does not choose among the orders of on
   await expect(order('show CCB-2')).rejects.toThrow('several orders');
 });
 
+it("shows a contract's order that replaced a withdrawn one, but changes it only by its key", async () => {
+  await order(`${place} --contract-id CCB-8`);
+  await order('withdraw CCB-8 --reason Errado');
+  const { orderKey } = JSON.parse(await order(`${place} --contract-id CCB-8 --json`));
+
+  expect(await order('show CCB-8')).toContain(`${orderKey}  awaiting_signatures`);
+  await expect(order('sign CCB-8 90000000094')).rejects.toThrow('several orders');
+  await expect(order('withdraw CCB-8 --reason Errado')).rejects.toThrow('several orders');
+});
+
+it('names a signer whose invitation did not arrive', async () => {
+  const { orderKey } = await desk.decide(orderOf('joint'));
+  await desk.until(orderKey, ({ notifications }) => notifications.length === 3);
+  await desk.db.query(
+    `UPDATE notificacoes SET situacao = 'devolvida', consultar_em = NULL WHERE (envelope_id, destinatario) IN (
+       SELECT envelope_id, pessoa_id FROM participantes WHERE envelope_id = $1 AND nome = 'Bruno Teixeira')`,
+    [orderKey],
+  );
+
+  expect(await order(`show ${orderKey}`)).toMatch(
+    /Invitations: 2 of 3 missing signers reached\n {2}failed {2}Bruno Teixeira {2}\S+\n\nDeliveries/,
+  );
+});
+
 it('places an order with its own deadline, and extends it', async () => {
   const [first, later] = [2, 4].map((days) => new Date(Date.now() + days * 86_400_000).toISOString());
   const placed = JSON.parse(await order(`${place} --deadline ${first} --json`));

@@ -4,16 +4,17 @@ import { type CliContext, type RegisterCommands, write, writeOutput } from '../.
 import { effect } from '../../platform/cli/effects.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { integerOption } from '../../platform/cli/numbers.ts';
-import { ExpectedError } from '../../platform/errors.ts';
 import { startOfDay } from '../../shared/local-days.ts';
 import { plainDocument } from '../../shared/written/document.ts';
 import { addCompare } from './compare/command.ts';
 import { type ConnectOptions, withApi } from './connect.ts';
+import { findToShow, pathOf } from './find-order.ts';
 import { amountOption, type RequestOptions, requestOf } from './request.ts';
 import {
   type Delivery,
   deliveriesText,
   historyText,
+  invitationsText,
   type Order,
   type OrderPage,
   orderText,
@@ -46,20 +47,6 @@ const instantOption = (text: string): string =>
 
 const printOrder = (context: CliContext, { json }: Options, order: Order): Promise<void> =>
   writeOutput(context, json, order, orderText(order));
-
-/** Finds an order by its key or contract id. It never chooses among several orders of one contract. */
-const pathOf = async (api: Client, name: string, { area }: Options): Promise<{ orderKey: string }> => {
-  if (name.startsWith('ord_')) return { orderKey: name };
-
-  const { items } = await api('GET /v1/orders', { query: { contractId: name, areaId: area } });
-  const [order, another] = items;
-  if (!order) throw new ExpectedError(`no order has the key or contract id ${name}`, 1);
-  if (another)
-    throw new ExpectedError(
-      `contract ${name} has several orders; name one by its key:\n${pageText({ items, next: null })}`,
-    );
-  return { orderKey: order.orderKey };
-};
 
 const addPlace = (parent: Command, context: CliContext): Command =>
   effect(parent.command('place'), 'operates')
@@ -133,6 +120,25 @@ const describeDeliveries = async (api: Client, { orderKey }: Order): Promise<str
   return deliveriesText(deliveries.toReversed());
 };
 
+/** Describes the invitations of an order that may be signed, or says why the API does not list them. */
+const describeInvitations = async (api: Client, order: Order): Promise<string> => {
+  if (!order.presentation.signable) {
+    return '';
+  }
+
+  try {
+    const { items } = await api('GET /v1/orders/{orderKey}/invitations', {
+      path: { orderKey: order.orderKey },
+    });
+    return invitationsText(order, items);
+  } catch (error) {
+    if (!(error instanceof ApiError)) {
+      throw error;
+    }
+    return `Invitations: not shown (HTTP ${error.status})`;
+  }
+};
+
 const addShow = (parent: Command, context: CliContext): Command =>
   effect(parent.command('show'), 'reads')
     .description("show an order's state, signers, signatures, history and undelivered messages")
@@ -140,12 +146,24 @@ const addShow = (parent: Command, context: CliContext): Command =>
     .addHelpText('after', '\nExamples:\n  lastro order show CCB-1')
     .action((name: string, options: Options) =>
       withApi(context, options, async ({ api }) => {
-        const path = await pathOf(api, name, options);
+        const { path, earlier } = await findToShow(api, name, options);
+        if (earlier.length > 0) {
+          await write(
+            context.stderr,
+            `Showing the contract's newest order. Earlier: ${earlier.join(', ')}\n`,
+          );
+        }
+
         const order = await api('GET /v1/orders/{orderKey}', { path });
         if (options.json) return printOrder(context, options, order);
 
-        const sections = [orderText(order), historyText(order), await describeDeliveries(api, order)];
-        await write(context.stdout, `${sections.join('\n\n')}\n`);
+        const sections = [
+          orderText(order),
+          historyText(order),
+          await describeInvitations(api, order),
+          await describeDeliveries(api, order),
+        ];
+        await write(context.stdout, `${sections.filter(Boolean).join('\n\n')}\n`);
       }),
     );
 

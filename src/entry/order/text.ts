@@ -8,6 +8,7 @@ import { detailsWithoutSigners } from '../../shared/wording/party-headlines.ts';
 export type Order = Result<'GET /v1/orders/{orderKey}'>;
 export type OrderPage = Result<'GET /v1/orders'>;
 export type Delivery = Result<'GET /v1/deliveries'>['items'][number];
+type Invitation = Result<'GET /v1/orders/{orderKey}/invitations'>['items'][number];
 
 const amountText = (cents: number | null): string => (cents === null ? '' : plainMoney(cents));
 const timeText = (instant: string): string => timeInBrazil.format(new Date(instant));
@@ -127,6 +128,25 @@ const eventLines = (
 /** An order's timeline, oldest first. */
 export const historyText = ({ timeline, parties }: Order): string =>
   ['History', ...timeline.flatMap((event) => eventLines(event, parties))].map(printable).join('\n');
+
+/** Counts the missing signers' invitations, and lists those who were not reached. Empty if Lastro invites nobody. */
+export const invitationsText = ({ parties }: Order, invitations: readonly Invitation[]): string => {
+  if (invitations.length === 0) {
+    return '';
+  }
+
+  const people = parties.flatMap((party) => party.people);
+  const unreached = invitations.filter(({ status }) => status !== 'sent');
+  const lines = unreached.map(({ person, status, address }) => {
+    const signer = people.find(({ id }) => id === person);
+    return `  ${[status, signer?.name ?? signer?.document ?? person, address].filter(Boolean).join('  ')}`;
+  });
+
+  const sent = invitations.length - unreached.length;
+  return [`Invitations: ${sent} of ${invitations.length} missing signers reached`, ...lines]
+    .map(printable)
+    .join('\n');
+};
 
 /** Counts an order's deliveries, and lists those that have not arrived. */
 export const deliveriesText = (deliveries: readonly Delivery[]): string => {

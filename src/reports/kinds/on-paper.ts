@@ -9,8 +9,13 @@ const paperSql = (
   { columns }: ReportKind,
   { clientId }: ReportParameters,
 ): string | null => {
-  // A PDF shows the requester by name.
-  if (column === requester && columns.includes(company)) return `coalesce(${company.sql}, ${requester.sql})`;
+  // A PDF shows the requester by name. It looks up a remaining CNPJ at the desk, which may not know DynamoDB's companies.
+  if (column === requester) {
+    const named = `coalesce(${company.sql}, ${requester.sql})`;
+    return columns.includes(company)
+      ? named
+      : `CASE WHEN o.estado IS NULL THEN ${named} ELSE ${requester.sql} END`;
+  }
   if (column === company && columns.includes(requester)) return null;
 
   // A client's report names them in its heading, which leaves the companies whose orders they take part in.

@@ -92,6 +92,22 @@ export const openHandingDesk = async () => {
   await useMapping(bankMapping);
   await track(false);
 
+  /** Produces a report, and returns its file. */
+  const reportFile = async (body: object, by = maker): Promise<Buffer> => {
+    const { request, violations } = parseReportRequest({ format: 'json', ...body });
+    if (!request) throw new Error(JSON.stringify(violations));
+
+    const { path } = await by.produce(
+      {
+        request,
+        viewer: { areas: ['JUR01', 'CRD01'], clients: 'all', unmasked: false, scopes: [] },
+        asOf: new Date(),
+      },
+      { folder: await mkdtemp(join(desk.home, 'report-')), signal: new AbortController().signal },
+    );
+    return readFile(path);
+  };
+
   const commands = registerWith({ orderStore, issuedReports: async () => [] });
   return {
     desk,
@@ -123,20 +139,9 @@ export const openHandingDesk = async () => {
       };
     },
 
-    report: async (body: object, by = maker): Promise<Record<string, unknown>[]> => {
-      const { request, violations } = parseReportRequest({ format: 'json', ...body });
-      if (!request) throw new Error(JSON.stringify(violations));
-
-      const { path } = await by.produce(
-        {
-          request,
-          viewer: { areas: ['JUR01', 'CRD01'], clients: 'all', unmasked: false, scopes: [] },
-          asOf: new Date(),
-        },
-        { folder: await mkdtemp(join(desk.home, 'report-')), signal: new AbortController().signal },
-      );
-      return JSON.parse(await readFile(path, 'utf8'));
-    },
+    reportFile,
+    report: async (body: object, by = maker): Promise<Record<string, unknown>[]> =>
+      JSON.parse((await reportFile(body, by)).toString()),
     close: () => opened.disposeAsync(),
   };
 };

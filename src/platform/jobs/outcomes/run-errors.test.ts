@@ -4,6 +4,10 @@ import { briefCause } from './run-errors.ts';
 it.each([
   ['page 3: status 503 after 5 tries', 'page 3: status 503 after 5 tries'],
   ["the table's lease is held", "the table's lease is held"],
+  [
+    'Unrecognized keys: "bloqueioJudicial", "52998224725", "Ana Lima", "linha_2" (operation powers)',
+    'Unrecognized keys: "bloqueioJudicial", "…", "…", "linha_2" (operation powers)',
+  ],
   ["Could not convert string 'Ana D'Ávila' to INT32\nLINE 1: Ana", 'Could not convert string "…" to INT32'],
   ['line 4: expected a date, found "Ana Lima"', 'line 4: expected a date, found …'],
   ['expected long, found Ana Lima', 'expected long, found …'],

@@ -9,7 +9,8 @@ const maxCauseLength = 300;
 
 /**
  * Shortens a run's error for an external notification. Keeps the first line, and removes data values, quoted text,
- * JSON, markup, and a URL's credentials and query. The names of SQL tests are kept.
+ * JSON, markup, and a URL's credentials and query. The names of SQL tests are kept, and so are unknown keys
+ * that look like field names.
  */
 export const briefCause = (error: string): string => {
   const [line = ''] = error.split('\n');
@@ -19,8 +20,8 @@ export const briefCause = (error: string): string => {
     .replace(/\b(found|campo_novo,) (?!no |nothing\b|\d+ rows?\b|a row: \{).*/, '$1 …')
     .replace(/\{.*\}|\[".*\]/, '…')
     .replace(
-      /(\.sql:\d+: test "[^"]*")|"(?:[^"\\]|\\.)*(?:"|$)|(?<!\w)'.*?(?:'(?!\p{L})|$)/gu,
-      (_, test?: string) => test ?? '"…"',
+      /(\.sql:\d+: test "[^"]*"|(?<=Unrecognized keys?: (?:"[^"]*", )*)"[A-Za-z_]{1,60}\d{0,2}")|"(?:[^"\\]|\\.)*(?:"|$)|(?<!\w)'.*?(?:'(?!\p{L})|$)/gu,
+      (_, name?: string) => name ?? '"…"',
     )
     .replace(/(?:[{<]|\["|=\().*/, '…');
   return cause.length > maxCauseLength ? `${cause.slice(0, maxCauseLength)}…` : cause;
