@@ -871,6 +871,18 @@ CREATE TABLE former_codes (
 );
 CREATE INDEX former_codes_by_target ON former_codes USING btree (target, hash);
 
+-- src/orders: People who could sign an order until a new decision left them out.
+CREATE TABLE former_signers (
+  envelope_id text NOT NULL,
+  pessoa_id text NOT NULL,
+  parte integer NOT NULL,
+  documento text NOT NULL,
+  nome text,
+  PRIMARY KEY (envelope_id, pessoa_id),
+  FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
+);
+CREATE INDEX former_signers_by_document ON former_signers USING btree (documento);
+
 -- src/lake: Snapshots whose removed rows were searched for legal holds.
 CREATE TABLE held_row_searches (
   table_uuid text NOT NULL,

@@ -96,6 +96,7 @@ orders:
   envelopes: Signature orders.
   eventos_envelope: Each order's timeline.
   evidencias: The partners' responses on which an order was decided.
+  former_signers: People who could sign an order until a new decision left them out.
   lost_limit_uses: Uses of limits by orders that a restore lost.
   meios_assinatura: Signing methods.
   notificacoes: Who was notified of an order, and whether that succeeded.

@@ -26,6 +26,11 @@
       identity: documento nome email
       erased: documento nome email telefone reminded_address_hash reservation_texts
       plain: envelope_id pessoa_id
+    former_signers:
+      order: envelope_id
+      identity: documento nome
+      erased: documento nome
+      plain: envelope_id pessoa_id
     assinaturas:
       order: envelope_id
       identity: documento nome

@@ -117,7 +117,7 @@ it("the orders' pure layers use no database and no clock", () => {
 
 it("only the store writes the orders' central tables", () => {
   const write =
-    /\b(UPDATE|INTO|DELETE FROM)\s+(envelopes|order_states|partes|participantes|outras_decisoes|assinaturas|eventos_envelope|revisoes|evidencias|usos_de_limite|reconferencias)\b/;
+    /\b(UPDATE|INTO|DELETE FROM)\s+(envelopes|order_states|partes|participantes|former_signers|outras_decisoes|assinaturas|eventos_envelope|revisoes|evidencias|usos_de_limite|reconferencias)\b/;
   const writers = productFiles.filter(({ text }) => write.test(text)).map(({ path }) => path);
 
   expect(writers.filter((path) => !path.startsWith('src/orders/store/'))).toEqual([]);

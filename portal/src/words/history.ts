@@ -30,9 +30,8 @@ const eventLine = (
 type Notification = Order['notifications'][number];
 
 /** Returns history lines for the notifications sent, grouped by minute, template and channel. */
-const notificationLines = ({ notifications, parties }: Order): Line[] => {
-  const names = new Map(parties.flatMap(({ people }) => people.map(({ id, name }) => [id, name] as const)));
-  // An order keeps no name of somebody whom a new decision left out.
+const notificationLines = ({ notifications }: Order): Line[] => {
+  const names = new Map(notifications.map(({ person, name }) => [person, name]));
   const recipients = (sent: readonly Notification[]): string => {
     const people = [...new Set(sent.map(({ person }) => person ?? ''))];
     const named = people.flatMap((person) => names.get(person)?.split(' ')[0] ?? []);

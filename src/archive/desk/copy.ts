@@ -33,6 +33,7 @@ const headerTables = [
   'partes',
   'outras_decisoes',
   'participantes',
+  'former_signers',
   'assinaturas',
   'papeis_assinados',
   'documentos_assinados',

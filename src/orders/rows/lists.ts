@@ -1,6 +1,7 @@
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { describeRules } from '../../quorum/quorum.ts';
 import { orderWordings } from '../presentation/wording.ts';
+import { recipientSql } from '../store/decisions.ts';
 import { type Column, computed } from './column.ts';
 import { eventSentence, notificationSentence, signatureSentence } from './events.ts';
 
@@ -9,8 +10,8 @@ import { eventSentence, notificationSentence, signatureSentence } from './events
 const words = orderWordings['pt-BR'];
 
 /**
- * SQL for the participants of order `e`: guarantors, then the people who may sign. They are known only once the
- * order is decided. `n` is a participant's position, which is the same in every per-participant column.
+ * SQL for the participants of order `e`: guarantors, the people who may sign, and then those who could until a new
+ * decision. They are known only once the order is decided. `n` is a participant's position, which is the same in every per-participant column.
  */
 export const participantsSql = `
   SELECT documento, papel, nome, email, telefone, row_number() OVER (ORDER BY ordem, parte, documento) AS n FROM (
@@ -20,6 +21,9 @@ export const participantsSql = `
       UNION ALL
       SELECT 2, parte, documento, 'representante', nome, email, telefone
       FROM participantes WHERE envelope_id = e.envelope_id AND habilitado
+      UNION ALL
+      SELECT 3, parte, documento, 'ex-representante', nome, NULL, NULL
+      FROM former_signers WHERE envelope_id = e.envelope_id
     ) todos ORDER BY documento, ordem, parte
   ) cada`;
 
@@ -71,7 +75,7 @@ export const events: Column<string | null> = computed(
 const deliveryStates = { enviada: 'sent', entregue: 'delivered', devolvida: 'returned' } as const;
 
 type StoredNotification = {
-  /** The recipient's CPF, `area`, or null for somebody who is no longer a participant. */
+  /** The recipient's CPF, `area`, or null for somebody whom a release before 0.11.0 dropped from the order. */
   destinatario: string | null;
   nome: string | null;
   modelo: Parameters<typeof notificationSentence>[0]['template'];
@@ -84,8 +88,7 @@ type StoredNotification = {
 const notificationsSql = `to_json(ARRAY(SELECT json_build_object(
     'destinatario', CASE n.destinatario WHEN 'area' THEN 'area' ELSE q.documento END, 'nome', q.nome, 'modelo', n.modelo,
     'canal', n.canal, 'enviada_em', n.enviada_em, 'situacao', n.situacao, 'situacao_em', n.situacao_em)
-  FROM notificacoes n LEFT JOIN LATERAL (SELECT documento, nome FROM participantes
-    WHERE envelope_id = n.envelope_id AND pessoa_id = n.destinatario ORDER BY parte LIMIT 1) q ON true
+  FROM notificacoes n LEFT JOIN LATERAL (${recipientSql}) q ON true
   WHERE n.envelope_id = e.envelope_id ORDER BY n.enviada_em, n.destinatario, n.rodada))`;
 
 const describeNotification = (sent: StoredNotification): string => {

@@ -30,10 +30,16 @@ const conditionSql = (condition: Condition, add: Add): string => {
 
 const clientSql = ({ part, ids }: RowSelection['clients'][number], add: Add): string => {
   const wanted = add(ids);
+  // A client's own reports (`any`) lose an order with the power to sign it. The area's reports keep them.
+  const further =
+    part === 'any'
+      ? `envelopes WHERE requisitante_id = ANY (${wanted})`
+      : `former_signers WHERE documento = ANY (${wanted})`;
+
   return `e.envelope_id IN (
     SELECT envelope_id FROM partes WHERE documento = ANY (${wanted}) AND papel = 'garantidor'
     UNION ALL SELECT envelope_id FROM participantes WHERE documento = ANY (${wanted}) AND habilitado
-    ${part === 'any' ? `UNION ALL SELECT envelope_id FROM envelopes WHERE requisitante_id = ANY (${wanted})` : ''})`;
+    UNION ALL SELECT envelope_id FROM ${further})`;
 };
 
 /** Reads some fields of the rows that follow `FROM order_states e` and `rest`, in one statement. */

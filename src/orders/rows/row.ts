@@ -1,5 +1,7 @@
 import type { OrderRow } from '../../archive/archive.ts';
 import type { OrderState } from '../lifecycle/states.ts';
+import type { OrderTerms } from '../model.ts';
+import { orderWordings } from '../presentation/wording.ts';
 import { type Column, computed, selected } from './column.ts';
 import { events, notifications, participantEvents, participantsSql, rules } from './lists.ts';
 import { type OrderOverview, overviewColumns } from './overview.ts';
@@ -62,6 +64,28 @@ export const reasonWords: Readonly<Record<string, string>> = {
   not_signed: 'Retirada pela área',
 };
 
+type Ending = {
+  cause: string | null;
+  guarantee: OrderTerms['guarantee'];
+  /** The first party without a quorum, if that is why the order ended. */
+  refused: { isGuarantor: boolean; name: string | null } | null;
+};
+
+const endingSql = `json_build_object('cause', e.end_cause, 'guarantee', e.parametros->>'guarantee',
+  'refused', (SELECT json_build_object('isGuarantor', p.papel = 'garantidor', 'name', p.nome) FROM partes p
+    WHERE e.state = 'refused' AND p.envelope_id = e.envelope_id AND p.veredito = 'no_quorum' ORDER BY p.parte LIMIT 1))`;
+
+/** A report's row names the requester, so a reason that concerns a guarantor says whose it is. */
+const reasonOf = ({ cause, guarantee, refused }: Ending): string | null => {
+  const reason = reasonWords[cause ?? ''] ?? null;
+  if (reason === null || !refused?.isGuarantor) {
+    return reason;
+  }
+
+  const guarantor = [orderWordings['pt-BR'].role[guarantee], refused.name].filter(Boolean).join(' ');
+  return `${guarantor}: ${reason}`;
+};
+
 /** The conversion of a desk order to a row. Metadata is read as text, so that its numbers keep all their digits. */
 export const rowColumns: { readonly [Name in keyof DeskOrderRow]: Column<DeskOrderRow[Name]> } = {
   ordem_id: selected('e.envelope_id'),
@@ -97,7 +121,7 @@ export const rowColumns: { readonly [Name in keyof DeskOrderRow]: Column<DeskOrd
   resultado: selected(`coalesce(e.situacao_assinatura, CASE WHEN e.first_failure IS NULL THEN e.first_status
     ELSE CASE e.first_failure WHEN 'cancelada' THEN 'cancelada' WHEN 'undetermined' THEN 'prazo_encerrado'
       WHEN 'abandoned' THEN 'abandonada' ELSE 'sem_quorum' END END)`),
-  motivo: computed('e.end_cause', (cause: string | null) => reasonWords[cause ?? ''] ?? null),
+  motivo: computed(endingSql, reasonOf),
   valor_centavos: selected('to_json(e.valor_centavos)'),
   signatarios: selected(`ARRAY(SELECT coalesce(nome, documento) FROM (
       SELECT nome, documento FROM assinaturas a

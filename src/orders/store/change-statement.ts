@@ -168,10 +168,13 @@ const parts: Record<string, Part> = {
             ...row,
             checked: checks?.[party],
             people: decision.parties[party]?.participants.map(({ id }) => id),
+            enabled: decision.parties[party]?.participants
+              .filter(({ enabled }) => enabled)
+              .map(({ id }) => id),
           }))
         : [],
     fields: `parte int, nome text, combinacoes bigint, veredito text, motivo_falha text, entrada text, saida text,
-      certificado text, checked jsonb, people text[]`,
+      certificado text, checked jsonb, people text[], enabled text[]`,
     sql: `superseded AS (
       INSERT INTO ${historyTable}
       SELECT envelope_id, ${nextDecisionSql('p.envelope_id')}, parte, true, veredito, entrada, saida, certificado, ${listedPeopleSql}
@@ -180,6 +183,12 @@ const parts: Record<string, Part> = {
       UPDATE partes p SET (nome, combinacoes, veredito, motivo_falha, entrada, saida, certificado, conferencia)
         = (d.nome, d.combinacoes, d.veredito, d.motivo_falha, d.entrada, d.saida, d.certificado, d.checked)
       FROM parties d WHERE (p.envelope_id, p.parte) = (d.key, d.parte) AND p.envelope_id = ${among('parties')}
+    ), departed AS (
+      INSERT INTO former_signers (envelope_id, pessoa_id, parte, documento, nome)
+      SELECT q.envelope_id, q.pessoa_id, q.parte, q.documento, q.nome
+      FROM participantes q JOIN parties d ON (q.envelope_id, q.parte) = (d.key, d.parte)
+      WHERE q.signatario AND q.pessoa_id <> ALL (d.enabled) AND q.envelope_id = ${among('parties')}
+      ON CONFLICT DO NOTHING
     ), unlisted AS (
       DELETE FROM participantes q USING parties d
       WHERE (q.envelope_id, q.parte) = (d.key, d.parte) AND q.pessoa_id <> ALL (d.people) AND q.envelope_id = ${among('parties')}

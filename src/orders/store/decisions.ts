@@ -17,6 +17,13 @@ export const storedPartiesSql = `to_json(ARRAY(SELECT json_build_object(
       FROM participantes q WHERE q.envelope_id = p.envelope_id AND q.parte = p.parte ORDER BY q.pessoa_id))
   FROM partes p WHERE p.envelope_id = e.envelope_id ORDER BY p.parte))`;
 
+/** SQL for the CPF and name of the recipient of notification `n`, also if a new decision has left them out. */
+export const recipientSql = `SELECT documento, nome FROM (
+    SELECT 1 AS place, parte, documento, nome FROM participantes WHERE envelope_id = n.envelope_id AND pessoa_id = n.destinatario
+    UNION ALL
+    SELECT 2, parte, documento, nome FROM former_signers WHERE envelope_id = n.envelope_id AND pessoa_id = n.destinatario
+  ) known ORDER BY place, parte LIMIT 1`;
+
 /** The engine's inputs of the last decision of `order_states e`, party by party, as a JSON array of texts. */
 export const inputsSql = `to_json(ARRAY(SELECT coalesce(e.held_parties->p.parte->>'input', p.entrada)
   FROM partes p WHERE p.envelope_id = e.envelope_id ORDER BY p.parte))`;

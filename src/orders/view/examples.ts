@@ -141,8 +141,9 @@ export const orderExample = {
   evidence: [
     { partner: 'powers', receivedAt: '2026-11-22T12:00:00.030Z', sha256: '0123456789abcdef'.repeat(4) },
   ],
-  notifications: signers.map((person) => ({
+  notifications: signers.map((person, index) => ({
     person,
+    name: names[index] ?? null,
     template: 'signature_requested' as const,
     channel: 'email',
     sentAt: '2026-11-22T12:00:00.110Z',

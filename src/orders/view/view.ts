@@ -25,7 +25,7 @@ import { signingUrlOf } from '../presentation/notices.ts';
 import { presentOrder } from '../presentation/order.ts';
 import { reviewSentences } from '../presentation/reviews.ts';
 import { orderWordings } from '../presentation/wording.ts';
-import { storedPartiesSql } from '../store/decisions.ts';
+import { recipientSql, storedPartiesSql } from '../store/decisions.ts';
 import { declinedSql } from '../store/orders.ts';
 import { reviewRecordsSql } from '../store/reviews.ts';
 import { partiesView } from './acts.ts';
@@ -102,7 +102,8 @@ const readRows = async (db: Db, wanted: readonly Wanted[]): Promise<(WholeRow | 
          WHERE v.envelope_id = e.envelope_id ORDER BY v.sequencia)) AS eventos,
        to_json(ARRAY(SELECT json_build_object('partner', p.parceiro, 'receivedAt', p.recebida_em, 'sha256', p.hash_sha256)
          FROM evidence_receipts p WHERE p.envelope_id = e.envelope_id ORDER BY p.recebida_em, p.parceiro, p.consulta)) AS evidencias,
-       to_json(ARRAY(SELECT json_build_object('person', nullif(n.destinatario, 'area'), 'template', n.modelo, 'channel', n.canal,
+       to_json(ARRAY(SELECT json_build_object('person', nullif(n.destinatario, 'area'),
+           'name', (SELECT nome FROM (${recipientSql}) q), 'template', n.modelo, 'channel', n.canal,
            'sentAt', n.enviada_em, 'statusAt', n.situacao_em,
            'status', CASE n.situacao WHEN 'enviada' THEN 'sent' WHEN 'entregue' THEN 'delivered' ELSE 'returned' END)
          FROM notificacoes n WHERE n.envelope_id = e.envelope_id ORDER BY n.enviada_em, n.destinatario)) AS notificacoes

@@ -80,6 +80,7 @@ back:
   - evidencias
   - former_code_searches
   - former_codes
+  - former_signers
   - held_row_searches
   - installation_parts
   - linked_tables
