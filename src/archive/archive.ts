@@ -19,7 +19,7 @@ export { changeArea, unprotectedText } from './erasure/retention.ts';
 export type { OrderRow } from './items/row-codec.ts';
 export { archivedAmong, archivedOrder } from './journal/versions.ts';
 export { deskKeySql, deskKeysProperty } from './mapping/desk-key.ts';
-export { readMapping } from './mapping/mapping.ts';
+export { mappingFaults } from './mapping/mapping-file.ts';
 export type { ArchiveReconciled } from './reconcile/reconcile.ts';
 export { findArchivedOrders } from './table/find-orders.ts';
 export {
@@ -42,6 +42,11 @@ export type { OrderStore } from './writing/dependencies.ts';
 export const eraseArchived = async (
   ...args: Parameters<typeof import('./commands/erasure.ts').eraseArchived>
 ): Promise<Erased | null> => (await import('./commands/erasure.ts')).eraseArchived(...args);
+
+/** Compares the mapping with the table. The module is loaded on demand, because it imports the DynamoDB client. */
+export const tableMisfits = async (
+  ...args: Parameters<typeof import('./commands/table-check.ts').tableMisfits>
+): Promise<string[]> => (await import('./commands/table-check.ts')).tableMisfits(...args);
 
 /** Loads what an access request needs from the archive's files. */
 export const loadOrderDetails = (): Promise<typeof import('./erasure/order-details.ts')> =>

@@ -13,7 +13,8 @@ import { valueAt } from '../mapping/values.ts';
 import { doubtsOf } from './doubts.ts';
 import { overviewOf } from './example.ts';
 import { assessIndexes } from './indexes.ts';
-import { entriesIn, nowhere, placesIn } from './places.ts';
+import { absentPlaces, participantEntries } from './misfits.ts';
+import { nowhere, placesIn } from './places.ts';
 
 const count = (counts: Record<string, number>, name: string): void => {
   counts[name] = (Object.hasOwn(counts, name) ? (counts[name] as number) : 0) + 1;
@@ -85,17 +86,8 @@ const mappingNotes = (
   emptyKinds: readonly string[],
 ): string[] => {
   const { attributes, participant = {}, deskOrderKey } = mapping;
-  const entries = items.flatMap((item) =>
-    (['participantes', 'metadados_participante'] as const).flatMap((key) => {
-      const found = findAttribute(item, attributes, key);
-      return found ? entriesIn(found.value) : [];
-    }),
-  );
-  const absent = (places: object, maps: readonly Item[]): string[] =>
-    Object.entries<string | string[] | null>({ ...places })
-      .flatMap(([name, place]) => [place].flat().map((each) => [name, each] as const))
-      .filter(([, place]) => place && place !== nowhere && !maps.some((map) => valueAt(map, place)))
-      .map(([name, place]) => `no sampled order has ${place}, the place of ${name}`);
+  const entries = participantEntries(items, mapping);
+  const absent = [...absentPlaces(attributes, items), ...absentPlaces(participant, entries)];
   const fields = placesIn(entries).map(({ path }) => path);
   const lacksDeskKeys = deskOrderKey && !items.some((item) => deskKeyIn(valueAt(item, deskOrderKey)));
 
@@ -114,8 +106,7 @@ const mappingNotes = (
     ...(lacksDeskKeys
       ? [`no sampled order has a key such as ord_01M… in ${deskOrderKey}, the place of deskOrderKey`]
       : []),
-    ...absent(attributes, items),
-    ...absent(participant, entries),
+    ...absent.map(({ name, place }) => `no sampled order has ${place}, the place of ${name}`),
     ...(emptyKinds.length > 0 ? [`no sampled order has rows in ${emptyKinds.join(', ')}`] : []),
     ...(fields.length > 0 && emptyKinds.some((kind) => kind.includes('participant'))
       ? [`the keys under participant can name these fields: ${fields.join(', ')}`]

@@ -9,6 +9,7 @@ import { type OpenedArchive, skippedOrdersTable, withArchive } from '../dependen
 import { parseAge } from '../eligibility.ts';
 import { type ArchiveInput, archiveRun } from '../jobs.ts';
 import type { Counts } from '../journal/runs.ts';
+import { mappingFaults } from '../mapping/mapping-file.ts';
 import { type ArchivePlan, defaultPrices, planArchive } from '../run/plan.ts';
 import { openProgress } from '../run/progress.ts';
 import { archiveOrders } from '../run/run.ts';
@@ -25,12 +26,18 @@ const requestOf = async (
   { olderThan, area, scan }: SelectOptions,
 ): Promise<ArchiveRequest & { readonly isDenied: boolean }> => {
   const skipped = await skippedOrdersTable(context, archive);
+  const { LASTRO_ORDERS_MAPPING: file } = archive.config;
+  const faults = file === undefined ? undefined : await mappingFaults(file);
+  for (const warning of faults?.warnings ?? []) {
+    archive.notice(`warning: ${file}: ${warning}`);
+  }
 
   return {
     ...archive.request,
     withoutTable: skipped !== undefined,
     isDenied: skipped?.isDenied === true,
     notices: skipped ? [skipped.notice] : [],
+    refusal: faults?.refusal,
     // `--older-than` replaces only the default minimum age for archiving. Ages configured for individual areas
     // still apply, since they were set deliberately.
     ...(olderThan === undefined ? {} : { olderThan: parseAge(olderThan) }),

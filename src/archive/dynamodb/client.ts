@@ -96,7 +96,7 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
       units: response.units,
     };
     if (request.kind !== 'scan') return stored;
-    return withOrders(joined ? await joined.inPage(stored) : stored);
+    return { ...withOrders(joined ? await joined.inPage(stored) : stored), scanned: stored.items.length };
   };
 
   const get = (ids: readonly string[]): Promise<Page> =>

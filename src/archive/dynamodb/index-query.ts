@@ -14,6 +14,8 @@ export type IndexQuery = {
   readonly areaId?: string | undefined;
   /** Whether to fetch an order, judged by its index entry, which may be stale and may lack attributes. */
   readonly isWanted: (entry: Item) => boolean;
+  /** Receives the number of items on each page, and how many of them have an order's key. */
+  readonly onPage?: ((items: number, orders: number) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 };
 
@@ -26,9 +28,9 @@ export async function* queryIndex(
   const { mapping, isWanted, signal } = query;
 
   for await (const entries of oldEntries(table, index, query)) {
-    const wanted = entries.filter(
-      (entry) => mayBeOrder(entry, mapping) && isWanted(asIndexEntry(entry, mapping)),
-    );
+    const orders = entries.filter((entry) => mayBeOrder(entry, mapping));
+    const wanted = orders.filter((entry) => isWanted(asIndexEntry(entry, mapping)));
+    query.onPage?.(entries.length, orders.length);
 
     for (let at = 0; at < wanted.length; at += maxKeysPerGet) {
       signal?.throwIfAborted();

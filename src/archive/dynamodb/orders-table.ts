@@ -41,6 +41,8 @@ export const maxKeysPerGet = 100;
 
 export type Page = {
   readonly items: readonly Item[];
+  /** For a scan, the number of items that were read, including those that are not orders. */
+  readonly scanned?: number;
   readonly next?: PagePosition;
   /** Read units consumed. */
   readonly units: number;

@@ -34,7 +34,7 @@ export async function* selectOrders(table: OrdersTable, request: SelectRequest):
 
 export async function* scanOrders(
   table: OrdersTable,
-  request: Pick<SelectRequest, 'from' | 'segments' | 'areaId' | 'signal'>,
+  request: Pick<SelectRequest, 'from' | 'segments' | 'areaId' | 'signal' | 'onPage'>,
 ): AsyncGenerator<Selected> {
   const of = request.from?.length ?? request.segments;
   const positions = [...(request.from ?? new Array<ScanPosition[number]>(of).fill('start'))];
@@ -51,6 +51,7 @@ export async function* scanOrders(
     for (const [segment, page] of pages.entries()) {
       if (!page) continue;
       items.push(...page.items);
+      request.onPage?.(page.scanned ?? 0, page.items.length);
       positions[segment] = page.next ?? null;
     }
     yield { items: inArea(items, request.areaId), position: [...positions] };

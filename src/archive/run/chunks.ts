@@ -3,7 +3,6 @@ import { runLease } from '../../platform/jobs/run-lease.ts';
 import { isHeld } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { type ScanPosition, type Selected, selectOrders } from '../dynamodb/scan.ts';
-import type { Item } from '../items/item.ts';
 import { findBatch, openBatches, reopenRemoval } from '../journal/batches.ts';
 import { closeEmptyWindows, pipeline, readScan, saveScan, sourceOf, tableOf } from '../journal/runs.ts';
 import { usesItemKeys } from '../mapping/mapping.ts';
@@ -57,8 +56,10 @@ export const selectAndArchive = async (
   // A position is an item's key, and one such as `CUSTOMER#<CPF>` must not be stored.
   const isResumable = isWhole && !usesItemKeys(deps.mapping);
   const from = isResumable && !facts.index ? await readScan(deps.pool, run.table) : undefined;
-  const orders = selectOrders(deps.table, { ...selection, segments: deps.segments, from, signal });
-  await inChunks(context, orders, { cutoff, folder, failed }, async (chunk, position) => {
+  const sink = await openSink(context, cutoff, folder);
+  const { onPage } = sink;
+  const orders = selectOrders(deps.table, { ...selection, segments: deps.segments, from, signal, onPage });
+  await inChunks(context, orders, { sink, failed }, async (chunk, position) => {
     await archiveChunk(context, chunk, collect);
     if (isResumable && position !== undefined) await saveScan(deps.pool, run.table, position);
   });
@@ -70,8 +71,7 @@ export const selectAndArchive = async (
 };
 
 type ChunkOptions = {
-  readonly cutoff: (item: Item) => Date;
-  readonly folder: string;
+  readonly sink: Awaited<ReturnType<typeof openSink>>;
   readonly failed: AbortController;
 };
 
@@ -82,11 +82,10 @@ type ChunkOptions = {
 const inChunks = async (
   context: RunContext,
   orders: AsyncGenerator<Selected>,
-  { cutoff, folder, failed }: ChunkOptions,
+  { sink, failed }: ChunkOptions,
   archive: (chunk: Chunk, position?: ScanPosition) => Promise<void>,
 ): Promise<void> => {
   const { deps, counts } = context;
-  const sink = await openSink(context, cutoff, folder);
   // Staging a full chunk of orders before archiving it gives large files, but archiving starts at a quarter
   // of that if the CPUs would otherwise be idle.
   const minChunkOrders = deps.limits.chunkOrders / 4;

@@ -229,6 +229,7 @@ export const openSink = async (context: RunContext, cutoff: (item: Item) => Date
     staged: (): number => orders,
     isFull: (): boolean => orders >= chunkOrders || bytes >= chunkBytes,
     takeChunk,
+    onPage: warnings.addPage,
     /** Reports what is known only once all orders were read. */
     warn: warnings.end,
   };

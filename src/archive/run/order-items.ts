@@ -16,6 +16,7 @@ const compareLive = async (table: ItemsByKey, order: Item) => {
     /** Whether an item is new, or differs from the archived one. */
     hasNews: live.some((item) => !texts.has(canonicalItem(item))),
     missing: archived.filter((item) => !keys.has(table.keyOf(item))),
+    hasAny: live.length > 0,
     hasMain: keys.has(table.keyOf(archived[0])),
   };
 };
@@ -25,6 +26,12 @@ export const liveState = async (table: ItemsByKey, order: Item): Promise<'same' 
   const { hasNews, missing, hasMain } = await compareLive(table, order);
   if (!hasMain) return 'absent';
   return hasNews || missing.length > 0 ? 'other' : 'same';
+};
+
+/** Whether an order's main item is gone from DynamoDB, although related items of it are there. */
+export const hasLeftItems = async (table: ItemsByKey, order: Item): Promise<boolean> => {
+  const { hasAny, hasMain } = await compareLive(table, order);
+  return hasAny && !hasMain;
 };
 
 /** Writes an order's items, never over an existing one. Returns whether the main item is now the order's. */

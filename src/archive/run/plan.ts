@@ -69,7 +69,7 @@ export const planArchive = async (
   let writeUnits = 0;
   let freedBytes = 0;
   if (selection)
-    for await (const { items } of selectOrders(table, { ...selection, segments })) {
+    for await (const { items } of selectOrders(table, { ...selection, segments, onPage: warnings.addPage })) {
       const { cutoff, facts } = selection;
       const judging = { cutoff, now, table: request.table, isErased: returns.refuses };
       for (const order of await classifyOrders({ pool, lake, mapping }, items, judging)) {

@@ -15,6 +15,8 @@ import { requireSameOrders } from '../writing/compact.ts';
 import { writeStage } from '../writing/parquet.ts';
 import { openStage, removeStage, stagedOrder } from '../writing/staging.ts';
 import type { RunContext } from './batch.ts';
+import { hasLeftItems } from './order-items.ts';
+import { countOrder, emptyTally, lostKeys, remapNotices, type Tally } from './remap-notices.ts';
 
 type Window = { readonly areaId: string; readonly month: Date };
 
@@ -61,31 +63,71 @@ export const remappedRow = (
   return { row: read({ ...mapping, attributes: { ...mapping.attributes, ...pins } }), isPinned: true };
 };
 
-type Tally = { remapped: number; unreadable: number; pinned: number };
+/** How many orders of each data file are looked up in DynamoDB. Each costs one query. */
+const sampledPerFile = 25;
+
+/** Notes an area if one of these orders left items in DynamoDB that the mapping now calls related to it. */
+const lookForLeftItems = async (
+  { deps }: RunContext,
+  rows: readonly ArchivedRow[],
+  tally: Tally,
+): Promise<void> => {
+  const { byKey } = deps.table;
+  if (!byKey?.hasRelated) {
+    return;
+  }
+
+  for (const row of rows) {
+    if (!tally.itemsLeft.has(row.area_id) && (await hasLeftItems(byKey, itemOf(row)))) {
+      tally.itemsLeft.set(row.area_id, row.ordem_id);
+    }
+  }
+};
+
+const countRow = (tally: Tally, row: ArchivedRow, next: ReturnType<typeof remappedRow>): void => {
+  if (next.row === 'unreadable') {
+    countOrder(tally.kept, 'unreadable', row.ordem_id);
+  }
+  if (next.isPinned) {
+    countOrder(tally.kept, 'pinned', row.ordem_id);
+  }
+  if (typeof next.row === 'object') {
+    tally.remapped++;
+    for (const key of lostKeys(itemOf(row), itemOf(next.row))) {
+      countOrder(tally.lost, key, row.ordem_id);
+    }
+  }
+};
 
 /** Writes a data file again with the mapping's rows. Returns null if none of them differs. */
 const rewriteFile = async (
-  { deps, session }: RunContext,
+  context: RunContext,
   { table, window, file }: { table: Table; window: Window; file: DataFile },
   isOwn: (row: ArchivedRow) => boolean,
   tally: Tally,
 ): Promise<DataFile | null> => {
+  const { deps, session } = context;
   const opened = await session();
   const stager = openStage(opened.folder, window.areaId, monthOf(window.month).from);
   const before = tally.remapped;
+  const sample: ArchivedRow[] = [];
   for await (const rows of rowsOfFile(deps.lake.store, file)) {
     for (const row of rows) {
       const next = isOwn(row) ? remappedRow(row, deps.mapping) : undefined;
       const changed = typeof next?.row === 'object' ? next.row : undefined;
-      if (changed) tally.remapped++;
-      if (next?.row === 'unreadable') tally.unreadable++;
-      if (next?.isPinned) tally.pinned++;
+      if (next) {
+        countRow(tally, row, next);
+      }
+      if (next && next.row !== 'unreadable' && sample.length < sampledPerFile) {
+        sample.push(row);
+      }
       stager.add(stagedOrder(changed ?? row, row.hash_versao, row.arquivado_em));
     }
   }
 
   const stage = stager.close();
   try {
+    await lookForLeftItems(context, sample, tally);
     if (tally.remapped === before) return null;
     return await writeStage({ lake: deps.lake, session: opened }, table, stage, new Date(0));
   } finally {
@@ -160,29 +202,18 @@ export const remapArchived = async (context: RunContext): Promise<void> => {
     values,
   );
 
-  const tally = { remapped: 0, unreadable: 0, pinned: 0 };
-  let postponed = 0;
+  const tally = emptyTally();
   for (const window of windows) {
     if (await remapWindow(context, window, tally))
       await deps.pool.query(
         `UPDATE archive_batches SET mapping_hash = $2 WHERE ${outdated} AND area_id = $3 AND month = $4::date`,
         [...values, window.areaId, `${monthText(window.month)}-01`],
       );
-    else postponed++;
+    else tally.postponed++;
     counts.remapped = tally.remapped;
   }
 
-  const notices = [
-    [tally.remapped, 'orders that were archived earlier now have the columns of the current mapping'],
-    [
-      tally.unreadable,
-      'archived orders keep their columns: the mapping does not read them as closed orders with the same id',
-    ],
-    [tally.pinned, 'archived orders keep their area and month of creation, which their receipts state'],
-    [
-      postponed,
-      'months of an area keep an earlier mapping for now: run `lastro archive compact`, then run again',
-    ],
-  ] as const;
-  for (const [count, text] of notices) if (count > 0) deps.report?.notice?.(`${count} ${text}`);
+  for (const notice of remapNotices(tally)) {
+    deps.report?.notice?.(notice);
+  }
 };

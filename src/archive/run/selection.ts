@@ -21,7 +21,14 @@ const checkIndexTimes = async (
   return checkTimesSort(index, orders, mapping);
 };
 
-const describeSource = async (deps: SelectionDeps, { scan }: ArchiveRequest): Promise<TableFacts> => {
+const describeSource = async (
+  deps: SelectionDeps,
+  { scan, refusal }: ArchiveRequest,
+): Promise<TableFacts> => {
+  if (refusal !== undefined) {
+    throw new OrdersTableError(`${refusal}. Nothing was deleted from the table`);
+  }
+
   const facts = await deps.table.describe();
   if (scan) return { ...facts, index: null };
 
@@ -43,7 +50,7 @@ const countUnindexed = ({ items, index }: TableFacts, mapping: TableMapping | un
 
 /**
  * Builds the request for `selectOrders`. `cutoff` gives the time before which an order must have been last updated.
- * @throws OrdersTableError if the table or the mapping's index cannot be used
+ * @throws OrdersTableError if the table, the mapping or its index cannot be used
  */
 export const selectionOf = async (deps: SelectionDeps, request: ArchiveRequest, now: Date) => {
   const { mapping } = deps;

@@ -1,4 +1,5 @@
 import { plainCount } from '../../shared/wording/counted.ts';
+import { openMisfits } from '../adopt/misfits.ts';
 import { type Item, textOf } from '../items/item.ts';
 import type { OrderRow } from '../items/row-codec.ts';
 import { openAmountFaults } from '../mapping/amount.ts';
@@ -43,6 +44,7 @@ export const openWarnings = (
   const adopt = `\`lastro archive adopt ${table}\``;
   const emptyKinds = openEmptyKinds();
   const amounts = openAmountFaults();
+  const misfits = openMisfits(mapping);
   const statuses = new Set<string>();
   const causes = new Map<string, { id: string; orders: number }>();
   let held: Skipped[] | undefined = [];
@@ -74,6 +76,7 @@ export const openWarnings = (
     if (order.verdict === 'due') emptyKinds.add(order.row);
     if (order.verdict === 'due' && order.itemsLeft) noticeItemsLeft(order.id, order.itemsLeft);
     amounts.add(order.item);
+    misfits.addOrder(order.item);
 
     if (order.verdict === 'unknown') noticeStatus(textOf(order.item.status_ordem) ?? '');
     // The id is escaped, since it may be the cause: it can have a character that cannot be stored.
@@ -87,7 +90,9 @@ export const openWarnings = (
   };
 
   const end = (): void => {
-    for (const note of amounts.notes()) notice(note);
+    for (const note of [...misfits.notes().map((text) => `warning: ${text}`), ...amounts.notes()]) {
+      notice(note);
+    }
 
     const empty = emptyKinds.kinds();
     if (empty.length > 0)
@@ -106,5 +111,5 @@ export const openWarnings = (
     );
   };
 
-  return { add, end };
+  return { add, addPage: misfits.addPage, end };
 };

@@ -25,6 +25,7 @@ import {
 } from '../doctor/machine-checks.ts';
 import { checkMandates } from '../doctor/mandate-checks.ts';
 import { checkOrders } from '../doctor/order-checks.ts';
+import { ordersTableCheck } from '../doctor/orders-table-check.ts';
 import { withPartnerAlerts } from '../doctor/partner-alerts.ts';
 import { checkPort } from '../doctor/port-check.ts';
 import { checkHolds, checkPersonalData } from '../doctor/privacy-checks.ts';
@@ -162,6 +163,7 @@ const listChecks = (config: Config): Record<Group, Checks> => {
       database: () => checkDatabase(config),
       'object store': () => checkObjectStore(config),
       'api port': () => checkPort(config),
+      ...ordersTableCheck(config),
       ...withPartnerAlerts(config, externalChecks(config, sandbox)),
       ...(config.MESSAGES_SQS_URL === undefined ? {} : { 'messages queue': () => checkQueue(config) }),
       ...(config.REDIS_URL === undefined ? {} : { redis: () => checkRedis(config) }),
