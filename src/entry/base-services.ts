@@ -11,6 +11,7 @@ import { openDatabaseClock } from '../platform/postgres/clock.ts';
 import { openProbe, watchDatabase } from '../platform/postgres/database-metrics.ts';
 import { openPool } from '../platform/postgres/pool.ts';
 import { startTelemetry } from '../platform/telemetry.ts';
+import { showLoadedFiles } from './installation/loaded-files.ts';
 import { watchSizes } from './installation/sizes.ts';
 import { allQueues } from './queues.ts';
 
@@ -88,7 +89,7 @@ export const watchProcess = (
   service: string,
 ): { probe: Pool; close: () => Promise<void> } => {
   const opened = new AsyncDisposableStack();
-  const probe = openProbe(databaseUrl, service);
+  const probe = openProbe(databaseUrl, service, showLoadedFiles(config));
   opened.defer(() => probe.end());
   opened.defer(watchDatabase({ db, probe, metrics, log }));
   watchDisk(metrics, config.LASTRO_HOME);

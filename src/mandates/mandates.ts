@@ -36,7 +36,7 @@ export {
 } from './source/citations.ts';
 export { listPowerKeys, readPowersAsKnown } from './source/powers-as-known.ts';
 export { isOnlyFromMandates, partnersPartSql, versionsIn } from './source/responses.ts';
-export { usesStoredRecords, withMandates } from './source/sources.ts';
+export { servesAlone, usesStoredRecords, withMandates } from './source/sources.ts';
 export { approveCeiling, listOpenCeilings, type OpenCeiling } from './store/answer-ceilings.ts';
 export { type EarlierAnswer, readEarlierAnswers, storeAnswers } from './store/answers.ts';
 export { readCompanyAsKnown } from './store/as-known.ts';

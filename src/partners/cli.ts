@@ -3,9 +3,11 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { Argument } from 'commander';
 import { type CliContext, type RegisterCommands, writeOutput } from '../platform/cli/context.ts';
+import { formatWarning } from '../platform/cli/definition-warnings.ts';
 import { effect } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import type { Config } from '../platform/config.ts';
+import { connectionsOf } from '../platform/connections/connections.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { codeOf, messageOf } from '../shared/errors.ts';
 import { maskText } from '../shared/mask.ts';
@@ -15,10 +17,12 @@ import { type AdapterViolation, checkPartnerAdapter } from './adapters/conforman
 import { builtInNotices, lackingAdvice, siblingsOf } from './adapters/coverage.ts';
 import { isLacking } from './adapters/lacking.ts';
 import { loadAdapters } from './adapters/load.ts';
+import { type ExampleResult, mismatchesOf } from './adapters/mismatches.ts';
 import { runAdapter } from './adapters/run.ts';
 import { adapterTemplate } from './adapters/scaffold.ts';
 import { openProbe, partnerConnections } from './connection.ts';
 import type { Exchange, Reply } from './exchange.ts';
+import { adapterWarnings } from './warnings.ts';
 
 type Json = { json?: boolean };
 
@@ -30,10 +34,14 @@ type Result = {
   violations: (AdapterViolation | { check: 'live' | 'found'; severity: 'error'; message: string })[];
 };
 
+/** What the examples show besides their results. It changes no exit code. */
+type Seen = { readonly results: ExampleResult[]; readonly warnings: string[] };
+
 const checkExample = async (
   config: Config,
   adapter: PartnerAdapter,
   { input, found }: AdapterExample<Operation>,
+  seen: Seen,
 ): Promise<Pick<Result, 'requests' | 'violations'>> => {
   const partner = partnerOf[adapter.operation];
   const connection = partnerConnections(config)[partner];
@@ -48,7 +56,11 @@ const checkExample = async (
     });
 
   try {
-    const { output, recorded } = await runAdapter(adapter, input, send);
+    const { operation } = adapter;
+    const warn = (text: string): void => void seen.warnings.push(`${operation}: ${text}`);
+    const { value, output, recorded } = await runAdapter(adapter, input, send, warn);
+    seen.results.push({ operation, value });
+
     const violations: Result['violations'] = await checkPartnerAdapter(adapter, input, recorded);
     if (found === (output === null || (Array.isArray(output) && output.length === 0))) {
       const message = found ? 'expected a record, found none.' : 'expected "not found", found a record.';
@@ -63,6 +75,29 @@ const checkExample = async (
   }
 };
 
+/** Asks the parameters partner for each area that has a webhook. A failure shows in the adapter's own examples. */
+const unknownWebhookAreas = async (
+  config: Config,
+  adapter: PartnerAdapter<'parameters'> | undefined,
+): Promise<string[]> => {
+  const { parameters: connection } = partnerConnections(config);
+  if (!adapter || !connection || config.MANDATES_FIRST || config.MANDATES_SERVE?.includes('parameters')) {
+    return [];
+  }
+
+  await using probe = openProbe('parameters', connection);
+  const warnings: string[] = [];
+  for (const [name, { areas = [] }] of Object.entries(connectionsOf(config).webhooks)) {
+    for (const areaId of areas) {
+      const found = await runAdapter(adapter, { areaId }, probe.send).catch(() => undefined);
+      if (found?.value === null) {
+        warnings.push(`webhooks.${name}.areas: parameters has no area ${areaId}, so it gets no message`);
+      }
+    }
+  }
+  return warnings;
+};
+
 const check = async (context: CliContext, only: Operation | undefined, { json }: Json): Promise<void> => {
   const config = context.config();
   const loaded = await loadAdapters(config.LASTRO_PARTNERS);
@@ -74,6 +109,7 @@ const check = async (context: CliContext, only: Operation | undefined, { json }:
 
   const connections = partnerConnections(config);
   const results: Result[] = [];
+  const seen: Seen = { results: [], warnings: (await adapterWarnings(config)).map(formatWarning) };
   for (const adapter of adapters as PartnerAdapter[]) {
     const { operation, examples } = adapter;
     if (isLacking(connections, operation)) {
@@ -87,7 +123,7 @@ const check = async (context: CliContext, only: Operation | undefined, { json }:
         `the adapter for ${operation} has no examples to check; see docs/desk/partners.md`,
       );
     for (const [index, example] of examples.entries()) {
-      const found = await checkExample(config, adapter, example);
+      const found = await checkExample(config, adapter, example, seen);
       results.push({
         operation,
         example: index + 1,
@@ -101,7 +137,16 @@ const check = async (context: CliContext, only: Operation | undefined, { json }:
     ...violations.map(({ severity, check, message }) => `      ${severity} ${check}: ${message}`),
   ]);
   await writeOutput(context, json, results, lines.join('\n'));
-  for (const notice of builtInNotices(loaded, connections)) context.stderr.write(`note: ${notice}\n`);
+
+  const areas = adapters.some(({ operation }) => operation === 'parameters')
+    ? await unknownWebhookAreas(config, loaded.parameters)
+    : [];
+  for (const warning of new Set([...seen.warnings, ...mismatchesOf(seen.results), ...areas])) {
+    context.stderr.write(`warning: ${warning}\n`);
+  }
+  for (const notice of builtInNotices(loaded, connections, config.MANDATES_SERVE)) {
+    context.stderr.write(`note: ${notice}\n`);
+  }
   if (results.some(({ passed }) => !passed)) context.setExitCode(1);
 };
 

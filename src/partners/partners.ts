@@ -68,6 +68,7 @@ export type {
 export { defaultGuarantorPower, hasAmount, withoutAlias } from './contract.ts';
 export { contractVersion, withContract } from './contract-version.ts';
 export { birthdaysOf } from './people.ts';
+export { adapterWarnings, partnerConnectionWarnings } from './warnings.ts';
 export type { AreaParameters, Partners, ReferenceData };
 export {
   lastChange,

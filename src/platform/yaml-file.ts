@@ -10,7 +10,7 @@ const readYaml = (text: string): unknown => {
   // Loaded on first use: most commands read no YAML, and its 72 modules add to their start-up time.
   const yaml = createRequire(import.meta.url)('yaml') as typeof import('yaml');
   // The parser's own errors and warnings quote the text, which may be a secret that starts with `*`, `!` or `|`.
-  const document = yaml.parseDocument(text);
+  const document = yaml.parseDocument(text, { merge: true });
   if (document.errors.some(isOverflow)) throw new YamlTooDeepError();
 
   const [fault] = [
@@ -52,6 +52,10 @@ const describeIssue = (issue: z.core.$ZodIssue, content: unknown): string => {
   return `  ${path.join('.') || '(top level)'}: ${message}`;
 };
 
+/** Parses the file that a setting names, or the setting's own text. */
+export const parseYamlSetting = (value: string): unknown =>
+  parseYaml(isInline(value) ? value : decodeText(readFileSync(value), value));
+
 /**
  * Reads and validates the YAML (or JSON) configuration that a setting names: a path, or the text itself if it starts with
  * `{` or has several lines, for containers without a mounted file.
@@ -68,7 +72,7 @@ export const readYamlSetting = <Schema extends z.ZodType>(
   const where = isInline(value) ? setting : `${setting} (${value})`;
   let content: unknown;
   try {
-    content = parseYaml(isInline(value) ? value : decodeText(readFileSync(value), value));
+    content = parseYamlSetting(value);
   } catch (error) {
     throw new ExpectedError(`${where}: ${messageOf(error).split('\n')[0]?.replace(/:$/, '')}. See ${docs}.`);
   }

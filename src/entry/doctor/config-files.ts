@@ -14,7 +14,7 @@ import { connectionsOf } from '../../platform/connections/connections.ts';
 import { readIdentity } from '../../platform/http/identity-file.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
 import { webhookPolicy } from '../../platform/messaging/webhooks.ts';
-import { requireSetting } from '../../platform/real-systems.ts';
+import { hasOwnPartners, requireSetting } from '../../platform/real-systems.ts';
 import { loadSigningKeys } from '../../platform/security/signing-keys.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { checkTransforms } from '../../transforms/transforms.ts';
@@ -46,6 +46,9 @@ const definitions = (names: readonly string[], broken: readonly BrokenFile[]): F
         'Lastro loads the .ts and .js files in this folder, but not in its subfolders.',
       );
 };
+
+const listAdapters = async (path: string): Promise<Finding> =>
+  definitions(Object.keys(await loadAdapters(path)), []);
 
 const checkAuthorities: FileCheck = async (path) => {
   const authorities = readAuthorities(path);
@@ -88,7 +91,12 @@ const fileChecks: Record<FolderSetting, FileCheck> = {
   LASTRO_CONNECTIONS: async (_, config) => checkCredentials(connectionsOf(config)),
   OIDC_IDENTITY_FILE: async (_, config) =>
     portalTokenFault(readIdentity(config, requireSetting(config, 'OIDC_ISSUER'))) ?? ok('valid'),
-  LASTRO_PARTNERS: async (path) => definitions(Object.keys(await loadAdapters(path)), []),
+  LASTRO_PARTNERS: async (path, config) => {
+    const found = await listAdapters(path);
+    return found.status !== 'ok' || hasOwnPartners(config)
+      ? found
+      : warn(`${found.found}: no partner has a connection`, 'Add partners.default to connections.yml.');
+  },
   LASTRO_PIPELINES: async (path) => {
     const { listed, broken } = await loadPipelines(path);
     const names = listed.flatMap(({ own, pipeline }) => (own ? pipeline.name : []));
@@ -138,6 +146,7 @@ const checksWithoutSecrets: typeof fileChecks = {
   ...fileChecks,
   ALERT_ROUTES: loads(async (path) => parseRoutes(await readTextFile(path), path)),
   LASTRO_CONNECTIONS: loads((_, config) => connectionsOf(config)),
+  LASTRO_PARTNERS: listAdapters,
   OIDC_IDENTITY_FILE: needsSecrets,
   DOCUMENT_CERTIFICATE: needsSecrets,
   CERTIFICATE_KEYS: needsSecrets,

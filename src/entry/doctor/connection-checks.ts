@@ -335,7 +335,7 @@ const checkAdapters = async (folder: string, config: Config): Promise<Finding> =
   return ok(
     [
       Object.keys(adapters).join(', ') || 'none',
-      ...builtInNotices(adapters, partnerConnections(config)),
+      ...builtInNotices(adapters, partnerConnections(config), config.MANDATES_SERVE),
     ].join('. '),
   );
 };

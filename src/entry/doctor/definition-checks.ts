@@ -2,6 +2,7 @@ import { openConfiguredLake } from '../../lake/lake.ts';
 import { definitionWarnings } from '../../plans/plans.ts';
 import { withOpened } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
+import { deskWarnings } from '../desk-warnings.ts';
 import { type Finding, ok } from './finding.ts';
 import { checkStoredData } from './stored-data.ts';
 
@@ -9,14 +10,14 @@ const asFinding = (found: string): Finding => ({ status: 'warn', found });
 
 /** Returns a finding for each warning that the files alone show. */
 export const warningsInFiles = async (config: Config, env: NodeJS.ProcessEnv): Promise<Finding[]> =>
-  (await definitionWarnings({ config, env })).map(asFinding);
+  (await definitionWarnings({ config, env }, deskWarnings(config))).map(asFinding);
 
 /** Returns a finding for each warning about the definitions. Other checks report a lake that cannot be read. */
 export const allWarnings = async (config: Config, env: NodeJS.ProcessEnv): Promise<Finding[]> => {
   let warnings: string[] | undefined;
   await checkStoredData(config, async (pool) => {
     warnings = await withOpened(openConfiguredLake({ config, pool }), ({ lake }) =>
-      definitionWarnings({ config, env, stored: { lake, pool } }),
+      definitionWarnings({ config, env, stored: { lake, pool } }, deskWarnings(config)),
     );
     return ok('checked');
   }).catch(() => {});

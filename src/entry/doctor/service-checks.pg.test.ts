@@ -1,7 +1,11 @@
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { testDatabase } from '../../../test/services/servers/postgres.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { openProbe } from '../../platform/postgres/database-metrics.ts';
+import { showLoadedFiles } from '../installation/loaded-files.ts';
 import { checkAlerts, checkProcesses } from './service-checks.ts';
 
 const install = async () => {
@@ -39,4 +43,27 @@ it('warns while an API runs without a worker', async () => {
     await probe.query('SELECT');
     expect(await checkProcesses(config)).toMatchObject({ status });
   }
+});
+
+it('warns while a process runs with other connections or adapters than the files have', async () => {
+  const { database, config: base } = await install();
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'lastro-loaded-'));
+  const file = join(folder.path, 'connections.yml');
+  const config = { ...base, LASTRO_CONNECTIONS: file, LASTRO_PARTNERS: folder.path };
+  await writeFile(file, 'sources: {}');
+
+  const probe = openProbe(database.url, 'lastro', showLoadedFiles(config));
+  onTestFinished(() => probe.end());
+  await probe.query('SELECT');
+
+  await writeFile(file, 'sources: {} # a comment changes nothing');
+  expect(await checkProcesses(config)).toMatchObject({ status: 'ok' });
+
+  await writeFile(file, 'sources: { a: { url: "https://bank.example" } }');
+  await writeFile(join(folder.path, 'powers.ts'), '');
+  expect(await checkProcesses(config)).toMatchObject({
+    status: 'warn',
+    found: expect.stringContaining('other connections and adapters'),
+  });
+  expect(await checkProcesses(base)).toMatchObject({ status: 'ok' });
 });

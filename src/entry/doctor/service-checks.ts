@@ -1,4 +1,5 @@
 import type { Config } from '../../platform/config.ts';
+import { filesNotLoaded } from '../installation/loaded-files.ts';
 import { connectedProcesses } from '../installation/running.ts';
 import { type Finding, ok, warn } from './finding.ts';
 import { checkStoredData } from './stored-data.ts';
@@ -17,14 +18,22 @@ export const checkAlerts = (config: Config): Promise<Finding> =>
     );
   });
 
-/** Warns if an API is running without a worker, because orders are then accepted but not decided. */
+/** Warns if an API is running without a worker, or if a process has not loaded an edited file. */
 export const checkProcesses = (config: Config): Promise<Finding> =>
   checkStoredData(config, async (db) => {
     const { api, worker } = await connectedProcesses(db);
-    if (api === 0 || worker > 0) return ok(`${api} API, ${worker} worker connected`);
+    if (api > 0 && worker === 0) {
+      return warn(
+        'an API is running without a worker, so orders are accepted but not decided',
+        'Start `lastro worker`; see docs/runbooks/worker-gone.md.',
+      );
+    }
 
-    return warn(
-      'an API is running without a worker, so orders are accepted but not decided',
-      'Start `lastro worker`; see docs/runbooks/worker-gone.md.',
-    );
+    const edited = await filesNotLoaded(db, config);
+    return edited.length === 0
+      ? ok(`${api} API, ${worker} worker connected`)
+      : warn(
+          `a running API or worker has other ${edited.join(' and ')} than those checked here`,
+          'Restart every process, so that it loads the edited files.',
+        );
   });

@@ -88,6 +88,10 @@ const listPaths = async (root: string, prefix: string, problems: string[]): Prom
 };
 
 const unknownName = (name: string): string => {
+  if (name === 'adapters/') {
+    return `${name} is not a known name; did you mean partners/?`;
+  }
+
   const stem = (text: string): string => text.toLowerCase().replace(/\/$|\..*/, '');
   const [nearest] = knownNames
     .map((known) => ({ known, distance: editDistance(stem(name), stem(known)) }))

@@ -9,6 +9,7 @@ import { messageOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
 import type { LakeNode } from '../../transforms/transforms.ts';
 import { removalNotices } from '../../transforms/transforms.ts';
+import { deskWarnings } from '../desk-warnings.ts';
 import type { WorkDeps } from '../queues.ts';
 
 export type FinishedPass = {
@@ -28,7 +29,10 @@ const noticeSources: readonly NoticeSource[] = [
   ({ deps }) => removalNotices(deps),
   ({ deps: { config, env, db, openLake } }) =>
     withOpened(openLake(), async ({ lake }) => {
-      const warnings = await definitionWarnings({ config, env, stored: { lake, pool: db } });
+      const warnings = await definitionWarnings(
+        { config, env, stored: { lake, pool: db } },
+        deskWarnings(config),
+      );
       return warnings.map((warning) => `warning: ${warning}`);
     }),
 ];

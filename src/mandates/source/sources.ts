@@ -327,7 +327,8 @@ const storedApprovals = async (
   return responseOf('powers', Object.fromEntries(found.filter(([, approvals]) => approvals.length > 0)), at);
 };
 
-const servesAlone = (config: Config, partner: PartnerName): boolean =>
+/** Whether stored mandates replace a partner, so that it is never asked. */
+export const servesAlone = (config: Config, partner: PartnerName): boolean =>
   config.MANDATES_SERVE?.includes(partner) ?? Object.keys(partnerConnections(config)).length === 0;
 
 /** Whether all keys of powers and platforms are known without calling a partner system. */

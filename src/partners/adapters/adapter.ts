@@ -1,3 +1,4 @@
+import { unknownOptions } from '../../shared/unknown-options.ts';
 import type {
   Arrival,
   CivilRecord,
@@ -91,6 +92,34 @@ export type PartnerAdapter<Name extends Operation = Operation> = {
   readonly operation: Name;
   ask(input: Input<Name>, http: PartnerHttp): Promise<Output<Name>>;
   readonly examples: readonly AdapterExample<Name>[];
+  /** What the definition says without effect. */
+  readonly warnings?: readonly string[];
+};
+
+/** The input of `notify` has many optional fields, and is not compared. */
+const inputFields: { readonly [Name in Operation]?: readonly (keyof Input<Name>)[] } = {
+  parameters: ['areaId'],
+  domains: [],
+  powers: ['company', 'power'],
+  people: ['documents'],
+  civilRecords: ['documents'],
+  registry: ['company', 'documents'],
+  companies: ['documents'],
+  arrivals: ['ids'],
+};
+
+const exampleWarnings = (
+  operation: Operation,
+  example: AdapterExample<Operation>,
+  index: number,
+): string[] => {
+  const name = `example ${index + 1} of ${operation}`;
+  const fields = inputFields[operation];
+
+  return [
+    ...unknownOptions(name, { ...example }, ['input', 'found']),
+    ...(fields ? unknownOptions(`the input of ${name}`, { ...example?.input }, fields) : []),
+  ];
 };
 
 /**
@@ -101,7 +130,7 @@ export type PartnerAdapter<Name extends Operation = Operation> = {
 export const definePartnerAdapter = <Name extends Operation>(
   operation: Name,
   ask: (input: Input<Name>, http: PartnerHttp) => Promise<Output<Name>>,
-  { examples = [] }: { examples?: readonly AdapterExample<Name>[] } = {},
+  options: { examples?: readonly AdapterExample<Name>[] } = {},
 ): PartnerAdapter<Name> => {
   if (!Object.hasOwn(partnerOf, operation)) {
     throw new TypeError(
@@ -109,5 +138,11 @@ export const definePartnerAdapter = <Name extends Operation>(
     );
   }
 
-  return { kind: 'lastro.partner-adapter', operation, ask, examples };
+  const { examples = [] } = options;
+  const warnings = [
+    ...unknownOptions('definePartnerAdapter', options, ['examples']),
+    // Node runs a definition without checking its types.
+    ...[examples].flat().flatMap((example, index) => exampleWarnings(operation, example, index)),
+  ];
+  return { kind: 'lastro.partner-adapter', operation, ask, examples, warnings };
 };

@@ -1,5 +1,6 @@
 import { optionalOperations } from '../../platform/connections/definition.ts';
 import type { PartnerConnections } from '../connection.ts';
+import type { PartnerName } from '../contract.ts';
 import { type Operation, partnerOf } from './adapter.ts';
 import { isLacking } from './lacking.ts';
 import type { Adapters } from './load.ts';
@@ -16,12 +17,25 @@ export const lackingAdvice = (operation: Operation): string[] =>
     ? [`If ${partnerOf[operation]} does not offer it, add \`lacks: [${operation}]\` to its connection`]
     : [];
 
-/** Names each operation without an adapter whose partner has one, and so probably lacks the built-in protocol. */
-export const builtInNotices = (adapters: Adapters, connections?: PartnerConnections): string[] =>
-  operations
+/**
+ * Names each operation without an adapter whose service has one for another operation, and so probably lacks the
+ * built-in protocol.
+ * @param served the partners that stored mandates replace
+ */
+export const builtInNotices = (
+  adapters: Adapters,
+  connections?: PartnerConnections,
+  served: readonly PartnerName[] = [],
+): string[] => {
+  const serviceOf = (operation: Operation): string =>
+    connections?.[partnerOf[operation]]?.url ?? partnerOf[operation];
+  const adapted = new Set(operations.filter((operation) => adapters[operation]).map(serviceOf));
+
+  return operations
     .filter((operation) => !adapters[operation] && !isLacking(connections, operation))
-    .filter((operation) => siblingsOf(operation).some((other) => adapters[other]))
+    .filter((operation) => !served.includes(partnerOf[operation]) && adapted.has(serviceOf(operation)))
     .map((operation) => {
       const notice = `${operation} has no adapter, so ${partnerOf[operation]} is called in the built-in protocol; to add one, run \`lastro partner new ${operation}\``;
       return [notice, ...lackingAdvice(operation)].join('. ');
     });
+};

@@ -1,4 +1,4 @@
-import { loadDeclared } from '../../platform/cli/declared-files.ts';
+import { type BrokenFile, type Declared, loadDeclared } from '../../platform/cli/declared-files.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Operation, PartnerAdapter } from './adapter.ts';
 
@@ -8,20 +8,27 @@ export type Adapters = { readonly [Name in Operation]?: PartnerAdapter<Name> };
 const isAdapter = (value: unknown): value is PartnerAdapter =>
   typeof value === 'object' && value !== null && 'kind' in value && value.kind === 'lastro.partner-adapter';
 
+/** Loads each file of a folder. Its default export is an adapter or a list of them. */
+export const loadAdapterFiles = async (
+  folder: string | undefined,
+): Promise<(Declared<PartnerAdapter | PartnerAdapter[]> | BrokenFile)[]> =>
+  folder === undefined
+    ? []
+    : loadDeclared(folder, {
+        setting: 'LASTRO_PARTNERS',
+        kit: undefined,
+        isDeclared: (value): value is PartnerAdapter | PartnerAdapter[] => [value].flat().every(isAdapter),
+        expected: 'the result of definePartnerAdapter, or a list of them',
+        docs: 'docs/desk/partners.md',
+        fresh: true,
+      });
+
 /**
- * Loads the adapters of a folder. A file's default export is an adapter or a list of them.
+ * Loads the adapters of a folder.
  * @throws ExpectedError for any file that cannot be used: skipping it would send the built-in requests to that partner
  */
 export const loadAdapters = async (folder: string | undefined): Promise<Adapters> => {
-  if (folder === undefined) return {};
-  const files = await loadDeclared(folder, {
-    setting: 'LASTRO_PARTNERS',
-    kit: undefined,
-    isDeclared: (value): value is PartnerAdapter | PartnerAdapter[] => [value].flat().every(isAdapter),
-    expected: 'the result of definePartnerAdapter, or a list of them',
-    docs: 'docs/desk/partners.md',
-    fresh: true,
-  });
+  const files = await loadAdapterFiles(folder);
   const found = new Map<Operation, { adapter: PartnerAdapter; file: string }>();
   for (const each of files) {
     if ('error' in each) throw new ExpectedError(`${each.file}: ${each.error}`);

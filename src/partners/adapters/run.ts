@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import { unlessAborted } from '../../platform/concurrency.ts';
+import { unknownOptions } from '../../shared/unknown-options.ts';
 import type { Channel } from '../channel.ts';
 import type { Call, PartnerResult, RecordedResult } from '../contract.ts';
 import type { Exchange, Reply } from '../exchange.ts';
@@ -27,6 +28,8 @@ export type RecordedResponse = {
 
 /** A request of an adapter with its response. */
 export type Recorded = RecordedResponse & { readonly request: Exchange };
+
+const requestOptions = ['query', 'headers', 'allow', 'text'] satisfies (keyof PartnerRequestOptions)[];
 
 const exchangeOf = (
   method: Exchange['method'],
@@ -57,12 +60,14 @@ const admitsOutage = (output: unknown): boolean =>
 
 /**
  * Runs an adapter over `send`, and validates its result.
+ * @param warn receives each request option that has no effect
  * @throws PartnerUnavailable if a request failed, the adapter threw, or its result departs from the contract
  */
 export const runAdapter = async <Name extends Operation>(
   adapter: PartnerAdapter<Name>,
   input: Input<Name>,
   send: (exchange: Exchange) => Promise<Reply>,
+  warn?: (text: string) => void,
 ): Promise<{ value: Value<Name>; output: unknown; recorded: Recorded[] }> => {
   const partner = partnerOf[adapter.operation];
   const deadline = AbortSignal.timeout(limits.ms);
@@ -90,15 +95,24 @@ export const runAdapter = async <Name extends Operation>(
       throw error;
     }
   };
-  const tracked = (exchange: Exchange) => {
-    const response = request(exchange);
+  const tracked = (
+    method: 'GET' | 'POST',
+    path: string,
+    body: unknown,
+    options: PartnerRequestOptions = {},
+  ) => {
+    if (warn) {
+      unknownOptions(`http.${method.toLowerCase()}`, options, requestOptions).forEach(warn);
+    }
+
+    const response = request(exchangeOf(method, path, body, options));
     // A request that the adapter forgets to await must not end the process.
     response.catch(() => {});
     return response;
   };
   const http: PartnerHttp = {
-    get: (path, options) => tracked(exchangeOf('GET', path, undefined, options)),
-    post: (path, body, options) => tracked(exchangeOf('POST', path, body, options)),
+    get: (path, options) => tracked('GET', path, undefined, options),
+    post: (path, body, options) => tracked('POST', path, body, options),
   };
   try {
     const given = await unlessAborted(Promise.resolve(adapter.ask(structuredClone(input), http)), deadline);

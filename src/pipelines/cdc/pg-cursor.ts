@@ -1,7 +1,7 @@
+import { unknownOptions } from '../../shared/unknown-options.ts';
 import { tableSource, tableSourceOptions } from '../database/database-source.ts';
 import type { SourceDatabase } from '../database/source-table.ts';
 import type { CustomSource } from '../definition/declaration.ts';
-import { unknownOptions } from '../definition/unknown-options.ts';
 
 export type CursorSourceOptions = SourceDatabase & {
   /** `schema.table`; without a schema it is `public`. It needs a primary key. */

@@ -1,5 +1,6 @@
 import { withPostgres } from '../../platform/databases/postgres/connection.ts';
 import { formatLsn, parseLsn } from '../../platform/postgres/lsn.ts';
+import { unknownOptions } from '../../shared/unknown-options.ts';
 import { parseTable } from '../database/pg-table.ts';
 import { columnChanges, tableLayout } from '../database/source-columns.ts';
 import {
@@ -11,7 +12,6 @@ import {
   withTable,
 } from '../database/source-table.ts';
 import type { CustomSource, SourcePage } from '../definition/declaration.ts';
-import { unknownOptions } from '../definition/unknown-options.ts';
 import { columnFilter, listPartitions, lostPartitionsNotice } from './layout.ts';
 import { type LogLimits, readLogPage } from './log-reading.ts';
 import { lookUp } from './pg-rows.ts';

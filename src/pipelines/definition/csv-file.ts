@@ -4,10 +4,10 @@ import type { TypedOptions } from '../../files/files.ts';
 import { type RememberedOptions, rememberedKeys } from '../../files/reader-options.ts';
 import { FileError } from '../../platform/io/file-error.ts';
 import { unreadable } from '../../platform/io/source.ts';
+import { unknownOptions } from '../../shared/unknown-options.ts';
 import { PaginationLostError } from '../errors.ts';
 import { readColumns, recordsOf } from './csv-to-json.ts';
 import type { CustomSource, Silver, SourcePage } from './declaration.ts';
-import { unknownOptions } from './unknown-options.ts';
 
 export type CsvFileOptions = Pick<
   TypedOptions,

@@ -21,7 +21,7 @@ export const visibleFiles = async (folder: string, prefix = ''): Promise<string[
 };
 
 /** The extensions of files that somebody may have meant as a definition, although Lastro cannot load them. */
-const otherLanguages = /\.(ya?ml|toml|py|sql|[cm]?[jt]sx?)$/i;
+const otherLanguages = /\.(ya?ml|toml|py|sql|[cm]?[jt]sx?(\.txt)?)$/i;
 
 /** A helper module or a data file has an effect if a script names it. */
 const scriptFolderWarnings = async (folder: string): Promise<DefinitionWarning[]> => {

@@ -23,8 +23,14 @@ const sources: readonly WarningSource[] = [
   policyEntries,
 ];
 
-/** Returns a line for everything in the definitions that has no effect, with the likely correction. */
-export const definitionWarnings = async (deps: WarningDeps): Promise<string[]> => {
+/**
+ * Returns a line for everything in the definitions that has no effect, with the likely correction.
+ * @param others the sources for definitions that are not the lake's
+ */
+export const definitionWarnings = async (
+  deps: WarningDeps,
+  others: readonly WarningSource[] = [],
+): Promise<string[]> => {
   const { config, env, stored } = deps;
   const consolidations = await unlessInvalid(() =>
     stored ? scheduledConsolidations(stored.pool, config) : declaredConsolidations(config),
@@ -40,7 +46,7 @@ export const definitionWarnings = async (deps: WarningDeps): Promise<string[]> =
   const shortened = (file: string): string => (root && file.startsWith(root) ? relative(root, file) : file);
 
   const lines = new Set<string>();
-  for (const source of sources) {
+  for (const source of [...sources, ...others]) {
     for (const warning of (await unlessInvalid(() => source(context))) ?? []) {
       lines.add(formatWarning({ ...warning, file: shortened(warning.file) }));
     }

@@ -16,8 +16,7 @@ const checkAreaWebhooks = (webhooks: Record<string, WebhookReceiver>, context: z
       const shared = areas?.find((area) => other.areas?.includes(area));
       if (shared) refuse('areas', `${shared} already has the webhook ${otherName}; an area can have one`);
 
-      const isSamePath = isBelow(url, new URL(other.url)) && isBelow(other.url, new URL(url));
-      if (isSamePath && (areas || other.areas))
+      if (isSameAddress(url, other.url) && (areas || other.areas))
         refuse('url', `${otherName} has the same address; use another path, or list all areas in one entry`);
     }
 };
@@ -78,6 +77,9 @@ export const isBelow = (base: string, { origin, pathname }: URL): boolean => {
   const escapes = /(?:^|\/|%2f|%5c)(?:\.|%2e){2}(?:%2f|%5c|;|\/|$)/i.test(pathname);
   return origin === root.origin && !escapes && `${pathname}/`.startsWith(`${prefix}/`);
 };
+
+export const isSameAddress = (one: string, other: string): boolean =>
+  isBelow(one, new URL(other)) && isBelow(other, new URL(one));
 
 /** The connection whose URL is the longest prefix of an address. */
 export const connectionFor = <Connection extends HttpConnection>(

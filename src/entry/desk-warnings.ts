@@ -1,0 +1,73 @@
+/** The desk's part of the warnings about definitions. It is wired here, because the data folders do not import the desk's. */
+import { mappingFaults } from '../archive/archive.ts';
+import { servesAlone } from '../mandates/mandates.ts';
+import { adapterWarnings, partnerConnectionWarnings } from '../partners/partners.ts';
+import type { WarningSource } from '../plans/plans.ts';
+import type { DefinitionWarning } from '../platform/cli/definition-warnings.ts';
+import type { Config } from '../platform/config.ts';
+import { connectionsOf } from '../platform/connections/connections.ts';
+import { connectionWarnings } from '../platform/connections/warnings.ts';
+import { isInline } from '../platform/yaml-file.ts';
+import { nearest } from '../shared/edit-distance.ts';
+
+const inConnections = (
+  { LASTRO_CONNECTIONS: value }: Config,
+  texts: readonly string[],
+): DefinitionWarning[] => {
+  const file = value === undefined || isInline(value) ? 'LASTRO_CONNECTIONS' : value;
+  return texts.map((text) => ({ file, text }));
+};
+
+const connectionFields: WarningSource = ({ config }) =>
+  inConnections(config, [...connectionWarnings(connectionsOf(config)), ...partnerConnectionWarnings(config)]);
+
+const replacedSettings: WarningSource = ({ config, env }) => {
+  const { partners, servicenow } = connectionsOf(config);
+  const replaced = (entry: string, ...settings: string[]): string[] =>
+    settings.filter((name) => env[name]).map((name) => `${entry} replaces ${name}; unset that setting`);
+
+  return inConnections(config, [
+    ...(partners.default
+      ? replaced('partners.default', 'PARTNERS_URL', 'PARTNERS_SECOND_URL', 'PARTNERS_TOKEN')
+      : []),
+    ...(servicenow ? replaced('servicenow', 'SERVICENOW_URL', 'SERVICENOW_TOKEN') : []),
+  ]);
+};
+
+/** If a partner has the areas, one without orders is unknown here, so only an id in another case is a sure mistake. */
+const webhookAreas: WarningSource = async ({ config, stored }) => {
+  const listed = Object.entries(connectionsOf(config).webhooks).flatMap(([name, { areas = [] }]) =>
+    areas.map((area) => ({ name, area })),
+  );
+  if (!stored || listed.length === 0) {
+    return [];
+  }
+
+  const { rows } = await stored.pool.query<{ id: string; isStored: boolean }>(
+    `SELECT area_id AS id, false AS "isStored" FROM areas
+     UNION SELECT chave COLLATE "default", true FROM mandatos WHERE tipo = 'areas' ORDER BY 1`,
+  );
+  const known = rows.map(({ id }) => id);
+  const knowsAll = servesAlone(config, 'parameters') && rows.some(({ isStored }) => isStored);
+
+  const texts = listed.flatMap(({ name, area }) => {
+    const meant = nearest(area, known);
+    const isMistake = !known.includes(area) && (knowsAll || meant?.toLowerCase() === area.toLowerCase());
+    const advice = meant ? `did you mean ${meant}?` : 'correct the id, or store the area';
+    return isMistake
+      ? `webhooks.${name}.areas: there is no area ${area}, so it gets no message; ${advice}`
+      : [];
+  });
+  return inConnections(config, texts);
+};
+
+const mappingKeys: WarningSource = async ({ config: { LASTRO_ORDERS_MAPPING: file } }) =>
+  file === undefined ? [] : (await mappingFaults(file)).warnings.map((text) => ({ file, text }));
+
+/** A data worker runs no adapter, and lacks the settings that say who has the areas. */
+export const deskWarnings = ({ WORKER_ROLE: role }: Config): WarningSource[] => [
+  connectionFields,
+  replacedSettings,
+  mappingKeys,
+  ...(role === 'data' ? [] : [webhookAreas, ({ config }: { config: Config }) => adapterWarnings(config)]),
+];
