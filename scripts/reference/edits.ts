@@ -5,6 +5,7 @@ import { type AreaEffect, areaEffects } from '../../src/mandates/model/area-effe
 import * as pipelines from '../../src/pipelines/edit-effects.ts';
 import { goldEffects } from '../../src/pipelines/gold/edit-effects.ts';
 import type { EditEffect } from '../../src/shared/edit-effect.ts';
+import { deskEditBlocks } from './desk-edits.ts';
 import { code, page, table } from './markdown.ts';
 
 const effects: Record<EditEffect, [title: string, meaning: string]> = {
@@ -82,6 +83,7 @@ export const editsPage = (): string => {
       table(['Definition', ...titles], rows),
       "An edited check with `onFail: 'quarantine'` rebuilds silver. A recipe is applied by `lastro table alter --recipe`, not by a pass.",
       ...areasSection(),
+      ...deskEditBlocks,
     ],
   );
 };

@@ -36,6 +36,9 @@ export const absentPlaces = (places: Places, maps: readonly Attributes[]): Absen
   );
 };
 
+/** Any two names of three letters or fewer resemble each other. */
+const endsInShortName = /(^|\.)[^.]{0,3}$/;
+
 /** An optional value may be absent from every order of a sample, so only a place that resembles another is reported. */
 const misspeltPlaces = (items: readonly Item[], mapping: TableMapping): string[] => {
   const { attributes, deskOrderKey, participant = {} } = mapping;
@@ -45,7 +48,7 @@ const misspeltPlaces = (items: readonly Item[], mapping: TableMapping): string[]
   ];
 
   return absent
-    .filter(({ meant }) => meant !== undefined)
+    .filter(({ place, meant }) => meant !== undefined && !endsInShortName.test(place))
     .map(
       ({ name, place, meant }) =>
         `no sampled order has ${place}, the place of ${name}; did you mean ${meant}?`,
