@@ -2,7 +2,7 @@ import { runLease } from '../platform/jobs/run-lease.ts';
 import { type LeasedRun, recordCounts } from '../platform/jobs/runs.ts';
 import type { Fence } from '../platform/ledger/leases.ts';
 import * as ledger from '../platform/ledger/ledger.ts';
-import type { Tx } from '../platform/postgres/pool.ts';
+import type { Db, Tx } from '../platform/postgres/pool.ts';
 
 /** The run summary that `lastro consolidate --json` prints. */
 export type Summary = {
@@ -122,4 +122,16 @@ export const failDay = async (
 ): Promise<void> => {
   const done = await tx.query(`SELECT FROM intervals WHERE id = $1 AND state = 'done'`, [id]);
   if (done.rowCount === 0) await ledger.markFailed(tx, { id, fence, runId, error });
+};
+
+/** Names in a run's details the domains that it could not build, so that their downstream tables count as behind. */
+export const recordFailedDomains = async (
+  db: Db,
+  runId: string,
+  tables: readonly string[],
+): Promise<void> => {
+  await db.query('UPDATE runs SET details = details || $2 WHERE run_id = $1', [
+    runId,
+    JSON.stringify({ failedDomains: tables }),
+  ]);
 };

@@ -110,7 +110,7 @@ const flowSchema = z
       .array(z.string())
       .optional()
       .describe(
-        'The tables upstream, of those you may see, whose pipeline or consolidation has failed to fetch its data.',
+        'The tables upstream, of those you may see, that could not be fetched or built, or have lost their definition.',
       ),
     missingWindows: count.describe('Holes in the ledger.'),
     quarantine: z.object({ table: z.string(), entries: count, newestAt: z.string() }).nullable(),

@@ -160,6 +160,10 @@ const alertOnAll = async (deps: PipelineWorkDeps): Promise<void> => {
   }
 };
 
-const logBroken = ({ log }: Pick<PipelineWorkDeps, 'log'>, { broken }: Catalogue): void => {
-  for (const { file, error } of broken) log.error({ file }, `pipeline file skipped: ${error}`);
+const logBroken = ({ log, appliesChangedDefinitions }: PipelineWorkDeps, { broken }: Catalogue): void => {
+  for (const { file, error } of broken) {
+    // A pass's report has the whole error.
+    const shown = appliesChangedDefinitions ? error.split('\n')[0] : error;
+    log.error({ file }, `pipeline file skipped: ${shown}`);
+  }
 };

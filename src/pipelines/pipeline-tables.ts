@@ -2,6 +2,7 @@ import { dirname, parse } from 'node:path';
 import type { BrokenFile } from '../platform/cli/declared-files.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { goldTable } from './gold/gold.ts';
+import type { Catalogue } from './registry.ts';
 import { goldKind, pipelineKind } from './runs.ts';
 import { silverTable } from './schema/silver-tables.ts';
 
@@ -11,11 +12,13 @@ export const pipelineTables = (name: string): string[] => {
   return [silver, `${silver}_historico`, `${silver}_quarentena`, `bronze.${name}`, `mudancas.${name}`];
 };
 
-/** The tables that were built from files that no longer load. Files match by name, since a deployment may move their folder. */
-export const tablesOfBrokenFiles = async (db: Db, broken: readonly BrokenFile[]): Promise<string[]> => {
+type Built = { readonly kind: string; readonly subject: string };
+
+/** What was built from files that no longer load. Files match by name, since a deployment may move their folder. */
+const builtFromBrokenFiles = async (db: Db, broken: readonly BrokenFile[]): Promise<Built[]> => {
   if (broken.length === 0) return [];
 
-  const { rows } = await db.query<{ kind: string; subject: string; file: string }>(
+  const { rows } = await db.query<Built & { file: string }>(
     `SELECT DISTINCT kind, subject, details ->> 'file' AS file FROM runs
      WHERE kind = ANY ($1) AND state = 'done' AND details ->> 'file' IS NOT NULL`,
     [[pipelineKind, goldKind]],
@@ -23,7 +26,17 @@ export const tablesOfBrokenFiles = async (db: Db, broken: readonly BrokenFile[])
   const isBroken = (file: string): boolean =>
     broken.some((each) => parse(each.file).name === parse(file).name || each.file === dirname(file));
 
-  return rows
-    .filter(({ file }) => isBroken(file))
-    .flatMap(({ kind, subject }) => (kind === goldKind ? [goldTable(subject)] : pipelineTables(subject)));
+  return rows.filter(({ file }) => isBroken(file));
 };
+
+export const tablesOfBrokenFiles = async (db: Db, broken: readonly BrokenFile[]): Promise<string[]> =>
+  (await builtFromBrokenFiles(db, broken)).flatMap(({ kind, subject }) =>
+    kind === goldKind ? [goldTable(subject)] : pipelineTables(subject),
+  );
+
+/** The pipelines that have run, and that no worker runs now because their file does not load. */
+export const skippedPipelines = async (db: Db, { listed, broken }: Catalogue): Promise<string[]> =>
+  (await builtFromBrokenFiles(db, broken))
+    .filter(({ kind }) => kind === pipelineKind)
+    .map(({ subject }) => subject)
+    .filter((name) => !listed.some(({ pipeline }) => pipeline.name === name));

@@ -21,7 +21,7 @@ export { pipelinesWithColumns } from './latest-reads.ts';
 export type { DerivedTable } from './lineage/pipeline-lineage.ts';
 export { type PipelineHealth, pipelineHealth } from './monitoring/health.ts';
 export { findOutdated } from './outdated/outdated.ts';
-export { pipelineTables, tablesOfBrokenFiles } from './pipeline-tables.ts';
+export { pipelineTables, skippedPipelines, tablesOfBrokenFiles } from './pipeline-tables.ts';
 export { failingRowsTable } from './quality/quality-tables.ts';
 export { loadPipelines } from './registry.ts';
 export { isModelChanged } from './runs.ts';

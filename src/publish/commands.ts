@@ -5,7 +5,7 @@ import { concludeRun, type RunFlags } from '../platform/jobs/conclude-run.ts';
 import { listRuns, runOrigin } from '../platform/jobs/runs.ts';
 import { publishOrWarn } from '../platform/journal/watch.ts';
 import { counted } from '../shared/wording/counted.ts';
-import { describeBehind, publicationsBehind, recordedRemovals } from '../transforms/transforms.ts';
+import { behindCauses, describeBehind, publicationsBehind } from '../transforms/transforms.ts';
 import { beginRemoval, definePublication } from './define.ts';
 import { publishRun } from './jobs.ts';
 import { listPublications } from './publications.ts';
@@ -112,8 +112,8 @@ export const listCommand = async (context: CliContext, { json }: Json): Promise<
       'last error': error ?? '-',
     }),
   );
-  const removed = await recordedRemovals(db);
-  const notes = [...behind].map(([name, sources]) => `${name} is ${describeBehind(sources, removed)}`);
+  const causes = await behindCauses(db);
+  const notes = [...behind].map(([name, sources]) => `${name} is ${describeBehind(sources, causes)}`);
   const text = rows.length > 0 ? [printableTable(rows), ...notes].join('\n') : 'No publications.';
   await writeOutput(context, json, publications, text);
 };

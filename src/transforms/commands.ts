@@ -12,7 +12,7 @@ import {
 } from '../platform/jobs/conclude-run.ts';
 import { outcomeOf } from '../platform/jobs/outcomes/outcome.ts';
 import { runOrigin } from '../platform/jobs/runs.ts';
-import { recordedRemovals } from './behind.ts';
+import { behindCauses } from './behind.ts';
 import { planTransforms, type TablePlan } from './plan.ts';
 import { recordDefinitions } from './removed/removed.ts';
 import { runTransforms, type TableOutcome, type TransformDeps } from './run.ts';
@@ -138,9 +138,9 @@ export const planCommand = async (
 export const listCommand = (context: CliContext, { json }: Options): Promise<void> =>
   withDeps(context, async (deps) => {
     const tables = await listTransforms(deps);
-    const removed = await recordedRemovals(deps.pool);
+    const causes = await behindCauses(deps.pool);
     const text =
-      tables.length === 0 ? noFiles : [listText(tables, removed), ...(await workerHint(deps))].join('\n\n');
+      tables.length === 0 ? noFiles : [listText(tables, causes), ...(await workerHint(deps))].join('\n\n');
 
     await writeOutput(context, json, { tables }, text);
   });

@@ -113,7 +113,7 @@ export type ListedTransform = TransformState & {
   readonly every: Period | null;
   /** Where the model runs, if an engine besides DuckDB is configured. */
   readonly runsOn?: Placement | undefined;
-  /** The sources upstream that have failed to fetch their data. */
+  /** The tables upstream that could not be fetched or built, or have lost their definition. */
   readonly behind: readonly string[];
   readonly refreshedAt: string | null;
   readonly alerts: readonly FiringAlert[];

@@ -10,7 +10,7 @@ import {
 } from '../lake/lake.ts';
 import { printable, printableTable } from '../platform/cli/table.ts';
 import { counted } from '../shared/wording/counted.ts';
-import { describeBehind } from './behind.ts';
+import { type BehindCauses, describeBehind } from './behind.ts';
 import type { TablePlan } from './plan.ts';
 import type { TableOutcome } from './run.ts';
 import type { ListedTransform } from './status.ts';
@@ -94,7 +94,7 @@ export const planText = ({
   ]);
 };
 
-export const listText = (listed: readonly ListedTransform[], removed: readonly string[]): string => {
+export const listText = (listed: readonly ListedTransform[], causes: BehindCauses): string => {
   const hasEngines = listed.some(({ runsOn }) => runsOn);
   const rows = listed.map(({ table, state, refreshedAt, every, sources, runsOn }) => ({
     table,
@@ -112,7 +112,7 @@ export const listText = (listed: readonly ListedTransform[], removed: readonly s
     .map(({ table, reason, behind, runsOn, alerts }) =>
       block(table, [
         reason ?? undefined,
-        behind.length > 0 ? describeBehind(behind, removed) : undefined,
+        behind.length > 0 ? describeBehind(behind, causes) : undefined,
         runsOn?.reason && describePlacement(runsOn),
         ...alerts.map(alertText),
       ]),

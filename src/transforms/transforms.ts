@@ -1,6 +1,13 @@
 /** Transforms: a folder of SQL files, each of which declares a SQL model of the lake, with its tests and alerts. */
 
-export { describeBehind, publicationsBehind, recordedRemovals, tablesBehind } from './behind.ts';
+export {
+  type BehindCauses,
+  behindCauses,
+  describeBehind,
+  failedBuilds,
+  publicationsBehind,
+  tablesBehind,
+} from './behind.ts';
 export { loadTransforms } from './folder.ts';
 export { alertsOf, type GraphDeps, type LakeNode, lakeGraph, sqlModelOf, tablesOf } from './graph.ts';
 export { definitionsChore, removalNotices } from './removed/chore.ts';

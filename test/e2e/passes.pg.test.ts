@@ -271,8 +271,8 @@ it.each([
     expect(await pass()).toMatchObject({
       exitCode,
       runs: [
-        { subject: 'gold.origem', outcome: 'done', runId },
-        { subject: 'gold.leitor', outcome, runId },
+        { subject: 'gold.origem', outcome: 'done', runId, summary: ['gold.origem: 1 row'] },
+        { subject: 'gold.leitor', outcome, runId, summary: [expect.stringMatching(/^gold.leitor: /)] },
       ],
     });
   },
@@ -285,10 +285,40 @@ it("refreshes a pipeline's unchanged reader while its file does not load", async
 
   await lake.put('config/transforms/gold/fator.sql', 'SELECT 150 AS n');
   await lake.put('config/pipelines/vendas.mjs', 'export default 1;');
-  await lastro(passArgs, env);
+  const { stdout } = await lastro(passArgs, env);
   await lake.define(defined);
 
   expect((await lastro(['sql', 'SELECT n FROM gold.junta'], env)).stdout).toContain('150');
+  expect(stdout).toContain('gold.junta is behind: could not fetch silver.vendas');
+  expect(stdout).toContain('vendas.mjs was skipped: expected the default export');
+});
+
+it('holds back the readers of a domain that fails on new events, although another source has changed', async () => {
+  const domain = 'config/files/domains/pix.sql';
+  const query = "SELECT 1 AS id, sum((payload ->> 'pix')::INT)::INT AS n FROM events";
+  const total = async () => JSON.parse((await lastro(['sql', 'FROM gold.soma', '--json'], env)).stdout)[0].n;
+  await lake.put(domain, `-- key: id\n${query}`);
+  await lake.put('config/files/domains/pix_dobro.sql', '-- key: id\nSELECT id, 2 * n AS n FROM raw.pix');
+  await lake.put('config/transforms/gold/soma.sql', 'SELECT p.n + f.n AS n FROM raw.pix p, gold.fator f');
+  await lake.put('inbox/pix-1.json', '{"pix": "1"}');
+  await pass({ events: 4 });
+
+  await lake.put('inbox/pix-2.json', '{"pix": "R$ 2"}');
+  await lake.put('config/transforms/gold/fator.sql', 'SELECT 200 AS n');
+  const { behind, incomplete, error } = await pass({ events: 5 });
+
+  expect(await total()).toBe(151);
+  expect(behind).toContainEqual({ table: 'gold.soma', behind: ['raw.pix'] });
+  expect(incomplete).toContain('gold.soma keeps its rows until raw.pix is rebuilt');
+  expect(error.match(/Conversion Error/g)).toHaveLength(1);
+  expect((await lastro(['transform', 'list'], env)).stdout).toContain('behind: could not build raw.pix');
+
+  await lake.put(
+    domain,
+    `-- key: id\n${query.replace("(payload ->> 'pix')", "right(payload ->> 'pix', 1)")}`,
+  );
+  expect(await pass()).toMatchObject({ exitCode: 0, behind: [] });
+  expect(await total()).toBe(203);
 });
 
 it('loads a new pipeline after the one that it links to, and before its readers', async () => {

@@ -32,7 +32,7 @@ import { assertFence } from '../../platform/ledger/leases.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type Feedback, queueFeedback } from '../feedback/queue.ts';
-import type { TableRun } from '../runs.ts';
+import { recordFailedDomains, type TableRun } from '../runs.ts';
 import { connectDecimalMacro } from './connect-decimal.ts';
 import { grouping } from './events.ts';
 import { describeFailure } from './failure.ts';
@@ -129,6 +129,12 @@ const updateAlerts = async (
   return [...errors.values()];
 };
 
+/** The message of a domain that reads a failed one ends with that domain's message, which is already in the list. */
+const withoutEarlierCause = (message: string, _: number, all: readonly string[]): string => {
+  const cause = all.findLast((other) => message.endsWith(`: ${other}`));
+  return cause === undefined ? message : message.slice(0, -`: ${cause}`.length);
+};
+
 /** Refreshes domains in dependency order. Each has its own commit, and stays marked stale until that commit. */
 export const refreshEach = async (
   deps: DomainDeps,
@@ -152,7 +158,15 @@ export const refreshEach = async (
       [ModelError, CacheLimitError, TableOwnerError].some((kind) => error instanceof kind),
   });
 
-  const failures = [...failed.values()].map(({ message }) => message);
+  if (failed.size > 0) {
+    await recordFailedDomains(
+      deps.pool,
+      run.runId,
+      [...failed.keys()].map(({ model }) => model.table),
+    );
+  }
+
+  const failures = [...failed.values()].map(({ message }) => message).map(withoutEarlierCause);
   for (const node of outcomes.keys().filter(({ model }) => !waiting.has(model.table))) {
     failures.push(...(await updateAlerts(deps, run, node)));
   }

@@ -3,6 +3,7 @@ import type { ActiveAlert } from '../../alerts/contract.ts';
 import { sendWaitingFeedback } from '../../consolidate/jobs.ts';
 import { maintenanceRun } from '../../lake/jobs.ts';
 import { goldRun, pipelineRun } from '../../pipelines/jobs.ts';
+import { loadPipelines, skippedPipelines } from '../../pipelines/pipelines.ts';
 import { type CliContext, withOpened } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { concludeRun, type RunFlags } from '../../platform/jobs/conclude-run.ts';
@@ -14,7 +15,7 @@ import { prepareWork } from '../../platform/jobs/work.ts';
 import { addressOf } from '../../platform/postgres/pool.ts';
 import { hasEmbeddedDatabase } from '../../recovery/recovery.ts';
 import { tableRetentionRun } from '../../tables/jobs.ts';
-import { knownFiles, recordedRemovals, tablesBehind } from '../../transforms/transforms.ts';
+import { behindCauses, knownFiles, tablesBehind } from '../../transforms/transforms.ts';
 import { allWork, type WorkDeps } from '../queues.ts';
 import { openJobDeps, prepareWorker } from './data-jobs.ts';
 import { requireDataSecrets } from './data-secrets.ts';
@@ -78,14 +79,17 @@ const doDueWork = async (
     notices.push('Streams (LASTRO_STREAMS) were not read: they need a permanent worker.');
   if (!parts.config.DATABASE_URL) notices.push(`Used the embedded database in ${parts.config.LASTRO_HOME}.`);
 
+  const catalogue = await loadPipelines(parts.config.LASTRO_PIPELINES, parts.config.LASTRO_HOME);
+  const behind = await tablesBehind(parts.db, await skippedPipelines(parts.db, catalogue));
+
   return {
     runs,
     alerts: firing,
     stopped,
     notices,
     lacking,
-    behind: [...(await tablesBehind(parts.db))].map(([table, behind]) => ({ table, behind })),
-    removed: await recordedRemovals(parts.db),
+    behind: [...behind].map(([table, sources]) => ({ table, behind: sources })),
+    causes: await behindCauses(parts.db),
     incomplete: [...firing.flatMap(stalledPipelines), ...unapplied, ...unsent, ...incomplete],
   };
 };

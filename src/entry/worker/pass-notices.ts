@@ -1,9 +1,10 @@
 /** What a pass says about the definitions and the installation. A notice about one run goes in that run's `forPass`. */
 
 import { pipelineRun } from '../../pipelines/jobs.ts';
-import { notYetDue, outdatedNotices } from '../../pipelines/pipelines.ts';
+import { loadPipelines, notYetDue, outdatedNotices } from '../../pipelines/pipelines.ts';
 import { definitionWarnings } from '../../plans/plans.ts';
 import { withOpened } from '../../platform/cli/context.ts';
+import { explainBrokenFile } from '../../platform/cli/declared-files.ts';
 import type { Work } from '../../platform/jobs/work.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
@@ -24,6 +25,10 @@ type NoticeSource = (pass: FinishedPass) => Promise<readonly string[]>;
 
 /** In the order in which their notices are printed. */
 const noticeSources: readonly NoticeSource[] = [
+  async ({ deps: { config } }) => {
+    const { broken } = await loadPipelines(config.LASTRO_PIPELINES, config.LASTRO_HOME);
+    return broken.map((file) => maskText(explainBrokenFile(file)));
+  },
   async ({ deps, taken }) => (taken.includes(pipelineRun) ? notYetDue(deps) : []),
   async ({ deps, taken }) => (taken.includes(pipelineRun) ? outdatedNotices(deps) : []),
   ({ deps }) => removalNotices(deps),

@@ -12,6 +12,7 @@ const report = (details: Partial<JobReport>) =>
     notices: [],
     lacking: ['credit models'],
     behind: [],
+    causes: { removed: [], unbuilt: [] },
     incomplete: [],
   });
 
@@ -27,6 +28,16 @@ it.each<[string, Partial<JobReport>, string]>([
     'prints an incomplete run without work',
     { summary: [], outcome: 'incomplete' },
     'pipeline sales: incomplete',
+  ],
+  [
+    'prints the cause below a failed run',
+    { outcome: 'failed', error: 'no such column\nLINE 1' },
+    'pipeline sales: failed\n  no such column',
+  ],
+  [
+    "does not repeat a cause that the command's lines have",
+    { outcome: 'failed', error: 'HTTP 503', summary: ['daily: failed: HTTP 503'] },
+    'pipeline sales: failed\n  daily: failed: HTTP 503',
   ],
   [
     'names the run that is in progress',

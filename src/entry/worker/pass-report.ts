@@ -5,7 +5,7 @@ import type { CommandResult } from '../../platform/jobs/conclude-run.ts';
 import type { SetAside } from '../../platform/jobs/outcomes/outcome.ts';
 import type { JobReport } from '../../platform/jobs/perform.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import { describeBehind } from '../../transforms/transforms.ts';
+import { type BehindCauses, describeBehind } from '../../transforms/transforms.ts';
 
 export type Passed = {
   readonly runs: readonly JobReport[];
@@ -16,10 +16,9 @@ export type Passed = {
   readonly notices: readonly string[];
   /** The systems for which this pass has no settings. Only the JSON names them. */
   readonly lacking: readonly string[];
-  /** The tables that lack data, each with the sources that failed to fetch it. */
+  /** The tables that lack data, each with the upstream tables at fault. */
   readonly behind: readonly { readonly table: string; readonly behind: readonly string[] }[];
-  /** The sources among those that have not failed, but have lost their definition. */
-  readonly removed?: readonly string[];
+  readonly causes: BehindCauses;
   /** What was left undone outside the runs. */
   readonly incomplete: readonly string[];
 };
@@ -29,6 +28,14 @@ const nameRun = ({ kind, subject }: JobReport): string => `${kind} ${subject}`.t
 const leftUndone = (run: JobReport): string[] => {
   const reasons = run.outcome === 'busy' ? ['another run is in progress'] : (run.incomplete ?? []);
   return reasons.map((reason) => `${nameRun(run)}: ${reason}`);
+};
+
+/** The first line of a failed run's error, unless its command's own lines have it. */
+const causeOfFailure = ({ outcome, error = '', summary = [] }: JobReport): string | undefined => {
+  const [cause = ''] = error.split('\n');
+  // A command may shorten the error, or add to it.
+  const isShown = summary.join(' ').includes(cause.slice(0, 40));
+  return outcome === 'failed' && !isShown ? cause : undefined;
 };
 
 /** A run's outcome, with its command's own lines below it. Empty for a run that had no work. */
@@ -48,6 +55,7 @@ const describeRun = (run: JobReport): string[] => {
     busyWith && `run ${busyWith} is in progress`,
     ...(summary ?? []),
     ...notices,
+    causeOfFailure(run),
     quarantined && `${plainCount(quarantined, 'document')} quarantined; see lastro quarantine list`,
     overwritten && `${plainCount(overwritten, 'file')} overwritten; the earlier rows stay`,
     tombstones && `${plainCount(tombstones, 'file')} of tombstones skipped; the deleted records stay`,
@@ -91,7 +99,7 @@ export const describePass = (passed: Passed): CommandResult => {
   const lines = [
     ...work,
     ...(work.length === 0 && !stopped ? ['Nothing is due.'] : []),
-    ...behind.map((each) => `${each.table} is ${describeBehind(each.behind, passed.removed ?? [])}`),
+    ...behind.map((each) => `${each.table} is ${describeBehind(each.behind, passed.causes)}`),
     ...alerts.map(({ name, severity, summary }) => `${severity} alert ${name}: ${summary}`),
     ...passed.notices,
   ];

@@ -116,6 +116,26 @@ const runJob = async <Deps extends PassDeps>(
   return result;
 };
 
+/** Removes from the summaries of a kind's other subjects the lines `SUBJECT: …`, with those indented below, and returns them. */
+const takeLinesAbout = (reports: JobReport[], kind: string, subject: string): string[] => {
+  const taken: string[] = [];
+
+  for (const [at, report] of reports.entries()) {
+    if (report.kind !== kind || report.subject === subject || !report.summary) {
+      continue;
+    }
+
+    const kept: string[] = [];
+    let isAbout = false;
+    for (const line of report.summary) {
+      isAbout = line.startsWith(' ') ? isAbout : line.startsWith(`${subject}: `);
+      (isAbout ? taken : kept).push(line);
+    }
+    reports[at] = { ...report, summary: kept };
+  }
+  return taken;
+};
+
 /** Reports the runs that a subject had in the command of another. Its own job, if it had one, found no work. */
 const reportRelated = async <Deps extends PassDeps>({
   deps,
@@ -137,11 +157,17 @@ const reportRelated = async <Deps extends PassDeps>({
 
   for (const { error, ...run } of rows) {
     const at = reports.findLastIndex((each) => each.kind === kind.name && each.subject === run.subject);
+    const lines = takeLinesAbout(reports, kind.name, run.subject);
     const own = reports[at];
     const isReported = own !== undefined && (run.outcome === 'done' || own.outcome === 'failed');
 
-    if (isReported) reports[at] = { ...own, runId: own.runId ?? run.runId };
-    else reports.push({ kind: kind.name, ...run, ...(error !== null && { error }) });
+    if (isReported) {
+      const summary = [...new Set([...lines, ...(own.summary ?? [])])];
+      reports[at] = { ...own, runId: own.runId ?? run.runId, ...(lines.length > 0 && { summary }) };
+    } else {
+      const details = { ...(error !== null && { error }), ...(lines.length > 0 && { summary: lines }) };
+      reports.push({ kind: kind.name, ...run, ...details });
+    }
   }
 };
 
