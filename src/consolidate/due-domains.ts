@@ -1,4 +1,4 @@
-import { findTable, readStaleness } from '../lake/lake.ts';
+import { findTable, modelsReading, readStaleness } from '../lake/lake.ts';
 import { withOpened } from '../platform/cli/context.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { failingSubjects } from '../platform/jobs/latest-runs.ts';
@@ -13,10 +13,13 @@ import { domainsKind, pipeline } from './runs.ts';
 
 /** An invalid file counts too, so that a run reports it. */
 const hasStaleDomain = async (db: Db, consolidation: Consolidation): Promise<boolean> => {
+  const readers = await modelsReading(db, consolidation.input.table);
+
   try {
     for (const domain of (await domainsOf(consolidation)) ?? []) {
       const table = domainTable(consolidation.input.table, domain);
-      if (await readStaleness(db, { table, hash: domain.hash })) return true;
+      // The same file may have been built from another consolidation's events, as before a rename was undone.
+      if (!readers.includes(table) || (await readStaleness(db, { table, hash: domain.hash }))) return true;
     }
     return false;
   } catch (error) {

@@ -321,6 +321,19 @@ it('holds back the readers of a domain that fails on new events, although anothe
   expect(await total()).toBe(203);
 });
 
+it("rebuilds the domains from the earlier events when a consolidation's rename is undone", async () => {
+  const total = async () => JSON.parse((await lastro(['sql', 'FROM gold.soma', '--json'], env)).stdout)[0].n;
+  const file = 'config/consolidations.yml';
+  const entry = await readFile(join(lake.folder, file), 'utf8');
+  await rm(join(lake.folder, 'inbox/pix-1.json'));
+  await lake.put(file, entry.replace('raw.events', 'raw.brutos'));
+  await lastro(passArgs, env);
+  expect(await total()).toBe(202);
+
+  expect(await pass()).toMatchObject({ exitCode: 0, behind: [] });
+  expect(await total()).toBe(203);
+});
+
 it('loads a new pipeline after the one that it links to, and before its readers', async () => {
   const pipeline = (name: string, personal: string) =>
     `export default ({ definePipeline }) => definePipeline({

@@ -1,9 +1,10 @@
 /** Says what depends on a table that no definition builds, and what to do about it. */
+import { lackedBySuccessors } from '../../consolidate/consolidate.ts';
 import { dependentModels } from '../../lake/lake.ts';
 import { pipelineTables } from '../../pipelines/pipelines.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { publishedTablesSql } from '../behind.ts';
-import { pipelineOwning } from './declared.ts';
+import { consolidationOwner, pipelineOwning } from './declared.ts';
 import type { RemovedTable } from './removed.ts';
 
 export type Removal = {
@@ -12,8 +13,27 @@ export type Removal = {
   readonly downstream: readonly string[];
   /** The publications of it, or of a downstream table. */
   readonly publications: readonly string[];
+  /** Sentences about what only this table may have. A derived table has none. */
+  readonly losses: readonly string[];
   readonly dropCommand: string;
   readonly keepCommand: string;
+};
+
+const lossesOf = async (db: Db, table: string, owner: string): Promise<string[]> => {
+  const undo = 'To undo a rename, restore the old name.';
+  if (pipelineOwning(owner) !== undefined) {
+    return [
+      `Its bronze and history may be the only copy: a renamed pipeline loads only what the source has now. ${undo}`,
+    ];
+  }
+  if (owner !== consolidationOwner) {
+    return [];
+  }
+
+  return [
+    ...(await lackedBySuccessors(db, table)),
+    `It may be the only copy of its events: a renamed consolidation loads only the files that the source has now. ${undo}`,
+  ];
 };
 
 const removalOf = async (db: Db, { table, owner }: RemovedTable): Promise<Removal> => {
@@ -30,6 +50,7 @@ const removalOf = async (db: Db, { table, owner }: RemovedTable): Promise<Remova
     table,
     downstream,
     publications: rows.map(({ name }) => name),
+    losses: await lossesOf(db, table, owner),
     dropCommand:
       pipeline === undefined
         ? `lastro table drop ${table} --yes --force`
@@ -49,7 +70,14 @@ export const describeRemovals = async (db: Db, removed: readonly RemovedTable[])
 };
 
 /** The sentences that follow the name of a removed table. */
-export const removalAdvice = ({ downstream, publications, dropCommand, keepCommand }: Removal): string[] => [
+export const removalAdvice = ({
+  downstream,
+  publications,
+  losses,
+  dropCommand,
+  keepCommand,
+}: Removal): string[] => [
+  ...losses,
   ...(downstream.length > 0 ? [`Downstream tables: ${downstream.join(', ')}.`] : []),
   ...(publications.length > 0 ? [`Publications: ${publications.join(', ')}.`] : []),
   `To drop it${downstream.length > 0 ? ' once no table reads it' : ''}, run \`${dropCommand}\`. To keep it, run \`${keepCommand}\`.`,

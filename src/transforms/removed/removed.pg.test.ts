@@ -13,7 +13,7 @@ import {
 import { writeFiles } from '../../../test/services/builders/transforms.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { configFolderSettings } from '../../entry/installation/config-folder.ts';
-import { openConfiguredLake } from '../../lake/lake.ts';
+import { markModel, openConfiguredLake } from '../../lake/lake.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { savePublication } from '../../publish/publications.ts';
@@ -98,6 +98,15 @@ it('marks downstream tables and publications as behind, until the table is kept'
   expect((await tablesBehind(database.pool)).size).toBe(0);
 });
 
+it('does not call a table stale that no definition would refresh', async () => {
+  await remove('transforms');
+  await noticesOf();
+  await markModel(database.pool, 'gold.painel');
+
+  const { stdout } = await project.lastro('pipeline', 'backfill', 'vendas', '--outdated');
+  expect(stdout).not.toContain('gold.painel');
+});
+
 it('leaves out broken files, and the definitions of another worker', async () => {
   const other = join(project.settings.LASTRO_HOME, 'other');
   await writeFiles(other, { 'transforms/gold/outra.sql': 'SELECT 1 AS n' });
@@ -155,4 +164,17 @@ it('lets a transform take over a domain, with its history, once its query succee
   expect(await described()).toMatchObject({ sortBy: [], properties: { 'lastro.owner': 'transform' } });
   expect((await described()).snapshots).toHaveLength(before.snapshots.length + 1);
   expect(await noticesOf()).toEqual([]);
+});
+
+it('says that a renamed consolidation lacks the files that have left the source', async () => {
+  await remove('files/inbox/estornos+0+0000000000.json');
+  await project.write({
+    'files/inbox/later.json': '{"id":2}',
+    'consolidations.yml': 'loja.brutos: { source: files/inbox, cron: "0 3 1 1 *" }',
+  });
+  await project.lastro('consolidate', '--table', 'loja.brutos');
+
+  expect((await noticesOf()).find((notice) => notice.startsWith('loja.eventos'))).toMatch(
+    /loja.brutos reads the same source, but .* lack the events of 1 file .* only copy/,
+  );
 });

@@ -1,0 +1,56 @@
+/** Creates an events table, and keeps in its properties how its files are read. */
+import { autoCompactionProperty, ensureTable, setProperties, type Table } from '../lake/lake.ts';
+import { ExpectedError } from '../platform/errors.ts';
+import { forbidRollbackTo } from '../platform/postgres/upgrade/rollback-guard.ts';
+import { formatProperty, type InputFormat, storedFormat } from './input-format.ts';
+import type { ConsolidateDeps, ConsolidateRequest } from './request.ts';
+import { defaultPartitionBy, eventColumns, quarantineColumns, quarantineTable } from './writing/tables.ts';
+
+/** A table without this property was created when `.bin` files were ignored, and its source may have unwanted ones. */
+const readBinProperty = 'lastro.read-bin';
+
+export const readsBin = ({ metadata }: Table): boolean => metadata.properties[readBinProperty] === 'true';
+
+/** @throws ExpectedError if the request's format differs from the one in which the table's files were read */
+export const chooseFormat = async (
+  pool: ConsolidateDeps['pool'],
+  { table: name, format }: ConsolidateRequest,
+  table: Table | null,
+): Promise<InputFormat | undefined> => {
+  const stored = storedFormat(table);
+  if (format === undefined || format === stored) return stored;
+
+  const { rowCount } = await pool.query('SELECT FROM consolidated_objects WHERE table_name = $1 LIMIT 1', [
+    name,
+  ]);
+  if (!rowCount) return format;
+  throw new ExpectedError(
+    `${name} has files that were read without --format; use another table, or roll back its runs first`,
+  );
+};
+
+/** Creates the events table and its quarantine if they do not exist, and returns the former. */
+export const prepareTables = async (
+  { lake, pool, schemas }: ConsolidateDeps,
+  request: ConsolidateRequest,
+): Promise<Table> => {
+  const { table: name, partitionBy = defaultPartitionBy, readBin } = request;
+  const events = await ensureTable(lake, name, {
+    owner: 'consolidation',
+    columns: eventColumns,
+    partitionBy,
+    properties: { [autoCompactionProperty]: 'true', [readBinProperty]: 'true' },
+  });
+  await ensureTable(lake, quarantineTable(name), {
+    owner: 'consolidation',
+    columns: quarantineColumns,
+    partitionBy: [{ column: 'quarantined_at', transform: 'month' }],
+  });
+
+  const format = await chooseFormat(pool, request, events);
+  if (format && schemas)
+    throw new ExpectedError(`--schema does not apply to the format ${format}; remove it`);
+  if (format) await forbidRollbackTo(pool, '0.8.0');
+  if (format && !storedFormat(events)) return setProperties(lake, name, { [formatProperty]: format });
+  return readBin && !readsBin(events) ? setProperties(lake, name, { [readBinProperty]: 'true' }) : events;
+};
