@@ -125,9 +125,9 @@ const undo = async (deps: RollbackDeps, session: DuckSession, runId: string, fen
     return { ...undone, rows, quarantined: deletedRows[quarantineTable(run.subject)] ?? 0, domains: names };
   });
 
-  // A domain that the commit has rebuilt still needs its alerts evaluated.
-  const remaining = (deps.domains ?? []).filter(({ alerts }, index) => !domains[index] || alerts.length > 0);
-  const { failures, waiting } = await refreshEach(tools, { ...undone, changeId, fence }, remaining);
+  // A domain that the commit has rebuilt still needs its alerts evaluated. Unless it is built by ingestion day, the commit
+  // has also marked it as stale, and that mark cannot be told from one of a concurrent change.
+  const { failures, waiting } = await refreshEach(tools, { ...undone, changeId, fence }, deps.domains ?? []);
   const outdated = [...failures, ...waiting.values()];
   if (outdated.length > 0) throw new ExpectedError(`${outdated.join('; ')}. Run ${runId} was rolled back`, 1);
   return result;

@@ -6,6 +6,7 @@ import {
   liveLocations,
 } from '../../../test/services/builders/consolidate.ts';
 import type { TestDatabase } from '../../../test/services/servers/postgres.ts';
+import { staleReaders } from '../../lake/lake.ts';
 import { previewRollback, rollbackRun } from '../rollback.ts';
 import { parseDomain } from './models.ts';
 
@@ -111,6 +112,23 @@ it('if runs ingest data without refreshing a SQL model, each affected day is mar
 });
 
 describe('rollback', () => {
+  it.each(['', '-- partition: n\n'])(
+    'leaves a domain over all days up to date (header %j)',
+    async (header) => {
+      const sql = "-- key: n\nSELECT (payload ->> 'n')::INT AS n, count(*) AS events FROM events GROUP BY 1";
+      const deps = { domains: [parseDomain('totals.sql', header + sql)] };
+      await fixture.put('a.json', '{"n":1}');
+      await fixture.run(deps);
+      await fixture.put('b.json', '{"n":2}');
+      const { runId } = await fixture.run(deps);
+
+      await rollbackRun({ ...fixture.deps, ...deps }, { runId });
+
+      expect(await fixture.rows('kconnect.totals')).toHaveLength(1);
+      expect((await staleReaders(fixture.deps, ['kconnect.events'])).fields).toEqual({});
+    },
+  );
+
   it('rolling back a run undoes its rows, quarantine, SQL models and ledger entry, queues a rollback message, and lets its files be ingested again', async () => {
     const deps = { domains: [simple], feedbackTopic: 'lake' };
     await fixture.put('t+0+0000000000.json', '{"n":1,"v":"a"}');

@@ -3,6 +3,7 @@ import { ownerProperty } from '../iceberg/governance.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { findTable } from '../iceberg/tables.ts';
 import { transformOwner } from './model.ts';
+import { keptTables, removedDefinitionsSql } from './removed-definitions.ts';
 import { dependentModels, staleModels } from './staleness.ts';
 
 /** What a rollback or a backfill adds to its JSON and to its text. Both are empty if no table is stale. */
@@ -18,13 +19,20 @@ const refreshAdvice = (owners: readonly string[]): string => {
   return `run \`lastro worker --role data --once\`${unscheduled}`;
 };
 
-/** Names the tables that are derived from these, directly or not, and do not have their latest change yet. */
+/**
+ * Names the tables that are derived from these, directly or not, and do not have their latest change yet. A table
+ * without a definition is left out, since nothing refreshes it.
+ */
 export const staleReaders = async (
   { lake, pool }: { lake: Lake; pool: Db },
   tables: readonly string[],
 ): Promise<StaleReaders> => {
-  const readersOf = async (names: readonly string[]): Promise<string[]> =>
-    (await Array.fromAsync(names, (name) => dependentModels(pool, name))).flat();
+  const { rows: removed } = await pool.query<{ table_name: string }>(removedDefinitionsSql);
+  const frozen = new Set([...removed.map((row) => row.table_name), ...(await keptTables(pool))]);
+  const readersOf = async (names: readonly string[]): Promise<string[]> => {
+    const readers = await Array.fromAsync(names, (name) => dependentModels(pool, name));
+    return readers.flat().filter((name) => !frozen.has(name));
+  };
 
   const marks = await staleModels(pool);
   const marked = (await readersOf(tables)).filter((name) => marks.has(name));
