@@ -6,6 +6,12 @@ it.each([
   ['created[gte]=1704110400&created[lt]=1704196800', '2024-01-01', '{from:epoch} {to:epoch}'],
   ['startdate=2026-01-05&enddate=2026-01-09&api-version=2024-01-01', '2026-01-05', '{from:date} {to:date}'],
   ['from=01/05/2026&to=01/29/2026', '2026-01-05', '{from:MM/dd/yyyy} {to:MM/dd/yyyy}'],
+  ['fromBookingDate=2026-12-20&toBookingDate=2026-12-31', '2026-12-20', '{from:date} {last:date}'],
+  [
+    '@dataInicial=%2712-01-2026%27&@dataFinalCotacao=%2712-31-2026%27',
+    '2026-12-01',
+    "'{from:MM-dd-yyyy}' '{last:MM-dd-yyyy}'",
+  ],
   ['updated_after=2026-01-05T00:00:00Z', '2026-01-05', '{from:iso}'],
   ['since=2026-01-05T00:00:00Z', '2026-01-05', '{from:iso}'],
   ['min_id=1704110400&max_id=1704196800', undefined, ''],
@@ -18,6 +24,7 @@ it.each([
 it.each([
   ['/list?from=01/05/2026&to=02/05/2026', ['from', 'to']],
   ['/list?created_after=2026-01-05&due_before=2026-02-01', ['created_after', 'due_before']],
+  ["/list?@dataInicial='12-01-2026'&@dataFinal='12-10-2026'", ['@dataInicial', '@dataFinal']],
   ['/list?created_since=2026-01-05', ['created_since']],
   ['/list?$filter=day gt 2026-01-05', ['$filter']],
   ['/admin/api/2026-10/orders.json', []],

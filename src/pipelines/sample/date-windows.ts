@@ -15,11 +15,18 @@ export type DateWindows = {
 export const proposedZone = 'America/Sao_Paulo';
 
 type WrittenDate = { readonly day: string; readonly format: string };
-type DateParameter = WrittenDate & { readonly name: string; readonly words: readonly string[] };
+type DateParameter = WrittenDate & {
+  readonly name: string;
+  readonly words: readonly string[];
+  /** `'` around an argument of an OData function, as in `@dataInicial='12-01-2026'`. */
+  readonly quote: string;
+};
 
 const startWords = /^(from|start|begin|since|after|min|gte?|ge|oldest|inicial|inicio|ini|desde|de)$/;
 const endWords = /^(to|end|until|before|max|lte?|le|latest|final|fim|ate)$/;
 const inclusiveWords = /^(lte|le|final|fim|ate)$/;
+/** The end dates of Open Finance Brasil, which include their day. */
+const inclusiveNames = /^to(Booking|Transaction|Due)Date$/;
 const changeWords = /^(updated?|modified|changed|atualiza\w+|altera\w+)$/;
 
 const wordsOf = (name: string): string[] =>
@@ -46,10 +53,13 @@ const readDigits = (name: string, digits: string): WrittenDate | undefined => {
 
 /** Infers whether dates are day-first or month-first, from a part above 12 or from Portuguese parameter names. */
 const orderOf = (parameters: URLSearchParams): 'dmy' | 'mdy' | undefined => {
-  const dates = [...parameters.values()].map((value) => /^(\d\d)[-/](\d\d)[-/]\d{4}$/.exec(value));
+  const dates = [...parameters.values()].map((value) => /^'?(\d\d)[-/](\d\d)[-/]\d{4}'?$/.exec(value));
   if (dates.some((date) => Number(date?.[2]) > 12)) return 'mdy';
 
-  const isPortuguese = [...parameters.keys()].some((name) => /^data|inici|fim/i.test(name));
+  // An OData alias such as `@dataInicial` is no evidence: the central bank's PTAX puts the month first.
+  const isPortuguese = [...parameters.keys()].some(
+    (name) => !name.startsWith('@') && /^data|inici|fim/i.test(name),
+  );
   return isPortuguese || dates.some((date) => Number(date?.[1]) > 12) ? 'dmy' : undefined;
 };
 
@@ -74,25 +84,31 @@ const dayMs = 86_400_000;
 
 const hasTime = (format: string): boolean => /iso|epoch|HH/.test(format);
 
+const placeholderOf = (bound: string, { format, quote }: DateParameter): string =>
+  `${quote}{${bound}:${format}}${quote}`;
+
 const windowsOf = (dates: readonly DateParameter[]): Omit<DateWindows, 'fixed'> | undefined => {
   const ends = dates.filter(({ words }) => hasWord(words, endWords));
   const starts = dates.filter((date) => hasWord(date.words, startWords) && !ends.includes(date));
   const [[start], [end]] = [starts, ends];
   if (!start || starts.length > 1 || ends.length > 1) return undefined;
 
-  const query = { [start.name]: `{from:${start.format}}` };
+  const query = { [start.name]: placeholderOf('from', start) };
   const cadence = { every: 'day', from: start.day, lookback: 3 } as const;
   // With no end date, advance the start date only if it filters by update time, like `updated_since`. Advancing a
   // filter like `created_since` would miss later changes to older records.
   const isByUpdateTime = start.name === 'since' || hasWord(start.words, changeWords);
   if (!end) return isByUpdateTime ? { query, cadence } : undefined;
-  if (subjectOf(start) !== subjectOf(end)) return undefined;
+
+  const areArguments = start.quote !== '' && subjectOf(end).startsWith(subjectOf(start));
+  if (subjectOf(start) !== subjectOf(end) && !areArguments) return undefined;
 
   // If the end date may be exclusive, request up to the next day. That may load a day early, but skips none.
-  const isLastDay = hasWord(end.words, inclusiveWords) && !hasTime(end.format);
+  const isLastDay =
+    (hasWord(end.words, inclusiveWords) || inclusiveNames.test(end.name)) && !hasTime(end.format);
   const days = (Date.parse(end.day) - Date.parse(start.day)) / dayMs + Number(isLastDay);
   return {
-    query: { ...query, [end.name]: `{${isLastDay ? 'last' : 'to'}:${end.format}}` },
+    query: { ...query, [end.name]: placeholderOf(isLastDay ? 'last' : 'to', end) },
     // APIs often limit the length of a date range, so use the sample's length, which is known to work.
     cadence: { ...cadence, requestSpan: Math.max(1, days) },
   };
@@ -109,8 +125,11 @@ export const dateWindows = (path: string, { keepDates = false } = {}): DateWindo
   const order = orderOf(parameters);
   const candidates = [...parameters].filter(([name]) => !/version/i.test(name));
   const dates = candidates.flatMap(([name, value]): DateParameter[] => {
-    const date = readDate(name, value, order);
-    return date && !Number.isNaN(Date.parse(date.day)) ? [{ ...date, name, words: wordsOf(name) }] : [];
+    const [, quote = '', text = value] = /^(')(.*)'$/.exec(value) ?? [];
+    const date = readDate(name, text, order);
+    return date && !Number.isNaN(Date.parse(date.day))
+      ? [{ ...date, name, quote, words: wordsOf(name) }]
+      : [];
   });
 
   const { query = {}, cadence } = windowsOf(keepDates ? [] : dates) ?? {};
@@ -122,8 +141,8 @@ export const dateWindows = (path: string, { keepDates = false } = {}): DateWindo
   return { query, cadence, fixed: isPathDated ? ['the path', ...fixed] : fixed };
 };
 
-const describeEnd = ([name, placeholder]: [string, string]): string[] => {
-  const [, bound, format] = /^\{(to|last):(.+)\}$/.exec(placeholder) ?? [];
+const describeEnd = ([name, value]: [string, string]): string[] => {
+  const [placeholder, bound, format] = /\{(to|last):(.+)\}/.exec(value) ?? [];
   if (format === undefined || hasTime(format)) return [];
 
   return bound === 'to'
