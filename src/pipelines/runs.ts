@@ -27,6 +27,8 @@ export type RunReport = {
   readonly removed?: number;
   readonly duplicates?: number;
   readonly quarantined?: number;
+  /** Set by a rebuild, whose other counts cover all of bronze: the entries that the quarantine did not have before. */
+  readonly newEntries?: number;
   readonly notices?: readonly string[];
   /** What the run left undone; see `markIncomplete`. */
   readonly incomplete?: readonly string[];

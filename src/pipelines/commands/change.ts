@@ -3,7 +3,7 @@ import { type CliContext, write, writeOutput } from '../../platform/cli/context.
 import { ExpectedError } from '../../platform/errors.ts';
 import { keptOutWindows } from '../../platform/ledger/kept-out.ts';
 import { messageOf } from '../../shared/errors.ts';
-import { counted, plainCount } from '../../shared/wording/counted.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 import { typedDate, typedInstant } from '../../shared/written/date.ts';
 import { startOf } from '../../shared/zones.ts';
 import type { Pipeline } from '../definition/declaration.ts';
@@ -17,18 +17,18 @@ import {
 } from '../definition/windows.ts';
 import { backfillWindows, type DueWindow, dueWindows } from '../due-windows.ts';
 import { goldTable, isGoldStale } from '../gold/gold.ts';
-import { canLoseKeys, type LostKeys } from '../lost-keys.ts';
+import { canLoseKeys } from '../lost-keys.ts';
 import { isListOutdated, outdatedSets } from '../outdated/outdated.ts';
 import { windowsToReload } from '../outdated/reload.ts';
 import { changedGold, type PipelinePlan, snapshotDifference } from '../plan.ts';
 import { pipelineNamed } from '../registry.ts';
 import { rollbackPipeline } from '../rollback.ts';
-import { type PipelineRun, type RunOptions, runPipeline } from '../run.ts';
+import { type RunOptions, runPipeline } from '../run.ts';
 import { doneRuns, isModelChanged } from '../runs.ts';
 import { historyTable, silverTable } from '../schema/silver-tables.ts';
 import type { Difference } from '../transform/difference.ts';
 import type { PipelineDeps } from '../types.ts';
-import { showKeys } from './compare.ts';
+import { showBackfill } from './backfill-text.ts';
 import { previewRun } from './dry-run.ts';
 import {
   cadenceOption,
@@ -37,7 +37,6 @@ import {
   layerOption,
   type RunCommandOptions,
   reloadCommand,
-  showRun,
   withDeps,
 } from './run.ts';
 
@@ -177,29 +176,6 @@ const windowsToBackfill = async (
   return withWholeRead(await backfillWindows(pool, pipeline, range));
 };
 
-const showLost = (pipeline: string, lost: LostKeys): string[] => {
-  const { count, keys, isRemoved, unchecked, keptOutdated, unknownBecause } = lost;
-  if (unknownBecause) return [`  cannot tell which rows the source has lost: ${unknownBecause}`];
-
-  const lines: string[] = [];
-  if (count > 0) {
-    lines.push(
-      `  ${counted(count, 'row')} no longer at the source${isRemoved ? ', now removed' : ''}: ${showKeys(keys, count)}`,
-    );
-    if (!isRemoved) lines.push('  to remove them, repeat the backfill with --remove-missing');
-  }
-  if (keptOutdated) {
-    lines.push(
-      `  ${counted(keptOutdated, 'row keeps', 'rows keep')} a value from the earlier request, because the new version is older or in quarantine; to start from nothing: lastro pipeline drop ${pipeline} --yes`,
-    );
-  }
-  if (unchecked)
-    lines.push(
-      `  not checked for deletions: ${counted(unchecked.count, 'row')} loaded by wider requests, from ${unchecked.from} to ${unchecked.to}`,
-    );
-  return lines;
-};
-
 /** Lists the ranges before a backfill's first window that its lookback requests too. */
 const showLookback = async (
   { pool }: PipelineDeps,
@@ -212,14 +188,6 @@ const showLookback = async (
   return gapsIn(lookbackOf(pipeline, first.cadence, first.from), keptOut).map(
     ({ from, to }) => `  including the lookback [${from.toISOString()}, ${to.toISOString()})`,
   );
-};
-
-const showBackfill = ({ lost, ...run }: PipelineRun, lookback: readonly string[]): string => {
-  // The merge that removed the rows is the last one, and `showLost` reports it.
-  const windows = lost?.isRemoved ? run.windows.slice(0, -1) : run.windows;
-  const lines = [...lookback, ...(lost ? showLost(run.pipeline, lost) : [])];
-  const hasOnlyRemoved = windows.length + run.gold.length === 0 && lines.length > 0;
-  return [hasOnlyRemoved ? run.pipeline : showRun({ ...run, windows }), ...lines].join('\n');
 };
 
 /** A backfill applies the definition at hand, which may be an edit that nobody has merged. */
@@ -312,7 +280,7 @@ export const backfillCommand = (context: CliContext, name: string, options: Back
       context,
       options.json,
       { ...result, ...stale.fields },
-      showBackfill(result, lookback) + stale.text,
+      showBackfill(pipeline, result, { lookback, cadence: options.cadence }) + stale.text,
     );
 
     const failure = firstFailure([result]);

@@ -1,6 +1,7 @@
 import { ExpectedError } from '../../platform/errors.ts';
 import type { RunResult } from '../../platform/jobs/conclude-run.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { sumOf } from '../../shared/sum.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { abandonedWindows } from '../missing-windows.ts';
 import { failingChecks } from '../quality/outcomes.ts';
@@ -25,7 +26,9 @@ export const judgeRun = async (
   const failed = windows.find(({ state }) => state === 'failed');
   const defersWindows = layer === 'gold' || (limit !== undefined && windows.length >= limit);
   const checks = await failingChecks(db, pipeline);
-  const quarantined = windows.reduce((sum, { report }) => sum + (report.quarantined ?? 0), 0);
+  const quarantined = sumOf(windows, ({ report: { quarantined: all = 0, newEntries = all } }) =>
+    Math.min(all, newEntries),
+  );
 
   return {
     subject: pipeline.name,

@@ -214,8 +214,13 @@ const showWindow = ({ cadence, from, to, state, report, error }: WindowOutcome):
   const asked = calls > 0 ? `${plainCount(calls, 'call')}, ` : '';
   const notices = (report.notices ?? []).map((notice) => `\n    ${notice}`).join('');
   if (state === 'skipped') return `  ${place}: ${asked}nothing new${notices}`;
+
+  const scope =
+    report.newEntries === undefined
+      ? ''
+      : `\n    these counts cover all of bronze, not only what changed; ${plainCount(report.newEntries, 'new quarantine entry', 'new quarantine entries')}`;
   // `added` counts versions, including the new version of each restated row.
-  return `  ${place}: ${asked}${plainCount(records, 'record')} → ${added - restated} new, ${restated} restated, ${removed} removed, ${quarantined} quarantined${notices}`;
+  return `  ${place}: ${asked}${plainCount(records, 'record')} → ${added - restated} new, ${restated} restated, ${removed} removed, ${quarantined} quarantined${notices}${scope}`;
 };
 
 /** The command that fetches again what a pipeline has already loaded. */

@@ -7,6 +7,8 @@ import {
   pipelineFixture,
 } from '../../../test/services/builders/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
+import { showRun } from '../commands/run.ts';
+import { judgeRun } from '../commands/run-result.ts';
 import type { Check, Pipeline } from '../definition/declaration.ts';
 import { definePipeline } from '../definition/define.ts';
 
@@ -71,6 +73,18 @@ it('stops, and keeps silver, if a quarantine check names a column that was renam
     'no column "valor" in silver.renomeada',
   );
   expect(await fixture.rows('silver.renomeada', 'id')).toEqual([{ id: 1 }]);
+});
+
+it('a rebuild does not count the records that were already in quarantine as new entries', async () => {
+  rows = [-5, 5, 50].map((valor, id) => ({ id, valor }));
+  const check = { kind: 'range', column: 'valor', min: 0, onFail: 'quarantine' } as const;
+  await fixture.run(make('refeita', [check]));
+
+  const stricter = make('refeita', [check, { ...check, name: 'teto', max: 10, min: undefined }]);
+  const run = await fixture.run(stricter);
+
+  expect(showRun(run)).toMatch(/2 quarantined\n.*all of bronze.*; 1 new quarantine entry/s);
+  expect((await judgeRun(database.pool, stricter, run, {})).forPass).toEqual({ quarantined: 1 });
 });
 
 it('applies two quarantine checks of the same name', async () => {

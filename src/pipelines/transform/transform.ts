@@ -6,6 +6,7 @@ import { assertFence } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import type { Screening } from '../../platform/privacy/screening.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { sumOf } from '../../shared/sum.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { layoutHash, silverHash } from '../definition/code-hash.ts';
 import type { Pipeline, Slice } from '../definition/declaration.ts';
@@ -212,6 +213,7 @@ const merge = async (
     const report = {
       ...request.report,
       ...merged.counts,
+      ...(rebuild && state && { newEntries: sumOf(quarantine.add, ({ records }) => records) }),
       notices: [...(request.report.notices ?? []), ...late, ...notices],
       ...(incomplete.length > 0 && { incomplete }),
     };
