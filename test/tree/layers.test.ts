@@ -38,7 +38,7 @@ const pipelines = [
   ...['streams', 'sql-lineage', 'schema', 'capture', 'quality', 'gold', 'transform', 'compare'],
   ...['due-windows.ts', 'due-checks.ts', 'missing-windows.ts', 'lost-keys.ts', 'outdated'],
   ...['changed-source.ts', 'built-in-use.ts'],
-  ...['pipeline-tables.ts', 'worker-folder.ts', 'monitoring', 'due-runs.ts', 'run.ts'],
+  ...['pipeline-tables.ts', 'worker-folder.ts', 'monitoring', 'due-runs.ts', 'load-window.ts', 'run.ts'],
   ...['plan.ts', 'rollback.ts', 'lineage', 'dependencies.ts', 'earlier-tables.ts', 'jobs.ts', 'commands'],
 ];
 
