@@ -31,6 +31,7 @@ const masked = {
   '12.ABC.345/01DE-35': '12.ABC.345/01DE-35',
   'ana.lima@banco.example': 'a***@banco.example',
   '(11) 98765-4321': '***4321',
+  '11987654321': '***4321',
   '+55 11 98765-4321': '***4321',
   '529\u00a0982\u00a0247\u00a025': '***.982.247-**',
 };
@@ -171,7 +172,7 @@ describe('the rules of `lastro policies trino`', () => {
     async (user, areas) => {
       const sql = 'SELECT * FROM crm.pessoas ORDER BY id';
       const expected = await inLastro(areas, sql);
-      expect(expected).toHaveLength({ ana: 4, bia: 9, eva: 0, rui: 21 }[user] ?? -1);
+      expect(expected).toHaveLength({ ana: 5, bia: 9, eva: 0, rui: 22 }[user] ?? -1);
       expect(await inTrino(user, sql)).toEqual(expected);
     },
   );

@@ -32,6 +32,7 @@ export const erasureTests = (): void => {
     await page.reload();
     await page.getByRole('cell', { name: 'Eliminado de novo' }).waitFor();
     expect(await page.getByText(/Chegaram dados novos|repita a eliminação/).count()).toBe(0);
+    await showOnLaptop('erased-again');
 
     await page.getByLabel('Motivo').fill('Abriu nova conta');
     await button('Voltar a aceitar os registros').click();
