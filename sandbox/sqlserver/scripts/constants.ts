@@ -46,7 +46,13 @@ const value = (context: Context, nodes: readonly Node[], type: string): string =
   }
   if (only?.kind !== 'text' || more || !/^(small)?date/.test(type)) return rewrite(context, nodes);
 
-  const date = readDate(only.text.replace(/^N?'|'$/gi, ''), type, context.reading);
+  const text = only.text.replace(/^N?'|'$/gi, '');
+  // These types may be stored as text, so PostgreSQL does not read the unseparated form, which is `yyyymmdd` in every language.
+  if (/^datetime(2|offset)/.test(type) && /^\d{8}( |$)/.test(text)) {
+    return ` '${text.replace(/^(\d{4})(\d\d)/, '$1-$2-')}' `;
+  }
+
+  const date = readDate(text, type, context.reading);
   if (date) context.onRead(date);
   return date ? ` '${date.text}' ` : textOf(nodes);
 };
@@ -139,7 +145,7 @@ export const withTypedConstants = async (
   const mayRoundBit = columns.some(({ type }) => type === 'bit') && /(?<!\d)0*\.\d/.test(sql);
   const mayConvert =
     mayRoundBit ||
-    /'(\s*\d+[/.-]\d+[/.-]\d|true'|false')|\bbit\b/i.test(sql) ||
+    /'(\s*\d+[/.-]\d+[/.-]\d|\d{8}[ ']|true'|false')|\bbit\b/i.test(sql) ||
     columns.some(({ type }) => /^binary\b/.test(type));
   return mayConvert ? rewrite({ ...options, columns }, treeOf(sql)) : sql;
 };

@@ -30,6 +30,8 @@ it.for([
   ['date', "SET DATEFORMAT dmy INSERT T (Dia) SELECT '10/02/1995'"],
   ['date', "INSERT T (Dia) VALUES (CONVERT(date, '10/02/1995', 103))"],
   ['datetime2', `SET DATEFORMAT dmy ${insert('19900101')} UPDATE T SET Dia = '10/02/1995'`],
+  ['datetime2', `SET DATEFORMAT ydm ${insert('19950210')}`],
+  ['datetimeoffset', insert('19950210 08:30:00 -03:00')],
   ['date', 'INSERT T (Dia) VALUES (CAST(0x0D1D0B00 AS Date))'],
   ['datetime', 'INSERT T (Dia) VALUES (CAST(0x000087B2008C1360 AS DateTime))'],
   ['smalldatetime', 'INSERT T (Dia) VALUES (CAST(0x87B201FE AS SmallDateTime))'],

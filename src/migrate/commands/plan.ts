@@ -7,7 +7,7 @@ import { messageOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { assess } from '../assess/assess.ts';
 import { findDigitKeys } from '../assess/digit-keys.ts';
-import { type Design, type DesignOptions, designMigration } from '../plan/design.ts';
+import { type Design, type DesignOptions, designMigration, includedViewNotices } from '../plan/design.ts';
 import { findingsOf } from '../plan/findings.ts';
 import { generatePlan, planText } from '../plan/generate.ts';
 import type { SourceModel } from '../plan/model.ts';
@@ -168,6 +168,8 @@ export const planCommand = (
     const text = `Wrote ${plainCount(Object.keys(files).length, 'file')} to ${into}: ${plainCount(plan.tables.length, 'table')}, ${plainCount(plan.views.length, 'view')}. Objects not moved: ${unmoved} (see model.md).${code}
 ${advice.join('\n')}
 Review the files and accept any losses in ${planFile}, then run: lastro migrate run ${into}`;
-    for (const caveat of model.caveats ?? []) context.stderr.write(`Warning: ${caveat}\n`);
+    for (const notice of [...(model.caveats ?? []), ...includedViewNotices(design, model)]) {
+      context.stderr.write(`Warning: ${notice}\n`);
+    }
     await writeOutput(context, json, { name: plan.name, files: Object.keys(files) }, text);
   });

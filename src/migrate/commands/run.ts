@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { MigrateRequest } from '../copy/deps.ts';
-import { ConflictError, runMigration } from '../copy/run.ts';
+import { type ChangedTable, ConflictError, runMigration } from '../copy/run.ts';
 import { readPlan } from '../plan/plan-file.ts';
 import { readPlanFiles } from '../plan/plan-folder.ts';
 import { type AddressOptions, openMigration } from './open.ts';
@@ -12,7 +12,7 @@ export type RunOptions = AddressOptions & { json?: boolean };
 
 /** Reads the plan in a folder and builds the request for a restartable run. */
 export const requestOf = async (context: CliContext, folder: string): Promise<MigrateRequest> => {
-  const plan = await readPlan(folder);
+  const plan = await readPlan(folder, (notice) => context.stderr.write(`Warning: ${notice}\n`));
   return {
     plan,
     files: await readPlanFiles(folder),
@@ -39,6 +39,14 @@ export const showConflict = async <Result>(
   }
 };
 
+/** Names the tables that differed from the last copy, on a line of their own. A first copy has nothing to differ from. */
+const changesText = (changed: readonly ChangedTable[]): string => {
+  const names = changed.flatMap(({ source, rowsBefore, rows }) =>
+    rowsBefore === null ? [] : `${source} (${rowsBefore} → ${plainCount(rows, 'row')})`,
+  );
+  return names.length > 0 ? `\nDiffered from the source, and were updated: ${names.join(', ')}.` : '';
+};
+
 /** `lastro migrate run` */
 export const runCommand = async (context: CliContext, folder: string, options: RunOptions): Promise<void> => {
   const request = await requestOf(context, folder);
@@ -47,7 +55,7 @@ export const runCommand = async (context: CliContext, folder: string, options: R
     const copied = await showConflict(context, options, () =>
       runMigration({ ...deps, report: progress.show }, request).finally(progress.end),
     );
-    const { runId, tables, rows, bytes, waiting, conflict } = copied;
+    const { runId, tables, rows, bytes, waiting, conflict, changed } = copied;
     const next = conflict
       ? `\n${conflict.message}\n  ${conflict.detail}\nIf the source changed during the copy, the next run resolves this. Not created yet:\n  ${waiting.join('\n  ')}`
       : ` Next: lastro migrate validate ${folder}`;
@@ -55,7 +63,7 @@ export const runCommand = async (context: CliContext, folder: string, options: R
       context,
       options.json,
       copied,
-      `${runId}: ${plainCount(tables, 'table')}, ${plainCount(rows, 'row')}, ${(bytes / 1e6).toFixed(1)} MB are in the target.${next}`,
+      `${runId}: ${plainCount(tables, 'table')}, ${plainCount(rows, 'row')}, ${(bytes / 1e6).toFixed(1)} MB are in the target.${next}${changesText(changed)}`,
     );
   });
 };

@@ -52,6 +52,14 @@ describe('migrate status', () => {
       expect(await status()).toMatch(/^p: interrupted .*transform \S+, not finished/s);
     }));
 
+  it('calls no table identical before it is copied', () =>
+    withPlan(async ({ write, run }, status) => {
+      await write('ddl/15-regra.sql', 'ALTER TABLE cota ADD CHECK (id > 1)');
+      await expect(run()).rejects.toThrow('Cannot load p.cota');
+
+      expect(await status()).toContain('dbo.Cota → p.cota: not copied yet');
+    }));
+
   it('shows the freeze that cutover printed, which includes its commands', () =>
     withPlan(async ({ cutover, lastro }) => {
       const { stdout } = await cutover('--freeze', 'sleep 0.5', '--switch', 'sleep 0.5');

@@ -6,6 +6,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { migrateRun } from '../jobs.ts';
 import { lossText } from '../losses.ts';
+import { readJournal } from '../state/journal.ts';
 import {
   failureOf,
   latestRunOf,
@@ -68,14 +69,19 @@ const periodText = ({ from, to }: MigrationView['stages'][number], since: Date |
 
 const viewText = async (db: Db, { tables, losses, stages, ...view }: MigrationView): Promise<string> => {
   const since = await busySince(db, view.id);
+  const journal = await readJournal(db, view.id);
+
+  const copyText = ({ source, rows, columns, identicalColumns }: MigrationView['tables'][number]): string => {
+    if (journal.get(source)?.complete) {
+      return `${plainCount(rows, 'row')}, ${identicalColumns} of ${plainCount(columns, 'column')} identical`;
+    }
+    return rows === 0 ? 'not copied yet' : `partly copied, ${plainCount(rows, 'row')} so far`;
+  };
 
   return [
     await summaryText(db, { ...view, tables: tables.length }),
     ...stages.map((each) => `  ${each.stage.padEnd(9)} ${periodText(each, since)}`),
-    ...tables.map(
-      ({ source, target, rows, columns, identicalColumns }) =>
-        `  ${source} → ${target}: ${plainCount(rows, 'row')}, ${identicalColumns} of ${plainCount(columns, 'column')} identical`,
-    ),
+    ...tables.map((table) => `  ${table.source} → ${table.target}: ${copyText(table)}`),
     ...losses.map(lossText),
   ].join('\n');
 };

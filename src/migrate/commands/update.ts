@@ -2,8 +2,8 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { languageNotices } from '../copy/session.ts';
-import { conversionNotices } from '../plan/conversions.ts';
 import { unplannedText } from '../plan/drift.ts';
+import { entryNotices } from '../plan/entry-notices.ts';
 import { readPlan } from '../plan/plan-file.ts';
 import { earlierFolder, newVersionEnding } from '../plan/plan-folder.ts';
 import { routineFiles } from '../plan/routines.ts';
@@ -53,7 +53,7 @@ export const updateCommand = async (
   options: PlanOptions & { readonly update: string },
 ): Promise<void> => {
   const { update: folder } = options;
-  const earlier = await readPlan(folder);
+  const earlier = await readPlan(folder, (notice) => context.stderr.write(`Warning: ${notice}\n`));
   const { name } = earlier;
   if (await isSwitched(context, name, options.target)) {
     throw new ExpectedError(
@@ -82,7 +82,7 @@ export const updateCommand = async (
   const { undecided } = updated.plan.generated;
   for (const caveat of model.caveats ?? []) context.stderr.write(`Warning: ${caveat}\n`);
   const ofLanguage = await languageNotices(sourceOf(context.config(), source), updated.plan, model);
-  for (const notice of [...updated.notices, ...conversionNotices(updated.plan), ...ofLanguage])
+  for (const notice of [...updated.notices, ...entryNotices(updated.plan, model), ...ofLanguage])
     context.stderr.write(`Warning: ${notice}\n`);
   if (undecided.length > 0) context.stderr.write(`Warning: ${unplannedText(undecided)}.\n`);
 

@@ -9,7 +9,7 @@ import {
   statementsOf,
   storedIdentifier,
 } from '../plan/statements.ts';
-import { changedFiles, keptStatements, recordTexts } from '../state/applied.ts';
+import { changedFiles, keptStatements, recordTexts, unappliedText } from '../state/applied.ts';
 import { DependentsError, dropObjects } from '../state/dependents.ts';
 import { grantStatements, grantsOnlyIn, type Privileges, readPrivileges } from '../state/grants.ts';
 import {
@@ -25,6 +25,7 @@ import {
 import { missingObject, runUnless } from '../state/savepoint.ts';
 import { quotedPath } from '../tsql/names.ts';
 import type { MigrateDeps, MigrateRequest } from './deps.ts';
+import { lastingNotices } from './lasting-statements.ts';
 import { advance, type LeasedMigration } from './lease.ts';
 import { type Outdated, outdatedBy, type Resolve } from './outdated.ts';
 import { applyFile, changeTarget } from './target.ts';
@@ -183,6 +184,25 @@ const removeComments = async (tx: Tx, migration: string, outdated: Outdated): Pr
   await restoreMarkers(tx, migration);
 };
 
+/** The removed statements that are about no relation, and that neither were undone nor are replaced by another. */
+const notUndone = async (
+  tx: Tx,
+  { statements }: Outdated,
+  wanted: readonly Statement[],
+): Promise<string[]> => {
+  const replaced = wanted.flatMap(
+    ({ text, routine }) => (/^create or replace /i.test(text) && routine) || [],
+  );
+  const removed = [...statements].filter(
+    ({ text, subject, routine }) =>
+      subject === undefined &&
+      !/^(set|reset|comment|begin|commit|drop|select|analyze|create schema)\b/i.test(text) &&
+      !replaced.includes(routine ?? ''),
+  );
+
+  return (await stillInEffect(tx, removed)).map(({ text }) => text);
+};
+
 /** Undoes what the plan no longer has. Returns notices about what the run will not restore. */
 const undoOutdated = async (
   tx: Tx,
@@ -220,11 +240,13 @@ const undoOutdated = async (
 
   const skipsBlocks =
     outdated.relations.size > 0 && kept.some(({ text }) => /^(do|call|select) /i.test(text));
-  return skipsBlocks
-    ? [
-        'The DO, CALL and SELECT statements of ddl/ and views/ do not run again for the objects that the update recreates.',
-      ]
-    : [];
+  const notices = await lastingNotices(tx, await notUndone(tx, outdated, wanted));
+  if (skipsBlocks) {
+    notices.push(
+      'The DO, CALL and SELECT statements of ddl/ and views/ do not run again for the objects that the update recreates.',
+    );
+  }
+  return notices;
 };
 
 /** Undoes the edits that a run applies, if there are any. Returns the privileges from before that. */
@@ -239,6 +261,10 @@ const undoEdits = async (
   const changed = await changedFiles(pool, plan.name, definitions);
   // A table's statement must agree with plan.json, which only `plan --update` ensures.
   if (!isUpdated(plan) && !changed.every(isViewFile)) {
+    // An edited file stops the run when its turn comes.
+    for (const path of changed.filter((each) => !definitions.some((file) => file.path === each))) {
+      notify?.(unappliedText(path));
+    }
     return undefined;
   }
 

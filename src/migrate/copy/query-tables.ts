@@ -44,7 +44,7 @@ const queryTablesIn = (sql: string): QueryTable[] =>
 
     return {
       name: tokens.slice(nameAt, afterName).join(''),
-      columns: itemsOf(tokens, afterName).map(([column = '']) => storedIdentifier(column)),
+      columns: itemsOf(tokens, afterName).map(({ tokens: [column = ''] }) => storedIdentifier(column)),
       query: sql.slice(offsets[asAt + 1], / with data$/i.test(text) ? offsets.at(-2) : end),
       start,
       end,

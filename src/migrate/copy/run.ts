@@ -7,14 +7,23 @@ import type { Tx } from '../../platform/postgres/pool.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { accessFindings, requireNone } from '../plan/access.ts';
 import { driftNotices } from '../plan/drift.ts';
+import { requireConsistent } from '../plan/entry-notices.ts';
 import { requireSameModel } from '../plan/fingerprint.ts';
 import { byName, type SourceModel } from '../plan/model.ts';
 import type { Plan } from '../plan/plan-file.ts';
 import type { PlanSql } from '../plan/plan-folder.ts';
+import { droppedPartNotices } from '../proof/dropped-parts.ts';
 import { readModel } from '../sqlserver/catalogue.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { retryDeadlocks } from '../sqlserver/errors.ts';
-import { changeJournal, readJournal, recordLanguage, recordStage, sizeOf } from '../state/journal.ts';
+import {
+  changeJournal,
+  readJournal,
+  recordLanguage,
+  recordStage,
+  sizeOf,
+  type TableJournal,
+} from '../state/journal.ts';
 import { requireTables } from '../state/objects.ts';
 import { withRealTypes } from '../state/real-types.ts';
 import { overwriteText } from '../state/transformation.ts';
@@ -236,6 +245,9 @@ const copyIntoPrepared = async (
   for (const overwrite of overwrites) {
     deps.notify?.(`${overwriteText(overwrite)}.`);
   }
+  for (const notice of conflict || isFrozen ? [] : await droppedPartNotices(target.pool, { plan, files })) {
+    deps.notify?.(notice);
+  }
   await stage('transform', 'to');
 
   await advance(held, 'settle', { also: (tx) => recordWindow(tx, run, { name: plan.name, version }) });
@@ -249,6 +261,7 @@ export const copyAll = async (
   request: Pick<MigrateRequest, 'plan' | 'files'>,
   reading: Reading,
 ): Promise<Copied> => {
+  requireConsistent(request.plan);
   const model = await readPlannedModel(reading.server, request.plan);
   const version = await trackingVersion(reading.server, model);
   const ofLanguage = reading.isFrozen ? [] : await languageNotices(deps.source, request.plan, model);
@@ -273,6 +286,30 @@ const removeStrays = async ({ store, pool }: MigrateDeps, name: string): Promise
   for await (const { key } of store.list(stagingPrefix(name))) if (!known.has(key)) await store.remove(key);
 };
 
+/** A table whose rows in the source differed from the last copy. `rowsBefore` is null if there was none. */
+export type ChangedTable = {
+  readonly source: string;
+  readonly rowsBefore: number | null;
+  readonly rows: number;
+};
+
+type Journals = ReadonlyMap<string, TableJournal>;
+
+const changedTables = ({ tables }: Plan, before: Journals, after: Journals): ChangedTable[] =>
+  tables.flatMap(({ source }) => {
+    const earlier = before.get(source)?.ranges ?? [];
+    const now = after.get(source)?.ranges ?? [];
+    if (earlier.length === now.length && now.every(({ sha256 }, at) => sha256 === earlier[at]?.sha256)) {
+      return [];
+    }
+
+    return {
+      source,
+      rowsBefore: before.get(source)?.complete ? sizeOf(earlier).rows : null,
+      rows: sizeOf(now).rows,
+    };
+  });
+
 /**
  * Brings the target up to date with the source. The first run copies everything, a run after an interruption
  * resumes, and later runs copy only changes.
@@ -285,15 +322,13 @@ const removeStrays = async ({ store, pool }: MigrateDeps, name: string): Promise
 export const runMigration = (deps: MigrateDeps, request: MigrateRequest) =>
   withMigrationLease(deps, request, 'run', async (held) => {
     const { name } = request.plan;
-    const stagedRanges = async () => {
-      const journal = await readJournal(deps.pool, name);
-      return request.plan.tables.flatMap(({ source }) => journal.get(source)?.ranges ?? []);
-    };
-    const before = await stagedRanges();
+    const before = await readJournal(deps.pool, name);
     const { conflict } = await withPlanSession(deps, request.plan, held.run.signal, (server) =>
       copyAll(deps, held, request, { server }),
     );
-    const ranges = await stagedRanges();
+    const after = await readJournal(deps.pool, name);
+    const ranges = request.plan.tables.flatMap(({ source }) => after.get(source)?.ranges ?? []);
+    const changed = changedTables(request.plan, before, after);
     const counts = { tables: request.plan.tables.length, ...sizeOf(ranges) };
     await removeStrays(deps, name);
     const paths = request.files.after.map(({ path }) => path);
@@ -302,12 +337,11 @@ export const runMigration = (deps: MigrateDeps, request: MigrateRequest) =>
       ...counts,
       waiting: await unfinished(held.target, paths),
       conflict: conflict ?? null,
+      changed,
     };
     // Tables are not read at the same instant, so writes to the source can cause a constraint violation that
     // the next run resolves. It is an error only if no row changed.
-    const isUnchanged =
-      before.length === ranges.length && ranges.every(({ sha256 }, at) => sha256 === before[at]?.sha256);
-    if (conflict && isUnchanged) throw new ConflictError(conflict);
+    if (conflict && changed.length === 0) throw new ConflictError(conflict);
     await changeJournal(held.journal, (tx) => held.run.finish(tx, { counts }));
     return result;
   });

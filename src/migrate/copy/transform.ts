@@ -1,6 +1,6 @@
 import type { Tx } from '../../platform/postgres/pool.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
-import type { PlanSql } from '../plan/plan-folder.ts';
+import { isCheckFile, type PlanSql } from '../plan/plan-folder.ts';
 import { statementsOf } from '../plan/statements.ts';
 import { sqlHash } from '../state/applied.ts';
 import type { Transformation } from '../state/certificate.ts';
@@ -24,6 +24,7 @@ import {
   requireUnharmed,
   unownedTables,
 } from './foreign-tables.ts';
+import { changesPrivileges, lastingNotices } from './lasting-statements.ts';
 import { runRefilling, startRefills } from './query-tables.ts';
 import { continueSerials } from './serials.ts';
 import { changeTarget, loadedRanges, markForReload, type Target } from './target.ts';
@@ -43,16 +44,15 @@ type Request = Pick<MigrateRequest, 'plan' | 'files'>;
 
 type Due = Outcome & { readonly build: Build };
 
-const isCheck = ({ path }: { path: string }): boolean => path.endsWith('.check.sql');
-
 const commits = ({ sql }: PlanSql): boolean =>
   statementsOf(sql).some(({ text }) =>
     /^(commit|end|abort|rollback(?! (work |transaction )?to ))\b/i.test(text),
   );
 
 export const hashFiles = (files: readonly PlanSql[]): Pick<Transformation, 'files' | 'checks'> => {
-  const hashed = files.map(({ path, sql }) => ({ path, sha256: sqlHash(sql) }));
-  return { files: hashed.filter((file) => !isCheck(file)), checks: hashed.filter(isCheck) };
+  const hashed = ({ path, sql }: PlanSql) => ({ path, sha256: sqlHash(sql) });
+  const checks = files.filter((file) => isCheckFile(file) && statementsOf(file.sql).length > 0);
+  return { files: files.filter((file) => !isCheckFile(file)).map(hashed), checks: checks.map(hashed) };
 };
 
 /** The unowned tables that an earlier release has already filled, without a record of it. A new target has none. */
@@ -131,7 +131,7 @@ const runFiles = async (
 
   for (const file of files.transform) {
     onStart(file.path);
-    if (isCheck(file)) {
+    if (isCheckFile(file)) {
       await runCheck(tx, file);
       continue;
     }
@@ -181,7 +181,11 @@ const recordSuccess = async (
   });
 
   const { advanced, notices } = await continueSerials(tx, [...created, ...others], due.advanced);
-  for (const notice of [...differenceNotices(build), ...notices]) {
+  const grants = files.transform
+    .flatMap(({ sql }) => statementsOf(sql).map(({ text }) => text))
+    .filter(changesPrivileges);
+  const removed = (build.grants ?? []).filter((text) => !grants.includes(text));
+  for (const notice of [...differenceNotices(build), ...(await lastingNotices(tx, removed)), ...notices]) {
     notify?.(notice);
   }
   if (files.transform.some(mayComment)) {
@@ -199,7 +203,7 @@ const recordSuccess = async (
     otherTables,
     overwrites,
     advanced,
-    build: { ...build, tables, horizon, writers: Object.fromEntries(written) },
+    build: { ...build, tables, horizon, grants, writers: Object.fromEntries(written) },
   };
   await recordOutcome(tx, plan.name, done);
   return done;

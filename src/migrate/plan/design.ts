@@ -15,7 +15,7 @@ import { modelHash } from './fingerprint.ts';
 import { nameOf, type SourceModel, type SourceSequence } from './model.ts';
 import { type Plan, schemasOf } from './plan-file.ts';
 import { ddlFiles } from './plan-folder.ts';
-import { type Selection, selectObjects } from './selection.ts';
+import { matchesAny, type Selection, selectObjects } from './selection.ts';
 import { designTable, type TableDesign } from './tables.ts';
 import { designViews, type ViewDesign } from './views.ts';
 
@@ -185,4 +185,15 @@ export const designMigration = (model: SourceModel, options: DesignOptions): Des
     ]),
     readsClock: [...tables, ...views].some(({ volatility }) => volatility.has('clock')),
   };
+};
+
+/** Warns of the views that `include` names, but that are left behind. */
+export const includedViewNotices = ({ options, views }: Design, model: SourceModel): string[] => {
+  const named = model.views.filter((view) => matchesAny(view, options.include)).map(nameOf);
+
+  return views.flatMap(({ item: { name, status, finding } }) =>
+    status === 'left-behind' && finding && named.includes(name)
+      ? `${name}: ${finding.words}. ${finding.advice}.`
+      : [],
+  );
 };

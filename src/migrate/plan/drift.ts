@@ -1,5 +1,6 @@
 import { ExpectedError } from '../../platform/errors.ts';
-import { conversionNotices } from './conversions.ts';
+import { entryNotices } from './entry-notices.ts';
+import { fileNotices } from './file-notices.ts';
 import { newIndexes } from './fingerprint.ts';
 import { nameOf, type SourceModel } from './model.ts';
 import type { Plan } from './plan-file.ts';
@@ -22,7 +23,7 @@ export const driftNotices = (
   { plan, files }: { plan: Plan; files: PlanFiles },
   model: SourceModel,
 ): string[] => {
-  const notices = conversionNotices(plan);
+  const notices: string[] = [];
 
   const indexes = newIndexes(plan, model);
   if (indexes.length > 0) {
@@ -34,13 +35,7 @@ export const driftNotices = (
   const tables = plan.options ? unplannedTables(plan, model) : [];
   if (tables.length > 0) notices.push(`${unplannedText(tables)}.`);
 
-  for (const path of files.unmerged ?? []) {
-    notices.push(`${path} does not run. Merge it into the file beside it, and delete it.`);
-  }
-  for (const path of files.unfinished ?? []) {
-    notices.push(`${path} does not run, because it still has a gap.`);
-  }
-  return notices;
+  return [...notices, ...entryNotices(plan, model), ...fileNotices(files)];
 };
 
 /** @throws ExpectedError if the source has a table that is neither planned nor known to be excluded */

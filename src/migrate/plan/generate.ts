@@ -3,6 +3,7 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { accessFindings, requireNone } from './access.ts';
 import type { Design } from './design.ts';
 import { modelDocument } from './document.ts';
+import { entriesHash } from './entry-notices.ts';
 import type { SourceModel } from './model.ts';
 import type { Plan } from './plan-file.ts';
 import type { RoutineFile } from './routines.ts';
@@ -62,6 +63,7 @@ export const generatePlan = (
   };
   const generated = {
     files: Object.fromEntries(Object.entries(files).map(([path, text]) => [path, fileHash(text)])),
+    entries: entriesHash({ ...design.plan, options }),
     objects: Object.fromEntries([
       ...design.tables.map(({ table, drafted }) => [table.source, drafted]),
       ...design.views.flatMap(({ item, drafted }) => (drafted ? [[item.name, drafted]] : [])),

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { ExpectedError } from '../../platform/errors.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { readJsonText } from '../../shared/json-text.ts';
 import { dateFormats } from '../tsql/language.ts';
 import { placeholderColumn } from '../tsql/names.ts';
 
@@ -87,6 +88,8 @@ const draftedObject = z.strictObject({
 const generated = z.strictObject({
   /** SHA-256 of each file as it was generated. */
   files: z.record(z.string().regex(/^(\w+\/)*[^/\\]+$/, 'expected a path inside the folder'), z.string()),
+  /** See `entriesHash`. Plans of releases up to 0.10.0 have none until their next update. */
+  entries: z.string().optional(),
   objects: z.record(z.string(), draftedObject),
   /** Tables that are neither planned nor excluded: an older plan lacked them, or they may hold what was left out. */
   undecided: z.array(z.string()),
@@ -149,7 +152,7 @@ export const schemasOf = ({ name, tables, views, sequences }: Plan): string[] =>
 ];
 
 /** Reads the plan of a folder. @throws ExpectedError naming each mistake */
-export const readPlan = async (folder: string): Promise<Plan> => {
+export const readPlan = async (folder: string, notify?: (notice: string) => void): Promise<Plan> => {
   const path = join(folder, planFile);
   const text = await readTextFile(path).catch(() => {
     throw new ExpectedError(`Cannot read ${path}. Create a plan with \`lastro migrate plan\``);
@@ -160,6 +163,10 @@ export const readPlan = async (folder: string): Promise<Plan> => {
   } catch (error) {
     throw new ExpectedError(`${path} is not valid JSON: ${messageOf(error)}`);
   }
+  for (const { pointer, message } of readJsonText(text).violations) {
+    notify?.(`${path}, at ${pointer}: ${message}. Only its last value counts.`);
+  }
+
   const { data, error } = planShape.safeParse(json);
   if (data) return data;
   const mistakes = error.issues.map(({ path: at, message }) => `  /${at.join('/')}: ${message}`);

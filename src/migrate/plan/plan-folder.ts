@@ -18,6 +18,8 @@ export type PlanSql = { readonly path: string; readonly sql: string };
 
 export const isViewFile = (path: string): boolean => path.startsWith('views/');
 
+export const isCheckFile = ({ path }: { readonly path: string }): boolean => path.endsWith('.check.sql');
+
 /** `plan --update` writes the new version of an edited file beside it, with this ending. */
 export const newVersionEnding = '.new';
 
@@ -57,6 +59,42 @@ const unmergedIn = async (folder: string, name: string): Promise<string[]> =>
     .filter((file) => file.endsWith(`.sql${newVersionEnding}`))
     .map((file) => `${name}/${file}`);
 
+const runFolders = ['ddl', 'views', 'transform'];
+
+const isIgnored = (name: string): boolean =>
+  name.startsWith('.') || ['manual', earlierFolder, 'node_modules'].includes(name);
+
+/** The paths of the files in a folder of the plan, and in its subfolders down to `depth`. */
+const pathsIn = async (folder: string, prefix: string, depth: number): Promise<string[]> => {
+  // A folder that cannot be read has nothing that was meant to run.
+  const entries = await readdir(join(folder, prefix), { withFileTypes: true }).catch(() => []);
+  const paths: string[] = [];
+
+  for (const entry of entries.filter(({ name }) => !isIgnored(name))) {
+    if (!entry.isDirectory()) {
+      paths.push(`${prefix}${entry.name}`);
+    } else if (depth > 0) {
+      paths.push(...(await pathsIn(folder, `${prefix}${entry.name}/`, depth - 1)));
+    }
+  }
+  return paths.sort();
+};
+
+/** Whether a file looks as if it should run, but does not. Elsewhere in the folder, only numbered SQL and checks do. */
+const isStray = (path: string): boolean => {
+  const parts = path.split('/');
+  const name = parts.at(-1) ?? '';
+  if (!/\.(p?g?sql|check)\b/i.test(name)) {
+    return false;
+  }
+  if (!runFolders.includes(parts[0] ?? '')) {
+    return /^\d{1,4}[-_][^\d]|\.check\b/i.test(name) || /^(ddl|view|transform)s?\//i.test(path);
+  }
+
+  const isNewVersion = parts[0] !== 'transform' && name.endsWith(`.sql${newVersionEnding}`);
+  return parts.length > 2 || !(name.endsWith('.sql') || isNewVersion);
+};
+
 /** The comment that keeps a view's file from running while the file at `path` has only comments. */
 export const waitComment = (path: string): string => `-- Runs once ${path} is written.`;
 
@@ -85,6 +123,8 @@ export type PlanFiles = {
   readonly unmerged?: readonly string[];
   /** The paths of the views that were uncommented but still have a gap. */
   readonly unfinished?: readonly string[];
+  /** The paths of the SQL files that never run because of their name or folder. */
+  readonly stray?: readonly string[];
 };
 
 /** The SQL of a plan's folder, in the order in which it runs. */
@@ -97,6 +137,7 @@ export const readPlanFiles = async (folder: string): Promise<PlanFiles> => {
     after: [...ddl.filter((file) => !isBefore(file)), ...readyViews(views)],
     transform: await sqlOf(folder, 'transform'),
     unfinished: views.filter(hasGap).map(({ path }) => path),
+    stray: (await pathsIn(folder, '', 2)).filter(isStray),
     earlier: await readDefinitions(join(folder, earlierFolder)),
     unmerged: [...(await unmergedIn(folder, 'ddl')), ...(await unmergedIn(folder, 'views'))],
   };

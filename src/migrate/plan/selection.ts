@@ -2,6 +2,7 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { placeholderColumn } from '../tsql/names.ts';
 import type { Decisions } from './decisions.ts';
 import { nameOf, type SourceModel, type SourceTable, type SourceView } from './model.ts';
+import { inputResolver, missingInputAdvice, missingInputs } from './view-inputs.ts';
 
 /** Patterns such as `dbo.Cota`, `Vendas.*` or `tmp_*`. Case is ignored; without a schema, every schema matches. */
 export type Selection = {
@@ -31,25 +32,36 @@ const matchesColumn = ({ schema, name, columns }: SourceTable | SourceView, patt
 const columnAdvice =
   '. To leave out a column, delete it from its table in plan.json, then run `lastro migrate plan --update`';
 
-/** @throws ExpectedError if a pattern matches nothing */
-export const requireMatches = (
+/** Says of each pattern that matches nothing that it does not. */
+export const unmatchedPatterns = (
   { database, tables, views }: SourceModel,
   { include = [], exclude = [], viewsAsTables = [] }: Selection,
-): void => {
-  const check = (
+): string[] => {
+  const unmatched = (
     what: string,
     objects: readonly (SourceTable | SourceView)[],
     patterns: readonly string[],
-  ): void => {
-    const unused = patterns.find((pattern) => !objects.some((object) => matches(object, pattern)));
-    if (unused === undefined) return;
+  ): string[] =>
+    patterns
+      .filter((pattern) => !objects.some((object) => matches(object, pattern)))
+      .map((pattern) => {
+        const isColumn =
+          exclude.includes(pattern) && objects.some((object) => matchesColumn(object, pattern));
+        return `No ${what} of ${database} matches "${pattern}"${isColumn ? columnAdvice : ''}`;
+      });
 
-    const isColumn = exclude.includes(unused) && objects.some((object) => matchesColumn(object, unused));
-    throw new ExpectedError(`No ${what} of ${database} matches "${unused}"${isColumn ? columnAdvice : ''}`);
-  };
+  return [
+    ...unmatched('table or view', [...tables, ...views], [...include, ...exclude]),
+    ...unmatched('view', views, viewsAsTables),
+  ];
+};
 
-  check('table or view', [...tables, ...views], [...include, ...exclude]);
-  check('view', views, viewsAsTables);
+/** @throws ExpectedError if a pattern matches nothing */
+export const requireMatches = (model: SourceModel, selection: Selection): void => {
+  const [unmatched] = unmatchedPatterns(model, selection);
+  if (unmatched !== undefined) {
+    throw new ExpectedError(unmatched);
+  }
 };
 
 /** Management Studio's own tables are migrated only if `include` matches them. */
@@ -106,8 +118,14 @@ export const selectObjects = (
     ),
     ...views.filter((view) => matchesAny(view, viewsAsTables)).map(asTable),
   ];
-  if (tables.length === 0 && include.length + exclude.length > 0)
-    throw new ExpectedError('--include and --exclude leave no table to move');
+  if (tables.length === 0 && include.length + exclude.length > 0) {
+    const view = views.find((each) => matchesAny(each, include));
+    const inputs = view ? missingInputs(inputResolver(model), view, { tables: new Map(), views }) : [];
+    const advice = view
+      ? `. ${nameOf(view)} is a view, and reads ${inputs.join(', ') || 'no known table'}. ${missingInputAdvice}`
+      : '';
+    throw new ExpectedError(`--include and --exclude leave no table to move${advice}`);
+  }
 
   return {
     tables,

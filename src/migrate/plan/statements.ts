@@ -28,7 +28,12 @@ const tokenPattern = new RegExp(
 );
 
 /** A statement's tokens, without comments. The numbers are offsets in its file. */
-type Span = { readonly tokens: string[]; readonly offsets: number[]; readonly start: number; end: number };
+export type Span = {
+  readonly tokens: string[];
+  readonly offsets: number[];
+  readonly start: number;
+  end: number;
+};
 
 export const spansOf = (sql: string): Span[] => {
   const spans: Span[] = [];
@@ -69,15 +74,18 @@ export const closingAt = (tokens: readonly string[], from: number): number => {
   return tokens.length;
 };
 
-/** The tokens of each item of the list in parentheses that opens at `from`. Empty if none does. */
-export const itemsOf = (tokens: readonly string[], from: number): string[][] => {
-  const items: string[][] = [];
+/** An item of a list. `from` is the index of its first token in the statement. */
+export type Item = { readonly tokens: readonly string[]; readonly from: number };
+
+/** The items of the list in parentheses that opens at `from`. Empty if none does. */
+export const itemsOf = (tokens: readonly string[], from: number): Item[] => {
+  const items: Item[] = [];
   const end = closingAt(tokens, from);
   let start = from + 1;
 
   for (let at = start; at <= end; at = closingAt(tokens, at) + 1) {
     if (tokens[at] === ',' || at === end) {
-      items.push(tokens.slice(start, at));
+      items.push({ tokens: tokens.slice(start, at), from: start });
       start = at + 1;
     }
   }

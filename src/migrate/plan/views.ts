@@ -19,6 +19,7 @@ import type { TableDesign } from './tables.ts';
 import { comparisonFinding, staysExempt, withComparison } from './view-comparison.ts';
 import { asComment, draftOf, draftText, manualFinding, type Untranslated } from './view-drafts.ts';
 import { viewFileNamer } from './view-files.ts';
+import { inputResolver, missingInputAdvice, missingInputs } from './view-inputs.ts';
 
 /** A table or view that a view reads. */
 export type ViewInput = { readonly object: SourceTable | SourceView; readonly relation: Relation };
@@ -208,13 +209,13 @@ const postponed = (
   };
 };
 
-const leftBehind = (view: SourceView, missing: string): ViewDesign => ({
+const leftBehind = (view: SourceView, missing: readonly string[]): ViewDesign => ({
   item: {
     ...{ kind: 'view', name: nameOf(view), status: 'left-behind' },
     finding: differs(
       `view:${nameOf(view)}`,
-      `Not created: ${missing} is not moved`,
-      'Include that to keep the view',
+      `Not created: ${missing.join(', ')} ${missing.length > 1 ? 'are' : 'is'} not moved`,
+      missingInputAdvice,
     ),
   },
   volatility: new Set(),
@@ -228,9 +229,7 @@ export const designViews = (
   decisions?: Decisions,
 ): ViewDesign[] => {
   const nameFile = viewFileNamer(decisions?.viewFiles);
-  const objects = new Map(
-    [...model.tables, ...model.views].map((each) => [nameOf(each).toLowerCase(), each]),
-  );
+  const resolve = inputResolver(model);
   const designs = new Map<SourceView, ViewDesign>();
   const begun = new Set<SourceView>();
   const design = (view: SourceView): ViewDesign | undefined => {
@@ -246,10 +245,7 @@ export const designViews = (
       return found;
     };
     const relation = (path: readonly string[]): Relation => {
-      const own =
-        path.length === 3 && path[0]?.toLowerCase() === model.database.toLowerCase() ? path.slice(1) : path;
-      const names = own.length === 1 ? [`${view.schema}.${own[0]}`, `dbo.${own[0]}`] : [own.join('.')];
-      const [object] = names.flatMap((name) => objects.get(name.toLowerCase()) ?? []);
+      const object = resolve(view, path);
       if (!object) return unsupported(`the reference to ${path.join('.')}`);
       const table = selected.tables.get(nameOf(object));
       if (table)
@@ -284,7 +280,9 @@ export const designViews = (
     const result =
       query instanceof UntranslatableError ? { error: query, draft, awaited: names, lacksColumns } : query;
     const place = { path: nameFile(view.name, inputFiles), decision: decisions?.objects.get(nameOf(view)) };
-    const own = isOrphan ? leftBehind(view, missing ?? '') : designOf(environment, view, place, result);
+    const unselected = isOrphan ? missingInputs(resolve, view, selected) : [];
+    const causes = unselected.length > 0 ? unselected : [missing ?? ''];
+    const own = isOrphan ? leftBehind(view, causes) : designOf(environment, view, place, result);
     designs.set(view, awaited.size > 0 ? postponed(own, [...awaited], names) : own);
     return designs.get(view);
   };

@@ -32,6 +32,8 @@ type Facts = {
   readonly model: SourceModel;
   readonly evidence: Evidence;
   readonly transformed: TransformationProof;
+  /** How the target differs from a fresh one; see `planDifferences`. */
+  readonly differences: readonly string[];
   readonly counters: Counters;
   readonly languageNotices: readonly string[];
   readonly freeze?: Freeze;
@@ -57,6 +59,7 @@ const notProvenOf = (
   leftBehind: readonly LeftBehind[],
 ): string[] => {
   const tables = byName(model.tables);
+  const views = byName(model.views);
   const listed = (words: string, names: readonly string[]): string[] =>
     names.length > 0 ? [`${words}: ${names.join(', ')}.`] : [];
   const sources = (items: readonly { source: string }[]): string[] => items.map(({ source }) => source);
@@ -66,9 +69,16 @@ const notProvenOf = (
   });
   const exemptColumns = plan.views
     .filter((view) => evidence.views.some(({ source }) => source === view.source))
-    .flatMap((view) =>
-      view.columns.filter(({ compare }) => compare === false).map(({ source }) => `${view.source}.${source}`),
-    );
+    .flatMap((view) => {
+      const compared = view.columns.filter(({ compare }) => compare !== false).map(({ source }) => source);
+      const exempt = view.columns.filter(({ compare }) => compare === false).map(({ source }) => source);
+      // A column that was deleted from the plan's entry is still in the view.
+      const unplanned = views.get(view.source)?.columns.filter(({ name }) => !compared.includes(name)) ?? [];
+
+      return [...new Set([...exempt, ...unplanned.map(({ name }) => name)])].map(
+        (name) => `${view.source}.${name}`,
+      );
+    });
 
   return [
     ...(freeze
@@ -165,6 +175,7 @@ export const issueCertificate = async (deps: ValidateDeps, facts: Facts): Promis
       ...facts.languageNotices,
       ...(await collisionsOf(deps.target, plan, facts.counters)),
       ...notProvenOf(facts, leftBehind),
+      ...facts.differences,
       ...transformed.notProven,
     ],
     ...(transformed.transformation && { transformation: transformed.transformation }),

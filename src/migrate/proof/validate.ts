@@ -1,5 +1,5 @@
 import { ExpectedError } from '../../platform/errors.ts';
-import type { Tx } from '../../platform/postgres/pool.ts';
+import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { countChanges } from '../copy/changes.ts';
 import { readCounters } from '../copy/counters.ts';
 import type { MigrateDeps, MigrateRequest } from '../copy/deps.ts';
@@ -9,15 +9,16 @@ import { readPlannedModel } from '../copy/run.ts';
 import { languageNotices, withPlanSession } from '../copy/session.ts';
 import { markForReload, unfinished } from '../copy/target.ts';
 import { driftNotices } from '../plan/drift.ts';
+import { requireConsistent, unappliedEntries } from '../plan/entry-notices.ts';
 import type { Plan } from '../plan/plan-file.ts';
 import { isUpdated } from '../plan/plan-file.ts';
-import { isViewFile } from '../plan/plan-folder.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
-import { changedFiles } from '../state/applied.ts';
+import { changedFiles, unappliedText } from '../state/applied.ts';
 import { changeJournal, readJournal, recordStage, recordTrackingVersion } from '../state/journal.ts';
 import { requireTables } from '../state/objects.ts';
 import { withRealTypes } from '../state/real-types.ts';
 import { type Overwrite, overwriteText, readOutcome } from '../state/transformation.ts';
+import { droppedPartNotices } from './dropped-parts.ts';
 import { type Earlier, type Evidence, gatherEvidence, type Mismatches, mismatchesIn } from './evidence.ts';
 import { issueCertificate, type Proven, type ValidateDeps } from './issue.ts';
 import { proveTransformation, type TransformationProof } from './transformation.ts';
@@ -139,20 +140,15 @@ export const requireFinished = async (
     );
 };
 
-/** Warns of the view files that were edited or removed after the last run, and returns the warnings. */
-const unappliedViews = async (
-  { target, notify }: MigrateDeps,
-  { plan, files }: MigrateRequest,
-): Promise<string[]> => {
-  const paths = (await changedFiles(target, plan.name, files.after)).filter(isViewFile);
-  const notices = paths.map(
-    (path) => `${path} was edited or removed after the last run, and the target has its earlier version.`,
-  );
-
-  for (const notice of notices) {
-    notify?.(notice);
-  }
-  return notices;
+/** Says how the target differs from a fresh one with the same plan, apart from its rows and its transformation. */
+export const planDifferences = async (db: Db, request: MigrateRequest): Promise<string[]> => {
+  const { plan, files } = request;
+  const changed = await changedFiles(db, plan.name, [...files.before, ...files.after]);
+  return [
+    ...unappliedEntries(plan),
+    ...changed.map(unappliedText),
+    ...(await droppedPartNotices(db, request)),
+  ];
 };
 
 /**
@@ -174,24 +170,26 @@ export const storeCertificate = async (tx: Tx, { certificate, jws }: Proven): Pr
 export const validateMigration = (deps: ValidateDeps, request: MigrateRequest): Promise<Proven> =>
   withMigrationLease(deps, request, 'validate', async (held) => {
     const { plan } = request;
+    requireConsistent(plan);
     await requireFinished(held, request);
     await requireTables(deps.target, plan);
     const proven = await withPlanSession(deps, plan, held.run.signal, async (server) => {
       const model = await readPlannedModel(server, plan);
       const ofLanguage = await languageNotices(deps.source, plan, model);
-      for (const notice of [...driftNotices(request, model), ...ofLanguage]) {
+      const differences = await planDifferences(deps.target, request);
+      for (const notice of new Set([...driftNotices(request, model), ...ofLanguage, ...differences])) {
         deps.notify?.(notice);
       }
 
       const transformed = await proveTransformation(deps, request);
-      const unapplied = await unappliedViews(deps, request);
       const evidence = await examine(deps, held, { server, plan });
       await requireEqual(held, server, evidence, transformed);
       return issueCertificate(deps, {
         plan,
         model,
         evidence,
-        transformed: { ...transformed, notProven: [...unapplied, ...transformed.notProven] },
+        transformed,
+        differences,
         languageNotices: ofLanguage,
         counters: await readCounters(server, model),
       });

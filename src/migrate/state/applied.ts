@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
-import type { PlanSql } from '../plan/plan-folder.ts';
+import { isViewFile, type PlanSql } from '../plan/plan-folder.ts';
 
 // The target records which SQL is in effect: the `files` that ran, their `texts`, and the statements that an update
 // `kept` of earlier files.
@@ -36,3 +36,7 @@ export const changedFiles = async (
   );
   return rows.filter(({ path, sha256 }) => hashes.get(path) !== sha256).map(({ path }) => path);
 };
+
+/** Says that the target has another version of one of `changedFiles`. */
+export const unappliedText = (path: string): string =>
+  `${path} was edited or removed after the last run, and the target has its earlier version.${isViewFile(path) ? '' : ' After `lastro migrate plan --update`, a run applies that.'}`;

@@ -64,7 +64,23 @@ export const missingTables = async (db: Db, { tables }: Plan): Promise<string[]>
   return names.filter((name) => !existing.includes(name));
 };
 
-/** @throws ExpectedError if the target lacks a table of the plan */
+const missingColumns = async (db: Db, { tables }: Plan): Promise<string[]> => {
+  const planned = tables.flatMap((table) =>
+    table.columns.map(({ target }) => ({
+      owner: table.target,
+      path: quotedPath(table.target),
+      name: target,
+    })),
+  );
+  const { rows } = await db.query<{ name: string }>(
+    `SELECT owner || '.' || name AS name FROM json_to_recordset($1) AS planned (owner text, path text, name text)
+     WHERE NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass(path) AND attname = planned.name::name)`,
+    [JSON.stringify(planned)],
+  );
+  return rows.map(({ name }) => name);
+};
+
+/** @throws ExpectedError if the target lacks a table or a copied column of the plan */
 export const requireTables = async (db: Db, plan: Plan): Promise<void> => {
   const missing = await missingTables(db, plan);
   if (missing.length > 0)
@@ -73,6 +89,14 @@ export const requireTables = async (db: Db, plan: Plan): Promise<void> => {
         "Otherwise add it to the plan's ddl/. After a rename in plan.json, `lastro migrate plan --update` does that",
       1,
     );
+
+  const columns = await missingColumns(db, plan);
+  if (columns.length > 0) {
+    throw new ExpectedError(
+      `The target has no column ${columns.join(', ')}. Add it to the plan's ddl/, or to the target if it was dropped. After a rename in plan.json, run \`lastro migrate plan --update\``,
+      1,
+    );
+  }
 };
 
 /** The relations that have these names now, with their partitions. */

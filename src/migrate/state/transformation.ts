@@ -33,6 +33,8 @@ export type Build = {
   readonly stale?: readonly string[] | undefined;
   /** Why the last edit ran in place. `failingFiles` is the hash of the files, if they fail on an empty schema. */
   readonly obstacle?: { readonly reason: string; readonly failingFiles?: string } | undefined;
+  /** The files' statements that grant or revoke privileges. */
+  readonly grants?: readonly string[] | undefined;
   /** The files that wrote each table. */
   readonly writers?: Readonly<Record<string, readonly string[]>> | undefined;
 };

@@ -19,7 +19,13 @@ import { byName } from '../plan/model.ts';
 import type { Evidence } from '../proof/evidence.ts';
 import { acceptedLosses, issueCertificate, type Proven, type ValidateDeps } from '../proof/issue.ts';
 import { proveTransformation } from '../proof/transformation.ts';
-import { examine, requireEqual, requireFinished, storeCertificate } from '../proof/validate.ts';
+import {
+  examine,
+  planDifferences,
+  requireEqual,
+  requireFinished,
+  storeCertificate,
+} from '../proof/validate.ts';
 import { SourceUnavailableError, type SqlServer } from '../sqlserver/connection.ts';
 import { SqlServerError } from '../sqlserver/errors.ts';
 import { readJournal, recordStage } from '../state/journal.ts';
@@ -130,6 +136,7 @@ const proveLastChanges = async (
     model,
     evidence,
     transformed,
+    differences: await planDifferences(deps.target, request),
     counters: copied.counters,
     languageNotices: before.languageNotices,
     freeze,

@@ -50,7 +50,7 @@ export const keepingTransformed = async <Result>(
     tables: [],
     otherTables: [],
     overwrites: [],
-    build: { files: null, tables, written, parts: [], unowned: [], claimed },
+    build: { files: null, tables, written, parts: [], unowned: [], claimed, grants: earlier.grants },
   };
   await recordOutcome(tx, plan.name, outcome);
   return result;

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ExpectedError } from '../../platform/errors.ts';
 import { decisionsIn } from '../plan/decisions.ts';
-import { type DesignOptions, designMigration } from '../plan/design.ts';
+import { type DesignOptions, designMigration, includedViewNotices } from '../plan/design.ts';
 import { unplannedTables } from '../plan/drift.ts';
 import { requireSameDatabase } from '../plan/fingerprint.ts';
 import { type GeneratedPlan, generatePlan } from '../plan/generate.ts';
@@ -9,6 +9,7 @@ import { byName, nameOf, type SourceModel } from '../plan/model.ts';
 import type { Plan, PlanColumn, PlanTable, PlanView, RecordedOptions } from '../plan/plan-file.ts';
 import type { RoutineFile } from '../plan/routines.ts';
 import { matchesAny, requireMatches } from '../plan/selection.ts';
+import { overriddenNotices } from './overridden.ts';
 import { followRenames, withheldNotices } from './withheld.ts';
 
 /** The options on the command line of `plan --update`. */
@@ -121,8 +122,13 @@ export const replan = (
   };
   const language = given.language ?? earlier.source.language;
   const design = designMigration(model, { ...options, name: earlier.name, language, decisions });
-  const notices = [...renames.notices, ...withheldNotices(design, decisions)];
+  const notices = [
+    ...renames.notices,
+    ...withheldNotices(design, decisions),
+    ...includedViewNotices(design, model),
+  ];
   const { plan, files } = generatePlan(design, model, routines);
+  notices.push(...overriddenNotices(earlier, plan));
 
   // A removed table keeps its draft while it exists, so that exactly one update sees it vanish.
   const tables = byName(model.tables);

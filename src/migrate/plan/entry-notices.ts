@@ -1,0 +1,126 @@
+import { hash } from 'node:crypto';
+import { ExpectedError } from '../../platform/errors.ts';
+import { canonicalJson } from '../../shared/canonical-json.ts';
+import { conversionNotices } from './conversions.ts';
+import { nameOf, type SourceModel } from './model.ts';
+import type { Plan, PlanColumn } from './plan-file.ts';
+import { matchesAny, unmatchedPatterns } from './selection.ts';
+
+// The entries of plan.json that have no effect, or none until `plan --update` has written the SQL again.
+
+const shapeOf = (columns: readonly PlanColumn[]): string[][] =>
+  columns.map(({ source, type, target, targetType }) => [source, type, target, targetType]);
+
+/** Hashes the entries that the generated SQL follows. Plans store the hash, so its fields must never change. */
+export const entriesHash = ({ source, options, tables, views, sequences }: Plan): string => {
+  const entries = {
+    collation: source.collation,
+    options,
+    tables: tables.map((each) => [
+      each.source,
+      each.target,
+      each.identity,
+      shapeOf(each.columns),
+      shapeOf(each.computed),
+    ]),
+    views: views.map((each) => [each.source, each.target, shapeOf(each.columns)]),
+    sequences,
+  };
+  return hash('sha256', canonicalJson(JSON.parse(JSON.stringify(entries))), 'hex');
+};
+
+/** Says so if plan.json has edits that only an update applies. */
+export const unappliedEntries = (plan: Plan): string[] => {
+  const recorded = plan.generated?.entries;
+  if (recorded === undefined || recorded === entriesHash(plan)) {
+    return [];
+  }
+
+  return [
+    'The options, names, types or objects of plan.json were edited after ddl/ and views/ were written, and the target follows those files. Run `lastro migrate plan --update`.',
+  ];
+};
+
+const repeatedIn = (names: readonly string[]): string[] => [
+  ...new Set(names.filter((name, at) => names.indexOf(name) !== at)),
+];
+
+const optionNotices = ({ options, tables }: Plan, model: SourceModel): string[] => {
+  const { include = [], digitKeys = [] } = options ?? {};
+  const columns = new Set(
+    model.tables.flatMap((table) => table.columns.map(({ name }) => `${nameOf(table)}.${name}`)),
+  );
+  const unmatched = [
+    ...unmatchedPatterns(model, options ?? {}),
+    ...digitKeys
+      .filter((key) => !columns.has(key))
+      .map((key) => `No column of ${model.database} is named "${key}"`),
+  ];
+
+  const outside = model.tables
+    .filter((table) => include.length > 0 && !matchesAny(table, include))
+    .map(nameOf)
+    .filter((name) => tables.some(({ source }) => source === name));
+
+  return [
+    ...unmatched.map((text) => `An option in plan.json has no effect. ${text}.`),
+    ...outside.map(
+      (name) =>
+        `${name} stays in the plan, although "include" does not match it. To leave it out, run \`lastro migrate plan --update\` with --exclude.`,
+    ),
+  ];
+};
+
+const acceptanceNotices = ({ accepted, tables }: Plan): string[] => {
+  const subjects = tables.flatMap(({ source, columns }) =>
+    columns.map((column) => `${source}.${column.source}`),
+  );
+  const possible = new Set([
+    ...['cut', 'unstorable', 'converted'].flatMap((kind) =>
+      ['*', ...subjects].map((name) => `${kind}:${name}`),
+    ),
+    ...tables.map(({ source }) => `row-security:${source}`),
+  ]);
+  const findings = accepted.map(({ finding }) => finding);
+
+  return [
+    ...findings
+      .filter((finding) => !possible.has(finding))
+      .map(
+        (finding) =>
+          `plan.json accepts ${finding}, which is no loss of this plan. \`lastro migrate assess\` lists the losses.`,
+      ),
+    ...repeatedIn(findings).map(
+      (finding) => `plan.json accepts ${finding} more than once. Only the first entry counts.`,
+    ),
+  ];
+};
+
+export const entryNotices = (plan: Plan, model: SourceModel): string[] => [
+  ...unappliedEntries(plan),
+  ...optionNotices(plan, model),
+  ...acceptanceNotices(plan),
+  ...conversionNotices(plan),
+];
+
+/** @throws ExpectedError if entries of the plan's tables contradict each other, so that no row could be copied */
+export const requireConsistent = ({ tables }: Plan): void => {
+  const repeated = [
+    ...repeatedIn(tables.map(({ source }) => source)),
+    ...repeatedIn(tables.map(({ target }) => target)),
+    ...tables.flatMap((table) => repeatedIn(table.columns.map(({ target }) => `${table.target}.${target}`))),
+  ];
+  if (repeated.length > 0) {
+    throw new ExpectedError(`plan.json has ${repeated.join(', ')} more than once`, 1);
+  }
+
+  for (const { source, key, columns } of tables) {
+    const unknown = key.find((name) => !columns.some(({ target }) => target === name));
+    if (unknown !== undefined) {
+      throw new ExpectedError(
+        `The "key" of ${source} in plan.json has ${unknown}, which is the "target" of none of its columns. After a rename, run \`lastro migrate plan --update\``,
+        1,
+      );
+    }
+  }
+};
