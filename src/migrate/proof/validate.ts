@@ -3,6 +3,7 @@ import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { countChanges } from '../copy/changes.ts';
 import { readCounters } from '../copy/counters.ts';
 import type { MigrateDeps, MigrateRequest } from '../copy/deps.ts';
+import { droppedPartNotices } from '../copy/dropped-parts.ts';
 import { advance, type LeasedMigration, withMigrationLease } from '../copy/lease.ts';
 import { restageDamaged } from '../copy/restage.ts';
 import { readPlannedModel } from '../copy/run.ts';
@@ -18,7 +19,6 @@ import { changeJournal, readJournal, recordStage, recordTrackingVersion } from '
 import { requireTables } from '../state/objects.ts';
 import { withRealTypes } from '../state/real-types.ts';
 import { type Overwrite, overwriteText, readOutcome } from '../state/transformation.ts';
-import { droppedPartNotices } from './dropped-parts.ts';
 import { type Earlier, type Evidence, gatherEvidence, type Mismatches, mismatchesIn } from './evidence.ts';
 import { issueCertificate, type Proven, type ValidateDeps } from './issue.ts';
 import { proveTransformation, type TransformationProof } from './transformation.ts';

@@ -1,5 +1,4 @@
 import type { Db } from '../../platform/postgres/pool.ts';
-import type { MigrateRequest } from '../copy/deps.ts';
 import type { PlanSql } from '../plan/plan-folder.ts';
 import {
   closingAt,
@@ -13,6 +12,7 @@ import {
 } from '../plan/statements.ts';
 import { changedFiles } from '../state/applied.ts';
 import { maxNameBytes, quoted } from '../tsql/names.ts';
+import type { MigrateRequest } from './deps.ts';
 
 // A file of ddl/ runs once, so nothing restores a constraint that someone drops afterwards, as people do while they test.
 // It may be gone on purpose, and rows may violate it by now, so it is reported with the statement that restores it.
