@@ -5,6 +5,7 @@ import { rollBackReplacements, upgradeCorrectedSigners } from './corrected-signe
 import { seventhReleaseSteps } from './daily/bank/added-in-0-7.ts';
 import { eighthReleaseScripts } from './daily/bank/added-in-0-8.ts';
 import { ninthReleaseScripts } from './daily/bank/added-in-0-9.ts';
+import { tenthReleaseScripts } from './daily/bank/added-in-0-10.ts';
 import { bankScripts } from './daily/bank/bank.ts';
 import { closingScripts } from './daily/closing/closing.ts';
 import { dataScripts } from './daily/data.ts';
@@ -75,4 +76,5 @@ export const scenarios: Record<string, Scenario> = {
   ...dailyScenarios('closing', '0.7.0', closingScripts),
   ...dailyScenarios('bank', '0.8.0', eighthReleaseScripts),
   ...dailyScenarios('bank', '0.9.0', ninthReleaseScripts),
+  ...dailyScenarios('bank', '0.10.0', tenthReleaseScripts),
 };

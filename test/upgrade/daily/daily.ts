@@ -35,3 +35,9 @@ export const isPdf = (lastro: Lastro, path: string): boolean => read(lastro, pat
 
 export const withSettings = ({ root, site }: Lastro, settings: Record<string, string>): Lastro =>
   openLastro(root, { ...site, env: { ...site.env, ...settings } });
+
+/** Runs a command that may fail, and returns its exit code with its JSON. */
+export const attempt = async (lastro: Lastro, line: string) => {
+  const { code, stdout } = await lastro.run(...words(line), '--json');
+  return { ...JSON.parse(stdout), code };
+};

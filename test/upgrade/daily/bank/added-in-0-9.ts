@@ -13,16 +13,10 @@ import { type Lastro, put } from '../../driver.ts';
 import type { OpenScripts } from '../../second-day.ts';
 import { openBankDatabase } from '../bank-database.ts';
 import { hilda, inDays, osmar } from '../companies.ts';
-import { withSettings, words } from '../daily.ts';
+import { attempt, withSettings, words } from '../daily.ts';
 import { applyMandates } from '../lender.ts';
 import { type Bank, step } from './calls.ts';
 import { act, bakery, place } from './desk.ts';
-
-/** Runs a command that may fail, and returns its exit code with its JSON. */
-const attempt = async (lastro: Lastro, line: string) => {
-  const { code, stdout } = await lastro.run(...words(line), '--json');
-  return { ...JSON.parse(stdout), code };
-};
 
 const mandates = {
   areas: [{ id: 'JUR01', name: 'Jurídico', tracksSignatures: false }],
