@@ -3,6 +3,7 @@ import { keptPowerFields, keptPowerFindings } from '../changes/kept-powers.ts';
 import { stagedMisspeltProducts } from '../changes/misspelt-products.ts';
 import type { FileIssue } from '../file/read.ts';
 import type { Entry } from '../model/schema.ts';
+import { stagedOmittedAreas } from '../store/staging.ts';
 
 const batchSize = 500;
 
@@ -49,17 +50,12 @@ const maxAreasNamed = 10;
  * the file does not close it. It is no warning, because a file may well hold only some areas.
  */
 export const omittedAreasNote = async (db: Db): Promise<string> => {
-  const { rows } = await db.query<{ id: string }>(
-    `SELECT chave AS id FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)
-     WHERE tipo = 'areas' AND conteudo::json ->> 'active' IS DISTINCT FROM 'false'
-       AND EXISTS (SELECT FROM staged WHERE tipo = 'areas')
-       AND chave NOT IN (SELECT chave FROM staged WHERE tipo = 'areas') ORDER BY chave`,
-  );
-  if (rows.length === 0) {
+  const ids = await stagedOmittedAreas(db);
+  if (ids.length === 0) {
     return '';
   }
 
-  const named = rows.slice(0, maxAreasNamed).map(({ id }) => id);
-  const more = rows.length > named.length ? ` and ${rows.length - named.length} more` : '';
+  const named = ids.slice(0, maxAreasNamed);
+  const more = ids.length > named.length ? ` and ${ids.length - named.length} more` : '';
   return `note: stored areas that are not in this file stay active: ${named.join(', ')}${more}. To close one, list it with "active: false"\n`;
 };
