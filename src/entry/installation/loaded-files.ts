@@ -4,7 +4,6 @@
 import { hash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClientBase } from 'pg';
 import { isDefinitionScript } from '../../platform/cli/declared-files.ts';
 import type { Config } from '../../platform/config.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
@@ -43,16 +42,12 @@ const fingerprintOf = (config: Config, { setting, read }: (typeof kinds)[number]
   return hash('sha256', JSON.stringify(content), 'buffer').readUInt16BE();
 };
 
-/** Reads the files now, and returns what each new probe connection must do to show their versions. */
-export const showLoadedFiles = (config: Config): ((client: ClientBase) => Promise<void>) => {
-  const keys = [lockClasses, kinds.map((kind) => fingerprintOf(config, kind))];
-
-  return async (client) => {
-    await client.query(
-      'SELECT pg_try_advisory_lock_shared(a, b) FROM unnest($1::int[], $2::int[]) AS key (a, b)',
-      keys,
-    );
-  };
+/** Reads the files now, and returns the statement with which each new probe connection shows their versions. */
+export const showLoadedFiles = (config: Config): string => {
+  const locks = kinds.map(
+    (kind) => `pg_try_advisory_lock_shared(${kind.lockClass}, ${fingerprintOf(config, kind)})`,
+  );
+  return `SELECT ${locks.join(', ')}`;
 };
 
 /** Names the files of these settings that differ from those of a running API or worker. A data worker may have its own. */

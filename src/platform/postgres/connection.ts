@@ -59,7 +59,7 @@ export type ConnectionLimits = {
   /** Accepts any server whose transactions are read-only, for commands that only read. */
   acceptsReadOnly?: boolean;
   /** Statements that each new connection runs before its first use. */
-  setUp?: string;
+  setUp?: string | undefined;
 };
 
 /**

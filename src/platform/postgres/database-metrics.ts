@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type pg from 'pg';
 import { Gauge } from 'prom-client';
-import { openPool, type PoolOptions } from './pool.ts';
+import { openPool } from './pool.ts';
 import { type GaugeDeps, queriedGauge } from './queried-gauge.ts';
 
 /** Timeout of the database liveness probe. */
@@ -23,7 +23,7 @@ export const isReachable = (pool: pg.Pool): Promise<boolean> => {
  * Opens the connection of the liveness probe and the alerts. It works while the main pool is busy, and while other
  * commits are blocked on a replica. `lastro status` counts processes by its name.
  */
-export const openProbe = (url: string, service = '', onConnect?: PoolOptions['onConnect']): pg.Pool =>
+export const openProbe = (url: string, service = '', setUp?: string): pg.Pool =>
   openPool({
     url,
     max: 1,
@@ -31,7 +31,7 @@ export const openProbe = (url: string, service = '', onConnect?: PoolOptions['on
     name: `lastro-probe ${service}`.trim(),
     statementSeconds: 60,
     commitsLocally: true,
-    onConnect,
+    setUp,
   });
 
 /**

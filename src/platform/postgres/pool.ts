@@ -81,8 +81,6 @@ export type PoolOptions = ConnectionLimits & {
   /** How long the other idle connections stay open. Default: 10. */
   idleSeconds?: number;
   name?: string;
-  /** Runs on each new connection before its first use. */
-  onConnect?: ((client: pg.ClientBase) => Promise<void>) | undefined;
 };
 
 const addresses = new WeakMap<pg.Pool, string>();
@@ -97,7 +95,6 @@ export const openPool = ({
   min = 0,
   idleSeconds = 10,
   name = 'lastro',
-  onConnect,
   ...limits
 }: PoolOptions): pg.Pool => {
   const pool = new pg.Pool({
@@ -106,7 +103,6 @@ export const openPool = ({
     min,
     idleTimeoutMillis: idleSeconds * 1_000,
     application_name: name,
-    onConnect,
   });
   pool.on('error', () => {});
   addresses.set(pool, url);
