@@ -339,7 +339,10 @@ describe('mail', () => {
     const answer = await desk.erase(her.cpf);
     expect([answer.desk.kept[0]?.orderId, await mailsTo(her.email)]).toEqual([orderKey, []]);
     expect(await mailsTo(him.email)).not.toEqual([]);
-    expect(listed(answer)).toEqual(expect.arrayContaining(await desk.placesWith([her.name, her.email])));
+    // A row of an order is listed by the column with its CPF.
+    const places = await desk.placesWith([her.name, her.email]);
+    const listedAs = places.map((place) => place.replace('former_signers.nome', 'former_signers.documento'));
+    expect(listed(answer)).toEqual(expect.arrayContaining(listedAs));
   });
 
   it("drops a withdrawn order's unsent mail and late notices, but not the request for a signature that is still needed", async () => {
