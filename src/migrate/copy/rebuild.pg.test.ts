@@ -131,6 +131,24 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
     }),
   );
 
+  it('keeps the rows of a log that the files only add to, until they empty it', () =>
+    afterRun(async ({ write, run, sql }) => {
+      const create = 'CREATE TABLE IF NOT EXISTS novo.cargas (cotas bigint);';
+      const insert = 'INSERT INTO novo.cargas SELECT count(*) FROM novo.cota;';
+      const logged = 'SELECT cotas::text FROM novo.cargas';
+      await write('transform/90-cargas.sql', `${create} ${insert}`);
+      expect((await run()).stderr).not.toContain('Warning');
+
+      await write(path, model(2));
+      expect((await run()).stderr).toMatch(new RegExp(`${mayDiffer}: novo.cargas has rows of earlier runs`));
+      expect(await sql(logged)).toHaveLength(2);
+
+      await write('transform/90-cargas.sql', `${create} TRUNCATE novo.cargas; ${insert}`);
+      expect((await run()).stderr).not.toContain('Warning');
+      expect(await sql(logged)).toHaveLength(1);
+      expect(await sql(credits)).toEqual(['78990.90']);
+    }));
+
   it('leaves a table that existed before, and says that its CREATE changed nothing', () =>
     afterRun(async ({ write, run, sql }) => {
       await sql('CREATE TABLE novo.alheia (id int PRIMARY KEY, credito numeric(15,0))');

@@ -8,6 +8,7 @@ import { dropOwnParts } from '../state/parts.ts';
 import { missingObject, runUnless } from '../state/savepoint.ts';
 import type { Build } from '../state/transformation.ts';
 import type { MigrateRequest } from './deps.ts';
+import { growingTables } from './growing-tables.ts';
 import { TransformError } from './transform-failure.ts';
 import { protectedSettings, transformedObjects, writtenTables } from './transformed-objects.ts';
 
@@ -80,8 +81,9 @@ const refusalFor = async (
   objects: readonly TargetObject[],
 ): Promise<Refusal | undefined> => {
   // No row may arrive between the comparison and the DROP.
-  for (const { identity } of objects.filter(({ type }) => type === 'table')) {
-    await tx.query(`LOCK TABLE ${identity}`);
+  const tables = objects.flatMap(({ type, identity }) => (type === 'table' ? identity : []));
+  for (const table of tables) {
+    await tx.query(`LOCK TABLE ${table}`);
   }
 
   const settings = await protectedSettings(tx, relationOids(objects));
@@ -92,6 +94,12 @@ const refusalFor = async (
   const written = await writtenTables(tx, request, build);
   if (written.length > 0) {
     const reason = `${written.join(', ')} may have been written since the last transformation. Save any rows that you need, and drop it`;
+    return { reason, written };
+  }
+
+  const growing = await growingTables(tx, request, tables);
+  if (growing.length > 0) {
+    const reason = `${growing.join(', ')} has rows of earlier runs, because the files only add to it. Empty it in the files, or create it in ddl/ instead`;
     return { reason, written };
   }
   return undefined;
