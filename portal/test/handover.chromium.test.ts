@@ -195,7 +195,7 @@ describe.skipIf(missing !== undefined)(
       expect(await page.getByText('Arraste para cá').textContent()).not.toContain('completa a ordem');
     });
 
-    it('says how to reopen an order whose invited signers left the company, and how many were invited', async () => {
+    it('says how to reopen an order whose invited signers left the company, and who was invited', async () => {
       const options = { as: await desk.token('*', 'orders:read orders:write') };
       const held = await desk.decide(orderOf('joint', { areaId: 'CRD02' }), options);
       await notified(desk, held.orderKey, 'signature_requested', 3);
@@ -209,7 +209,7 @@ describe.skipIf(missing !== undefined)(
 
       const text = await page.getByRole('main').textContent();
       expect.soft(text).toContain('decida-a de novo');
-      expect.soft(text).toContain('enviado a ANA e mais 2 pessoas');
+      expect.soft(text).toContain('enviado a ANA, MARIA e ROBERTO');
     });
   },
 );
