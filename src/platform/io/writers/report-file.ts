@@ -1,5 +1,5 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
-import { keepStreamsInOrder, openStream } from '../../duckdb/versions.ts';
+import { openStream } from '../../duckdb/versions.ts';
 
 export type OutputColumn = {
   readonly name: string;
@@ -37,6 +37,7 @@ export type OutputFile = {
 
 /**
  * Streams the values of a query's single text column, a few thousand at a time.
+ * For a sorted query, the connection must keep streams in order; see `keepStreamsInOrder`.
  *
  * In @duckdb/node-api 1.5.6 a stream that fails looks like one that ended. The query therefore runs in a
  * transaction, which a failure aborts detectably.
@@ -45,7 +46,6 @@ export async function* rowTexts(
   { connection, signal }: Pick<OutputFile, 'connection' | 'signal'>,
   sql: string,
 ): AsyncGenerator<string[]> {
-  await keepStreamsInOrder(connection);
   await connection.run('BEGIN');
   try {
     using result = await openStream(connection, sql);
