@@ -36,8 +36,6 @@ export type QualityReport = {
   readonly results: readonly CheckResult[];
   /** Every failing row as a line of JSON: `{ check, kind, reason, pointer, row }`. See quality-tables.ts. */
   readonly failing: { readonly file: string; readonly lines: number; readonly longestLine: number };
-  /** The names of the `quarantine` checks whose error does not stop the run. */
-  readonly excused?: readonly string[];
 };
 
 export type ChecksRequest = Pick<CheckTarget, 'source' | 'erasedRows'> & {
@@ -93,15 +91,11 @@ export const runChecks = async (
 };
 
 /**
- * Returns the results that stop the run: of a `stop` check that did not pass, and of a `quarantine` check that could
- * not run, since the rows that it should set aside would enter silver.
+ * Returns the check results that stop the pipeline run: those with `onFail: 'stop'` that failed or could not
+ * be evaluated.
  */
-export const blockingResults = ({ results, excused = [] }: QualityReport): CheckResult[] =>
-  results.filter(({ name, outcome, onFail }) =>
-    onFail === 'quarantine'
-      ? outcome === 'error' && !excused.includes(name)
-      : onFail === 'stop' && outcome !== 'pass',
-  );
+export const blockingResults = ({ results }: QualityReport): CheckResult[] =>
+  results.filter(({ outcome, onFail }) => outcome !== 'pass' && onFail === 'stop');
 
 type Out = { readonly handle: FileHandle; lines: number; longestLine: number };
 

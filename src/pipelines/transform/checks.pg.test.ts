@@ -60,7 +60,7 @@ it('quarantines the rows that fail a quarantine check, and loads the others', as
   ]);
 });
 
-it('stops, and keeps silver, if a quarantine check names a column that was renamed', async () => {
+it('says that rows were loaded unchecked if a quarantine check names a column that was renamed', async () => {
   rows = [
     { id: 1, valor: 10 },
     { id: 2, valor: -5 },
@@ -69,10 +69,10 @@ it('stops, and keeps silver, if a quarantine check names a column that was renam
   const columns = { id: { type: 'int' }, valor_brl: { type: 'decimal(10,2)', from: 'valor' } } as const;
   await fixture.run(before);
 
-  await expect(fixture.run({ ...before, silver: { ...before.silver, columns } })).rejects.toThrow(
-    'no column "valor" in silver.renomeada',
-  );
-  expect(await fixture.rows('silver.renomeada', 'id')).toEqual([{ id: 1 }]);
+  const { windows } = await fixture.run({ ...before, silver: { ...before.silver, columns } });
+
+  const notices = windows.flatMap(({ report }) => report.notices ?? []).join();
+  expect(notices).toMatch(/no column "valor" in silver.renomeada.*loaded unchecked/);
 });
 
 it('a rebuild does not count the records that were already in quarantine as new entries', async () => {

@@ -6,7 +6,6 @@ import { countSuppressed } from '../../platform/privacy/suppressions.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { Check, Pipeline } from '../definition/declaration.ts';
 import { PipelineError } from '../errors.ts';
-import { checkName, lacksBounds } from '../quality/check-sql.ts';
 import { goldInputs } from '../quality/outcomes.ts';
 import {
   blockingResults,
@@ -28,28 +27,6 @@ export const quarantines = ({ onFail }: Check): boolean => onFail === 'quarantin
 
 const failingFile = ({ session }: CheckDeps): string =>
   join(session.folder, `failing-${randomUUID()}.ndjson`);
-
-/**
- * Names the checks whose error is no reason to stop. One without rows or bounds rejects nothing. The table of a
- * `reference` check may be missing in a first pass, because pipelines run in any order.
- */
-const excusedChecks = async (
-  { lake }: CheckDeps,
-  checks: readonly Check[],
-  { results }: QualityReport,
-): Promise<string[]> => {
-  const errors = checks.filter((_, index) => results[index]?.outcome === 'error');
-  const hasRows = results.some(({ checkedRows }) => checkedRows > 0);
-
-  const excused: string[] = [];
-  for (const check of errors) {
-    const lacksTable = check.kind === 'reference' && !(await findTable(lake, check.table));
-    if (!hasRows || lacksBounds(check) || lacksTable) {
-      excused.push(checkName(check));
-    }
-  }
-  return excused;
-};
 
 /**
  * Runs on the incoming rows the quality checks that quarantine failing rows, and moves those rows out of the
@@ -87,7 +64,7 @@ export const quarantineByChecks = async (
         `SELECT _line FROM ${lines} WHERE _registro IN (${rejectedSql(faults)})`,
       );
     }
-    return { ...report, excused: await excusedChecks(deps, checks, report) };
+    return report;
   });
 };
 
