@@ -93,6 +93,7 @@ it('warns of nothing under a right mapping, even if it repeats a key with the sa
 
 it.each([
   ['"pendente"', '"pendente","Open":"concluida"', 'two values for statuses.Open'],
+  ['"pendente"', 'null,"Open":"pendente"', 'statuses.Open is given twice'],
   ['"reason"', '"why","motivo_encerramento":"reason"', 'attributes.motivo_encerramento is given twice'],
   ['contract.amount', 'total', 'no value for the amount in 1 archived order that had one, such as 1'],
   ['"envelope"', '"chave"', 'no value for deskOrderKey in 1 archived order'],

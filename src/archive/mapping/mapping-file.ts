@@ -2,6 +2,7 @@
 import { parse } from 'lossless-json';
 import { readTextFile } from '../../platform/io/text-file.ts';
 import { nearest } from '../../shared/edit-distance.ts';
+import { finalStatuses } from '../eligibility.ts';
 import { requiredKeys } from './as-order.ts';
 import { readMapping, type TableMapping, usesItemKeys } from './mapping.ts';
 
@@ -18,11 +19,16 @@ const conflictsIn = (value: unknown, path: readonly string[]): (readonly string[
 
 const isRequired = (name: string): boolean => requiredKeys.some((key) => key === name);
 
-/** Whether a key has no say in which items are deleted, nor in what a receipt states. */
-const isCorrectable = ([section = '', name]: readonly string[]): boolean =>
-  section === 'attributes'
-    ? name !== undefined && !isRequired(name)
-    : ['participant', 'deskOrderKey', 'index'].includes(section);
+/** Whether the value that counts for a key cannot make a run delete the wrong items, or misstate them in a receipt. */
+const isCorrectable = ({ statuses }: TableMapping, [section = '', name]: readonly string[]): boolean => {
+  if (section === 'statuses') {
+    return name !== undefined && !finalStatuses.has(statuses[name] ?? '');
+  }
+  if (section === 'attributes') {
+    return name !== undefined && !isRequired(name);
+  }
+  return ['participant', 'deskOrderKey', 'index', 'timeZone'].includes(section);
+};
 
 /** Before version 3, a name that starts with `@` can only be an attribute. */
 const unknownKinds = (mapping: TableMapping): string[] => {
@@ -57,12 +63,12 @@ export const mappingFaults = async (path: string): Promise<MappingFaults> => {
     parse(await readTextFile(path), null, { onDuplicateKey: () => conflict }),
     [],
   );
-  const dangerous = conflicts.filter((key) => !isCorrectable(key)).map((key) => key.join('.'));
+  const dangerous = conflicts.filter((key) => !isCorrectable(mapping, key)).map((key) => key.join('.'));
 
   return {
     warnings: [
       ...conflicts
-        .filter(isCorrectable)
+        .filter((key) => isCorrectable(mapping, key))
         .map((key) => `${key.join('.')} is given twice, and only the last value counts; remove one`),
       ...unknownKinds(mapping),
     ],
