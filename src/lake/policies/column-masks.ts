@@ -23,12 +23,12 @@ export const visibleCnpj = new RegExp(`^(?:${cnpjPatterns.join('|')})$`);
 /** Makes a rule match only a whole value. It ends in `\z`, because Trino's `$` also matches before a final line break. */
 const anchored = ([pattern, stays]: MaskRule): MaskRule => [`^(?:${pattern})\\z`, stays];
 
+const bareCpf: MaskRule = ['(\\d{3})(\\d{3})(\\d{3})\\d{2}', '***.$2.$3-**'];
+
 /** A CNPJ stays visible, because it identifies a company, unless it starts with 000 and so may be a zero-padded CPF. */
-const commonRules = [
-  ['(\\d{3})(\\d{3})(\\d{3})\\d{2}', '***.$2.$3-**'] as const,
-  ...cnpjPatterns.map((pattern) => [pattern, '$1'] as const),
-  ...maskRules,
-].map(anchored);
+const commonRules = [bareCpf, ...cnpjPatterns.map((pattern) => [pattern, '$1'] as const), ...maskRules].map(
+  anchored,
+);
 
 /** A phone number that is as long as a CPF or a CNPJ, with or without the codes of a carrier and a country. */
 const barePhone = anchored(['\\d{7,10}(\\d{4})', '***$1']);
@@ -77,7 +77,14 @@ export const columnMaskSql = (
     `WHEN ${condition} THEN ${replaced(value, rule)}`;
 
   const isMobile = `${matches(value, bareMobile[0])} AND NOT (${hasCheckDigitsSql(value)})`;
-  const phoneCases = { phones: [when(barePhone)], documents: [], unknown: [when(bareMobile, isMobile)] };
+  // A column that is named like a phone may hold documents too.
+  const cpf = anchored(bareCpf);
+  const isCpf = `${matches(value, cpf[0])} AND NOT ${matches(value, bareMobile[0])} AND ${hasCheckDigitsSql(value)}`;
+  const phoneCases = {
+    phones: [when(cpf, isCpf), when(barePhone)],
+    documents: [],
+    unknown: [when(bareMobile, isMobile)],
+  };
   const cases = [...phoneCases[contentOf(column, policy)], ...commonRules.map((rule) => when(rule))];
   return `CASE ${cases.join(' ')} END`;
 };

@@ -86,12 +86,13 @@ it("a phone number without punctuation gets a phone's mask, never a CPF's or a C
   await test.add(
     'an.fones',
     `(SELECT x AS celular, x AS chave_pix, x AS cpf
-      FROM unnest(['11987650112', '52998224725', '01511987650112', '(11) 98765-0112']) t (x))`,
+      FROM unnest(['11987650112', '52998224725', '11144477735', '01511987650112', '(11) 98765-0112']) t (x))`,
   );
 
   expect((await run("SELECT concat_ws(' ', celular, chave_pix, cpf) FROM an.fones")).values).toEqual([
     '***0112 ***0112 ***.876.501-**',
     '***4725 ***.982.247-** ***.982.247-**',
+    '***.444.777-** ***.444.777-** ***.444.777-**',
     '***0112 01511987650112 01511987650112',
     '***0112 ***0112 ***0112',
   ]);
