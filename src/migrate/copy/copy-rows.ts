@@ -2,7 +2,7 @@ import pg from 'pg';
 import { ExpectedError } from '../../platform/errors.ts';
 import { copyInto } from '../../platform/postgres/copy.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
-import { conversionAdvice, isUnambiguousDate, parsesDates } from '../plan/conversions.ts';
+import { conversionAdvice, isAmbiguousDate, parsesDates } from '../plan/conversions.ts';
 import { isRespelled, respeller } from '../plan/numbers.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
 import { keyPositionReader, targetColumns } from '../state/key-position.ts';
@@ -62,10 +62,10 @@ const respelled = (table: PlanTable, text: RowsText): ReturnType<RowsText> => {
   if (columns.length + dates.length === 0) return text();
 
   return mapRows(text(), (fields) => {
-    const doubtful = dates.find(({ at }) => !isUnambiguousDate(fields[at] ?? ''));
+    const doubtful = dates.find(({ at }) => isAmbiguousDate(fields[at] ?? ''));
     if (doubtful) {
       throw new MisfitError(
-        `Cannot load ${placeText(table, doubtful.target, fields.join('\t'))}: the text does not begin with yyyy-mm-dd, so ${doubtful.targetType} could exchange its day and month. ${conversionAdvice}`,
+        `Cannot load ${placeText(table, doubtful.target, fields.join('\t'))}: the text neither begins with yyyy-mm-dd nor names its month, so ${doubtful.targetType} could exchange its day and month. ${conversionAdvice}`,
         1,
       );
     }

@@ -1,14 +1,14 @@
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
-import type { PlanSql } from '../plan/plan-folder.ts';
 import { statementsOf, storedIdentifier } from '../plan/statements.ts';
+import { hasWrite, type Write } from '../plan/writes.ts';
 import { findObjects, inventoryOf, type TargetObject } from '../state/objects.ts';
 import type { Build } from '../state/transformation.ts';
 import type { MigrateRequest } from './deps.ts';
-import { hashTable, holdsRows } from './transformed-tables.ts';
+import { type Harm, hashTable, holdsRows } from './transformed-tables.ts';
 
 // `CREATE TABLE IF NOT EXISTS` passes over another team's table of the same name, and the TRUNCATE after it would empty
-// that table. A file that creates a table means its own, so it may remove rows only from one that it made or found empty.
+// that table. A file that creates a table means its own, so it may empty only one that it made or found empty.
 
 type Request = Pick<MigrateRequest, 'plan' | 'files'>;
 
@@ -65,17 +65,24 @@ export const claimedTables = async (
     .map(({ identity }) => identity)
     .filter((name) => !foreign.includes(name));
 
-export const mayRemoveRows = ({ sql }: PlanSql): boolean => /\b(truncate|delete|update|drop)\b/i.test(sql);
-
-/** @throws ExpectedError if there is any table in `harmed` */
-export const requireUnharmed = (path: string, harmed: readonly string[]): void => {
-  if (harmed.length === 0) {
+/** @throws ExpectedError if one of these foreign tables was truncated, dropped, or met a DELETE without WHERE */
+export const requireNotEmptied = (path: string, harmed: readonly Harm[], writes: readonly Write[]): void => {
+  // ALTER TABLE can replace a table's storage too, but keeps its rows.
+  const emptied = harmed.filter(
+    ({ name, isReplaced }) =>
+      hasWrite(writes, name, 'empty') || (isReplaced && !hasWrite(writes, name, 'alter')),
+  );
+  if (emptied.length === 0) {
     return;
   }
 
+  const names = new Set(emptied.map(({ name }) => name));
   throw new ExpectedError(
-    `${path} would remove or change rows of ${harmed.join(', ')}, which the transformation did not create. Nothing was transformed. ` +
+    `${path} would remove all rows of ${[...names].join(', ')}, which the transformation did not create. Nothing was transformed. ` +
       'Give your table another name. If you do mean the existing table, remove its CREATE statement from transform/',
     1,
   );
 };
+
+export const changedText = (name: string): string =>
+  `transform/ may have changed or deleted rows that others wrote in ${name}. If you do mean that table, remove its CREATE statement from transform/.`;

@@ -1,14 +1,17 @@
 import type { Tx } from '../../platform/postgres/pool.ts';
 import type { PlanSql } from '../plan/plan-folder.ts';
 import { closingAt, itemsOf, lineAt, spansOf, storedIdentifier } from '../plan/statements.ts';
+import { hasWrite, mayName, type Write, writesIn } from '../plan/writes.ts';
+import type { Build } from '../state/transformation.ts';
 import { quoted } from '../tsql/names.ts';
 import type { MigrateRequest } from './deps.ts';
 import { runStatements } from './transform-file.ts';
-import { truncatedTables } from './transformed-objects.ts';
-import { createdTables, namedTables } from './transformed-tables.ts';
+import { isWrittenByOthers } from './transformed-objects.ts';
+import { createdTables } from './transformed-tables.ts';
 
 // PostgreSQL skips the query of `CREATE TABLE IF NOT EXISTS … AS` if the table exists, which would keep the rows of the
 // first run. Such a table or materialized view is filled again at that point of its file, and keeps its grants and indexes.
+// A table that anything else writes has rows that the query cannot give back, so it is left alone.
 
 /** A statement that creates a relation from a query, unless it exists. The numbers are offsets in its file. */
 type QueryTable = {
@@ -55,8 +58,12 @@ const queryTablesIn = (sql: string): QueryTable[] =>
 type Refills = {
   /** The relations that an earlier run of the transformation created. */
   readonly own: readonly string[];
-  /** Those whose rows need no refill: the files truncate and fill them, or this run has already come to their statement. */
-  readonly current: Set<string>;
+  /** The writes of all SQL files of the plan, since transform/ can call a routine of the others. */
+  readonly writes: readonly Write[];
+  /** Those that someone else has written. */
+  readonly kept: Set<string>;
+  /** Those whose statement this run has already come to. */
+  readonly seen: Set<string>;
   /** Receives those that keep their earlier rows. */
   readonly stale: string[];
 };
@@ -64,12 +71,27 @@ type Refills = {
 export const startRefills = async (
   tx: Tx,
   { plan, files }: Pick<MigrateRequest, 'plan' | 'files'>,
+  build: Build,
 ): Promise<Refills> => {
-  const own = (await createdTables(tx, plan)).map(({ identity }) => identity);
-  const truncated = await truncatedTables(tx, { plan, files });
-  const filled = await namedTables(tx, plan, files.transform, ({ text }) => /^insert /i.test(text));
+  const own = await createdTables(tx, plan);
+  const names = files.transform.flatMap(({ sql }) => queryTablesIn(sql)).map(({ name }) => name);
+  const kept = new Set<string>();
 
-  return { own, current: new Set(truncated.filter((name) => filled.includes(name))), stale: [] };
+  for (const { identity, type } of own) {
+    if (type !== 'table' || !names.some((name) => mayName(name, identity))) {
+      continue;
+    }
+
+    // No row may arrive between the comparison and the TRUNCATE. The savepoint keeps the hash's settings from the files.
+    await tx.query(`LOCK TABLE ${identity} IN SHARE MODE; SAVEPOINT comparison`);
+    if (await isWrittenByOthers(tx, identity, build)) {
+      kept.add(identity);
+    }
+    await tx.query('ROLLBACK TO comparison; RELEASE comparison');
+  }
+
+  const writes = writesIn([...files.before, ...files.after, ...files.transform]);
+  return { own: own.map(({ identity }) => identity), writes, kept, seen: new Set(), stale: [] };
 };
 
 type Existing = {
@@ -113,6 +135,41 @@ const refill = async (run: Run, { query, columns }: QueryTable, table: Existing)
   return true;
 };
 
+/** Whether several transactions wrote a table's rows. This also shows the writes that earlier releases did not record. */
+const hasSeveralWriters = async (tx: Tx, identity: string): Promise<boolean> => {
+  const { rowCount } = await tx.query(
+    `SELECT FROM ${identity} WHERE NOT xmin = (SELECT xmin FROM ${identity} LIMIT 1) LIMIT 1`,
+  );
+  return rowCount === 1;
+};
+
+/** Refills a relation whose statement was skipped, unless that could lose rows. Returns false if it stays stale. */
+const catchUp = async (
+  { tx, run }: { tx: Tx; run: Run },
+  statement: QueryTable,
+  table: Existing,
+  { own, writes, kept }: Refills,
+): Promise<boolean> => {
+  const { identity, isTemporary, isView } = table;
+  const isOwn = own.includes(identity);
+  if (isTemporary || isView) {
+    return (isTemporary || isOwn) && refill(run, statement, table);
+  }
+  if (hasWrite(writes, identity, 'empty') && hasWrite(writes, identity, 'insert')) {
+    return true;
+  }
+
+  const isWritten =
+    kept.has(identity) ||
+    hasWrite(writes, identity, 'insert', 'change', 'empty') ||
+    (isOwn && (await hasSeveralWriters(tx, identity)));
+  if (isWritten) {
+    const [result] = await run(`SELECT FROM (${statement.query}\n) AS result LIMIT 1`);
+    return result?.rowCount === 0;
+  }
+  return isOwn && refill(run, statement, table);
+};
+
 /** Runs a file of transform/, and fills the relations again whose query PostgreSQL skips. @throws TransformError */
 export const runRefilling = async (tx: Tx, { path, sql }: PlanSql, refills: Refills): Promise<void> => {
   // Lines keep their numbers, for error messages.
@@ -125,17 +182,17 @@ export const runRefilling = async (tx: Tx, { path, sql }: PlanSql, refills: Refi
     done = statement.end;
 
     const table = await existingTable(tx, statement.name);
-    if (!table || refills.current.has(table.identity)) {
+    if (!table || refills.seen.has(table.identity)) {
       continue;
     }
-    refills.current.add(table.identity);
+    refills.seen.add(table.identity);
 
     // A statement that ran its query reports itself as a SELECT.
     const hasRun = results.at(-1)?.command === 'SELECT';
-    const isOwn = table.isTemporary || refills.own.includes(table.identity);
-    const isFilled =
-      hasRun || (isOwn && (await refill((text) => runAt(statement.start, text), statement, table)));
-    if (!isFilled) {
+    const run: Run = (text) => runAt(statement.start, text);
+    if (hasRun) {
+      refills.kept.delete(table.identity);
+    } else if (!(await catchUp({ tx, run }, statement, table, refills))) {
       refills.stale.push(table.identity);
     }
   }

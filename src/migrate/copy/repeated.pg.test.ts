@@ -63,24 +63,64 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
       expect(await sql('TABLE public.lance')).toEqual([1]);
     }));
 
+  it('never refills such a table if the files write it too, and warns only if its query has rows', () =>
+    withPlan(async ({ write, run, sql }) => {
+      await write(
+        path,
+        `CREATE TABLE IF NOT EXISTS public.a AS (SELECT id FROM cota WHERE false);
+         INSERT INTO public.a SELECT count(*) FROM cota;
+         CREATE TABLE IF NOT EXISTS public.b AS SELECT 0 AS id;
+         DO $$ BEGIN INSERT INTO public.b SELECT max(id) + 1 FROM public.b; END $$`,
+      );
+      await run();
+
+      const { stderr } = await run();
+      expect(stderr.match(/\S+(?= keeps its earlier rows)/g)).toEqual(['public.b']);
+      expect(await sql('TABLE public.a; TABLE public.b ORDER BY id')).toEqual([2, 2, 0, 1, 2]);
+    }));
+
+  it('never refills such a table after someone else wrote it, until it is dropped', () =>
+    withPlan(async ({ write, run, sql, server }) => {
+      const both = ['a', 'b'].map((name) => `CREATE TABLE IF NOT EXISTS public.${name} AS TABLE cota;`);
+      const sums = 'SELECT sum(credito)::int FROM public.a; SELECT sum(credito)::int FROM public.b';
+      await write(path, both.join(''));
+      await run();
+      await sql('DELETE FROM public.a WHERE id = 1; UPDATE public.b SET credito = 1 WHERE id = 1');
+
+      await run();
+      expect((await run()).stderr).toContain('public.a keeps its earlier rows');
+      expect(await sql(sums)).toEqual([200, 201]);
+
+      // Release 0.10.0 recorded the hash of the edited rows, and nothing else.
+      await sql(
+        "DROP TABLE public.a; UPDATE lastro_migrate.transformations SET outcome = outcome::jsonb - 'build'",
+      );
+      await run();
+      await server.run(sale);
+      await run();
+      expect(await sql(sums)).toEqual([1000, 201]);
+    }));
+
   const create = 'CREATE TABLE IF NOT EXISTS novo.proposta (id int PRIMARY KEY, credito int);';
   const fill = 'INSERT INTO novo.proposta SELECT id, credito FROM p.cota';
   const refill = `${create} TRUNCATE novo.proposta; ${fill}`;
 
-  it("takes no row from another team's table that a file would create", () =>
+  it("does not empty another team's table that a file would create", () =>
     withPlan(async ({ write, run, sql }) => {
       await sql(`CREATE SCHEMA novo; ${create} INSERT INTO novo.proposta VALUES (1, 777)`);
 
       for (const text of [
         refill,
         `${create} DO $$ BEGIN DELETE FROM novo.proposta; END $$; ${fill}`,
-        `${create} ${fill} ON CONFLICT (id) DO UPDATE SET credito = excluded.credito`,
+        `${create} DELETE FROM novo.proposta AS p; ${fill} WHERE id > 0`,
+        `${create} DO $$ BEGIN EXECUTE format('TRUNCATE %s', 'novo.proposta'); END $$`,
+        `BEGIN; DROP SCHEMA novo CASCADE; CREATE SCHEMA novo; ${create} COMMIT`,
         `DROP TABLE IF EXISTS novo.proposta; ${create}`,
         `SET LOCAL search_path = novo; ${refill.replaceAll('novo.', '')}`,
         `BEGIN; ${refill}; COMMIT`,
       ]) {
         await write(path, text);
-        await expect(run(), text).rejects.toThrow('would remove or change rows of novo.proposta');
+        await expect(run(), text).rejects.toThrow('would remove all rows of novo.proposta');
         expect(await sql('TABLE novo.proposta')).toEqual([1, 777]);
       }
 
@@ -93,6 +133,24 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
       await write(path, refill.replace(create, ''));
       await run();
       expect(await sql('SELECT credito FROM novo.proposta ORDER BY id')).toEqual([100, 200]);
+    }));
+
+  it('warns of other changes to such a table', () =>
+    withPlan(async ({ write, run, sql, validate }) => {
+      const upsert = `${create} ${fill} ON CONFLICT (id) DO UPDATE SET credito = excluded.credito`;
+      await sql(`CREATE SCHEMA novo; ${create} INSERT INTO novo.proposta VALUES (1, 777), (99, 9)`);
+
+      for (const text of [
+        upsert,
+        `${create} DELETE FROM novo.proposta p WHERE id < 99; ${fill}`,
+        `${upsert}; ALTER TABLE novo.proposta ALTER credito TYPE int USING credito + 0`,
+        `BEGIN; ${upsert}; COMMIT`,
+      ]) {
+        await write(path, text);
+        expect((await run()).stderr, text).toContain('rows that others wrote in novo.proposta');
+        expect(await sql('SELECT credito FROM novo.proposta ORDER BY id')).toEqual([100, 200, 9]);
+      }
+      await validate();
     }));
 
   it('goes on refilling a table that it found empty, also after a rollback or an earlier release', () =>
@@ -128,13 +186,17 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
         Object.assign(table?.columns[2] ?? {}, { targetType: 'date' });
       });
       expect((await update()).stderr).toMatch(/dbo.Cota.Dia is text, .* convert it in transform/);
-      await expect(run()).rejects.toThrow('p.cota, column dia, id = 1: the text does not begin with yyyy');
+      await expect(run()).rejects.toThrow('p.cota, column dia, id = 1: the text neither begins with yyyy');
       expect(await sql('TABLE p.cota')).toEqual([]);
 
       await server.run("UPDATE dbo.Cota SET Dia = '2026-02-01' WHERE Id = 1");
       await run();
       await validate();
       expect(await sql('SELECT dia::text FROM p.cota ORDER BY id')).toEqual(['2026-02-01', null]);
+
+      await server.run("UPDATE dbo.Cota SET Dia = 'Jan 3 2026' WHERE Id = 2");
+      await run();
+      expect(await sql('SELECT dia::text FROM p.cota WHERE id = 2')).toEqual(['2026-01-03']);
     }));
 });
 

@@ -2,6 +2,7 @@ import type { Tx } from '../../platform/postgres/pool.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
 import { isCheckFile, type PlanSql } from '../plan/plan-folder.ts';
 import { statementsOf } from '../plan/statements.ts';
+import { hasWrite, writesIn } from '../plan/writes.ts';
 import { sqlHash } from '../state/applied.ts';
 import type { Transformation } from '../state/certificate.ts';
 import { mayComment, recordCreated, restoreMarkers } from '../state/objects.ts';
@@ -18,10 +19,10 @@ import { quotedPath } from '../tsql/names.ts';
 import { buildTransformed, isOutdated } from './build.ts';
 import type { MigrateDeps, MigrateRequest } from './deps.ts';
 import {
+  changedText,
   claimedTables,
   foreignTables,
-  mayRemoveRows,
-  requireUnharmed,
+  requireNotEmptied,
   unownedTables,
 } from './foreign-tables.ts';
 import { changesPrivileges, lastingNotices } from './lasting-statements.ts';
@@ -116,16 +117,21 @@ type Ran = {
   /** The tables that the files wrote, each with the files that changed a row of it. */
   readonly written: Map<string, string[]>;
   readonly stale: readonly string[];
+  readonly kept: readonly string[];
+  /** The foreign tables in which the files changed or deleted rows. */
+  readonly changed: readonly string[];
 };
 
-/** Runs the files. @throws ExpectedError if one of them takes rows from a `foreign` table */
+/** Runs the files. @throws ExpectedError if one of them empties a `foreign` table */
 const runFiles = async (
   tx: Tx,
   { plan, files }: Request,
-  foreign: readonly string[],
+  { build, foreign }: { build: Build; foreign: readonly string[] },
   onStart: (path: string | undefined) => void,
 ): Promise<Ran> => {
-  const refills = await startRefills(tx, { plan, files });
+  const refills = await startRefills(tx, { plan, files }, build);
+  const writes = writesIn(files.transform);
+  const changed: string[] = [];
   const writers = new Map<string, string[]>();
   let activity = await readActivity(tx);
 
@@ -140,11 +146,10 @@ const runFiles = async (
     await recordCreated(tx, plan.name, () => runRefilling(tx, file, refills));
     activity = await readActivity(tx);
 
-    const harmed = harmedBetween(before, activity);
-    requireUnharmed(
-      file.path,
-      foreign.filter((name) => harmed.includes(name)),
-    );
+    const harmed = harmedBetween(before, activity).filter(({ name }) => foreign.includes(name));
+    requireNotEmptied(file.path, harmed, writes);
+    changed.push(...harmed.map(({ name }) => name));
+
     for (const name of writtenBetween(before, activity)) {
       writers.set(name, [...(writers.get(name) ?? []), file.path]);
     }
@@ -158,6 +163,8 @@ const runFiles = async (
   return {
     written: new Map(written.map(({ name }) => [name, writers.get(name) ?? []])),
     stale: refills.stale,
+    kept: [...refills.kept],
+    changed,
   };
 };
 
@@ -228,12 +235,15 @@ export const transform = async (
   }
 
   const foreign = await foreignTables(target.pool, request, due.build);
+  // What a file has committed can be neither undone nor observed, so its text decides.
+  const committed = due.committingFile === undefined ? [] : writesIn(request.files.transform);
+  const exposed = foreign.filter((name) => hasWrite(committed, name, 'insert', 'change', 'empty'));
 
   // The files may run twice, and the first failure is the one that is reported.
   let failedFile: string | undefined;
   const runOnce = async (tx: Tx): Promise<Ran> => {
     let running: string | undefined;
-    return runFiles(tx, request, foreign, (path) => {
+    return runFiles(tx, request, { build: due.build, foreign }, (path) => {
       running = path;
     }).finally(() => {
       failedFile ??= running;
@@ -241,14 +251,19 @@ export const transform = async (
   };
 
   const work = async (tx: Tx): Promise<Outcome> => {
-    // What a file has committed cannot be undone, so it does not get to try.
-    if (due.committingFile !== undefined && request.files.transform.some(mayRemoveRows)) {
-      requireUnharmed('transform/', foreign);
-    }
+    requireNotEmptied(
+      'transform/',
+      exposed.map((name) => ({ name, isReplaced: false })),
+      committed,
+    );
 
     const building = { due, isFrozen, notify, runFiles: () => runOnce(tx) };
     const { result, build } = await buildTransformed(tx, request, building);
     failedFile = undefined;
+
+    for (const name of new Set([...result.changed, ...exposed])) {
+      notify?.(changedText(name));
+    }
 
     // The tables of a file that commits are never recorded as created, which has its own notice.
     const unowned = due.committingFile === undefined ? await unownedTables(tx, request) : [];
@@ -256,6 +271,7 @@ export const transform = async (
       unowned: unowned.map(({ identity }) => identity),
       claimed: await claimedTables(tx, request, foreign),
       stale: result.stale,
+      kept: result.kept,
     };
     return recordSuccess(tx, request, {
       due,

@@ -2,7 +2,7 @@ import type { QueryResult } from 'pg';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { Plan } from '../plan/plan-file.ts';
 import type { PlanSql } from '../plan/plan-folder.ts';
-import { type Statement, statementsOf } from '../plan/statements.ts';
+import { statementsOf } from '../plan/statements.ts';
 import type { TransformedTable } from '../state/certificate.ts';
 import {
   findObjects,
@@ -59,28 +59,25 @@ export const writtenBetween = (before: readonly Activity[], after: readonly Acti
   return [...new Set(written.map(({ name }) => name))];
 };
 
-/** The names of the tables that were dropped or truncated, or had a row updated or deleted, between two readings. */
-export const harmedBetween = (before: readonly Activity[], after: readonly Activity[]): string[] => {
-  const later = new Map(after.map((each) => [each.oid, each]));
-  const harmed = before.filter(({ oid, storage, removals }) => {
-    const now = later.get(oid);
-    return !now || (now.isHeld && now.storage !== storage) || now.removals > removals;
-  });
+/** A table that lost rows or had them changed. `isReplaced` if it was dropped, truncated or rewritten. */
+export type Harm = { readonly name: string; readonly isReplaced: boolean };
 
-  return harmed.map(({ name }) => name);
+export const harmedBetween = (before: readonly Activity[], after: readonly Activity[]): Harm[] => {
+  const later = new Map(after.map((each) => [each.oid, each]));
+
+  return before.flatMap(({ oid, name, storage, removals }) => {
+    const now = later.get(oid);
+    const isReplaced = !now || (now.isHeld && now.storage !== storage);
+    return isReplaced || now.removals > removals ? { name, isReplaced } : [];
+  });
 };
 
 export const holdsRows = ({ type }: TargetObject): boolean =>
   type === 'table' || type === 'materialized view';
 
 /** The tables that the statements of these files name as the ones that they create or change. */
-export const namedTables = async (
-  db: Db,
-  { name }: Plan,
-  files: readonly PlanSql[],
-  isWanted: (statement: Statement) => boolean = () => true,
-): Promise<string[]> => {
-  const statements = files.flatMap(({ sql }) => statementsOf(sql)).filter(isWanted);
+export const namedTables = async (db: Db, { name }: Plan, files: readonly PlanSql[]): Promise<string[]> => {
+  const statements = files.flatMap(({ sql }) => statementsOf(sql));
   const names = statements.flatMap(({ subject }) => subject ?? []);
   const qualified = names.filter((each) => !each.includes(' . ')).map((each) => `${quoted(name)}.${each}`);
 

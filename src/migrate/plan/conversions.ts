@@ -14,9 +14,13 @@ const otherTypes = /^(time|interval|bool|(small|big)?int|numeric|decimal|real|do
 export const parsesDates = ({ type, targetType }: PlanColumn): boolean =>
   isText(type) && dateTypes.test(targetType.trim().toLowerCase());
 
-/** Whether a field of COPY text is NULL, or begins with a date that every `DateStyle` reads alike. */
-export const isUnambiguousDate = (field: string): boolean =>
-  field === '\\N' || /^\s*\d{4}([-/.]\d\d?[-/.]\d|\d{4})/.test(field);
+const yearFirst = /^\s*\d{4}([-/. ]\d\d?[-/. ]\d|\d{4})/;
+
+const monthName = /jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec/i;
+
+/** Whether a field of COPY text has its day and month as numbers, in an order that only `DateStyle` decides. */
+export const isAmbiguousDate = (field: string): boolean =>
+  /\d/.test(field) && !yearFirst.test(field) && !monthName.test(field);
 
 const isParsed = (column: PlanColumn): boolean =>
   parsesDates(column) || (isText(column.type) && otherTypes.test(partsOf(column.targetType).name));

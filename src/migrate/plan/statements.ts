@@ -14,7 +14,7 @@ export type Statement = {
   readonly references: readonly string[];
 };
 
-const identifier = String.raw`(?:"(?:[^"]|"")+"|[\p{L}_][\p{L}\p{N}_$]*)`;
+export const identifier = String.raw`(?:"(?:[^"]|"")+"|[\p{L}_][\p{L}\p{N}_$]*)`;
 
 const tokenPattern = new RegExp(
   [
@@ -92,7 +92,7 @@ export const itemsOf = (tokens: readonly string[], from: number): Item[] => {
   return items;
 };
 
-const path = String.raw`${identifier}(?: \. ${identifier})?`;
+export const path = String.raw`${identifier}(?: \. ${identifier})?`;
 const subject = `(?:if (?:not )?exists )?(?:only )?(?<subject>${path})`;
 
 const forms = [

@@ -31,6 +31,8 @@ export type Build = {
   readonly claimed?: readonly string[] | undefined;
   /** The tables whose `CREATE … IF NOT EXISTS … AS` was skipped, and that could not be filled again. */
   readonly stale?: readonly string[] | undefined;
+  /** The tables of a `CREATE … IF NOT EXISTS … AS` that someone else has written since that statement last ran. */
+  readonly kept?: readonly string[] | undefined;
   /** Why the last edit ran in place. `failingFiles` is the hash of the files, if they fail on an empty schema. */
   readonly obstacle?: { readonly reason: string; readonly failingFiles?: string } | undefined;
   /** The files' statements that grant or revoke privileges. */
