@@ -21,7 +21,7 @@ import { effectOf } from '../lifecycle/effect.ts';
 import { objectionLine, objectionText } from '../versions/objection-wording.ts';
 import { currentRoles, formerChampion, promote } from '../versions/roles.ts';
 import { findVersion } from '../versions/versions.ts';
-import { warnOfEdits, warnOfManualCutOff } from './edits.ts';
+import { warnOfEdits, warnOfManualCutOff, warnOfStall } from './edits.ts';
 import { callerLines, definitionLines, effectLines } from './effect-text.ts';
 import { compareWithChampion, cutOffMeaning, showCutOff, statedCutOff } from './gate.ts';
 
@@ -46,6 +46,7 @@ export const promoteCommand = async (
   await compareWithChampion(context, version);
   await warnOfEdits(context, name, version.number);
   await warnOfManualCutOff(context, version);
+  warnOfStall(context, version);
 
   const request = {
     ...requester(options.reason),

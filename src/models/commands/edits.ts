@@ -1,6 +1,7 @@
 import type { CliContext } from '../../platform/cli/context.ts';
 import { loadModels, readDefinition } from '../definition/registry.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
+import { objectionText } from '../versions/objection-wording.ts';
 import { unappliedEdits } from '../versions/unapplied-edits.ts';
 import { loadArtefact, type Version } from '../versions/versions.ts';
 import { undeclaredText } from '../warnings.ts';
@@ -30,6 +31,9 @@ export const warnOfMissingFile = async (
     warn(context, undeclaredText(name, champion));
   }
 };
+
+export const warnOfStall = (context: CliContext, { evaluation: { stalledOn } }: Version): void =>
+  warn(context, stalledOn && objectionText({ code: 'stalled', lastDay: stalledOn }));
 
 /** Warns if a version has, or would inherit, another cut-off than its definition states. */
 export const warnOfManualCutOff = async (context: CliContext, { model, number }: Version): Promise<void> => {

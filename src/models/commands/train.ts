@@ -41,13 +41,10 @@ const awaitsOutcomes = ({ code }: Objection): boolean =>
   ['backtest', 'worse-calibration', 'few-defaults', 'not-better'].includes(code);
 
 const gateAdvice = (objections: readonly Objection[]): string => {
-  // Stalled contracts distort every figure, so the other objections say little.
-  const remedies = objections.some(({ code }) => code === 'stalled')
-    ? ['train again on complete outcomes']
-    : [
-        ...(objections.every(awaitsOutcomes) ? [] : ['correct the definition']),
-        ...(objections.some(awaitsOutcomes) ? ['train again when another month of loans has matured'] : []),
-      ];
+  const remedies = [
+    ...(objections.every(awaitsOutcomes) ? [] : ['correct the definition']),
+    ...(objections.some(awaitsOutcomes) ? ['train again when another month of loans has matured'] : []),
+  ];
   return `it did not pass the gate: ${remedies.join(' and ')}, or promote it with --overrule and the id in brackets`;
 };
 
@@ -105,6 +102,9 @@ export const trainCommand = async (
     }
     if (isAutomatic && role === 'challenger' && callers?.refused) {
       lines.push('it was not promoted automatically, because it would refuse those requests');
+    }
+    if (isAutomatic && isNew && version.evaluation.stalledOn) {
+      lines.push('it was not promoted automatically, because its contracts seem to have stalled');
     }
 
     await writeOutput(

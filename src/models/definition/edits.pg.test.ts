@@ -167,12 +167,13 @@ describe('the two-people rule', () => {
     expect((await loadWithCutOff(desk.db, 'visivel', 1)).approve.from).toBe(560);
   });
 
-  test('binds a process without the file once a version has been trained with it', async () => {
+  test('does not bind a process without the file if only an unpromoted version has it', async () => {
     await given('treinado');
     await promote('ana', 'treinado', 1);
     await given('treinado', rule);
 
-    expect((await as('ana', 'cut-off', 'treinado', '500')).stdout).toContain('requested');
+    expect((await as('ana', 'cut-off', 'treinado', '500')).stdout).not.toContain('requested');
+    expect((await loadWithCutOff(desk.db, 'treinado', 1)).approve.from).toBe(500);
   });
 
   test('its removal, and every other edit, is shown to the second person', async () => {

@@ -77,11 +77,10 @@ const comparisonObjection = ({
  * approved them, even when it is worse.
  */
 export const gate = (trial: Trial): Objection[] => {
-  const { bad, unexplained, recent, blind, stalledOn } = trial.evaluation;
+  const { bad, unexplained, recent, blind } = trial.evaluation;
 
   const objections: Objection[] = [];
   if (bad < minBad) objections.push({ code: 'few-defaults', found: bad, min: minBad });
-  if (stalledOn) objections.push({ code: 'stalled', lastDay: stalledOn });
   if (blind) objections.push({ code: 'unexplored' });
   for (const subject of unexplained) objections.push({ code: 'missing', subject });
   if (recent && Math.abs(recent.real - recent.expected) > 3 * recent.error)

@@ -87,6 +87,9 @@ const examine = async (db: Db, version: Version, isAutomatic: boolean): Promise<
   const validation = await readValidation(db, version);
 
   const notices = [...variableNotices(artefact, declaration, evaluation), ...(evaluation.unmatched ?? [])];
+  if (evaluation.stalledOn) {
+    notices.push({ code: 'stalled', lastDay: evaluation.stalledOn });
+  }
   if (pairing?.trainingRows === 'absent') notices.push({ code: 'other-rows' });
 
   // A version that is already the champion, as after an automatic promotion, is compared with its predecessor.

@@ -80,12 +80,13 @@ const qualityAlert = (month: string, what: string, drift: Drift): ModelAlert[] =
 /** No variable can have this name. */
 export const stallSubject = '(contracts)';
 
+/** Only a warning, because a closed book whose last loans were shorter looks the same. */
 export const stallAlert = (lastDay: string): ModelAlert => ({
   name: 'quality',
-  severity: 'critical',
+  severity: 'warning',
   month: `${lastDay.slice(0, 7)}-01`,
   subject: stallSubject,
-  words: `Nenhum contrato ou inadimplência no lake depois de ${dayWords(lastDay)}; o desempenho foi medido só até esse dia`,
+  words: `Nenhum contrato ou inadimplência no lake depois de ${dayWords(lastDay)}; se a carga parou, os contratos então em aberto contam como bons`,
 });
 
 /** Missing or new values explain a drift, and are reported instead. A drift that is `open` has not ended, so it stays. */

@@ -41,24 +41,50 @@ test('contracts that are a month late are no finding', async () => {
   expect(report.alerts.filter(({ severity }) => severity === 'critical')).toEqual([]);
 });
 
-test('stalled contracts are named, block retraining, and do not count as good loans', async () => {
+test('stalled contracts draw a warning that blocks retraining, and changes no figure', async () => {
   await load(withContractsUntil('2026-03-28'));
 
   const { report, retraining } = await monitor();
-  expect(report.alerts.filter(({ severity }) => severity === 'critical')).toMatchObject([
-    { name: 'quality', words: expect.stringContaining('depois de 28/03/2026') },
+  expect(report.alerts.filter(({ name }) => name === 'quality')).toMatchObject([
+    { severity: 'warning', words: expect.stringContaining('depois de 28/03/2026') },
   ]);
-  expect(report.figures.findLast(({ real }) => real).month).toBe('2025-09-01');
+  expect(report.figures.findLast(({ real }) => real).month).toBe('2026-03-01');
   expect(retraining).toContain('blocked');
 });
 
-test('the gate objects to a version that was trained on them, and its advice works', async () => {
+test('a version that was trained on them gets a notice, whose advice works', async () => {
+  const advice = 'or train with --as-of 2026-03-28';
   await desk.define({ ...bookModel, name: 'parado' });
 
-  expect(await desk.text('train', 'parado', ...asOf)).toContain('or train with --as-of 2026-03-28 [stalled]');
-  expect((await desk.model('train', 'parado', '--as-of', '2026-03-28')).objectionIds).not.toContain(
-    'stalled',
-  );
+  const { notices, objectionIds } = await desk.model('train', 'parado', ...asOf);
+  expect(notices.join()).toContain(advice);
+  expect(objectionIds).not.toContain('stalled');
+  expect(await desk.text('train', 'parado', '--as-of', '2026-03-28')).not.toContain(advice);
+});
+
+test('a closed book that looks stalled is promoted by a person, with a warning, but not by the gate', async () => {
+  const day = "DATE '2022-01-01' + CAST(i % 730 AS INTEGER)";
+  const age = 'CAST(30 + i * 7919 % (CASE WHEN i % 730 < 365 THEN 330 ELSE 90 END) AS INTEGER)';
+  await desk.define({
+    name: 'curto',
+    about: 'Carteira encerrada',
+    area: 'CRD01',
+    applications: `SELECT i AS proposta_id, ${day} AS data_proposta, 1000 + 100 * (i % 97) AS renda FROM range(12000) g (i)`,
+    contracts: `SELECT i AS proposta_id, ${day} AS data_contrato,
+      CASE WHEN i * 37 % 101 < 35 - i % 97 / 3.5 THEN data_contrato + ${age} END AS data_inadimplencia FROM range(12000) g (i)`,
+    months: 12,
+    variables: { renda: { kind: 'number', trend: 'falling', reason: 'Renda', source: 'cadastro' } },
+    groups: [],
+    barred: [],
+    approve: { from: 500, explore: 0.02 },
+    promote: 'gate',
+  });
+
+  expect(await desk.text('train', 'curto', ...asOf)).toContain('next: lastro model promote curto 1');
+
+  const { stdout, stderr } = await desk.runAs('ana', 'promote', 'curto', '1', '--reason', 'x');
+  expect(stdout).toContain('is the champion');
+  expect(stderr).toMatch(/warning: `contracts` has no contract or default after 2024-/);
 });
 
 test('a proposal counts only the loans that had matured when its table ends', async () => {

@@ -14,7 +14,7 @@ import {
 import { dateSql } from '../training/periods.ts';
 import { approvalSql } from '../training/referral.ts';
 import { type Scores, scoresOf } from '../training/scores.ts';
-import { findStall, markUnobserved } from '../training/stall.ts';
+import { findStall } from '../training/stall.ts';
 import { scoringDeclaration, type TrainedVersion } from '../versions/versions.ts';
 import { alertsOf, stallAlert } from './alerts.ts';
 import { firstUnseenMonth, newestDriftOf } from './drift.ts';
@@ -116,10 +116,6 @@ export const measure = async (
   await gatherCurrent(deps, version, { asOf, snapshots: await currentSnapshots(deps, declaration) }, signal);
 
   const stalledOn = await findStall(deps.session, declaration, asOf);
-  if (stalledOn) {
-    await markUnobserved(deps.session, declaration, stalledOn);
-  }
-  const observedUntil = stalledOn ?? asOf;
 
   const { score, isFresh, card } = await scoresOf(deps, artefact);
   // Applicants whose outcome had not matured at training time also count as out of sample.
@@ -144,13 +140,13 @@ export const measure = async (
   const months = await countBy(deps, '_mes', scores, { where: `_mes > ${undatedMonth}`, isApproved });
   const vintages = await readVintages(deps, { ...scores, calibration, hasContracts, decided });
   const modelApproval = await sharesByMonth(deps, isApprovedByModel);
-  const lastDue = lastDueMonth({ asOf: observedUntil, months: artefact.months });
+  const lastDue = lastDueMonth({ asOf, months: artefact.months });
   const figures = [...months].map(([month, some]) => ({
     month: month ?? '',
     ...figuresOf(some, artefact, { hasContracts }),
     modelApprovalRate: modelApproval.get(month),
     ...(month !== null && month <= lastDue && maturedPartOf(some, artefact)),
-    ...ageFigures(vintages, month ?? '', { asOf, observedUntil, months: artefact.months, hasContracts }),
+    ...ageFigures(vintages, month ?? '', { asOf, months: artefact.months, hasContracts }),
   }));
   const groups: Report['groups'] = [];
   for (const group of groupsOf(declaration)) {
@@ -165,7 +161,7 @@ export const measure = async (
   const alerts = oncePerFinding([
     ...(stalledOn ? [stallAlert(stalledOn)] : []),
     ...alertsOf(figures, drift, open),
-    ...defaultAlerts(vintages, { asOf: observedUntil, calibration, errors, open }),
+    ...defaultAlerts(vintages, { asOf, calibration, errors, open }),
     ...portfolioAlerts(vintages, {
       asOf,
       hasContracts,

@@ -38,15 +38,3 @@ export const findStall = async (
   );
   return stall && String(stall['day']);
 };
-
-/** Marks the loans in the DuckDB session as immature if their outcome window ended after the contracts had stalled. */
-export const markUnobserved = async (
-  { connection }: DuckSession,
-  { months }: Pick<ModelDeclaration, 'months'>,
-  lastDay: string,
-): Promise<void> => {
-  await connection.run(
-    `UPDATE ${people} SET _resultado = 'imaturo', _mau = false
-     WHERE _dia_contrato + INTERVAL ${months} MONTH > ${dateSql(lastDay)}`,
-  );
-};

@@ -28,8 +28,7 @@ export type ChangeRequest = ModelChange & {
 /**
  * Whether changes need two people: if the current definition says so, or that of the version or of the champion. The
  * champion's counts, because otherwise one person could avoid the rule by training a version without it.
- * @param current undefined if this process cannot read the file. The newest version and the open requests then show
- *   what the file said.
+ * @param current undefined if this process cannot read the file. An open request then shows that the file has the rule.
  */
 export const needsTwoPeople = async (
   db: Db,
@@ -43,10 +42,8 @@ export const needsTwoPeople = async (
 
   const { rowCount } = await db.query(
     `SELECT FROM model_versions WHERE model = $1 AND declaration::jsonb ->> 'promote' = 'two_people'
-       AND (number = $2
-         OR number = (SELECT number FROM model_roles WHERE model = $1 AND role = 'champion' AND upper_inf(during))
-         OR $3 AND number = (SELECT max(number) FROM model_versions WHERE model = $1))`,
-    [model, number, isUnknown],
+       AND (number = $2 OR number = (SELECT number FROM model_roles WHERE model = $1 AND role = 'champion' AND upper_inf(during)))`,
+    [model, number],
   );
   return Boolean(rowCount);
 };

@@ -63,19 +63,11 @@ const defaultsByAge = (vintage: Vintage, asOf: string, months: number): number[]
   return shares;
 };
 
-type AgeContext = {
-  readonly asOf: string;
-  /** The last day whose defaults are known. Default: `asOf`. */
-  readonly observedUntil?: string;
-  readonly months: number;
-  readonly hasContracts: boolean;
-};
-
 /** The figures of a month that depend on its age. Only `contracts` say when a loan defaulted. */
 export const ageFigures = (
   vintages: readonly Vintage[],
   month: string,
-  { asOf, observedUntil = asOf, months, hasContracts }: AgeContext,
+  { asOf, months, hasContracts }: { asOf: string; months: number; hasContracts: boolean },
 ): Pick<MonthFigures, 'unfinished' | 'matured' | 'defaultsSoFar' | 'defaultsByAge'> => {
   const vintage = vintages.find((each) => each.month === month);
   if (!vintage) {
@@ -87,6 +79,6 @@ export const ageFigures = (
     unfinished: isUnfinished(vintages, month, asOf),
     matured: vintage.isMatured,
     ...(loans > 0 && { defaultsSoFar: sum(vintage.defaults.map(({ all }) => all)) / loans }),
-    ...(hasContracts && { defaultsByAge: defaultsByAge(vintage, observedUntil, months) }),
+    ...(hasContracts && { defaultsByAge: defaultsByAge(vintage, asOf, months) }),
   };
 };
