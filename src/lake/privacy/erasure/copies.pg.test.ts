@@ -14,9 +14,9 @@ import { saveResult } from '../../commands/results/save.ts';
 import { guardTables, type PersonalRead } from '../../policies/guard-tables.ts';
 import { guardForTerminal } from '../../policies/personal-reads.ts';
 import { readPolicies } from '../../policies/policies.ts';
+import { searchLake } from '../access/holdings.ts';
 import type { LakeDeps } from './contract.ts';
 import { eraseFromLake } from './erase-lake.ts';
-import { searchLake } from './people.ts';
 
 let fixture: LakeFixture;
 let pipelines: PipelineFixture;
