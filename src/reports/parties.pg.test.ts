@@ -1,5 +1,5 @@
 // @module-tag slow
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type MailSink, startMailSink } from '../../sandbox/mail.ts';
 import {
   type ChangingDesk,
@@ -7,6 +7,7 @@ import {
   openChangingDesk,
   representative,
 } from '../../test/services/builders/changing-desk.ts';
+import { hasPoppler, pagesOf } from '../../test/services/builders/presented.ts';
 import type { ReportView } from './view.ts';
 
 let sink: MailSink;
@@ -20,15 +21,18 @@ afterAll(async () => {
   await sink.close();
 });
 
-const rowsOf = async (kind: string, parameters: object): Promise<Record<string, unknown>[]> => {
+const fileOf = async (kind: string, parameters: object, format: string): Promise<Buffer> => {
   const as = await desk.own('reports:read reports:write');
-  const body = { kind, parameters, format: 'json', purpose: 'Conferência' };
+  const body = { kind, parameters, format, purpose: 'Conferência' };
   const report = await desk.call<ReportView>('POST', '/v1/reports?wait=10', { as, body });
 
   const { headers } = await desk.call('GET', report.body.links.download ?? '', { as });
   const file = await fetch(new URL(headers.get('location') ?? '', desk.url));
-  return (await file.json()) as Record<string, unknown>[];
+  return Buffer.from(await file.arrayBuffer());
 };
+
+const rowsOf = async (kind: string, parameters: object): Promise<Record<string, unknown>[]> =>
+  JSON.parse(String(await fileOf(kind, parameters, 'json')));
 
 const staying = [representative('A', 'diretor'), representative('B', 'diretor')];
 
@@ -69,18 +73,32 @@ it.each([
   expect(await rowsOf('client-orders', { clientId: participantId })).toEqual([]);
 });
 
-it("a report's reason names the guarantor who has no quorum", async () => {
-  const { cnpj } = await desk.company(staying, [{ power: '*', allow: [{ diretor: 1 }] }]);
-  const guarantor = await desk.company(staying, [{ power: '*', allow: [{ diretor: 3 }] }]);
-  await desk.orderFor(cnpj, {
-    contractId: 'CCB-1',
-    guarantors: [{ type: 'company', document: guarantor.cnpj }],
-  });
-  await desk.orderFor(guarantor.cnpj, { contractId: 'CCB-2' });
-
+describe('the reason of an order whose guarantor has no quorum', () => {
   const reason = 'Nenhuma combinação completa o quórum';
-  expect(await rowsOf('orders-overview', { q: 'CCB-' })).toMatchObject([
-    { motivo: reason },
-    { motivo: `Fiador ${guarantor.name}: ${reason}` },
-  ]);
+  let guarantorName: string;
+
+  beforeAll(async () => {
+    const { cnpj } = await desk.company(staying, [{ power: '*', allow: [{ diretor: 1 }] }]);
+    const guarantor = await desk.company(staying, [{ power: '*', allow: [{ diretor: 3 }] }]);
+    await desk.orderFor(cnpj, {
+      contractId: 'CCB-1',
+      guarantors: [{ type: 'company', document: guarantor.cnpj }],
+    });
+    await desk.orderFor(guarantor.cnpj, { contractId: 'CCB-2' });
+    guarantorName = guarantor.name;
+  });
+
+  it('has the fixed text for programs', async () => {
+    expect(await rowsOf('orders-overview', { q: 'CCB-' })).toMatchObject([
+      { motivo: reason },
+      { motivo: reason },
+    ]);
+  });
+
+  it.skipIf(!hasPoppler)('names the guarantor in a PDF (needs pdftotext)', async () => {
+    const text = pagesOf(await fileOf('orders-overview', { q: 'CCB-' }, 'pdf')).join(' ');
+
+    expect(text).toContain(`Fiador ${guarantorName}: ${reason}`);
+    expect(text.match(/Fiador/g)).toHaveLength(1);
+  });
 });

@@ -18,6 +18,8 @@ export type OrderOutcome = OrderOverview & {
   readonly causa_encerramento: string | null;
   readonly resultado: string;
   readonly motivo: string | null;
+  /** The role and name of the guarantor whom `motivo` concerns. Null if it concerns the requester. */
+  readonly garantidor_sem_quorum: string | null;
   readonly valor_centavos: number | null;
   /** The people who signed or, while the order may be signed or is not tracked, who are asked to. */
   readonly signatarios: readonly string[];
@@ -64,26 +66,20 @@ export const reasonWords: Readonly<Record<string, string>> = {
   not_signed: 'Retirada pela área',
 };
 
-type Ending = {
-  cause: string | null;
-  guarantee: OrderTerms['guarantee'];
-  /** The first party without a quorum, if that is why the order ended. */
-  refused: { isGuarantor: boolean; name: string | null } | null;
-};
+type RefusedParty = { isGuarantor: boolean; guarantee: OrderTerms['guarantee']; name: string | null };
 
-const endingSql = `json_build_object('cause', e.end_cause, 'guarantee', e.parametros->>'guarantee',
-  'refused', (SELECT json_build_object('isGuarantor', p.papel = 'garantidor', 'name', p.nome) FROM partes p
-    WHERE e.state = 'refused' AND p.envelope_id = e.envelope_id AND p.veredito = 'no_quorum' ORDER BY p.parte LIMIT 1))`;
+/** The first party without a quorum, if that is why the order ended. */
+const refusedPartySql = `(SELECT json_build_object(
+    'isGuarantor', p.papel = 'garantidor', 'guarantee', e.parametros->>'guarantee', 'name', p.nome)
+  FROM partes p WHERE e.state = 'refused' AND p.envelope_id = e.envelope_id AND p.veredito = 'no_quorum'
+  ORDER BY p.parte LIMIT 1)`;
 
-/** A report's row names the requester, so a reason that concerns a guarantor says whose it is. */
-const reasonOf = ({ cause, guarantee, refused }: Ending): string | null => {
-  const reason = reasonWords[cause ?? ''] ?? null;
-  if (reason === null || !refused?.isGuarantor) {
-    return reason;
+const guarantorWords = (party: RefusedParty | null): string | null => {
+  if (!party?.isGuarantor) {
+    return null;
   }
 
-  const guarantor = [orderWordings['pt-BR'].role[guarantee], refused.name].filter(Boolean).join(' ');
-  return `${guarantor}: ${reason}`;
+  return [orderWordings['pt-BR'].role[party.guarantee], party.name].filter(Boolean).join(' ');
 };
 
 /** The conversion of a desk order to a row. Metadata is read as text, so that its numbers keep all their digits. */
@@ -121,7 +117,8 @@ export const rowColumns: { readonly [Name in keyof DeskOrderRow]: Column<DeskOrd
   resultado: selected(`coalesce(e.situacao_assinatura, CASE WHEN e.first_failure IS NULL THEN e.first_status
     ELSE CASE e.first_failure WHEN 'cancelada' THEN 'cancelada' WHEN 'undetermined' THEN 'prazo_encerrado'
       WHEN 'abandoned' THEN 'abandonada' ELSE 'sem_quorum' END END)`),
-  motivo: computed(endingSql, reasonOf),
+  motivo: computed('e.end_cause', (cause: string | null) => reasonWords[cause ?? ''] ?? null),
+  garantidor_sem_quorum: computed(refusedPartySql, guarantorWords),
   valor_centavos: selected('to_json(e.valor_centavos)'),
   signatarios: selected(`ARRAY(SELECT coalesce(nome, documento) FROM (
       SELECT nome, documento FROM assinaturas a

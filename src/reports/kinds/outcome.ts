@@ -56,6 +56,7 @@ export const derivedFields: Readonly<Record<string, DerivedField>> = {
   causa_encerramento: { type: 'VARCHAR' },
   resultado: { type: 'VARCHAR', archive: storedStatus },
   motivo: { type: 'VARCHAR', archive: attribute('motivo_encerramento') },
+  garantidor_sem_quorum: { type: 'VARCHAR' },
   valor_centavos: {
     type: 'BIGINT',
     archive: {
@@ -143,7 +144,14 @@ export const outcome: KindColumn = {
   sql: 'o.resultado',
 };
 
-export const reason: KindColumn = { name: 'motivo', title: 'Motivo', type: 'text', sql: 'o.motivo' };
+/** A row names the requester, so a PDF says which guarantor the reason concerns. Programs get the fixed text. */
+export const reason: KindColumn = {
+  name: 'motivo',
+  title: 'Motivo',
+  type: 'text',
+  sql: 'o.motivo',
+  onPaper: `coalesce(o.garantidor_sem_quorum || ': ' || o.motivo, o.motivo)`,
+};
 
 /**
  * The people who signed or, while the order may be signed, who are asked to. Null for an order from DynamoDB
