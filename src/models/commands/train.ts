@@ -103,9 +103,6 @@ export const trainCommand = async (
     if (isAutomatic && role === 'challenger' && callers?.refused) {
       lines.push('it was not promoted automatically, because it would refuse those requests');
     }
-    if (isAutomatic && isNew && version.evaluation.stalledOn) {
-      lines.push('it was not promoted automatically, because its contracts seem to have stalled');
-    }
 
     await writeOutput(
       context,

@@ -83,8 +83,8 @@ const compareWithOthers = async (
 
 /**
  * Makes a new version the challenger or the champion if it passes the promotion gate. The gate is evaluated
- * again here, because the champion may have changed during training. A version that would refuse recent requests,
- * or that was trained on stalled contracts, awaits a person.
+ * again here, because the champion may have changed during training. A version that would refuse recent requests
+ * awaits a person.
  */
 const assignRole = async (
   deps: TrainDeps,
@@ -99,8 +99,7 @@ const assignRole = async (
 
   const refusesRequests = async (): Promise<boolean> =>
     champion !== undefined && (await callersOf(tx, version.model, champion, version.number)).refused > 0;
-  const mayPromote = isAutomatic && version.evaluation.stalledOn === undefined;
-  if (mayPromote && !(await needsTwoPeople(tx, version, declaration)) && !(await refusesRequests())) {
+  if (isAutomatic && !(await needsTwoPeople(tx, version, declaration)) && !(await refusesRequests())) {
     await promote(deps, tx, version, given);
     return 'champion';
   }

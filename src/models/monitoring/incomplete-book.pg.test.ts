@@ -59,10 +59,22 @@ test('a version that was trained on them gets a notice, whose advice works', asy
   const { notices, objectionIds } = await desk.model('train', 'parado', ...asOf);
   expect(notices.join()).toContain(advice);
   expect(objectionIds).not.toContain('stalled');
+
+  const promotion = await desk.runAs(
+    'ana',
+    'promote',
+    'parado',
+    '1',
+    '--reason',
+    'x',
+    '--overrule',
+    'backtest',
+  );
+  expect(promotion.stderr).toContain(advice);
   expect(await desk.text('train', 'parado', '--as-of', '2026-03-28')).not.toContain(advice);
 });
 
-test('a closed book that looks stalled is promoted by a person, with a warning, but not by the gate', async () => {
+test('a closed book that looks stalled is still promoted by the gate, with a notice', async () => {
   const day = "DATE '2022-01-01' + CAST(i % 730 AS INTEGER)";
   const age = 'CAST(30 + i * 7919 % (CASE WHEN i % 730 < 365 THEN 330 ELSE 90 END) AS INTEGER)';
   await desk.define({
@@ -80,11 +92,9 @@ test('a closed book that looks stalled is promoted by a person, with a warning, 
     promote: 'gate',
   });
 
-  expect(await desk.text('train', 'curto', ...asOf)).toContain('next: lastro model promote curto 1');
-
-  const { stdout, stderr } = await desk.runAs('ana', 'promote', 'curto', '1', '--reason', 'x');
-  expect(stdout).toContain('is the champion');
-  expect(stderr).toMatch(/warning: `contracts` has no contract or default after 2024-/);
+  const output = await desk.text('train', 'curto', ...asOf);
+  expect(output).toContain('it is now the champion');
+  expect(output).toContain('`contracts` has no contract or default after 2024-');
 });
 
 test('a proposal counts only the loans that had matured when its table ends', async () => {
