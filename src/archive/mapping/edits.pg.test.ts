@@ -91,7 +91,15 @@ it('warns of nothing under a right mapping, even if it repeats a key with the sa
   expect(await doctor()).toBe('');
 });
 
+it('only warns of a status whose two values are both final', async () => {
+  await edit('"Open":"pendente"', '"Open":"pendente","Void":"concluida","Void":"cancelada"');
+
+  expect(await run()).toContain('statuses.Void is given twice');
+  expect(await doctor()).not.toContain('two values');
+});
+
 it.each([
+  ['"pendente"', '"pendente","Open":"cancelada","Open":"concluida"', 'two values for statuses.Open'],
   ['"pendente"', '"pendente","Open":"concluida"', 'two values for statuses.Open'],
   ['"pendente"', 'null,"Open":"pendente"', 'statuses.Open is given twice'],
   ['"reason"', '"why","motivo_encerramento":"reason"', 'attributes.motivo_encerramento is given twice'],

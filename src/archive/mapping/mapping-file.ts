@@ -6,23 +6,34 @@ import { finalStatuses } from '../eligibility.ts';
 import { requiredKeys } from './as-order.ts';
 import { readMapping, type TableMapping, usesItemKeys } from './mapping.ts';
 
-const conflict = Symbol('conflict');
+/** Stands for a key that the file gives different values. */
+class Conflict {
+  readonly values: readonly unknown[];
 
-const conflictsIn = (value: unknown, path: readonly string[]): (readonly string[])[] => {
-  if (value === conflict) {
-    return [path];
+  constructor(earlier: unknown, later: unknown) {
+    this.values = [...(earlier instanceof Conflict ? earlier.values : [earlier]), later];
+  }
+}
+
+type RepeatedKey = { readonly path: readonly string[]; readonly values: readonly unknown[] };
+
+const repeatedKeysIn = (value: unknown, path: readonly string[]): RepeatedKey[] => {
+  if (value instanceof Conflict) {
+    return [{ path, values: value.values }];
   }
 
   const members = typeof value === 'object' && value !== null ? Object.entries(value) : [];
-  return members.flatMap(([name, member]) => conflictsIn(member, [...path, name]));
+  return members.flatMap(([name, member]) => repeatedKeysIn(member, [...path, name]));
 };
+
+const isFinal = (status: unknown): boolean => finalStatuses.has(String(status));
 
 const isRequired = (name: string): boolean => requiredKeys.some((key) => key === name);
 
 /** Whether the value that counts for a key cannot make a run delete the wrong items, or misstate them in a receipt. */
-const isCorrectable = ({ statuses }: TableMapping, [section = '', name]: readonly string[]): boolean => {
+const isCorrectable = ({ path: [section = '', name], values }: RepeatedKey): boolean => {
   if (section === 'statuses') {
-    return name !== undefined && !finalStatuses.has(statuses[name] ?? '');
+    return name !== undefined && (!isFinal(values.at(-1)) || values.every(isFinal));
   }
   if (section === 'attributes') {
     return name !== undefined && !isRequired(name);
@@ -59,17 +70,17 @@ export type MappingFaults = {
 export const mappingFaults = async (path: string): Promise<MappingFaults> => {
   const mapping = await readMapping(path);
   // The parser calls this only if the two values differ.
-  const conflicts = conflictsIn(
-    parse(await readTextFile(path), null, { onDuplicateKey: () => conflict }),
-    [],
-  );
-  const dangerous = conflicts.filter((key) => !isCorrectable(mapping, key)).map((key) => key.join('.'));
+  const parsed = parse(await readTextFile(path), null, {
+    onDuplicateKey: ({ oldValue, newValue }) => new Conflict(oldValue, newValue),
+  });
+  const repeated = repeatedKeysIn(parsed, []);
+  const dangerous = repeated.filter((key) => !isCorrectable(key)).map((key) => key.path.join('.'));
 
   return {
     warnings: [
-      ...conflicts
-        .filter((key) => isCorrectable(mapping, key))
-        .map((key) => `${key.join('.')} is given twice, and only the last value counts; remove one`),
+      ...repeated
+        .filter(isCorrectable)
+        .map((key) => `${key.path.join('.')} is given twice, and only the last value counts; remove one`),
       ...unknownKinds(mapping),
     ],
     refusal:
