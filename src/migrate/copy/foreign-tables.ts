@@ -1,14 +1,16 @@
 import { ExpectedError } from '../../platform/errors.ts';
-import type { Db } from '../../platform/postgres/pool.ts';
+import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { statementsOf, storedIdentifier } from '../plan/statements.ts';
 import { hasWrite, type Write } from '../plan/writes.ts';
+import type { TransformedTable } from '../state/certificate.ts';
 import { findObjects, inventoryOf, type TargetObject } from '../state/objects.ts';
 import type { Build } from '../state/transformation.ts';
 import type { MigrateRequest } from './deps.ts';
-import { type Harm, hashTable, holdsRows } from './transformed-tables.ts';
+import { changedTables, type Harm, hashTable, holdsRows } from './transformed-tables.ts';
 
 // `CREATE TABLE IF NOT EXISTS` passes over another team's table of the same name, and the TRUNCATE after it would empty
-// that table. A file that creates a table means its own, so it may empty only one that it made or found empty.
+// that table. A file that creates a table means its own, so it may empty only one that it made or found empty,
+// or that it gives the same rows again.
 
 type Request = Pick<MigrateRequest, 'plan' | 'files'>;
 
@@ -36,9 +38,9 @@ export const unownedTables = async (db: Db, { plan, files }: Request): Promise<T
   return found.filter((table) => holdsRows(table) && !owned.some(({ oid }) => oid === table.oid));
 };
 
-/** The names of the unowned tables whose rows may be someone else's. */
-export const foreignTables = async (db: Db, request: Request, build: Build): Promise<string[]> => {
-  const foreign: string[] = [];
+/** The unowned tables whose rows may be someone else's. */
+export const foreignTables = async (db: Db, request: Request, build: Build): Promise<TransformedTable[]> => {
+  const foreign: TransformedTable[] = [];
 
   for (const { identity, type } of await unownedTables(db, request)) {
     if (type !== 'table' || build.claimed?.includes(identity)) {
@@ -49,7 +51,7 @@ export const foreignTables = async (db: Db, request: Request, build: Build): Pro
     const { rows, hash } = await hashTable(db, identity);
     const isAsBuilt = hash !== null && build.tables.some((own) => own.name === identity && own.hash === hash);
     if (rows !== 0 && !isAsBuilt) {
-      foreign.push(identity);
+      foreign.push({ name: identity, rows, hash });
     }
   }
   return foreign;
@@ -65,21 +67,44 @@ export const claimedTables = async (
     .map(({ identity }) => identity)
     .filter((name) => !foreign.includes(name));
 
+/** ALTER TABLE can replace a table's storage too, but keeps its rows. */
+const isEmptied = ({ name, isReplaced }: Harm, writes: readonly Write[]): boolean =>
+  hasWrite(writes, name, 'empty') || (isReplaced && !hasWrite(writes, name, 'alter'));
+
+/** The names of the foreign tables that a file emptied, and filled with the same rows. So those rows were its own. */
+export const refilledTables = async (
+  tx: Tx,
+  foreign: readonly TransformedTable[],
+  harmed: readonly Harm[],
+  writes: readonly Write[],
+): Promise<string[]> => {
+  const emptied = foreign.filter(
+    ({ name, hash }) => hash !== null && harmed.some((harm) => harm.name === name && isEmptied(harm, writes)),
+  );
+  if (emptied.length === 0) {
+    return [];
+  }
+
+  // The savepoint keeps the hash's settings from the later files.
+  await tx.query('SAVEPOINT comparison');
+  const changed = await changedTables(tx, emptied);
+  await tx.query('ROLLBACK TO comparison; RELEASE comparison');
+
+  return emptied.map(({ name }) => name).filter((name) => !changed.some((table) => table.name === name));
+};
+
 /** @throws ExpectedError if one of these foreign tables was truncated, dropped, or met a DELETE without WHERE */
 export const requireNotEmptied = (path: string, harmed: readonly Harm[], writes: readonly Write[]): void => {
-  // ALTER TABLE can replace a table's storage too, but keeps its rows.
-  const emptied = harmed.filter(
-    ({ name, isReplaced }) =>
-      hasWrite(writes, name, 'empty') || (isReplaced && !hasWrite(writes, name, 'alter')),
-  );
+  const emptied = harmed.filter((harm) => isEmptied(harm, writes));
   if (emptied.length === 0) {
     return;
   }
 
   const names = new Set(emptied.map(({ name }) => name));
   throw new ExpectedError(
-    `${path} would remove all rows of ${[...names].join(', ')}, which the transformation did not create. Nothing was transformed. ` +
-      'Give your table another name. If you do mean the existing table, remove its CREATE statement from transform/',
+    `${path} would remove all rows of ${[...names].join(', ')}, which the transformation is not known to have created. Nothing was transformed. ` +
+      "If the table is yours, empty or drop it first. If it is another team's, give yours another name. " +
+      'If you do mean the existing table, remove its CREATE statement from transform/',
     1,
   );
 };

@@ -1,13 +1,21 @@
 // Finds the transformed tables that gain rows in every run, such as a log. Building them again would lose those rows.
 
 import type { Db } from '../../platform/postgres/pool.ts';
-import { type Statement, statementsOf } from '../plan/statements.ts';
-import { hasWrite, mayName, writesIn } from '../plan/writes.ts';
+import { statementsOf, tablesReadIn } from '../plan/statements.ts';
+import { mayName, type Write, writesIn, writesOf } from '../plan/writes.ts';
 import type { MigrateRequest } from './deps.ts';
 
-/** An INSERT without a clause that could keep it from adding the same rows again. */
-const isPlainInsert = ({ text }: Statement): boolean =>
-  /^insert /i.test(text) && !/ (on conflict|not exists|not in|except|is null)\b/i.test(text);
+/** An INSERT adds the same rows again, unless it has ON CONFLICT or leaves out the rows that its own table has. */
+const addsAgain = ({ kind, text }: Write, table: string): boolean => {
+  if (kind !== 'insert' || / on conflict /i.test(text)) {
+    return false;
+  }
+
+  const readsOwnRows = tablesReadIn(text).some((name) => mayName(name, table));
+  return !(readsOwnRows && / (not exists|not in|except|is null)\b/i.test(text));
+};
+
+const removesRows = ({ kind, text }: Write): boolean => kind === 'empty' || /^delete /i.test(text);
 
 /**
  * Returns those of `tables` that have rows, and that the files keep and only add to. A table with a foreign key
@@ -25,7 +33,8 @@ export const growingTables = async (
   for (const table of tables) {
     const own = statements.filter(({ subject }) => subject !== undefined && mayName(subject, table));
     const isKept = own.some(({ text }) => /^create (unlogged )?table if not exists /i.test(text));
-    if (!isKept || !own.some(isPlainInsert) || hasWrite(writes, table, 'empty', 'change')) {
+    const ownWrites = writesOf(writes, table);
+    if (!isKept || !ownWrites.some((write) => addsAgain(write, table)) || ownWrites.some(removesRows)) {
       continue;
     }
 

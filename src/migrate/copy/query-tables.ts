@@ -2,16 +2,19 @@ import type { Tx } from '../../platform/postgres/pool.ts';
 import type { PlanSql } from '../plan/plan-folder.ts';
 import { closingAt, itemsOf, lineAt, spansOf, storedIdentifier } from '../plan/statements.ts';
 import { hasWrite, mayName, type Write, writesIn } from '../plan/writes.ts';
+import { inventoryOf } from '../state/objects.ts';
 import type { Build } from '../state/transformation.ts';
 import { quoted } from '../tsql/names.ts';
 import type { MigrateRequest } from './deps.ts';
+import { isRepeatable } from './repeatable-queries.ts';
 import { runStatements } from './transform-file.ts';
 import { isWrittenByOthers } from './transformed-objects.ts';
 import { createdTables } from './transformed-tables.ts';
 
 // PostgreSQL skips the query of `CREATE TABLE IF NOT EXISTS … AS` if the table exists, which would keep the rows of the
 // first run. Such a table or materialized view is filled again at that point of its file, and keeps its grants and indexes.
-// A table that anything else writes has rows that the query cannot give back, so it is left alone.
+// A table that anything else writes has rows that the query cannot give back, so it is left alone. So is a backup,
+// and a table of generated ids.
 
 /** A statement that creates a relation from a query, unless it exists. The numbers are offsets in its file. */
 type QueryTable = {
@@ -58,6 +61,8 @@ const queryTablesIn = (sql: string): QueryTable[] =>
 type Refills = {
   /** The relations that an earlier run of the transformation created. */
   readonly own: readonly string[];
+  /** The oids of all objects of the migration, with its copied tables. */
+  readonly owned: readonly number[];
   /** The writes of all SQL files of the plan, since transform/ can call a routine of the others. */
   readonly writes: readonly Write[];
   /** Those that someone else has written. */
@@ -91,7 +96,8 @@ export const startRefills = async (
   }
 
   const writes = writesIn([...files.before, ...files.after, ...files.transform]);
-  return { own: own.map(({ identity }) => identity), writes, kept, seen: new Set(), stale: [] };
+  const owned = names.length > 0 ? (await inventoryOf(tx, plan.name)).owned.map(({ oid }) => oid) : [];
+  return { own: own.map(({ identity }) => identity), owned, writes, kept, seen: new Set(), stale: [] };
 };
 
 type Existing = {
@@ -148,12 +154,17 @@ const catchUp = async (
   { tx, run }: { tx: Tx; run: Run },
   statement: QueryTable,
   table: Existing,
-  { own, writes, kept }: Refills,
+  { own, owned, writes, kept }: Refills,
 ): Promise<boolean> => {
   const { identity, isTemporary, isView } = table;
+  if (isTemporary) {
+    return refill(run, statement, table);
+  }
+
   const isOwn = own.includes(identity);
-  if (isTemporary || isView) {
-    return (isTemporary || isOwn) && refill(run, statement, table);
+  const mayRefill = isOwn && (await isRepeatable(tx, statement.query, { owned, writes }));
+  if (isView) {
+    return mayRefill && refill(run, statement, table);
   }
   if (hasWrite(writes, identity, 'empty') && hasWrite(writes, identity, 'insert')) {
     return true;
@@ -167,7 +178,7 @@ const catchUp = async (
     const [result] = await run(`SELECT FROM (${statement.query}\n) AS result LIMIT 1`);
     return result?.rowCount === 0;
   }
-  return isOwn && refill(run, statement, table);
+  return mayRefill && refill(run, statement, table);
 };
 
 /** Runs a file of transform/, and fills the relations again whose query PostgreSQL skips. @throws TransformError */

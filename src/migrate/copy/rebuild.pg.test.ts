@@ -131,10 +131,16 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
     }),
   );
 
-  it('keeps the rows of a log that the files only add to, until they empty it', () =>
+  const addToLog = 'INSERT INTO novo.cargas SELECT count(*) FROM novo.cota';
+
+  it.each([
+    `${addToLog};`,
+    `${addToLog} WHERE credito IS NULL;`,
+    `${addToLog}; UPDATE novo.cargas SET cotas = 0 WHERE cotas IS NULL;`,
+    `DO $$ BEGIN ${addToLog}; END $$;`,
+  ])('keeps the rows of a log that the files only add to, until they empty it: %s', (insert) =>
     afterRun(async ({ write, run, sql }) => {
       const create = 'CREATE TABLE IF NOT EXISTS novo.cargas (cotas bigint);';
-      const insert = 'INSERT INTO novo.cargas SELECT count(*) FROM novo.cota;';
       const logged = 'SELECT cotas::text FROM novo.cargas';
       await write('transform/90-cargas.sql', `${create} ${insert}`);
       expect((await run()).stderr).not.toContain('Warning');
@@ -146,6 +152,22 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
       await write('transform/90-cargas.sql', `${create} TRUNCATE novo.cargas; ${insert}`);
       expect((await run()).stderr).not.toContain('Warning');
       expect(await sql(logged)).toHaveLength(1);
+      expect(await sql(credits)).toEqual(['78990.90']);
+    }),
+  );
+
+  it('takes no table for a log whose INSERT skips or replaces its earlier rows', () =>
+    afterRun(async ({ write, run, sql }) => {
+      await write(
+        'transform/90-outras.sql',
+        `CREATE TABLE IF NOT EXISTS novo.a (id int); CREATE TABLE IF NOT EXISTS novo.b (id int);
+         INSERT INTO novo.a SELECT id FROM p.cota LEFT JOIN novo.a USING (id) WHERE a.id IS NULL;
+         DELETE FROM novo.b WHERE id > 0; INSERT INTO novo.b SELECT id FROM p.cota`,
+      );
+      await run();
+
+      await write(path, model(2));
+      expect((await run()).stderr).not.toContain('Warning');
       expect(await sql(credits)).toEqual(['78990.90']);
     }));
 

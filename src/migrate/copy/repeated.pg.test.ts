@@ -101,6 +101,28 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
       expect(await sql(sums)).toEqual([1000, 201]);
     }));
 
+  it('never refills a backup of a table that the files change, or a table of generated ids', () =>
+    withPlan(async ({ write, run, sql, server }) => {
+      await sql(
+        'CREATE TABLE public.produto AS SELECT 1 AS preco; CREATE TABLE public.taxa AS SELECT 2 AS fator',
+      );
+      await write(
+        path,
+        `CREATE TABLE IF NOT EXISTS public.antes AS TABLE public.produto;
+         UPDATE public.produto SET preco = (SELECT sum(credito) FROM cota);
+         CREATE TABLE IF NOT EXISTS public.mapa AS SELECT id, gen_random_uuid() AS novo FROM cota;
+         CREATE TABLE IF NOT EXISTS public.total AS SELECT sum(credito * fator)::int AS total, now() FROM cota, public.taxa`,
+      );
+      await run();
+      const ids = await sql('TABLE public.mapa');
+
+      await server.run(sale);
+      const { stderr } = await run();
+      expect(stderr.match(/\S+(?= keeps its earlier rows)/g)).toEqual(['public.antes', 'public.mapa']);
+      expect(await sql('TABLE public.mapa')).toEqual(ids);
+      expect(await sql('TABLE public.antes; SELECT total FROM public.total')).toEqual([1, 2000]);
+    }));
+
   const create = 'CREATE TABLE IF NOT EXISTS novo.proposta (id int PRIMARY KEY, credito int);';
   const fill = 'INSERT INTO novo.proposta SELECT id, credito FROM p.cota';
   const refill = `${create} TRUNCATE novo.proposta; ${fill}`;
@@ -133,6 +155,18 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
       await write(path, refill.replace(create, ''));
       await run();
       expect(await sql('SELECT credito FROM novo.proposta ORDER BY id')).toEqual([100, 200]);
+    }));
+
+  it('takes over such a table if a file gives it the same rows again, as after a trial by hand', () =>
+    withPlan(async ({ write, run, sql, server }) => {
+      await run();
+      await sql(`CREATE SCHEMA novo; ${refill}`);
+      await write(path, refill);
+      expect((await run()).stderr).not.toContain('rows that others wrote');
+
+      await server.run(sale);
+      await run();
+      expect(await sql('SELECT sum(credito)::int FROM novo.proposta')).toEqual([1000]);
     }));
 
   it('warns of other changes to such a table', () =>

@@ -4,7 +4,7 @@ import { isCheckFile, type PlanSql } from '../plan/plan-folder.ts';
 import { statementsOf } from '../plan/statements.ts';
 import { hasWrite, writesIn } from '../plan/writes.ts';
 import { sqlHash } from '../state/applied.ts';
-import type { Transformation } from '../state/certificate.ts';
+import type { Transformation, TransformedTable } from '../state/certificate.ts';
 import { mayComment, recordCreated, restoreMarkers } from '../state/objects.ts';
 import {
   type Build,
@@ -22,6 +22,7 @@ import {
   changedText,
   claimedTables,
   foreignTables,
+  refilledTables,
   requireNotEmptied,
   unownedTables,
 } from './foreign-tables.ts';
@@ -120,18 +121,23 @@ type Ran = {
   readonly kept: readonly string[];
   /** The foreign tables in which the files changed or deleted rows. */
   readonly changed: readonly string[];
+  /** The foreign tables that turned out to be the transformation's. */
+  readonly refilled: readonly string[];
 };
 
 /** Runs the files. @throws ExpectedError if one of them empties a `foreign` table */
 const runFiles = async (
   tx: Tx,
   { plan, files }: Request,
-  { build, foreign }: { build: Build; foreign: readonly string[] },
+  { build, foreign }: { build: Build; foreign: readonly TransformedTable[] },
   onStart: (path: string | undefined) => void,
 ): Promise<Ran> => {
   const refills = await startRefills(tx, { plan, files }, build);
   const writes = writesIn(files.transform);
   const changed: string[] = [];
+  const refilled: string[] = [];
+  // After a COMMIT, there is no transaction in which to compare.
+  const comparable = files.transform.some(commits) ? [] : foreign;
   const writers = new Map<string, string[]>();
   let activity = await readActivity(tx);
 
@@ -146,7 +152,12 @@ const runFiles = async (
     await recordCreated(tx, plan.name, () => runRefilling(tx, file, refills));
     activity = await readActivity(tx);
 
-    const harmed = harmedBetween(before, activity).filter(({ name }) => foreign.includes(name));
+    const harms = harmedBetween(before, activity);
+    refilled.push(...(await refilledTables(tx, comparable, harms, writes)));
+
+    const harmed = harms.filter(
+      ({ name }) => foreign.some((table) => table.name === name) && !refilled.includes(name),
+    );
     requireNotEmptied(file.path, harmed, writes);
     changed.push(...harmed.map(({ name }) => name));
 
@@ -165,6 +176,7 @@ const runFiles = async (
     stale: refills.stale,
     kept: [...refills.kept],
     changed,
+    refilled,
   };
 };
 
@@ -234,7 +246,8 @@ export const transform = async (
     return due;
   }
 
-  const foreign = await foreignTables(target.pool, request, due.build);
+  const foreignRows = await foreignTables(target.pool, request, due.build);
+  const foreign = foreignRows.map(({ name }) => name);
   // What a file has committed can be neither undone nor observed, so its text decides.
   const committed = due.committingFile === undefined ? [] : writesIn(request.files.transform);
   const exposed = foreign.filter((name) => hasWrite(committed, name, 'insert', 'change', 'empty'));
@@ -243,7 +256,7 @@ export const transform = async (
   let failedFile: string | undefined;
   const runOnce = async (tx: Tx): Promise<Ran> => {
     let running: string | undefined;
-    return runFiles(tx, request, { build: due.build, foreign }, (path) => {
+    return runFiles(tx, request, { build: due.build, foreign: foreignRows }, (path) => {
       running = path;
     }).finally(() => {
       failedFile ??= running;
@@ -269,7 +282,11 @@ export const transform = async (
     const unowned = due.committingFile === undefined ? await unownedTables(tx, request) : [];
     const found = {
       unowned: unowned.map(({ identity }) => identity),
-      claimed: await claimedTables(tx, request, foreign),
+      claimed: await claimedTables(
+        tx,
+        request,
+        foreign.filter((name) => !result.refilled.includes(name)),
+      ),
       stale: result.stale,
       kept: result.kept,
     };

@@ -134,6 +134,12 @@ export const describeStatement = (text: string): Statement => {
 export const statementsOf = (sql: string): Statement[] =>
   spansOf(sql).map(({ tokens }) => describeStatement(tokens.join(' ')));
 
+const readPattern = new RegExp(`(?<=(?:^| )(?:from|join|table|,) )${path}`, 'giu');
+
+/** The names in a statement's text that may be tables that it reads. A name after a comma may also be a column. */
+export const tablesReadIn = (text: string): string[] =>
+  [...text.replaceAll(/'(?:[^']|'')*'/g, "''").matchAll(readPattern)].map(([name]) => name);
+
 /** The offset of the statement that has `index` others before it. */
 export const statementStart = (sql: string, index: number): number | undefined => spansOf(sql)[index]?.start;
 

@@ -9,6 +9,8 @@ export type Write = {
   readonly schema: string | undefined;
   /** Undefined for all tables of the schema. */
   readonly table: string | undefined;
+  /** The statement from its verb on, as tokens joined by blanks. */
+  readonly text: string;
 };
 
 type Name = Pick<Write, 'schema' | 'table'>;
@@ -56,10 +58,15 @@ const kindOf = (verb: string, hasCondition: boolean): Write['kind'] => {
 export const writesIn = (files: readonly { readonly sql: string }[]): Write[] => {
   const code = ` ${files.flatMap(({ sql }) => codeOf(sql)).join(' ')}`;
 
-  return [...code.matchAll(writePattern)].flatMap(({ groups: { verb = '', names = '', condition } = {} }) => {
-    const kind = kindOf(verb, condition !== undefined);
+  return [...code.matchAll(writePattern)].flatMap(({ index, groups = {} }) => {
+    const { verb = '', names = '', condition } = groups;
+    const write = {
+      kind: kindOf(verb, condition !== undefined),
+      text: code.slice(index, code.indexOf(' ;', index)),
+    };
+
     return namesIn(names).map((name) =>
-      /schema$/i.test(verb) ? { kind, schema: name.table, table: undefined } : { kind, ...name },
+      /schema$/i.test(verb) ? { ...write, schema: name.table, table: undefined } : { ...write, ...name },
     );
   });
 };
@@ -73,6 +80,10 @@ const covers = (name: Name, identity: string): boolean =>
 export const mayName = (name: string, identity: string): boolean =>
   namesIn(name).some((each) => covers(each, identity));
 
+/** The writes that may be aimed at the table with this qualified name. */
+export const writesOf = (writes: readonly Write[], identity: string): Write[] =>
+  writes.filter((write) => covers(write, identity));
+
 /** Whether one of these kinds of write may be aimed at the table with this qualified name. */
 export const hasWrite = (writes: readonly Write[], identity: string, ...kinds: Write['kind'][]): boolean =>
-  writes.some((write) => kinds.includes(write.kind) && covers(write, identity));
+  writesOf(writes, identity).some(({ kind }) => kinds.includes(kind));
