@@ -47,6 +47,19 @@ it('a model loses a column with its source, and its reader fails and keeps its r
   expect(await run()).toMatchObject({ states: { 'g.stg': 'done' } });
 });
 
+it("a model keeps its column order after its source's changes, and says how to apply the new one", async () => {
+  await declare('o', { stg: 'SELECT 1 AS id, 2 AS n', tudo: 'FROM o.stg' });
+  await run();
+  await declare('o', { stg: 'SELECT 2 AS n, 1 AS id' });
+
+  const { stderr } = await t.site.attempt('transform', 'run');
+  expect(stderr.match(/`lastro [^`]+`/g)).toEqual(['`lastro transform run o.tudo --rebuild`']);
+  expect((await rowsOf('FROM o.tudo')).map(Object.keys)).toEqual([['id', 'n']]);
+
+  expect((await t.site.attempt('transform', 'run', 'o.tudo', '--rebuild')).stderr).toBe('');
+  expect((await rowsOf('FROM o.tudo')).map(Object.keys)).toEqual([['n', 'id']]);
+});
+
 it('models keep their rows while their source is rebuilt from files with two titles', async () => {
   const folder = dirname(await t.file('mov/1.csv', 'id,montante\n1,10\n'));
   await t.lastro('load', folder, '--table', 'k.mov');

@@ -86,7 +86,16 @@ const runNamed = async (
     await recordDefinitions({ ...deps, config: context.config(), env: context.env, standpoint: 'command' });
   }
 
-  const tables = await runTransforms(deps, { names, rebuild, isWorker, signal: context.signal });
+  const notices: string[] = [];
+  const notice = (message: string): void => {
+    notices.push(message);
+    deps.notice?.(message);
+  };
+
+  const tables = await runTransforms(
+    { ...deps, notice },
+    { names, rebuild, isWorker, signal: context.signal },
+  );
   const lines = [...tables.filter(isWorthShowing).map(outcomeText), ...(await workerHint(deps))];
 
   // A worker runs this command for one table, and takes the outcome for that table's. Related tables must not affect it.
@@ -104,6 +113,7 @@ const runNamed = async (
     error: failed?.error,
     incomplete: results.flatMap(({ incomplete = [] }) => incomplete),
     critical: results.flatMap(({ critical = [] }) => critical),
+    forPass: notices.length > 0 ? { notices } : {},
   };
   const summary = tables.filter(hasNews).flatMap((table) => outcomeText(table).split('\n'));
   return { result, text: lines.join('\n') || noFiles, summary, failure: joinedErrors(judged) };

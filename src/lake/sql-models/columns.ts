@@ -4,7 +4,7 @@ import type { SchemaChange } from '../iceberg/schema/evolution.ts';
 import { isPartitionSource, isSameType } from '../iceberg/schema/replace-columns.ts';
 import type { Column, Field } from '../iceberg/schema/schema.ts';
 import type { Table } from '../iceberg/table.ts';
-import type { SqlModel } from '../model-registry/model.ts';
+import { type SqlModel, transformOwner } from '../model-registry/model.ts';
 import type { ModelColumn, ModelResult } from './result.ts';
 
 /**
@@ -43,6 +43,23 @@ export const keptColumns = async (result: ModelResult, table: Table): Promise<Mo
     columns.push(wasSum && (await fitsDouble(result, old.name)) ? old : column);
   }
   return [...columns, ...result.columns.filter(({ name }) => !stored.some((old) => old.name === name))];
+};
+
+/** Says so if `keptColumns` has another order than the query, as after an edit of the source of a `SELECT *`. */
+export const keptOrderNotice = (
+  { table, owner }: Pick<SqlModel, 'table' | 'owner'>,
+  kept: readonly Column[],
+  result: Pick<ModelResult, 'columns'>,
+): string | undefined => {
+  const wanted = result.columns.map(({ name }) => name);
+  const stored = kept.map(({ name }) => name).filter((name) => wanted.includes(name));
+  if (stored.every((name, at) => name === wanted[at])) {
+    return undefined;
+  }
+
+  const repair =
+    owner === transformOwner ? `run \`lastro transform run ${table} --rebuild\`` : 'edit its SQL';
+  return `${table} keeps the order of its columns, although its query now has another. To apply the new order, ${repair}`;
 };
 
 const fitsDouble = async ({ rows, relation }: ModelResult, column: string): Promise<boolean> =>
