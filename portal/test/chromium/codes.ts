@@ -47,7 +47,7 @@ const place = async (document: string, more: object = {}): Promise<string> => {
 
 /** Every page that shows the name of a platform, a method or an act. A new one belongs here. */
 export const codeTests = ({ cnpj, conditional }: Companies): void => {
-  it("names the codes in an order's preview and page, the palette, the order form and Indicadores", async () => {
+  it("names the codes in an order's row, preview and page, the palette, the order form and Indicadores", async () => {
     const orderKey = await place(cnpj, {
       contractId: 'CB-77',
       furtherActs: [{ power: '1' }],
@@ -57,6 +57,8 @@ export const codeTests = ({ cnpj, conditional }: Companies): void => {
 
     await as('Ana Moreira', `/ordens?ordem=${orderKey}`);
     await shows(/Contratar câmbio.*Plataforma\s+Bankline/s, '[aria-label="Visão rápida da ordem"]');
+    await go('/ordens');
+    await shows(/Contratar câmbio\s+CB-77/);
     await go(`/ordens/${orderKey}`);
     await shows(/Contratar câmbio.{1,5}Contratar crédito/);
 
@@ -82,6 +84,15 @@ export const codeTests = ({ cnpj, conditional }: Companies): void => {
         .getByText(name)
         .waitFor();
     }
+  });
+
+  it('names the codes in the form for orders from a spreadsheet', async () => {
+    await as('Ana Moreira', '/ordens/nova');
+    await link('Trazer de planilha').click();
+    await page.getByRole('heading', { name: 'Ordens de uma planilha' }).waitFor();
+
+    await expect.poll(() => optionOf('O que será assinado', '[value="2"]')).toBe('Contratar câmbio');
+    await shows(/Bankline.*Portal externo.*Digital.*Eletrônica/s);
   });
 
   it('names the act of an order in review', async () => {
