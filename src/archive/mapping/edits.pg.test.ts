@@ -99,6 +99,17 @@ it('only warns of a status whose two values are both final', async () => {
 });
 
 it.each([
+  ['statuses', '{"Completed":"cancelada"}'],
+  ['version', '2'],
+])('only warns of an earlier value of %s that opens no status', async (key, value) => {
+  await edit(`"${key}":`, `"${key}":${value},"${key}":`);
+
+  expect(await run()).toContain(`${key} is given twice`);
+  expect(await doctor()).not.toContain('two values');
+});
+
+it.each([
+  ['"pendente"', '"pendente"},"statuses":{"Open":"concluida"', 'two values for statuses,'],
   ['"pendente"', '"pendente","Open":"cancelada","Open":"concluida"', 'two values for statuses.Open'],
   ['"pendente"', '"pendente","Open":"concluida"', 'two values for statuses.Open'],
   ['"pendente"', 'null,"Open":"pendente"', 'statuses.Open is given twice'],

@@ -30,15 +30,25 @@ const isFinal = (status: unknown): boolean => finalStatuses.has(String(status));
 
 const isRequired = (name: string): boolean => requiredKeys.some((key) => key === name);
 
+const statusesIn = (block: unknown): Map<string, unknown> => new Map(Object.entries(block ?? {}));
+
+/** Whether the last of several `statuses` blocks makes no status final that an earlier one calls open. */
+const agreeOnOpenStatuses = (blocks: readonly unknown[]): boolean => {
+  const last = statusesIn(blocks.at(-1));
+  const stated = blocks.flatMap((block) => [...statusesIn(block)]);
+
+  return stated.every(([name, status]) => isFinal(status ?? name) || !isFinal(last.get(name) ?? name));
+};
+
 /** Whether the value that counts for a key cannot make a run delete the wrong items, or misstate them in a receipt. */
 const isCorrectable = ({ path: [section = '', name], values }: RepeatedKey): boolean => {
   if (section === 'statuses') {
-    return name !== undefined && (!isFinal(values.at(-1)) || values.every(isFinal));
+    return agreeOnOpenStatuses(name === undefined ? values : values.map((status) => ({ [name]: status })));
   }
   if (section === 'attributes') {
     return name !== undefined && !isRequired(name);
   }
-  return ['participant', 'deskOrderKey', 'index', 'timeZone'].includes(section);
+  return ['version', 'participant', 'deskOrderKey', 'index', 'timeZone'].includes(section);
 };
 
 /** Before version 3, a name that starts with `@` can only be an attribute. */
