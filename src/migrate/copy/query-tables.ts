@@ -1,212 +1,121 @@
-import type { Tx } from '../../platform/postgres/pool.ts';
-import type { PlanSql } from '../plan/plan-folder.ts';
-import { closingAt, itemsOf, lineAt, spansOf, storedIdentifier } from '../plan/statements.ts';
-import { hasWrite, mayName, type Write, writesIn } from '../plan/writes.ts';
-import { inventoryOf } from '../state/objects.ts';
-import type { Build } from '../state/transformation.ts';
-import { quoted } from '../tsql/names.ts';
+// PostgreSQL skips the query of `CREATE TABLE IF NOT EXISTS … AS` if the table exists, so it keeps the rows of the first
+// run. That is right for a backup and wrong for a model. The SQL does not tell them apart, so Lastro only names the table.
+
+import type { Db } from '../../platform/postgres/pool.ts';
+import { closingAt, spansOf, storedIdentifier, tablesReadIn } from '../plan/statements.ts';
+import { hasWrite, mayName, writesIn } from '../plan/writes.ts';
+import { relationOids, relationsNamed, relationsOf, type TargetObject } from '../state/objects.ts';
 import type { MigrateRequest } from './deps.ts';
-import { isRepeatable } from './repeatable-queries.ts';
-import { runStatements } from './transform-file.ts';
-import { isWrittenByOthers } from './transformed-objects.ts';
+import { unownedTables } from './foreign-tables.ts';
 import { createdTables } from './transformed-tables.ts';
 
-// PostgreSQL skips the query of `CREATE TABLE IF NOT EXISTS … AS` if the table exists, which would keep the rows of the
-// first run. Such a table or materialized view is filled again at that point of its file, and keeps its grants and indexes.
-// A table that anything else writes has rows that the query cannot give back, so it is left alone. So is a backup,
-// and a table of generated ids.
+type Request = Pick<MigrateRequest, 'plan' | 'files'>;
 
-/** A statement that creates a relation from a query, unless it exists. The numbers are offsets in its file. */
-type QueryTable = {
-  readonly name: string;
-  /** The columns that the statement names itself. */
-  readonly columns: readonly string[];
-  readonly query: string;
-  readonly start: number;
-  readonly end: number;
-};
+/** A statement that creates a relation from a query, unless it exists. The query is given as tokens. */
+type QueryTable = { readonly name: string; readonly query: readonly string[] };
 
-const head = /^create (?:\w+ ){0,2}(?:table|view) if not exists /i;
+const head = /^create (?:unlogged table|table|materialized view) if not exists /i;
 
 /** The usual ways to take only the columns from a query. The file then fills the table itself. */
-const withoutRows = / (with no data|limit 0|where (false|1 = [02]|0 = 1))$/i;
+const withoutRows = / (with no data|limit 0|where (false|1 = [02]|0 = 1))( \))?$/i;
 
-const queryTablesIn = (sql: string): QueryTable[] =>
-  spansOf(sql).flatMap(({ tokens, offsets, start, end }) => {
-    const text = tokens.join(' ');
-    if (!head.test(text) || withoutRows.test(text)) {
-      return [];
-    }
-
-    const nameAt = tokens.findIndex((token) => /^exists$/i.test(token)) + 1;
-    const afterName = nameAt + (tokens[nameAt + 1] === '.' ? 3 : 1);
-    let asAt = afterName;
-    while (asAt < tokens.length && !/^as$/i.test(tokens[asAt] ?? '')) {
-      asAt = closingAt(tokens, asAt) + 1;
-    }
-    if (asAt >= tokens.length) {
-      return [];
-    }
-
-    return {
-      name: tokens.slice(nameAt, afterName).join(''),
-      columns: itemsOf(tokens, afterName).map(({ tokens: [column = ''] }) => storedIdentifier(column)),
-      query: sql.slice(offsets[asAt + 1], / with data$/i.test(text) ? offsets.at(-2) : end),
-      start,
-      end,
-    };
-  });
-
-/** What one run of the files knows about the relations that they create from queries. All are qualified names. */
-type Refills = {
-  /** The relations that an earlier run of the transformation created. */
-  readonly own: readonly string[];
-  /** The oids of all objects of the migration, with its copied tables. */
-  readonly owned: readonly number[];
-  /** The writes of all SQL files of the plan, since transform/ can call a routine of the others. */
-  readonly writes: readonly Write[];
-  /** Those that someone else has written. */
-  readonly kept: Set<string>;
-  /** Those whose statement this run has already come to. */
-  readonly seen: Set<string>;
-  /** Receives those that keep their earlier rows. */
-  readonly stale: string[];
-};
-
-export const startRefills = async (
-  tx: Tx,
-  { plan, files }: Pick<MigrateRequest, 'plan' | 'files'>,
-  build: Build,
-): Promise<Refills> => {
-  const own = await createdTables(tx, plan);
-  const names = files.transform.flatMap(({ sql }) => queryTablesIn(sql)).map(({ name }) => name);
-  const kept = new Set<string>();
-
-  for (const { identity, type } of own) {
-    if (type !== 'table' || !names.some((name) => mayName(name, identity))) {
-      continue;
-    }
-
-    // No row may arrive between the comparison and the TRUNCATE. The savepoint keeps the hash's settings from the files.
-    await tx.query(`LOCK TABLE ${identity} IN SHARE MODE; SAVEPOINT comparison`);
-    if (await isWrittenByOthers(tx, identity, build)) {
-      kept.add(identity);
-    }
-    await tx.query('ROLLBACK TO comparison; RELEASE comparison');
+const queryTableOf = (tokens: readonly string[]): QueryTable[] => {
+  const text = tokens.join(' ');
+  if (!head.test(text) || withoutRows.test(text)) {
+    return [];
   }
 
-  const writes = writesIn([...files.before, ...files.after, ...files.transform]);
-  const owned = names.length > 0 ? (await inventoryOf(tx, plan.name)).owned.map(({ oid }) => oid) : [];
-  return { own: own.map(({ identity }) => identity), owned, writes, kept, seen: new Set(), stale: [] };
-};
-
-type Existing = {
-  readonly identity: string;
-  readonly isView: boolean;
-  readonly isTemporary: boolean;
-  /** Whether TRUNCATE would fail for a foreign key, or empty another table too. */
-  readonly isNeeded: boolean;
-  readonly columns: readonly string[];
-};
-
-const existingTable = async (tx: Tx, name: string): Promise<Existing | undefined> => {
-  const { rows } = await tx.query<Existing>(
-    `SELECT identity, relkind = 'm' AS "isView", relpersistence = 't' AS "isTemporary",
-       relhassubclass OR EXISTS (SELECT FROM pg_constraint WHERE confrelid = c.oid AND conrelid <> c.oid) AS "isNeeded",
-       ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns
-     FROM pg_class c, pg_identify_object(c.tableoid, c.oid, 0) WHERE c.oid = to_regclass($1)`,
-    [name],
-  );
-  return rows[0];
-};
-
-type Run = (sql: string) => ReturnType<typeof runStatements>;
-
-/** Gives a relation the rows of its statement's query. Returns false if it cannot. */
-const refill = async (run: Run, { query, columns }: QueryTable, table: Existing): Promise<boolean> => {
-  if (table.isView) {
-    await run(`REFRESH MATERIALIZED VIEW ${table.identity}`);
-    return true;
+  const nameAt = tokens.findIndex((token) => /^exists$/i.test(token)) + 1;
+  const afterName = nameAt + (tokens[nameAt + 1] === '.' ? 3 : 1);
+  let asAt = afterName;
+  while (asAt < tokens.length && !/^as$/i.test(tokens[asAt] ?? '')) {
+    asAt = closingAt(tokens, asAt) + 1;
   }
 
-  const [result] = await run(`SELECT * FROM (${query}\n) AS result LIMIT 0`);
-  const names = result?.fields.map(({ name }, at) => columns[at] ?? name) ?? [];
-  if (table.isNeeded || !names.every((name) => table.columns.includes(name))) {
-    return false;
-  }
-
-  await run(
-    `TRUNCATE ${table.identity}; INSERT INTO ${table.identity} (${names.map(quoted).join(', ')}) OVERRIDING SYSTEM VALUE ${query}`,
-  );
-  return true;
+  const name = tokens.slice(nameAt, afterName).join('');
+  return asAt < tokens.length ? [{ name, query: tokens.slice(asAt + 1) }] : [];
 };
 
-/** Whether several transactions wrote a table's rows. This also shows the writes that earlier releases did not record. */
-const hasSeveralWriters = async (tx: Tx, identity: string): Promise<boolean> => {
-  const { rowCount } = await tx.query(
-    `SELECT FROM ${identity} WHERE NOT xmin = (SELECT xmin FROM ${identity} LIMIT 1) LIMIT 1`,
+const renewsView =
+  /^(?:refresh|drop) materialized view (?:concurrently |if exists )?(.+?)(?: with data| cascade)?$/i;
+
+/** The existing relations whose query the files will skip, and that no other statement fills. Each has that query. */
+const skippedQueries = async (db: Db, request: Request): Promise<Map<string, readonly string[]>> => {
+  const { plan, files } = request;
+  const statements = files.transform.flatMap(({ sql }) => spansOf(sql)).map(({ tokens }) => tokens);
+  const queryTables = statements.flatMap(queryTableOf);
+  const skipped = new Map<string, readonly string[]>();
+  if (queryTables.length === 0) {
+    return skipped;
+  }
+
+  const writes = writesIn(files.transform);
+  const views = statements.flatMap((tokens) => renewsView.exec(tokens.join(' '))?.[1] ?? []);
+
+  for (const { identity } of [...(await createdTables(db, plan)), ...(await unownedTables(db, request))]) {
+    const statement = queryTables.find(({ name }) => mayName(name, identity));
+    const isFilled =
+      hasWrite(writes, identity, 'empty', 'insert') || views.some((name) => mayName(name, identity));
+    if (statement && !isFilled) {
+      skipped.set(identity, statement.query);
+    }
+  }
+  return skipped;
+};
+
+/** The qualified names of the relations that will keep their earlier rows if the files run now. */
+export const staleTables = async (db: Db, request: Request): Promise<string[]> => [
+  ...(await skippedQueries(db, request)).keys(),
+];
+
+const callsVolatileFunction = async (db: Db, query: readonly string[]): Promise<boolean> => {
+  const called = query.filter((_, at) => query[at + 1] === '(').map(storedIdentifier);
+
+  const { rowCount } = await db.query(
+    "SELECT FROM pg_proc WHERE proname = ANY ($1) AND provolatile = 'v' LIMIT 1",
+    [called],
   );
   return rowCount === 1;
 };
 
-/** Refills a relation whose statement was skipped, unless that could lose rows. Returns false if it stays stale. */
-const catchUp = async (
-  { tx, run }: { tx: Tx; run: Run },
-  statement: QueryTable,
-  table: Existing,
-  { own, owned, writes, kept }: Refills,
-): Promise<boolean> => {
-  const { identity, isTemporary, isView } = table;
-  if (isTemporary) {
-    return refill(run, statement, table);
-  }
-
-  const isOwn = own.includes(identity);
-  const mayRefill = isOwn && (await isRepeatable(tx, statement.query, { owned, writes }));
-  if (isView) {
-    return mayRefill && refill(run, statement, table);
-  }
-  if (hasWrite(writes, identity, 'empty') && hasWrite(writes, identity, 'insert')) {
-    return true;
-  }
-
-  const isWritten =
-    kept.has(identity) ||
-    hasWrite(writes, identity, 'insert', 'change', 'empty') ||
-    (isOwn && (await hasSeveralWriters(tx, identity)));
-  if (isWritten) {
-    const [result] = await run(`SELECT FROM (${statement.query}\n) AS result LIMIT 1`);
-    return result?.rowCount === 0;
-  }
-  return mayRefill && refill(run, statement, table);
+const readsOtherTables = async (db: Db, query: readonly string[], known: number[]): Promise<boolean> => {
+  // An alias may have the name of a closed schema, for which to_regclass fails.
+  const { rowCount } = await db.query(
+    `SELECT FROM unnest($1::text[]) AS given
+     WHERE CASE WHEN NOT EXISTS (
+         SELECT FROM pg_namespace WHERE nspname = (parse_ident(given))[1] AND NOT has_schema_privilege(oid, 'USAGE'))
+       THEN to_regclass(given)::oid <> ALL ($2) END LIMIT 1`,
+    [tablesReadIn(query.join(' ')), known],
+  );
+  return rowCount === 1;
 };
 
-/** Runs a file of transform/, and fills the relations again whose query PostgreSQL skips. @throws TransformError */
-export const runRefilling = async (tx: Tx, { path, sql }: PlanSql, refills: Refills): Promise<void> => {
-  // Lines keep their numbers, for error messages.
-  const runAt = (offset: number, text: string) =>
-    runStatements(tx, { path, sql: '\n'.repeat(lineAt(sql, offset) - 1) + text });
-  let done = 0;
+/**
+ * Returns those of the `rebuilt` tables whose first rows a rebuild may not give back, such as a backup or a map to generated
+ * ids. The query of such a table reads a table that is neither copied nor rebuilt, or calls a volatile function, or a
+ * later statement alters the table.
+ */
+export const unrepeatableTables = async (
+  db: Db,
+  request: Request,
+  rebuilt: readonly TargetObject[],
+): Promise<string[]> => {
+  const known = relationOids([...rebuilt, ...(await relationsNamed(db, relationsOf(request.plan)))]);
+  const writes = writesIn(request.files.transform);
+  const unrepeatable: string[] = [];
 
-  for (const statement of queryTablesIn(sql)) {
-    const results = await runAt(done, sql.slice(done, statement.end));
-    done = statement.end;
-
-    const table = await existingTable(tx, statement.name);
-    if (!table || refills.seen.has(table.identity)) {
+  for (const [table, query] of await skippedQueries(db, request)) {
+    if (!rebuilt.some(({ identity }) => identity === table)) {
       continue;
     }
-    refills.seen.add(table.identity);
 
-    // A statement that ran its query reports itself as a SELECT.
-    const hasRun = results.at(-1)?.command === 'SELECT';
-    const run: Run = (text) => runAt(statement.start, text);
-    if (hasRun) {
-      refills.kept.delete(table.identity);
-    } else if (!(await catchUp({ tx, run }, statement, table, refills))) {
-      refills.stale.push(table.identity);
+    const isUnrepeatable =
+      hasWrite(writes, table, 'alter') ||
+      (await callsVolatileFunction(db, query)) ||
+      (await readsOtherTables(db, query, known));
+    if (isUnrepeatable) {
+      unrepeatable.push(table);
     }
   }
-
-  await runAt(done, sql.slice(done));
+  return unrepeatable;
 };

@@ -9,6 +9,7 @@ import { missingObject, runUnless } from '../state/savepoint.ts';
 import type { Build } from '../state/transformation.ts';
 import type { MigrateRequest } from './deps.ts';
 import { growingTables } from './growing-tables.ts';
+import { unrepeatableTables } from './query-tables.ts';
 import { TransformError } from './transform-failure.ts';
 import { protectedSettings, transformedObjects, writtenTables } from './transformed-objects.ts';
 
@@ -100,6 +101,12 @@ const refusalFor = async (
   const growing = await growingTables(tx, request, tables);
   if (growing.length > 0) {
     const reason = `${growing.join(', ')} has rows of earlier runs, because the files only add to it. Empty it in the files, or create it in ddl/ instead`;
+    return { reason, written };
+  }
+
+  const unrepeatable = await unrepeatableTables(tx, request, objects);
+  if (unrepeatable.length > 0) {
+    const reason = `${unrepeatable.join(', ')} has rows that its query may not give again, such as a backup or generated ids. Save any rows that you need, and drop it`;
     return { reason, written };
   }
   return undefined;

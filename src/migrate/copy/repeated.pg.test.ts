@@ -20,108 +20,85 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
       await work(project);
     });
 
-  it('fills the tables of CREATE … IF NOT EXISTS … AS again, also in a cutover', () =>
-    withPlan(async ({ write, run, sql, server, cutover, validate }) => {
+  const staleIn = (text: string | undefined) => text?.match(/[\w."]+(?= keeps its earlier rows)/g)?.sort();
+
+  it('names the tables of CREATE … IF NOT EXISTS … AS that keep their first rows, also in the certificate', () =>
+    withPlan(async ({ write, run, sql, server, validate }) => {
       await write(
         path,
-        `CREATE TABLE IF NOT EXISTS public.a AS SELECT id, credito::numeric * 1.0 AS credito FROM cota; -- one
-         ALTER TABLE public.a ADD IF NOT EXISTS nota text;
-         CREATE UNLOGGED TABLE IF NOT EXISTS public."B" (credito) WITH (fillfactor = 90) AS (SELECT sum(credito) FROM public.a) WITH DATA;
-         CREATE MATERIALIZED VIEW IF NOT EXISTS public.c AS TABLE public."B";
-         CREATE TEMP TABLE IF NOT EXISTS passo AS TABLE cota;
-         DROP TABLE IF EXISTS public.d;
-         CREATE TABLE IF NOT EXISTS public.d AS TABLE passo;
-         CREATE TABLE IF NOT EXISTS public.diario AS TABLE cota WITH NO DATA;
-         INSERT INTO public.diario SELECT * FROM cota WHERE id = 1`,
+        `CREATE TABLE IF NOT EXISTS public.a AS TABLE cota; -- one
+         ALTER TABLE public.a ALTER credito TYPE text;
+         CREATE UNLOGGED TABLE IF NOT EXISTS public."B" (credito) WITH (fillfactor = 90) AS (SELECT sum(credito) FROM cota) WITH DATA;
+         CREATE MATERIALIZED VIEW IF NOT EXISTS public.c AS TABLE public."B"`,
       );
-      const sums = ['a', '"B"', 'c', 'd'].map((name) => `SELECT sum(credito)::int FROM public.${name}`);
+      expect((await run()).stderr).not.toContain('Warning');
+
+      await server.run(sale);
+      const names = ['public."B"', 'public.a', 'public.c'];
+      expect(staleIn((await run()).stderr)).toEqual(names);
+      expect(staleIn((await validate()).notProven?.join(' '))).toEqual(names);
+      expect(await sql('SELECT count(*)::int FROM public.a')).toEqual([2]);
+    }));
+
+  it('names no such table that the files fill themselves, and finds no temporary one in a cutover', () =>
+    withPlan(async ({ write, run, sql, server, cutover }) => {
+      await write(path, 'CREATE TABLE IF NOT EXISTS public.a AS TABLE cota');
       await run();
-      await sql('CREATE VIEW public.painel AS TABLE public.a');
+      await write(
+        path,
+        `CREATE TABLE IF NOT EXISTS public.a AS TABLE cota WITH NO DATA; TRUNCATE public.a; INSERT INTO public.a TABLE cota;
+         CREATE MATERIALIZED VIEW IF NOT EXISTS public.b AS TABLE cota; REFRESH MATERIALIZED VIEW public.b;
+         DROP MATERIALIZED VIEW IF EXISTS public.c; CREATE MATERIALIZED VIEW IF NOT EXISTS public.c AS TABLE cota;
+         CREATE TEMP TABLE IF NOT EXISTS passo AS TABLE cota; UPDATE passo SET credito = credito * 2;
+         DROP TABLE IF EXISTS public.d; CREATE TABLE IF NOT EXISTS public.d AS TABLE passo`,
+      );
+      const sums = ['a', 'b', 'c', 'd'].map((name) => `SELECT sum(credito)::int FROM public.${name}`);
+      await run();
 
       await server.run(sale);
       expect((await run()).stderr).not.toContain('Warning');
-      expect(await sql(sums.join(';'))).toEqual([1000, 1000, 1000, 1000]);
-      expect(await sql('SELECT count(*)::int FROM public.diario')).toEqual([2]);
-      await validate();
-
-      await server.run('DELETE FROM dbo.Cota WHERE Id = 1');
       await cutover();
-      expect(await sql(sums.join(';'))).toEqual([900, 900, 900, 900]);
+      expect(await sql(sums.join(';'))).toEqual([1000, 1000, 1000, 2000]);
     }));
 
-  it('names such a table in the run and the certificate if a foreign key needs its rows', () =>
-    withPlan(async ({ write, run, sql, server, validate }) => {
-      const warning = 'public.a keeps its earlier rows';
-      await write(path, 'CREATE TABLE IF NOT EXISTS public.a AS TABLE cota');
-      await run();
-      await sql(`ALTER TABLE public.a ADD PRIMARY KEY (id);
-        CREATE TABLE public.lance (id int REFERENCES public.a ON DELETE CASCADE); INSERT INTO public.lance VALUES (1)`);
-
-      await server.run(sale);
-      expect((await run()).stderr).toContain(warning);
-      expect((await validate()).notProven?.join()).toContain(warning);
-      expect(await sql('TABLE public.lance')).toEqual([1]);
-    }));
-
-  it('never refills such a table if the files write it too, and warns only if its query has rows', () =>
+  it('builds such a table again after an edit, if its query can be repeated', () =>
     withPlan(async ({ write, run, sql }) => {
-      await write(
-        path,
-        `CREATE TABLE IF NOT EXISTS public.a AS (SELECT id FROM cota WHERE false);
-         INSERT INTO public.a SELECT count(*) FROM cota;
-         CREATE TABLE IF NOT EXISTS public.b AS SELECT 0 AS id;
-         DO $$ BEGIN INSERT INTO public.b SELECT max(id) + 1 FROM public.b; END $$`,
-      );
-      await run();
-
-      const { stderr } = await run();
-      expect(stderr.match(/\S+(?= keeps its earlier rows)/g)).toEqual(['public.b']);
-      expect(await sql('TABLE public.a; TABLE public.b ORDER BY id')).toEqual([2, 2, 0, 1, 2]);
+      for (const factor of [1, 2]) {
+        await write(
+          path,
+          `CREATE TABLE IF NOT EXISTS public.a AS SELECT sum(credito)::int * ${factor} FROM cota`,
+        );
+        expect((await run()).stderr).not.toContain('Warning');
+        expect(await sql('TABLE public.a')).toEqual([300 * factor]);
+      }
     }));
 
-  it('never refills such a table after someone else wrote it, until it is dropped', () =>
+  it.each([
+    'TABLE public.produto; UPDATE public.produto SET preco = preco + 1',
+    'TABLE public.produto; ALTER TABLE public.produto DROP IF EXISTS preco',
+    'SELECT id, gen_random_uuid() FROM cota',
+    'SELECT id, public.novo_id() FROM cota',
+    'TABLE cota; ALTER TABLE public.a ADD IF NOT EXISTS novo uuid DEFAULT gen_random_uuid()',
+  ])('keeps a backup or generated ids through runs and edits: %s', (query) =>
     withPlan(async ({ write, run, sql, server }) => {
-      const both = ['a', 'b'].map((name) => `CREATE TABLE IF NOT EXISTS public.${name} AS TABLE cota;`);
-      const sums = 'SELECT sum(credito)::int FROM public.a; SELECT sum(credito)::int FROM public.b';
-      await write(path, both.join(''));
+      await sql(`CREATE TABLE public.produto AS SELECT 1 AS preco;
+        CREATE FUNCTION public.novo_id() RETURNS uuid LANGUAGE sql RETURN gen_random_uuid()`);
+      await write(path, `CREATE TABLE IF NOT EXISTS public.a AS ${query}`);
       await run();
-      await sql('DELETE FROM public.a WHERE id = 1; UPDATE public.b SET credito = 1 WHERE id = 1');
+      const first = await sql('TABLE public.a');
 
-      await run();
-      expect((await run()).stderr).toContain('public.a keeps its earlier rows');
-      expect(await sql(sums)).toEqual([200, 201]);
-
-      // Release 0.10.0 recorded the hash of the edited rows, and nothing else.
-      await sql(
-        "DROP TABLE public.a; UPDATE lastro_migrate.transformations SET outcome = outcome::jsonb - 'build'",
-      );
-      await run();
       await server.run(sale);
       await run();
-      expect(await sql(sums)).toEqual([1000, 201]);
-    }));
-
-  it('never refills a backup of a table that the files change, or a table of generated ids', () =>
-    withPlan(async ({ write, run, sql, server }) => {
-      await sql(
-        'CREATE TABLE public.produto AS SELECT 1 AS preco; CREATE TABLE public.taxa AS SELECT 2 AS fator',
-      );
-      await write(
-        path,
-        `CREATE TABLE IF NOT EXISTS public.antes AS TABLE public.produto;
-         UPDATE public.produto SET preco = (SELECT sum(credito) FROM cota);
-         CREATE TABLE IF NOT EXISTS public.mapa AS SELECT id, gen_random_uuid() AS novo FROM cota;
-         CREATE TABLE IF NOT EXISTS public.total AS SELECT sum(credito * fator)::int AS total, now() FROM cota, public.taxa`,
-      );
+      await write('ddl/50-extra.sql', 'CREATE INDEX extra ON cota (credito)');
+      expect((await run()).stderr).toContain('public.a has rows that its query may not give again');
+      await write('transform/05-antes.sql', 'CREATE SCHEMA IF NOT EXISTS novo');
       await run();
-      const ids = await sql('TABLE public.mapa');
+      expect(await sql('TABLE public.a')).toEqual(first);
 
-      await server.run(sale);
-      const { stderr } = await run();
-      expect(stderr.match(/\S+(?= keeps its earlier rows)/g)).toEqual(['public.antes', 'public.mapa']);
-      expect(await sql('TABLE public.mapa')).toEqual(ids);
-      expect(await sql('TABLE public.antes; SELECT total FROM public.total')).toEqual([1, 2000]);
-    }));
+      await sql('DROP TABLE public.a');
+      expect((await run()).stderr).not.toContain('Warning');
+    }),
+  );
 
   const create = 'CREATE TABLE IF NOT EXISTS novo.proposta (id int PRIMARY KEY, credito int);';
   const fill = 'INSERT INTO novo.proposta SELECT id, credito FROM p.cota';
@@ -157,11 +134,12 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
       expect(await sql('SELECT credito FROM novo.proposta ORDER BY id')).toEqual([100, 200]);
     }));
 
-  it('takes over such a table if a file gives it the same rows again, as after a trial by hand', () =>
+  it('takes over such a table if the files give it the same rows again, as after a trial by hand', () =>
     withPlan(async ({ write, run, sql, server }) => {
       await run();
       await sql(`CREATE SCHEMA novo; ${refill}`);
-      await write(path, refill);
+      await write(path, `${create} TRUNCATE novo.proposta`);
+      await write('transform/20-carga.sql', fill);
       expect((await run()).stderr).not.toContain('rows that others wrote');
 
       await server.run(sale);

@@ -27,14 +27,15 @@ import {
   unownedTables,
 } from './foreign-tables.ts';
 import { changesPrivileges, lastingNotices } from './lasting-statements.ts';
-import { runRefilling, startRefills } from './query-tables.ts';
+import { staleTables } from './query-tables.ts';
 import { continueSerials } from './serials.ts';
 import { changeTarget, loadedRanges, markForReload, type Target } from './target.ts';
 import { forgetFailure, TransformError } from './transform-failure.ts';
-import { runCheck, runDeferred } from './transform-file.ts';
+import { runCheck, runDeferred, runStatements } from './transform-file.ts';
 import { newHorizon } from './transformed-objects.ts';
 import {
   createdTables,
+  type Harm,
   harmedBetween,
   hashTable,
   namedTables,
@@ -118,7 +119,6 @@ type Ran = {
   /** The tables that the files wrote, each with the files that changed a row of it. */
   readonly written: Map<string, string[]>;
   readonly stale: readonly string[];
-  readonly kept: readonly string[];
   /** The foreign tables in which the files changed or deleted rows. */
   readonly changed: readonly string[];
   /** The foreign tables that turned out to be the transformation's. */
@@ -129,15 +129,16 @@ type Ran = {
 const runFiles = async (
   tx: Tx,
   { plan, files }: Request,
-  { build, foreign }: { build: Build; foreign: readonly TransformedTable[] },
+  foreign: readonly TransformedTable[],
   onStart: (path: string | undefined) => void,
 ): Promise<Ran> => {
-  const refills = await startRefills(tx, { plan, files }, build);
+  // A cutover transforms twice on one connection, where IF NOT EXISTS would find the first run's temporary tables.
+  await tx.query('DISCARD TEMP');
+
+  const stale = await staleTables(tx, { plan, files });
   const writes = writesIn(files.transform);
-  const changed: string[] = [];
-  const refilled: string[] = [];
-  // After a COMMIT, there is no transaction in which to compare.
-  const comparable = files.transform.some(commits) ? [] : foreign;
+  const hasCommit = files.transform.some(commits);
+  const harms = new Map<string, Harm[]>();
   const writers = new Map<string, string[]>();
   let activity = await readActivity(tx);
 
@@ -149,17 +150,17 @@ const runFiles = async (
     }
 
     const before = activity;
-    await recordCreated(tx, plan.name, () => runRefilling(tx, file, refills));
+    await recordCreated(tx, plan.name, () => runStatements(tx, file));
     activity = await readActivity(tx);
 
-    const harms = harmedBetween(before, activity);
-    refilled.push(...(await refilledTables(tx, comparable, harms, writes)));
-
-    const harmed = harms.filter(
-      ({ name }) => foreign.some((table) => table.name === name) && !refilled.includes(name),
+    const harmed = harmedBetween(before, activity).filter(({ name }) =>
+      foreign.some((table) => table.name === name),
     );
-    requireNotEmptied(file.path, harmed, writes);
-    changed.push(...harmed.map(({ name }) => name));
+    harms.set(file.path, harmed);
+    // A later file's COMMIT would make the loss permanent.
+    if (hasCommit) {
+      requireNotEmptied(file.path, harmed, writes);
+    }
 
     for (const name of writtenBetween(before, activity)) {
       writers.set(name, [...(writers.get(name) ?? []), file.path]);
@@ -168,13 +169,22 @@ const runFiles = async (
 
   // Deferred triggers write now, before the tables are hashed.
   await runDeferred(tx);
+
+  // One file may empty a table, and a later one fill it. After a COMMIT, there is no transaction in which to compare.
+  const refilled = hasCommit ? [] : await refilledTables(tx, foreign, [...harms.values()].flat(), writes);
+  const changed: string[] = [];
+  for (const [path, ofFile] of harms) {
+    const harmed = ofFile.filter(({ name }) => !refilled.includes(name));
+    onStart(path);
+    requireNotEmptied(path, harmed, writes);
+    changed.push(...harmed.map(({ name }) => name));
+  }
   onStart(undefined);
 
   const written = activity.filter(({ name, isAddressed }) => isAddressed || writers.has(name));
   return {
     written: new Map(written.map(({ name }) => [name, writers.get(name) ?? []])),
-    stale: refills.stale,
-    kept: [...refills.kept],
+    stale,
     changed,
     refilled,
   };
@@ -256,7 +266,7 @@ export const transform = async (
   let failedFile: string | undefined;
   const runOnce = async (tx: Tx): Promise<Ran> => {
     let running: string | undefined;
-    return runFiles(tx, request, { build: due.build, foreign: foreignRows }, (path) => {
+    return runFiles(tx, request, foreignRows, (path) => {
       running = path;
     }).finally(() => {
       failedFile ??= running;
@@ -288,7 +298,6 @@ export const transform = async (
         foreign.filter((name) => !result.refilled.includes(name)),
       ),
       stale: result.stale,
-      kept: result.kept,
     };
     return recordSuccess(tx, request, {
       due,

@@ -69,15 +69,14 @@ const lostOnlyCascadedRows = async (db: Db, table: string, horizon: string | und
 };
 
 /** Whether someone else wrote a transformed table, or that is not known. An empty table has nothing to lose. */
-export const isWrittenByOthers = async (db: Db, identity: string, build: Build): Promise<boolean> => {
+const isWrittenByOthers = async (db: Db, identity: string, build: Build): Promise<boolean> => {
   const recorded = build.tables.find(({ name }) => name === identity);
   const { rows, hash } = await hashTable(db, identity);
   const isSame = recorded?.rows === rows && recorded.hash === hash;
   const hasShrunk = rows !== null && rows < (recorded?.rows ?? 0);
 
   const isIntact = isSame || (hasShrunk && (await lostOnlyCascadedRows(db, identity, build.horizon)));
-  const wasWritten = [...build.written, ...(build.kept ?? [])].includes(identity);
-  return rows !== 0 && (!isIntact || wasWritten);
+  return rows !== 0 && (!isIntact || build.written.includes(identity));
 };
 
 export const writtenTables = async (db: Db, { plan }: Request, build: Build): Promise<string[]> => {

@@ -29,10 +29,8 @@ export type Build = {
   readonly unowned: readonly string[];
   /** The unowned tables that had no rows of others when the files first wrote them. Missing if that is not known. */
   readonly claimed?: readonly string[] | undefined;
-  /** The tables whose `CREATE … IF NOT EXISTS … AS` was skipped, and that could not be filled again. */
+  /** The tables whose `CREATE … IF NOT EXISTS … AS` was skipped. */
   readonly stale?: readonly string[] | undefined;
-  /** The tables of a `CREATE … IF NOT EXISTS … AS` that someone else has written since that statement last ran. */
-  readonly kept?: readonly string[] | undefined;
   /** Why the last edit ran in place. `failingFiles` is the hash of the files, if they fail on an empty schema. */
   readonly obstacle?: { readonly reason: string; readonly failingFiles?: string } | undefined;
   /** The files' statements that grant or revoke privileges. */
@@ -91,7 +89,7 @@ export const differenceNotices = ({ obstacle, unowned, stale = [] }: Build): str
     ),
     ...stale.map(
       (name) =>
-        `${name} keeps its earlier rows: it exists, so the query of its CREATE … IF NOT EXISTS … AS did not run. End that statement with WITH NO DATA, and fill it with statements of its own.`,
+        `${name} keeps its earlier rows: it exists, so the query of its CREATE … IF NOT EXISTS … AS did not run. If it must follow the source, end that statement with WITH NO DATA, and add a TRUNCATE and an INSERT, or a REFRESH for a materialized view.`,
     ),
   ];
 };
