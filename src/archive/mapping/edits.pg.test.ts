@@ -109,6 +109,7 @@ it.each([
 });
 
 it.each([
+  ['"pendente"', '"pendente"},"statuses":{"Open":"pendente","Open":"concluida"', 'two values for statuses,'],
   ['"pendente"', '"pendente"},"statuses":{"Open":"concluida"', 'two values for statuses,'],
   ['"pendente"', '"pendente","Open":"cancelada","Open":"concluida"', 'two values for statuses.Open'],
   ['"pendente"', '"pendente","Open":"concluida"', 'two values for statuses.Open'],

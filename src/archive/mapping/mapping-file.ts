@@ -30,14 +30,19 @@ const isFinal = (status: unknown): boolean => finalStatuses.has(String(status));
 
 const isRequired = (name: string): boolean => requiredKeys.some((key) => key === name);
 
-const statusesIn = (block: unknown): Map<string, unknown> => new Map(Object.entries(block ?? {}));
+/** The entries of a `statuses` block, with one for each value of a repeated status. */
+const statusesIn = (block: unknown): [string, unknown][] =>
+  Object.entries(block ?? {}).flatMap(([name, status]) =>
+    (status instanceof Conflict ? status.values : [status]).map((value): [string, unknown] => [name, value]),
+  );
 
-/** Whether the last of several `statuses` blocks makes no status final that an earlier one calls open. */
+/** Whether the last of several `statuses` blocks makes no status final that any entry calls open. */
 const agreeOnOpenStatuses = (blocks: readonly unknown[]): boolean => {
-  const last = statusesIn(blocks.at(-1));
-  const stated = blocks.flatMap((block) => [...statusesIn(block)]);
+  const last = new Map(statusesIn(blocks.at(-1)));
 
-  return stated.every(([name, status]) => isFinal(status ?? name) || !isFinal(last.get(name) ?? name));
+  return blocks
+    .flatMap(statusesIn)
+    .every(([name, status]) => isFinal(status ?? name) || !isFinal(last.get(name) ?? name));
 };
 
 /** Whether the value that counts for a key cannot make a run delete the wrong items, or misstate them in a receipt. */
