@@ -39,7 +39,7 @@ const queryTableOf = (tokens: readonly string[]): QueryTable[] => {
 const renewsView =
   /^(?:refresh|drop) materialized view (?:concurrently |if exists )?(.+?)(?: with data| cascade)?$/i;
 
-/** The existing relations whose query the files will skip, and that no other statement fills. Each has that query. */
+/** The existing relations whose query the files will skip, and that no other statement renews. Each has that query. */
 const skippedQueries = async (db: Db, request: Request): Promise<Map<string, readonly string[]>> => {
   const { plan, files } = request;
   const statements = files.transform.flatMap(({ sql }) => spansOf(sql)).map(({ tokens }) => tokens);
@@ -54,19 +54,19 @@ const skippedQueries = async (db: Db, request: Request): Promise<Map<string, rea
 
   for (const { identity } of [...(await createdTables(db, plan)), ...(await unownedTables(db, request))]) {
     const statement = queryTables.find(({ name }) => mayName(name, identity));
-    const isFilled =
-      hasWrite(writes, identity, 'empty', 'insert') || views.some((name) => mayName(name, identity));
-    if (statement && !isFilled) {
+    const isRenewed = hasWrite(writes, identity, 'empty') || views.some((name) => mayName(name, identity));
+    if (statement && !isRenewed) {
       skipped.set(identity, statement.query);
     }
   }
   return skipped;
 };
 
-/** The qualified names of the relations that will keep their earlier rows if the files run now. */
-export const staleTables = async (db: Db, request: Request): Promise<string[]> => [
-  ...(await skippedQueries(db, request)).keys(),
-];
+/** The qualified names of the relations that will have only their earlier rows if the files run now. */
+export const staleTables = async (db: Db, request: Request): Promise<string[]> => {
+  const skipped = await skippedQueries(db, request);
+  return [...skipped.keys()].filter((table) => !hasWrite(writesIn(request.files.transform), table, 'insert'));
+};
 
 const callsVolatileFunction = async (db: Db, query: readonly string[]): Promise<boolean> => {
   const called = query.filter((_, at) => query[at + 1] === '(').map(storedIdentifier);
@@ -78,13 +78,12 @@ const callsVolatileFunction = async (db: Db, query: readonly string[]): Promise<
   return rowCount === 1;
 };
 
+/** A file may change the search path, so a bare name is looked for in every schema. */
 const readsOtherTables = async (db: Db, query: readonly string[], known: number[]): Promise<boolean> => {
-  // An alias may have the name of a closed schema, for which to_regclass fails.
   const { rowCount } = await db.query(
-    `SELECT FROM unnest($1::text[]) AS given
-     WHERE CASE WHEN NOT EXISTS (
-         SELECT FROM pg_namespace WHERE nspname = (parse_ident(given))[1] AND NOT has_schema_privilege(oid, 'USAGE'))
-       THEN to_regclass(given)::oid <> ALL ($2) END LIMIT 1`,
+    `SELECT FROM unnest($1::text[]) AS given, parse_ident(given) AS parts, pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+     WHERE relname = parts[cardinality(parts)]::name AND (cardinality(parts) = 1 OR nspname = parts[1])
+     GROUP BY given HAVING NOT bool_or(c.oid = ANY ($2)) LIMIT 1`,
     [tablesReadIn(query.join(' ')), known],
   );
   return rowCount === 1;

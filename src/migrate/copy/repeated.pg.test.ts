@@ -63,10 +63,12 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
 
   it('builds such a table again after an edit, if its query can be repeated', () =>
     withPlan(async ({ write, run, sql }) => {
+      await sql('CREATE TABLE public.credito ()');
+
       for (const factor of [1, 2]) {
         await write(
           path,
-          `CREATE TABLE IF NOT EXISTS public.a AS SELECT sum(credito)::int * ${factor} FROM cota`,
+          `CREATE TABLE IF NOT EXISTS public.a AS SELECT sum(credito)::int * ${factor} FROM (SELECT id, credito FROM cota) AS c`,
         );
         expect((await run()).stderr).not.toContain('Warning');
         expect(await sql('TABLE public.a')).toEqual([300 * factor]);
@@ -78,12 +80,14 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
     'TABLE public.produto; ALTER TABLE public.produto DROP IF EXISTS preco',
     'SELECT id, gen_random_uuid() FROM cota',
     'SELECT id, public.novo_id() FROM cota',
+    'SELECT preco FROM cota, ONLY produto; UPDATE produto SET preco = preco + 1',
+    'SELECT gen_random_uuid() AS id; INSERT INTO public.a SELECT id FROM public.a WHERE id NOT IN (TABLE public.a)',
     'TABLE cota; ALTER TABLE public.a ADD IF NOT EXISTS novo uuid DEFAULT gen_random_uuid()',
   ])('keeps a backup or generated ids through runs and edits: %s', (query) =>
     withPlan(async ({ write, run, sql, server }) => {
       await sql(`CREATE TABLE public.produto AS SELECT 1 AS preco;
         CREATE FUNCTION public.novo_id() RETURNS uuid LANGUAGE sql RETURN gen_random_uuid()`);
-      await write(path, `CREATE TABLE IF NOT EXISTS public.a AS ${query}`);
+      await write(path, `SET LOCAL search_path = p, public; CREATE TABLE IF NOT EXISTS public.a AS ${query}`);
       await run();
       const first = await sql('TABLE public.a');
 
@@ -140,11 +144,12 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
       await sql(`CREATE SCHEMA novo; ${refill}`);
       await write(path, `${create} TRUNCATE novo.proposta`);
       await write('transform/20-carga.sql', fill);
+      await write('transform/30-centavos.sql', 'UPDATE novo.proposta SET credito = credito * 100');
       expect((await run()).stderr).not.toContain('rows that others wrote');
 
       await server.run(sale);
       await run();
-      expect(await sql('SELECT sum(credito)::int FROM novo.proposta')).toEqual([1000]);
+      expect(await sql('SELECT sum(credito)::int FROM novo.proposta')).toEqual([100_000]);
     }));
 
   it('warns of other changes to such a table', () =>

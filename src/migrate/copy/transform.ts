@@ -139,6 +139,7 @@ const runFiles = async (
   const writes = writesIn(files.transform);
   const hasCommit = files.transform.some(commits);
   const harms = new Map<string, Harm[]>();
+  const refilled: string[] = [];
   const writers = new Map<string, string[]>();
   let activity = await readActivity(tx);
 
@@ -157,9 +158,13 @@ const runFiles = async (
       foreign.some((table) => table.name === name),
     );
     harms.set(file.path, harmed);
-    // A later file's COMMIT would make the loss permanent.
     if (hasCommit) {
+      // There may be no transaction in which to compare, and a later COMMIT would make the loss permanent.
       requireNotEmptied(file.path, harmed, writes);
+    } else {
+      // One file may empty a table, and a later one fill it.
+      const undecided = foreign.filter(({ name }) => !refilled.includes(name));
+      refilled.push(...(await refilledTables(tx, undecided, [...harms.values()].flat(), writes)));
     }
 
     for (const name of writtenBetween(before, activity)) {
@@ -170,8 +175,6 @@ const runFiles = async (
   // Deferred triggers write now, before the tables are hashed.
   await runDeferred(tx);
 
-  // One file may empty a table, and a later one fill it. After a COMMIT, there is no transaction in which to compare.
-  const refilled = hasCommit ? [] : await refilledTables(tx, foreign, [...harms.values()].flat(), writes);
   const changed: string[] = [];
   for (const [path, ofFile] of harms) {
     const harmed = ofFile.filter(({ name }) => !refilled.includes(name));

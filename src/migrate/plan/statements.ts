@@ -134,11 +134,34 @@ export const describeStatement = (text: string): Statement => {
 export const statementsOf = (sql: string): Statement[] =>
   spansOf(sql).map(({ tokens }) => describeStatement(tokens.join(' ')));
 
-const readPattern = new RegExp(`(?<=(?:^| )(?:from|join|table|,) )${path}`, 'giu');
+const leadingPath = new RegExp(`^${path}`, 'u');
 
-/** The names in a statement's text that may be tables that it reads. A name after a comma may also be a column. */
-export const tablesReadIn = (text: string): string[] =>
-  [...text.replaceAll(/'(?:[^']|'')*'/g, "''").matchAll(readPattern)].map(([name]) => name);
+/** The keywords that begin a clause with a list. */
+const listKeyword = /^(select|from|by|set|returning|values|window)$/i;
+
+/** The names in a statement's text that may be tables that it reads. */
+export const tablesReadIn = (text: string): string[] => {
+  const tokens = spansOf(text).flatMap((span) => span.tokens);
+  const names: string[] = [];
+  // The current clause at each depth of parentheses.
+  const clauses = [''];
+
+  for (const [at, token] of tokens.entries()) {
+    if (token === '(') {
+      clauses.push(/^(from|join)$/i.test(tokens[at - 1] ?? '') ? 'from' : '');
+    } else if (token === ')') {
+      clauses.pop();
+    } else if (listKeyword.test(token)) {
+      clauses.splice(-1, 1, token.toLowerCase());
+    }
+
+    const continuesFrom = /^[,(]$/.test(token) && clauses.at(-1) === 'from';
+    if (continuesFrom || /^(from|join|table|only)$/i.test(token)) {
+      names.push(...(leadingPath.exec(tokens.slice(at + 1, at + 4).join(' '))?.slice(0, 1) ?? []));
+    }
+  }
+  return names;
+};
 
 /** The offset of the statement that has `index` others before it. */
 export const statementStart = (sql: string, index: number): number | undefined => spansOf(sql)[index]?.start;
