@@ -246,7 +246,7 @@ describe('the reconciliation', () => {
     expect(reconciliation).toMatchObject({ finished: true, unconfirmedMandates: 1 });
 
     // The other lost order's contract has a CPF, which the journal must not keep.
-    expect(undoneText(reconciliation.undone).filter((line) => line.includes('CCB'))).toEqual([
+    expect(undoneText(reconciliation.undone).filter((line) => /\bCCB/.test(line))).toEqual([
       expect.stringMatching(`LOST .*${keys.lostOpen}.*area JUR01, contract "CCB 2026/17"`),
     ]);
   });
