@@ -4,6 +4,7 @@ import { type Random, random } from '../../sandbox/random.ts';
 import { order } from '../../test/archive/test-archive.ts';
 import { type ErasureDesk, openErasureDesk } from '../../test/erasure/erasure-desk.ts';
 import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
+import { combinationsOf } from '../../test/services/builders/mandates.ts';
 import { times } from '../../test/services/runner/times.ts';
 import type { ChangeView } from '../mandates/changes/schema.ts';
 import type { PersonErased } from './erase.ts';
@@ -36,7 +37,7 @@ const enter = async (cnpj: string, people: Person[]): Promise<void> => {
 };
 
 /** Places an order that stays open, is withdrawn, or was withdrawn before its retention period. */
-const placeOrder = async ({ pick }: Random, cnpj: string, contractId: string): Promise<string> => {
+const placeOrder = async ({ pick }: Random, cnpj: string, contractId: string) => {
   const { orderKey } = await desk.orderFor(cnpj, { contractId });
   const fate = pick(['open', 'withdrawn', 'old', 'old']);
   if (fate !== 'open') {
@@ -50,7 +51,7 @@ const placeOrder = async ({ pick }: Random, cnpj: string, contractId: string): P
       [orderKey],
     );
   }
-  return orderKey;
+  return { orderKey, isOpen: fate === 'open' };
 };
 
 /** Gives a person two companies, orders in the desk and the archive, lake rows, and perhaps a legal hold. */
@@ -63,9 +64,18 @@ const populate = async (seed: number): Promise<string> => {
 
   for (const cnpj of [cnpjNumber(3000 + seed), cnpjNumber(4000 + seed)]) {
     await enter(cnpj, [her, him]);
-    holdable.push(cnpj, await placeOrder(chance, cnpj, chance.pick([contract, `OUTRO-${seed}`])));
-    if (chance.pick([true, false])) {
+    const { orderKey, isOpen } = await placeOrder(chance, cnpj, chance.pick([contract, `OUTRO-${seed}`]));
+    holdable.push(cnpj, orderKey);
+
+    const hasLeft = chance.pick([true, false]);
+    if (hasLeft) {
       await enter(cnpj, [him]);
+    }
+    // A worker decides the open order again, which must not be taken for an effect of the erasure.
+    if (hasLeft && isOpen) {
+      await desk.until(orderKey, (view) => combinationsOf(view).join() === him.name, {
+        as: await desk.own(),
+      });
     }
   }
 
