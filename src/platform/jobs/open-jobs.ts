@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { PgBoss } from 'pg-boss';
 import manifest from 'pg-boss/package.json' with { type: 'json' };
 import { commandJobConnections } from '../connection-budget.ts';
@@ -179,9 +180,13 @@ export const openJobs = async ({
       stopMaintenance?.();
       // pg-boss itself fails the jobs that outlast the grace period. It must stop fetching at once, even if the
       // database is slow to answer.
-      closed ??= Promise.all([
-        allowRetry(execution, [...execution.running]),
-        boss.stop({ graceful: true, timeout: graceMs, close: true }),
+      closed ??= Promise.race([
+        Promise.all([
+          allowRetry(execution, [...execution.running]),
+          boss.stop({ graceful: true, timeout: graceMs, close: true }),
+        ]),
+        // pg-boss can use the grace period twice, and then waits without limit for a query on a lost connection.
+        sleep(2 * graceMs + 10_000, undefined, { ref: false }),
       ]).then(() => {});
       return closed;
     },
