@@ -65,7 +65,9 @@ const skippedQueries = async (db: Db, request: Request): Promise<Map<string, rea
 /** The qualified names of the relations that will have only their earlier rows if the files run now. */
 export const staleTables = async (db: Db, request: Request): Promise<string[]> => {
   const skipped = await skippedQueries(db, request);
-  return [...skipped.keys()].filter((table) => !hasWrite(writesIn(request.files.transform), table, 'insert'));
+  const writes = skipped.size > 0 ? writesIn(request.files.transform) : [];
+
+  return [...skipped.keys()].filter((table) => !hasWrite(writes, table, 'insert'));
 };
 
 const callsVolatileFunction = async (db: Db, query: readonly string[]): Promise<boolean> => {
