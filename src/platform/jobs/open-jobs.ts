@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { callbackify } from 'node:util';
+import type pg from 'pg';
 import { PgBoss } from 'pg-boss';
 import manifest from 'pg-boss/package.json' with { type: 'json' };
 import { commandJobConnections } from '../connection-budget.ts';
@@ -62,6 +63,15 @@ const hasJobSchema = async (url: string): Promise<boolean> => {
 };
 
 /**
+ * The options of pg-boss's connections. pg-boss replaces the pool's `onConnect` hook with its own, so the hook
+ * `verify` prepares each new connection instead.
+ */
+const bossConnection = async (url: string, acceptsReadOnly: boolean): Promise<pg.PoolConfig> => {
+  const { onConnect, ...options } = connectionOptions(url, { acceptsReadOnly });
+  return withChosenTls({ ...options, verify: callbackify(onConnect) });
+};
+
+/**
  * Opens the job system on PostgreSQL (pg-boss) and declares the queues.
  * `works: false` is for processes that only add jobs (the API): no maintenance, no polling, no schedules.
  */
@@ -90,7 +100,7 @@ export const openJobs = async ({
   metrics?: Metrics;
 }): Promise<Jobs> => {
   const boss = new PgBoss({
-    ...(await withChosenTls(connectionOptions(url, { acceptsReadOnly: isReadOnly }))),
+    ...(await bossConnection(url, isReadOnly)),
     application_name: 'lastro-jobs',
     createSchema: !isReadOnly && !(await hasJobSchema(url)),
     migrate: !isReadOnly,
@@ -180,13 +190,9 @@ export const openJobs = async ({
       stopMaintenance?.();
       // pg-boss itself fails the jobs that outlast the grace period. It must stop fetching at once, even if the
       // database is slow to answer.
-      closed ??= Promise.race([
-        Promise.all([
-          allowRetry(execution, [...execution.running]),
-          boss.stop({ graceful: true, timeout: graceMs, close: true }),
-        ]),
-        // pg-boss can use the grace period twice, and then waits without limit for a query on a lost connection.
-        sleep(2 * graceMs + 10_000, undefined, { ref: false }),
+      closed ??= Promise.all([
+        allowRetry(execution, [...execution.running]),
+        boss.stop({ graceful: true, timeout: graceMs, close: true }),
       ]).then(() => {});
       return closed;
     },

@@ -97,7 +97,7 @@ export const connectionOptions = (
     acceptsReadOnly,
     setUp,
   }: ConnectionLimits = {},
-): pg.PoolConfig => {
+): pg.PoolConfig & { onConnect: (client: pg.ClientBase) => Promise<void> } => {
   const options = clientOptions(url);
   const watch = watchConnections(options, idleCheckMs);
   return {
