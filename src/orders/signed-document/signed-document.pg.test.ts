@@ -200,9 +200,15 @@ describe('a signed PDF', () => {
     await storeCompany(cnpj, [biaCpf]);
     expect((await send(stamped, withTimestamps)).body.signingState).toBe('signed');
     expect((await send(claimed, withClaims)).body).toMatchObject({
-      signing: { state: 'awaiting_signatures', hold: { reason: 'needs_review' } },
+      signingState: 'awaiting_signatures',
       signedDocument: { standings: ['unconfirmed', 'counts'] },
     });
+
+    // The order is on hold as `changed` while a worker follows the new mandate, which can happen at any moment here.
+    const followed = await desk.until(claimed, ({ signing }) => signing?.hold?.reason !== 'changed', {
+      as: await desk.own(),
+    });
+    expect(followed.signing?.hold?.reason).toBe('needs_review');
   });
 
   it("a signed document upload requires the write scope, the order's area and a PDF body", async () => {
