@@ -10,6 +10,7 @@ import type { SubjectReport } from '../../src/privacy/access/answer.ts';
 import { register as eraseCommand } from '../../src/privacy/cli.ts';
 import type { Leftovers } from '../../src/privacy/leftovers.ts';
 import { type CommandRun, runCommand } from '../services/builders/command-line.ts';
+import { eventually } from '../services/builders/desk.ts';
 import { type MandatesDesk, openMandatesDesk } from '../services/builders/mandates.ts';
 
 export const [gaspar, osvaldo] = ['93000455558', '93000566627'];
@@ -35,6 +36,12 @@ export const listed = ({ remaining, expiring }: Leftovers): string[] =>
  * everything, rather than relying on Lastro's own list of where personal data is stored.
  */
 const placesWith = async (desk: MandatesDesk, words: readonly string[]): Promise<string[]> => {
+  // The queue of changed mandates holds their CPFs until the worker's next round.
+  await eventually(
+    'the worker to follow the changed mandates',
+    async () => (await desk.db.query('SELECT FROM mudancas_a_propagar')).rowCount === 0 || undefined,
+  );
+
   const has = (text: string): boolean => words.some((word) => text.includes(word));
   const found = new Set<string>();
   const { rows: tables } = await desk.db.query<{ name: string }>(
