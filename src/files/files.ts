@@ -34,7 +34,7 @@ export { requireOneTable, splitMemberPath } from './staging/members.ts';
 export { isPartitionFolder, partitionsOf } from './staging/partitions.ts';
 export { noteJsonRecords, stageAsUtf8, stageForQuery } from './staging/query-files.ts';
 export { type StageRowsOptions, stageRows } from './staging/staged-rows.ts';
-export { commonType } from './staging/unify.ts';
+export { commonType, isNarrowerType } from './staging/unify.ts';
 export {
   type Column,
   type ColumnOptions,

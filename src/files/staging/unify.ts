@@ -20,3 +20,11 @@ export const commonType = <Type extends string>(a: Type, b: Type): Type => {
   };
   return common() as Type;
 };
+
+/** Whether `type` widens to `other`, or has fewer decimal places. */
+export const isNarrowerType = (type: string, other: string): boolean => {
+  const [first, second] = [decimalOf(type), decimalOf(other)];
+  const hasFewerPlaces = first !== undefined && second !== undefined && first.scale < second.scale;
+
+  return hasFewerPlaces || (type !== other && commonType(type, other) === other);
+};

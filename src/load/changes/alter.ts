@@ -138,17 +138,17 @@ const requestedRecipe = (
     return { recipe: restated(stored, request), notices: [] };
   }
 
-  const { edited, earlier } = differingTypes(table, given);
+  const { edited, narrower } = differingTypes(table, given);
   const stated = edited.map(({ name }) => [name, { ...given.columns[name], widens: undefined }]);
   const columns = { ...given.columns, ...Object.fromEntries(stated) };
 
   return {
     recipe: restated(replacedRecipe(stored, { ...given, columns }), request),
-    notices: earlier
+    notices: narrower
       .filter(({ name }) => !optionFor(request.reader.types, name))
       .map(
         ({ name, type, stored: current }) =>
-          `${name} stays ${current}, to which it has changed from ${type}; to change it back, remove its \`widens: true\` from the recipe`,
+          `${name} stays ${current}, because the recipe's ${type} may widen; to convert the column, remove its \`widens: true\` from the recipe`,
       ),
   };
 };

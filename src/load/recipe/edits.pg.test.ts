@@ -36,6 +36,23 @@ it('a recipe that was saved before a column widened keeps the wider type, and sa
   });
 });
 
+it("another table's recipe narrows no column, unless its type is stated", async () => {
+  await t.load(await t.file('sample.csv', 'agencia,valor\n123,10.50\n'), 'r.sample');
+  const recipe = await recipeOf('r.sample');
+  await t.load(await t.file('padded.csv', 'agencia,valor\n0123,10.505\n'), 'r.padded');
+
+  expect(await alter('r.padded', recipe)).toMatchObject({
+    rewrittenRows: 0,
+    notices: [
+      expect.stringContaining('agencia stays string'),
+      expect.stringContaining('valor stays decimal'),
+    ],
+  });
+  expect(await alter('r.padded', recipe.replace(/ *widens: true\n/, ''))).toMatchObject({
+    columns: [{ type: 'long' }, { type: 'decimal(18,3)' }],
+  });
+});
+
 it('a load names a day whose file was removed, and the readers that it no longer states', async () => {
   const flags = ['--from-name', 'd_{dia:yyyyMMdd}.csv', '--replace-by', 'dia'];
   const load = async (...more: string[]) =>

@@ -1,9 +1,8 @@
 import { z } from 'zod';
-import { commonType, fixedLayoutSchema } from '../../files/files.ts';
+import { fixedLayoutSchema, isNarrowerType } from '../../files/files.ts';
 import { columnType, isTimeZone, rememberedOptions } from '../../files/reader-options.ts';
 import {
   currentSchema,
-  isSameType,
   type Lake,
   type LiveFile,
   type PrimitiveType,
@@ -125,25 +124,23 @@ export const recipeOf = async (lake: Lake, table: Table): Promise<Recipe> => {
 };
 
 /**
- * Finds the inferred types (`widens: true`) in which a given recipe differs from the table. A type that the column
- * once had is `earlier`: the recipe may have been saved before the column widened. Any other was `edited`.
+ * Finds the inferred types (`widens: true`) in which a given recipe differs from the table. A `narrower` type may be from
+ * before the column widened, or from another table's files. Any other was `edited`.
  */
 export const differingTypes = (
   table: Table,
   given: Recipe,
-): Record<'edited' | 'earlier', (NamedColumn & { readonly stored: PrimitiveType })[]> => {
-  const hadType = ({ name, type }: NamedColumn): boolean =>
-    table.metadata.schemas.some(({ fields }) =>
-      fields.some((field) => field.name === name && isSameType(field.type, type)),
-    );
-
+): Record<'edited' | 'narrower', (NamedColumn & { readonly stored: PrimitiveType })[]> => {
   const differing = columnsOf(table).flatMap(({ name, type: stored }) => {
     const { type, widens } = columnIn(given, name) ?? {};
     return type && widens && type !== stored ? [{ name, type, stored }] : [];
   });
-  const isEarlier = (column: (typeof differing)[number]): boolean =>
-    hadType(column) && commonType(column.type, column.stored) === column.stored;
-  return { edited: differing.filter((column) => !isEarlier(column)), earlier: differing.filter(isEarlier) };
+  const isNarrower = ({ type, stored }: (typeof differing)[number]): boolean => isNarrowerType(type, stored);
+
+  return {
+    edited: differing.filter((column) => !isNarrower(column)),
+    narrower: differing.filter(isNarrower),
+  };
 };
 
 /**
