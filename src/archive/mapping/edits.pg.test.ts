@@ -101,6 +101,9 @@ it('only warns of a status whose two values are both final', async () => {
 it.each([
   ['statuses', '{"Completed":"cancelada"}'],
   ['version', '2'],
+  ['statuses', '{"Completed":null}'],
+  ['Completed', 'null'],
+  ['attributes', JSON.stringify({ ...JSON.parse(mapping).attributes, valor_reais: undefined })],
 ])('only warns of an earlier value of %s that opens no status', async (key, value) => {
   await edit(`"${key}":`, `"${key}":${value},"${key}":`);
 
@@ -108,11 +111,14 @@ it.each([
   expect(await doctor()).not.toContain('two values');
 });
 
+const otherDate = JSON.stringify({ ...JSON.parse(mapping).attributes, data_criacao: 'other' });
+
 it.each([
   ['"pendente"', '"pendente"},"statuses":{"Open":"pendente","Open":"concluida"', 'two values for statuses,'],
   ['"pendente"', '"pendente"},"statuses":{"Open":"concluida"', 'two values for statuses,'],
   ['"pendente"', '"pendente","Open":"cancelada","Open":"concluida"', 'two values for statuses.Open'],
   ['"pendente"', '"pendente","Open":"concluida"', 'two values for statuses.Open'],
+  ['"reason"}', `"reason"},"attributes":${otherDate}`, 'two values for attributes,'],
   ['"pendente"', 'null,"Open":"pendente"', 'statuses.Open is given twice'],
   ['"reason"', '"why","motivo_encerramento":"reason"', 'attributes.motivo_encerramento is given twice'],
   ['contract.amount', 'total', 'no value for the amount in 1 archived order that had one, such as 1'],

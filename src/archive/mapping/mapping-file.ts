@@ -36,13 +36,21 @@ const statusesIn = (block: unknown): [string, unknown][] =>
     (status instanceof Conflict ? status.values : [status]).map((value): [string, unknown] => [name, value]),
   );
 
-/** Whether the last of several `statuses` blocks makes no status final that any entry calls open. */
+/** Whether the last of several `statuses` blocks makes no status final that any entry calls open. Null says nothing. */
 const agreeOnOpenStatuses = (blocks: readonly unknown[]): boolean => {
   const last = new Map(statusesIn(blocks.at(-1)));
 
   return blocks
     .flatMap(statusesIn)
-    .every(([name, status]) => isFinal(status ?? name) || !isFinal(last.get(name) ?? name));
+    .every(([name, status]) => status === null || isFinal(status) || !isFinal(last.get(name) ?? name));
+};
+
+/** Whether several `attributes` blocks differ only in optional attributes. */
+const agreeOnRequired = (blocks: readonly unknown[]): boolean => {
+  const places = blocks.flatMap((block) => Object.entries(block ?? {})).filter(([name]) => isRequired(name));
+  const last = new Map(places);
+
+  return places.every(([name, place]) => !(place instanceof Conflict) && place === last.get(name));
 };
 
 /** Whether the value that counts for a key cannot make a run delete the wrong items, or misstate them in a receipt. */
@@ -51,7 +59,7 @@ const isCorrectable = ({ path: [section = '', name], values }: RepeatedKey): boo
     return agreeOnOpenStatuses(name === undefined ? values : values.map((status) => ({ [name]: status })));
   }
   if (section === 'attributes') {
-    return name !== undefined && !isRequired(name);
+    return name === undefined ? agreeOnRequired(values) : !isRequired(name);
   }
   return ['version', 'participant', 'deskOrderKey', 'index', 'timeZone'].includes(section);
 };
