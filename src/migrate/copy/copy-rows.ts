@@ -2,7 +2,6 @@ import pg from 'pg';
 import { ExpectedError } from '../../platform/errors.ts';
 import { copyInto } from '../../platform/postgres/copy.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
-import { conversionAdvice, isAmbiguousDate, parsesDates } from '../plan/conversions.ts';
 import { isRespelled, respeller } from '../plan/numbers.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
 import { keyPositionReader, targetColumns } from '../state/key-position.ts';
@@ -52,24 +51,15 @@ const placeOf = async (table: PlanTable, text: RowsText, error: pg.DatabaseError
 
 /**
  * Spells numbers for the types that the plan gives them.
- * @throws ExpectedError for a number that PostgreSQL would round, or a text that it may read as another date
+ * @throws ExpectedError for a number that PostgreSQL would round
  */
 const respelled = (table: PlanTable, text: RowsText): ReturnType<RowsText> => {
   const columns = table.columns.flatMap((column, at) =>
     isRespelled(column) ? { ...column, at, respell: respeller(column) } : [],
   );
-  const dates = table.columns.flatMap((column, at) => (parsesDates(column) ? { ...column, at } : []));
-  if (columns.length + dates.length === 0) return text();
+  if (columns.length === 0) return text();
 
   return mapRows(text(), (fields) => {
-    const doubtful = dates.find(({ at }) => isAmbiguousDate(fields[at] ?? ''));
-    if (doubtful) {
-      throw new MisfitError(
-        `Cannot load ${placeText(table, doubtful.target, fields.join('\t'))}: the text neither begins with yyyy-mm-dd nor names its month, so ${doubtful.targetType} could exchange its day and month. ${conversionAdvice}`,
-        1,
-      );
-    }
-
     for (const { at, respell, target, targetType } of columns) {
       const value = respell(fields[at] ?? '');
       if (value === undefined) {

@@ -70,11 +70,13 @@ export const staleTables = async (db: Db, request: Request): Promise<string[]> =
   return [...skipped.keys()].filter((table) => !hasWrite(writes, table, 'insert'));
 };
 
-const callsVolatileFunction = async (db: Db, query: readonly string[]): Promise<boolean> => {
+/** Whether the query calls a volatile function, or a user's function that may read a table. */
+const callsUnrepeatable = async (db: Db, query: readonly string[]): Promise<boolean> => {
   const called = query.filter((_, at) => query[at + 1] === '(').map(storedIdentifier);
 
   const { rowCount } = await db.query(
-    "SELECT FROM pg_proc WHERE proname = ANY ($1) AND provolatile = 'v' LIMIT 1",
+    `SELECT FROM pg_proc WHERE proname = ANY ($1)
+       AND (provolatile = 'v' OR provolatile = 's' AND pronamespace <> 'pg_catalog'::regnamespace) LIMIT 1`,
     [called],
   );
   return rowCount === 1;
@@ -93,8 +95,8 @@ const readsOtherTables = async (db: Db, query: readonly string[], known: number[
 
 /**
  * Returns those of the `rebuilt` tables whose first rows a rebuild may not give back, such as a backup or a map to generated
- * ids. The query of such a table reads a table that is neither copied nor rebuilt, or calls a volatile function, or a
- * later statement alters the table.
+ * ids. The query of such a table reads a table that is neither copied nor rebuilt, or calls a function that may give
+ * another result, or a later statement alters the table.
  */
 export const unrepeatableTables = async (
   db: Db,
@@ -112,7 +114,7 @@ export const unrepeatableTables = async (
 
     const isUnrepeatable =
       hasWrite(writes, table, 'alter') ||
-      (await callsVolatileFunction(db, query)) ||
+      (await callsUnrepeatable(db, query)) ||
       (await readsOtherTables(db, query, known));
     if (isUnrepeatable) {
       unrepeatable.push(table);

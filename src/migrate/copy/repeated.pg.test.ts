@@ -80,14 +80,19 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
     'TABLE public.produto; ALTER TABLE public.produto DROP IF EXISTS preco',
     'SELECT id, gen_random_uuid() FROM cota',
     'SELECT id, public.novo_id() FROM cota',
+    'SELECT * FROM public.produtos(); UPDATE public.produto SET preco = preco + 1',
+    'SELECT preco FROM DATABASE.public.produto; UPDATE public.produto SET preco = preco + 1',
     'SELECT preco FROM cota, ONLY produto; UPDATE produto SET preco = preco + 1',
     'SELECT gen_random_uuid() AS id; INSERT INTO public.a SELECT id FROM public.a WHERE id NOT IN (TABLE public.a)',
     'TABLE cota; ALTER TABLE public.a ADD IF NOT EXISTS novo uuid DEFAULT gen_random_uuid()',
   ])('keeps a backup or generated ids through runs and edits: %s', (query) =>
     withPlan(async ({ write, run, sql, server }) => {
       await sql(`CREATE TABLE public.produto AS SELECT 1 AS preco;
-        CREATE FUNCTION public.novo_id() RETURNS uuid LANGUAGE sql RETURN gen_random_uuid()`);
-      await write(path, `SET LOCAL search_path = p, public; CREATE TABLE IF NOT EXISTS public.a AS ${query}`);
+        CREATE FUNCTION public.novo_id() RETURNS uuid LANGUAGE sql RETURN gen_random_uuid();
+        CREATE FUNCTION public.produtos() RETURNS SETOF public.produto STABLE LANGUAGE sql AS 'TABLE public.produto'`);
+      const [database] = await sql('SELECT current_database()');
+      const statement = `CREATE TABLE IF NOT EXISTS public.a AS ${query.replace('DATABASE', database)}`;
+      await write(path, `SET LOCAL search_path = p, public; ${statement}`);
       await run();
       const first = await sql('TABLE public.a');
 
@@ -197,14 +202,14 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
       expect(await sql('SELECT sum(credito)::int FROM novo.proposta')).toEqual([300]);
     }));
 
-  it('stores no text as a date whose day and month could be exchanged', () =>
+  it('warns of a text that is stored month first as a date, and does not certify it', () =>
     withPlan(async ({ review, update, run, sql, server, validate }) => {
       await review(({ tables: [table] }) => {
         Object.assign(table?.columns[2] ?? {}, { targetType: 'date' });
       });
       expect((await update()).stderr).toMatch(/dbo.Cota.Dia is text, .* convert it in transform/);
-      await expect(run()).rejects.toThrow('p.cota, column dia, id = 1: the text neither begins with yyyy');
-      expect(await sql('TABLE p.cota')).toEqual([]);
+      expect((await run()).stderr).toContain('PostgreSQL reads 01/02/2026 as the 2nd of January');
+      await expect(validate()).rejects.toThrow('differ, first in dbo.Cota. Nothing was signed');
 
       await server.run("UPDATE dbo.Cota SET Dia = '2026-02-01' WHERE Id = 1");
       await run();

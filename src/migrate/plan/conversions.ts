@@ -3,7 +3,7 @@ import type { Plan, PlanColumn } from './plan-file.ts';
 
 // A `targetType` only declares the column: Lastro does not convert text, and PostgreSQL parses it by its own rules.
 
-export const conversionAdvice =
+const conversionAdvice =
   'Give the column a text type in plan.json, run `lastro migrate plan --update`, and convert it in transform/';
 
 const dateTypes = /^(date|timestamp)/;
@@ -14,13 +14,7 @@ const otherTypes = /^(time|interval|bool|(small|big)?int|numeric|decimal|real|do
 export const parsesDates = ({ type, targetType }: PlanColumn): boolean =>
   isText(type) && dateTypes.test(targetType.trim().toLowerCase());
 
-const yearFirst = /^\s*\d{4}([-/. ]\d\d?[-/. ]\d|\d{4})/;
-
-const monthName = /jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec/i;
-
-/** Whether a field of COPY text has its day and month as numbers, in an order that only `DateStyle` decides. */
-export const isAmbiguousDate = (field: string): boolean =>
-  /\d/.test(field) && !yearFirst.test(field) && !monthName.test(field);
+const monthFirst = 'PostgreSQL reads 01/02/2026 as the 2nd of January. ';
 
 const isParsed = (column: PlanColumn): boolean =>
   parsesDates(column) || (isText(column.type) && otherTypes.test(partsOf(column.targetType).name));
@@ -32,6 +26,6 @@ export const conversionNotices = ({ tables }: Plan): string[] =>
       .filter((column) => column.read === undefined && isParsed(column))
       .map(
         (column) =>
-          `${source}.${column.source} is text, which "targetType" does not convert. \`validate\` fails unless each value is spelled as PostgreSQL prints a ${column.targetType}. ${conversionAdvice}.`,
+          `${source}.${column.source} is text, which "targetType" does not convert. ${parsesDates(column) ? monthFirst : ''}\`validate\` fails unless each value is spelled as PostgreSQL prints a ${column.targetType}. ${conversionAdvice}.`,
       ),
   );

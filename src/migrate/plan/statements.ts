@@ -157,7 +157,9 @@ export const tablesReadIn = (text: string): string[] => {
 
     const continuesFrom = /^[,(]$/.test(token) && clauses.at(-1) === 'from';
     if (continuesFrom || /^(from|join|table|only)$/i.test(token)) {
-      names.push(...(leadingPath.exec(tokens.slice(at + 1, at + 4).join(' '))?.slice(0, 1) ?? []));
+      // A name of three parts begins with the database's.
+      const from = tokens[at + 2] === '.' && tokens[at + 4] === '.' ? at + 3 : at + 1;
+      names.push(...(leadingPath.exec(tokens.slice(from, from + 3).join(' '))?.slice(0, 1) ?? []));
     }
   }
   return names;
