@@ -41,7 +41,7 @@ test('contracts that are a month late are no finding', async () => {
   expect(report.alerts.filter(({ severity }) => severity === 'critical')).toEqual([]);
 });
 
-test('stalled contracts draw a warning that blocks retraining, and changes no figure', async () => {
+test('stalled contracts draw a warning, start no retraining, and change no figure', async () => {
   await load(withContractsUntil('2026-03-28'));
 
   const { report, retraining } = await monitor();
@@ -49,7 +49,7 @@ test('stalled contracts draw a warning that blocks retraining, and changes no fi
     { severity: 'warning', words: expect.stringContaining('depois de 28/03/2026') },
   ]);
   expect(report.figures.findLast(({ real }) => real).month).toBe('2026-03-01');
-  expect(retraining).toContain('blocked');
+  expect(retraining).toMatch(/^not due.*too few defaults do not count/);
 });
 
 test('a version that was trained on them gets a notice, whose advice works', async () => {
@@ -74,11 +74,12 @@ test('a version that was trained on them gets a notice, whose advice works', asy
   expect(await desk.text('train', 'parado', '--as-of', '2026-03-28')).not.toContain(advice);
 });
 
-test('a closed book that looks stalled is still promoted by the gate, with a notice', async () => {
+/** A book that ended in 2023, and whose last loans were shorter. */
+const closedBook = (name: string) => {
   const day = "DATE '2022-01-01' + CAST(i % 730 AS INTEGER)";
   const age = 'CAST(30 + i * 7919 % (CASE WHEN i % 730 < 365 THEN 330 ELSE 90 END) AS INTEGER)';
-  await desk.define({
-    name: 'curto',
+  return {
+    name,
     about: 'Carteira encerrada',
     area: 'CRD01',
     applications: `SELECT i AS proposta_id, ${day} AS data_proposta, 1000 + 100 * (i % 97) AS renda FROM range(12000) g (i)`,
@@ -89,12 +90,32 @@ test('a closed book that looks stalled is still promoted by the gate, with a not
     groups: [],
     barred: [],
     approve: { from: 500, explore: 0.02 },
-    promote: 'gate',
-  });
+  };
+};
+
+test('a closed book that looks stalled is still promoted by the gate, with a notice', async () => {
+  await desk.define({ ...closedBook('curto'), promote: 'gate' });
 
   const output = await desk.text('train', 'curto', ...asOf);
   expect(output).toContain('it is now the champion');
   expect(output).toContain('`contracts` has no contract or default after 2024-');
+});
+
+test('such a book is retrained when its champion is a year old, at most once a month', async () => {
+  const decision = () => desk.model('monitor', 'encerrado', ...asOf);
+  await desk.define(closedBook('encerrado'));
+  await desk.model('train', 'encerrado', '--as-of', '2025-06-01');
+  await change('promote', 'encerrado', '1', '--despite-objections');
+
+  expect(await decision()).toMatchObject({ retrain: 'A versão tem um ano' });
+
+  // The same definition and rows would give no new version.
+  await desk.define({ ...closedBook('encerrado'), outOfTimeMonths: 4 });
+  await desk.model('train', 'encerrado', ...asOf);
+  expect(await decision()).toMatchObject({
+    retrain: null,
+    retraining: expect.stringContaining('not before'),
+  });
 });
 
 test('a proposal counts only the loans that had matured when its table ends', async () => {

@@ -156,8 +156,7 @@ export const monitorModel = async (
       const { retrain, retraining } = decideRetraining(report.alerts, {
         model,
         isImported,
-        // A version that was trained on stalled contracts has not used the month's outcomes.
-        versions: versions.filter(({ evaluation }) => evaluation.stalledOn === undefined),
+        versions: versions.map((each) => ({ ...each, isStalled: each.evaluation.stalledOn !== undefined })),
         trainedAsOf,
         asOf,
       });

@@ -1,4 +1,5 @@
 import type { ModelDeclaration } from '../definition/declaration.ts';
+import { stallSubject } from './alerts.ts';
 import type { ModelAlert } from './report.ts';
 
 const yearMs = 365 * 86_400_000;
@@ -13,7 +14,12 @@ export const isPromotedByGate = ({ promote }: Pick<ModelDeclaration, 'promote'>,
 type Days = { readonly trainedAsOf: string; readonly asOf: string };
 
 const hasBadTrainingData = (alerts: readonly ModelAlert[]): boolean =>
-  alerts.some(({ name, source }) => name === 'quality' && source === undefined);
+  alerts.some(
+    ({ name, source, subject }) => name === 'quality' && source === undefined && subject !== stallSubject,
+  );
+
+const hasStalled = (alerts: readonly ModelAlert[]): boolean =>
+  alerts.some(({ subject }) => subject === stallSubject);
 
 /**
  * Returns the reason to retrain now, or null. The reasons are outcomes that keep deviating from the
@@ -23,9 +29,10 @@ const hasBadTrainingData = (alerts: readonly ModelAlert[]): boolean =>
 export const retrainReason = (alerts: readonly ModelAlert[], { trainedAsOf, asOf }: Days): string | null => {
   if (hasBadTrainingData(alerts)) return null;
 
-  const critical = alerts.filter(
-    ({ name, severity }) => severity === 'critical' && (name === 'auc' || name === 'default_rate'),
-  );
+  // If contracts are no longer loaded, open loans count as good, which explains too few defaults.
+  const critical = alerts
+    .filter(({ name, severity }) => severity === 'critical' && (name === 'auc' || name === 'default_rate'))
+    .filter(({ direction }) => direction !== 'below' || !hasStalled(alerts));
   const consecutive = critical.find(({ pooledSince }) => pooledSince === undefined);
   if (consecutive) return consecutive.words;
 
@@ -38,7 +45,11 @@ type Champion = Days & {
   readonly model: string;
   readonly isImported: boolean;
   /** All versions of the model, each with the date as of which it was trained. */
-  readonly versions: readonly { readonly number: number; readonly asOf: string }[];
+  readonly versions: readonly {
+    readonly number: number;
+    readonly asOf: string;
+    readonly isStalled?: boolean;
+  }[];
 };
 
 export type Retraining = {
@@ -66,16 +77,22 @@ export const decideRetraining = (alerts: readonly ModelAlert[], champion: Champi
     const early = alerts.some(({ name }) => name === 'early_defaults')
       ? '; young loans give no labels to train on'
       : '';
+    const stall = hasStalled(alerts)
+      ? '; too few defaults do not count while the contracts have stalled'
+      : '';
     const anniversary = dayOf(Date.parse(trainedAsOf) + yearMs);
     return notDue(
-      `not due; a worker retrains after a critical alert on AUC or the default rate, or from ${anniversary}, when this version is a year old${early}`,
+      `not due; a worker retrains after a critical alert on AUC or the default rate, or from ${anniversary}, when this version is a year old${early}${stall}`,
     );
   }
 
   // Retrain at most once a month: new outcomes (training labels) become known monthly, so a second version in the same
   // month would learn from the same ones.
   const now = `to train now, run \`lastro model train ${model}\``;
-  const recent = versions.find((version) => version.asOf.slice(0, 7) === asOf.slice(0, 7));
+  const recent = versions
+    // A version that was trained during a stall lacks the outcomes that have been loaded since.
+    .filter(({ isStalled }) => !isStalled || hasStalled(alerts))
+    .find((version) => version.asOf.slice(0, 7) === asOf.slice(0, 7));
   if (recent) {
     const nextMonth = dayOf(Date.UTC(Number(asOf.slice(0, 4)), Number(asOf.slice(5, 7))));
     return notDue(
