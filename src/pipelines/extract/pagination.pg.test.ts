@@ -366,7 +366,8 @@ describe('a list whose further pages cannot be requested', () => {
       report: { removed: 0, notices: [expect.stringContaining('the request has no {page}')] },
     });
     const whole = make({ pagination: { kind: 'none' } }, { name: pipeline.name });
-    await fixture.run(whole, { rebuild: true });
+    // No window is fetched, as the edited request otherwise would be at once.
+    await fixture.run(whole, { rebuild: true, windows: [] });
     expect(await rows()).toBe(8);
     await run(whole, 4);
     expect(await rows()).toBe(5);
