@@ -1,4 +1,4 @@
-import { checkColumnOptions, type InspectOptions, optionFor } from '../../files/files.ts';
+import { checkColumnOptions, type InspectOptions, isNarrowerType, optionFor } from '../../files/files.ts';
 import {
   commit,
   type DataFile,
@@ -21,6 +21,7 @@ import { findColumn, zoneIn } from '../inputs/schema.ts';
 import { followRecipe, readableType } from '../recipe/follow.ts';
 import {
   columnsOf,
+  type DifferingType,
   differingTypes,
   type NamedColumn,
   orderedRecipe,
@@ -127,6 +128,10 @@ const restated = (recipe: Recipe, { reader }: AlterRequest): Recipe => {
   return { ...recipe, ...completed(forAll, recipe), columns: Object.fromEntries(columns) };
 };
 
+/** An inferred type may come from another table's files, or from before a change. Only a new, wider one is taken for an edit. */
+const isEdited = ({ type, stored, isEarlier }: DifferingType): boolean =>
+  !isEarlier && isNarrowerType(stored, type);
+
 /** Returns the recipe that the request gives the table, and a notice for each of its types that is not applied. */
 const requestedRecipe = (
   table: Table,
@@ -138,17 +143,18 @@ const requestedRecipe = (
     return { recipe: restated(stored, request), notices: [] };
   }
 
-  const { edited, narrower } = differingTypes(table, given);
-  const stated = edited.map(({ name }) => [name, { ...given.columns[name], widens: undefined }]);
-  const columns = { ...given.columns, ...Object.fromEntries(stated) };
+  const differing = differingTypes(table, given);
+  const replaced = replacedRecipe(stored, given);
+  const edited = differing.filter(isEdited).map(({ name }) => [name, given.columns[name]]);
+  const columns = { ...replaced.columns, ...Object.fromEntries(edited) };
 
   return {
-    recipe: restated(replacedRecipe(stored, { ...given, columns }), request),
-    notices: narrower
-      .filter(({ name }) => !optionFor(request.reader.types, name))
+    recipe: restated({ ...replaced, columns }, request),
+    notices: differing
+      .filter((column) => !isEdited(column) && !optionFor(request.reader.types, column.name))
       .map(
         ({ name, type, stored: current }) =>
-          `${name} stays ${current}, because the recipe's ${type} may widen; to convert the column, remove its \`widens: true\` from the recipe`,
+          `${name} stays ${current}, because the recipe's ${type} is only inferred; to convert the column, remove its \`widens: true\` from the recipe`,
       ),
   };
 };

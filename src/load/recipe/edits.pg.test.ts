@@ -53,6 +53,35 @@ it("another table's recipe narrows no column, unless its type is stated", async 
   });
 });
 
+it('a saved recipe does not undo a type that a later command set', async () => {
+  await t.load(await t.file('counts.csv', 'id,qtd\n1,007\n'), 'r.counts');
+  const saved = await recipeOf('r.counts');
+  await t.lastro(['table', 'alter', 'r.counts', '--type', 'qtd=long']);
+
+  expect(await alter('r.counts', saved)).toMatchObject({
+    rewrittenRows: 0,
+    notices: [expect.stringContaining('qtd stays long')],
+  });
+});
+
+it("another table's recipe converts no column to an unrelated type", async () => {
+  await t.load(await t.file('flags.csv', 'id,ativo\n1,true\n'), 'r.flags');
+  await t.load(await t.file('levels.csv', 'id,ativo\n1,1\n2,2\n'), 'r.levels');
+
+  expect(await alter('r.levels', await recipeOf('r.flags'))).toMatchObject({
+    notices: [expect.stringContaining('ativo stays long')],
+  });
+});
+
+it('a column can still widen after its edited type was applied', async () => {
+  await t.load(await t.file('tens.csv', 'v\n10\n'), 'r.tens');
+  const edited = (await recipeOf('r.tens')).replace('type: long', 'type: decimal(22,2)');
+  expect(await alter('r.tens', edited)).toMatchObject({ columns: [{ type: 'decimal(22,2)' }] });
+
+  await t.load(await t.file('places.csv', 'v\n1.2345\n'), 'r.tens');
+  expect(await recipeOf('r.tens')).toMatch(/decimal\(\d+,4\)/);
+});
+
 it('a load names a day whose file was removed, and the readers that it no longer states', async () => {
   const flags = ['--from-name', 'd_{dia:yyyyMMdd}.csv', '--replace-by', 'dia'];
   const load = async (...more: string[]) =>

@@ -1,8 +1,9 @@
 import { z } from 'zod';
-import { fixedLayoutSchema, isNarrowerType } from '../../files/files.ts';
+import { fixedLayoutSchema } from '../../files/files.ts';
 import { columnType, isTimeZone, rememberedOptions } from '../../files/reader-options.ts';
 import {
   currentSchema,
+  isSameType,
   type Lake,
   type LiveFile,
   type PrimitiveType,
@@ -123,25 +124,25 @@ export const recipeOf = async (lake: Lake, table: Table): Promise<Recipe> => {
   return { ...stored, columns };
 };
 
-/**
- * Finds the inferred types (`widens: true`) in which a given recipe differs from the table. A `narrower` type may be from
- * before the column widened, or from another table's files. Any other was `edited`.
- */
-export const differingTypes = (
-  table: Table,
-  given: Recipe,
-): Record<'edited' | 'narrower', (NamedColumn & { readonly stored: PrimitiveType })[]> => {
-  const differing = columnsOf(table).flatMap(({ name, type: stored }) => {
-    const { type, widens } = columnIn(given, name) ?? {};
-    return type && widens && type !== stored ? [{ name, type, stored }] : [];
-  });
-  const isNarrower = ({ type, stored }: (typeof differing)[number]): boolean => isNarrowerType(type, stored);
-
-  return {
-    edited: differing.filter((column) => !isNarrower(column)),
-    narrower: differing.filter(isNarrower),
-  };
+/** A column whose inferred type (`widens: true`) in a given recipe is not the table's. */
+export type DifferingType = NamedColumn & {
+  readonly stored: PrimitiveType;
+  /** Whether the column once had the type, so that the recipe may only be older than the change. */
+  readonly isEarlier: boolean;
 };
+
+export const differingTypes = (table: Table, given: Recipe): DifferingType[] =>
+  columnsOf(table).flatMap(({ name, type: stored }) => {
+    const { type, widens } = columnIn(given, name) ?? {};
+    if (!type || !widens || type === stored) {
+      return [];
+    }
+
+    const isEarlier = table.metadata.schemas.some(({ fields }) =>
+      fields.some((field) => field.name === name && isSameType(field.type, type)),
+    );
+    return [{ name, type, stored, isEarlier }];
+  });
 
 /**
  * Replaces the stored recipe with a given one. Inferred types keep their stored value, since they may have

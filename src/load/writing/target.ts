@@ -35,10 +35,12 @@ const recipesOf = (
 
 /** A load converts no stored rows to a type that was edited in its `--recipe`. */
 const unappliedTypeNotices = (table: Table, request: LoadRequest): string[] =>
-  (request.recipe ? differingTypes(table, request.recipe).edited : []).map(
-    ({ name, type, stored }) =>
-      `the recipe has ${name} as ${type}, but the table has it as ${stored}; to change it: lastro table alter ${request.table} --type '${name}=${type}'`,
-  );
+  (request.recipe ? differingTypes(table, request.recipe) : [])
+    .filter(({ isEarlier }) => !isEarlier)
+    .map(
+      ({ name, type, stored }) =>
+        `the recipe has ${name} as ${type}, but the table has it as ${stored}; to change it: lastro table alter ${request.table} --type '${name}=${type}'`,
+    );
 
 /**
  * Reads the state of a load's target table.
