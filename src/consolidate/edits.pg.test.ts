@@ -93,6 +93,19 @@ it('a declared partitioning is applied and removed, and one that a command set s
   expect(await idsOf('e.parts')).toBe('1 3 5 two');
 });
 
+it('a table with Hive manifests keeps its partitioning, which readers have in their DDL', async () => {
+  await run('e.hive', 'source: files/inbox');
+  const statements = async () =>
+    /PARTITIONED BY .*/.exec((await project.lastro('table', 'hive', 'e.hive')).stdout)?.[0];
+  expect(await statements()).toContain('ingested_at_day');
+
+  expect(await run('e.hive', 'source: files/other, partition: topic')).toContain('table hive e.hive --off');
+  expect(await statements()).toContain('ingested_at_day');
+
+  await project.lastro('table', 'hive', 'e.hive', '--off');
+  expect(await run('e.hive', 'source: files/other, partition: topic')).toContain('now partitioned by topic');
+});
+
 it('the fields that affect only later runs leave the loaded events alone', async () => {
   await run('e.later', 'source: files/inbox');
   const limits = Object.entries(consolidationEffects).filter(

@@ -1,6 +1,13 @@
 /** What a run does and says about an edit of its consolidation's source, partitioning or schemas. */
 import { hash } from 'node:crypto';
-import { changePartitioning, type Lake, type PartitionBy, setProperties, type Table } from '../lake/lake.ts';
+import {
+  changePartitioning,
+  hasHiveManifests,
+  type Lake,
+  type PartitionBy,
+  setProperties,
+  type Table,
+} from '../lake/lake.ts';
 import { quoteText } from '../platform/duckdb/session.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { plainCount } from '../shared/wording/counted.ts';
@@ -110,7 +117,7 @@ const partitionText = (fields: readonly { column: string; transform: string }[])
     .map(({ column, transform }) => (transform === 'identity' ? column : `${transform}(${column})`))
     .join(', ');
 
-/** Gives an existing table the requested partitioning for its new files. Returns the table, and a notice if it changed. */
+/** Gives an existing table the requested partitioning for its new files. Returns the table, and a notice if they differed. */
 export const applyPartitioning = async (
   lake: Lake,
   table: Table,
@@ -129,6 +136,13 @@ export const applyPartitioning = async (
 
   const text = partitionText(wanted.map(({ column, transform = 'identity' }) => ({ column, transform })));
   const differs = text !== partitionText(partitionFields(table));
+  if (differs && hasHiveManifests(table)) {
+    const notice =
+      `${name} is not partitioned by ${text}, because the readers of its Hive manifests know its present partitions. ` +
+      `To change them, run \`lastro table hive ${name} --off\`, consolidate, compact the table, and run \`lastro table hive ${name}\``;
+    return { table, notices: [notice] };
+  }
+
   let changed = differs ? await changePartitioning(lake, name, wanted) : table;
 
   const declares = isDeclared && partitionBy !== undefined;

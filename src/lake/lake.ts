@@ -203,6 +203,7 @@ export { narrowUndoneReaders } from './undone-readers.ts';
 
 // Writing
 
+export { hasHiveManifests } from './catalog/hive-manifests.ts';
 export { jdbcCatalog } from './catalog/jdbc.ts';
 export { declareViews, tablesOfView } from './catalog/views.ts';
 export { alteredColumns } from './cluster/altered-columns.ts';
