@@ -104,6 +104,10 @@ it.each([
   ['statuses', '{"Completed":null}'],
   ['Completed', 'null'],
   ['attributes', JSON.stringify({ ...JSON.parse(mapping).attributes, valor_reais: undefined })],
+  ['attributes', JSON.stringify({ ...JSON.parse(mapping).attributes, data_criacao: 'other' })],
+  ['area_id', 'null'],
+  ['area_id', '"unidade"'],
+  ['sortKey', '{"name":"SK","type":"S","value":"META"}'],
 ])('only warns of an earlier value of %s that opens no status', async (key, value) => {
   await edit(`"${key}":`, `"${key}":${value},"${key}":`);
 
@@ -111,14 +115,11 @@ it.each([
   expect(await doctor()).not.toContain('two values');
 });
 
-const otherDate = JSON.stringify({ ...JSON.parse(mapping).attributes, data_criacao: 'other' });
-
 it.each([
   ['"pendente"', '"pendente"},"statuses":{"Open":"pendente","Open":"concluida"', 'two values for statuses,'],
   ['"pendente"', '"pendente"},"statuses":{"Open":"concluida"', 'two values for statuses,'],
   ['"pendente"', '"pendente","Open":"cancelada","Open":"concluida"', 'two values for statuses.Open'],
   ['"pendente"', '"pendente","Open":"concluida"', 'two values for statuses.Open'],
-  ['"reason"}', `"reason"},"attributes":${otherDate}`, 'two values for attributes,'],
   ['"pendente"', 'null,"Open":"pendente"', 'statuses.Open is given twice'],
   ['"reason"', '"why","motivo_encerramento":"reason"', 'attributes.motivo_encerramento is given twice'],
   ['contract.amount', 'total', 'no value for the amount in 1 archived order that had one, such as 1'],

@@ -45,24 +45,10 @@ const agreeOnOpenStatuses = (blocks: readonly unknown[]): boolean => {
     .every(([name, status]) => status === null || isFinal(status) || !isFinal(last.get(name) ?? name));
 };
 
-/** Whether several `attributes` blocks differ only in optional attributes. */
-const agreeOnRequired = (blocks: readonly unknown[]): boolean => {
-  const places = blocks.flatMap((block) => Object.entries(block ?? {})).filter(([name]) => isRequired(name));
-  const last = new Map(places);
-
-  return places.every(([name, place]) => !(place instanceof Conflict) && place === last.get(name));
-};
-
-/** Whether the value that counts for a key cannot make a run delete the wrong items, or misstate them in a receipt. */
-const isCorrectable = ({ path: [section = '', name], values }: RepeatedKey): boolean => {
-  if (section === 'statuses') {
-    return agreeOnOpenStatuses(name === undefined ? values : values.map((status) => ({ [name]: status })));
-  }
-  if (section === 'attributes') {
-    return name === undefined ? agreeOnRequired(values) : !isRequired(name);
-  }
-  return ['version', 'participant', 'deskOrderKey', 'index', 'timeZone'].includes(section);
-};
+/** Whether the value that counts for a key cannot make a run delete open orders. */
+const isCorrectable = ({ path: [section, name], values }: RepeatedKey): boolean =>
+  section !== 'statuses' ||
+  agreeOnOpenStatuses(name === undefined ? values : values.map((status) => ({ [name]: status })));
 
 /** Before version 3, a name that starts with `@` can only be an attribute. */
 const unknownKinds = (mapping: TableMapping): string[] => {
@@ -108,7 +94,7 @@ export const mappingFaults = async (path: string): Promise<MappingFaults> => {
     ],
     refusal:
       dangerous.length > 0
-        ? `the mapping gives two values for ${dangerous.join(' and for ')}, so a run could delete the wrong orders. Remove one from ${path}`
+        ? `the mapping gives two values for ${dangerous.join(' and for ')}, so a run could delete open orders. Remove one from ${path}`
         : undefined,
   };
 };
