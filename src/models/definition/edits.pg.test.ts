@@ -153,6 +153,17 @@ describe('the two-people rule', () => {
     expect((await loadWithCutOff(desk.db, 'aberto', 1)).approve.from).toBe(510);
   });
 
+  test('ends, with its open request, when a change is made after its removal', async () => {
+    await given('largado');
+    await promote('ana', 'largado', 1);
+    await define('largado', rule);
+    await as('ana', 'cut-off', 'largado', '500');
+    await define('largado');
+    await as('ana', 'cut-off', 'largado', '505');
+
+    expect((await cutOffOverHttp('largado', 490)).body.cutOff).toBe(490);
+  });
+
   test('binds an API that finds the file', async () => {
     await given('visivel');
     await promote('ana', 'visivel', 1);

@@ -5,7 +5,12 @@ import { recordAudit } from '../../platform/security/audit.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
 import { judge } from '../gate/objections.ts';
 import { cutOffFor, looksLikePercentage } from '../scorecard/calibration.ts';
-import { approveChange, type ModelChange, needsTwoPeople } from '../versions/approvals.ts';
+import {
+  approveChange,
+  dropChangeRequests,
+  type ModelChange,
+  needsTwoPeople,
+} from '../versions/approvals.ts';
 import { loadWithCutOff, storeCutOff } from '../versions/cut-off.ts';
 import { type Objection, objectionId, objectionText } from '../versions/objection-wording.ts';
 import { currentRoles, lockRoles, ObjectionsError, promote } from '../versions/roles.ts';
@@ -39,9 +44,14 @@ const authorize = async (
   change: ModelChange,
   { by, names, reason, at, definition, requirePerson }: Requester,
 ): Promise<string | undefined> => {
-  if (!(await needsTwoPeople(tx, version, definition))) return reason;
-  requirePerson?.();
   const { model, areaId } = version;
+  if (!(await needsTwoPeople(tx, version, definition))) {
+    // A request from before the rule's removal would keep the rule in force for a process without the file.
+    await dropChangeRequests(tx, model);
+    return reason;
+  }
+
+  requirePerson?.();
   const first = await approveChange(
     tx,
     model,

@@ -103,10 +103,7 @@ export const approveChange = async (
   return undefined;
 };
 
-/**
- * Deletes a model's pending change requests. They were made under the former champion, so they lapse when it
- * is replaced.
- */
+/** Deletes a model's pending change requests, which lapse when the champion is replaced or the rule ends. */
 export const dropChangeRequests = async (tx: Tx, model: string): Promise<void> => {
   await tx.query('DELETE FROM model_change_requests WHERE model = $1', [model]);
 };
