@@ -83,14 +83,26 @@ const callsUnrepeatable = async (db: Db, query: readonly string[]): Promise<bool
 };
 
 /** A file may change the search path, so a bare name is looked for in every schema. */
-const readsOtherTables = async (db: Db, query: readonly string[], known: number[]): Promise<boolean> => {
+const namesOtherTables = async (db: Db, names: readonly string[], known: number[]): Promise<boolean> => {
   const { rowCount } = await db.query(
     `SELECT FROM unnest($1::text[]) AS given, parse_ident(given) AS parts, pg_class c JOIN pg_namespace n ON n.oid = relnamespace
      WHERE relname = parts[cardinality(parts)]::name AND (cardinality(parts) = 1 OR nspname = parts[1])
      GROUP BY given HAVING NOT bool_or(c.oid = ANY ($2)) LIMIT 1`,
-    [tablesReadIn(query.join(' ')), known],
+    [names, known],
   );
   return rowCount === 1;
+};
+
+/** The names of the tables behind a query. A view or staging table of the files may pass on whatever the files read. */
+const sourcesOf = (
+  query: readonly string[],
+  copied: readonly TargetObject[],
+  { files }: Request,
+): string[] => {
+  const names = tablesReadIn(query.join(' '));
+  const readsOnlyCopies = names.every((name) => copied.some(({ identity }) => mayName(name, identity)));
+
+  return readsOnlyCopies ? names : files.transform.flatMap(({ sql }) => tablesReadIn(sql));
 };
 
 /**
@@ -103,7 +115,8 @@ export const unrepeatableTables = async (
   request: Request,
   rebuilt: readonly TargetObject[],
 ): Promise<string[]> => {
-  const known = relationOids([...rebuilt, ...(await relationsNamed(db, relationsOf(request.plan)))]);
+  const copied = await relationsNamed(db, relationsOf(request.plan));
+  const known = relationOids([...rebuilt, ...copied]);
   const writes = writesIn(request.files.transform);
   const unrepeatable: string[] = [];
 
@@ -115,7 +128,7 @@ export const unrepeatableTables = async (
     const isUnrepeatable =
       hasWrite(writes, table, 'alter') ||
       (await callsUnrepeatable(db, query)) ||
-      (await readsOtherTables(db, query, known));
+      (await namesOtherTables(db, sourcesOf(query, copied, request), known));
     if (isUnrepeatable) {
       unrepeatable.push(table);
     }

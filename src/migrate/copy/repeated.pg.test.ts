@@ -109,6 +109,24 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
     }),
   );
 
+  it.each([
+    'CREATE OR REPLACE VIEW public.meio AS TABLE public.produto',
+    'DROP TABLE IF EXISTS public.meio; CREATE TABLE public.meio AS TABLE public.produto',
+    'CREATE TEMP TABLE meio ON COMMIT DROP AS TABLE public.produto',
+  ])('keeps a backup that is read through another relation: %s', (between) =>
+    withPlan(async ({ write, run, sql }) => {
+      const text = `SET LOCAL search_path = p, public; ${between};
+        CREATE TABLE IF NOT EXISTS public.a AS TABLE meio; UPDATE public.produto SET preco = preco + 1`;
+      await sql('CREATE TABLE public.produto AS SELECT 1 AS preco');
+      await write(path, text);
+      await run();
+
+      await write(path, `-- revisto\n${text}`);
+      expect((await run()).stderr).toContain('public.a has rows that its query may not give again');
+      expect(await sql('TABLE public.a')).toEqual([1]);
+    }),
+  );
+
   const create = 'CREATE TABLE IF NOT EXISTS novo.proposta (id int PRIMARY KEY, credito int);';
   const fill = 'INSERT INTO novo.proposta SELECT id, credito FROM p.cota';
   const refill = `${create} TRUNCATE novo.proposta; ${fill}`;
