@@ -10,6 +10,7 @@ import { definitionWarnings } from '../../plans/plans.ts';
 import { registerFile } from '../../platform/cli/registered-files.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { versionHistory } from '../report/history.ts';
+import { pendingChanges } from '../versions/approvals.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
 import { modelWarnings } from '../warnings.ts';
 import { loadModels } from './registry.ts';
@@ -162,6 +163,18 @@ describe('the two-people rule', () => {
     await as('ana', 'cut-off', 'largado', '505');
 
     expect((await cutOffOverHttp('largado', 490)).body.cutOff).toBe(490);
+  });
+
+  test("of a version binds only that version's promotion, whose request outlasts other changes", async () => {
+    await given('propria');
+    await promote('ana', 'propria', 1);
+    await given('propria', rule);
+    await define('propria');
+    expect((await promote('ana', 'propria', 2)).stdout).toContain('requested');
+
+    await as('carlos', 'cut-off', 'propria', '500');
+    expect(await pendingChanges(desk.db, 'propria')).toMatchObject([{ change: 'promote', value: 2 }]);
+    expect((await cutOffOverHttp('propria', 490)).body.cutOff).toBe(490);
   });
 
   test('binds an API that finds the file', async () => {

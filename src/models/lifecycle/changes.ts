@@ -7,7 +7,7 @@ import { judge } from '../gate/objections.ts';
 import { cutOffFor, looksLikePercentage } from '../scorecard/calibration.ts';
 import {
   approveChange,
-  dropChangeRequests,
+  dropLapsedRequests,
   type ModelChange,
   needsTwoPeople,
 } from '../versions/approvals.ts';
@@ -47,7 +47,7 @@ const authorize = async (
   const { model, areaId } = version;
   if (!(await needsTwoPeople(tx, version, definition))) {
     // A request from before the rule's removal would keep the rule in force for a process without the file.
-    await dropChangeRequests(tx, model);
+    await dropLapsedRequests(tx, model);
     return reason;
   }
 

@@ -25,23 +25,33 @@ export type ChangeRequest = ModelChange & {
   readonly reason: string;
 };
 
+/** SQL for whether a row `v` of `model_versions` was trained with the rule. */
+const hasRuleSql = `v.declaration::jsonb ->> 'promote' = 'two_people'`;
+
+/** SQL for the requests of the model `$1`, except a promotion that waits because of its version's own rule. */
+const fileRequestsSql = `FROM model_change_requests r WHERE model = $1 AND NOT EXISTS (
+  SELECT FROM model_versions v WHERE r.change = 'promote' AND (v.model, v.number) = (r.model, r.value) AND ${hasRuleSql})`;
+
 /**
  * Whether changes need two people: if the current definition says so, or that of the version or of the champion. The
  * champion's counts, because otherwise one person could avoid the rule by training a version without it.
- * @param current undefined if this process cannot read the file. An open request then shows that the file has the rule.
+ * @param current undefined if this process cannot read the file. An open request that no version explains then shows that
+ * the file has the rule.
  */
 export const needsTwoPeople = async (
   db: Db,
   { model, number }: { model: string; number: number },
   current: Pick<ModelDeclaration, 'promote'> | undefined,
 ): Promise<boolean> => {
-  const isUnknown = current === undefined;
-  if (current?.promote === 'two_people' || (isUnknown && (await pendingChanges(db, model)).length > 0)) {
+  const fileHasRule = current
+    ? current.promote === 'two_people'
+    : Boolean((await db.query(`SELECT ${fileRequestsSql}`, [model])).rowCount);
+  if (fileHasRule) {
     return true;
   }
 
   const { rowCount } = await db.query(
-    `SELECT FROM model_versions WHERE model = $1 AND declaration::jsonb ->> 'promote' = 'two_people'
+    `SELECT FROM model_versions v WHERE model = $1 AND ${hasRuleSql}
        AND (number = $2 OR number = (SELECT number FROM model_roles WHERE model = $1 AND role = 'champion' AND upper_inf(during)))`,
     [model, number],
   );
@@ -103,7 +113,15 @@ export const approveChange = async (
   return undefined;
 };
 
-/** Deletes a model's pending change requests, which lapse when the champion is replaced or the rule ends. */
+/** Deletes the requests that waited only because of a rule that the model's file no longer has. */
+export const dropLapsedRequests = async (tx: Tx, model: string): Promise<void> => {
+  await tx.query(`DELETE ${fileRequestsSql}`, [model]);
+};
+
+/**
+ * Deletes a model's pending change requests. They were made under the former champion, so they lapse when it
+ * is replaced.
+ */
 export const dropChangeRequests = async (tx: Tx, model: string): Promise<void> => {
   await tx.query('DELETE FROM model_change_requests WHERE model = $1', [model]);
 };
