@@ -54,6 +54,10 @@ const warningFor = (serial: TableSerial): string => {
   return `New rows of ${name} may repeat an existing ${column}, because ${cause}:\n  ${continuation(name, serial)}`;
 };
 
+const limitWarningFor = ({ name, column, sequence }: TableSerial): string =>
+  `New rows of ${name} may repeat an existing ${column}, because ${sequence} has no value left after the last row. ` +
+  `If that row's ${column} is reserved, end transform/ with a setval to the last ordinary one. Otherwise widen the sequence.`;
+
 /**
  * Moves a sequence of these tables past their rows if it was never used, if its next value is taken, or if it stands where
  * the last run put it. Any other stays, since a higher value may be reserved, as 9999 for "unknown". Returns a notice for those.
@@ -86,7 +90,12 @@ export const continueSerials = async (
   for (const { serial, isBehind } of judged) {
     if (moving.has(serial.sequence)) {
       await db.query(continuation(serial.name, serial));
-      advanced[serial.sequence] = await nextValue(db, serial);
+      const next = await nextValue(db, serial);
+      advanced[serial.sequence] = next;
+
+      if ((await firstTakenIn(db, serial.name, serial, next)) !== undefined) {
+        notices.push(limitWarningFor(serial));
+      }
     } else if (isBehind) {
       notices.push(warningFor(serial));
     }

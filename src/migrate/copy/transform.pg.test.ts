@@ -195,6 +195,16 @@ describe.each(targetVersions)('a transformation on PostgreSQL %i', (version) => 
     }),
   );
 
+  it('warns of an unused sequence that has no value left after the rows', () =>
+    withModel(async ({ write, run }) => {
+      await write(
+        'transform/30-ids.sql',
+        'CREATE TABLE uf (id smallserial); INSERT INTO uf VALUES (3), (32767)',
+      );
+
+      expect((await run()).stderr).toMatch(/New rows of p.uf may repeat an existing id.* has no value left/);
+    }));
+
   it('advances a sequence again if the next run leaves a gap where it stood', () =>
     withModel(async ({ write, run, sql }) => {
       await sql('CREATE TABLE public.uf (id serial)');
