@@ -61,8 +61,14 @@ const webhookAreas: WarningSource = async ({ config, stored }) => {
   return inConnections(config, texts);
 };
 
-const mappingKeys: WarningSource = async ({ config: { LASTRO_ORDERS_MAPPING: file } }) =>
-  file === undefined ? [] : (await mappingFaults(file)).warnings.map((text) => ({ file, text }));
+const mappingKeys: WarningSource = async ({ config: { LASTRO_ORDERS_MAPPING: file } }) => {
+  if (file === undefined) {
+    return [];
+  }
+
+  const { warnings, refusal } = await mappingFaults(file);
+  return warnings.concat(refusal ?? []).map((text) => ({ file, text }));
+};
 
 /** A data worker runs no adapter, and lacks the settings that say who has the areas. */
 export const deskWarnings = ({ WORKER_ROLE: role }: Config): WarningSource[] => [

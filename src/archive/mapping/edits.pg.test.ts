@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type KeyedTables, startKeyedTables } from '../../../test/archive/keyed-tables.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
+import { allWarnings } from '../../entry/doctor/definition-checks.ts';
 import { orderStore } from '../../orders/store/archived.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { messageOf } from '../../shared/errors.ts';
@@ -89,6 +90,15 @@ it('warns of nothing under a right mapping, even if it repeats a key with the sa
 
   expect(await run()).toMatch(/^(?!.*warning).*1 order archived/s);
   expect(await doctor()).toBe('');
+});
+
+it('doctor names a status that is first open and last final, in the file that a setting names', async () => {
+  await edit('"Open":"pendente"', '"Open":"pendente","Open":"concluida"');
+  const warnings = await allWarnings(parseConfig(settings()), settings());
+
+  expect(warnings.map(({ found }) => found)).toEqual([
+    expect.stringContaining('two values for statuses.Open'),
+  ]);
 });
 
 it('only warns of a status whose two values are both final', async () => {
