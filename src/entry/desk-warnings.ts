@@ -1,5 +1,5 @@
 /** The desk's part of the warnings about definitions. It is wired here, because the data folders do not import the desk's. */
-import { mappingFaults } from '../archive/archive.ts';
+import { mappingWarnings } from '../archive/archive.ts';
 import { servesAlone } from '../mandates/mandates.ts';
 import { adapterWarnings, partnerConnectionWarnings } from '../partners/partners.ts';
 import type { WarningSource } from '../plans/plans.ts';
@@ -66,8 +66,8 @@ const mappingKeys: WarningSource = async ({ config: { LASTRO_ORDERS_MAPPING: fil
     return [];
   }
 
-  const { warnings, refusal } = await mappingFaults(file);
-  return warnings.concat(refusal ?? []).map((text) => ({ file, text }));
+  const warnings = await mappingWarnings(file);
+  return warnings.map((text) => ({ file, text }));
 };
 
 /** A data worker runs no adapter, and lacks the settings that say who has the areas. */

@@ -9,7 +9,7 @@ import { type OpenedArchive, skippedOrdersTable, withArchive } from '../dependen
 import { parseAge } from '../eligibility.ts';
 import { type ArchiveInput, archiveRun } from '../jobs.ts';
 import type { Counts } from '../journal/runs.ts';
-import { mappingFaults } from '../mapping/mapping-file.ts';
+import { mappingWarnings } from '../mapping/mapping-file.ts';
 import { type ArchivePlan, defaultPrices, planArchive } from '../run/plan.ts';
 import { openProgress } from '../run/progress.ts';
 import { archiveOrders } from '../run/run.ts';
@@ -27,8 +27,8 @@ const requestOf = async (
 ): Promise<ArchiveRequest & { readonly isDenied: boolean }> => {
   const skipped = await skippedOrdersTable(context, archive);
   const { LASTRO_ORDERS_MAPPING: file } = archive.config;
-  const faults = file === undefined ? undefined : await mappingFaults(file);
-  for (const warning of faults?.warnings ?? []) {
+  const warnings = file === undefined ? [] : await mappingWarnings(file);
+  for (const warning of warnings) {
     archive.notice(`warning: ${file}: ${warning}`);
   }
 
@@ -37,7 +37,6 @@ const requestOf = async (
     withoutTable: skipped !== undefined,
     isDenied: skipped?.isDenied === true,
     notices: skipped ? [skipped.notice] : [],
-    refusal: faults?.refusal,
     // `--older-than` replaces only the default minimum age for archiving. Ages configured for individual areas
     // still apply, since they were set deliberately.
     ...(olderThan === undefined ? {} : { olderThan: parseAge(olderThan) }),

@@ -97,15 +97,14 @@ it('doctor names a status that is first open and last final, in the file that a 
   const warnings = await allWarnings(parseConfig(settings()), settings());
 
   expect(warnings.map(({ found }) => found)).toEqual([
-    expect.stringContaining('two values for statuses.Open'),
+    expect.stringContaining('statuses.Open is given twice'),
   ]);
 });
 
-it('only warns of a status whose two values are both final', async () => {
-  await edit('"Open":"pendente"', '"Open":"pendente","Void":"concluida","Void":"cancelada"');
+it('goes on with the last value of a status that was corrected by a second entry, and warns', async () => {
+  await edit('"Completed":', '"Completed":"pendente","Completed":');
 
-  expect(await run()).toContain('statuses.Void is given twice');
-  expect(await doctor()).not.toContain('two values');
+  expect(await run()).toMatch(/statuses.Completed is given twice.*0 orders archived/s);
 });
 
 it.each([
@@ -118,18 +117,13 @@ it.each([
   ['area_id', 'null'],
   ['area_id', '"unidade"'],
   ['sortKey', '{"name":"SK","type":"S","value":"META"}'],
-])('only warns of an earlier value of %s that opens no status', async (key, value) => {
+])('warns of an earlier value of %s', async (key, value) => {
   await edit(`"${key}":`, `"${key}":${value},"${key}":`);
 
   expect(await run()).toContain(`${key} is given twice`);
-  expect(await doctor()).not.toContain('two values');
 });
 
 it.each([
-  ['"pendente"', '"pendente"},"statuses":{"Open":"pendente","Open":"concluida"', 'two values for statuses,'],
-  ['"pendente"', '"pendente"},"statuses":{"Open":"concluida"', 'two values for statuses,'],
-  ['"pendente"', '"pendente","Open":"cancelada","Open":"concluida"', 'two values for statuses.Open'],
-  ['"pendente"', '"pendente","Open":"concluida"', 'two values for statuses.Open'],
   ['"pendente"', 'null,"Open":"pendente"', 'statuses.Open is given twice'],
   ['"reason"', '"why","motivo_encerramento":"reason"', 'attributes.motivo_encerramento is given twice'],
   ['contract.amount', 'total', 'no value for the amount in 1 archived order that had one, such as 1'],

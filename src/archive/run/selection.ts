@@ -21,14 +21,7 @@ const checkIndexTimes = async (
   return checkTimesSort(index, orders, mapping);
 };
 
-const describeSource = async (
-  deps: SelectionDeps,
-  { scan, refusal }: ArchiveRequest,
-): Promise<TableFacts> => {
-  if (refusal !== undefined) {
-    throw new OrdersTableError(`${refusal}. Nothing was deleted from the table`);
-  }
-
+const describeSource = async (deps: SelectionDeps, { scan }: ArchiveRequest): Promise<TableFacts> => {
   const facts = await deps.table.describe();
   if (scan) return { ...facts, index: null };
 

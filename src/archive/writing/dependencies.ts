@@ -107,8 +107,6 @@ export type ArchiveRequest = {
   readonly withoutTable?: boolean;
   /** The first lines of the run's log. */
   readonly notices?: readonly string[];
-  /** Why nothing may be deleted from the table. The desk's orders are still archived. */
-  readonly refusal?: string | undefined;
   readonly olderThan: Age;
   /** Minimum age for archiving in individual areas, which overrides the default in `olderThan`. */
   readonly areaAges: ReadonlyMap<string, Age>;

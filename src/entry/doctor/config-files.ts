@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { relative } from 'node:path';
 import { addressProblems, configuredRoutes, configuredRules, parseRoutes } from '../../alerts/alerts.ts';
-import { mappingFaults } from '../../archive/archive.ts';
+import { readMapping } from '../../archive/archive.ts';
 import { checkConsolidation, declaredConsolidations } from '../../consolidate/consolidate.ts';
 import { configuredPolicies } from '../../lake/lake.ts';
 import { loadModels } from '../../models/models.ts';
@@ -121,12 +121,7 @@ const fileChecks: Record<FolderSetting, FileCheck> = {
   ALERT_ROUTES: checkRoutes,
   ALERT_RULES: loads((_, config) => configuredRules(config)),
   LAKE_POLICIES: loads((_, config) => configuredPolicies(config)),
-  LASTRO_ORDERS_MAPPING: async (path) => {
-    const { refusal } = await mappingFaults(path);
-    return refusal === undefined
-      ? ok('valid')
-      : fail(refusal, 'Until then, no order of the table is archived.');
-  },
+  LASTRO_ORDERS_MAPPING: loads((path) => readMapping(path)),
   LASTRO_STATE_HOLIDAYS: checkHolidays,
   BANK_LOGO: checkLogo,
   DOCUMENT_CERTIFICATE: (_, config) => checkDocumentCertificate(config),
