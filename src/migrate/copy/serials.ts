@@ -2,6 +2,7 @@
 
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { AdvancedSequences } from '../state/transformation.ts';
+import { quoted } from '../tsql/names.ts';
 import { continuation, firstTakenIn, type Serial } from './counters.ts';
 
 type TableSerial = Serial & { readonly name: string; readonly isAllowed: boolean };
@@ -36,11 +37,16 @@ const nextValue = async (db: Db, { sequence, increment }: Serial): Promise<strin
   return rows[0]?.next ?? '';
 };
 
-/** Whether no value was drawn from a sequence, and nobody moved it from its start. */
-const isUnused = async (db: Db, { sequence }: Serial): Promise<boolean> => {
+/** Whether a sequence stands unused at its start, and has at least as many values after the last row as before the `taken` one. */
+const gainsByFirstMove = async (db: Db, serial: TableSerial, taken: string): Promise<boolean> => {
+  const { name, column, sequence, increment } = serial;
+  const [last, limit] = increment.startsWith('-') ? ['min', 'seqmin'] : ['max', 'seqmax'];
+
   const { rowCount } = await db.query(
-    `SELECT FROM ${sequence}, pg_sequence WHERE seqrelid = $1::regclass AND NOT is_called AND last_value = seqstart`,
-    [sequence],
+    `SELECT FROM ${sequence}, pg_sequence, (SELECT ${last}(${quoted(column)})::numeric AS last FROM ${name}) AS rows
+     WHERE seqrelid = $1::regclass AND NOT is_called AND last_value = seqstart
+       AND (${limit} - last) / seqincrement >= ($2::numeric - seqstart) / seqincrement`,
+    [sequence, taken],
   );
   return rowCount === 1;
 };
@@ -59,7 +65,7 @@ const limitWarningFor = ({ name, column, sequence }: TableSerial): string =>
   `If that row's ${column} is reserved, end transform/ with a setval to the last ordinary one. Otherwise widen the sequence.`;
 
 /**
- * Moves a sequence of these tables past their rows if it was never used, if its next value is taken, or if it stands where
+ * Moves a sequence of these tables past their rows if it was never used and gains values, if its next value is taken, or if it stands where
  * the last run put it. Any other stays, since a higher value may be reserved, as 9999 for "unknown". Returns a notice for those.
  */
 export const continueSerials = async (
@@ -81,7 +87,7 @@ export const continueSerials = async (
       mustMove:
         taken === next ||
         earlier[serial.sequence] === next ||
-        (taken !== undefined && (await isUnused(db, serial))),
+        (taken !== undefined && (await gainsByFirstMove(db, serial, taken))),
     };
   });
   const moving = new Set(judged.filter(({ mustMove }) => mustMove).map(({ serial }) => serial.sequence));
