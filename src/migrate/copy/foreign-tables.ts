@@ -9,10 +9,17 @@ import type { MigrateRequest } from './deps.ts';
 import { changedTables, type Harm, hashTable, holdsRows } from './transformed-tables.ts';
 
 // `CREATE TABLE IF NOT EXISTS` passes over another team's table of the same name, and the TRUNCATE after it would empty
-// that table. A file that creates a table means its own, so it may empty only one that it made or found empty,
-// or that it gives the same rows again.
+// that table. A file that creates a table means its own: one that it made or found empty, or that it gives the same rows again.
+// Harm to any other gets a warning. The rows may also be left from a trial by hand, so stopping the run is an option.
 
 type Request = Pick<MigrateRequest, 'plan' | 'files'>;
+
+const protection = '-- protect-existing-tables';
+
+const protectionLine = new RegExp(`^\\s*${protection}\\s*$`, 'im');
+
+const isProtected = ({ files }: Request): boolean =>
+  files.transform.some(({ sql }) => protectionLine.test(sql));
 
 /** The tables that a statement of the files would create, but that exist and are not the migration's. */
 export const unownedTables = async (db: Db, { plan, files }: Request): Promise<TargetObject[]> => {
@@ -93,10 +100,18 @@ export const refilledTables = async (
   return emptied.map(({ name }) => name).filter((name) => !changed.some((table) => table.name === name));
 };
 
-/** @throws ExpectedError if one of these foreign tables was truncated, dropped, or met a DELETE without WHERE */
-export const requireNotEmptied = (path: string, harmed: readonly Harm[], writes: readonly Write[]): void => {
+/**
+ * @throws ExpectedError if the files protect existing tables, and one of these foreign tables was truncated, dropped, or met
+ * a DELETE without WHERE
+ */
+export const requireNotEmptied = (
+  request: Request,
+  path: string,
+  harmed: readonly Harm[],
+  writes: readonly Write[],
+): void => {
   const emptied = harmed.filter((harm) => isEmptied(harm, writes));
-  if (emptied.length === 0) {
+  if (emptied.length === 0 || !isProtected(request)) {
     return;
   }
 
@@ -109,5 +124,10 @@ export const requireNotEmptied = (path: string, harmed: readonly Harm[], writes:
   );
 };
 
-export const changedText = (name: string): string =>
-  `transform/ may have changed or deleted rows that others wrote in ${name}. If you do mean that table, remove its CREATE statement from transform/.`;
+export const changedText = (request: Request, name: string): string => {
+  const warning = `transform/ may have changed or deleted rows that others wrote in ${name}. If you do mean that table, remove its CREATE statement from transform/.`;
+
+  return isProtected(request)
+    ? warning
+    : `${warning} To stop a run that would empty such a table, add the line "${protection}" to a file.`;
+};

@@ -131,20 +131,35 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
   const fill = 'INSERT INTO novo.proposta SELECT id, credito FROM p.cota';
   const refill = `${create} TRUNCATE novo.proposta; ${fill}`;
 
-  it("does not empty another team's table that a file would create", () =>
+  const protect = '-- protect-existing-tables\r\n';
+  const emptying = [
+    refill,
+    `${create} DO $$ BEGIN DELETE FROM novo.proposta; END $$; ${fill}`,
+    `${create} DELETE FROM novo.proposta AS p; ${fill} WHERE id > 0`,
+    `${create} DO $$ BEGIN EXECUTE format('TRUNCATE %s', 'novo.proposta'); END $$`,
+    `BEGIN; DROP SCHEMA novo CASCADE; CREATE SCHEMA novo; ${create} COMMIT`,
+    `DROP TABLE IF EXISTS novo.proposta; ${create}`,
+    `SET LOCAL search_path = novo; ${refill.replaceAll('novo.', '')}`,
+    `BEGIN; ${refill}; COMMIT`,
+  ];
+
+  it.each(emptying)('empties a table with rows from elsewhere as the file says, and warns: %s', (text) =>
+    withPlan(async ({ write, run, sql, validate }) => {
+      await sql(`CREATE SCHEMA novo; ${create} INSERT INTO novo.proposta VALUES (1, 777)`);
+      await write(path, text);
+
+      expect((await run()).stderr).toMatch(/others wrote in novo.proposta.*"-- protect-existing-tables"/);
+      expect(await sql('TABLE novo.proposta')).not.toContain(777);
+      await validate();
+    }),
+  );
+
+  it("does not empty another team's table that a file would create, if a file protects existing tables", () =>
     withPlan(async ({ write, run, sql }) => {
       await sql(`CREATE SCHEMA novo; ${create} INSERT INTO novo.proposta VALUES (1, 777)`);
+      await write('transform/90-protect.sql', protect);
 
-      for (const text of [
-        refill,
-        `${create} DO $$ BEGIN DELETE FROM novo.proposta; END $$; ${fill}`,
-        `${create} DELETE FROM novo.proposta AS p; ${fill} WHERE id > 0`,
-        `${create} DO $$ BEGIN EXECUTE format('TRUNCATE %s', 'novo.proposta'); END $$`,
-        `BEGIN; DROP SCHEMA novo CASCADE; CREATE SCHEMA novo; ${create} COMMIT`,
-        `DROP TABLE IF EXISTS novo.proposta; ${create}`,
-        `SET LOCAL search_path = novo; ${refill.replaceAll('novo.', '')}`,
-        `BEGIN; ${refill}; COMMIT`,
-      ]) {
+      for (const text of emptying) {
         await write(path, text);
         await expect(run(), text).rejects.toThrow('would remove all rows of novo.proposta');
         expect(await sql('TABLE novo.proposta')).toEqual([1, 777]);
@@ -165,7 +180,7 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
     withPlan(async ({ write, run, sql, server }) => {
       await run();
       await sql(`CREATE SCHEMA novo; ${refill}`);
-      await write(path, `${create} TRUNCATE novo.proposta`);
+      await write(path, `${protect}${create} TRUNCATE novo.proposta`);
       await write('transform/20-carga.sql', fill);
       await write('transform/30-centavos.sql', 'UPDATE novo.proposta SET credito = credito * 100');
       expect((await run()).stderr).not.toContain('rows that others wrote');
@@ -186,7 +201,7 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
         `${upsert}; ALTER TABLE novo.proposta ALTER credito TYPE int USING credito + 0`,
         `BEGIN; ${upsert}; COMMIT`,
       ]) {
-        await write(path, text);
+        await write(path, protect + text);
         expect((await run()).stderr, text).toContain('rows that others wrote in novo.proposta');
         expect(await sql('SELECT credito FROM novo.proposta ORDER BY id')).toEqual([100, 200, 9]);
       }
@@ -196,7 +211,7 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
   it('goes on refilling a table that it found empty, also after a rollback or an earlier release', () =>
     withPlan(async ({ write, run, sql, server, lastro, plan }) => {
       await sql(`CREATE SCHEMA novo; ${create}`);
-      await write(path, refill);
+      await write(path, protect + refill);
       await run();
       await lastro('rollback', plan);
       await run();
@@ -211,7 +226,7 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
 
   it('goes on refilling the table that a file committed before it failed', () =>
     withPlan(async ({ write, run, sql }) => {
-      const committed = `BEGIN; CREATE SCHEMA IF NOT EXISTS novo; ${refill}; COMMIT;`;
+      const committed = `${protect}BEGIN; CREATE SCHEMA IF NOT EXISTS novo; ${refill}; COMMIT;`;
       await write(path, `${committed} SELECT falta`);
       await expect(run()).rejects.toThrow('"falta" does not exist');
 

@@ -125,17 +125,19 @@ type Ran = {
   readonly refilled: readonly string[];
 };
 
-/** Runs the files. @throws ExpectedError if one of them empties a `foreign` table */
+/** Runs the files. @throws ExpectedError if one of them empties a `foreign` table that is protected */
 const runFiles = async (
   tx: Tx,
-  { plan, files }: Request,
+  request: Request,
   foreign: readonly TransformedTable[],
   onStart: (path: string | undefined) => void,
 ): Promise<Ran> => {
+  const { plan, files } = request;
+
   // A cutover transforms twice on one connection, where IF NOT EXISTS would find the first run's temporary tables.
   await tx.query('DISCARD TEMP');
 
-  const stale = await staleTables(tx, { plan, files });
+  const stale = await staleTables(tx, request);
   const writes = writesIn(files.transform);
   const hasCommit = files.transform.some(commits);
   const harms = new Map<string, Harm[]>();
@@ -160,7 +162,7 @@ const runFiles = async (
     harms.set(file.path, harmed);
     if (hasCommit) {
       // There may be no transaction in which to compare, and a later COMMIT would make the loss permanent.
-      requireNotEmptied(file.path, harmed, writes);
+      requireNotEmptied(request, file.path, harmed, writes);
     } else {
       // One file may empty a table, and a later one fill it.
       const undecided = foreign.filter(({ name }) => !refilled.includes(name));
@@ -179,7 +181,7 @@ const runFiles = async (
   for (const [path, ofFile] of harms) {
     const harmed = ofFile.filter(({ name }) => !refilled.includes(name));
     onStart(path);
-    requireNotEmptied(path, harmed, writes);
+    requireNotEmptied(request, path, harmed, writes);
     changed.push(...harmed.map(({ name }) => name));
   }
   onStart(undefined);
@@ -278,6 +280,7 @@ export const transform = async (
 
   const work = async (tx: Tx): Promise<Outcome> => {
     requireNotEmptied(
+      request,
       'transform/',
       exposed.map((name) => ({ name, isReplaced: false })),
       committed,
@@ -288,7 +291,7 @@ export const transform = async (
     failedFile = undefined;
 
     for (const name of new Set([...result.changed, ...exposed])) {
-      notify?.(changedText(name));
+      notify?.(changedText(request, name));
     }
 
     // The tables of a file that commits are never recorded as created, which has its own notice.

@@ -1,5 +1,6 @@
 -- The simulator's model. This file runs after every copy, and empties and refills its tables: dropping them would
 -- lose the application's grants. After you edit this file, the next run builds the tables again and keeps the grants.
+-- protect-existing-tables
 CREATE SCHEMA IF NOT EXISTS simulacao;
 
 CREATE TABLE IF NOT EXISTS simulacao.grupo (
