@@ -108,7 +108,7 @@ export const selectFiles = async (
 ): Promise<Selection> => {
   const { request, target, notices } = work;
   const { current, skipped } = withoutOutdated(work, files);
-  const keyed = request.key && (await selectKeyed(work, current));
+  const keyed = request.key && (await selectKeyed(work, recipe, current));
   const { fresh, repeated, replacement } = request.replaceBy
     ? selectReplacing(work, recipe, current, heldBack)
     : { ...(keyed ?? splitRepeated(request, target.loaded, current)), replacement: undefined };

@@ -23,6 +23,7 @@ import { sum } from '../shared/sum.ts';
 import { plainCount } from '../shared/wording/counted.ts';
 import { checkDeliveries, type Delivered, describeDelivered } from './deliveries.ts';
 import { rememberPrecedence } from './inputs/precedence.ts';
+import { readAs } from './inputs/read-as.ts';
 import { zoneIn } from './inputs/schema.ts';
 import { type LoadedFile, recordFiles, recordInterval } from './journal.ts';
 import { noteDuplicateKeys } from './notices/duplicate-keys.ts';
@@ -193,6 +194,8 @@ const commitLoad = (
     endsMidRow: staged.contents[at]?.endsMidRow ?? null,
   }));
   const counts = { files: files.length, rows, updated, quarantined };
+  const { key } = work.request;
+  const reading = { key, readAs: readAs(key, selection.recipe, quarantined > 0 ? summary.columns : []) };
 
   return commit(work.deps, { fence, id: runId, runId }, changes, async (tx, { snapshots }) => {
     const snapshotId = snapshots[table];
@@ -217,7 +220,7 @@ const commitLoad = (
     await markIncomplete(tx, runId, selection.heldBack.map(heldBackText));
     await run.finish(tx, {
       counts,
-      details: { mode, snapshotId, tableUuid: basis.metadata['table-uuid'], recipe, key: work.request.key },
+      details: { mode, snapshotId, tableUuid: basis.metadata['table-uuid'], recipe, ...reading },
     });
     return { ...summary, snapshotId: snapshotId ?? null };
   });

@@ -87,3 +87,72 @@ it('an edited file does not make the others apply again after an erasure', async
 
   expect(await deliver('erased', 'c', '2,second')).toMatchObject({ rows: 1 });
 });
+
+it.each(['*.csv', 'a.csv'])('a first load of the folder as %s is no correction', async (spelling) => {
+  const folder = spelling === 'a.csv' ? 'named' : 'pattern';
+  await t.file(`${folder}/a.csv`, 'id,v\n1,a\n');
+  await t.load(`${t.folder}/${folder}/${spelling}`, `p.${folder}`, '--key', 'id');
+  await deliver(folder, 'b', '1,b\n2,b');
+
+  expect(await deliver(folder, 'b', '2,b')).toMatchObject({ notices: [] });
+  expect(await valuesOf(folder)).toEqual(['a', 'b']);
+});
+
+it('a correction from inside the folder still counts after a load that read all the files', async () => {
+  await deliver('reread', 'b', '1,right');
+  await deliver('reread', 'c', '1,wrong');
+  await t.load(`${t.folder}/reread/b.csv`, 'p.reread', '--key', 'id');
+  await deliver('reread', 'a', '2,first');
+  await deliver('reread', 'd', '3,first');
+  await deliver('reread', 'd', '3,second');
+
+  expect(await valuesOf('reread')).toEqual(['right', 'first', 'second']);
+});
+
+it('unchanged files apply again, once, after a change of type lets their quarantined rows in', async () => {
+  await deliver('typed', 'a', '1,1\n2,2\n3,x', '--type', 'v=long');
+  expect((await deliver('typed', 'b', '4,4')).alreadyLoaded).toHaveLength(1);
+  await t.lastro(['table', 'alter', 'p.typed', '--type', 'v=string']);
+
+  await deliver('typed', 'c', '5,y');
+  expect(await valuesOf('typed')).toEqual(['1', '2', 'x', '4', 'y']);
+  expect((await deliver('typed', 'd', '6,z')).alreadyLoaded).toHaveLength(3);
+});
+
+it.each([
+  ['narrow', ['--key', 'id'], ['--key', 'id,v'], 'v', ['a', 'b', 'c']],
+  ['appended', [], ['--key', 'id'], 'id', [1, 2]],
+  ['parts', ['--key', 'id'], ['--key', 'id', '--from-name', '{uf}.csv'], 'uf', ['b', 'c']],
+])(
+  'unchanged files apply again, once, if the key or the added columns change: %s',
+  async (folder, before, after, column, values) => {
+    const load = (flags: string[]) => t.load(`${t.folder}/${folder}`, `p.${folder}`, ...flags);
+    await t.file(`${folder}/a.csv`, 'id,v\n1,a\n');
+    await t.file(`${folder}/b.csv`, 'id,v\n1,b\n');
+    await load(before);
+
+    await t.file(`${folder}/c.csv`, 'id,v\n2,c\n');
+    await load(after);
+    expect((await t.rows(`SELECT ${column} FROM p.${folder} ORDER BY 1`)).flat()).toEqual(values);
+
+    await t.file(`${folder}/d.csv`, 'id,v\n3,d\n');
+    expect((await load(after)).alreadyLoaded).toHaveLength(3);
+  },
+);
+
+it('another added column does not make the unchanged files undo a correction', async () => {
+  await deliver('guarded', 'a', '1,wrong');
+  await t.load(await t.file('correction.csv', 'id,v\n1,right\n'), 'p.guarded', '--key', 'id');
+
+  const { notices } = await deliver('guarded', 'b', '2,new', '--from-name', '{uf}.csv');
+  expect(notices).toContainEqual(expect.stringMatching(/other added columns.*--force/));
+  expect(await valuesOf('guarded')).toEqual(['right', 'new']);
+});
+
+it('the files of an earlier release, which recorded no way of reading, apply again once', async () => {
+  await deliver('earlier', 'a', '1,a');
+  await t.database.pool.query(`UPDATE runs SET details = details - 'readAs' WHERE subject = 'p.earlier'`);
+
+  expect(await deliver('earlier', 'b', '2,b')).toMatchObject({ rows: 2, notices: [] });
+  expect(await deliver('earlier', 'c', '3,c')).toMatchObject({ rows: 1 });
+});

@@ -5,17 +5,19 @@
  *   name      the later name wins, even if its file is unchanged
  *   arrival   the new or changed file wins, and among those the later name
  *
- * An edited file may have lost a line whose key an earlier file has. With `name`, all files therefore apply again after an
- * edit, if the table has had no correction that this would undo.
+ * An edited file may have lost a line whose key an earlier file has, and another key or type can give an unchanged file other
+ * rows. With `name`, all files then apply again, if the table has had no correction that this would undo.
  */
 import { loadTable, setProperties } from '../../lake/lake.ts';
 import { forbidRollbackTo } from '../../platform/postgres/upgrade/rollback-guard.ts';
 import { counted } from '../../shared/wording/counted.ts';
 import type { LoadedFile } from '../journal.ts';
+import type { Recipe } from '../recipe/recipe.ts';
 import { isListedBy, recordedName } from '../sources/files.ts';
 import type { Work } from '../work.ts';
 import { isCorrected } from './corrections.ts';
 import type { SourceFile } from './input.ts';
+import { compareReading } from './read-as.ts';
 import { type Repeated, splitRepeated } from './repeated.ts';
 
 export const precedenceProperty = 'lastro.precedence';
@@ -43,33 +45,47 @@ const unchangedSince = ({ request: { from } }: Work, loaded: readonly LoadedFile
   };
 };
 
-/** Whether an edit calls for all files to apply again. If a correction prevents that, it leaves a notice. */
+/** Whether an edit, or another way of reading, calls for all files to apply again. If a correction prevents that, it leaves a notice. */
 const mustApplyAll = async (
   work: Work,
+  recipe: Recipe,
   files: readonly SourceFile[],
-  isUnchanged: (file: SourceFile) => boolean,
+  loadedBy: (file: SourceFile) => string | undefined,
 ): Promise<boolean> => {
   const { request, target, notices } = work;
-  const known = new Set(target.loaded.map(({ name }) => name));
-  const firstUnchanged = files.findIndex(isUnchanged);
-  const later = firstUnchanged < 0 ? [] : files.slice(firstUnchanged);
-  const edited = later.find((file) => !isUnchanged(file) && known.has(recordedName(file.name)));
-  if (!edited) {
+  const firstUnchanged = files.findIndex(loadedBy);
+  if (firstUnchanged < 0) {
     return false;
   }
 
-  if (await isCorrected(work, files)) {
-    notices.push(
-      `if a line was removed from ${edited.name}, its row stays: the unchanged files were not applied again, because that could undo other changes to ${request.table}. To apply them anyway, add --force`,
-    );
+  const known = new Set(target.loaded.map(({ name }) => name));
+  const edited = files
+    .slice(firstUnchanged)
+    .find((file) => !loadedBy(file) && known.has(recordedName(file.name)));
+  const runIds = files.flatMap((file) => loadedBy(file) ?? []);
+  const reading = await compareReading(work, recipe, runIds);
+  if (!edited && reading === 'same') {
     return false;
   }
-  return true;
+  if (!(await isCorrected(work, files))) {
+    return true;
+  }
+
+  const remedy = `the unchanged files were not applied again, because that could undo other changes to ${request.table}. To apply them anyway, add --force`;
+  if (edited) {
+    notices.push(`if a line was removed from ${edited.name}, its row stays: ${remedy}`);
+  } else if (reading === 'different') {
+    notices.push(
+      `some files were loaded with another key, other types or other added columns, and their rows stay as they are: ${remedy}`,
+    );
+  }
+  return false;
 };
 
 /** Chooses the files that a load with `--key` reads. */
 export const selectKeyed = async <File extends SourceFile>(
   work: Work,
+  recipe: Recipe,
   files: readonly File[],
 ): Promise<KeyedSelection<File>> => {
   const { request, target } = work;
@@ -91,7 +107,7 @@ export const selectKeyed = async <File extends SourceFile>(
   }
 
   const isUnchanged = (file: SourceFile): boolean => loadedBy(file) !== undefined;
-  const appliesAll = precedence === 'name' && (await mustApplyAll(work, files, isUnchanged));
+  const appliesAll = precedence === 'name' && (await mustApplyAll(work, recipe, files, loadedBy));
 
   // An unchanged file can win only against a new one with an earlier name.
   const firstNew = files.findIndex((file) => !isUnchanged(file));
