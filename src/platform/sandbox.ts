@@ -11,3 +11,18 @@ export const isSandboxUrl = (config: SandboxConfig, url: unknown): boolean =>
 /** Whether the sandbox issues this process's tokens or stands in for its partner systems, as under `lastro up`. */
 export const usesSandbox = (config: SandboxConfig): boolean =>
   isSandboxUrl(config, config.OIDC_ISSUER) || isSandboxUrl(config, config.PARTNERS_URL);
+
+const port = (env: NodeJS.ProcessEnv): string => env['LASTRO_SANDBOX_PORT'] || '8081';
+
+/**
+ * Returns the environment with every unset public API URL pointing at the sandbox, so that a forgotten
+ * variable cannot mix real and simulated data in one lake. If no sandbox is running, those requests fail.
+ */
+export const withSandbox = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {
+  const apis = { BCB_SGS_URL: 'sgs', BCB_PTAX_URL: 'ptax', IBGE_URL: 'ibge', BRASILAPI_URL: 'brasilapi' };
+  const missing = Object.entries(apis).filter(([name]) => !env[name]);
+  return {
+    ...env,
+    ...Object.fromEntries(missing.map(([name, api]) => [name, `http://127.0.0.1:${port(env)}/apis/${api}`])),
+  };
+};

@@ -3,22 +3,8 @@ import type { Pool } from 'pg';
 import type { CliContext } from '../../platform/cli/context.ts';
 import { declaredEffect, effectOf, type Needs } from '../../platform/cli/effects.ts';
 import type { Config } from '../../platform/config.ts';
+import { withSandbox } from '../../platform/sandbox.ts';
 import { mayCreateDatabase, requireBackupStore } from '../installation/existing.ts';
-
-const port = (env: NodeJS.ProcessEnv): string => env['LASTRO_SANDBOX_PORT'] || '8081';
-
-/**
- * Returns the environment with every unset public API URL pointing at the sandbox, so that a forgotten
- * variable cannot mix real and simulated data in one lake. If no sandbox is running, those requests fail.
- */
-const withSandbox = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {
-  const apis = { BCB_SGS_URL: 'sgs', BCB_PTAX_URL: 'ptax', IBGE_URL: 'ibge', BRASILAPI_URL: 'brasilapi' };
-  const missing = Object.entries(apis).filter(([name]) => !env[name]);
-  return {
-    ...env,
-    ...Object.fromEntries(missing.map(([name, api]) => [name, `http://127.0.0.1:${port(env)}/apis/${api}`])),
-  };
-};
 
 const usesConfigFolder = ({ needsSettings }: Needs, source: string): boolean =>
   needsSettings === undefined || (needsSettings === 'local' && !source.startsWith('s3://'));

@@ -5,6 +5,7 @@ import { openRunLastro } from '../../platform/jobs/child-process.ts';
 import { configuredServiceNow } from '../../platform/jobs/incidents.ts';
 import { watchRuns } from '../../platform/jobs/run-metrics.ts';
 import { watchStoredAgain } from '../../platform/privacy/stored-again.ts';
+import { withSandbox } from '../../platform/sandbox.ts';
 import { scheduleRecovery } from '../../recovery/jobs.ts';
 import { watchTransformAlerts } from '../../transforms/jobs.ts';
 import type { BaseParts } from '../base-services.ts';
@@ -30,7 +31,8 @@ export const openJobDeps = (
 
   return {
     ...parts,
-    env,
+    // The commands that the worker starts have these defaults, and both compare a source's address with the stored one.
+    env: withSandbox(env),
     home,
     afterJobs,
     runLastro: openRunLastro({ home, stopping, killing }),
