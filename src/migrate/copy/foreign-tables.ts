@@ -14,9 +14,7 @@ import { changedTables, type Harm, hashTable, holdsRows } from './transformed-ta
 
 type Request = Pick<MigrateRequest, 'plan' | 'files'>;
 
-const protection = '-- protect-existing-tables';
-
-const protectionLine = new RegExp(`^\\s*${protection}\\s*$`, 'im');
+const protectionLine = /^\s*--\s*protect-existing-tables\s*$/im;
 
 const isProtected = ({ files }: Request): boolean =>
   files.transform.some(({ sql }) => protectionLine.test(sql));
@@ -129,5 +127,5 @@ export const changedText = (request: Request, name: string): string => {
 
   return isProtected(request)
     ? warning
-    : `${warning} To stop a run that would empty such a table, add the line "${protection}" to a file.`;
+    : `${warning} To stop a run that would empty such a table, add the line "-- protect-existing-tables" to a file.`;
 };

@@ -157,7 +157,7 @@ describe.each(targetVersions)('what a run keeps on PostgreSQL %i', (version) => 
   it("does not empty another team's table that a file would create, if a file protects existing tables", () =>
     withPlan(async ({ write, run, sql }) => {
       await sql(`CREATE SCHEMA novo; ${create} INSERT INTO novo.proposta VALUES (1, 777)`);
-      await write('transform/90-protect.sql', protect);
+      await write('transform/90-protect.sql', '--protect-existing-tables');
 
       for (const text of emptying) {
         await write(path, text);

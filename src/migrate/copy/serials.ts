@@ -5,7 +5,14 @@ import type { AdvancedSequences } from '../state/transformation.ts';
 import { quoted } from '../tsql/names.ts';
 import { continuation, firstTakenIn, type Serial } from './counters.ts';
 
-type TableSerial = Serial & { readonly name: string; readonly isAllowed: boolean };
+type TableSerial = Serial & {
+  readonly name: string;
+  readonly isAllowed: boolean;
+  /** The largest magnitude that the column's type holds. Null if it has no limit below a sequence's. */
+  readonly largest: string | null;
+  /** The CHECK constraints on the column alone, as one condition. */
+  readonly checks: string;
+};
 
 /**
  * Finds the columns that own a sequence, or whose default is the next value of one. It resolves no name, which fails in
@@ -22,6 +29,11 @@ const serialsSql = `
   )
   SELECT name, attname AS column, (pg_identify_object(s.tableoid, s.oid, 0)).identity AS sequence,
     seqincrement::text AS increment,
+    CASE atttypid WHEN 'int2'::regtype THEN 32767 WHEN 'int4'::regtype THEN 2147483647 WHEN 'numeric'::regtype THEN
+      10::numeric ^ (information_schema._pg_numeric_precision(atttypid, atttypmod) - information_schema._pg_numeric_scale(atttypid, atttypmod)) - 1
+    END::text AS largest,
+    (SELECT coalesce(string_agg(pg_get_expr(conbin, conrelid), ' AND '), 'true') FROM pg_constraint
+     WHERE conrelid = t.oid AND contype = 'c' AND conkey = ARRAY[attnum]) AS checks,
     has_schema_privilege(t.relnamespace, 'USAGE') AND has_column_privilege(t.oid, attnum, 'SELECT')
       AND has_schema_privilege(s.relnamespace, 'USAGE') AND has_sequence_privilege(s.oid, 'SELECT')
       AND has_sequence_privilege(s.oid, 'UPDATE') AS "isAllowed"
@@ -37,16 +49,27 @@ const nextValue = async (db: Db, { sequence, increment }: Serial): Promise<strin
   return rows[0]?.next ?? '';
 };
 
-/** Whether a sequence stands unused at its start, and has at least as many values after the last row as before the `taken` one. */
+/** Whether a sequence stands unused at its start, and its column admits as many values after the last row as lie before `taken`. */
 const gainsByFirstMove = async (db: Db, serial: TableSerial, taken: string): Promise<boolean> => {
-  const { name, column, sequence, increment } = serial;
-  const [last, limit] = increment.startsWith('-') ? ['min', 'seqmin'] : ['max', 'seqmax'];
+  const { name, column, sequence, increment, largest, checks } = serial;
+  const last = increment.startsWith('-') ? 'min' : 'max';
+
+  const { rows } = await db.query<{ farthest: string; type: string }>(
+    `SELECT farthest::text, type FROM ${sequence}, pg_sequence,
+       (SELECT ${last}(${quoted(column)})::numeric AS last, pg_typeof(${last}(${quoted(column)}))::text AS type FROM ${name}) AS rows,
+       LATERAL (SELECT last + $2::numeric - seqstart AS farthest) AS needed
+     WHERE seqrelid = $1::regclass AND NOT is_called AND last_value = seqstart
+       AND farthest BETWEEN seqmin AND seqmax AND coalesce(abs(farthest) <= $3, true)`,
+    [sequence, taken, largest],
+  );
+  const [needed] = rows;
+  if (!needed) {
+    return false;
+  }
 
   const { rowCount } = await db.query(
-    `SELECT FROM ${sequence}, pg_sequence, (SELECT ${last}(${quoted(column)})::numeric AS last FROM ${name}) AS rows
-     WHERE seqrelid = $1::regclass AND NOT is_called AND last_value = seqstart
-       AND (${limit} - last) / seqincrement >= ($2::numeric - seqstart) / seqincrement`,
-    [sequence, taken],
+    `SELECT FROM (SELECT $1::numeric::${needed.type} AS ${quoted(column)}) AS candidate WHERE (${checks}) IS NOT FALSE`,
+    [needed.farthest],
   );
   return rowCount === 1;
 };
