@@ -7,14 +7,18 @@ import { isDatabaseUnavailable } from '../postgres/connection.ts';
 import { openJobs } from './open-jobs.ts';
 
 /** Opens the job system through a proxy that can be cut. */
-const openProxied = async () => {
+const openProxied = async ({ isReadOnly = false } = {}) => {
   const opened = new AsyncDisposableStack();
   onTestFinished(() => opened.disposeAsync());
 
   const database = await testDatabase();
   opened.defer(database.drop);
+  const options = { queues: [], works: false, log: silentLog() };
+  const creator = await openJobs({ ...options, url: database.url });
+  await creator.close();
+
   const proxy = await startTcpProxy(database.url);
-  const jobs = await openJobs({ url: proxy.url, queues: [], works: false, log: silentLog() });
+  const jobs = await openJobs({ ...options, url: proxy.url, isReadOnly });
   opened.defer(jobs.close);
   // The proxy closes first, which ends any statement that still waits.
   opened.defer(proxy.close);
@@ -23,7 +27,8 @@ const openProxied = async () => {
 };
 
 it("a statement of the job system fails if its connection's host is lost, and a later one connects again", async () => {
-  const { proxy, jobs } = await openProxied();
+  // Unless it is read-only, pg-boss runs statements in the background, and one could take the lost connection.
+  const { proxy, jobs } = await openProxied({ isReadOnly: true });
   await jobs.ping();
 
   proxy.lose();
