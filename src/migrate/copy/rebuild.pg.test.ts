@@ -200,6 +200,19 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
       expect((await lastro('status')).stdout).not.toContain('Left');
     }));
 
+  it('a rollback reads no transformed table, and the next run still keeps a row that someone added', () =>
+    afterRun(async ({ write, run, sql, lastro, plan }) => {
+      await sql(`INSERT INTO novo.cota VALUES (7, 7);
+        ALTER TABLE novo.cota ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+        CREATE POLICY tenant ON novo.cota USING (id = current_setting('app.tenant')::int)`);
+      expect((await lastro('rollback', plan)).stdout).toContain('transform/ created them: novo.cota.');
+
+      await sql('DROP POLICY tenant ON novo.cota; ALTER TABLE novo.cota DISABLE ROW LEVEL SECURITY');
+      await write(path, model(2));
+      expect((await run()).stderr).toContain('novo.cota may have been written');
+      expect(await sql(credits)).toEqual(['7', '78991']);
+    }));
+
   it('applies an edited view, and names only the privileges that its file does not grant', () =>
     afterRun(async ({ write, run, sql, validate }) => {
       const edit = (factor: number, rest = '') =>

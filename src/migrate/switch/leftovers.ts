@@ -1,10 +1,9 @@
 import type { Tx } from '../../platform/postgres/pool.ts';
 import type { MigrateRequest } from '../copy/deps.ts';
-import { transformedObjects, writtenTables } from '../copy/transformed-objects.ts';
-import { createdTables, hashTable } from '../copy/transformed-tables.ts';
+import { transformedObjects } from '../copy/transformed-objects.ts';
 import { buildOf, type Outcome, readOutcome, recordOutcome } from '../state/transformation.ts';
 
-// A rollback leaves the transformed objects, because an application may already use them.
+// A rollback leaves the transformed objects, and does not read them, because an application may already use them.
 
 type Request = Pick<MigrateRequest, 'plan' | 'files'>;
 
@@ -22,7 +21,7 @@ export const transformedNames = async (tx: Tx, request: Request): Promise<string
 
 /**
  * Runs `removeCopy`, which also drops the transformed objects' views and foreign keys that need the copy. Records that
- * the next run must therefore build the remaining objects again, and which tables others had written.
+ * the next run must therefore build the remaining objects again. That run finds out whether others have written them.
  */
 export const keepingTransformed = async <Result>(
   tx: Tx,
@@ -30,19 +29,14 @@ export const keepingTransformed = async <Result>(
   removeCopy: () => Promise<Result>,
 ): Promise<Result> => {
   const { plan } = request;
-  const earlier = buildOf(await readOutcome(tx, plan.name));
-  const written = await writtenTables(tx, request, earlier);
+  const { tables, horizon, written, claimed, grants } = buildOf(await readOutcome(tx, plan.name));
 
   const result = await removeCopy();
-  const { claimed } = earlier;
   if ((await transformedObjects(tx, request)).length === 0 && !claimed?.length) {
     await tx.query('DELETE FROM lastro_migrate.transformations WHERE migration = $1', [plan.name]);
     return result;
   }
 
-  const tables = await Array.fromAsync(await createdTables(tx, plan), ({ identity }) =>
-    hashTable(tx, identity),
-  );
   const outcome: Outcome = {
     state: 'due',
     files: [],
@@ -50,7 +44,7 @@ export const keepingTransformed = async <Result>(
     tables: [],
     otherTables: [],
     overwrites: [],
-    build: { files: null, tables, written, parts: [], unowned: [], claimed, grants: earlier.grants },
+    build: { files: null, tables, horizon, written, parts: [], unowned: [], claimed, grants },
   };
   await recordOutcome(tx, plan.name, outcome);
   return result;
