@@ -10,9 +10,27 @@ type TableSerial = Serial & {
   readonly isAllowed: boolean;
   /** The largest magnitude that the column's type holds. Null if it has no limit below a sequence's. */
   readonly largest: string | null;
-  /** The CHECK constraints on the column alone, as one condition. */
-  readonly checks: string;
+  /** Whether anything but the column's type may reject the sequence's later values. */
+  readonly isRestricted: boolean;
 };
+
+/**
+ * Whether a column that takes values from the sequence `s` differs in type from the column `a`, or has a partition key, a
+ * generated column, a foreign key or a CHECK on it. A CHECK that only gives a lower bound cannot stop a rising sequence.
+ */
+const isRestrictedSql = String.raw`EXISTS (
+  SELECT FROM users u JOIN pg_attribute o ON (o.attrelid, o.attnum) = (u.relation, u.number)
+  WHERE u.seqrelid = s.oid AND (
+    (o.atttypid, o.atttypmod) <> (a.atttypid, a.atttypmod)
+    OR EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND refclassid = classid
+      AND (objid, objsubid, refobjid, deptype) = (o.attrelid, o.attnum, o.attrelid, 'i'))
+    OR EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_attrdef'::regclass AND refclassid = 'pg_class'::regclass
+      AND (refobjid, refobjsubid, deptype) = (o.attrelid, o.attnum, 'n'))
+    OR EXISTS (SELECT FROM pg_constraint WHERE conrelid = o.attrelid AND o.attnum = ANY (conkey) AND CASE
+      WHEN contype = 'c' AND seqincrement > 0 AND cardinality(conkey) = 1
+        AND coalesce(pg_partition_root(conrelid)::oid, conrelid) = t.oid
+      THEN pg_get_expr(conbin, conrelid) !~ '^\((\w+|"[^"]+") >=? \S+\)$'
+      ELSE contype IN ('c', 'f') END)))`;
 
 /**
  * Finds the columns that own a sequence, or whose default is the next value of one. It resolves no name, which fails in
@@ -26,19 +44,21 @@ const serialsSql = `
     SELECT adrelid, adnum, refobjid FROM pg_attrdef d JOIN pg_depend ON classid = d.tableoid AND objid = d.oid
     WHERE CASE WHEN (pg_identify_object('pg_class'::regclass, adrelid, 0)).identity = ANY ($1::text[])
       THEN pg_get_expr(adbin, adrelid) = format('nextval(%L::regclass)', refobjid::regclass) END
+  ), users AS (
+    TABLE links UNION
+    SELECT adrelid, adnum, refobjid FROM pg_attrdef d JOIN pg_depend ON classid = d.tableoid AND objid = d.oid
   )
   SELECT name, attname AS column, (pg_identify_object(s.tableoid, s.oid, 0)).identity AS sequence,
     seqincrement::text AS increment,
     CASE atttypid WHEN 'int2'::regtype THEN 32767 WHEN 'int4'::regtype THEN 2147483647 WHEN 'numeric'::regtype THEN
       10::numeric ^ (information_schema._pg_numeric_precision(atttypid, atttypmod) - information_schema._pg_numeric_scale(atttypid, atttypmod)) - 1
     END::text AS largest,
-    (SELECT coalesce(string_agg(pg_get_expr(conbin, conrelid), ' AND '), 'true') FROM pg_constraint
-     WHERE conrelid = t.oid AND contype = 'c' AND conkey = ARRAY[attnum]) AS checks,
+    ${isRestrictedSql} AS "isRestricted",
     has_schema_privilege(t.relnamespace, 'USAGE') AND has_column_privilege(t.oid, attnum, 'SELECT')
       AND has_schema_privilege(s.relnamespace, 'USAGE') AND has_sequence_privilege(s.oid, 'SELECT')
       AND has_sequence_privilege(s.oid, 'UPDATE') AS "isAllowed"
   FROM links JOIN pg_sequence USING (seqrelid) JOIN pg_class s ON s.oid = seqrelid
-  JOIN pg_class t ON t.oid = relation JOIN pg_attribute ON attrelid = relation AND attnum = number
+  JOIN pg_class t ON t.oid = relation JOIN pg_attribute a ON attrelid = relation AND attnum = number
   JOIN unnest($1::text[]) AS name ON name = (pg_identify_object(t.tableoid, t.oid, 0)).identity
   WHERE atttypid = ANY ('{int2,int4,int8,numeric}'::regtype[]) AND NOT seqcycle`;
 
@@ -51,25 +71,18 @@ const nextValue = async (db: Db, { sequence, increment }: Serial): Promise<strin
 
 /** Whether a sequence stands unused at its start, and its column admits as many values after the last row as lie before `taken`. */
 const gainsByFirstMove = async (db: Db, serial: TableSerial, taken: string): Promise<boolean> => {
-  const { name, column, sequence, increment, largest, checks } = serial;
-  const last = increment.startsWith('-') ? 'min' : 'max';
+  const { name, column, sequence, increment, largest, isRestricted } = serial;
+  if (isRestricted) {
+    return false;
+  }
 
-  const { rows } = await db.query<{ farthest: string; type: string }>(
-    `SELECT farthest::text, type FROM ${sequence}, pg_sequence,
-       (SELECT ${last}(${quoted(column)})::numeric AS last, pg_typeof(${last}(${quoted(column)}))::text AS type FROM ${name}) AS rows,
+  const last = increment.startsWith('-') ? 'min' : 'max';
+  const { rowCount } = await db.query(
+    `SELECT FROM ${sequence}, pg_sequence, (SELECT ${last}(${quoted(column)})::numeric AS last FROM ${name}) AS rows,
        LATERAL (SELECT last + $2::numeric - seqstart AS farthest) AS needed
      WHERE seqrelid = $1::regclass AND NOT is_called AND last_value = seqstart
        AND farthest BETWEEN seqmin AND seqmax AND coalesce(abs(farthest) <= $3, true)`,
     [sequence, taken, largest],
-  );
-  const [needed] = rows;
-  if (!needed) {
-    return false;
-  }
-
-  const { rowCount } = await db.query(
-    `SELECT FROM (SELECT $1::numeric::${needed.type} AS ${quoted(column)}) AS candidate WHERE (${checks}) IS NOT FALSE`,
-    [needed.farthest],
   );
   return rowCount === 1;
 };
@@ -107,13 +120,17 @@ export const continueSerials = async (
     return {
       serial,
       isBehind: taken !== undefined,
-      mustMove:
-        taken === next ||
-        earlier[serial.sequence] === next ||
-        (taken !== undefined && (await gainsByFirstMove(db, serial, taken))),
+      mustMove: taken === next || earlier[serial.sequence] === next,
+      gains: taken !== undefined && (await gainsByFirstMove(db, serial, taken)),
     };
   });
-  const moving = new Set(judged.filter(({ mustMove }) => mustMove).map(({ serial }) => serial.sequence));
+  const allGain = (sequence: string): boolean =>
+    judged.every(({ serial, isBehind, gains }) => serial.sequence !== sequence || !isBehind || gains);
+  const moving = new Set(
+    judged
+      .filter(({ serial, mustMove, gains }) => mustMove || (gains && allGain(serial.sequence)))
+      .map(({ serial }) => serial.sequence),
+  );
 
   const advanced = { ...earlier };
   for (const { serial, isBehind } of judged) {

@@ -226,6 +226,64 @@ describe.each(targetVersions)('a transformation on PostgreSQL %i', (version) => 
     }),
   );
 
+  it.each([
+    [
+      'a narrower column that shares it',
+      `CREATE TABLE uf (id smallint DEFAULT nextval('ids')); INSERT INTO uf VALUES (30000);
+       CREATE TABLE cidade (id int DEFAULT nextval('ids')); INSERT INTO cidade VALUES (100000)`,
+    ],
+    [
+      'a reserved id in a column that shares it',
+      `CREATE TABLE uf (id smallint DEFAULT nextval('ids')); INSERT INTO uf VALUES (100);
+       CREATE TABLE cidade (id smallint DEFAULT nextval('ids')); INSERT INTO cidade VALUES (32767)`,
+    ],
+    [
+      'a partition',
+      `CREATE TABLE uf (id serial) PARTITION BY RANGE (id);
+       CREATE TABLE uf_1 PARTITION OF uf FOR VALUES FROM (1) TO (10000); INSERT INTO uf VALUES (9999)`,
+    ],
+    [
+      'a check of two columns',
+      `CREATE TABLE uf (id serial, legado bool DEFAULT false, CHECK (legado = (id >= 900000)));
+       INSERT INTO uf VALUES (900000, true)`,
+    ],
+    [
+      'a check that fails',
+      'CREATE TABLE uf (id serial CHECK (id::smallint > 0)); INSERT INTO uf VALUES (32767)',
+    ],
+    [
+      'a generated column',
+      `CREATE TABLE uf (id serial, codigo varchar(4) GENERATED ALWAYS AS (id::text) STORED);
+       INSERT INTO uf VALUES (9999)`,
+    ],
+    [
+      'a foreign key',
+      `CREATE TABLE faixa (id int PRIMARY KEY); INSERT INTO faixa VALUES (1), (9999);
+       CREATE TABLE uf (id serial REFERENCES faixa); INSERT INTO uf VALUES (9999)`,
+    ],
+  ])('leaves an unused sequence at its start if %s may reject the later ids', (_, tables) =>
+    withModel(async ({ write, run, sql }) => {
+      await write('transform/30-ids.sql', `CREATE SEQUENCE ids; ${tables}`);
+
+      expect((await run()).stderr).toContain('New rows of p.uf may repeat an existing id');
+      expect(await sql('INSERT INTO p.uf DEFAULT VALUES RETURNING id')).toEqual([1]);
+    }),
+  );
+
+  it.each([
+    `CREATE TABLE uf (id int DEFAULT nextval('ids') PRIMARY KEY); INSERT INTO uf VALUES (500);
+     CREATE TABLE cidade (id int DEFAULT nextval('ids'), uf int REFERENCES uf); INSERT INTO cidade VALUES (1000)`,
+    `CREATE TABLE uf (id serial CHECK (id >= 1), ano int DEFAULT 1) PARTITION BY LIST (ano);
+     CREATE TABLE uf_1 PARTITION OF uf DEFAULT; INSERT INTO uf VALUES (1000)`,
+  ])('continues an unused sequence that several tables or partitions share (%#)', (tables) =>
+    withModel(async ({ write, run, sql }) => {
+      await write('transform/30-ids.sql', `CREATE SEQUENCE ids; ${tables}`);
+
+      expect((await run()).stderr).not.toContain('may repeat');
+      expect(await sql('INSERT INTO p.uf DEFAULT VALUES RETURNING id')).toEqual([1001]);
+    }),
+  );
+
   it.each(['serial CHECK (id > 0)', "numeric DEFAULT nextval('ids')", "numeric(6) DEFAULT nextval('ids')"])(
     'continues an unused sequence after the rows of a column that has room: %s',
     (type) =>
