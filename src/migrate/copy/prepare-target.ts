@@ -291,9 +291,10 @@ const undoEdits = async (
       }
       const cause =
         error instanceof DependentsError
-          ? `these objects depend on it: ${error.dependents.join(', ')}`
+          ? `these objects would be dropped too: ${error.dependents.join(', ')}`
           : error.message;
-      return [`${changed.join(', ')} is gone, but its view stays: ${cause}.`];
+      const subject = changed.length > 1 ? 'are gone, but their views stay' : 'is gone, but its view stays';
+      return [`${changed.join(', ')} ${subject}: ${cause}.`];
     },
   );
 
