@@ -295,6 +295,26 @@ describe('erasure and retention', () => {
     return (await desk.db.query(`SELECT (${counts.join(' + ')})::int AS n`, [text])).rows[0].n;
   };
 
+  it('erasure keeps the approved changes of a kept company, but not the person in a rejected one', async () => {
+    const director = person(36, 'Davi Único', 'diretor');
+    const proposeAs = async (name: string) =>
+      (await propose({ companies: [company(36, { name, people: [ana, director] })] })).body;
+    await approve(await proposeAs('Aprovada'));
+    const { id } = await proposeAs('Rejeitada');
+    await desk.call('POST', `/v1/mandates/changes/${id}/reject`, {
+      as: approver,
+      body: { reason: 'Errada.' },
+    });
+
+    await eraseFromMandates(desk.db, director.cpf, request);
+
+    const { rows } = await desk.db.query(
+      'SELECT situacao FROM alteracoes_mandato WHERE strpos(registros, $1) > 0 OR strpos(registros, $2) > 0',
+      [director.cpf, director.name],
+    );
+    expect(rows).toEqual([{ situacao: 'approved' }]);
+  });
+
   it('erasure keeps a person who is still in office, and removes every trace of a person who is not', async () => {
     const gone = person(30, 'Dora Única', 'diretor', { email: 'dora@example.com' });
     await desk.apply({

@@ -284,8 +284,8 @@ const planDocuments = async (tx: Tx, cpf: string, erased: readonly Version[], wi
 type Change = { id: string; registros: string };
 
 /**
- * Returns the proposed changes from which the person is erased. A change to a kept record is kept, since it is the
- * evidence of that record's approval. If any record is kept, so are all pending changes.
+ * Returns the proposed changes from which the person is erased. An approved change to a kept record is kept, since it
+ * is the evidence of that record's approval. If any record is kept, so are all pending changes.
  */
 const changesNaming = async (
   tx: Tx,
@@ -295,7 +295,7 @@ const changesNaming = async (
   const { rows: candidates } = await tx.query<Change & { chaves: string[] }>(
     `SELECT alteracao_id AS id, registros, chaves FROM alteracoes_mandato
      WHERE (chaves && $1 OR ${mentionSql('registros', { cpf, aliases: [] })}) AND NOT ($2 AND situacao = 'pending')
-       AND NOT EXISTS (SELECT FROM unnest(chaves) chave WHERE split_part(chave, ' ', 2) = ANY ($3))`,
+       AND NOT EXISTS (SELECT FROM unnest(chaves) chave WHERE situacao = 'approved' AND split_part(chave, ' ', 2) = ANY ($3))`,
     [[...finders.keys()], keptKeys.size > 0, [...keptKeys]],
   );
 
