@@ -88,6 +88,15 @@ describe('a legal hold by contract number', () => {
     expect((await desk.lastro('hold')).match(/matches no/g)).toHaveLength(3);
   });
 
+  it('lists the holds although the object store cannot be opened', async () => {
+    await desk.lastro('hold', 'CCB-10', '--kind', 'contract', '--reason', 'Processo 5');
+
+    const { stdout, stderr } = await desk.attempt(['hold'], { OBJECT_STORE: `${import.meta.url}/store` });
+
+    expect(stdout).toContain('contract CCB-10');
+    expect(stderr).toContain('what the holds match is not shown');
+  });
+
   it('keeps the meaning of a CPF that is also a contract number', async () => {
     await archive('dyn-3', cpf, cpfNumber(52));
     expect(await desk.lastro('hold', cpfNumber(52), '--reason', 'Processo 5')).toContain('person ***');

@@ -16,7 +16,7 @@ import { readDocument } from '../../shared/written/document.ts';
 import type { Installation } from '../contract.ts';
 import { erasuresLeftBy, type IncompleteErasure } from '../receipt/receipts.ts';
 import { placeHold, releaseHold } from './holds.ts';
-import { countOrders, matchOf, ordersOfContract } from './matches.ts';
+import { countOrders, type Match, matchOf, ordersOfContract } from './matches.ts';
 
 export type HoldOptions = {
   reason?: string;
@@ -62,16 +62,16 @@ const findTarget = async (site: Installation, id: string, options: HoldOptions =
 export const holdText = ({ id, kind, subject, since, reason }: Hold): string =>
   `${id}  ${kind} ${kind === 'person' ? maskCpf(subject) : subject}  since ${since.toISOString().slice(0, 10)}: ${reason}`;
 
-/** The holds as `--json` prints them, and as lines of text. */
+/** The holds as `--json` prints them, and as lines of text. Without `site`, it does not say what they match. */
 const describeHolds = async (
-  site: Installation,
+  site: Installation | undefined,
   inForce: readonly Hold[],
 ): Promise<{ holds: (Hold & { matchesNothing: boolean })[]; lines: string[] }> => {
   const holds = [];
   const lines: string[] = [];
 
   for (const hold of inForce) {
-    const { matchesNothing, text } = await matchOf(site, hold);
+    const { matchesNothing, text }: Match = site ? await matchOf(site, hold) : { matchesNothing: false };
     holds.push({ ...hold, matchesNothing });
     lines.push(
       holdText(hold),
@@ -212,6 +212,21 @@ const changeHolds = async (
   await writeOutput(context, json, { holds, released, incompleteErasures }, lines.join('\n'));
 };
 
+/** The holds are in PostgreSQL, so they are listed even if the object store cannot be opened. */
+const listHolds = async (context: CliContext, { json }: HoldOptions): Promise<void> => {
+  const [config, db] = [context.config(), await context.postgres()];
+  const inForce = await readHolds(db);
+
+  const { holds, lines } = await withOpened(openConfiguredLake({ config, pool: db }), ({ lake }) =>
+    describeHolds({ config, db, lake }, inForce),
+  ).catch(async (error: unknown) => {
+    await write(context.stderr, `warning: what the holds match is not shown: ${messageOf(error)}\n`);
+    return describeHolds(undefined, inForce);
+  });
+
+  await writeOutput(context, json, { holds }, lines.join('\n') || 'No legal holds.');
+};
+
 /** Implements `lastro hold`. */
 export const holdCommand = async (
   context: CliContext,
@@ -219,17 +234,15 @@ export const holdCommand = async (
   options: HoldOptions,
 ): Promise<void> => {
   const [config, db] = [context.config(), await context.postgres()];
-  if (id === undefined && (options.reason !== undefined || options.release || options.narrow)) {
-    throw new ExpectedError("expected an order's id, a contract number, a CNPJ, a CPF or an area's id");
+  if (id === undefined) {
+    if (options.reason !== undefined || options.release || options.narrow) {
+      throw new ExpectedError("expected an order's id, a contract number, a CNPJ, a CPF or an area's id");
+    }
+    return listHolds(context, options);
   }
 
   await withOpened(openConfiguredLake({ config, pool: db }), async ({ lake }) => {
     const site = { config, db, lake };
-    if (id === undefined) {
-      const { holds, lines } = await describeHolds(site, await readHolds(db));
-      return writeOutput(context, options.json, { holds }, lines.join('\n') || 'No legal holds.');
-    }
-
     const target = await findTarget(site, id, options);
     await changeHolds(context, site, target, options);
 
