@@ -33,6 +33,8 @@ const commonRules = [bareCpf, ...cnpjPatterns.map((pattern) => [pattern, '$1'] a
 /** A phone number that is as long as a CPF or a CNPJ, with or without the codes of a carrier and a country. */
 const barePhone = anchored(['\\d{7,10}(\\d{4})', '***$1']);
 
+const [bareCnpj] = anchored(['\\d{14}', '']);
+
 /** An area code, a 9 and eight more digits. */
 const bareMobile = anchored(['[1-9]{2}9\\d{4}(\\d{4})', '***$1']);
 
@@ -51,12 +53,18 @@ const contentOf = (column: string, { inheritedFrom }: Pick<TablePolicy, 'inherit
   return isPhone ? 'phones' : 'documents';
 };
 
-/** SQL, valid in both engines, for whether eleven digits end in the check digits of a CPF. */
-const hasCheckDigitsSql = (value: string): string => {
+/** The weights of the digits before a document's last check digit. The first check digit uses all but the first weight. */
+const checkWeights = {
+  cpf: [11, 10, 9, 8, 7, 6, 5, 4, 3, 2],
+  cnpj: [6, 5, 4, 3, 2, 9, 8, 7, 6, 5, 4, 3, 2],
+};
+
+/** SQL, valid in both engines, for whether bare digits end in the check digits of a CPF or a CNPJ. */
+const hasCheckDigitsSql = (value: string, kind: keyof typeof checkWeights): string => {
   const digit = (at: number): string => `strpos('123456789', substr(${value}, ${at}, 1))`;
-  const checks = [10, 11].map((position) => {
-    const terms = Array.from({ length: position - 1 }, (_, at) => `${digit(at + 1)} * ${position - at}`);
-    return `(${terms.join(' + ')}) * 10 % 11 % 10 = ${digit(position)}`;
+  const checks = [checkWeights[kind].slice(1), checkWeights[kind]].map((weights) => {
+    const terms = weights.map((weight, at) => `${digit(at + 1)} * ${weight}`);
+    return `(${terms.join(' + ')}) * 10 % 11 % 10 = ${digit(weights.length + 1)}`;
   });
   return checks.join(' AND ');
 };
@@ -76,12 +84,14 @@ export const columnMaskSql = (
   const when = (rule: MaskRule, condition = matches(value, rule[0])): string =>
     `WHEN ${condition} THEN ${replaced(value, rule)}`;
 
-  const isMobile = `${matches(value, bareMobile[0])} AND NOT (${hasCheckDigitsSql(value)})`;
+  const isMobile = `${matches(value, bareMobile[0])} AND NOT (${hasCheckDigitsSql(value, 'cpf')})`;
   // A column that is named like a phone may hold documents too.
   const cpf = anchored(bareCpf);
-  const isCpf = `${matches(value, cpf[0])} AND NOT ${matches(value, bareMobile[0])} AND ${hasCheckDigitsSql(value)}`;
+  const isCpf = `${matches(value, cpf[0])} AND NOT ${matches(value, bareMobile[0])} AND ${hasCheckDigitsSql(value, 'cpf')}`;
+  const isCnpj = `${matches(value, bareCnpj)} AND ${hasCheckDigitsSql(value, 'cnpj')}`;
+  const isPhone = `${matches(value, barePhone[0])} AND NOT (${isCnpj})`;
   const phoneCases = {
-    phones: [when(cpf, isCpf), when(barePhone)],
+    phones: [when(cpf, isCpf), when(barePhone, isPhone)],
     documents: [],
     unknown: [when(bareMobile, isMobile)],
   };

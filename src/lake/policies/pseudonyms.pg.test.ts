@@ -86,7 +86,8 @@ it("a phone number without punctuation gets a phone's mask, never a CPF's or a C
   await test.add(
     'an.fones',
     `(SELECT x AS celular, x AS chave_pix, x AS cpf
-      FROM unnest(['11987650112', '52998224725', '11144477735', '01511987650112', '(11) 98765-0112']) t (x))`,
+      FROM unnest(['11987650112', '52998224725', '11144477735', '01511987650112', '(11) 98765-0112',
+        '02558157000162', '11222333000181']) t (x))`,
   );
 
   expect((await run("SELECT concat_ws(' ', celular, chave_pix, cpf) FROM an.fones")).values).toEqual([
@@ -95,6 +96,8 @@ it("a phone number without punctuation gets a phone's mask, never a CPF's or a C
     '***.444.777-** ***.444.777-** ***.444.777-**',
     '***0112 01511987650112 01511987650112',
     '***0112 ***0112 ***0112',
+    '02558157000162 02558157000162 02558157000162',
+    '11222333000181 11222333000181 11222333000181',
   ]);
 });
 
