@@ -59,4 +59,6 @@ export const ruleRoles: Readonly<Record<Role, readonly string[]>> = {
 
 /** Whether a metric describes the lake's stored state. It is then the same in every worker that can read it. */
 export const isLakeMetric = (name: string): boolean =>
-  /^lastro_(run_|erased_|ledger_|pipeline_|transform_|stream_|model_(alerts|finding|awaiting)$)/.test(name);
+  /^lastro_(run_|reports_failed$|erased_|ledger_|pipeline_|transform_|stream_|model_(alerts|finding|awaiting)$)/.test(
+    name,
+  );

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
-import { ruleRoles } from './roles.ts';
+import { isLakeMetric, ruleRoles } from './roles.ts';
 import { readRules } from './rule-file.ts';
 
 const file = (rule: string): string => `groups: [{ name: test, rules: [${rule}] }]`;
@@ -26,6 +26,17 @@ describe('the rules file', () => {
     expect(Object.values(ruleRoles).flat().sort()).toEqual(
       [...new Set(rules.map(({ name }) => name))].sort(),
     );
+  });
+
+  it("a pass can evaluate all the shipped rules of an alert about the lake's state, or none", async () => {
+    const path = new URL('../../../monitoring/rules.yml', import.meta.url);
+    const { rules } = readRules(await readFile(path, 'utf8'), 'rules.yml');
+
+    const mixed = [...Map.groupBy(rules, ({ name }) => name)].filter(
+      ([, named]) => new Set(named.flatMap(({ metrics }) => metrics.map(isLakeMetric))).size > 1,
+    );
+
+    expect(mixed.map(([name]) => name)).toEqual([]);
   });
 
   it.each([
