@@ -28,7 +28,7 @@ import { unpack, unpackLogs } from './reading/stage-contents.ts';
 import { openStage } from './reading/staging.ts';
 import { batchCommitId, failDay, finishIngestion, startDay, type TableRun } from './runs.ts';
 import { type BatchCounts, recordBatch, summarize } from './writing/batch.ts';
-import { completedEntries, runsOfOtherVersions } from './writing/other-versions.ts';
+import { runsOfOtherVersions } from './writing/other-versions.ts';
 import { type StagedDocuments, writeEvents } from './writing/parquet.ts';
 import { partitionColumns } from './writing/partition.ts';
 import { type QuarantinedWithBytes, type QuarantineFilter, readQuarantine } from './writing/quarantine.ts';
@@ -87,19 +87,11 @@ const replayUnderLease = async (
       `expected one quarantined record to correct, found ${rows.length}: pass the id of one record that has not been replayed`,
     );
   }
-  const events = await findTable(deps.lake, table);
-  const format = storedFormat(events);
+  const format = storedFormat(await findTable(deps.lake, table));
   const check = deps.schemas && (await openEventCheck(deps.schemas));
   const read = rows.map((row) => readPiece({ limits: deps.limits, format, check }, row, replacement));
-
-  const invalid = rows.filter((_, at) => !replacement && 'reason' in (read[at] ?? {}));
-  const completed = events ? await completedEntries({ ...deps, session }, events, invalid) : [];
-  const completedIds = new Set(completed.map(({ id }) => id));
-  const stillBad = read.filter((each) => 'reason' in each).filter(({ id }) => !completedIds.has(id));
-  const pieces = [
-    ...read.filter((each) => 'documents' in each),
-    ...completed.map((row): Piece => ({ row, bytes: Buffer.alloc(1), documents: [] })),
-  ];
+  const stillBad = read.filter((each) => 'reason' in each);
+  const pieces = read.filter((each) => 'documents' in each);
   if (pieces.length === 0) return { runId: null, pieces: 0, rows: 0, stillBad, snapshotId: null };
   const source = `quarantine:${table}`;
   let interval = '';
@@ -180,9 +172,8 @@ const commitPieces = async (
   const otherVersions = await runsOfOtherVersions(pool, run.table, entries);
 
   // Write one data file for each combination of source URL, table partition and runs to compare with.
-  const groups = Map.groupBy(
-    pieces.filter(({ documents }) => documents.length > 0),
-    (piece) => JSON.stringify([piece.row.source, groupOf(piece), otherVersions.get(piece.row.id)]),
+  const groups = Map.groupBy(pieces, (piece) =>
+    JSON.stringify([piece.row.source, groupOf(piece), otherVersions.get(piece.row.id)]),
   );
   const screening = await openScreening(lake.erasures);
   const written: DataFile[] = [];

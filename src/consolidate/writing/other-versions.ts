@@ -1,7 +1,5 @@
-import { formatTableName, planFiles, type RewriteDeps, scanRanges, type Table } from '../../lake/lake.ts';
-import { allRows, quoteText } from '../../platform/duckdb/session.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
-import type { Quarantined, QuarantinedWithBytes } from './quarantine.ts';
+import type { Quarantined } from './quarantine.ts';
 
 const urlOf = ({ source, objectKey }: Quarantined): string => `${source}/${objectKey}`;
 
@@ -36,38 +34,4 @@ export const runsOfOtherVersions = async (
     }
   }
   return runs;
-};
-
-/**
- * Returns the entries that were cut off, and that a later version of their file gave whole: the table has a document at
- * the same place that begins with the entry's bytes. A name that is reused for other content does not count.
- */
-export const completedEntries = async (
-  deps: RewriteDeps & { readonly pool: Db },
-  table: Table,
-  entries: readonly QuarantinedWithBytes[],
-): Promise<QuarantinedWithBytes[]> => {
-  const otherVersions = await runsOfOtherVersions(deps.pool, formatTableName(table.name), entries);
-  const rewritten = entries.filter(({ id }) => otherVersions.has(id));
-  if (rewritten.length === 0) {
-    return [];
-  }
-
-  const runs = [...new Set([...otherVersions.values()].flat())];
-  const plan = await planFiles(deps.lake, table, { filter: [{ column: 'run_id', op: 'in', values: runs }] });
-  using stored = await scanRanges(deps, plan);
-  const places = rewritten.map((entry) => quoteText(`${urlOf(entry)}#${entry.position}`));
-  const found = await allRows(
-    deps.session.connection,
-    `SELECT source || '/' || object_key || '#' || position AS place, run_id, document FROM ${stored.relation}
-     WHERE place IN (${places.join(', ')})`,
-  );
-  const documentsAt = Map.groupBy(found, (row) => row['place']);
-
-  return rewritten.filter((entry) =>
-    documentsAt.get(`${urlOf(entry)}#${entry.position}`)?.some((row) => {
-      const start = Buffer.from(String(row['document'])).subarray(0, entry.raw.length);
-      return otherVersions.get(entry.id)?.includes(String(row['run_id'])) && start.equals(entry.raw);
-    }),
-  );
 };

@@ -97,27 +97,6 @@ describe('quarantine', () => {
     expect(await listQuarantine(fixture.deps, table)).toEqual([]);
   });
 
-  it('a replay closes the entry of a truncated document that arrived again whole, and no other', async () => {
-    const cut = '{"id":1}\n{"id":';
-    const later = {
-      't+0+0000000000.json': '{"id":1}\n{"id":2}\n',
-      'whole.ndjson': '{"id":1}\n{"id":2}\n',
-      'reused.ndjson': '{"id":7}\n{"other":8}\n',
-      'shorter.ndjson': '{"id":1}\n',
-    };
-    for (const key of Object.keys(later)) await fixture.put(key, cut);
-    await fixture.run();
-    for (const [key, content] of Object.entries(later)) await fixture.put(key, content, 5);
-    await fixture.run();
-    const before = await fixture.rows();
-
-    expect(await replayQuarantine(fixture.deps, { table, filter: {} })).toMatchObject({ pieces: 2, rows: 0 });
-
-    const open = await listQuarantine(fixture.deps, table);
-    expect(open.map(({ objectKey }) => objectKey).sort()).toEqual(['reused.ndjson', 'shorter.ndjson']);
-    expect(await fixture.rows()).toHaveLength(before.length);
-  });
-
   it('a quarantined document is replayed once, at its original position, even by concurrent replays, and only into the requested table', async () => {
     await fixture.put('t+0+0000000007.json', `{"a":1}\n${deep(9)}\n{"a":3}`);
     // This file is quarantined whole; of Kafka Connect's, only the deep line is.
