@@ -6,7 +6,10 @@ export type SchemaWithReferences = {
   readonly references?: Readonly<Record<string, AnySchemaObject>>;
 };
 
-/** Binary floating point makes 0.07 no multiple of 0.01. The error of the division grows with the amount. */
+/**
+ * Binary floating point makes 0.07 no multiple of 0.01. The error of the division grows with the amount, so a large amount is
+ * compared with the nearest multiple, rounded to the 15 digits that a double always holds.
+ */
 const multipleOf: KeywordDefinition = {
   keyword: 'multipleOf',
   type: 'number',
@@ -14,8 +17,8 @@ const multipleOf: KeywordDefinition = {
   errors: false,
   error: { message: ({ schema }) => `must be multiple of ${schema}` },
   validate: (step: number, value: number) => {
-    const steps = value / step;
-    return Math.abs(Math.round(steps) - steps) <= Math.max(1e-4, 2 * Number.EPSILON * Math.abs(steps));
+    const steps = Math.round(value / step);
+    return Math.abs(steps - value / step) <= 1e-4 || Number((steps * step).toPrecision(15)) === value;
   },
 };
 

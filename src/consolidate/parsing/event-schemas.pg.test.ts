@@ -175,3 +175,14 @@ it("a registry's response whose schema cannot be resolved gets a notice, and the
     'comum.json',
   );
 });
+
+it('`multipleOf` rejects a large value that is off by a little', async () => {
+  const files = {
+    'pix.schema.json': { properties: { lote: { multipleOf: 5 }, valor: { multipleOf: 0.01 } } },
+  };
+  const documents = [{ lote: 3000000000000001 }, { valor: 12345678901234.564 }, { lote: 3000000000000005 }];
+
+  const reasons = await reasonsOf(files, documents);
+
+  expect(reasons.map((reason) => reason === undefined)).toEqual([false, false, true]);
+});
