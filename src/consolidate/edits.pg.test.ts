@@ -44,6 +44,20 @@ it('the files of a moved source are recognised, and only the new lines of one th
   expect(await idsOf('e.moved')).toBe('1 3 4 6 two');
 });
 
+it('a different file with the same name in the new source loses no event', async () => {
+  await project.write({
+    'files/jan/vendas.jsonl': '{"id":1}\n{"id":2}\n',
+    'files/feb/vendas.jsonl': '{"id":1}\n{"id":3}\n',
+  });
+  await run('e.month', 'source: files/jan');
+  await run('e.month', 'source: files/feb');
+  expect(await idsOf('e.month')).toBe('1 1 2 3');
+
+  await project.write({ 'files/feb/vendas.jsonl': '{"id":1}\n{"id":3}\n{"id":2}\n' });
+  await run('e.month', 'source: files/feb');
+  expect(await idsOf('e.month')).toBe('1 1 2 2 3');
+});
+
 it('for another folder, the notice has the command that removes the earlier events', async () => {
   await run('e.other', 'source: files/inbox');
   const [, where = ''] =

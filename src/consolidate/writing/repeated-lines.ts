@@ -41,7 +41,8 @@ export const rewrittenKeys = ({ files }: Batch, { states }: Pick<BatchReading, '
  * Filters `events` (a SELECT of staged documents): each document that the table already has from the same
  * object cancels one equal staged document. For a file that grew, only the new lines remain. Returns the
  * filtered SELECT, which reads the temporary table `repeated_lines`, and the number of documents removed.
- * With `ofRuns`, only the rows of those runs count.
+ * With `ofRuns`, only the rows of those runs count. An object of a former source is the same object only if all its
+ * documents are still in their positions.
  */
 export const withoutRepeated = async (
   deps: RewriteDeps,
@@ -66,10 +67,10 @@ export const withoutRepeated = async (
   const moved = formerSources.filter(
     (former) => !`${former}/`.startsWith(`${sourceUrl}/`) && !sourceUrl.startsWith(`${former}/`),
   );
+  const isMoved = (row: string): string =>
+    moved.length === 0 ? 'false' : `${row}.source IN (${moved.map(quoteText).join(', ')})`;
   const sourceOf = (row: string): string =>
-    moved.length === 0
-      ? `${row}.source`
-      : `CASE WHEN ${row}.source IN (${moved.map(quoteText).join(', ')}) THEN ${quoteText(sourceUrl)} ELSE ${row}.source END`;
+    `CASE WHEN ${isMoved(row)} THEN ${quoteText(sourceUrl)} ELSE ${row}.source END`;
   const place = (row: string): string => `${sourceOf(row)} || '/' || ${row}.object_key`;
 
   const { lake } = deps;
@@ -77,8 +78,7 @@ export const withoutRepeated = async (
   await connection.run('CREATE OR REPLACE TEMP TABLE rewritten_objects (place VARCHAR)');
   const places = keys.map((key) => `(${quoteText(`${sourceUrl}/${key}`)})`);
   await insertRows(connection, 'rewritten_objects', places);
-  const nth = (row: string): string =>
-    `row_number() OVER (PARTITION BY ${place(row)}, ${row}.document ORDER BY ${row}.position) AS nth`;
+  const nth = 'row_number() OVER (PARTITION BY place, document ORDER BY position) AS nth';
   const isCompared = ofRuns ? `t.run_id IN (${ofRuns.map(quoteText).join(', ')})` : 'true';
   // Reload the table, because earlier batches may contain lines of the same object.
   const scan = await planFiles(lake, await loadTable(lake, formatTableName(table.name)), {
@@ -87,11 +87,15 @@ export const withoutRepeated = async (
   using stored = await scanRanges(deps, scan);
   await connection.run(
     `CREATE OR REPLACE TEMP TABLE repeated_lines AS
+     WITH staged AS (SELECT s.object_key, s.position, s.document, ${place('s')} AS place FROM (${events}) s
+                     WHERE ${place('s')} IN (FROM rewritten_objects)),
+     loaded AS (SELECT t.source, t.position, t.document, ${place('t')} AS place FROM ${stored.relation} t
+                WHERE ${place('t')} IN (FROM rewritten_objects) AND ${isCompared}),
+     namesakes AS (SELECT source, place FROM loaded t ANTI JOIN staged USING (place, position, document)
+                   WHERE ${isMoved('t')})
      SELECT n.object_key, n.position
-     FROM (SELECT s.object_key, s.position, s.document, ${place('s')} AS place, ${nth('s')} FROM (${events}) s
-           WHERE ${place('s')} IN (FROM rewritten_objects)) n
-     JOIN (SELECT t.document, ${place('t')} AS place, ${nth('t')} FROM ${stored.relation} t
-           WHERE ${place('t')} IN (FROM rewritten_objects) AND ${isCompared}) o USING (place, document, nth)`,
+     FROM (SELECT *, ${nth} FROM staged) n
+     JOIN (SELECT *, ${nth} FROM loaded ANTI JOIN namesakes USING (source, place)) o USING (place, document, nth)`,
   );
   const [counted] = await allRows(connection, 'SELECT count(*) AS n FROM repeated_lines');
   return {
