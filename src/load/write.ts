@@ -102,6 +102,8 @@ type Staged = {
   readonly summary: LoadSummary;
   /** The table's recipe before and after the load, as JSON. Undefined if the load does not change it. */
   readonly recipe: { readonly before: string; readonly after: string } | undefined;
+  /** The table's recipe after the load. */
+  readonly learned: Reading['recipe'];
   /** True if the load may replace rows or read a file again, which can prevent undoing an earlier deletion. */
   readonly supersedes: boolean;
   readonly unrelatedDeletions: readonly string[] | undefined;
@@ -166,6 +168,7 @@ const stage = async (
     changes,
     summary: { ...summary, runId, rows: own.rows ?? summary.rows, updated: own.updated ?? 0 },
     recipe: isNewRecipe ? recipe : undefined,
+    learned: reading.recipe,
     supersedes: removes || Boolean(request.key || request.force),
     unrelatedDeletions: oldRows?.unrelatedDeletions,
     contents: results.map(({ part, unendedRow }) => ({
@@ -194,8 +197,11 @@ const commitLoad = (
     endsMidRow: staged.contents[at]?.endsMidRow ?? null,
   }));
   const counts = { files: files.length, rows, updated, quarantined };
-  const { key } = work.request;
-  const reading = { key, readAs: readAs(key, selection.recipe, quarantined > 0 ? summary.columns : []) };
+  const typed = quarantined > 0 ? summary.columns : [];
+  const reading = {
+    key: work.request.key,
+    readAs: readAs(work.request, selection.recipe, staged.learned, typed),
+  };
 
   return commit(work.deps, { fence, id: runId, runId }, changes, async (tx, { snapshots }) => {
     const snapshotId = snapshots[table];

@@ -140,6 +140,35 @@ it.each([
   },
 );
 
+it.each([
+  ['decimal', '"1.234"', ['--decimal', 'point'], ['--decimal', 'comma'], '1234'],
+  ['encoding', 'São', ['--encoding', 'windows-1252'], ['--encoding', 'utf-8'], 'São'],
+])(
+  'unchanged files apply again, once, with a corrected %s',
+  async (folder, value, wrong, right, expected) => {
+    await deliver(folder, 'a', `1,${value}`, ...wrong);
+    expect((await deliver(folder, 'b', `2,${value}`)).alreadyLoaded).toHaveLength(1);
+
+    await deliver(folder, 'c', `3,${value}`, ...right);
+    expect((await valuesOf(folder)).map((v) => String(v).replace(/\.0+$/, ''))).toEqual(
+      Array(3).fill(expected),
+    );
+    expect((await deliver(folder, 'd', `4,${value}`, ...right)).alreadyLoaded).toHaveLength(3);
+  },
+);
+
+it('unchanged files apply again after `table alter`, but not after a load has learned a column', async () => {
+  await deliver('altered', 'a', '1,01/02/2026', '--date-order', 'dmy');
+  await t.file('altered/b.csv', 'id,v,w\n2,03/04/2026,"1,5"\n');
+  await t.load(`${t.folder}/altered`, 'p.altered', '--key', 'id');
+  expect((await deliver('altered', 'c', '3,05/06/2026')).alreadyLoaded).toHaveLength(2);
+
+  await t.lastro(['table', 'alter', 'p.altered', '--date-order', 'v=mdy']);
+  await deliver('altered', 'd', '4,07/08/2026');
+  expect((await t.rows('SELECT month(v)::int FROM p.altered ORDER BY id')).flat()).toEqual([1, 3, 5, 7]);
+  expect((await deliver('altered', 'e', '5,09/10/2026')).alreadyLoaded).toHaveLength(4);
+});
+
 it('another added column does not make the unchanged files undo a correction', async () => {
   await deliver('guarded', 'a', '1,wrong');
   await t.load(await t.file('correction.csv', 'id,v\n1,right\n'), 'p.guarded', '--key', 'id');

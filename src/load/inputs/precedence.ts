@@ -5,7 +5,7 @@
  *   name      the later name wins, even if its file is unchanged
  *   arrival   the new or changed file wins, and among those the later name
  *
- * An edited file may have lost a line whose key an earlier file has, and another key or type can give an unchanged file other
+ * An edited file may have lost a line whose key an earlier file has, and another key, option or type can give an unchanged file other
  * rows. With `name`, all files then apply again, if the table has had no correction that this would undo.
  */
 import { loadTable, setProperties } from '../../lake/lake.ts';
@@ -76,7 +76,7 @@ const mustApplyAll = async (
     notices.push(`if a line was removed from ${edited.name}, its row stays: ${remedy}`);
   } else if (reading === 'different') {
     notices.push(
-      `some files were loaded with another key, other types or other added columns, and their rows stay as they are: ${remedy}`,
+      `some files were loaded with another key, other options, other types or other added columns, and their rows stay as they are: ${remedy}`,
     );
   }
   return false;

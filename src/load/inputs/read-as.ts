@@ -1,4 +1,6 @@
 /** What decides a file's rows besides its content. A load records it, so that a later one can tell if an unchanged file would give other rows. */
+import { hash } from 'node:crypto';
+import { canonicalJson } from '../../shared/canonical-json.ts';
 import type { NamedColumn, Recipe } from '../recipe/recipe.ts';
 import type { Work } from '../work.ts';
 
@@ -7,20 +9,38 @@ type ReadAs = {
   readonly options: string;
   /** The columns' types, if the load quarantined rows, which other types might accept. */
   readonly types: readonly string[];
+  /** The reader options that the load stated. A later load may omit them, since the table remembers most. */
+  readonly stated: readonly string[];
+  /** The hashes of the recipe with which the load began, and of the one that it learned from its files. */
+  readonly recipes: { readonly given: string; readonly learned: string };
 };
+
+const hashOf = (recipe: Recipe): string =>
+  hash('sha256', canonicalJson(JSON.parse(JSON.stringify(recipe)))).slice(0, 16);
 
 export const readAs = (
-  key: readonly string[] | undefined,
-  { fileName, columns }: Recipe,
+  { key, reader = {} }: Work['request'],
+  given: Recipe,
+  learned: Recipe,
   typed: readonly NamedColumn[],
 ): ReadAs => {
-  const added = Object.entries(columns).flatMap(([name, { from }]) => (from ? `${name} ${from}` : []));
+  const added = Object.entries(given.columns).flatMap(([name, { from }]) => (from ? `${name} ${from}` : []));
+  const stated = Object.entries(reader).filter(([, value]) => value !== undefined);
 
   return {
-    options: JSON.stringify([key, fileName, added.sort()]),
+    options: JSON.stringify([key, given.fileName, added.sort()]),
     types: typed.map(({ name, type }) => `${name} ${type.replaceAll(' ', '')}`),
+    stated: stated.map((option) => JSON.stringify(option)),
+    recipes: { given: hashOf(given), learned: hashOf(learned) },
   };
 };
+
+/** Whether a person changed the recipe after one of these loads, so that the next load began with another one. */
+const isRecipeEdited = (loads: readonly (ReadAs | null)[]): boolean =>
+  loads.some((load, at) => {
+    const next = loads[at + 1];
+    return load && next && load.recipes.learned !== next.recipes.given;
+  });
 
 /** Compares this load with those of the unchanged files. The result is `unknown` for a load of an earlier release. */
 export const compareReading = async (
@@ -28,16 +48,22 @@ export const compareReading = async (
   recipe: Recipe,
   runIds: readonly string[],
 ): Promise<'same' | 'different' | 'unknown'> => {
-  const now = readAs(request.key, recipe, target.columns);
-  const { rows } = await pool.query<{ earlier: ReadAs | null }>(
-    `SELECT DISTINCT details->'readAs' AS earlier FROM runs WHERE run_id = ANY ($1)`,
-    [runIds],
+  const ofUnchanged = new Set(runIds);
+  const allRuns = [...new Set(target.loaded.map(({ runId }) => runId))];
+  const { rows: since } = await pool.query<{ id: string; reading: ReadAs | null }>(
+    `SELECT run_id AS id, details->'readAs' AS reading FROM runs WHERE run_id = ANY ($1) ORDER BY seq`,
+    [allRuns.slice(allRuns.findIndex((id) => ofUnchanged.has(id)))],
   );
+  const earlier = since.filter(({ id }) => ofUnchanged.has(id)).map(({ reading }) => reading);
 
-  const differs = ({ options, types }: ReadAs): boolean =>
-    options !== now.options || types.some((type) => !now.types.includes(type));
-  if (rows.some(({ earlier }) => earlier !== null && differs(earlier))) {
+  const now = readAs(request, recipe, recipe, target.columns);
+  const differs = ({ options, types, stated }: ReadAs): boolean =>
+    options !== now.options ||
+    types.some((type) => !now.types.includes(type)) ||
+    now.stated.some((option) => !stated.includes(option));
+  const loads = [...since.map(({ reading }) => reading), now];
+  if (earlier.some((reading) => reading !== null && differs(reading)) || isRecipeEdited(loads)) {
     return 'different';
   }
-  return rows.some(({ earlier }) => earlier === null) ? 'unknown' : 'same';
+  return earlier.includes(null) ? 'unknown' : 'same';
 };
