@@ -88,7 +88,7 @@ export const recordedRemovals = async (db: Db): Promise<string[]> => {
 };
 
 /** Returns the derived tables that keep outdated rows, because a worker's build of them failed. */
-export const failedBuilds = async (db: Db): Promise<string[]> => {
+const failedBuilds = async (db: Db): Promise<string[]> => {
   const { rows } = await db.query<{ table_name: string }>(failedBuildsSql);
   return rows.map((row) => row.table_name);
 };

@@ -4,7 +4,6 @@ export {
   type BehindCauses,
   behindCauses,
   describeBehind,
-  failedBuilds,
   publicationsBehind,
   tablesBehind,
 } from './behind.ts';

@@ -175,9 +175,10 @@ it.each(['gold', 'domain'])(
 
 it("keeps the rows of a domain's readers while its folder does not load", async () => {
   await lake.put('config/files/domains/sem_chave.sql', 'SELECT 1');
-  const { ran, incomplete } = await pass();
+  const { ran, incomplete, alerts } = await pass();
   await rm(join(lake.folder, 'config/files/domains/sem_chave.sql'));
 
+  expect(alerts).toContainEqual(expect.objectContaining({ name: 'RunFailed' }));
   expect(ran).toEqual(['domains raw.events failed']);
   expect(incomplete).toContain('gold.fim keeps its rows until raw.resumo is rebuilt');
 });
@@ -293,7 +294,7 @@ it("refreshes a pipeline's unchanged reader while its file does not load", async
   expect(stdout).toContain('vendas.mjs was skipped: expected the default export');
 });
 
-it('holds back the readers of a domain that fails on new events, although another source has changed', async () => {
+it('says that the readers of a domain that fails on new events are behind, and refreshes them from their other sources', async () => {
   const domain = 'config/files/domains/pix.sql';
   const query = "SELECT 1 AS id, sum((payload ->> 'pix')::INT)::INT AS n FROM events";
   const total = async () => JSON.parse((await lastro(['sql', 'FROM gold.soma', '--json'], env)).stdout)[0].n;
@@ -305,11 +306,10 @@ it('holds back the readers of a domain that fails on new events, although anothe
 
   await lake.put('inbox/pix-2.json', '{"pix": "R$ 2"}');
   await lake.put('config/transforms/gold/fator.sql', 'SELECT 200 AS n');
-  const { behind, incomplete, error } = await pass({ events: 5 });
+  const { behind, error } = await pass({ events: 5 });
 
-  expect(await total()).toBe(151);
+  expect(await total()).toBe(201);
   expect(behind).toContainEqual({ table: 'gold.soma', behind: ['raw.pix'] });
-  expect(incomplete).toContain('gold.soma keeps its rows until raw.pix is rebuilt');
   expect(error.match(/Conversion Error/g)).toHaveLength(1);
   expect((await lastro(['transform', 'list'], env)).stdout).toContain('behind: could not build raw.pix');
 

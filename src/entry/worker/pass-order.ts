@@ -12,7 +12,7 @@ import type { Work } from '../../platform/jobs/work.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { transformRun } from '../../transforms/jobs.ts';
-import { failedBuilds, type LakeNode, lakeGraph, sqlModelOf, tablesOf } from '../../transforms/transforms.ts';
+import { type LakeNode, lakeGraph, sqlModelOf, tablesOf } from '../../transforms/transforms.ts';
 import type { WorkDeps } from '../queues.ts';
 import {
   awaitedInStep,
@@ -102,7 +102,7 @@ const findChanged = async (db: Db, nodes: readonly LakeNode[]): Promise<Set<stri
   return changed;
 };
 
-type Plan = Omit<PassState, 'changed' | 'failed'> & {
+type Plan = Omit<PassState, 'changed'> & {
   readonly nodes: readonly LakeNode[];
   /** Why the plan has no tables. Every due subject then runs in the first round. */
   readonly problem?: string;
@@ -137,8 +137,7 @@ export const openPassOrder = (deps: WorkDeps, taken: readonly Work<WorkDeps>[]):
   const currentState = async (): Promise<Plan & PassState> => {
     planning ??= makePlan(definitions(), taken);
     const plan = await planning;
-    const failed = new Set(await failedBuilds(deps.db));
-    return { ...plan, changed: await findChanged(deps.db, plan.nodes), failed };
+    return { ...plan, changed: await findChanged(deps.db, plan.nodes) };
   };
 
   const toStep = (step: StepName): Step<WorkDeps> => ({
@@ -167,13 +166,11 @@ export const openPassOrder = (deps: WorkDeps, taken: readonly Work<WorkDeps>[]):
     const state = await currentState();
     if (state.problem) return [state.problem];
 
-    return [...findOutdated(state).outdated].flatMap(([{ table }, cause]) => {
-      if (table !== cause) {
-        return `${table} keeps its rows until ${cause} is rebuilt`;
-      }
-      // A failed run has reported its own table.
-      return state.changed.has(table) ? `${table} differs from its definition` : [];
-    });
+    return [...findOutdated(state).outdated].map(([{ table }, cause]) =>
+      table === cause
+        ? `${table} differs from its definition`
+        : `${table} keeps its rows until ${cause} is rebuilt`,
+    );
   };
 
   return { steps: steps(), graph: async () => (await definitions()).graph, leftUndone };

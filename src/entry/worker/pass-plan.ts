@@ -95,8 +95,6 @@ export type PassState = {
   readonly broken: readonly BrokenTable[];
   /** The tables whose stored rows were built from another definition. */
   readonly changed: ReadonlySet<string>;
-  /** The tables that lack their sources' changes, because their last build failed. */
-  readonly failed?: ReadonlySet<string>;
 };
 
 const plannedTables = (steps: readonly PassStep[]): PlannedTable[] => steps.flatMap(({ tables }) => tables);
@@ -105,7 +103,7 @@ const brokenSources = ({ model }: PlannedTable, { broken }: PassState): BrokenTa
   broken.filter(({ table }) => model.reads.includes(table));
 
 /**
- * `outdated` has the changed and the failed tables and their downstream tables, each with the table at fault. `held` has the downstream
+ * `outdated` has the changed tables and their downstream tables, each with the table at fault. `held` has the downstream
  * tables whose own command would not rebuild that table first. They keep their rows.
  */
 export const findOutdated = (
@@ -125,7 +123,7 @@ export const findOutdated = (
     if (broken || awaitsOtherRun) held.add(each);
 
     const cause = broken?.table ?? (sources[0] && outdated.get(sources[0]));
-    if (cause || isChanged || state.failed?.has(each.table)) outdated.set(each, cause ?? each.table);
+    if (cause || isChanged) outdated.set(each, cause ?? each.table);
   }
   return { outdated, held };
 };
