@@ -15,29 +15,35 @@ type TableSerial = Serial & {
 };
 
 /**
- * Whether a column that takes values from the sequence `s` differs in type from the column `a`, or has a partition key, a
- * generated column, a foreign key or a CHECK on it. A CHECK that only gives a lower bound cannot stop a rising sequence.
+ * Whether a column that gets values of the sequence `s` may be narrower than the column `a`, or has a partition key, a
+ * generated column, an index with an expression, a CHECK or a foreign key to other values on it. A CHECK that only gives a
+ * lower bound cannot stop a rising sequence.
  */
 const isRestrictedSql = String.raw`EXISTS (
   SELECT FROM users u JOIN pg_attribute o ON (o.attrelid, o.attnum) = (u.relation, u.number)
   WHERE u.seqrelid = s.oid AND (
-    (o.atttypid, o.atttypmod) <> (a.atttypid, a.atttypmod)
+    ((o.atttypid, o.atttypmod) <> (a.atttypid, a.atttypmod) AND o.atttypid <> 'int8'::regtype)
     OR EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND refclassid = classid
       AND (objid, objsubid, refobjid, deptype) = (o.attrelid, o.attnum, o.attrelid, 'i'))
     OR EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_attrdef'::regclass AND refclassid = 'pg_class'::regclass
       AND (refobjid, refobjsubid, deptype) = (o.attrelid, o.attnum, 'n'))
+    OR EXISTS (SELECT FROM pg_depend JOIN pg_index ON indexrelid = objid WHERE classid = 'pg_class'::regclass
+      AND refclassid = classid AND (refobjid, refobjsubid) = (o.attrelid, o.attnum) AND indexprs IS NOT NULL)
     OR EXISTS (SELECT FROM pg_constraint WHERE conrelid = o.attrelid AND o.attnum = ANY (conkey) AND CASE
       WHEN contype = 'c' AND seqincrement > 0 AND cardinality(conkey) = 1
         AND coalesce(pg_partition_root(conrelid)::oid, conrelid) = t.oid
       THEN pg_get_expr(conbin, conrelid) !~ '^\((\w+|"[^"]+") >=? \S+\)$'
-      ELSE contype IN ('c', 'f') END)))`;
+      WHEN contype = 'f'
+      THEN (confrelid, confkey[array_position(conkey, o.attnum)], s.oid) NOT IN (TABLE users)
+      ELSE contype = 'c' END)))`;
 
 /**
- * Finds the columns that own a sequence, or whose default is the next value of one. It resolves no name, which fails in
- * a schema that the role may not use. The CASE keeps `pg_get_expr` from locking other tables.
+ * Finds the columns that own a sequence, or whose default is the next value of one. `users` adds the columns that get its
+ * values through any other default or a foreign key. The query resolves no name, which fails in a schema that the role
+ * may not use. The CASE keeps `pg_get_expr` from locking other tables.
  */
 const serialsSql = `
-  WITH links AS (
+  WITH RECURSIVE links AS (
     SELECT refobjid AS relation, refobjsubid AS number, objid AS seqrelid FROM pg_depend
     WHERE classid = 'pg_class'::regclass AND refclassid = classid AND deptype IN ('a', 'i')
     UNION
@@ -47,6 +53,9 @@ const serialsSql = `
   ), users AS (
     TABLE links UNION
     SELECT adrelid, adnum, refobjid FROM pg_attrdef d JOIN pg_depend ON classid = d.tableoid AND objid = d.oid
+    UNION
+    SELECT conrelid, conkey[array_position(confkey, number)], seqrelid FROM users
+    JOIN pg_constraint ON confrelid = relation AND number = ANY (confkey)
   )
   SELECT name, attname AS column, (pg_identify_object(s.tableoid, s.oid, 0)).identity AS sequence,
     seqincrement::text AS increment,

@@ -261,6 +261,15 @@ describe.each(targetVersions)('a transformation on PostgreSQL %i', (version) => 
       `CREATE TABLE faixa (id int PRIMARY KEY); INSERT INTO faixa VALUES (1), (9999);
        CREATE TABLE uf (id serial REFERENCES faixa); INSERT INTO uf VALUES (9999)`,
     ],
+    [
+      'a narrower column that refers to it',
+      `CREATE TABLE uf (id serial PRIMARY KEY); INSERT INTO uf VALUES (32767);
+       CREATE TABLE estado (uf int PRIMARY KEY REFERENCES uf); CREATE TABLE cidade (uf smallint REFERENCES estado)`,
+    ],
+    [
+      'an index on an expression',
+      'CREATE TABLE uf (id serial); CREATE INDEX ON uf ((id::smallint)); INSERT INTO uf VALUES (32767)',
+    ],
   ])('leaves an unused sequence at its start if %s may reject the later ids', (_, tables) =>
     withModel(async ({ write, run, sql }) => {
       await write('transform/30-ids.sql', `CREATE SEQUENCE ids; ${tables}`);
@@ -275,6 +284,8 @@ describe.each(targetVersions)('a transformation on PostgreSQL %i', (version) => 
      CREATE TABLE cidade (id int DEFAULT nextval('ids'), uf int REFERENCES uf); INSERT INTO cidade VALUES (1000)`,
     `CREATE TABLE uf (id serial CHECK (id >= 1), ano int DEFAULT 1) PARTITION BY LIST (ano);
      CREATE TABLE uf_1 PARTITION OF uf DEFAULT; INSERT INTO uf VALUES (1000)`,
+    `CREATE TABLE uf (id serial PRIMARY KEY, nome text, regiao int REFERENCES uf); INSERT INTO uf VALUES (1000);
+     CREATE INDEX ON uf (lower(nome)); CREATE TABLE cidade (uf bigint REFERENCES uf)`,
   ])('continues an unused sequence that several tables or partitions share (%#)', (tables) =>
     withModel(async ({ write, run, sql }) => {
       await write('transform/30-ids.sql', `CREATE SEQUENCE ids; ${tables}`);
