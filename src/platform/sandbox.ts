@@ -2,8 +2,9 @@ import type { Config } from './config.ts';
 
 export type SandboxConfig = Pick<Config, 'LASTRO_SANDBOX_PORT' | 'OIDC_ISSUER' | 'PARTNERS_URL'>;
 
-export const sandboxOrigin = (config: SandboxConfig): string =>
-  `http://127.0.0.1:${config.LASTRO_SANDBOX_PORT}`;
+const originAt = (port: number | string): string => `http://127.0.0.1:${port}`;
+
+export const sandboxOrigin = (config: SandboxConfig): string => originAt(config.LASTRO_SANDBOX_PORT);
 
 export const isSandboxUrl = (config: SandboxConfig, url: unknown): boolean =>
   typeof url === 'string' && URL.parse(url)?.origin === sandboxOrigin(config);
@@ -12,8 +13,6 @@ export const isSandboxUrl = (config: SandboxConfig, url: unknown): boolean =>
 export const usesSandbox = (config: SandboxConfig): boolean =>
   isSandboxUrl(config, config.OIDC_ISSUER) || isSandboxUrl(config, config.PARTNERS_URL);
 
-const port = (env: NodeJS.ProcessEnv): string => env['LASTRO_SANDBOX_PORT'] || '8081';
-
 /**
  * Returns the environment with every unset public API URL pointing at the sandbox, so that a forgotten
  * variable cannot mix real and simulated data in one lake. If no sandbox is running, those requests fail.
@@ -21,8 +20,10 @@ const port = (env: NodeJS.ProcessEnv): string => env['LASTRO_SANDBOX_PORT'] || '
 export const withSandbox = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {
   const apis = { BCB_SGS_URL: 'sgs', BCB_PTAX_URL: 'ptax', IBGE_URL: 'ibge', BRASILAPI_URL: 'brasilapi' };
   const missing = Object.entries(apis).filter(([name]) => !env[name]);
+  const origin = originAt(env['LASTRO_SANDBOX_PORT'] || '8081');
+
   return {
     ...env,
-    ...Object.fromEntries(missing.map(([name, api]) => [name, `http://127.0.0.1:${port(env)}/apis/${api}`])),
+    ...Object.fromEntries(missing.map(([name, api]) => [name, `${origin}/apis/${api}`])),
   };
 };
