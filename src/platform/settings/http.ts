@@ -27,7 +27,7 @@ export const httpTopic = {
     },
     RATE_LIMIT_REFUSED_PER_MINUTE: {
       about:
-        'Max rejected tokens per minute from one address. Beyond it, only tokens that were already verified are accepted from that address.',
+        'Max rejected tokens per minute from one address. Once it is reached, only tokens that were already verified are accepted from that address.',
       schema: z.coerce.number().int().min(1).default(600),
     },
     LASTRO_TRUSTED_PROXIES: {
