@@ -46,6 +46,15 @@ export const completed = <Known extends Conventions>(known: Known, found: Conven
 const differences = (known: Conventions, found: Conventions) =>
   keys.filter((key) => known[key] && found[key] && known[key] !== found[key]);
 
+/** Whether the recipe gives each column the decimal mark, date order or time zone that the options state for it. */
+export const keepsConvention = (recipe: Recipe, stated: InspectOptions, key: keyof Conventions): boolean =>
+  Object.entries(recipe.columns).every(([name, column]) =>
+    [name, ...(column.titles ?? [])].every((title) => {
+      const wanted = statedConventions(stated, title, name)[key] ?? statedConventions(stated, '*')[key];
+      return wanted === undefined || wanted === completed(column, recipe)[key];
+    }),
+  );
+
 /**
  * Builds the notice for a column that gained or lost its % sign. Such a file loads only with `--type`. The
  * recipe then records the new format, so later files need no option.

@@ -169,6 +169,34 @@ it('unchanged files apply again after `table alter`, but not after a load has le
   expect((await deliver('altered', 'e', '5,09/10/2026')).alreadyLoaded).toHaveLength(4);
 });
 
+it('unchanged files apply again after a load whose option the recipe did not keep', async () => {
+  await deliver('once', 'a', '1,01/02/2026', '--date-order', 'dmy');
+  await deliver('once', 'b', '2,03/04/2026', '--date-order', 'mdy');
+  await deliver('once', 'c', '3,05/06/2026');
+
+  expect((await t.rows('SELECT month(v)::int FROM p.once ORDER BY id')).flat()).toEqual([2, 4, 6]);
+  expect((await deliver('once', 'd', '4,07/08/2026')).alreadyLoaded).toHaveLength(3);
+});
+
+it('another option applies no file again if none is new, and the load says so', async () => {
+  await deliver('idle', 'a', '1,"1.234"', '--decimal', 'point');
+  await deliver('idle', 'b', '2,"2.234"');
+
+  expect(await deliver('idle', 'b', '2,"2.234"', '--decimal', 'comma')).toMatchObject({
+    rows: 0,
+    notices: expect.arrayContaining([expect.stringMatching(/other options.*no file is new.*--force/)]),
+  });
+});
+
+it('an unedited --recipe file applies no unchanged file again after a column has widened', async () => {
+  const flags = ['--recipe', await t.file('recipe.yml', 'columns: { v: { type: long, widens: true } }')];
+  await deliver('saved', 'a', '1,1', ...flags);
+  await deliver('saved', 'b', '2,2.5', ...flags);
+  await deliver('saved', 'c', '3,3', ...flags);
+
+  expect((await deliver('saved', 'd', '4,4', ...flags)).alreadyLoaded).toHaveLength(3);
+});
+
 it('another added column does not make the unchanged files undo a correction', async () => {
   await deliver('guarded', 'a', '1,wrong');
   await t.load(await t.file('correction.csv', 'id,v\n1,right\n'), 'p.guarded', '--key', 'id');

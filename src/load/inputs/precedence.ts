@@ -45,7 +45,7 @@ const unchangedSince = ({ request: { from } }: Work, loaded: readonly LoadedFile
   };
 };
 
-/** Whether an edit, or another way of reading, calls for all files to apply again. If a correction prevents that, it leaves a notice. */
+/** Whether an edit, or another way of reading, calls for all files to apply again. If they cannot, it leaves a notice. */
 const mustApplyAll = async (
   work: Work,
   recipe: Recipe,
@@ -67,11 +67,14 @@ const mustApplyAll = async (
   if (!edited && reading === 'same') {
     return false;
   }
-  if (!(await isCorrected(work, files))) {
+
+  const hasCorrection = await isCorrected(work, files);
+  if (!hasCorrection && runIds.length < files.length) {
     return true;
   }
 
-  const remedy = `the unchanged files were not applied again, because that could undo other changes to ${request.table}. To apply them anyway, add --force`;
+  const reason = hasCorrection ? `that could undo other changes to ${request.table}` : 'no file is new';
+  const remedy = `the unchanged files were not applied again, because ${reason}. To apply them anyway, add --force`;
   if (edited) {
     notices.push(`if a line was removed from ${edited.name}, its row stays: ${remedy}`);
   } else if (reading === 'different') {
