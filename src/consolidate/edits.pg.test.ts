@@ -23,7 +23,8 @@ afterAll(() => project[Symbol.asyncDispose]().then(drop));
 /** Declares a table with these fields, and runs its entry. Returns the output. */
 const run = async (table: string, fields: string): Promise<string> => {
   await project.write({ 'consolidations.yml': `${table}: { cron: "0 3 * * *", ${fields} }` });
-  return (await project.lastro('consolidate', '--table', table)).stdout;
+  const { stdout, stderr } = await project.lastro('consolidate', '--table', table);
+  return stdout + stderr;
 };
 
 const idsOf = async (table: string): Promise<string> => {
@@ -50,11 +51,11 @@ it('a different file with the same name in the new source loses no event', async
     'files/feb/vendas.jsonl': '{"id":1}\n{"id":3}\n',
   });
   await run('e.month', 'source: files/jan');
-  await run('e.month', 'source: files/feb');
+  expect(await run('e.month', 'source: files/feb')).not.toContain('overwritten');
   expect(await idsOf('e.month')).toBe('1 1 2 3');
 
   await project.write({ 'files/feb/vendas.jsonl': '{"id":1}\n{"id":3}\n{"id":2}\n' });
-  await run('e.month', 'source: files/feb');
+  expect(await run('e.month', 'source: files/feb')).toContain('1 file was overwritten');
   expect(await idsOf('e.month')).toBe('1 1 2 2 3');
 });
 

@@ -152,7 +152,7 @@ const attempt = async (
       },
     );
 
-    reportProblems(deps, reading, counts, keptRowsText(run, readAgain));
+    reportProblems(deps, reading, counts, keptRowsText(run, written.overwritten));
     if (deletion) deps.report?.notice?.(readAgainText(readAgain, deletion));
     for (const notice of screening.notices()) deps.report?.notice?.(notice);
   } finally {

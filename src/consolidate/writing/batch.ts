@@ -11,7 +11,7 @@ import { fileStates } from '../reading/protocol.ts';
 import { batchCommitId, type Summary, type TableRun } from '../runs.ts';
 import { batchOffsets, ingestedOffsets, storeOffsets, type TopicOffsets } from './offsets.ts';
 import { type BatchFacts, type WriteDeps, writeEvents, writeQuarantine } from './parquet.ts';
-import { formerSourcesOfRun, storeIngested } from './processed-objects.ts';
+import { formerSourcesOfRun, ingestedHere, storeIngested } from './processed-objects.ts';
 import { rewrittenKeys } from './repeated-lines.ts';
 import { quarantineTable } from './tables.ts';
 
@@ -40,7 +40,11 @@ export const writeBatch = async (
     facts,
   );
   const quarantine = await writeQuarantine(deps, tables.quarantine, reading, facts);
-  return { batch, reading, offsets, before, events, quarantine };
+  const overwritten =
+    formerSources.length > 0
+      ? await ingestedHere(deps.pool, tables.name, facts.sourceUrl, rewritten)
+      : rewritten;
+  return { batch, reading, offsets, before, events, quarantine, overwritten };
 };
 
 type WrittenBatch = Awaited<ReturnType<typeof writeBatch>>;
@@ -95,22 +99,20 @@ export const summarize = (
   };
 };
 
-const countBatch = ({ batch, reading, events, quarantine }: WrittenBatch): BatchCounts => {
+const countBatch = ({ batch, reading, events, quarantine, overwritten }: WrittenBatch): BatchCounts => {
   const { states } = reading;
   const inState = (state: number): number =>
     states.reduce((count, each) => count + (each === state ? 1 : 0), 0);
-  let rewritten = 0;
   let bytesIn = 0;
-  for (const [index, { size, knownHashes }] of enumerate(batch.files)) {
+  for (const [index, { size }] of enumerate(batch.files)) {
     if (states[index] !== fileStates.taken) continue;
     bytesIn += size;
-    if (knownHashes.length > 0) rewritten++;
   }
   const added = [events.file, quarantine.file].filter((file) => file !== undefined);
   return {
     files: batch.files.length,
     unchanged: inState(fileStates.unchanged),
-    rewritten,
+    rewritten: overwritten.length,
     unread: inState(fileStates.unread),
     refused: reading.unread.filter(({ isRefused }) => isRefused).length,
     firstUnread: reading.unread

@@ -114,6 +114,22 @@ export const loadIngestedOrMoved = async (
   return all;
 };
 
+/** Returns those of the objects that an earlier run ingested from this source, rather than from a former one. */
+export const ingestedHere = async (
+  db: Db,
+  table: string,
+  sourceUrl: string,
+  keys: readonly string[],
+): Promise<string[]> => {
+  const folders = new Set(keys.map((key) => folderUrl(sourceUrl, key.slice(0, key.lastIndexOf('/') + 1))));
+  const { rows } = await db.query<{ key: string }>(
+    `SELECT key FROM unnest($4::text[]) AS key WHERE $2 || key IN (
+       SELECT folder || unnest(names) FROM consolidate_objects WHERE table_name = $1 AND folder = ANY ($3))`,
+    [table, folderUrl(sourceUrl, ''), [...folders], keys],
+  );
+  return rows.map(({ key }) => key);
+};
+
 /** Returns the former sources that a run has recorded, for any process that writes one of its batches. */
 export const formerSourcesOfRun = async (db: Db, runId: string): Promise<string[]> => {
   const { rows } = await db.query<{ sources: string[] | null }>(
