@@ -5,6 +5,7 @@ import {
   hasHiveManifests,
   type Lake,
   type PartitionBy,
+  partitionFields,
   setProperties,
   type Table,
 } from '../lake/lake.ts';
@@ -13,7 +14,6 @@ import type { Db } from '../platform/postgres/pool.ts';
 import { plainCount } from '../shared/wording/counted.ts';
 import type { EventSchemas } from './parsing/event-schemas.ts';
 import { pipeline } from './runs.ts';
-import { partitionFields } from './writing/partition.ts';
 import { defaultPartitionBy } from './writing/tables.ts';
 
 /** The details of a run that follows its table's entry in `consolidations.yml`. */

@@ -5,6 +5,7 @@ import {
   describeCycle,
   findTable,
   firstProtected,
+  hasHiveManifests,
   heldNamespace,
   inDependencyOrder,
   type LineWarning,
@@ -13,6 +14,7 @@ import {
   ModelError,
   ownerProperty,
   parseStatement,
+  partitionFields,
   QueryError,
   registeredModels,
   type SqlModel,
@@ -73,6 +75,28 @@ const byIngestionDay = async (
   return { column: 'day', grouping: readsOtherEvents ? 'all days' : grouping };
 };
 
+/** Returns the reason why a domain's table cannot be partitioned by this column, with the remedy, or undefined if it can. */
+const obstacleTo = async (
+  deps: ParseDeps,
+  eventsTable: string,
+  domain: Domain,
+  column: string,
+): Promise<string | undefined> => {
+  if (!(await hasColumn(deps, eventsTable, domain, column))) {
+    return 'the result has no such column; name one, or remove the line';
+  }
+
+  const name = domainTable(eventsTable, domain);
+  const table = await findTable(deps.lake, name);
+  if (!table || !hasHiveManifests(table) || partitionFields(table)[0]?.column === column) {
+    return undefined;
+  }
+  return (
+    `the readers of the table's Hive manifests know its present partitions. ` +
+    `To change them, run \`lastro table hive ${name} --off\`, consolidate new events, and run \`lastro table hive ${name}\``
+  );
+};
+
 /** Decides how a domain's table is partitioned, and names the header that has no effect on it, if any. */
 const partitioningOf = async (
   deps: ParseDeps,
@@ -81,12 +105,12 @@ const partitioningOf = async (
   joined: readonly string[],
 ): Promise<{ incremental: SqlModel['incremental']; warning?: LineWarning }> => {
   const { partition: column, lines } = domain;
-  const isColumn = column !== undefined && (await hasColumn(deps, eventsTable, domain, column));
-  const byDay =
-    isColumn && column !== 'day' ? undefined : await byIngestionDay(deps, eventsTable, domain, joined);
+  const obstacle = column === undefined ? undefined : await obstacleTo(deps, eventsTable, domain, column);
+  const mayBeByDay = column === undefined || column === 'day' || obstacle !== undefined;
+  const byDay = mayBeByDay ? await byIngestionDay(deps, eventsTable, domain, joined) : undefined;
 
-  if (column !== undefined && !isColumn) {
-    const text = `\`-- partition: ${column}\` is only a comment, because the result has no such column; name one, or remove the line`;
+  if (obstacle !== undefined) {
+    const text = `\`-- partition: ${column}\` is only a comment, because ${obstacle}`;
     return { incremental: byDay, warning: { line: lines.partition ?? 1, text } };
   }
   if (column === undefined || byDay) {

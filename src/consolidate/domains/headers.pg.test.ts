@@ -6,6 +6,7 @@ import {
   type ConsolidateFixture,
   eachTestConsolidates,
 } from '../../../test/services/builders/consolidate.ts';
+import { setHiveManifests } from '../../lake/catalog/hive-manifests.ts';
 import { defaultSpec } from '../../lake/iceberg/metadata.ts';
 import { firingAlerts, loadTable } from '../../lake/lake.ts';
 import { rollbackRun } from '../rollback.ts';
@@ -48,6 +49,44 @@ it('partitions by a local day, and raises and resolves an alert, also in a rollb
   await rollbackRun({ ...fixture.deps, domains }, { runId });
   expect(await rowsOf('dias')).toEqual(['01-01 1', '01-02 1']);
   expect(await firingAlerts(fixture.deps.pool, 'kconnect.dias')).toEqual([]);
+});
+
+it('leaves the partitions of a table with Hive manifests as they are, and says so', async () => {
+  await fixture.put('a.jsonl', event(1, '2024-01-02T12:00:00Z'));
+  await fixture.run({ domains: [parseDomain('dias.sql', `-- key: dia\n${perDay}`)] });
+  await setHiveManifests(fixture.lake, await loadTable(fixture.lake, 'kconnect.dias'), true);
+
+  const notices: string[] = [];
+  const domains = [parseDomain('dias.sql', `-- key: dia\n-- partition: dia\n${perDay}`)];
+  await fixture.put('b.jsonl', event(2, '2024-01-03T12:00:00Z'));
+  await fixture.run({ domains, report: { notice: (notice) => notices.push(notice) } });
+
+  expect(await rowsOf('dias')).toEqual(['01-02 1', '01-03 1']);
+  expect(await partitionsOf('dias')).toEqual([]);
+  expect(notices).toContainEqual(expect.stringMatching(/dias.sql:2.*table hive kconnect.dias --off/));
+
+  await setHiveManifests(fixture.lake, await loadTable(fixture.lake, 'kconnect.dias'), false);
+  await fixture.put('c.jsonl', event(3, '2024-01-03T12:00:00Z'));
+  await fixture.run({ domains });
+  expect(await partitionsOf('dias')).toEqual(['dia']);
+
+  await setHiveManifests(fixture.lake, await loadTable(fixture.lake, 'kconnect.dias'), true);
+  await fixture.put('d.jsonl', event(4, '2024-01-03T12:00:00Z'));
+  await fixture.run({ domains });
+  expect(await partitionsOf('dias')).toEqual(['dia']);
+});
+
+it('says that the Hive table must be created again if an edit changes the partitions', async () => {
+  await fixture.put('a.jsonl', event(1, '2024-01-02T12:00:00Z'));
+  await fixture.run({ domains: [parseDomain('dias.sql', `-- key: dia\n-- partition: dia\n${perDay}`)] });
+  await setHiveManifests(fixture.lake, await loadTable(fixture.lake, 'kconnect.dias'), true);
+
+  const notices: string[] = [];
+  const domains = [parseDomain('dias.sql', `-- key: dia\n${perDay}`)];
+  await fixture.run({ domains, report: { notice: (notice) => notices.push(notice) } });
+
+  expect(await partitionsOf('dias')).toEqual([]);
+  expect(notices).toContainEqual(expect.stringMatching(/Hive manifests.*lastro table hive kconnect.dias/));
 });
 
 it('keeps events.day in UTC, and computes a local day of ingestion from all events', async () => {

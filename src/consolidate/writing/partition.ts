@@ -1,14 +1,5 @@
-import { currentSchema, type PartitionValue, type Table } from '../../lake/lake.ts';
+import { type PartitionValue, partitionFields, type Table } from '../../lake/lake.ts';
 import type { Batch } from '../plan.ts';
-
-export const partitionFields = ({ metadata }: Table): { column: string; transform: string }[] => {
-  const spec = metadata['partition-specs'].find((each) => each['spec-id'] === metadata['default-spec-id']);
-  const { fields } = currentSchema(metadata);
-  return (spec?.fields ?? []).map((field) => ({
-    column: fields.find(({ id }) => id === field['source-id'])?.name ?? '',
-    transform: field.transform,
-  }));
-};
 
 /** The columns that a table is partitioned by, whatever the transform. */
 export const partitionColumns = (table: Table): string[] =>

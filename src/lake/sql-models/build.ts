@@ -18,7 +18,7 @@ import { floatingPointNotice, keptColumns, keptOrderNotice } from './columns.ts'
 import { unknownDeclassified } from './declarations.ts';
 import { checkScope } from './incremental/check-scope.ts';
 import { choosePart, type Tracking } from './incremental/choose-part.ts';
-import { changedShape, needsNewLayout } from './layout.ts';
+import { changedShape, movedManifestsNotice, needsNewLayout } from './layout.ts';
 import { claimModelTable, isNewTo, prepareTable } from './ownership.ts';
 import {
   comparePartitions,
@@ -200,6 +200,11 @@ const writeBuild = async (
 
   const inexact = floatingPointNotice(model, columns, found);
   if (inexact) deps.notice?.(inexact);
+
+  const moved = found && schema.length > 0 && movedManifestsNotice(model, found);
+  if (moved) {
+    deps.notice?.(moved);
+  }
 
   const { only, differing } = writing;
   const change: Change = only

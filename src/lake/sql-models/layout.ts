@@ -1,4 +1,5 @@
 /** Keeps a SQL model's table partitioned and sorted as the model declares. */
+import { hasHiveManifests } from '../catalog/hive-manifests.ts';
 import { currentSchema, defaultSortOrder, defaultSpec } from '../iceberg/metadata.ts';
 import type { Layout, SchemaChange } from '../iceberg/schema/evolution.ts';
 import type { Column } from '../iceberg/schema/schema.ts';
@@ -11,6 +12,9 @@ export const declaredLayout = ({ incremental, key }: SqlModel): Layout => ({
   partitionBy: incremental ? [{ column: incremental.column, transform: 'identity' }] : [],
   sortBy: key.map((column) => ({ column })),
 });
+
+const hasOtherPartitions = (model: SqlModel, table: Table): boolean =>
+  model.incremental ? !isPartitioned(model, table) : defaultSpec(table.metadata).fields.length > 0;
 
 /**
  * Whether a table must be rewritten in another layout. What an earlier release left of a removed partitioning or key
@@ -29,8 +33,7 @@ export const needsNewLayout = (model: SqlModel, table: Table): boolean => {
   const sortedBy = defaultSortOrder(metadata).fields.map(
     (sort) => fields.find(({ id }) => id === sort['source-id'])?.name,
   );
-  const hasOldPartitions = !model.incremental && defaultSpec(metadata).fields.length > 0;
-  return hasOldPartitions || sortedBy.join() !== model.key.join();
+  return hasOtherPartitions(model, table) || sortedBy.join() !== model.key.join();
 };
 
 /** Returns the change that gives a table these columns and the model's layout. Commit it with a rewrite of all rows. */
@@ -38,3 +41,9 @@ export const changedShape = (model: SqlModel, columns: readonly Column[], table:
   changedColumns(columns, table).length > 0 || needsNewLayout(model, table)
     ? [{ columns, layout: declaredLayout(model) }]
     : [];
+
+/** Returns the notice for a table whose Hive manifests move when it gets the model's layout. */
+export const movedManifestsNotice = (model: SqlModel, table: Table): string | undefined =>
+  hasHiveManifests(table) && hasOtherPartitions(model, table)
+    ? `${model.table} gets other partitions, so its Hive manifests move. Drop its external table, and create it again with the statement of \`lastro table hive ${model.table}\``
+    : undefined;
