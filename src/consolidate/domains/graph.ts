@@ -53,6 +53,11 @@ const namedTables = async ({ session }: ParseDeps, sql: string): Promise<string[
   }
 };
 
+const byColumn = (eventsTable: string, domain: Domain, column: string): SqlModel['incremental'] => ({
+  column,
+  grouping: domainTable(eventsTable, domain),
+});
+
 const byIngestionDay = async (
   deps: ParseDeps,
   eventsTable: string,
@@ -62,7 +67,13 @@ const byIngestionDay = async (
   // A domain that joins other tables is incremental only if it declares `refresh`. Only its author knows whether a
   // day's rows depend on that day's events alone.
   if (joined.length > 0 && domain.refresh === undefined) return undefined;
-  if (!(await isByIngestionDay(deps, eventsTable, domain))) return undefined;
+  if (!(await isByIngestionDay(deps, eventsTable, domain))) {
+    // A local day of ingestion spans two UTC days, so the table has the same partitions as with `-- partition: day`.
+    const inUtc = { ...domain, zone: undefined };
+    const isByLocalDay = domain.zone !== undefined && (await isByIngestionDay(deps, eventsTable, inUtc));
+    const hasDay = isByLocalDay && (await hasColumn(deps, eventsTable, domain, 'day'));
+    return hasDay ? byColumn(eventsTable, domain, 'day') : undefined;
+  }
 
   // If the domain joins a second consolidated table, a change to one day of that table may affect every day of the
   // domain. The grouping 'all days' forces a full recompute: a commit marks individual days as stale only in models
@@ -117,7 +128,7 @@ const partitioningOf = async (
     return { incremental: byDay };
   }
 
-  const incremental = { column, grouping: domainTable(eventsTable, domain) };
+  const incremental = byColumn(eventsTable, domain, column);
   const text = '`-- refresh:` has no effect beside `-- partition:`; remove it';
   return lines.refresh === undefined
     ? { incremental }

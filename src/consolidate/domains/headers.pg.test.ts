@@ -89,7 +89,7 @@ it('says that the Hive table must be created again if an edit changes the partit
   expect(notices).toContainEqual(expect.stringMatching(/Hive manifests.*lastro table hive kconnect.dias/));
 });
 
-it('keeps events.day in UTC, and computes a local day of ingestion from all events', async () => {
+it('keeps events.day in UTC, and partitions by a local day of ingestion', async () => {
   const zoned = (name: string, day: string) =>
     parseDomain(
       `${name}.sql`,
@@ -105,6 +105,7 @@ it('keeps events.day in UTC, and computes a local day of ingestion from all even
   expect(await rowsOf('utc')).toEqual(['01-02 1', '01-03 1']);
   expect(await partitionsOf('utc')).toEqual(['day']);
   expect(await rowsOf('local')).toEqual(['01-02 2']);
+  expect(await partitionsOf('local')).toEqual(['day']);
 });
 
 it('rebuilds a domain once whose zone an earlier release ignored', async () => {
