@@ -155,12 +155,18 @@ const runHeld = async (
     { run, readers, folder, session, signal },
     interval,
   );
+
+  const domainNotices: string[] = [];
+  const notice = (message: string): void => {
+    domainNotices.push(message);
+    deps.report.notice?.(message);
+  };
   const {
     built: domains,
     waiting,
     deferred,
   } = await refreshDomains(
-    { ...deps, session, notice: deps.report.notice },
+    { ...deps, session, notice },
     { run, rows: summary.rows, domains: deps.domains ?? [], signal },
   );
   await deps.failpoint?.('before-feedback');
@@ -172,6 +178,7 @@ const runHeld = async (
     runId: run.runId,
     summary,
     domains,
+    domainNotices,
     notices: [
       ...notices,
       ...waiting.values(),

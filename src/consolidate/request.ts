@@ -44,6 +44,8 @@ export type Consolidated = {
   readonly runId: string;
   readonly summary: Summary;
   readonly domains: readonly BuiltDomain[];
+  /** What the refresh of the domains has already reported. */
+  readonly domainNotices: readonly string[];
   /** Messages that tell the user what to do about ignored files and out-of-date domain tables. */
   readonly notices: readonly string[];
   /** Number of files that could not be read. */

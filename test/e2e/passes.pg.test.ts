@@ -321,6 +321,17 @@ it('says that the readers of a domain that fails on new events are behind, and r
   expect(await total()).toBe(203);
 });
 
+it('shows the notices of a domain that is built with new events', async () => {
+  const query = "SELECT 1 AS id, sum(right(payload ->> 'pix', 1)::INT)::INT AS n FROM events";
+  await lake.put('config/files/domains/pix.sql', `-- key: id\n-- partition: id\n${query}`);
+  await pass();
+  await lastro(['table', 'hive', 'raw.pix'], env);
+
+  await lake.put('config/files/domains/pix.sql', `-- key: id\n${query}`);
+  const { notices } = await pass({ events: 6 });
+  expect(notices).toContainEqual(expect.stringContaining('raw.pix gets other partitions'));
+});
+
 it("rebuilds the domains from the earlier events when a consolidation's rename is undone", async () => {
   const total = async () => JSON.parse((await lastro(['sql', 'FROM gold.soma', '--json'], env)).stdout)[0].n;
   const file = 'config/consolidations.yml';

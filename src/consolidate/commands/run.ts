@@ -111,7 +111,17 @@ const showPlan = (context: CliContext, planned: Plan, { json }: RunOptions): Pro
 
 const describeRun = (
   subject: string,
-  { runId, summary, domains, notices, unread, incomplete, overwritten, tombstones }: Consolidated,
+  {
+    runId,
+    summary,
+    domains,
+    domainNotices,
+    notices,
+    unread,
+    incomplete,
+    overwritten,
+    tombstones,
+  }: Consolidated,
 ): CommandResult => {
   const { files, skipped, documents, rows, quarantined, duplicates, gaps } = summary;
   const loaded = `${plainCount(documents, 'document')} from ${plainCount(files - skipped - unread, 'file')} → ${plainCount(rows, 'row')}, ${quarantined} quarantined, ${plainCount(duplicates, 'duplicate')}`;
@@ -138,7 +148,11 @@ const describeRun = (
     ...(domains.length > 0 && { domains }),
     ...optional,
   };
-  const forPass = { ...(quarantined > 0 && { quarantined }), ...optional };
+  const forPass = {
+    ...(quarantined > 0 && { quarantined }),
+    ...optional,
+    ...(domainNotices.length > 0 && { notices: [...domainNotices, ...notices] }),
+  };
   // A source without new files is news too, so its line is always printed.
   const result = { subject, runId, fields, incomplete, forPass };
   return { result, text: lines.join('\n'), summary: [loaded, ...built] };
