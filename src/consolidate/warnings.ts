@@ -104,12 +104,14 @@ const schemaWarnings = async (
   const warnings: DefinitionWarning[] = [];
   for (const [at, file] of files.entries()) {
     const text = texts[at] ?? '';
-    const isResponse = /"schemaType"\s*:\s*"JSON"/.test(text) && !/"id"\s*:\s*\d/.test(text);
+    const isOfSubject = file.endsWith(subjectSuffix + schemaSuffix);
+    const mark = isOfSubject ? /"schema"\s*:\s*"/ : /"schemaType"\s*:\s*"JSON"/;
+    const isResponse = mark.test(text) && !/"id"\s*:\s*\d/.test(text);
     if (!isResponse) {
       continue;
     }
 
-    const problem = file.endsWith(subjectSuffix + schemaSuffix)
+    const problem = isOfSubject
       ? await schemaProblem(file)
       : 'it accepts every event, because it is a response of the registry; keep only the schema in its field "schema"';
     if (problem !== undefined) {

@@ -186,3 +186,18 @@ it('`multipleOf` rejects a large value that is off by a little', async () => {
 
   expect(reasons.map((reason) => reason === undefined)).toEqual([false, false, true]);
 });
+
+it.each([{ schema: '{"type":"record"}' }, { schemaType: 'PROTOBUF', schema: 'syntax = "proto3";' }])(
+  "a registry's response in another format than JSON Schema gets a notice: %o",
+  async (response) => {
+    const schemas = await schemasIn({
+      'pedidos-value.schema.json': { subject: 'pedidos-value', ...response },
+    });
+    await fixture.put('pedidos+0+0000000000.json', '{"id":1}');
+
+    expect(await fixture.run({ schemas })).toMatchObject({
+      summary: { rows: 1 },
+      notices: [expect.stringMatching(/it checks no event.*schemaType/)],
+    });
+  },
+);

@@ -33,6 +33,10 @@ export const isSchemaReason = (reason: string): boolean => reason.startsWith('sc
 const isRegistryResponse = ({ schemaType, schema }: AnySchemaObject): boolean =>
   schemaType === 'JSON' && typeof schema === 'string';
 
+/** Whether this is the registry's response for an Avro or Protobuf schema. */
+const isOtherFormat = ({ schemaType, schema, type, properties }: AnySchemaObject): boolean =>
+  schemaType !== 'JSON' && typeof schema === 'string' && type === undefined && properties === undefined;
+
 const parseObject = (text: string): AnySchemaObject => {
   const schema: AnySchemaObject | null = JSON.parse(text);
   if (typeof schema !== 'object' || schema === null || Array.isArray(schema)) {
@@ -71,7 +75,12 @@ const readSchema = async (file: string): Promise<EventSchema> => {
     const written = parseObject(text);
     isValidAsWritten = isRegistryResponse(written) && !('id' in written);
 
-    return await withReferences(parseSchema(text, file), file);
+    const read = await withReferences(parseSchema(text, file), file);
+    const problem =
+      'it checks no event, because it is a response of the registry whose schemaType is not "JSON"';
+    return isOtherFormat(written) && file.endsWith(subjectSuffix + schemaSuffix)
+      ? { ...read, problem }
+      : read;
   } catch (error) {
     // Releases up to 0.10.0 accept such a file without opening it, so it must not stop a run.
     if (isValidAsWritten && file.endsWith(subjectSuffix + schemaSuffix)) {
