@@ -56,7 +56,7 @@ export async function* planRun(
  */
 const sharedBatchFiles = 100_000;
 
-type Ingested = Omit<Consolidated, 'runId' | 'domains'>;
+type Ingested = Omit<Consolidated, 'runId' | 'domains' | 'domainNotices'>;
 
 export const runBatches = async (
   given: ConsolidateDeps,
