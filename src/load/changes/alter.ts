@@ -18,6 +18,7 @@ import { columnName } from '../../platform/columns/names.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { completed, statedConventions } from '../inputs/learn.ts';
 import { findColumn, zoneIn } from '../inputs/schema.ts';
+import { isOfOtherTable } from '../recipe/copied.ts';
 import { followRecipe, readableType } from '../recipe/follow.ts';
 import {
   columnsOf,
@@ -129,21 +130,25 @@ const restated = (recipe: Recipe, { reader }: AlterRequest): Recipe => {
 };
 
 /** An inferred type may come from another table's files, or from before a change. Only a new, wider one is taken for an edit. */
-const isEdited = ({ type, stored, isEarlier }: DifferingType): boolean =>
+const mayBeEdited = ({ type, stored, isEarlier }: DifferingType): boolean =>
   !isEarlier && isNarrowerType(stored, type);
 
 /** Returns the recipe that the request gives the table, and a notice for each of its types that is not applied. */
-const requestedRecipe = (
+const requestedRecipe = async (
+  { lake }: LoadDeps,
   table: Table,
   stored: Recipe,
   request: AlterRequest,
-): { recipe: Recipe; notices: string[] } => {
+): Promise<{ recipe: Recipe; notices: string[] }> => {
   const given = request.recipe;
   if (!given) {
     return { recipe: restated(stored, request), notices: [] };
   }
 
   const differing = differingTypes(table, given);
+  const isCopy = differing.some(mayBeEdited) && (await isOfOtherTable(lake, request.table, given));
+  const isEdited = (column: DifferingType): boolean => !isCopy && mayBeEdited(column);
+
   const replaced = replacedRecipe(stored, given);
   const edited = differing.filter(isEdited).map(({ name }) => [name, given.columns[name]]);
   const columns = { ...replaced.columns, ...Object.fromEntries(edited) };
@@ -209,7 +214,7 @@ export const alterTable = (deps: LoadDeps, request: AlterRequest): Promise<Alter
         `--recipe: ${request.table} has no column "${unknown}"; correct the name, or add the column with lastro load --recipe`,
       );
     const stored = await recipeOf(deps.lake, basis);
-    const { recipe, notices } = requestedRecipe(basis, stored, request);
+    const { recipe, notices } = await requestedRecipe(deps, basis, stored, request);
     const columns = before.map(({ name, type }) => ({ name, type: recipe.columns[name]?.type ?? type }));
     const plan = planColumns(basis, columns, (name) => zoneIn(recipe, {}, name));
     const files = plan.retyped.length > 0 ? await rewrite(deps, request, basis, plan, recipe) : undefined;

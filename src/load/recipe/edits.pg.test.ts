@@ -73,6 +73,22 @@ it("another table's recipe converts no column to an unrelated type", async () =>
   });
 });
 
+it("another table's unedited recipe widens no column, and an edited one widens each table's", async () => {
+  await t.load(await t.file('first.csv', 'conta,parcelas\n007,1\n'), 'r.first');
+  await t.load(await t.file('second.csv', 'conta,parcelas\n12,1\n'), 'r.second');
+  const recipe = await recipeOf('r.first');
+
+  expect(await alter('r.second', recipe)).toMatchObject({
+    rewrittenRows: 0,
+    notices: [expect.stringContaining('conta stays long')],
+  });
+
+  for (const table of ['r.first', 'r.second']) {
+    const { columns } = await alter(table, recipe.replace('type: long', 'type: decimal(22,2)'));
+    expect(columns[1].type).toBe('decimal(22,2)');
+  }
+});
+
 it('a column can still widen after its edited type was applied', async () => {
   await t.load(await t.file('tens.csv', 'v\n10\n'), 'r.tens');
   const edited = (await recipeOf('r.tens')).replace('type: long', 'type: decimal(22,2)');
