@@ -53,17 +53,21 @@ const describeIssue = (issue: z.core.$ZodIssue, content: unknown): string => {
 };
 
 /** Parses the file that a setting names, or the setting's own text. */
-export const parseYamlSetting = (value: string): unknown =>
-  parseYaml(isInline(value) ? value : decodeText(readFileSync(value), value));
+export const parseYamlSetting = (value: string): unknown => parseYaml(settingText(value));
+
+const settingText = (value: string): string =>
+  isInline(value) ? value : decodeText(readFileSync(value), value);
 
 /**
  * Reads and validates the YAML (or JSON) configuration that a setting names: a path, or the text itself if it starts with
  * `{` or has several lines, for containers without a mounted file.
+ * @param onText receives the text with its comments, since a pipe cannot be read twice
  * @throws ExpectedError with every violation and its path. It never quotes the file's text, nor a value that names no file.
  */
 export const readYamlSetting = <Schema extends z.ZodType>(
   { setting, value, docs }: { setting: string; value: string; docs: string },
   schema: Schema,
+  onText?: (text: string) => void,
 ): z.output<Schema> => {
   if (!isInline(value) && !existsSync(value))
     throw new ExpectedError(
@@ -72,7 +76,9 @@ export const readYamlSetting = <Schema extends z.ZodType>(
   const where = isInline(value) ? setting : `${setting} (${value})`;
   let content: unknown;
   try {
-    content = parseYamlSetting(value);
+    const text = settingText(value);
+    onText?.(text);
+    content = parseYaml(text);
   } catch (error) {
     throw new ExpectedError(`${where}: ${messageOf(error).split('\n')[0]?.replace(/:$/, '')}. See ${docs}.`);
   }

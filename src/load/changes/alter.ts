@@ -18,7 +18,6 @@ import { columnName } from '../../platform/columns/names.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { completed, statedConventions } from '../inputs/learn.ts';
 import { findColumn, zoneIn } from '../inputs/schema.ts';
-import { isOfOtherTable } from '../recipe/copied.ts';
 import { followRecipe, readableType } from '../recipe/follow.ts';
 import {
   columnsOf,
@@ -47,6 +46,8 @@ export type AlterRequest = {
   readonly rename?: Readonly<Record<string, string>>;
   readonly drop?: readonly string[];
   readonly recipe?: Recipe;
+  /** The columns whose type a person has edited in `recipe`. */
+  readonly editedColumns?: readonly string[];
   readonly signal?: AbortSignal;
 };
 
@@ -129,34 +130,30 @@ const restated = (recipe: Recipe, { reader }: AlterRequest): Recipe => {
   return { ...recipe, ...completed(forAll, recipe), columns: Object.fromEntries(columns) };
 };
 
-/** An inferred type may come from another table's files, or from before a change. Only a new, wider one is taken for an edit. */
-const mayBeEdited = ({ type, stored, isEarlier }: DifferingType): boolean =>
-  !isEarlier && isNarrowerType(stored, type);
-
 /** Returns the recipe that the request gives the table, and a notice for each of its types that is not applied. */
-const requestedRecipe = async (
-  { lake }: LoadDeps,
+const requestedRecipe = (
   table: Table,
   stored: Recipe,
   request: AlterRequest,
-): Promise<{ recipe: Recipe; notices: string[] }> => {
+): { recipe: Recipe; notices: string[] } => {
   const given = request.recipe;
   if (!given) {
     return { recipe: restated(stored, request), notices: [] };
   }
 
-  const differing = differingTypes(table, given);
-  const isCopy = differing.some(mayBeEdited) && (await isOfOtherTable(lake, request.table, given));
-  const isEdited = (column: DifferingType): boolean => !isCopy && mayBeEdited(column);
+  // The column may have changed again since the edit, so only a new, wider type is applied.
+  const isApplied = ({ name, type, stored: current, isEarlier }: DifferingType): boolean =>
+    Boolean(request.editedColumns?.includes(name)) && !isEarlier && isNarrowerType(current, type);
 
+  const differing = differingTypes(table, given);
   const replaced = replacedRecipe(stored, given);
-  const edited = differing.filter(isEdited).map(({ name }) => [name, given.columns[name]]);
+  const edited = differing.filter(isApplied).map(({ name }) => [name, given.columns[name]]);
   const columns = { ...replaced.columns, ...Object.fromEntries(edited) };
 
   return {
     recipe: restated({ ...replaced, columns }, request),
     notices: differing
-      .filter((column) => !isEdited(column) && !optionFor(request.reader.types, column.name))
+      .filter((column) => !isApplied(column) && !optionFor(request.reader.types, column.name))
       .map(
         ({ name, type, stored: current }) =>
           `${name} stays ${current}, because the recipe's ${type} is only inferred; to convert the column, remove its \`widens: true\` from the recipe`,
@@ -214,7 +211,7 @@ export const alterTable = (deps: LoadDeps, request: AlterRequest): Promise<Alter
         `--recipe: ${request.table} has no column "${unknown}"; correct the name, or add the column with lastro load --recipe`,
       );
     const stored = await recipeOf(deps.lake, basis);
-    const { recipe, notices } = await requestedRecipe(deps, basis, stored, request);
+    const { recipe, notices } = requestedRecipe(basis, stored, request);
     const columns = before.map(({ name, type }) => ({ name, type: recipe.columns[name]?.type ?? type }));
     const plan = planColumns(basis, columns, (name) => zoneIn(recipe, {}, name));
     const files = plan.retyped.length > 0 ? await rewrite(deps, request, basis, plan, recipe) : undefined;

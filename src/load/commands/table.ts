@@ -1,4 +1,3 @@
-import { stringify } from 'yaml';
 import { type ReaderFlags, readerOptions } from '../../files/reader-options.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { table as textTable } from '../../platform/cli/table.ts';
@@ -7,7 +6,8 @@ import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { alterTable } from '../changes/alter.ts';
 import { requireLoadedTable } from '../changes/owned-table.ts';
-import { orderedRecipe, readRecipe, recipeOf } from '../recipe/recipe.ts';
+import { orderedRecipe, recipeOf } from '../recipe/recipe.ts';
+import { readEditedRecipe, recipeText } from '../recipe/saved.ts';
 import { withDeps } from './load.ts';
 
 export type AlterFlags = Pick<ReaderFlags, 'type' | 'decimal' | 'dateOrder' | 'timeZone'> & {
@@ -24,13 +24,13 @@ export const alterCommand = async (
 ): Promise<void> => {
   if (Object.keys(flags).length === 0)
     throw new ExpectedError('expected a change; see lastro table alter --help');
-  const recipe = flags.recipe === undefined ? undefined : readRecipe(flags.recipe);
+  const edited = flags.recipe === undefined ? undefined : readEditedRecipe(flags.recipe);
   const request = {
     table,
     reader: readerOptions(flags),
     rename: flags.rename,
     drop: flags.dropColumn,
-    recipe,
+    ...edited,
   };
   const altered = await withDeps(context, (deps) => alterTable(deps, { ...request, signal: context.signal }));
   const columns = textTable(altered.columns.map(({ name, type }) => ({ column: name, type })));
@@ -55,7 +55,7 @@ export const recipeCommand = async (
   const recipe = orderedRecipe(
     await withDeps(context, async (deps) => recipeOf(deps.lake, await requireLoadedTable(deps, table))),
   );
-  const text = stringify(recipe);
+  const text = recipeText(recipe);
   if (output !== undefined) await writeOutputFile(output, text);
   await writeOutput(context, json, recipe, output === undefined ? text.trimEnd() : `Wrote ${output}.`);
 };

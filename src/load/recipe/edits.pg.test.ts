@@ -74,7 +74,8 @@ it("another table's recipe converts no column to an unrelated type", async () =>
 });
 
 it("another table's unedited recipe widens no column, and an edited one widens each table's", async () => {
-  await t.load(await t.file('first.csv', 'conta,parcelas\n007,1\n'), 'r.first');
+  await t.load(await t.file('first.csv', 'conta,parcelas\n7,1\n'), 'r.first');
+  await t.load(await t.file('later.csv', 'conta,parcelas\n007,1\n'), 'r.first');
   await t.load(await t.file('second.csv', 'conta,parcelas\n12,1\n'), 'r.second');
   const recipe = await recipeOf('r.first');
 
@@ -87,6 +88,20 @@ it("another table's unedited recipe widens no column, and an edited one widens e
     const { columns } = await alter(table, recipe.replace('type: long', 'type: decimal(22,2)'));
     expect(columns[1].type).toBe('decimal(22,2)');
   }
+  expect(await t.rows('SELECT sum(conta)::int FROM r.second')).toEqual([[12]]);
+});
+
+it('a recipe that does not list its saved types converts no column, and the remedy does', async () => {
+  await t.load(await t.file('branches.csv', 'agencia\n12\n'), 'r.branches');
+  const recipe = 'columns:\n  agencia:\n    type: string\n    widens: true\n';
+
+  expect(await alter('r.branches', recipe)).toMatchObject({
+    rewrittenRows: 0,
+    notices: [expect.stringContaining('remove its `widens: true`')],
+  });
+  expect(await alter('r.branches', recipe.replace('    widens: true\n', ''))).toMatchObject({
+    columns: [{ type: 'string' }],
+  });
 });
 
 it('a column can still widen after its edited type was applied', async () => {

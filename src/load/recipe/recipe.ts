@@ -80,8 +80,8 @@ export const columnIn = ({ columns }: Recipe, name: string): RecipeColumn | unde
   Object.hasOwn(columns, name) ? columns[name] : undefined;
 
 /** Reads the YAML or JSON file that `--recipe` names. @throws ExpectedError */
-export const readRecipe = (path: string): Recipe =>
-  readYamlSetting({ setting: '--recipe', value: path, docs: 'docs/data/load.md' }, recipeSchema);
+export const readRecipe = (path: string, onText?: (text: string) => void): Recipe =>
+  readYamlSetting({ setting: '--recipe', value: path, docs: 'docs/data/load.md' }, recipeSchema, onText);
 
 /** Returns the recipe with its properties in the order in which the schema declares them. */
 export const orderedRecipe = (recipe: Recipe): Recipe => recipeSchema.parse(recipe);
