@@ -213,6 +213,25 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
       expect(await sql(credits)).toEqual(['7', '78991']);
     }));
 
+  it('builds a table again that lost rows through a foreign key, which a rollback then dropped', () =>
+    withProject(script, async ({ draft, write, run, sql, lastro, plan }) => {
+      await draft();
+      await write(
+        path,
+        `CREATE TABLE IF NOT EXISTS venda (id int REFERENCES cota ON DELETE CASCADE);
+         TRUNCATE venda; INSERT INTO venda VALUES (1000), (NULL)`,
+      );
+      await run();
+      // As by a run that copied a deletion, and was killed before it transformed.
+      await sql('DELETE FROM p.cota');
+      await lastro('rollback', plan);
+
+      expect((await run()).stderr).not.toContain(mayDiffer);
+      expect(await sql("SELECT conname FROM pg_constraint WHERE conrelid = 'p.venda'::regclass")).toEqual([
+        'venda_id_fkey',
+      ]);
+    }));
+
   it('applies an edited view, and names only the privileges that its file does not grant', () =>
     afterRun(async ({ write, run, sql, validate }) => {
       const edit = (factor: number, rest = '') =>

@@ -32,7 +32,7 @@ import { continueSerials } from './serials.ts';
 import { changeTarget, loadedRanges, markForReload, type Target } from './target.ts';
 import { forgetFailure, TransformError } from './transform-failure.ts';
 import { runCheck, runDeferred, runStatements } from './transform-file.ts';
-import { newHorizon } from './transformed-objects.ts';
+import { cascadingTables, newHorizon } from './transformed-objects.ts';
 import {
   createdTables,
   type Harm,
@@ -228,6 +228,7 @@ const recordSuccess = async (
 
   const tables = await Array.fromAsync(created, (name) => hashTable(tx, name));
   const otherTables = await Array.fromAsync(others.sort(), (name) => hashTable(tx, name));
+  const cascading = await cascadingTables(tx, created);
   // After a file's COMMIT, there is no transaction for a savepoint.
   const horizon = due.committingFile ? undefined : await newHorizon(tx, plan.name);
   const done: Outcome = {
@@ -237,7 +238,7 @@ const recordSuccess = async (
     otherTables,
     overwrites,
     advanced,
-    build: { ...build, tables, horizon, grants, writers: Object.fromEntries(written) },
+    build: { ...build, tables, horizon, cascading, grants, writers: Object.fromEntries(written) },
   };
   await recordOutcome(tx, plan.name, done);
   return done;

@@ -58,12 +58,29 @@ export const newHorizon = async (tx: Tx, migration: string): Promise<string | un
   return rows[0]?.xmin;
 };
 
-/** Whether a table has a cascading foreign key, through which a copy deletes its rows, and no row that is newer than `horizon`. */
-const lostOnlyCascadedRows = async (db: Db, table: string, horizon: string | undefined): Promise<boolean> => {
+/** Returns those of the tables that have a cascading foreign key, through which a copy deletes their rows. */
+export const cascadingTables = async (db: Db, tables: readonly string[]): Promise<string[]> => {
+  const { rows } = await db.query<{ identity: string }>(
+    `SELECT DISTINCT identity FROM pg_constraint, pg_identify_object('pg_class'::regclass, conrelid, 0)
+     WHERE confdeltype = 'c' AND identity = ANY ($1)`,
+    [tables],
+  );
+  return rows.map(({ identity }) => identity);
+};
+
+/** Whether a table had a cascading foreign key when it was built, and has no row that is newer than the build. */
+const lostOnlyCascadedRows = async (
+  db: Db,
+  table: string,
+  { cascading, horizon }: Build,
+): Promise<boolean> => {
+  if (!cascading?.includes(table)) {
+    return false;
+  }
+
   const { rowCount } = await db.query(
-    `SELECT WHERE age($2::xid) > 0 AND EXISTS (SELECT FROM pg_constraint WHERE conrelid = $1::regclass AND confdeltype = 'c')
-       AND NOT EXISTS (SELECT FROM ${table} WHERE age(xmin) < age($2::xid))`,
-    [table, horizon ?? null],
+    `SELECT WHERE age($1::xid) > 0 AND NOT EXISTS (SELECT FROM ${table} WHERE age(xmin) < age($1::xid))`,
+    [horizon ?? null],
   );
   return rowCount === 1;
 };
@@ -75,7 +92,7 @@ const isWrittenByOthers = async (db: Db, identity: string, build: Build): Promis
   const isSame = recorded?.rows === rows && recorded.hash === hash;
   const hasShrunk = rows !== null && rows < (recorded?.rows ?? 0);
 
-  const isIntact = isSame || (hasShrunk && (await lostOnlyCascadedRows(db, identity, build.horizon)));
+  const isIntact = isSame || (hasShrunk && (await lostOnlyCascadedRows(db, identity, build)));
   return rows !== 0 && (!isIntact || build.written.includes(identity));
 };
 

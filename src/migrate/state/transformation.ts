@@ -21,6 +21,8 @@ export type Build = {
   readonly tables: readonly TransformedTable[];
   /** A transaction id that is later than those of the last transformation. */
   readonly horizon?: string | undefined;
+  /** The tables that had a cascading foreign key. A rollback or an update of the plan may have dropped it since. */
+  readonly cascading?: readonly string[] | undefined;
   /** The tables that may still have rows that someone else wrote. */
   readonly written: readonly string[];
   /** What the files added to copied tables. */

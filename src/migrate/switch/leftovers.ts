@@ -29,7 +29,7 @@ export const keepingTransformed = async <Result>(
   removeCopy: () => Promise<Result>,
 ): Promise<Result> => {
   const { plan } = request;
-  const { tables, horizon, written, claimed, grants } = buildOf(await readOutcome(tx, plan.name));
+  const { tables, horizon, cascading, written, claimed, grants } = buildOf(await readOutcome(tx, plan.name));
 
   const result = await removeCopy();
   if ((await transformedObjects(tx, request)).length === 0 && !claimed?.length) {
@@ -44,7 +44,7 @@ export const keepingTransformed = async <Result>(
     tables: [],
     otherTables: [],
     overwrites: [],
-    build: { files: null, tables, horizon, written, parts: [], unowned: [], claimed, grants },
+    build: { files: null, tables, horizon, cascading, written, parts: [], unowned: [], claimed, grants },
   };
   await recordOutcome(tx, plan.name, outcome);
   return result;
