@@ -105,26 +105,34 @@ export const createdTables = async (db: Db, plan: Plan): Promise<TargetObject[]>
 const parallelSettings =
   "SET LOCAL parallel_setup_cost = 100; SET LOCAL min_parallel_table_scan_size = '1MB'";
 
+const hashSettings = `${printSettings.replaceAll('SET ', 'SET LOCAL ')}; SET LOCAL intervalstyle = 'postgres';
+  SET LOCAL jit = off; ${parallelSettings}`;
+
+const hashSettingNames = [...hashSettings.matchAll(/SET LOCAL (\w+)/g)].map(([, name]) => name);
+
 /**
  * Counts a table's rows, and adds up the 64-bit hashes of their text. This detects mistakes, but not someone who
  * chooses rows to match the sum. It runs in PostgreSQL because it is part of the freeze, and sending the rows here
  * would take about as long as transforming them.
  */
 export const hashTable = async (db: Db, name: string): Promise<TransformedTable> => {
-  const { rowCount: readable } = await db.query(
-    `SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+  // Files of transform/ may run next in the transaction, and must find its time zone and other settings unchanged.
+  const { rows: readable } = await db.query<{ restoreSettings: string }>(
+    `SELECT (SELECT string_agg(format('SET LOCAL %s = %L', setting, current_setting(setting)), '; ')
+       FROM unnest($2::text[]) AS setting) AS "restoreSettings"
+     FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
      WHERE nspname = (parse_ident($1))[1] AND relname = (parse_ident($1))[2]
        AND relispopulated AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')`,
-    [name],
+    [name, hashSettingNames],
   );
-  if (readable === 0) return { name, rows: null, hash: null };
+  if (!readable[0]) return { name, rows: null, hash: null };
 
   const results = (await db.query(
-    `${printSettings.replaceAll('SET ', 'SET LOCAL ')}; SET LOCAL intervalstyle = 'postgres'; SET LOCAL jit = off;
-     ${parallelSettings};
-     SELECT count(*) AS count, sum(hashtextextended((t.*)::text COLLATE "C", 0)) AS sum FROM ${name} AS t`,
+    `${hashSettings};
+     SELECT count(*) AS count, sum(hashtextextended((t.*)::text COLLATE "C", 0)) AS sum FROM ${name} AS t;
+     ${readable[0].restoreSettings}`,
   )) as unknown as QueryResult<{ count: string; sum: string | null }>[];
-  const totals = results.at(-1)?.rows[0];
+  const totals = results.find(({ command }) => command === 'SELECT')?.rows[0];
 
   const sum = BigInt.asUintN(64, BigInt(totals?.sum ?? 0));
   return { name, rows: Number(totals?.count), hash: sum.toString(16).padStart(16, '0') };
