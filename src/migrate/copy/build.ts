@@ -8,7 +8,7 @@ import type { Build, Outcome, Part } from '../state/transformation.ts';
 import type { MigrateRequest } from './deps.ts';
 import { type Refusal, rebuild } from './rebuild.ts';
 import { TransformError } from './transform-failure.ts';
-import { truncatedTables } from './transformed-objects.ts';
+import { lastingWrites, truncatedTables } from './transformed-objects.ts';
 import { createdTables } from './transformed-tables.ts';
 
 // Decides whether the files of transform/ run in place or on an empty schema, and keeps the record of that.
@@ -111,6 +111,8 @@ export const buildTransformed = async <Result>(
     };
   }
 
+  const suspects = await lastingWrites(tx, request, earlier);
+
   // The error on an empty schema is the one that a new target would give.
   const { result, added } = await run().catch((error: unknown) => {
     if (obstacle && !refusal?.failure) {
@@ -122,7 +124,6 @@ export const buildTransformed = async <Result>(
     notify?.(`On an empty schema, ${refusal.failure.message.replace('. Nothing was transformed', '')}.`);
   }
 
-  const suspects = refusal?.written ?? earlier.written;
   const truncated = suspects.length > 0 ? await truncatedTables(tx, request) : [];
   const build: Build = {
     ...earlier,

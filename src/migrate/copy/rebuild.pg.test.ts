@@ -213,6 +213,32 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
       expect(await sql(credits)).toEqual(['7', '78991']);
     }));
 
+  it.each(['an edit', 'a rollback'])(
+    'keeps a row that someone added before an unchanged run and %s',
+    (change) =>
+      afterRun(async ({ write, run, sql, lastro, plan }) => {
+        await sql('INSERT INTO novo.cota VALUES (7, 7)');
+        expect((await run()).stderr).not.toContain('Warning');
+        await (change === 'an edit' ? write(path, model(2)) : lastro('rollback', plan));
+
+        expect((await run()).stderr).toContain('novo.cota may have been written');
+        expect(await sql(credits)).toEqual(['7', '78991']);
+      }),
+  );
+
+  it("runs the files with the session's own settings, also after it has compared their tables", () =>
+    afterRun(async ({ write, run, sql }) => {
+      const settings = `CREATE TABLE IF NOT EXISTS visto (ajustes text);
+        TRUNCATE visto; INSERT INTO visto SELECT current_setting('parallel_setup_cost')`;
+      await write('transform/20-visto.sql', settings);
+      await run();
+      expect(await sql('TABLE p.visto')).toEqual(['1000']);
+
+      await write(path, model(2));
+      await run();
+      expect(await sql('TABLE p.visto')).toEqual(['1000']);
+    }));
+
   it('builds a table again that lost rows through a foreign key, which a rollback then dropped', () =>
     withProject(script, async ({ draft, write, run, sql, lastro, plan }) => {
       await draft();

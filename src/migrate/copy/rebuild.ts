@@ -21,7 +21,6 @@ type Request = Pick<MigrateRequest, 'plan' | 'files'>;
 /** Why nothing was dropped. `failure` is the error of the files on the empty schema. */
 export type Refusal = {
   readonly reason: string;
-  readonly written: readonly string[];
   readonly failure?: TransformError;
 };
 
@@ -89,25 +88,25 @@ const refusalFor = async (
 
   const settings = await protectedSettings(tx, relationOids(objects));
   if (settings.length > 0) {
-    return { reason: `${settings.join(', ')}. Alter or drop it yourself`, written: build.written };
+    return { reason: `${settings.join(', ')}. Alter or drop it yourself` };
   }
 
   const written = await writtenTables(tx, request, build);
   if (written.length > 0) {
     const reason = `${written.join(', ')} may have been written since the last transformation. Save any rows that you need, and drop it`;
-    return { reason, written };
+    return { reason };
   }
 
   const growing = await growingTables(tx, request, tables);
   if (growing.length > 0) {
     const reason = `${growing.join(', ')} has rows of earlier runs, because the files only add to it. Empty it in the files, or create it in ddl/ instead`;
-    return { reason, written };
+    return { reason };
   }
 
   const unrepeatable = await unrepeatableTables(tx, request, objects);
   if (unrepeatable.length > 0) {
     const reason = `${unrepeatable.join(', ')} has rows that its query may not give again, such as a backup or generated ids. Save any rows that you need, and drop it`;
-    return { reason, written };
+    return { reason };
   }
   return undefined;
 };
@@ -137,14 +136,12 @@ export const rebuild = async <Result>(
   const objects = await transformedObjects(tx, request);
   // A schema stays, with its privileges and the objects that others put into it.
   const dropped = objects.filter(({ type }) => type !== 'schema');
-  let written = build.written;
 
   const attempt = async (): Promise<{ result: Result } | Refusal> => {
     const refusal = await refusalFor(tx, request, build, dropped);
     if (refusal) {
       return refusal;
     }
-    written = [];
 
     const privileges = await readPrivileges(tx);
     const owners = await ownerStatements(tx, dropped);
@@ -167,10 +164,9 @@ export const rebuild = async <Result>(
       error instanceof TransformError
         ? {
             reason: 'the files fail on an empty schema. Make them create everything that they need',
-            written,
             failure: error,
           }
-        : { reason: reasonOf(error), written },
+        : { reason: reasonOf(error) },
   );
 
   if ('reason' in outcome) {

@@ -1,6 +1,7 @@
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { schemasOf } from '../plan/plan-file.ts';
 import { statementsOf, storedIdentifier } from '../plan/statements.ts';
+import { mayName } from '../plan/writes.ts';
 import {
   collationsOf,
   inventoryOf,
@@ -9,6 +10,7 @@ import {
   type TargetObject,
 } from '../state/objects.ts';
 import type { Build } from '../state/transformation.ts';
+import { quoted } from '../tsql/names.ts';
 import type { MigrateRequest } from './deps.ts';
 import { createdTables, hashTable } from './transformed-tables.ts';
 
@@ -96,19 +98,23 @@ const isWrittenByOthers = async (db: Db, identity: string, build: Build): Promis
   return rows !== 0 && (!isIntact || build.written.includes(identity));
 };
 
-export const writtenTables = async (db: Db, { plan }: Request, build: Build): Promise<string[]> => {
+/** Returns those of the tables that someone else may have written. */
+const writtenAmong = async (tx: Tx, tables: readonly TargetObject[], build: Build): Promise<string[]> => {
   const written: string[] = [];
 
-  for (const { identity } of await createdTables(db, plan)) {
-    if (await isWrittenByOthers(db, identity, build)) {
+  for (const { identity } of tables) {
+    if (await isWrittenByOthers(tx, identity, build)) {
       written.push(identity);
     }
   }
   return written;
 };
 
-/** The tables that the files empty with TRUNCATE, after which they have only the transformation's rows. */
-export const truncatedTables = async (tx: Tx, { files }: Request): Promise<string[]> => {
+export const writtenTables = async (tx: Tx, { plan }: Request, build: Build): Promise<string[]> =>
+  writtenAmong(tx, await createdTables(tx, plan), build);
+
+/** The names in the files' TRUNCATE statements, as they are spelt. */
+const truncatedNames = ({ files }: Request): string[] => {
   const lists = files.transform
     .flatMap(({ sql }) => statementsOf(sql))
     .flatMap(
@@ -117,13 +123,31 @@ export const truncatedTables = async (tx: Tx, { files }: Request): Promise<strin
           text,
         )?.[1] ?? [],
     );
-  const names = lists.flatMap((list) => list.split(' , ')).filter((name) => !/^only | \*$/i.test(name));
+  return lists.flatMap((list) => list.split(' , ')).filter((name) => !/^only | \*$/i.test(name));
+};
 
+/** The tables that the files have emptied with TRUNCATE, after which they have only the transformation's rows. */
+export const truncatedTables = async (tx: Tx, request: Request): Promise<string[]> => {
   const { rows } = await tx.query<{ identity: string }>(
     "SELECT identity FROM unnest($1::text[]) AS given, pg_identify_object('pg_class'::regclass, to_regclass(given), 0)",
-    [names],
+    [truncatedNames(request)],
   );
   return rows.map(({ identity }) => identity);
+};
+
+/**
+ * The tables in which rows of others may outlast a run in place. They must be found before that run, because it records
+ * new hashes, which include those rows. A table that the files will truncate is not read, to keep a freeze short.
+ */
+export const lastingWrites = async (tx: Tx, request: Request, build: Build): Promise<string[]> => {
+  const truncated = truncatedNames(request).map((name) =>
+    name.includes(' . ') ? name : `${quoted(request.plan.name)} . ${name}`,
+  );
+  const kept = (await createdTables(tx, request.plan)).filter(
+    ({ type, identity }) => type === 'table' && !truncated.some((name) => mayName(name, identity)),
+  );
+
+  return writtenAmong(tx, kept, build);
 };
 
 /** Describes the settings of these relations that a new table would lack, and that Lastro must not give up. */
