@@ -6,6 +6,7 @@ it.each([
   'CREATE TABLE "a;b" (n int) -- ; it\'s\n',
   'CREATE FUNCTION f() RETURNS int AS $f$ BEGIN RETURN $$;$$; END $f$ /* ; */',
   'CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT CASE WHEN true THEN 1 END; SELECT 2; END',
+  "SELECT /* a /* nested */ comment; it's one */ ';'",
 ])('takes %j as one statement', (sql) => {
   expect(statementsOf(`${sql}; SELECT 1;`).map(({ text }) => text)).toEqual([expect.any(String), 'SELECT 1']);
 });

@@ -18,7 +18,7 @@ export const identifier = String.raw`(?:"(?:[^"]|"")+"|[\p{L}_][\p{L}\p{N}_$]*)`
 
 const tokenPattern = new RegExp(
   [
-    String.raw`--.*|/\*[\s\S]*?\*/`,
+    String.raw`--.*|/\*`,
     String.raw`[eE]'(?:[^'\\]|\\[\s\S]|'')*'|'(?:[^']|'')*'`,
     String.raw`(\$(?:[\p{L}_][\p{L}\p{N}_]*)?\$)[\s\S]*?\1`,
     identifier,
@@ -26,6 +26,33 @@ const tokenPattern = new RegExp(
   ].join('|'),
   'gu',
 );
+
+/** The offset after the comment that opens at `start`. PostgreSQL's comments can be nested. */
+const commentEnd = (sql: string, start: number): number => {
+  let depth = 0;
+
+  for (const { 0: mark, index } of sql.slice(start).matchAll(/\/\*|\*\//g)) {
+    depth += mark === '/*' ? 1 : -1;
+    if (depth === 0) {
+      return start + index + mark.length;
+    }
+  }
+  return sql.length;
+};
+
+/** The tokens outside comments, with their offsets. */
+function* tokensOf(sql: string): Generator<{ token: string; index: number }> {
+  const pattern = new RegExp(tokenPattern);
+
+  for (let match = pattern.exec(sql); match; match = pattern.exec(sql)) {
+    const { 0: token, index } = match;
+    if (token === '/*') {
+      pattern.lastIndex = commentEnd(sql, index);
+    } else if (!token.startsWith('--')) {
+      yield { token, index };
+    }
+  }
+}
 
 /** A statement's tokens, without comments. The numbers are offsets in its file. */
 export type Span = {
@@ -40,8 +67,7 @@ export const spansOf = (sql: string): Span[] => {
   let current: Span | undefined;
   let depth = 0;
 
-  for (const { 0: token, index } of sql.matchAll(tokenPattern)) {
-    if (/^(--|\/\*)/.test(token)) continue;
+  for (const { token, index } of tokensOf(sql)) {
     if (token === ';' && depth <= 0) {
       [current, depth] = [undefined, 0];
       continue;
