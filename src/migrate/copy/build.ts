@@ -6,9 +6,11 @@ import { relationOids, relationsNamed } from '../state/objects.ts';
 import { ownParts } from '../state/parts.ts';
 import type { Build, Outcome, Part } from '../state/transformation.ts';
 import type { MigrateRequest } from './deps.ts';
+import type { RunFile } from './emptied-tables.ts';
+import { watchOthersRows } from './others-rows.ts';
 import { type Refusal, rebuild } from './rebuild.ts';
 import { TransformError } from './transform-failure.ts';
-import { lastingWrites, truncatedTables } from './transformed-objects.ts';
+import { runStatements } from './transform-file.ts';
 import { createdTables } from './transformed-tables.ts';
 
 // Decides whether the files of transform/ run in place or on an empty schema, and keeps the record of that.
@@ -65,7 +67,7 @@ const knownObstacle = (
 type Building<Result> = {
   readonly due: Outcome & { readonly build: Build };
   readonly isFrozen: boolean;
-  readonly runFiles: () => Promise<Result>;
+  readonly runFiles: (runFile: RunFile) => Promise<Result>;
   readonly notify: ((notice: string) => void) | undefined;
 };
 
@@ -85,8 +87,10 @@ export const buildTransformed = async <Result>(
 
   const isChanged = isOutdated(earlier, due, files);
   const isRepeat = !isChanged && earlier.files?.length === due.files.length;
-  const run = async () =>
-    isRepeat ? { result: await runFiles(), added: [] } : withAddedParts(tx, request, runFiles);
+  const run = async (runFile: RunFile) =>
+    isRepeat
+      ? { result: await runFiles(runFile), added: [] }
+      : withAddedParts(tx, request, () => runFiles(runFile));
 
   // An earlier file that committed left tables that are not recorded as the transformation's.
   const hasRun =
@@ -95,10 +99,13 @@ export const buildTransformed = async <Result>(
   let refusal: Refusal | undefined;
 
   if (isChanged && obstacle === undefined && due.committingFile === undefined) {
-    const outcome = await rebuild(tx, request, earlier, run);
+    const outcome = await rebuild(tx, request, earlier, () => run(runStatements));
     if ('result' in outcome) {
       const { result, added } = outcome.result;
-      return { result, build: { ...earlier, ...current, written: [], parts: added } };
+      return {
+        result,
+        build: { ...earlier, ...current, written: [], emptied: [], horizon: undefined, parts: added },
+      };
     }
     if (outcome.failure && !hasRun) {
       throw outcome.failure;
@@ -111,10 +118,12 @@ export const buildTransformed = async <Result>(
     };
   }
 
-  const suspects = await lastingWrites(tx, request, earlier);
+  // A cutover has run the same files just before its freeze.
+  const expectedEmptied = !isChanged || isFrozen ? (earlier.emptied ?? []) : [];
+  const watch = await watchOthersRows(tx, request, earlier, expectedEmptied);
 
   // The error on an empty schema is the one that a new target would give.
-  const { result, added } = await run().catch((error: unknown) => {
+  const { result, added } = await run(watch.runFile).catch((error: unknown) => {
     if (obstacle && !refusal?.failure) {
       notify?.(`transform/ ran in place, on the tables of its earlier files: ${obstacle.reason}.`);
     }
@@ -124,11 +133,10 @@ export const buildTransformed = async <Result>(
     notify?.(`On an empty schema, ${refusal.failure.message.replace('. Nothing was transformed', '')}.`);
   }
 
-  const truncated = suspects.length > 0 ? await truncatedTables(tx, request) : [];
   const build: Build = {
     ...earlier,
     ...(obstacle ? { files: null, obstacle } : current),
-    written: suspects.filter((name) => !truncated.includes(name)),
+    ...watch.findings(),
     parts: [...earlier.parts, ...added],
   };
   return { result, build };

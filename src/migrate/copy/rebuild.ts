@@ -9,9 +9,10 @@ import { missingObject, runUnless } from '../state/savepoint.ts';
 import type { Build } from '../state/transformation.ts';
 import type { MigrateRequest } from './deps.ts';
 import { growingTables } from './growing-tables.ts';
+import { writtenTables } from './others-rows.ts';
 import { unrepeatableTables } from './query-tables.ts';
 import { TransformError } from './transform-failure.ts';
-import { protectedSettings, transformedObjects, writtenTables } from './transformed-objects.ts';
+import { protectedSettings, transformedObjects } from './transformed-objects.ts';
 
 // After an edit, the files of transform/ run on an empty schema, as they will on a new target: `CREATE TABLE IF NOT
 // EXISTS` would otherwise keep the earlier columns. If that could lose something of others, nothing is dropped.
@@ -93,7 +94,7 @@ const refusalFor = async (
 
   const written = await writtenTables(tx, request, build);
   if (written.length > 0) {
-    const reason = `${written.join(', ')} may have been written since the last transformation. Save any rows that you need, and drop it`;
+    const reason = `${written.join(', ')} may have been written by someone else. Save any rows that you need, and drop it`;
     return { reason };
   }
 

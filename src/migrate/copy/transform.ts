@@ -18,6 +18,7 @@ import {
 import { quotedPath } from '../tsql/names.ts';
 import { buildTransformed, isOutdated } from './build.ts';
 import type { MigrateDeps, MigrateRequest } from './deps.ts';
+import type { RunFile } from './emptied-tables.ts';
 import {
   changedText,
   claimedTables,
@@ -27,12 +28,12 @@ import {
   unownedTables,
 } from './foreign-tables.ts';
 import { changesPrivileges, lastingNotices } from './lasting-statements.ts';
+import { cascadingTables, newHorizon, writtenMeanwhile } from './others-rows.ts';
 import { staleTables } from './query-tables.ts';
 import { continueSerials } from './serials.ts';
 import { changeTarget, loadedRanges, markForReload, type Target } from './target.ts';
 import { forgetFailure, TransformError } from './transform-failure.ts';
-import { runCheck, runDeferred, runStatements } from './transform-file.ts';
-import { cascadingTables, newHorizon } from './transformed-objects.ts';
+import { runCheck, runDeferred } from './transform-file.ts';
 import {
   createdTables,
   type Harm,
@@ -130,6 +131,7 @@ const runFiles = async (
   tx: Tx,
   request: Request,
   foreign: readonly TransformedTable[],
+  runFile: RunFile,
   onStart: (path: string | undefined) => void,
 ): Promise<Ran> => {
   const { plan, files } = request;
@@ -153,7 +155,7 @@ const runFiles = async (
     }
 
     const before = activity;
-    await recordCreated(tx, plan.name, () => runStatements(tx, file));
+    await recordCreated(tx, plan.name, () => runFile(tx, file));
     activity = await readActivity(tx);
 
     const harmed = harmedBetween(before, activity).filter(({ name }) =>
@@ -231,6 +233,7 @@ const recordSuccess = async (
   const cascading = await cascadingTables(tx, created);
   // After a file's COMMIT, there is no transaction for a savepoint.
   const horizon = due.committingFile ? undefined : await newHorizon(tx, plan.name);
+  const arrived = await writtenMeanwhile(tx, plan, { ...build, tables }, horizon);
   const done: Outcome = {
     ...due,
     state: 'done',
@@ -238,7 +241,15 @@ const recordSuccess = async (
     otherTables,
     overwrites,
     advanced,
-    build: { ...build, tables, horizon, cascading, grants, writers: Object.fromEntries(written) },
+    build: {
+      ...build,
+      tables,
+      horizon,
+      cascading,
+      grants,
+      written: [...build.written, ...arrived],
+      writers: Object.fromEntries(written),
+    },
   };
   await recordOutcome(tx, plan.name, done);
   return done;
@@ -270,9 +281,9 @@ export const transform = async (
 
   // The files may run twice, and the first failure is the one that is reported.
   let failedFile: string | undefined;
-  const runOnce = async (tx: Tx): Promise<Ran> => {
+  const runOnce = async (tx: Tx, runFile: RunFile): Promise<Ran> => {
     let running: string | undefined;
-    return runFiles(tx, request, foreignRows, (path) => {
+    return runFiles(tx, request, foreignRows, runFile, (path) => {
       running = path;
     }).finally(() => {
       failedFile ??= running;
@@ -287,7 +298,7 @@ export const transform = async (
       committed,
     );
 
-    const building = { due, isFrozen, notify, runFiles: () => runOnce(tx) };
+    const building = { due, isFrozen, notify, runFiles: (runFile: RunFile) => runOnce(tx, runFile) };
     const { result, build } = await buildTransformed(tx, request, building);
     failedFile = undefined;
 

@@ -25,6 +25,8 @@ export type Build = {
   readonly cascading?: readonly string[] | undefined;
   /** The tables that may still have rows that someone else wrote. */
   readonly written: readonly string[];
+  /** The tables that the last run in place emptied before any query touched them. */
+  readonly emptied?: readonly string[] | undefined;
   /** What the files added to copied tables. */
   readonly parts: readonly Part[];
   /** The tables that the files would create, but that existed before and are not the transformation's. */
@@ -69,7 +71,8 @@ export const buildOf = (outcome: Outcome | undefined): Build => {
   return {
     files: done?.files ?? null,
     tables: outcome?.tables ?? [],
-    written: [],
+    // An earlier release recorded its hashes without asking who had written the rows.
+    written: outcome?.tables.map(({ name }) => name) ?? [],
     parts: [],
     unowned: [],
     claimed,

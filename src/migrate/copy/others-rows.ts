@@ -1,0 +1,150 @@
+// Keeps track of the transformed tables that may have rows that someone else wrote, which a rebuild would lose.
+
+import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import type { Plan } from '../plan/plan-file.ts';
+import type { Build } from '../state/transformation.ts';
+import type { MigrateRequest } from './deps.ts';
+import { type RunFile, watchEmptying } from './emptied-tables.ts';
+import { createdTables, hashTable } from './transformed-tables.ts';
+
+type Request = Pick<MigrateRequest, 'plan' | 'files'>;
+
+/** Returns a transaction id that is later than this transaction's and those of its savepoints so far. */
+export const newHorizon = async (tx: Tx, migration: string): Promise<string | undefined> => {
+  await tx.query('SAVEPOINT horizon');
+  const { rows } = await tx.query<{ xmin: string }>(
+    'UPDATE lastro_migrate.transformations SET migration = migration WHERE migration = $1 RETURNING xmin',
+    [migration],
+  );
+  await tx.query('RELEASE horizon');
+  return rows[0]?.xmin;
+};
+
+/** Returns those of the tables that have a cascading foreign key, through which a copy deletes their rows. */
+export const cascadingTables = async (db: Db, tables: readonly string[]): Promise<string[]> => {
+  const { rows } = await db.query<{ identity: string }>(
+    `SELECT DISTINCT identity FROM pg_constraint, pg_identify_object('pg_class'::regclass, conrelid, 0)
+     WHERE confdeltype = 'c' AND identity = ANY ($1)`,
+    [tables],
+  );
+  return rows.map(({ identity }) => identity);
+};
+
+/** Whether a table had a cascading foreign key when it was built, and has no row that is newer than the build. */
+const lostOnlyCascadedRows = async (
+  db: Db,
+  table: string,
+  { cascading, horizon }: Build,
+): Promise<boolean> => {
+  if (!cascading?.includes(table)) {
+    return false;
+  }
+
+  const { rowCount } = await db.query(
+    `SELECT WHERE age($1::xid) > 0 AND NOT EXISTS (SELECT FROM ${table} WHERE age(xmin) < age($1::xid))`,
+    [horizon ?? null],
+  );
+  return rowCount === 1;
+};
+
+/** Whether someone else wrote a transformed table, or that is not known. An empty table has nothing to lose. */
+const isWrittenByOthers = async (db: Db, identity: string, build: Build): Promise<boolean> => {
+  const recorded = build.tables.find(({ name }) => name === identity);
+  const { rows, hash } = await hashTable(db, identity);
+  const isSame = recorded?.rows === rows && recorded.hash === hash;
+  const hasShrunk = rows !== null && rows < (recorded?.rows ?? 0);
+
+  const isIntact = isSame || (hasShrunk && (await lostOnlyCascadedRows(db, identity, build)));
+  return rows !== 0 && (!isIntact || build.written.includes(identity));
+};
+
+/** Returns those of the tables that someone else may have written. */
+const writtenAmong = async (tx: Tx, tables: readonly string[], build: Build): Promise<string[]> => {
+  const written: string[] = [];
+
+  for (const table of tables) {
+    if (await isWrittenByOthers(tx, table, build)) {
+      written.push(table);
+    }
+  }
+  return written;
+};
+
+export const writtenTables = async (tx: Tx, { plan }: Request, build: Build): Promise<string[]> => {
+  const tables = (await createdTables(tx, plan)).map(({ identity }) => identity);
+  return writtenAmong(tx, tables, build);
+};
+
+/** The transformed tables, without the materialized views. */
+const plainTables = async (db: Db, plan: Plan): Promise<string[]> =>
+  (await createdTables(db, plan)).flatMap(({ type, identity }) => (type === 'table' ? identity : []));
+
+export type RowsWatch = {
+  readonly runFile: RunFile;
+  /** What is known once the files have run. */
+  readonly findings: () => Pick<Build, 'written' | 'emptied'>;
+};
+
+/**
+ * Follows the rows of others through a run in place. They must be looked for first, because the run records new hashes,
+ * which include those rows. To keep a freeze short, a table that is `expectedEmptied` is not read. If the files
+ * then do not empty it, it counts as written.
+ */
+export const watchOthersRows = async (
+  tx: Tx,
+  { plan, files }: Request,
+  build: Build,
+  expectedEmptied: readonly string[],
+): Promise<RowsWatch> => {
+  const tables = await plainTables(tx, plan);
+  const unread = tables.filter((table) => expectedEmptied.includes(table));
+  const compared = tables.filter((table) => !unread.includes(table));
+
+  // The savepoint releases the comparison's locks, which would look like a read by the files.
+  await tx.query('SAVEPOINT comparison');
+  const suspects = [...unread, ...(await writtenAmong(tx, compared, build))];
+  await tx.query('ROLLBACK TO comparison; RELEASE comparison');
+
+  const watch = await watchEmptying(tx, files.transform, tables);
+  const findings: RowsWatch['findings'] = () => {
+    const emptied = watch.emptied();
+    return { emptied, written: suspects.filter((table) => !emptied.includes(table)) };
+  };
+  return { runFile: watch.runFile, findings };
+};
+
+/**
+ * Returns the tables, other than those known to be written, with a row that another transaction wrote between the build's
+ * horizon and the `next` one. A row that arrives while the files run in place escapes the comparison before them, and
+ * is part of the new hashes.
+ */
+export const writtenMeanwhile = async (
+  tx: Tx,
+  plan: Plan,
+  { tables, horizon, written, emptied = [] }: Build,
+  next: string | undefined,
+): Promise<string[]> => {
+  if (horizon === undefined || next === undefined) {
+    return [];
+  }
+
+  const settled = [...written, ...emptied];
+  const found: string[] = [];
+
+  for (const table of await plainTables(tx, plan)) {
+    const hasRows = tables.some(({ name, rows }) => name === table && (rows ?? 0) > 0);
+    if (!hasRows || settled.includes(table)) {
+      continue;
+    }
+
+    const { rowCount } = await tx.query(
+      `SELECT FROM (SELECT DISTINCT age(xmin) AS age FROM ${table} WHERE age(xmin) BETWEEN age($2::xid) AND age($1::xid)) AS writers
+       WHERE pg_xact_status((pg_current_xact_id()::text::bigint - age)::text::xid8) = 'committed' LIMIT 1`,
+      [horizon, next],
+    );
+    if (rowCount === 1) {
+      found.push(table);
+    }
+  }
+  return found;
+};
