@@ -24,6 +24,8 @@ const percentage = (text: string): number => integerOption(0, 100)(text.replace(
 
 const list = (text: string): string[] => text.split(',').map((name) => name.trim());
 
+const repeatedList = (text: string, earlier: string[] = []): string[] => [...earlier, ...list(text)];
+
 /** `lastro load`: loads files or a database's rows into a lake table. */
 export const register: RegisterCommands = (program, context) => {
   const load = effect(program.command('load'), 'writes-tables', {
@@ -111,8 +113,8 @@ export const register: RegisterCommands = (program, context) => {
     .option(...readersOption)
     .option(
       '--personal <columns>',
-      'personal columns, each as NAME[:masked|hidden|clear][:delete|anonymise][:via=TABLE][:with=A+B]; delete or anonymise marks the CPF by which `lastro erase` may change rows, or with via a code that TABLE links to a CPF; in a row about several people, with lists the other columns of that person',
-      list,
+      'personal columns, each as NAME[:masked|hidden|clear][:delete|anonymise][:via=TABLE][:with=A+B]; delete or anonymise marks the CPF by which `lastro erase` may change rows, or with via a code that TABLE links to a CPF; in a row about several people, with lists the other columns of that person; repeatable',
+      repeatedList,
     )
     .option(
       '--retain <column:days>',
@@ -172,10 +174,7 @@ export const registerTableChanges: RegisterCommands = (program, context) => {
     'writes',
   )
     .option('--rename <old=new>', 'rename a column; repeatable', assignment)
-    .option('--drop-column <columns>', 'drop these columns', (text, before: string[] = []) => [
-      ...before,
-      ...list(text),
-    ])
+    .option('--drop-column <columns>', 'drop these columns', repeatedList)
     .option('--recipe <file>', 'replace the recipe')
     .action(async (name: string, flags: AlterFlags) =>
       (await tableCommands()).alterCommand(context, name, flags),

@@ -96,6 +96,15 @@ describe('appending loads', () => {
     expect(await load(wider, '--personal', 'email2')).toContain('declared email2 personal');
   });
 
+  it('declares the columns of every --personal', async () => {
+    const file = await t.file('contacts.csv', 'id,nome,email\n1,Ana Lima,a@example.com\n');
+    const load = ['load', file, '--table', 'a.contacts'];
+    await t.lastro([...load, '--personal', 'nome:hidden', '--personal', 'email']);
+
+    const { stdout } = await t.lastro(['table', 'a.contacts']);
+    expect(stdout).toContain('{"nome":{"shown":"hidden"},"email":{"shown":"masked"}}');
+  });
+
   it('says nothing of a legal hold when none exists and replaced rows cannot be searched', async () => {
     const lake = { holds: { keep: () => Promise.reject(new Error('no key')) } };
 
