@@ -315,6 +315,32 @@ describe('erasure and retention', () => {
     expect(rows).toEqual([{ situacao: 'approved' }]);
   });
 
+  it('erasure leaves a rejected change to a company under a legal hold whole', async () => {
+    const director = person(37, 'Hugo Único', 'diretor');
+    const proposeAs = async (name: string) =>
+      (await propose({ companies: [company(37, { name, people: [ana, director] })] })).body;
+    await approve(await proposeAs('Aprovada'));
+    const { id } = await proposeAs('Rejeitada');
+    await desk.call('POST', `/v1/mandates/changes/${id}/reject`, {
+      as: approver,
+      body: { reason: 'Errada.' },
+    });
+    await desk.db.query(
+      "INSERT INTO legal_holds VALUES ('hld_37', 'company', $1, '{}', 'Lawsuit', 'x', now())",
+      [cnpjNumber(37)],
+    );
+
+    const erasure = await eraseFromMandates(desk.db, director.cpf, request);
+
+    const { rows } = await desk.db.query(
+      'SELECT situacao FROM alteracoes_mandato WHERE strpos(registros, $1) > 0 ORDER BY 1',
+      [director.name],
+    );
+    await desk.db.query('DELETE FROM legal_holds');
+    expect(erasure).toMatchObject({ versions: 0, kept: [{ ground: 'legal_hold' }] });
+    expect(rows).toEqual([{ situacao: 'approved' }, { situacao: 'rejected' }]);
+  });
+
   it('erasure keeps a person who is still in office, and removes every trace of a person who is not', async () => {
     const gone = person(30, 'Dora Única', 'diretor', { email: 'dora@example.com' });
     await desk.apply({

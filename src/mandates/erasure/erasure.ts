@@ -40,8 +40,8 @@ export type MandateErasure = {
   /** Number of versions and proposed changes from which the person was removed. */
   versions: number;
   /**
-   * Current records from which the person cannot be erased, with the reason. Their past versions and the changes
-   * proposed to them are left unchanged too.
+   * Current records from which the person cannot be erased, with the reason. Their past versions and approved
+   * changes are left unchanged too, and under a legal hold so are their other changes.
    */
   kept: { record: string; ground: 'in_office' | 'named_by_others' | 'legal_hold'; holds?: string[] }[];
   /**
@@ -137,6 +137,8 @@ const otherEstablishments = async (tx: Tx, cnpj: string): Promise<string[]> => {
 type RecordPlan = {
   kept: MandateErasure['kept'];
   keptKeys: Set<string>;
+  /** The records under a legal hold, each as `KIND KEY`. */
+  heldRecords: string[];
   /** The new current versions. */
   replaced: Entry[];
   /** The keys of those that have no seat in the person's place. */
@@ -153,6 +155,7 @@ const planRecords = async (
   const keptKeys = new Set<string>();
   const seated: Company[] = [];
   const replaced: Entry[] = [];
+  const heldRecords: string[] = [];
   for (const [chave, own] of Map.groupBy(versions, (version) => version.chave)) {
     const isCompany = own[0]?.tipo === 'companies';
     const record = isCompany ? chave : 'a person';
@@ -160,6 +163,7 @@ const planRecords = async (
     if (isHeld || holds.length > 0) {
       kept.push({ record, ground: 'legal_hold', holds });
       keptKeys.add(chave);
+      heldRecords.push(`${own[0]?.tipo} ${chave}`);
       continue;
     }
 
@@ -193,7 +197,7 @@ const planRecords = async (
     if (seatless) seatlessKeys.add(company.cnpj);
     replaced.push({ kind: 'companies', content: seatless ?? company });
   }
-  return { kept, keptKeys, replaced, seatlessKeys };
+  return { kept, keptKeys, heldRecords, replaced, seatlessKeys };
 };
 
 /**
@@ -218,7 +222,7 @@ export const eraseFromMandates = (db: Pool, cpf: string, request: Request): Prom
     const { unused, cited, documents } = await planDocuments(tx, cpf, erased, kept.length === 0);
     if (suppressed && !request.dryRun) await rememberVersions(tx, suppressed, versions, plan);
 
-    const changes = request.isHeld ? [] : await changesNaming(tx, { cpf, erased, keptKeys });
+    const changes = request.isHeld ? [] : await changesNaming(tx, cpf, erased, plan);
     const outcome = { versions: erased.length + changes.length, kept, documents };
     if (request.dryRun || request.isHeld) {
       return outcome;
@@ -285,18 +289,22 @@ type Change = { id: string; registros: string };
 
 /**
  * Returns the proposed changes from which the person is erased. An approved change to a kept record is kept, since it
- * is the evidence of that record's approval. If any record is kept, so are all pending changes.
+ * is the evidence of that record's approval. So is every change to a held record. If any record is kept, so are all
+ * pending changes.
  */
 const changesNaming = async (
   tx: Tx,
-  { cpf, erased, keptKeys }: { cpf: string; erased: readonly Mentioning[]; keptKeys: ReadonlySet<string> },
+  cpf: string,
+  erased: readonly Mentioning[],
+  { keptKeys, heldRecords }: RecordPlan,
 ): Promise<Change[]> => {
   const finders = new Map(erased.map(({ tipo, chave, namesPerson }) => [`${tipo} ${chave}`, namesPerson]));
   const { rows: candidates } = await tx.query<Change & { chaves: string[] }>(
     `SELECT alteracao_id AS id, registros, chaves FROM alteracoes_mandato
      WHERE (chaves && $1 OR ${mentionSql('registros', { cpf, aliases: [] })}) AND NOT ($2 AND situacao = 'pending')
-       AND NOT EXISTS (SELECT FROM unnest(chaves) chave WHERE situacao = 'approved' AND split_part(chave, ' ', 2) = ANY ($3))`,
-    [[...finders.keys()], keptKeys.size > 0, [...keptKeys]],
+       AND NOT EXISTS (SELECT FROM unnest(chaves) chave WHERE situacao = 'approved' AND split_part(chave, ' ', 2) = ANY ($3))
+       AND NOT chaves && $4`,
+    [[...finders.keys()], keptKeys.size > 0, [...keptKeys], heldRecords],
   );
 
   return candidates.flatMap(({ id, registros, chaves }) => {
