@@ -19,7 +19,7 @@ export { changeArea, unprotectedText } from './erasure/retention.ts';
 export type { OrderRow } from './items/row-codec.ts';
 export { archivedAmong, archivedOrder } from './journal/versions.ts';
 export { deskKeySql, deskKeysProperty } from './mapping/desk-key.ts';
-export { readMapping } from './mapping/mapping.ts';
+export { readMapping, readMappingFile } from './mapping/mapping.ts';
 export { mappingWarnings } from './mapping/mapping-file.ts';
 export type { ArchiveReconciled } from './reconcile/reconcile.ts';
 export { findArchivedOrders } from './table/find-orders.ts';

@@ -11,21 +11,29 @@ import { openPacing, type Pacing, type RetryDeps } from './dynamodb/throttling.t
 import { parseAge } from './eligibility.ts';
 import { areaAges } from './journal/area-rules.ts';
 import { sourceOf } from './journal/runs.ts';
-import { readMapping, type TableMapping } from './mapping/mapping.ts';
+import { type MappingFile, readMappingFile, type TableMapping } from './mapping/mapping.ts';
 import { defaultLimits } from './run/run.ts';
 
 export const configuredPacing = (config: Config, deps: RetryDeps): Pacing =>
   openPacing({ readUnits: config.ARCHIVE_READ_UNITS, writeUnits: config.ARCHIVE_WRITE_UNITS }, deps);
 
+type ConfiguredOrders = {
+  readonly table: OrdersTable;
+  readonly mapping: TableMapping | undefined;
+  readonly mappingFile: MappingFile | undefined;
+  readonly close: () => void;
+};
+
 /** Opens the configured orders table, with retries and the configured rate limits. */
 export const openConfiguredOrders = async (
   config: Config,
   { signal, notice }: { signal?: AbortSignal; notice?: (message: string) => void } = {},
-): Promise<{ table: OrdersTable; mapping: TableMapping | undefined; close: () => void }> => {
+): Promise<ConfiguredOrders> => {
   const { LASTRO_ORDERS_MAPPING: file } = config;
-  const mapping = file === undefined ? undefined : await readMapping(file);
+  const mappingFile = file === undefined ? undefined : await readMappingFile(file);
+  const mapping = mappingFile?.mapping;
   const pacing = configuredPacing(config, { signal, notice });
-  return { ...openDynamoDb({ ...dynamoDbOptions(config), mapping, pacing }), mapping };
+  return { ...openDynamoDb({ ...dynamoDbOptions(config), mapping, pacing }), mapping, mappingFile };
 };
 
 export const dynamoDbOptions = (config: Config): DynamoDbOptions => {
@@ -58,6 +66,7 @@ export const openArchive = async (context: CliContext) => {
     lake,
     table: orders.table,
     mapping: orders.mapping,
+    mappingFile: orders.mappingFile,
     notice,
     keys: await installationKeys(config, pool),
     journal: openJournal(config, pool, lake.store),

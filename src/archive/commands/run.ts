@@ -26,10 +26,9 @@ const requestOf = async (
   { olderThan, area, scan }: SelectOptions,
 ): Promise<ArchiveRequest & { readonly isDenied: boolean }> => {
   const skipped = await skippedOrdersTable(context, archive);
-  const { LASTRO_ORDERS_MAPPING: file } = archive.config;
-  const warnings = file === undefined ? [] : await mappingWarnings(file);
-  for (const warning of warnings) {
-    archive.notice(`warning: ${file}: ${warning}`);
+  const { config, mappingFile } = archive;
+  for (const warning of mappingFile ? mappingWarnings(mappingFile) : []) {
+    archive.notice(`warning: ${config.LASTRO_ORDERS_MAPPING}: ${warning}`);
   }
 
   return {

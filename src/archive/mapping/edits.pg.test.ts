@@ -1,4 +1,5 @@
 // @module-tag slow
+import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -90,6 +91,19 @@ it('warns of nothing under a right mapping, even if it repeats a key with the sa
 
   expect(await run()).toMatch(/^(?!.*warning).*1 order archived/s);
   expect(await doctor()).toBe('');
+});
+
+it('reads the mapping once, so that it may come from a pipe', async () => {
+  const { LASTRO_ORDERS_MAPPING: pipe } = settings();
+  await rm(pipe);
+  execFileSync('mkfifo', [pipe]);
+
+  const [output] = await Promise.all([
+    run(),
+    edit('"Open":"pendente"', '"Open":"concluida","Open":"pendente"'),
+  ]);
+  await rm(pipe);
+  expect(output).toMatch(/statuses.Open is given twice.*0 orders archived/s);
 });
 
 it('doctor names a status that is first open and last final, in the file that a setting names', async () => {

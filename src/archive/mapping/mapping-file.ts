@@ -1,9 +1,8 @@
 /** Finds what a valid mapping file says without effect, or says twice. */
 import { parse } from 'lossless-json';
-import { readTextFile } from '../../platform/io/text-file.ts';
 import { nearest } from '../../shared/edit-distance.ts';
 import { requiredKeys } from './as-order.ts';
-import { readMapping, type TableMapping, usesItemKeys } from './mapping.ts';
+import { type MappingFile, type TableMapping, usesItemKeys } from './mapping.ts';
 
 /** Stands for the value of a key that the file gives different values. */
 const conflict = Symbol('conflict');
@@ -38,12 +37,9 @@ const unknownKinds = (mapping: TableMapping): string[] => {
   );
 };
 
-/** @throws ExpectedError if the file is unreadable or invalid */
-export const mappingWarnings = async (path: string): Promise<string[]> => {
-  const mapping = await readMapping(path);
-
+export const mappingWarnings = ({ mapping, text }: MappingFile): string[] => {
   // The parser calls this only if the two values differ.
-  const parsed = parse(await readTextFile(path), null, { onDuplicateKey: () => conflict });
+  const parsed = parse(text, null, { onDuplicateKey: () => conflict });
   const repeated = repeatedKeysIn(parsed, []).map(
     (key) => `${key} is given twice, and only the last value counts; remove one`,
   );

@@ -144,10 +144,13 @@ const checkedMapping = mappingShape
     'with orderId, a partition has several orders, so each value of relatedItems must contain {id}# or {sortKey}#',
   );
 
-/** Reads a mapping file. @throws ExpectedError if it is unreadable or invalid */
-export const readMapping = async (path: string): Promise<TableMapping> => {
+export type MappingFile = { readonly mapping: TableMapping; readonly text: string };
+
+/** Reads a mapping file once, since it may be a pipe. @throws ExpectedError if it is unreadable or invalid */
+export const readMappingFile = async (path: string): Promise<MappingFile> => {
   try {
-    return checkedMapping.parse(JSON.parse(await readTextFile(path)));
+    const text = await readTextFile(path);
+    return { mapping: checkedMapping.parse(JSON.parse(text)), text };
   } catch (error) {
     const words = error instanceof z.ZodError ? z.prettifyError(error) : String(error);
     const keys = words.includes('Unrecognized key')
@@ -158,6 +161,10 @@ export const readMapping = async (path: string): Promise<TableMapping> => {
     );
   }
 };
+
+/** @throws ExpectedError if the file is unreadable or invalid */
+export const readMapping = async (path: string): Promise<TableMapping> =>
+  (await readMappingFile(path)).mapping;
 
 /** Builds the DynamoDB primary key for an order id. */
 export const keyOf = ({ key, sortKey }: TableKey, orderId: string): Item => {
