@@ -81,8 +81,9 @@ export const consolidate = async (
   let interval = '';
   try {
     requireTransactions(lake, 'consolidation');
+    const schemas = request.hasOwnSchema ? undefined : deps.schemas;
     const declared = request.isDeclared
-      ? await declaredDetails(deps.pool, { table, source: source.url, schemas: deps.schemas })
+      ? await declaredDetails(deps.pool, { table, source: source.url, schemas })
       : undefined;
     return await runUnderLease(
       { ...deps, signal },

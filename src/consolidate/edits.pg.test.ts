@@ -91,6 +91,23 @@ it('a schema that is added or removed is reported once, and a plain replay takes
   expect(await idsOf('e.removed')).toBe('1 3 two');
 });
 
+it('a plain replay keeps the events that --schema rejected, if the entry never had a schema', async () => {
+  await project.write({ 'consolidations.yml': 'e.flag: { cron: "0 3 * * *", source: files/inbox }' });
+  const schema = `${project.config}/files/id.json`;
+  await project.lastro(
+    'consolidate',
+    `${project.config}/files/inbox`,
+    '--table',
+    'e.flag',
+    '--schema',
+    schema,
+  );
+
+  const { stdout } = await project.lastro('quarantine', 'replay', '--table', 'e.flag');
+  expect(stdout).toContain('1 remain in quarantine');
+  expect(await idsOf('e.flag')).toBe('1 3');
+});
+
 it('a declared partitioning is applied and removed, and one that a command set stays', async () => {
   const partitioning = async () =>
     /^partition.*/im.exec((await project.lastro('table', 'e.parts')).stdout)?.[0];

@@ -30,6 +30,18 @@ const maxFormerSources = 10;
 /** Earlier releases marked no run, but only a schedule started one from an entry. */
 const ofEntry = `kind = $1 AND subject = $2 AND (details ? 'followsEntry' OR trigger = 'schedule')`;
 
+/** Whether the entry had a schema in such a run. */
+const hadSchema = `CASE WHEN details ? 'followsEntry' THEN details ->> 'schemaHash' ELSE input ->> 'schema' END IS NOT NULL`;
+
+/** Whether any run of the table's entry has checked events against a schema of that entry. */
+export const entryHadSchema = async (db: Db, table: string): Promise<boolean> => {
+  const { rowCount } = await db.query(`SELECT FROM runs WHERE ${ofEntry} AND ${hadSchema} LIMIT 1`, [
+    pipeline,
+    table,
+  ]);
+  return rowCount === 1;
+};
+
 export const formerSources = async (db: Db, table: string, source: string): Promise<string[]> => {
   const { rows } = await db.query<{ source: string }>(
     `SELECT source FROM runs WHERE ${ofEntry} AND source <> $3 AND state <> 'rolled_back'
@@ -91,7 +103,7 @@ export const editNotices = async (
   { schemaHash, recognised }: { schemaHash: string | null; recognised: number },
 ): Promise<string[]> => {
   const { rows } = await db.query<Previous>(
-    `SELECT source, input ->> 'schema' IS NOT NULL AS "hadSchema", details ->> 'schemaHash' AS "schemaHash" FROM runs
+    `SELECT source, ${hadSchema} AS "hadSchema", details ->> 'schemaHash' AS "schemaHash" FROM runs
      WHERE ${ofEntry} AND run_id <> $3 AND counts IS NOT NULL AND state <> 'rolled_back' ORDER BY seq DESC LIMIT 1`,
     [pipeline, table, runId],
   );

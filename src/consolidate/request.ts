@@ -22,6 +22,8 @@ export type ConsolidateRequest = {
   readonly table: string;
   /** Whether the source and the partitioning are those of the table's entry in `consolidations.yml`. */
   readonly isDeclared?: boolean;
+  /** Whether a command gave the run a schema, although the table's entry has none. */
+  readonly hasOwnSchema?: boolean;
   /** The partitioning of new files. Default: the table's, or day(ingested_at) for a new table. */
   readonly partitionBy?: readonly PartitionBy[];
   /** Makes an existing table read Kafka Connect's `.bin` files from now on, as a new one does. */

@@ -65,7 +65,9 @@ export const consolidateCommand = async (
   given: RunOptions,
 ): Promise<void> => {
   const { table, every } = given;
-  const options = { ...given, isDeclared: followsEntry(declaredOptions(context, table), location, given) };
+  const entry = declaredOptions(context, table);
+  const hasOwnSchema = given.schema !== undefined && entry.schema === undefined;
+  const options = { ...given, isDeclared: followsEntry(entry, location, given), hasOwnSchema };
   if (options.fetch === false)
     return (await import('./refresh.ts')).refreshCommand(context, options, limitsOf(options));
 

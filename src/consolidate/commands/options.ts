@@ -6,6 +6,8 @@ export type RunOptions = Partial<ConsolidateInput> & {
   readonly waitMinutes: number;
   /** See `ConsolidateRequest.isDeclared`. */
   readonly isDeclared?: boolean;
+  /** See `ConsolidateRequest.hasOwnSchema`. */
+  readonly hasOwnSchema?: boolean;
   readonly readBin?: boolean;
   readonly fetch?: boolean;
   readonly dryRun?: boolean;

@@ -4,6 +4,7 @@ import { type CliContext, write, writeOutput } from '../../platform/cli/context.
 import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type CommandDeps, withDeps } from '../dependencies.ts';
+import { entryHadSchema } from '../edits.ts';
 import { replayQuarantine } from '../replay.ts';
 import {
   listQuarantine,
@@ -61,9 +62,10 @@ export const replayCommand = (context: CliContext, options: QuarantineOptions): 
     const replacement = options.file === undefined ? undefined : await readFile(options.file);
     const request = { table: options.table, filter: options, signal: context.signal };
     const report = { notice: (message: string) => void context.stderr.write(`${message}\n`) };
-    // If the table's entry has no schema, a new event would be loaded unchecked too.
+    // If the table's entry has lost its schema, a new event would be loaded unchecked too.
     const isDeclared = declaredOptions(context, options.table).source !== undefined;
-    const schemas = deps.schemas ?? (isDeclared ? [] : undefined);
+    const isRemoved = isDeclared && (await entryHadSchema(deps.pool, options.table));
+    const schemas = deps.schemas ?? (isRemoved ? [] : undefined);
     const replayed = await replayQuarantine({ ...deps, schemas, report }, { ...request, replacement });
     await deps.deliver?.(context.signal);
     const { pieces, rows, stillBad, runId } = replayed;

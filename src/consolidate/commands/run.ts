@@ -27,6 +27,7 @@ const buildRequest = (options: RunOptions, started: Started): ConsolidateRequest
   return {
     ...started,
     isDeclared: options.isDeclared,
+    hasOwnSchema: options.hasOwnSchema,
     readBin: options.readBin,
     format: options.format,
     input: inputOf(started.source.url, started.table, options),
