@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import { Console } from 'node:console';
 import { existsSync } from 'node:fs';
 import { enableCompileCache } from 'node:module';
 import { join } from 'node:path';
@@ -22,6 +23,11 @@ setUpCompileCache(findHome(process.env));
 // Imported only now, because static imports would be compiled before Node's compile cache is enabled.
 const { runCommandLine } = await import('./command-line.ts');
 const args = process.argv.slice(2);
+if (args.includes('--json')) {
+  // A definition file may call `console.log`, whose text must not precede the JSON. Lastro itself never calls it.
+  globalThis.console = new Console(process.stderr);
+}
+
 process.exitCode =
   args[0] === warmArgument && process.connected
     ? await serveCommands((each) => runCommandLine(process, each))
