@@ -20,7 +20,7 @@ import { retireRemoved } from './monitoring/removed-pipelines.ts';
 import { isListOutdated, newlyOutdated, recordDefinition } from './outdated/outdated.ts';
 import { hasNewChecks } from './quality/outcomes.ts';
 import { type Listed, type PipelineFiles, scheduledPipelines } from './registry.ts';
-import { goldRefreshKind, isModelChanged, isRepartitioned, pipelineKind, readSilverState } from './runs.ts';
+import { goldRefreshKind, hasNewLayout, isModelChanged, pipelineKind, readSilverState } from './runs.ts';
 import { recordFolder } from './worker-folder.ts';
 
 export type DueDeps = PipelineFiles &
@@ -85,7 +85,7 @@ export const duePipelines = (deps: DueDeps): Finder<{ pipeline: string; cadence?
       }
       if (hasAddress && (await isListOutdated({ pool: db, env }, pipeline))) {
         yield { input: { pipeline: pipeline.name, cadence: 'full' } };
-      } else if ((await isModelChanged(db, pipeline)) || (await isRepartitioned(db, pipeline))) {
+      } else if ((await isModelChanged(db, pipeline)) || (await hasNewLayout(db, pipeline))) {
         yield { input: { pipeline: pipeline.name }, flags: ['--no-fetch'] };
       }
     }

@@ -28,8 +28,8 @@ import { measureFreshness } from './monitoring/freshness.ts';
 import { type Outdated, outdatedSets, recordDefinition } from './outdated/outdated.ts';
 import { markReplaced, removeOutdatedRows } from './outdated/reload.ts';
 import { forgetSourceChecks } from './quality/outcomes.ts';
-import { isModelChanged, isRepartitioned, newRun, pipelineKind, recordLayout, runDetails } from './runs.ts';
-import { claimSilver, repartitionSilver, silverTable } from './schema/silver-tables.ts';
+import { hasNewLayout, isModelChanged, newRun, pipelineKind, recordLayout, runDetails } from './runs.ts';
+import { applyLayout, claimSilver, silverTable } from './schema/silver-tables.ts';
 import { type LazySession, withLazySession } from './session.ts';
 import { mergeSilver } from './transform/transform.ts';
 import type { PipelineDeps } from './types.ts';
@@ -126,8 +126,8 @@ export const runPipeline = (
 const applyWithoutRebuild = async (deps: PipelineDeps, pipeline: Pipeline): Promise<void> => {
   await recordDefinition(deps, pipeline);
 
-  if (await isRepartitioned(deps.pool, pipeline)) {
-    await repartitionSilver(deps.lake, pipeline);
+  if (await hasNewLayout(deps.pool, pipeline)) {
+    await applyLayout(deps.lake, pipeline);
     await recordLayout(deps.pool, pipeline);
   }
 };

@@ -125,15 +125,8 @@ export const readSilverState = async (db: Db, pipeline: string): Promise<SilverS
 };
 
 /** Whether silver was built with other columns or rules than the pipeline declares. */
-export const isRedefined = (state: SilverState | undefined, pipeline: Pipeline): boolean => {
-  if (state === undefined) {
-    return false;
-  }
-
-  const [columnOrder] = layoutHash(pipeline).split('.');
-  const isReordered = state.layoutHash != null && !state.layoutHash.startsWith(`${columnOrder}.`);
-  return isReordered || state.codeHash !== silverHash(pipeline);
-};
+export const isRedefined = (state: SilverState | undefined, pipeline: Pipeline): boolean =>
+  state !== undefined && state.codeHash !== silverHash(pipeline);
 
 /**
  * Whether the silver table's definition has changed since the last build, in which case the next run rebuilds
@@ -142,8 +135,8 @@ export const isRedefined = (state: SilverState | undefined, pipeline: Pipeline):
 export const isModelChanged = async (db: Db, pipeline: Pipeline): Promise<boolean> =>
   isRedefined(await readSilverState(db, pipeline.name), pipeline);
 
-/** Whether only silver's partitioning differs from the definition. That needs no rebuild. */
-export const isRepartitioned = async (db: Db, pipeline: Pipeline): Promise<boolean> => {
+/** Whether only silver's partitioning or order of columns differs from the definition. That needs no rebuild. */
+export const hasNewLayout = async (db: Db, pipeline: Pipeline): Promise<boolean> => {
   const state = await readSilverState(db, pipeline.name);
   return (
     state?.layoutHash != null && state.layoutHash !== layoutHash(pipeline) && !isRedefined(state, pipeline)

@@ -38,7 +38,7 @@ export const silverHash = ({ silver, source, checks, zone }: Pipeline): string =
   return hashDefinition({ model, records: source.records ?? null, quarantining, zone });
 };
 
-/** Hashes the order of silver's columns and its partitioning, which `silverHash` leaves out. A dot separates the two. */
+/** Hashes the order of silver's columns and its partitioning, which `silverHash` leaves out. */
 export const layoutHash = ({ silver }: Pipeline): string =>
   `${hashDefinition(Object.keys(silver.columns))}.${hashDefinition(silver.partition ?? null)}`;
 

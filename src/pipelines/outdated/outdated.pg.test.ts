@@ -12,6 +12,7 @@ import { definePipeline, secret } from '../definition/define.ts';
 import type { HttpSourceInput, PipelineInput } from '../definition/input.ts';
 import { failingChecks, hasNewChecks } from '../quality/outcomes.ts';
 import { rollbackPipeline } from '../rollback.ts';
+import { isModelChanged } from '../runs.ts';
 import { findOutdated, newlyOutdated, recordDefinition } from './outdated.ts';
 import { windowsToReload } from './reload.ts';
 
@@ -269,6 +270,8 @@ const layoutOf = async (table: string) => {
 const plain = { columns, key: ['id'] };
 const partitioned = { ...plain, partition: { column: 'uf', by: 'identity' } } as const;
 const { uf: _uf, ...others } = columns;
+const reordered = { ...plain, columns: { v: columns.v, ...columns } };
+const withSql = { sql: 'SELECT *, v * 2 AS dobro FROM registros' };
 
 it.each<[string, PipelineInput['silver'], PipelineInput['silver']]>([
   ['partition_added', plain, partitioned],
@@ -276,7 +279,8 @@ it.each<[string, PipelineInput['silver'], PipelineInput['silver']]>([
   ['partition_column_removed', partitioned, { ...plain, columns: others, ignore: ['uf'] }],
   ['key_changed', plain, { ...plain, key: ['at', 'id'] }],
   ['renamed', plain, { ...plain, columns: { estado: { type: 'string', from: 'uf' }, ...others } }],
-  ['reordered', plain, { ...plain, columns: { v: columns.v, ...columns } }],
+  ['reordered', plain, reordered],
+  ['reordered_sql', { ...plain, ...withSql }, { ...reordered, ...withSql }],
 ])('%s: the next run gives silver and its history the declared layout', async (name, before, after) => {
   await run(define(name, { silver: before }));
   await run(define(name, { silver: after }));
@@ -288,6 +292,17 @@ it.each<[string, PipelineInput['silver'], PipelineInput['silver']]>([
     );
   }
   expect(await rowsOf(name)).toEqual(await rowsOf(`${name}_fresh`));
+});
+
+it('a new order of columns needs no rebuild, which would apply the limits of one run to all of bronze', async () => {
+  await run(define('moved', { silver: plain }));
+  const checks = [{ kind: 'range', column: 'v', min: 5, onFail: 'stop' }] as const;
+  const edited = define('moved', { silver: reordered, checks });
+  expect(await isModelChanged(pool, edited)).toBe(false);
+
+  await run(edited);
+  const { metadata } = await loadTable(fixture.lake, 'silver.moved');
+  expect(currentSchema(metadata).fields[0].name).toBe('v');
 });
 
 it('a new stop check runs once on the stored rows, and there it only warns', async () => {

@@ -36,7 +36,7 @@ import { ContractError } from '../errors.ts';
 import { modesOf } from './contract.ts';
 import { fieldsOf } from './new-columns.ts';
 import { keptMasks, personalFieldsProperty } from './personal-fields.ts';
-import { type RenamedColumns, renamedColumns } from './renamed-columns.ts';
+import { type RenamedColumns, renamedColumns, resultColumnNames } from './traced-columns.ts';
 
 export type ResultColumn = {
   readonly name: string;
@@ -195,10 +195,29 @@ const layoutOf = ({
   sortBy: key.map((column) => ({ column })),
 });
 
-/** Gives silver and its history the declared partitioning. Their files follow it at the next compaction. */
-export const repartitionSilver = async (lake: Lake, pipeline: Pipeline): Promise<void> => {
+/** The change that puts the named columns in this order. The table's other columns keep their places. */
+const reordering = (table: Table, names: readonly string[]): SchemaChange[] => {
+  const { fields } = currentSchema(table.metadata);
+  const queue = names.flatMap((name) => fields.find((field) => field.name === name) ?? []);
+  const ordered = fields.map((field) => (names.includes(field.name) && queue.shift()) || field);
+
+  const columns = ordered.map(({ name, type }) => ({ name, type: type as PrimitiveType }));
+  return changedColumns(columns, table);
+};
+
+/**
+ * Gives silver and its history the declared partitioning and order of columns, and writes no row. Their files follow the
+ * partitioning at the next compaction.
+ */
+export const applyLayout = async (lake: Lake, pipeline: Pipeline): Promise<void> => {
+  const order = await resultColumnNames(pipeline);
+
   for (const name of [silverTable(pipeline.name), historyTable(pipeline.name)]) {
-    await changePartitioning(lake, name, layoutOf(pipeline).partitionBy);
+    const table = await changePartitioning(lake, name, layoutOf(pipeline).partitionBy);
+    const changes = reordering(table, order);
+    if (changes.length > 0) {
+      await changeSchema(lake, name, changes);
+    }
   }
 };
 

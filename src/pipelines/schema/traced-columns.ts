@@ -6,9 +6,11 @@ import { recordsLineage } from '../sql-lineage/sql-lineage.ts';
 /** Each column that `silver.sql` copies unchanged under another name, with the declared column that it copies. */
 export type RenamedColumns = ReadonlyMap<string, string>;
 
-const traced = new WeakMap<Pipeline['silver'], RenamedColumns>();
+type Traced = { readonly names: readonly string[]; readonly renamed: RenamedColumns };
 
-const trace = async (sql: string, declared: readonly string[]): Promise<RenamedColumns> => {
+const traced = new WeakMap<Pipeline['silver'], Traced>();
+
+const trace = async (sql: string, declared: readonly string[]): Promise<Traced> => {
   await using session = await openDuckDb({ threads: 1 });
   const { columns } = await recordsLineage(session.connection, sql, declared);
 
@@ -21,23 +23,32 @@ const trace = async (sql: string, declared: readonly string[]): Promise<RenamedC
       renamed.set(name, source);
     }
   }
-  return renamed;
+  return { names: columns.map(({ name }) => name), renamed };
 };
 
-/** Returns the columns that `silver.sql` only renames. SQL that cannot be traced has none. */
-export const renamedColumns = async ({ silver }: Pipeline): Promise<RenamedColumns> => {
+/** SQL that cannot be traced has no columns. */
+const tracedColumns = async ({ silver }: Pipeline): Promise<Traced> => {
+  const declared = Object.keys(silver.columns);
   if (silver.sql === undefined) {
-    return new Map();
+    return { names: declared, renamed: new Map() };
   }
 
-  const renamed =
+  const result =
     traced.get(silver) ??
-    (await trace(silver.sql, Object.keys(silver.columns)).catch((error: unknown) => {
+    (await trace(silver.sql, declared).catch((error: unknown) => {
       if (error instanceof QueryError) {
-        return new Map<string, string>();
+        return { names: [], renamed: new Map<string, string>() };
       }
       throw error;
     }));
-  traced.set(silver, renamed);
-  return renamed;
+  traced.set(silver, result);
+  return result;
 };
+
+/** Returns the columns that `silver.sql` only renames. */
+export const renamedColumns = async (pipeline: Pipeline): Promise<RenamedColumns> =>
+  (await tracedColumns(pipeline)).renamed;
+
+/** Returns the columns that the definition gives silver, in their order. */
+export const resultColumnNames = async (pipeline: Pipeline): Promise<readonly string[]> =>
+  (await tracedColumns(pipeline)).names;
