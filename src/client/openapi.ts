@@ -423,7 +423,7 @@ export type Order = {
   evidence: { partner: string; receivedAt: string; sha256: string }[];
   notifications: {
     person: string | null;
-    name: string | null;
+    name?: string | null;
     template:
       | 'signature_requested'
       | 'order_refused'
@@ -1130,7 +1130,7 @@ export type UnsignedOrder = {
   evidence: { partner: string; receivedAt: string; sha256: string }[];
   notifications: {
     person: string | null;
-    name: string | null;
+    name?: string | null;
     template:
       | 'signature_requested'
       | 'order_refused'
@@ -4889,7 +4889,7 @@ export type OrderWithSignedDocument = {
   evidence: { partner: string; receivedAt: string; sha256: string }[];
   notifications: {
     person: string | null;
-    name: string | null;
+    name?: string | null;
     template:
       | 'signature_requested'
       | 'order_refused'

@@ -23,7 +23,10 @@ export const amount = z.string().transform((text, context) => {
 /** A JSON number of up to 15 digits prints as it was written, so its cents are exact below this amount. */
 const maxExactNumber = 1e13;
 
-/** An amount in BRL, as text or as a JSON number that is exact in cents, read into cents. */
+/**
+ * An amount in BRL, as text or as a JSON number that is exact in cents, read into cents. Its declared input is text, because
+ * `.pipe()` on a schema of text accepts no wider one.
+ */
 export const decimalCents = z.union([z.string(), z.number()]).transform((value, context) => {
   const isExact = typeof value === 'string' || value < maxExactNumber;
   const cents = isExact ? centsOf(String(value)) : undefined;
@@ -33,4 +36,4 @@ export const decimalCents = z.union([z.string(), z.number()]).transform((value, 
 
   context.addIssue('expected an amount in BRL with at most two decimals, such as "200000.00" or 200000');
   return z.NEVER;
-});
+}) as unknown as typeof amount;

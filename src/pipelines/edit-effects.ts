@@ -53,7 +53,7 @@ export const customSourceEffects = {
   kind: 'reload',
   name: 'reload',
   read: 'reload',
-  options: 'reload',
+  requestSettings: 'reload',
   urlFrom: 'reload',
   changesOnly: 'reload',
   records: 'rebuild',
@@ -66,7 +66,7 @@ export const customSourceEffects = {
   inOrder: 'later-runs',
   forSilver: 'later-runs',
   retry: 'later-runs',
-  warnings: 'later-runs',
+  definitionWarnings: 'later-runs',
 } satisfies Effects<CustomSource>;
 
 export const streamSourceEffects = { kind: 'reload', name: 'reload' } satisfies Effects<

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { pipelineKit } from './definition/define.ts';
 import type { PipelineInput } from './definition/input.ts';
+import { requestHash } from './definition/request-hash.ts';
 import { loadPipelines } from './registry.ts';
 import { pipelineWarnings } from './warnings.ts';
 
@@ -84,4 +85,19 @@ it('the built-in pipelines have no warning', async () => {
   const { listed } = await loadPipelines(undefined);
 
   expect(listed.flatMap(({ pipeline }) => pipelineWarnings(pipeline))).toEqual([]);
+});
+
+it('leaves the fields `options` and `warnings` of a custom source to its author', () => {
+  const read = async () => ({ body: Buffer.from('[]'), address: 'files', next: null });
+  const withOwnFields = (token: string) =>
+    definePipeline({
+      name: 'sales',
+      about: 'sales',
+      source: untyped({ kind: 'custom', name: 'files', read } as const, { options: { token }, warnings: 0 }),
+      windows: { full: true, every: 'day' },
+      silver: { columns: { id: { type: 'string' } }, key: ['id'] },
+    });
+
+  expect(pipelineWarnings(withOwnFields('a'))).toEqual([]);
+  expect(requestHash(withOwnFields('a'), '')).toBe(requestHash(withOwnFields('b'), ''));
 });

@@ -14,13 +14,13 @@ const customSourceWarnings = (source: CustomSource): string[] => {
   const foreign = Object.keys(source).filter((field) => !known.includes(field));
 
   const warnings = foreign.flatMap((field) => {
-    if (Object.hasOwn(httpSourceEffects, field) && source.options !== undefined) {
+    if (Object.hasOwn(httpSourceEffects, field) && source.requestSettings !== undefined) {
       return `source.${field} applies only to an HTTP source; remove it`;
     }
     const meant = field.length > 4 ? nearest(field, known) : undefined;
     return meant ? `source.${field} has no effect; did you mean ${meant}?` : [];
   });
-  return [...(source.warnings ?? []), ...warnings];
+  return [...(source.definitionWarnings ?? []), ...warnings];
 };
 
 const slicesInRequests = (source: HttpSource): string[] => {

@@ -230,7 +230,7 @@ const order = orderSummary.extend({
     .array(
       z.object({
         person: z.string().nullable().describe('The opaque id of the person; null: the area itself.'),
-        name: z.string().nullable().describe("The person's name, also if they are no longer in `parties`."),
+        name: z.string().nullish().describe("The person's name, also if they are no longer in `parties`."),
         template: z.enum([
           'signature_requested',
           'order_refused',

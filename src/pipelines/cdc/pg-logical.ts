@@ -179,9 +179,9 @@ export const pgLogicalSource = (options: LogicalSourceOptions): CustomSource => 
     changesOnly: true,
     optionalFields: transactionFields,
     name: `postgres log ${options.table} publication ${options.publication} slot ${slot}`,
-    options: { table: options.table },
+    requestSettings: { table: options.table },
     urlFrom: options.urlFrom,
-    warnings: unknownOptions('pgLogicalSource', options, readOptions),
+    definitionWarnings: unknownOptions('pgLogicalSource', options, readOptions),
     read: async (request) => {
       const { next, watermark, knownColumns, knownLayout } = request;
       const reading = readingFor(request);

@@ -154,7 +154,7 @@ export const tableSource = (stated: DatabaseSourceOptions): CustomSource => {
     kind: 'custom',
     name: `database rows ${name}`,
     // A change of columns causes a whole read by itself, so `exclude` and `readAs` are left out.
-    options: { table: name, zone, nativeTypes: nativeTypes || undefined },
+    requestSettings: { table: name, zone, nativeTypes: nativeTypes || undefined },
     urlFrom,
     read: readTable,
     readTable,

@@ -112,8 +112,8 @@ const sourceOf = (options: CsvFileOptions, silver: Silver | undefined): CustomSo
     kind: 'custom',
     name: `csv file of ${pathFrom}`,
     pathFrom,
-    options: { pathFrom, ...reader },
-    warnings: unknownOptions('csvFile', options, readOptions, synonyms),
+    requestSettings: { pathFrom, ...reader },
+    definitionWarnings: unknownOptions('csvFile', options, readOptions, synonyms),
     // Do not retry: a second attempt would read the same file and fail in the same way.
     retry: { tries: 1 },
     forSilver: (declared) => sourceOf(options, declared),

@@ -163,9 +163,9 @@ export type CustomSource = {
    * The settings that decide what `read` returns, without secrets. If they change, the stored windows are outdated.
    * Default: `name` and the text of `read`.
    */
-  readonly options?: Readonly<Record<string, unknown>>;
+  readonly requestSettings?: Readonly<Record<string, unknown>>;
   /** What has no effect among the options that this source was given. `doctor`, `plan` and a pass print them. */
-  readonly warnings?: readonly string[];
+  readonly definitionWarnings?: readonly string[];
   /** For a database: the variable with its URL. Another host or database outdates the stored windows. */
   readonly urlFrom?: string;
   /** For a source that reads one local file: the variable with its path. `lastro test` sets it to a test's file. */

@@ -17,7 +17,13 @@ import {
 } from './declaration.ts';
 import { goldErrors, shapeErrors } from './declaration-schema.ts';
 import { httpSourceErrors, requestSlices } from './http-faults.ts';
-import { type GoldInput, normalizeGold, normalizeInput, type PipelineShorthand } from './input.ts';
+import {
+  type GoldInput,
+  normalizeGold,
+  normalizeInput,
+  type PipelineInput,
+  type PipelineShorthand,
+} from './input.ts';
 import { readsFullLists, returnsChanges } from './windows.ts';
 
 const columnShape = /^[a-z][a-z0-9_]*$/;
@@ -167,14 +173,22 @@ const adaptedSource = (source: CustomSource, silver: Silver): CustomSource => {
   }
 
   const warnings = lost.map((field) => `source.${field} has no effect on the ${adapted.name}; remove it`);
-  return { ...adapted, warnings: [...(adapted.warnings ?? []), ...warnings] };
+  return { ...adapted, definitionWarnings: [...(adapted.definitionWarnings ?? []), ...warnings] };
 };
+
+/**
+ * A function that takes a definition, also with shorthands. `Parameters` reads the last signature, so a program that
+ * derives a type from the function can rely on the full form.
+ */
+type Define<Shorthand, Full, Result> = { (input: Shorthand): Result; (input: Full): Result };
 
 /**
  * Validates a declaration. A pipeline file exports the result as its default.
  * @throws ExpectedError listing all validation errors
  */
-export const definePipeline = (input: PipelineShorthand): Pipeline => {
+export const definePipeline: Define<PipelineShorthand, PipelineInput, Pipeline> = (
+  input: PipelineShorthand,
+) => {
   const errors = shapeErrors(input);
   try {
     errors.push(...checkConsistency(normalizeInput(input)));
@@ -220,7 +234,7 @@ export type PipelineKit = typeof pipelineKit;
  * Checks the definition of a SQL model that is kept apart from its pipeline, and returns it for the pipeline's `gold` list.
  * @throws ExpectedError naming everything that is wrong
  */
-export const defineSqlModel = (model: GoldInput): Gold => {
+export const defineSqlModel: Define<GoldInput, Gold, Gold> = (model: GoldInput) => {
   const errors = goldErrors(model);
   if (errors.length > 0) throw new ExpectedError(`SQL model ${model.name}:\n  ${errors.join('\n  ')}`);
   return normalizeGold(model);

@@ -38,7 +38,7 @@ const sourceRequest = (source: Source): unknown => {
   if (source.kind === 'stream') {
     return { stream: source.name };
   }
-  return source.options ?? { name: source.name, read: source.read };
+  return source.requestSettings ?? { name: source.name, read: source.read };
 };
 
 /** Whether the time zone changes what a request asks for. */
