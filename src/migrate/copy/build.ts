@@ -101,6 +101,10 @@ export const buildTransformed = async <Result>(
   if (isChanged && obstacle === undefined && due.committingFile === undefined) {
     const outcome = await rebuild(tx, request, earlier, () => run(runStatements));
     if ('result' in outcome) {
+      for (const notice of outcome.notices) {
+        notify?.(notice);
+      }
+
       const { result, added } = outcome.result;
       return {
         result,
@@ -118,9 +122,7 @@ export const buildTransformed = async <Result>(
     };
   }
 
-  // A cutover has run the same files just before its freeze.
-  const expectedEmptied = !isChanged || isFrozen ? (earlier.emptied ?? []) : [];
-  const watch = await watchOthersRows(tx, request, earlier, expectedEmptied);
+  const watch = await watchOthersRows(tx, request, earlier);
 
   // The error on an empty schema is the one that a new target would give.
   const { result, added } = await run(watch.runFile).catch((error: unknown) => {

@@ -121,6 +121,46 @@ describe.each(targetVersions)(
       });
     });
 
+    it('are kept if the files moved them to another table', () => {
+      const file = `${create} CREATE TABLE IF NOT EXISTS entrada (id int); ${fill}
+        INSERT INTO venda SELECT id FROM entrada ON CONFLICT DO NOTHING; TRUNCATE entrada`;
+
+      return afterTwoRuns(file, async ({ run, sql, lastro, plan }) => {
+        await sql('INSERT INTO p.entrada VALUES (7)');
+        await run();
+        await lastro('rollback', plan);
+
+        expect((await run()).stderr).toContain(warning);
+        expect(await sql(ids)).toEqual([7, 1000]);
+      });
+    });
+
+    it('are kept if an edit moved them to a table that replaces theirs', () =>
+      afterTwoRuns('CREATE TABLE IF NOT EXISTS antiga (id int)', async ({ write, run, sql }) => {
+        await sql('INSERT INTO p.antiga VALUES (7)');
+        await write(
+          path,
+          `${create} CREATE TABLE IF NOT EXISTS antiga (id int); ${fill}
+           INSERT INTO venda SELECT id FROM antiga ON CONFLICT DO NOTHING; DROP TABLE antiga`,
+        );
+        await run();
+
+        expect((await run()).stderr).toContain(warning);
+        expect(await sql(ids)).toEqual([7, 1000]);
+      }));
+
+    it('are not suspected only because the files no longer empty the table first', () => {
+      const file = `${create} DO $$ BEGIN IF to_regclass('public.manter') IS NULL THEN TRUNCATE venda; END IF; END $$; ${fill}`;
+
+      return afterTwoRuns(file, async ({ write, run, sql }) => {
+        await sql('CREATE TABLE public.manter ()');
+        await run();
+        await write(path, `${file} -- edited`);
+
+        expect((await run()).stderr).not.toContain('Warning');
+      });
+    });
+
     it('are kept if 0.10.0 ran last, whose hashes include them', () =>
       afterTwoRuns(create + fill, async ({ write, run, sql }) => {
         await sql(addRow);

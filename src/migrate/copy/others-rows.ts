@@ -58,21 +58,16 @@ const isWrittenByOthers = async (db: Db, identity: string, build: Build): Promis
   return rows !== 0 && (!isIntact || build.written.includes(identity));
 };
 
-/** Returns those of the tables that someone else may have written. */
-const writtenAmong = async (tx: Tx, tables: readonly string[], build: Build): Promise<string[]> => {
+/** Returns the transformed tables that someone else may have written. */
+export const writtenTables = async (tx: Tx, { plan }: Request, build: Build): Promise<string[]> => {
   const written: string[] = [];
 
-  for (const table of tables) {
-    if (await isWrittenByOthers(tx, table, build)) {
-      written.push(table);
+  for (const { identity } of await createdTables(tx, plan)) {
+    if (await isWrittenByOthers(tx, identity, build)) {
+      written.push(identity);
     }
   }
   return written;
-};
-
-export const writtenTables = async (tx: Tx, { plan }: Request, build: Build): Promise<string[]> => {
-  const tables = (await createdTables(tx, plan)).map(({ identity }) => identity);
-  return writtenAmong(tx, tables, build);
 };
 
 /** The transformed tables, without the materialized views. */
@@ -85,24 +80,45 @@ export type RowsWatch = {
   readonly findings: () => Pick<Build, 'written' | 'emptied'>;
 };
 
+/** Whether a table has as many rows as the build left, and no newer one. This takes a fraction of a hash's time. */
+const looksUntouched = async (
+  db: Db,
+  table: string,
+  { tables, horizon, written }: Build,
+): Promise<boolean> => {
+  const recorded = tables.find(({ name }) => name === table)?.rows;
+  if (typeof recorded !== 'number' || horizon === undefined || written.includes(table)) {
+    return false;
+  }
+
+  const readable = await db.query("SELECT WHERE has_table_privilege($1::text, 'SELECT')", [table]);
+  if (readable.rowCount === 0) {
+    return false;
+  }
+
+  const { rowCount } = await db.query(
+    `SELECT FROM ${table} HAVING count(*) = $1 AND coalesce(min(age(xmin)) > age($2::xid), true) AND age($2::xid) > 0`,
+    [recorded, horizon],
+  );
+  return rowCount === 1;
+};
+
 /**
  * Follows the rows of others through a run in place. They must be looked for first, because the run records new hashes,
- * which include those rows. To keep a freeze short, a table that is `expectedEmptied` is not read. If the files
- * then do not empty it, it counts as written.
+ * which include those rows. To keep a freeze short, a table that the last run emptied is hashed only if it looks changed.
  */
-export const watchOthersRows = async (
-  tx: Tx,
-  { plan, files }: Request,
-  build: Build,
-  expectedEmptied: readonly string[],
-): Promise<RowsWatch> => {
+export const watchOthersRows = async (tx: Tx, { plan, files }: Request, build: Build): Promise<RowsWatch> => {
   const tables = await plainTables(tx, plan);
-  const unread = tables.filter((table) => expectedEmptied.includes(table));
-  const compared = tables.filter((table) => !unread.includes(table));
+  const suspects: string[] = [];
 
   // The savepoint releases the comparison's locks, which would look like a read by the files.
   await tx.query('SAVEPOINT comparison');
-  const suspects = [...unread, ...(await writtenAmong(tx, compared, build))];
+  for (const table of tables) {
+    const isUntouched = build.emptied?.includes(table) && (await looksUntouched(tx, table, build));
+    if (!isUntouched && (await isWrittenByOthers(tx, table, build))) {
+      suspects.push(table);
+    }
+  }
   await tx.query('ROLLBACK TO comparison; RELEASE comparison');
 
   const watch = await watchEmptying(tx, files.transform, tables);
@@ -118,7 +134,7 @@ export const watchOthersRows = async (
  * horizon and the `next` one. A row that arrives while the files run in place escapes the comparison before them, and
  * is part of the new hashes.
  */
-export const writtenMeanwhile = async (
+const writtenMeanwhile = async (
   tx: Tx,
   plan: Plan,
   { tables, horizon, written, emptied = [] }: Build,
@@ -147,4 +163,22 @@ export const writtenMeanwhile = async (
     }
   }
   return found;
+};
+
+/**
+ * Returns the tables that may have rows of others after a run. If the files have emptied, dropped or renamed such a table, they may
+ * have moved its rows to any table that they keep.
+ */
+export const writtenAfterRun = async (
+  tx: Tx,
+  plan: Plan,
+  build: Build,
+  horizon: string | undefined,
+): Promise<string[]> => {
+  const { tables, written, emptied = [] } = build;
+  const isDrained = written.some((table) => !tables.some(({ name, rows }) => name === table && rows !== 0));
+  if (isDrained) {
+    return (await plainTables(tx, plan)).filter((table) => !emptied.includes(table));
+  }
+  return [...written, ...(await writtenMeanwhile(tx, plan, build, horizon))];
 };

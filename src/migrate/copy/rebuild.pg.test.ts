@@ -131,6 +131,70 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
     }),
   );
 
+  // Only a superuser may publish a schema, and the owner on PostgreSQL 15 is none.
+  it.runIf(version === 18)('runs in place if a publication has the whole schema', () =>
+    afterRun(async ({ write, run, sql }) => {
+      await sql(
+        'CREATE PUBLICATION tudo FOR TABLES IN SCHEMA novo; ALTER TABLE novo.cota REPLICA IDENTITY FULL',
+      );
+      await write(path, model(2));
+
+      expect((await run()).stderr).toContain('novo.cota is in the publication tudo');
+    }),
+  );
+
+  const addedColumn = (scale: number): string =>
+    `ALTER TABLE cota ADD COLUMN IF NOT EXISTS taxa numeric(9, ${scale}) DEFAULT 1;`;
+  const rates = 'SELECT taxa FROM p.cota';
+
+  it.each([
+    ['UPDATE p.cota SET taxa = 7', 'p.cota.taxa has values', 'UPDATE p.cota SET taxa = DEFAULT'],
+    ['CREATE INDEX meu ON p.cota (taxa)', 'index p.meu', 'DROP INDEX p.meu'],
+  ])(
+    'keeps a column that the files added to a copied table after `%s`, until that is undone',
+    (change, reason, undo) =>
+      afterRun(async ({ write, run, sql }) => {
+        await write(path, addedColumn(0));
+        await run();
+        await sql(`${change}; GRANT UPDATE (taxa) ON p.cota TO PUBLIC`);
+        const before = await sql(rates);
+        await run();
+        await write(path, addedColumn(2));
+
+        expect((await run()).stderr).toMatch(new RegExp(`${mayDiffer}: .*${reason}`));
+        expect(await sql(rates)).toEqual(before);
+
+        await sql(undo);
+        expect((await run()).stderr).not.toContain('Warning');
+        expect(
+          await sql(`${rates}; SELECT has_column_privilege('public', 'p.cota', 'taxa', 'UPDATE')`),
+        ).toEqual(['1.00', true]);
+      }),
+  );
+
+  it('builds an added column again whose values the files give back', () =>
+    afterRun(async ({ write, run, sql }) => {
+      await write('transform/20-taxa.sql', `${addedColumn(0)} UPDATE cota SET taxa = 7`);
+      await run();
+      await write(path, model(2));
+
+      expect((await run()).stderr).not.toContain(mayDiffer);
+      expect(await sql(`${rates}; ${credits}`)).toEqual(['7', '78990.90']);
+    }));
+
+  it('says how to continue a sequence that others have used, and that starts again', () =>
+    afterRun(async ({ write, run, sql }) => {
+      const sequences =
+        'CREATE SEQUENCE IF NOT EXISTS novo.protocolo; CREATE SEQUENCE IF NOT EXISTS novo.livre;';
+      await write(path, model(0) + sequences);
+      await run();
+      await sql("SELECT setval('novo.protocolo', 500)");
+      await write(path, model(2) + sequences);
+
+      const { stderr } = await run();
+      expect(stderr.match(/SELECT setval.*/g)).toEqual(["SELECT setval('novo.protocolo', 500, true);"]);
+    }));
+
   const addToLog = 'INSERT INTO novo.cargas SELECT count(*) FROM novo.cota';
 
   it.each([

@@ -2,15 +2,23 @@ import pg from 'pg';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { statementsOf } from '../plan/statements.ts';
 import { DependentsError, dropIfEmpty, dropObjects } from '../state/dependents.ts';
-import { grantStatements, grantsOnlyIn, type Privileges, readPrivileges } from '../state/grants.ts';
-import { forgetDropped, relationOids, type TargetObject } from '../state/objects.ts';
-import { dropOwnParts } from '../state/parts.ts';
+import {
+  grantStatements,
+  grantsOnlyIn,
+  lostColumnGrants,
+  type Privileges,
+  readPrivileges,
+} from '../state/grants.ts';
+import { forgetDropped, relationOids, relationsNamed, type TargetObject } from '../state/objects.ts';
+import { dropOwnParts, foreignParts } from '../state/parts.ts';
 import { missingObject, runUnless } from '../state/savepoint.ts';
 import type { Build } from '../state/transformation.ts';
+import { addedValues, changedColumns } from './added-columns.ts';
 import type { MigrateRequest } from './deps.ts';
 import { growingTables } from './growing-tables.ts';
 import { writtenTables } from './others-rows.ts';
 import { unrepeatableTables } from './query-tables.ts';
+import { restartNotices, usedSequences } from './restarted-sequences.ts';
 import { TransformError } from './transform-failure.ts';
 import { protectedSettings, transformedObjects } from './transformed-objects.ts';
 
@@ -24,6 +32,8 @@ export type Refusal = {
   readonly reason: string;
   readonly failure?: TransformError;
 };
+
+type Rebuilt<Result> = { readonly result: Result; readonly notices: readonly string[] };
 
 /** The statements that give the relations and routines of other roles back to them. */
 const ownerStatements = async (tx: Tx, objects: readonly TargetObject[]): Promise<string[]> => {
@@ -40,7 +50,8 @@ const ownerStatements = async (tx: Tx, objects: readonly TargetObject[]): Promis
 /** Gives the objects that were built again their earlier privileges, except those that the files revoke. */
 const restorePrivileges = async (tx: Tx, { files }: Request, before: Privileges): Promise<void> => {
   const after = await readPrivileges(tx);
-  const missing = grantsOnlyIn(before, after).filter(({ object }) => after.objects.has(object));
+  const lost = new Set([...grantsOnlyIn(before, after), ...lostColumnGrants(before, after)]);
+  const missing = [...lost].filter(({ object }) => after.objects.has(object));
   const revoked = grantsOnlyIn(after, before).filter(
     ({ object, isDefault }) => isDefault && before.objects.has(object),
   );
@@ -112,6 +123,21 @@ const refusalFor = async (
   return undefined;
 };
 
+/** Drops what the files added to copied tables. @throws DependentsError if a column took another's index or constraint with it */
+const dropAddedParts = async (tx: Tx, { plan }: Request, { parts }: Build): Promise<void> => {
+  const names = plan.tables.map(({ target }) => target);
+  const copied = relationOids(await relationsNamed(tx, names));
+
+  const before = await foreignParts(tx, plan.name, copied);
+  await dropOwnParts(tx, parts);
+  const after = await foreignParts(tx, plan.name, copied);
+
+  const lost = before.filter((part) => !after.includes(part));
+  if (lost.length > 0) {
+    throw new DependentsError(lost);
+  }
+};
+
 const reasonOf = (error: unknown): string => {
   if (error instanceof DependentsError) {
     return `these objects depend on them, and are not the transformation's: ${error.dependents.join(', ')}. Drop them, or create them in transform/`;
@@ -132,13 +158,13 @@ export const rebuild = async <Result>(
   request: Request,
   build: Build,
   runFiles: () => Promise<Result>,
-): Promise<{ result: Result } | Refusal> => {
+): Promise<Rebuilt<Result> | Refusal> => {
   const { name } = request.plan;
   const objects = await transformedObjects(tx, request);
   // A schema stays, with its privileges and the objects that others put into it.
   const dropped = objects.filter(({ type }) => type !== 'schema');
 
-  const attempt = async (): Promise<{ result: Result } | Refusal> => {
+  const attempt = async (): Promise<Rebuilt<Result> | Refusal> => {
     const refusal = await refusalFor(tx, request, build, dropped);
     if (refusal) {
       return refusal;
@@ -146,17 +172,27 @@ export const rebuild = async <Result>(
 
     const privileges = await readPrivileges(tx);
     const owners = await ownerStatements(tx, dropped);
-    await dropOwnParts(tx, build.parts);
+    const values = await addedValues(tx, build.parts);
+    const sequences = await usedSequences(tx, dropped);
+
+    await dropAddedParts(tx, request, build);
     await dropObjects(tx, name, { dropped, owned: dropped });
     await dropUnusedSchemas(tx, request, objects);
     await forgetDropped(tx, name);
 
     const result = await runFiles();
+    const changed = await changedColumns(tx, build.parts, values);
+    if (changed.length > 0) {
+      return {
+        reason: `${changed.join(', ')} has values that the files do not give again. Save any that you need, and drop that column`,
+      };
+    }
+
     for (const sql of owners) {
       await runUnless(tx, sql, missingObject);
     }
     await restorePrivileges(tx, request, privileges);
-    return { result };
+    return { result, notices: await restartNotices(tx, sequences) };
   };
 
   await tx.query('SAVEPOINT rebuild');

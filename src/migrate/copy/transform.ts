@@ -28,7 +28,7 @@ import {
   unownedTables,
 } from './foreign-tables.ts';
 import { changesPrivileges, lastingNotices } from './lasting-statements.ts';
-import { cascadingTables, newHorizon, writtenMeanwhile } from './others-rows.ts';
+import { cascadingTables, newHorizon, writtenAfterRun } from './others-rows.ts';
 import { staleTables } from './query-tables.ts';
 import { continueSerials } from './serials.ts';
 import { changeTarget, loadedRanges, markForReload, type Target } from './target.ts';
@@ -233,7 +233,7 @@ const recordSuccess = async (
   const cascading = await cascadingTables(tx, created);
   // After a file's COMMIT, there is no transaction for a savepoint.
   const horizon = due.committingFile ? undefined : await newHorizon(tx, plan.name);
-  const arrived = await writtenMeanwhile(tx, plan, { ...build, tables }, horizon);
+  const withOthersRows = await writtenAfterRun(tx, plan, { ...build, tables }, horizon);
   const done: Outcome = {
     ...due,
     state: 'done',
@@ -247,7 +247,7 @@ const recordSuccess = async (
       horizon,
       cascading,
       grants,
-      written: [...build.written, ...arrived],
+      written: withOthersRows,
       writers: Object.fromEntries(written),
     },
   };

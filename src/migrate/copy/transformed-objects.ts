@@ -50,8 +50,10 @@ export const protectedSettings = async (db: Db, relations: readonly number[]): P
   const { rows } = await db.query<{ words: string }>(
     `SELECT i.identity || words AS words FROM pg_class c, pg_identify_object(c.tableoid, c.oid, 0) AS i, LATERAL (
        SELECT ' has row security' WHERE relrowsecurity
-       UNION ALL SELECT ' is in the publication ' || pubname FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid
-         WHERE prrelid = c.oid) AS found (words)
+       UNION SELECT ' is in the publication ' || pubname FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid
+         WHERE prrelid = c.oid
+       UNION SELECT ' is in the publication ' || pubname FROM pg_publication_tables JOIN pg_namespace n ON nspname = schemaname
+         WHERE (n.oid, tablename) = (relnamespace, relname)) AS found (words)
      WHERE c.oid = ANY ($1::oid[]) ORDER BY 1`,
     [relations],
   );

@@ -64,12 +64,17 @@ export const grantStatements = (grants: readonly Grant[]): string[] => {
   );
 };
 
+const missingFrom = (other: Privileges, { grants }: Privileges): Grant[] => {
+  const present = new Set(other.grants.flatMap((grant) => grantStatements([grant])));
+  return grants.filter((grant) => !present.has(grantStatements([grant]).join()));
+};
+
 /** The grants of `one` that `other` lacks, on objects that were dropped or created again between the two readings. */
 export const grantsOnlyIn = (one: Privileges, other: Privileges): Grant[] => {
-  const present = new Set(other.grants.flatMap((grant) => grantStatements([grant])));
   const surviving = new Set(other.objects.values());
-
-  return one.grants.filter(
-    (grant) => !surviving.has(grant.oid) && !present.has(grantStatements([grant]).join()),
-  );
+  return missingFrom(other, one).filter(({ oid }) => !surviving.has(oid));
 };
+
+/** The privileges on columns that `after` lacks. A column may be dropped and added again while its table stays. */
+export const lostColumnGrants = (before: Privileges, after: Privileges): Grant[] =>
+  missingFrom(after, before).filter(({ privilege }) => privilege.endsWith(')'));

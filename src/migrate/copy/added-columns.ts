@@ -1,0 +1,68 @@
+// A rebuild drops the columns that the files of transform/ added to copied tables. Others may have filled them since.
+
+import type { Db } from '../../platform/postgres/pool.ts';
+import type { Part } from '../state/transformation.ts';
+
+type AddedColumn = {
+  readonly identity: string;
+  readonly table: string;
+  readonly column: string;
+  readonly type: string;
+  /** As SQL. */
+  readonly fallback: string;
+};
+
+/** A hash of each column's values other than its default, by the column's qualified name. */
+export type ColumnValues = ReadonlyMap<string, string>;
+
+const literal = /^(null|true|false|[\d.]+|'([^']|'')*'(::.+)?)$/is;
+
+/** Leaves out the columns whose values PostgreSQL generates, since those differ on every new target too. */
+const writableColumns = async (db: Db, parts: readonly Part[]): Promise<AddedColumn[]> => {
+  const names = parts.flatMap(({ type, identity }) => (type === 'table column' ? identity : []));
+  if (names.length === 0) {
+    return [];
+  }
+
+  const { rows } = await db.query<AddedColumn>(
+    `SELECT identity, (pg_identify_object('pg_class'::regclass, attrelid, 0)).identity AS table, quote_ident(attname) AS column,
+       format_type(atttypid, atttypmod) AS type, coalesce(pg_get_expr(adbin, adrelid), 'NULL') AS fallback
+     FROM pg_attribute LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum),
+       pg_identify_object('pg_class'::regclass, attrelid, attnum)
+     WHERE attrelid >= 16384 AND attnum > 0 AND NOT attisdropped AND attgenerated = '' AND attidentity = '' AND identity = ANY ($1)`,
+    [names],
+  );
+  return rows.filter(({ fallback }) => literal.test(fallback));
+};
+
+/** Locks the tables of these columns, and hashes the columns that have any value but their default. */
+export const addedValues = async (db: Db, parts: readonly Part[]): Promise<ColumnValues> => {
+  const values = new Map<string, string>();
+
+  for (const { identity, table, column, type, fallback } of await writableColumns(db, parts)) {
+    const text = `${column}::text COLLATE "C"`;
+    const usual = fallback === 'NULL' ? 'NULL' : `CAST(${fallback} AS ${type})::text`;
+
+    await db.query(`LOCK TABLE ${table}`);
+    const { rows } = await db.query<{ hash: string }>(
+      `SELECT concat(count(*), ' ', sum(hashtextextended(${text}, 0))) AS hash FROM ${table}
+       WHERE ${text} IS DISTINCT FROM ${usual} HAVING count(*) > 0`,
+    );
+    if (rows[0]) {
+      values.set(identity, rows[0].hash);
+    }
+  }
+  return values;
+};
+
+/** Returns the columns that no longer have the values of `before`. */
+export const changedColumns = async (
+  db: Db,
+  parts: readonly Part[],
+  before: ColumnValues,
+): Promise<string[]> => {
+  const filled = parts.filter(({ identity }) => before.has(identity));
+  const after = await addedValues(db, filled);
+
+  return [...before].filter(([identity, hash]) => after.get(identity) !== hash).map(([identity]) => identity);
+};
