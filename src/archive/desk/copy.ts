@@ -33,7 +33,6 @@ const headerTables = [
   'partes',
   'outras_decisoes',
   'participantes',
-  'former_signers',
   'assinaturas',
   'papeis_assinados',
   'documentos_assinados',
@@ -45,7 +44,7 @@ const rowsSql = (table: string, row: string): string =>
   `'${table}', to_json(ARRAY(SELECT j FROM (SELECT ${row} AS j FROM ${table} t WHERE t.envelope_id = e.envelope_id) r
     ORDER BY j::text COLLATE "C"))`;
 
-const headerSql = headerTables.map((table) =>
+const headerMembers = headerTables.map((table) =>
   rowsSql(
     table,
     table in decisionTables
@@ -53,6 +52,11 @@ const headerSql = headerTables.map((table) =>
       : 'to_json(t)',
   ),
 );
+
+/** A copy without former signers has the text that 0.10.0 gave it, so its receipt still matches before the removal. */
+const headerSql = `CASE WHEN EXISTS (SELECT FROM former_signers WHERE envelope_id = e.envelope_id)
+  THEN json_build_object(${headerMembers}, ${rowsSql('former_signers', 'to_json(t)')})
+  ELSE json_build_object(${headerMembers}) END`;
 
 const bodySql = [
   ...movedTables.map((table) => rowsSql(table, 'to_json(t)')),
@@ -64,7 +68,7 @@ const bodySql = [
 
 /** SQL for the copy of order `e` in the batch `$1`. The same rows always give the same text. */
 export const copySql = `json_build_object('format', 1, 'batch', $1::text, 'orderKey', e.envelope_id,
-  'header', json_build_object(${headerSql}), 'body', json_build_object(${bodySql}))::text`;
+  'header', ${headerSql}, 'body', json_build_object(${bodySql}))::text`;
 
 export const bodyOf = (copy: string): Body => (JSON.parse(copy) as { body: Body }).body;
 

@@ -19,7 +19,7 @@ import { findHoles } from '../../platform/ledger/queries.ts';
 import { ordersOf } from '../../privacy/database-records.ts';
 import { parseAge } from '../eligibility.ts';
 import { type DeskFailpoint, deskFailpoints } from '../writing/dependencies.ts';
-import { copiesKey } from './copy.ts';
+import { copiesKey, copySql } from './copy.ts';
 
 let desk: ChangingDesk;
 beforeAll(async () => {
@@ -108,6 +108,27 @@ describe('selection', () => {
     await desk.db.query('UPDATE archive_batches SET remove_after = verified_at');
     expect(await archiveDesk(desk)).toMatchObject({ deskArchived: 1, deskWaiting: 0, deskBytes: 0 });
   });
+});
+
+it("an order's copy has only the members that 0.10.0 hashed, unless the order has former signers", async () => {
+  const { order } = await place();
+  const header = async () => {
+    const { rows } = await desk.db.query(
+      `SELECT ${copySql} AS copy FROM order_states e WHERE envelope_id = $2`,
+      ['batch', order.orderKey],
+    );
+    return JSON.parse(rows[0].copy).header;
+  };
+
+  expect(Object.keys(await header()).join(' ')).toBe(
+    'envelopes partes outras_decisoes participantes assinaturas papeis_assinados documentos_assinados eventos_envelope revisoes',
+  );
+
+  await desk.db.query("INSERT INTO former_signers VALUES ($1, 'p', 1, $2, 'Caio')", [
+    order.orderKey,
+    cpfOfLetter('C'),
+  ]);
+  expect((await header()).former_signers).toMatchObject([{ nome: 'Caio' }]);
 });
 
 describe('bringing an order back', () => {
