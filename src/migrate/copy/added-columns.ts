@@ -8,16 +8,16 @@ type AddedColumn = {
   readonly table: string;
   readonly column: string;
   readonly type: string;
-  /** As SQL. */
-  readonly fallback: string;
+  /** Its default, as SQL. */
+  readonly fallback: string | null;
 };
 
-/** A hash of each column's values other than its default, by the column's qualified name. */
+/** A hash of each column's values other than a constant default, by the column's qualified name. */
 export type ColumnValues = ReadonlyMap<string, string>;
 
-const literal = /^(null|true|false|[\d.]+|'([^']|'')*'(::.+)?)$/is;
+const literal = /^(true|false|[\d.]+|'([^']|'')*'(::.+)?)$/is;
 
-/** Leaves out the columns whose values PostgreSQL generates, since those differ on every new target too. */
+/** Leaves out generated columns, which nobody can write. */
 const writableColumns = async (db: Db, parts: readonly Part[]): Promise<AddedColumn[]> => {
   const names = parts.flatMap(({ type, identity }) => (type === 'table column' ? identity : []));
   if (names.length === 0) {
@@ -26,22 +26,23 @@ const writableColumns = async (db: Db, parts: readonly Part[]): Promise<AddedCol
 
   const { rows } = await db.query<AddedColumn>(
     `SELECT identity, (pg_identify_object('pg_class'::regclass, attrelid, 0)).identity AS table, quote_ident(attname) AS column,
-       format_type(atttypid, atttypmod) AS type, coalesce(pg_get_expr(adbin, adrelid), 'NULL') AS fallback
+       format_type(atttypid, atttypmod) AS type, pg_get_expr(adbin, adrelid) AS fallback
      FROM pg_attribute LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum),
        pg_identify_object('pg_class'::regclass, attrelid, attnum)
-     WHERE attrelid >= 16384 AND attnum > 0 AND NOT attisdropped AND attgenerated = '' AND attidentity = '' AND identity = ANY ($1)`,
+     WHERE attrelid >= 16384 AND attnum > 0 AND NOT attisdropped AND attgenerated = '' AND identity = ANY ($1)`,
     [names],
   );
-  return rows.filter(({ fallback }) => literal.test(fallback));
+  return rows;
 };
 
-/** Locks the tables of these columns, and hashes the columns that have any value but their default. */
+/** Locks the tables of these columns, and hashes the columns that have any value but a constant default. */
 export const addedValues = async (db: Db, parts: readonly Part[]): Promise<ColumnValues> => {
   const values = new Map<string, string>();
 
   for (const { identity, table, column, type, fallback } of await writableColumns(db, parts)) {
     const text = `${column}::text COLLATE "C"`;
-    const usual = fallback === 'NULL' ? 'NULL' : `CAST(${fallback} AS ${type})::text`;
+    // Any other default may have had another value when the row got it.
+    const usual = fallback !== null && literal.test(fallback) ? `CAST(${fallback} AS ${type})::text` : 'NULL';
 
     await db.query(`LOCK TABLE ${table}`);
     const { rows } = await db.query<{ hash: string }>(

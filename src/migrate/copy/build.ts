@@ -138,7 +138,7 @@ export const buildTransformed = async <Result>(
   const build: Build = {
     ...earlier,
     ...(obstacle ? { files: null, obstacle } : current),
-    ...watch.findings(),
+    ...(await watch.findings()),
     parts: [...earlier.parts, ...added],
   };
   return { result, build };

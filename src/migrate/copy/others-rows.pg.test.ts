@@ -20,6 +20,14 @@ const addRow = 'INSERT INTO p.venda VALUES (7)';
 const ids = 'SELECT id FROM p.venda ORDER BY id';
 const warning = 'p.venda may have been written';
 
+const sleepers =
+  "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'";
+
+/** A file that moves the rows of `entrada` to `venda`. */
+const moving = (before: string, removal: string): string =>
+  `${create} CREATE TABLE IF NOT EXISTS entrada (id int); ${fill} ${before}
+   INSERT INTO venda SELECT id FROM entrada ON CONFLICT DO NOTHING; ${removal}`;
+
 const keepingFiles = {
   'saves them, truncates the table and puts them back': `${create}
     CREATE TEMP TABLE salvas AS SELECT * FROM venda WHERE id < 100; TRUNCATE venda; ${restore} ${fill}`,
@@ -105,8 +113,6 @@ describe.each(targetVersions)(
       const file = `${create} ${fill} DO $$ BEGIN
       WHILE to_regclass('public.espera') IS NOT NULL AND NOT EXISTS (SELECT FROM venda WHERE id = 7)
       LOOP PERFORM pg_sleep(0.02); END LOOP; END $$;`;
-      const sleepers =
-        "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'";
 
       return afterTwoRuns(file, async ({ write, run, sql }) => {
         await sql('CREATE TABLE public.espera ()');
@@ -121,16 +127,36 @@ describe.each(targetVersions)(
       });
     });
 
-    it('are kept if the files moved them to another table', () => {
-      const file = `${create} CREATE TABLE IF NOT EXISTS entrada (id int); ${fill}
-        INSERT INTO venda SELECT id FROM entrada ON CONFLICT DO NOTHING; TRUNCATE entrada`;
-
-      return afterTwoRuns(file, async ({ run, sql, lastro, plan }) => {
+    it.each([
+      'TRUNCATE entrada',
+      'TRUNCATE entrada; INSERT INTO entrada SELECT id FROM cota',
+      'DELETE FROM entrada WHERE id < 100; INSERT INTO entrada SELECT id FROM cota EXCEPT TABLE entrada',
+    ])('are kept if the files moved them to another table, and ran `%s`', (removal) =>
+      afterTwoRuns(moving('', removal), async ({ run, sql, lastro, plan }) => {
         await sql('INSERT INTO p.entrada VALUES (7)');
         await run();
+        await sql('DROP TABLE p.entrada');
         await lastro('rollback', plan);
 
         expect((await run()).stderr).toContain(warning);
+        expect(await sql(ids)).toEqual([7, 1000]);
+      }),
+    );
+
+    it('are kept if they arrive during a run in a table whose rows the files move', () => {
+      const wait = `DO $$ BEGIN WHILE to_regclass('public.espera') IS NOT NULL AND NOT EXISTS (SELECT FROM entrada)
+        AND NOT EXISTS (SELECT FROM pg_locks WHERE relation = 'entrada'::regclass AND NOT granted)
+        LOOP PERFORM pg_sleep(0.02); END LOOP; END $$;`;
+
+      return afterTwoRuns(moving(wait, 'TRUNCATE entrada'), async ({ write, run, sql }) => {
+        await sql('CREATE TABLE public.espera ()');
+        const running = run();
+        await vi.waitFor(async () => expect(await sql(sleepers)).toHaveLength(1), { timeout: 60_000 });
+        await sql('INSERT INTO p.entrada VALUES (7)');
+        await running;
+        await write(path, moving('', 'TRUNCATE entrada'));
+
+        expect((await run()).stderr).toContain('may have been written');
         expect(await sql(ids)).toEqual([7, 1000]);
       });
     });

@@ -2,10 +2,12 @@
 
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { Plan } from '../plan/plan-file.ts';
+import { hasWrite, writesIn } from '../plan/writes.ts';
+import { runUnless } from '../state/savepoint.ts';
 import type { Build } from '../state/transformation.ts';
 import type { MigrateRequest } from './deps.ts';
 import { type RunFile, watchEmptying } from './emptied-tables.ts';
-import { createdTables, hashTable } from './transformed-tables.ts';
+import { createdTables, drainedBetween, hashTable, readActivity } from './transformed-tables.ts';
 
 type Request = Pick<MigrateRequest, 'plan' | 'files'>;
 
@@ -74,10 +76,12 @@ export const writtenTables = async (tx: Tx, { plan }: Request, build: Build): Pr
 const plainTables = async (db: Db, plan: Plan): Promise<string[]> =>
   (await createdTables(db, plan)).flatMap(({ type, identity }) => (type === 'table' ? identity : []));
 
+const insufficientPrivilege = '42501';
+
 export type RowsWatch = {
   readonly runFile: RunFile;
   /** What is known once the files have run. */
-  readonly findings: () => Pick<Build, 'written' | 'emptied'>;
+  readonly findings: () => Promise<Pick<Build, 'written' | 'emptied'>>;
 };
 
 /** Whether a table has as many rows as the build left, and no newer one. This takes a fraction of a hash's time. */
@@ -111,6 +115,12 @@ export const watchOthersRows = async (tx: Tx, { plan, files }: Request, build: B
   const tables = await plainTables(tx, plan);
   const suspects: string[] = [];
 
+  // A row that arrives later could be moved to another table, and leave no trace in its own.
+  const writes = writesIn(files.transform);
+  for (const table of tables.filter((each) => hasWrite(writes, each, 'empty'))) {
+    await runUnless(tx, `LOCK TABLE ${table} IN SHARE MODE`, [insufficientPrivilege]);
+  }
+
   // The savepoint releases the comparison's locks, which would look like a read by the files.
   await tx.query('SAVEPOINT comparison');
   for (const table of tables) {
@@ -122,9 +132,18 @@ export const watchOthersRows = async (tx: Tx, { plan, files }: Request, build: B
   await tx.query('ROLLBACK TO comparison; RELEASE comparison');
 
   const watch = await watchEmptying(tx, files.transform, tables);
-  const findings: RowsWatch['findings'] = () => {
+  const before = suspects.length > 0 ? await readActivity(tx) : [];
+
+  const findings: RowsWatch['findings'] = async () => {
     const emptied = watch.emptied();
-    return { emptied, written: suspects.filter((table) => !emptied.includes(table)) };
+    const written = suspects.filter((table) => !emptied.includes(table));
+
+    // If the files took rows from such a table, they may have moved them to any table that they keep.
+    const drained = written.length > 0 ? drainedBetween(before, await readActivity(tx)) : [];
+    const mayHaveMoved = written.some((table) => drained.includes(table));
+    const kept = async () => (await plainTables(tx, plan)).filter((table) => !emptied.includes(table));
+
+    return { emptied, written: mayHaveMoved ? await kept() : written };
   };
   return { runFile: watch.runFile, findings };
 };
@@ -134,7 +153,7 @@ export const watchOthersRows = async (tx: Tx, { plan, files }: Request, build: B
  * horizon and the `next` one. A row that arrives while the files run in place escapes the comparison before them, and
  * is part of the new hashes.
  */
-const writtenMeanwhile = async (
+export const writtenMeanwhile = async (
   tx: Tx,
   plan: Plan,
   { tables, horizon, written, emptied = [] }: Build,
@@ -163,22 +182,4 @@ const writtenMeanwhile = async (
     }
   }
   return found;
-};
-
-/**
- * Returns the tables that may have rows of others after a run. If the files have emptied, dropped or renamed such a table, they may
- * have moved its rows to any table that they keep.
- */
-export const writtenAfterRun = async (
-  tx: Tx,
-  plan: Plan,
-  build: Build,
-  horizon: string | undefined,
-): Promise<string[]> => {
-  const { tables, written, emptied = [] } = build;
-  const isDrained = written.some((table) => !tables.some(({ name, rows }) => name === table && rows !== 0));
-  if (isDrained) {
-    return (await plainTables(tx, plan)).filter((table) => !emptied.includes(table));
-  }
-  return [...written, ...(await writtenMeanwhile(tx, plan, build, horizon))];
 };

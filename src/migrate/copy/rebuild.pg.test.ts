@@ -172,6 +172,23 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
       }),
   );
 
+  it.each([
+    ["text DEFAULT lower('A')", ''],
+    ['text', 'PREPARE um AS SELECT 1;'],
+    ['text', 'ALTER TABLE cota ADD COLUMN IF NOT EXISTS dobro int GENERATED ALWAYS AS (id * 2) STORED;'],
+  ])('keeps the values of an added column of `%s` through a second edit: %s', (type, more) =>
+    afterRun(async ({ write, run, sql }) => {
+      const file = `ALTER TABLE cota ADD COLUMN IF NOT EXISTS nota ${type}; ${more}`;
+      await write(path, file);
+      expect((await run()).stderr).not.toContain(mayDiffer);
+      await sql("UPDATE p.cota SET nota = 'à mão'");
+      await write(path, `${file} -- edited`);
+
+      expect((await run()).stderr).toContain('p.cota.nota has values');
+      expect(await sql('SELECT nota FROM p.cota')).toEqual(['à mão']);
+    }),
+  );
+
   it('builds an added column again whose values the files give back', () =>
     afterRun(async ({ write, run, sql }) => {
       await write('transform/20-taxa.sql', `${addedColumn(0)} UPDATE cota SET taxa = 7`);

@@ -82,3 +82,15 @@ export const runDeferred = async (tx: Tx): Promise<void> => {
       : error;
   });
 };
+
+/**
+ * Removes the temporary tables and prepared statements of an earlier run of the files. A cutover runs them twice on one
+ * connection, and so does a rebuild that is undone. The driver's own prepared statements stay.
+ */
+export const resetSession = async (tx: Tx): Promise<void> => {
+  const { rows } = await tx.query<{ sql: string }>(
+    "SELECT format('DEALLOCATE %I', name) AS sql FROM pg_prepared_statements WHERE from_sql",
+  );
+
+  await tx.query(['DISCARD TEMP', ...rows.map(({ sql }) => sql)].join('; '));
+};

@@ -2,7 +2,7 @@ import type { Tx } from '../../platform/postgres/pool.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
 import { isCheckFile, type PlanSql } from '../plan/plan-folder.ts';
 import { statementsOf } from '../plan/statements.ts';
-import { hasWrite, writesIn } from '../plan/writes.ts';
+import { hasWrite, onlyAddsTo, writesIn } from '../plan/writes.ts';
 import { sqlHash } from '../state/applied.ts';
 import type { Transformation, TransformedTable } from '../state/certificate.ts';
 import { mayComment, recordCreated, restoreMarkers } from '../state/objects.ts';
@@ -28,12 +28,12 @@ import {
   unownedTables,
 } from './foreign-tables.ts';
 import { changesPrivileges, lastingNotices } from './lasting-statements.ts';
-import { cascadingTables, newHorizon, writtenAfterRun } from './others-rows.ts';
+import { cascadingTables, newHorizon, writtenMeanwhile } from './others-rows.ts';
 import { staleTables } from './query-tables.ts';
 import { continueSerials } from './serials.ts';
 import { changeTarget, loadedRanges, markForReload, type Target } from './target.ts';
 import { forgetFailure, TransformError } from './transform-failure.ts';
-import { runCheck, runDeferred } from './transform-file.ts';
+import { resetSession, runCheck, runDeferred } from './transform-file.ts';
 import {
   createdTables,
   type Harm,
@@ -136,8 +136,7 @@ const runFiles = async (
 ): Promise<Ran> => {
   const { plan, files } = request;
 
-  // A cutover transforms twice on one connection, where IF NOT EXISTS would find the first run's temporary tables.
-  await tx.query('DISCARD TEMP');
+  await resetSession(tx);
 
   const stale = await staleTables(tx, request);
   const writes = writesIn(files.transform);
@@ -171,7 +170,8 @@ const runFiles = async (
       refilled.push(...(await refilledTables(tx, undecided, [...harms.values()].flat(), writes)));
     }
 
-    for (const name of writtenBetween(before, activity)) {
+    const ofFile = writesIn([file]);
+    for (const name of writtenBetween(before, activity, (table) => onlyAddsTo(ofFile, table))) {
       writers.set(name, [...(writers.get(name) ?? []), file.path]);
     }
   }
@@ -233,7 +233,7 @@ const recordSuccess = async (
   const cascading = await cascadingTables(tx, created);
   // After a file's COMMIT, there is no transaction for a savepoint.
   const horizon = due.committingFile ? undefined : await newHorizon(tx, plan.name);
-  const withOthersRows = await writtenAfterRun(tx, plan, { ...build, tables }, horizon);
+  const arrived = await writtenMeanwhile(tx, plan, { ...build, tables }, horizon);
   const done: Outcome = {
     ...due,
     state: 'done',
@@ -247,7 +247,7 @@ const recordSuccess = async (
       horizon,
       cascading,
       grants,
-      written: withOthersRows,
+      written: [...build.written, ...arrived],
       writers: Object.fromEntries(written),
     },
   };

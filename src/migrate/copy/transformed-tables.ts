@@ -28,6 +28,7 @@ type Activity = {
   readonly writes: number;
   /** The writes that updated or deleted a row. */
   readonly removals: number;
+  readonly deletions: number;
   /** Whether a statement was aimed at the table, even one that changed no row. */
   readonly isAddressed: boolean;
 };
@@ -41,6 +42,7 @@ export const readActivity = async (tx: Tx): Promise<Activity[]> => {
        (pg_stat_get_xact_tuples_inserted(c.oid) + pg_stat_get_xact_tuples_updated(c.oid)
          + pg_stat_get_xact_tuples_deleted(c.oid))::float8 AS writes,
        (pg_stat_get_xact_tuples_updated(c.oid) + pg_stat_get_xact_tuples_deleted(c.oid))::float8 AS removals,
+       pg_stat_get_xact_tuples_deleted(c.oid)::float8 AS deletions,
        ${isLocked('RowExclusiveLock')} AS "isAddressed", ${isLocked('AccessExclusiveLock')} AS "isHeld"
      FROM pg_class c, pg_identify_object(c.tableoid, coalesce(pg_partition_root(c.oid)::oid, c.oid), 0) AS i
      WHERE c.oid >= 16384 AND relkind IN ('r', 'p', 'm') AND relpersistence <> 't' AND i.schema <> 'lastro_migrate'`,
@@ -48,12 +50,20 @@ export const readActivity = async (tx: Tx): Promise<Activity[]> => {
   return rows;
 };
 
-/** The names of the tables that the transaction created, or whose rows it changed, between two readings. */
-export const writtenBetween = (before: readonly Activity[], after: readonly Activity[]): string[] => {
+/**
+ * The names of the tables that the transaction created, or whose rows it changed, between two readings.
+ * @param keepsValues whether a rewrite of this existing table is known to have changed no value
+ */
+export const writtenBetween = (
+  before: readonly Activity[],
+  after: readonly Activity[],
+  keepsValues: (name: string) => boolean,
+): string[] => {
   const earlier = new Map(before.map((each) => [each.oid, each]));
-  const written = after.filter(({ oid, storage, writes, isHeld }) => {
-    const isReplaced = isHeld && storage !== earlier.get(oid)?.storage;
-    return isReplaced || writes > (earlier.get(oid)?.writes ?? 0);
+  const written = after.filter(({ oid, name, storage, writes, isHeld }) => {
+    const was = earlier.get(oid);
+    const isReplaced = isHeld && storage !== was?.storage && !(was && keepsValues(name));
+    return isReplaced || writes > (was?.writes ?? 0);
   });
 
   return [...new Set(written.map(({ name }) => name))];
@@ -69,6 +79,17 @@ export const harmedBetween = (before: readonly Activity[], after: readonly Activ
     const now = later.get(oid);
     const isReplaced = !now || (now.isHeld && now.storage !== storage);
     return isReplaced || now.removals > removals ? { name, isReplaced } : [];
+  });
+};
+
+/** The earlier names of the tables that may have lost rows between two readings, or that no longer have that name. */
+export const drainedBetween = (before: readonly Activity[], after: readonly Activity[]): string[] => {
+  const later = new Map(after.map((each) => [each.oid, each]));
+
+  return before.flatMap(({ oid, name, storage, deletions }) => {
+    const now = later.get(oid);
+    const isWhole = now?.name === name && now.storage === storage && now.deletions === deletions;
+    return isWhole ? [] : name;
   });
 };
 

@@ -87,3 +87,12 @@ export const writesOf = (writes: readonly Write[], identity: string): Write[] =>
 /** Whether one of these kinds of write may be aimed at the table with this qualified name. */
 export const hasWrite = (writes: readonly Write[], identity: string, ...kinds: Write['kind'][]): boolean =>
   writesOf(writes, identity).some(({ kind }) => kinds.includes(kind));
+
+/** Whether the table's only writes add columns or constraints. A generated column rewrites it, but changes no value. */
+export const onlyAddsTo = (writes: readonly Write[], identity: string): boolean => {
+  const own = writesOf(writes, identity);
+  const adds = ({ text }: Write): boolean =>
+    /^alter table .* add /i.test(text) && !/ (alter|drop) /i.test(text);
+
+  return own.length > 0 && own.every(adds);
+};
