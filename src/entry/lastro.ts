@@ -25,7 +25,8 @@ const { runCommandLine } = await import('./command-line.ts');
 const args = process.argv.slice(2);
 if (args.includes('--json')) {
   // A definition file may call `console.log`, whose text must not precede the JSON. Lastro itself never calls it.
-  globalThis.console = new Console(process.stderr);
+  const { log, info, debug, dir, table } = new Console(process.stderr);
+  Object.assign(console, { log, info, debug, dir, table });
 }
 
 process.exitCode =
