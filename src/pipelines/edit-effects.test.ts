@@ -37,6 +37,7 @@ const edits: Fields = {
   headers: { 'x-tenant': 'b' },
   parent: { path: '/orders', slice: { order: 'id' } },
   urlFrom: 'OTHER',
+  databaseUrlFrom: 'OTHER',
   changesOnly: true,
   from: '2024-02-01',
   requestSpan: 7,

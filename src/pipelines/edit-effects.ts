@@ -54,7 +54,7 @@ export const customSourceEffects = {
   name: 'reload',
   read: 'reload',
   requestSettings: 'reload',
-  urlFrom: 'reload',
+  databaseUrlFrom: 'reload',
   changesOnly: 'reload',
   records: 'rebuild',
   pathFrom: 'later-runs',

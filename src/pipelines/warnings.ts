@@ -31,7 +31,7 @@ const slicesInRequests = (source: HttpSource): string[] => {
 
 const sliceWarnings = ({ source, slices = [], silver }: Pipeline): string[] => {
   if (source.kind === 'custom') {
-    const readsWhole = source.pathFrom !== undefined || source.urlFrom !== undefined;
+    const readsWhole = source.pathFrom !== undefined || source.databaseUrlFrom !== undefined;
     return readsWhole && slices.length > 1
       ? ['slices: a file or a table is read whole for each slice; remove them']
       : [];

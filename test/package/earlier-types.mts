@@ -1,5 +1,11 @@
 // Uses of the package's types that compiled against 0.10.0. This file is only compiled.
-import { type CustomSource, definePipeline, type defineSqlModel, type Gold } from 'lastro';
+import {
+  type CustomSource,
+  definePipeline,
+  type defineSqlModel,
+  type Gold,
+  type PipelineInput,
+} from 'lastro';
 import type { Order } from 'lastro/client';
 import { decimalCents, z } from 'lastro/partners';
 
@@ -11,11 +17,14 @@ export const logged = (input: Parameters<typeof definePipeline>[0]) => {
   return definePipeline(input);
 };
 
+export const wrapped: typeof definePipeline = (input: PipelineInput) => definePipeline({ ...input });
+
 export const asList = (model: Parameters<typeof defineSqlModel>[0]): Gold[] => [model];
 
 export class Files implements CustomSource {
   readonly kind = 'custom';
   readonly name = 'files';
+  readonly urlFrom = (day: Date) => day.toISOString();
   private readonly options = { folder: 'in' };
 
   async read() {

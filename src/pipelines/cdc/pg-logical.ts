@@ -180,7 +180,7 @@ export const pgLogicalSource = (options: LogicalSourceOptions): CustomSource => 
     optionalFields: transactionFields,
     name: `postgres log ${options.table} publication ${options.publication} slot ${slot}`,
     requestSettings: { table: options.table },
-    urlFrom: options.urlFrom,
+    databaseUrlFrom: options.urlFrom,
     definitionWarnings: unknownOptions('pgLogicalSource', options, readOptions),
     read: async (request) => {
       const { next, watermark, knownColumns, knownLayout } = request;

@@ -155,7 +155,7 @@ export const tableSource = (stated: DatabaseSourceOptions): CustomSource => {
     name: `database rows ${name}`,
     // A change of columns causes a whole read by itself, so `exclude` and `readAs` are left out.
     requestSettings: { table: name, zone, nativeTypes: nativeTypes || undefined },
-    urlFrom,
+    databaseUrlFrom: urlFrom,
     read: readTable,
     readTable,
   };

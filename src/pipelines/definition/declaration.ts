@@ -167,7 +167,7 @@ export type CustomSource = {
   /** What has no effect among the options that this source was given. `doctor`, `plan` and a pass print them. */
   readonly definitionWarnings?: readonly string[];
   /** For a database: the variable with its URL. Another host or database outdates the stored windows. */
-  readonly urlFrom?: string;
+  readonly databaseUrlFrom?: string;
   /** For a source that reads one local file: the variable with its path. `lastro test` sets it to a test's file. */
   readonly pathFrom?: string;
   /** For a database table: returns a page of all its current rows, to compare silver with. */

@@ -176,19 +176,22 @@ const adaptedSource = (source: CustomSource, silver: Silver): CustomSource => {
   return { ...adapted, definitionWarnings: [...(adapted.definitionWarnings ?? []), ...warnings] };
 };
 
-/**
- * A function that takes a definition, also with shorthands. `Parameters` reads the last signature, so a program that
- * derives a type from the function can rely on the full form.
- */
-type Define<Shorthand, Full, Result> = { (input: Shorthand): Result; (input: Full): Result };
+// These functions also take shorthands, but programs that derive types from them rely on the full form. With two
+// merged declarations, `Parameters` reads the full form, while a call's errors are those of the shorthand.
+interface Definers {
+  pipeline(input: PipelineShorthand): Pipeline;
+  sqlModel(model: GoldInput): Gold;
+}
+interface Definers {
+  pipeline(input: PipelineInput): Pipeline;
+  sqlModel(model: Gold): Gold;
+}
 
 /**
  * Validates a declaration. A pipeline file exports the result as its default.
  * @throws ExpectedError listing all validation errors
  */
-export const definePipeline: Define<PipelineShorthand, PipelineInput, Pipeline> = (
-  input: PipelineShorthand,
-) => {
+export const definePipeline: Definers['pipeline'] = (input: PipelineShorthand) => {
   const errors = shapeErrors(input);
   try {
     errors.push(...checkConsistency(normalizeInput(input)));
@@ -234,7 +237,7 @@ export type PipelineKit = typeof pipelineKit;
  * Checks the definition of a SQL model that is kept apart from its pipeline, and returns it for the pipeline's `gold` list.
  * @throws ExpectedError naming everything that is wrong
  */
-export const defineSqlModel: Define<GoldInput, Gold, Gold> = (model: GoldInput) => {
+export const defineSqlModel: Definers['sqlModel'] = (model: GoldInput) => {
   const errors = goldErrors(model);
   if (errors.length > 0) throw new ExpectedError(`SQL model ${model.name}:\n  ${errors.join('\n  ')}`);
   return normalizeGold(model);

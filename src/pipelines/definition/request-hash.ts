@@ -55,7 +55,7 @@ export const addressVariable = ({ source }: Pipeline): string | undefined => {
   if (source.kind === 'http') {
     return source.base.env || undefined;
   }
-  return source.kind === 'custom' ? source.urlFrom : undefined;
+  return source.kind === 'custom' ? source.databaseUrlFrom : undefined;
 };
 
 /** Hashes the address that this process would call, without its credentials. */
