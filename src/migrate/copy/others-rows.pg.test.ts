@@ -143,21 +143,35 @@ describe.each(targetVersions)(
       }),
     );
 
-    it('are kept if they arrive during a run in a table whose rows the files move', () => {
-      const wait = `DO $$ BEGIN WHILE to_regclass('public.espera') IS NOT NULL AND NOT EXISTS (SELECT FROM entrada)
-        AND NOT EXISTS (SELECT FROM pg_locks WHERE relation = 'entrada'::regclass AND NOT granted)
+    it.each(['TRUNCATE entrada', 'DELETE FROM entrada WHERE id < 100'])(
+      'are kept if they arrive during a run that moves them, and runs `%s`',
+      (removal) => {
+        const wait = `DO $$ BEGIN WHILE to_regclass('public.espera') IS NOT NULL AND NOT EXISTS (SELECT FROM entrada)
         LOOP PERFORM pg_sleep(0.02); END LOOP; END $$;`;
 
-      return afterTwoRuns(moving(wait, 'TRUNCATE entrada'), async ({ write, run, sql }) => {
-        await sql('CREATE TABLE public.espera ()');
-        const running = run();
-        await vi.waitFor(async () => expect(await sql(sleepers)).toHaveLength(1), { timeout: 60_000 });
-        await sql('INSERT INTO p.entrada VALUES (7)');
-        await running;
-        await write(path, moving('', 'TRUNCATE entrada'));
+        return afterTwoRuns(moving(wait, removal), async ({ write, run, sql }) => {
+          await sql('CREATE TABLE public.espera ()');
+          const running = run();
+          await vi.waitFor(async () => expect(await sql(sleepers)).toHaveLength(1), { timeout: 60_000 });
+          await sql("SET LOCAL lock_timeout = '5s'; INSERT INTO p.entrada VALUES (7)").finally(() =>
+            sql('DROP TABLE public.espera'),
+          );
+          await running;
+          await write(path, moving('', removal));
 
-        expect((await run()).stderr).toContain('may have been written');
-        expect(await sql(ids)).toEqual([7, 1000]);
+          expect((await run()).stderr).toContain(warning);
+          expect(await sql(ids)).toEqual([7, 1000]);
+        });
+      },
+    );
+
+    it('are not suspected in a staging table that the files fill and then empty', () => {
+      const file = moving('INSERT INTO entrada VALUES (1);', 'TRUNCATE entrada');
+
+      return afterTwoRuns(file, async ({ write, run }) => {
+        await write(path, `${file} -- edited`);
+
+        expect((await run()).stderr).not.toContain('Warning');
       });
     });
 

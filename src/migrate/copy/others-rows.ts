@@ -2,8 +2,7 @@
 
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { Plan } from '../plan/plan-file.ts';
-import { hasWrite, writesIn } from '../plan/writes.ts';
-import { runUnless } from '../state/savepoint.ts';
+import { writesIn, writesOf } from '../plan/writes.ts';
 import type { Build } from '../state/transformation.ts';
 import type { MigrateRequest } from './deps.ts';
 import { type RunFile, watchEmptying } from './emptied-tables.ts';
@@ -76,8 +75,6 @@ export const writtenTables = async (tx: Tx, { plan }: Request, build: Build): Pr
 const plainTables = async (db: Db, plan: Plan): Promise<string[]> =>
   (await createdTables(db, plan)).flatMap(({ type, identity }) => (type === 'table' ? identity : []));
 
-const insufficientPrivilege = '42501';
-
 export type RowsWatch = {
   readonly runFile: RunFile;
   /** What is known once the files have run. */
@@ -108,18 +105,24 @@ const looksUntouched = async (
 };
 
 /**
+ * The tables that the last run left empty, and that the files never fill. Any row that the files find there is someone else's,
+ * and may arrive after the comparison. A lock against that could deadlock with the application.
+ */
+const intakeTables = ({ files }: Request, { tables }: Build): string[] => {
+  const empty = tables.flatMap(({ name, rows }) => (rows === 0 ? name : []));
+  const writes = empty.length > 0 ? writesIn(files.transform) : [];
+
+  return empty.filter((table) => !writesOf(writes, table).some(({ text }) => /^(insert|merge) /i.test(text)));
+};
+
+/**
  * Follows the rows of others through a run in place. They must be looked for first, because the run records new hashes,
  * which include those rows. To keep a freeze short, a table that the last run emptied is hashed only if it looks changed.
  */
-export const watchOthersRows = async (tx: Tx, { plan, files }: Request, build: Build): Promise<RowsWatch> => {
+export const watchOthersRows = async (tx: Tx, request: Request, build: Build): Promise<RowsWatch> => {
+  const { plan, files } = request;
   const tables = await plainTables(tx, plan);
   const suspects: string[] = [];
-
-  // A row that arrives later could be moved to another table, and leave no trace in its own.
-  const writes = writesIn(files.transform);
-  for (const table of tables.filter((each) => hasWrite(writes, each, 'empty'))) {
-    await runUnless(tx, `LOCK TABLE ${table} IN SHARE MODE`, [insufficientPrivilege]);
-  }
 
   // The savepoint releases the comparison's locks, which would look like a read by the files.
   await tx.query('SAVEPOINT comparison');
@@ -132,15 +135,17 @@ export const watchOthersRows = async (tx: Tx, { plan, files }: Request, build: B
   await tx.query('ROLLBACK TO comparison; RELEASE comparison');
 
   const watch = await watchEmptying(tx, files.transform, tables);
-  const before = suspects.length > 0 ? await readActivity(tx) : [];
+  const intakes = intakeTables(request, build).filter((table) => tables.includes(table));
+  const before = suspects.length + intakes.length > 0 ? await readActivity(tx) : [];
 
   const findings: RowsWatch['findings'] = async () => {
     const emptied = watch.emptied();
     const written = suspects.filter((table) => !emptied.includes(table));
 
     // If the files took rows from such a table, they may have moved them to any table that they keep.
-    const drained = written.length > 0 ? drainedBetween(before, await readActivity(tx)) : [];
-    const mayHaveMoved = written.some((table) => drained.includes(table));
+    const sources = [...suspects, ...intakes].filter((table) => !emptied.includes(table));
+    const drained = sources.length > 0 ? drainedBetween(before, await readActivity(tx)) : [];
+    const mayHaveMoved = sources.some((table) => drained.includes(table));
     const kept = async () => (await plainTables(tx, plan)).filter((table) => !emptied.includes(table));
 
     return { emptied, written: mayHaveMoved ? await kept() : written };

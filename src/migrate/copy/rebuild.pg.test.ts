@@ -175,7 +175,10 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
   it.each([
     ["text DEFAULT lower('A')", ''],
     ['text', 'PREPARE um AS SELECT 1;'],
-    ['text', 'ALTER TABLE cota ADD COLUMN IF NOT EXISTS dobro int GENERATED ALWAYS AS (id * 2) STORED;'],
+    [
+      'text',
+      'ALTER TABLE cota ADD COLUMN IF NOT EXISTS dobro int GENERATED ALWAYS AS (id * 2) STORED, DROP CONSTRAINT IF EXISTS ck;',
+    ],
   ])('keeps the values of an added column of `%s` through a second edit: %s', (type, more) =>
     afterRun(async ({ write, run, sql }) => {
       const file = `ALTER TABLE cota ADD COLUMN IF NOT EXISTS nota ${type}; ${more}`;

@@ -2,7 +2,7 @@ import type { Tx } from '../../platform/postgres/pool.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
 import { isCheckFile, type PlanSql } from '../plan/plan-folder.ts';
 import { statementsOf } from '../plan/statements.ts';
-import { hasWrite, onlyAddsTo, writesIn } from '../plan/writes.ts';
+import { hasWrite, rewriteKeepsValues, writesIn } from '../plan/writes.ts';
 import { sqlHash } from '../state/applied.ts';
 import type { Transformation, TransformedTable } from '../state/certificate.ts';
 import { mayComment, recordCreated, restoreMarkers } from '../state/objects.ts';
@@ -171,7 +171,7 @@ const runFiles = async (
     }
 
     const ofFile = writesIn([file]);
-    for (const name of writtenBetween(before, activity, (table) => onlyAddsTo(ofFile, table))) {
+    for (const name of writtenBetween(before, activity, (table) => rewriteKeepsValues(ofFile, table))) {
       writers.set(name, [...(writers.get(name) ?? []), file.path]);
     }
   }

@@ -88,11 +88,11 @@ export const writesOf = (writes: readonly Write[], identity: string): Write[] =>
 export const hasWrite = (writes: readonly Write[], identity: string, ...kinds: Write['kind'][]): boolean =>
   writesOf(writes, identity).some(({ kind }) => kinds.includes(kind));
 
-/** Whether the table's only writes add columns or constraints. A generated column rewrites it, but changes no value. */
-export const onlyAddsTo = (writes: readonly Write[], identity: string): boolean => {
+/** Whether these writes can rewrite the table only in a way that changes no value, as by adding a generated column. */
+export const rewriteKeepsValues = (writes: readonly Write[], identity: string): boolean => {
   const own = writesOf(writes, identity);
-  const adds = ({ text }: Write): boolean =>
-    /^alter table .* add /i.test(text) && !/ (alter|drop) /i.test(text);
+  const alterations = own.filter(({ kind }) => kind === 'alter');
+  const changesType = alterations.some(({ text }) => / type /i.test(text));
 
-  return own.length > 0 && own.every(adds);
+  return alterations.length > 0 && !changesType && !own.some(({ kind }) => kind === 'empty');
 };
