@@ -165,6 +165,28 @@ describe.each(targetVersions)(
       },
     );
 
+    it.each([0, 1])(
+      "are kept if the files moved them from an application's table, after %i earlier runs",
+      (runs) =>
+        withProject(script, async ({ draft, write, run, sql }) => {
+          const file = `${create} ${fill}
+          WITH moved AS (DELETE FROM public.entrada RETURNING id) INSERT INTO venda SELECT id FROM moved`;
+          await draft();
+          await write(path, file);
+          await sql('CREATE TABLE public.entrada (id int)');
+          if (runs > 0) {
+            await run();
+          }
+
+          await sql('INSERT INTO public.entrada VALUES (7)');
+          await run();
+          await write(path, `${file} -- edited`);
+
+          expect((await run()).stderr).toContain(warning);
+          expect(await sql(ids)).toEqual([7, 1000]);
+        }),
+    );
+
     it('are not suspected in a staging table that the files fill and then empty', () => {
       const file = moving('INSERT INTO entrada VALUES (1);', 'TRUNCATE entrada');
 

@@ -2,7 +2,7 @@
 
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { Plan } from '../plan/plan-file.ts';
-import { writesIn, writesOf } from '../plan/writes.ts';
+import { type Write, writesIn, writesOf } from '../plan/writes.ts';
 import type { Build } from '../state/transformation.ts';
 import type { MigrateRequest } from './deps.ts';
 import { type RunFile, watchEmptying } from './emptied-tables.ts';
@@ -104,6 +104,9 @@ const looksUntouched = async (
   return rowCount === 1;
 };
 
+const isFilled = (writes: readonly Write[], table: string): boolean =>
+  writesOf(writes, table).some(({ text }) => /^(insert|merge) /i.test(text));
+
 /**
  * The tables that the last run left empty, and that the files never fill. Any row that the files find there is someone else's,
  * and may arrive after the comparison. A lock against that could deadlock with the application.
@@ -112,7 +115,7 @@ const intakeTables = ({ files }: Request, { tables }: Build): string[] => {
   const empty = tables.flatMap(({ name, rows }) => (rows === 0 ? name : []));
   const writes = empty.length > 0 ? writesIn(files.transform) : [];
 
-  return empty.filter((table) => !writesOf(writes, table).some(({ text }) => /^(insert|merge) /i.test(text)));
+  return empty.filter((table) => !isFilled(writes, table));
 };
 
 /**
@@ -158,7 +161,7 @@ export const watchOthersRows = async (tx: Tx, request: Request, build: Build): P
  * horizon and the `next` one. A row that arrives while the files run in place escapes the comparison before them, and
  * is part of the new hashes.
  */
-export const writtenMeanwhile = async (
+const writtenMeanwhile = async (
   tx: Tx,
   plan: Plan,
   { tables, horizon, written, emptied = [] }: Build,
@@ -187,4 +190,29 @@ export const writtenMeanwhile = async (
     }
   }
   return found;
+};
+
+type Run = {
+  readonly horizon: string | undefined;
+  /** The tables that lost rows, and that are neither copied nor transformed. */
+  readonly drained: readonly string[];
+};
+
+/**
+ * Returns the tables that may have rows of others after a run, which has recorded its hashes in `build`. If the files took
+ * rows from an outside table that they never fill, they may have moved them to any table that they keep.
+ */
+export const writtenAfterRun = async (
+  tx: Tx,
+  { plan, files }: Request,
+  build: Build,
+  { horizon, drained }: Run,
+): Promise<string[]> => {
+  const writes = drained.length > 0 ? writesIn(files.transform) : [];
+  const isIntake = (table: string): boolean => writesOf(writes, table).length > 0 && !isFilled(writes, table);
+
+  if (drained.some(isIntake)) {
+    return (await plainTables(tx, plan)).filter((table) => !build.emptied?.includes(table));
+  }
+  return [...build.written, ...(await writtenMeanwhile(tx, plan, build, horizon))];
 };

@@ -174,6 +174,10 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
 
   it.each([
     ["text DEFAULT lower('A')", ''],
+    [
+      'text',
+      'ALTER TABLE cota ADD IF NOT EXISTS type int GENERATED ALWAYS AS (id) STORED, ALTER nota TYPE varchar(9);',
+    ],
     ['text', 'PREPARE um AS SELECT 1;'],
     [
       'text',

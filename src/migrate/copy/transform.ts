@@ -28,7 +28,7 @@ import {
   unownedTables,
 } from './foreign-tables.ts';
 import { changesPrivileges, lastingNotices } from './lasting-statements.ts';
-import { cascadingTables, newHorizon, writtenMeanwhile } from './others-rows.ts';
+import { cascadingTables, newHorizon, writtenAfterRun } from './others-rows.ts';
 import { staleTables } from './query-tables.ts';
 import { continueSerials } from './serials.ts';
 import { changeTarget, loadedRanges, markForReload, type Target } from './target.ts';
@@ -36,6 +36,7 @@ import { forgetFailure, TransformError } from './transform-failure.ts';
 import { resetSession, runCheck, runDeferred } from './transform-file.ts';
 import {
   createdTables,
+  drainedBetween,
   type Harm,
   harmedBetween,
   hashTable,
@@ -124,6 +125,8 @@ type Ran = {
   readonly changed: readonly string[];
   /** The foreign tables that turned out to be the transformation's. */
   readonly refilled: readonly string[];
+  /** The tables that may have lost rows. */
+  readonly drained: readonly string[];
 };
 
 /** Runs the files. @throws ExpectedError if one of them empties a `foreign` table that is protected */
@@ -144,7 +147,8 @@ const runFiles = async (
   const harms = new Map<string, Harm[]>();
   const refilled: string[] = [];
   const writers = new Map<string, string[]>();
-  let activity = await readActivity(tx);
+  const initial = await readActivity(tx);
+  let activity = initial;
 
   for (const file of files.transform) {
     onStart(file.path);
@@ -194,6 +198,7 @@ const runFiles = async (
     stale,
     changed,
     refilled,
+    drained: drainedBetween(initial, activity),
   };
 };
 
@@ -203,8 +208,9 @@ type Notify = MigrateDeps['notify'];
 const recordSuccess = async (
   tx: Tx,
   { plan, files }: Request,
-  { due, build, written, notify }: { due: Due; build: Build; written: Map<string, string[]>; notify: Notify },
+  { due, build, ran, notify }: { due: Due; build: Build; ran: Ran; notify: Notify },
 ): Promise<Outcome> => {
+  const { written } = ran;
   const copied = await copiedTables(tx, plan);
   const created = (await createdTables(tx, plan)).map(({ identity }) => identity);
   const named = due.committingFile ? await namedTables(tx, plan, files.transform) : [];
@@ -233,7 +239,14 @@ const recordSuccess = async (
   const cascading = await cascadingTables(tx, created);
   // After a file's COMMIT, there is no transaction for a savepoint.
   const horizon = due.committingFile ? undefined : await newHorizon(tx, plan.name);
-  const arrived = await writtenMeanwhile(tx, plan, { ...build, tables }, horizon);
+  const own = [...created, ...build.tables.map(({ name }) => name)];
+  const drained = ran.drained.filter((name) => !copied.has(name) && !own.includes(name));
+  const withOthersRows = await writtenAfterRun(
+    tx,
+    { plan, files },
+    { ...build, tables },
+    { horizon, drained },
+  );
   const done: Outcome = {
     ...due,
     state: 'done',
@@ -247,7 +260,7 @@ const recordSuccess = async (
       horizon,
       cascading,
       grants,
-      written: [...build.written, ...arrived],
+      written: withOthersRows,
       writers: Object.fromEntries(written),
     },
   };
@@ -320,7 +333,7 @@ export const transform = async (
     return recordSuccess(tx, request, {
       due,
       build: { ...build, ...found },
-      written: result.written,
+      ran: result,
       notify,
     });
   };

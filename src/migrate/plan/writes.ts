@@ -88,11 +88,18 @@ export const writesOf = (writes: readonly Write[], identity: string): Write[] =>
 export const hasWrite = (writes: readonly Write[], identity: string, ...kinds: Write['kind'][]): boolean =>
   writesOf(writes, identity).some(({ kind }) => kinds.includes(kind));
 
-/** Whether these writes can rewrite the table only in a way that changes no value, as by adding a generated column. */
+const retypedColumn = new RegExp(` alter (?:column )?(${identifier}) (?:set data )?type `, 'giu');
+const addedColumn = new RegExp(` add (?:column )?(?:if not exists )?(${identifier})`, 'giu');
+
+const columnsIn = (writes: readonly Write[], pattern: RegExp): string[] =>
+  writes.flatMap(({ text }) => [...text.matchAll(pattern)].map(([, name = '']) => storedIdentifier(name)));
+
+/** Whether these writes can rewrite the table only in a way that changes no earlier column, as by adding a generated column. */
 export const rewriteKeepsValues = (writes: readonly Write[], identity: string): boolean => {
   const own = writesOf(writes, identity);
   const alterations = own.filter(({ kind }) => kind === 'alter');
-  const changesType = alterations.some(({ text }) => / type /i.test(text));
+  const added = columnsIn(alterations, addedColumn);
+  const changesType = columnsIn(alterations, retypedColumn).some((name) => !added.includes(name));
 
   return alterations.length > 0 && !changesType && !own.some(({ kind }) => kind === 'empty');
 };
