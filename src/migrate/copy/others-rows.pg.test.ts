@@ -165,15 +165,24 @@ describe.each(targetVersions)(
       },
     );
 
-    it.each([0, 1])(
-      "are kept if the files moved them from an application's table, after %i earlier runs",
-      (runs) =>
+    it.each([
+      ['DELETE FROM public.entrada', 0],
+      ['DELETE FROM public.entrada', 1],
+      ['DELETE FROM public.vista', 1],
+      ["DO $$ BEGIN EXECUTE format('TRUNCATE public.%I', 'entrada'); END $$", 1],
+      ['MERGE INTO public.entrada e USING venda v ON v.id = e.id WHEN MATCHED THEN DELETE', 1],
+      ['UPDATE public.entrada SET lida = true', 1],
+    ])(
+      "are kept if the files took them from an application's table with `%s`, after %i earlier runs",
+      (removal, runs) =>
         withProject(script, async ({ draft, write, run, sql }) => {
           const file = `${create} ${fill}
-          WITH moved AS (DELETE FROM public.entrada RETURNING id) INSERT INTO venda SELECT id FROM moved`;
+          INSERT INTO venda SELECT id FROM public.entrada WHERE lida IS NULL ON CONFLICT DO NOTHING; ${removal}`;
           await draft();
           await write(path, file);
-          await sql('CREATE TABLE public.entrada (id int)');
+          await sql(
+            'CREATE TABLE public.entrada (id int, lida boolean); CREATE VIEW public.vista AS TABLE public.entrada',
+          );
           if (runs > 0) {
             await run();
           }

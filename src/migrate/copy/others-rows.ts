@@ -105,7 +105,7 @@ const looksUntouched = async (
 };
 
 const isFilled = (writes: readonly Write[], table: string): boolean =>
-  writesOf(writes, table).some(({ text }) => /^(insert|merge) /i.test(text));
+  writesOf(writes, table).some(({ text }) => /^(merge .* then )?insert /i.test(text));
 
 /**
  * The tables that the last run left empty, and that the files never fill. Any row that the files find there is someone else's,
@@ -194,24 +194,23 @@ const writtenMeanwhile = async (
 
 type Run = {
   readonly horizon: string | undefined;
-  /** The tables that lost rows, and that are neither copied nor transformed. */
-  readonly drained: readonly string[];
+  /** The tables in which the files changed or removed rows, and that are neither copied nor transformed. */
+  readonly harmed: readonly string[];
 };
 
 /**
- * Returns the tables that may have rows of others after a run, which has recorded its hashes in `build`. If the files took
- * rows from an outside table that they never fill, they may have moved them to any table that they keep.
+ * Returns the tables that may have rows of others after a run, which has recorded its hashes in `build`. If the files removed or
+ * changed rows in an outside table that they never fill, they may have moved those rows to any table that they keep.
  */
 export const writtenAfterRun = async (
   tx: Tx,
   { plan, files }: Request,
   build: Build,
-  { horizon, drained }: Run,
+  { horizon, harmed }: Run,
 ): Promise<string[]> => {
-  const writes = drained.length > 0 ? writesIn(files.transform) : [];
-  const isIntake = (table: string): boolean => writesOf(writes, table).length > 0 && !isFilled(writes, table);
+  const writes = harmed.length > 0 ? writesIn(files.transform) : [];
 
-  if (drained.some(isIntake)) {
+  if (harmed.some((table) => !isFilled(writes, table))) {
     return (await plainTables(tx, plan)).filter((table) => !build.emptied?.includes(table));
   }
   return [...build.written, ...(await writtenMeanwhile(tx, plan, build, horizon))];

@@ -36,7 +36,6 @@ import { forgetFailure, TransformError } from './transform-failure.ts';
 import { resetSession, runCheck, runDeferred } from './transform-file.ts';
 import {
   createdTables,
-  drainedBetween,
   type Harm,
   harmedBetween,
   hashTable,
@@ -125,8 +124,8 @@ type Ran = {
   readonly changed: readonly string[];
   /** The foreign tables that turned out to be the transformation's. */
   readonly refilled: readonly string[];
-  /** The tables that may have lost rows. */
-  readonly drained: readonly string[];
+  /** All tables in which the files changed or removed rows. */
+  readonly harmed: readonly string[];
 };
 
 /** Runs the files. @throws ExpectedError if one of them empties a `foreign` table that is protected */
@@ -198,7 +197,7 @@ const runFiles = async (
     stale,
     changed,
     refilled,
-    drained: drainedBetween(initial, activity),
+    harmed: harmedBetween(initial, activity).map(({ name }) => name),
   };
 };
 
@@ -240,12 +239,12 @@ const recordSuccess = async (
   // After a file's COMMIT, there is no transaction for a savepoint.
   const horizon = due.committingFile ? undefined : await newHorizon(tx, plan.name);
   const own = [...created, ...build.tables.map(({ name }) => name)];
-  const drained = ran.drained.filter((name) => !copied.has(name) && !own.includes(name));
+  const harmed = ran.harmed.filter((name) => !copied.has(name) && !own.includes(name));
   const withOthersRows = await writtenAfterRun(
     tx,
     { plan, files },
     { ...build, tables },
-    { horizon, drained },
+    { horizon, harmed },
   );
   const done: Outcome = {
     ...due,

@@ -88,7 +88,8 @@ export const writesOf = (writes: readonly Write[], identity: string): Write[] =>
 export const hasWrite = (writes: readonly Write[], identity: string, ...kinds: Write['kind'][]): boolean =>
   writesOf(writes, identity).some(({ kind }) => kinds.includes(kind));
 
-const retypedColumn = new RegExp(` alter (?:column )?(${identifier}) (?:set data )?type `, 'giu');
+/** The name may be computed, as with `%I`. */
+const retypedColumn = / alter (?:column )?(.+?) (?:set data )?type /giu;
 const addedColumn = new RegExp(` add (?:column )?(?:if not exists )?(${identifier})`, 'giu');
 
 const columnsIn = (writes: readonly Write[], pattern: RegExp): string[] =>
