@@ -7,6 +7,9 @@ it.each([
   [add, true],
   [`${add}, ADD type int GENERATED ALWAYS AS (id) STORED, DROP CONSTRAINT IF EXISTS ck`, true],
   [`${add}; ALTER TABLE cota ALTER COLUMN nota SET DATA TYPE varchar(9)`, true],
+  [`${add}; ALTER TABLE cota ALTER nota DROP DEFAULT, ALTER nota TYPE varchar(9)`, true],
+  [`${add}; ALTER TABLE cota ALTER nota SET DEFAULT NULL, ADD type text`, true],
+  [`${add}; ALTER TABLE cota ALTER nota DROP DEFAULT, ALTER credito TYPE int`, false],
   [`${add}; ALTER TABLE cota ALTER credito TYPE int`, false],
   [
     `${add}; DO $$ BEGIN EXECUTE format($q$ALTER TABLE p.cota ALTER COLUMN %I TYPE int$q$, 'credito'); END $$`,

@@ -89,7 +89,7 @@ export const hasWrite = (writes: readonly Write[], identity: string, ...kinds: W
   writesOf(writes, identity).some(({ kind }) => kinds.includes(kind));
 
 /** The name may be computed, as with `%I`. */
-const retypedColumn = / alter (?:column )?(.+?) (?:set data )?type /giu;
+const retypedColumn = / alter (?:column )?([^,]+?) (?:set data )?type /giu;
 const addedColumn = new RegExp(` add (?:column )?(?:if not exists )?(${identifier})`, 'giu');
 
 const columnsIn = (writes: readonly Write[], pattern: RegExp): string[] =>
