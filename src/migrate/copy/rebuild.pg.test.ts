@@ -178,6 +178,7 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
       'text',
       'ALTER TABLE cota ADD IF NOT EXISTS type int GENERATED ALWAYS AS (id) STORED, ALTER nota TYPE varchar(9);',
     ],
+    ['text', "DO $$ BEGIN EXECUTE format($q$ALTER TABLE cota ALTER %I TYPE varchar(9)$q$, 'nota'); END $$;"],
     ['text', 'PREPARE um AS SELECT 1;'],
     [
       'text',
@@ -193,6 +194,18 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
 
       expect((await run()).stderr).toContain('p.cota.nota has values');
       expect(await sql('SELECT nota FROM p.cota')).toEqual(['à mão']);
+    }),
+  );
+
+  it.each([
+    "DO $$ BEGIN EXECUTE format('ALTER TABLE cota ALTER %I TYPE numeric(15, 0)', 'credito'); END $$",
+    'ALTER TABLE cota ADD IF NOT EXISTS nota text, ALTER credito TYPE numeric(15, 2) USING round(credito)',
+  ])('says that `%s` changes a copied table', (conversion) =>
+    withProject(script.replace(/GO.*/s, ''), async ({ draft, write, run }) => {
+      await draft();
+      await write(path, conversion);
+
+      expect((await run()).stderr).toContain('changes the copied table p.cota');
     }),
   );
 

@@ -2,7 +2,7 @@ import type { Tx } from '../../platform/postgres/pool.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
 import { isCheckFile, type PlanSql } from '../plan/plan-folder.ts';
 import { statementsOf } from '../plan/statements.ts';
-import { hasWrite, rewriteKeepsValues, writesIn } from '../plan/writes.ts';
+import { hasWrite, mayReplaceValues, writesIn } from '../plan/writes.ts';
 import { sqlHash } from '../state/applied.ts';
 import type { Transformation, TransformedTable } from '../state/certificate.ts';
 import { mayComment, recordCreated, restoreMarkers } from '../state/objects.ts';
@@ -39,6 +39,7 @@ import {
   type Harm,
   harmedBetween,
   hashTable,
+  keepsColumns,
   namedTables,
   readActivity,
   writtenBetween,
@@ -149,6 +150,11 @@ const runFiles = async (
   const initial = await readActivity(tx);
   let activity = initial;
 
+  // Adding a generated column rewrites a copied table too, but is no reason to load it again after an edit.
+  const copied = await copiedTables(tx, plan);
+  const keepsValues = (table: string): boolean =>
+    copied.has(table) && keepsColumns(initial, activity, table) && !mayReplaceValues(writes, table);
+
   for (const file of files.transform) {
     onStart(file.path);
     if (isCheckFile(file)) {
@@ -173,8 +179,7 @@ const runFiles = async (
       refilled.push(...(await refilledTables(tx, undecided, [...harms.values()].flat(), writes)));
     }
 
-    const ofFile = writesIn([file]);
-    for (const name of writtenBetween(before, activity, (table) => rewriteKeepsValues(ofFile, table))) {
+    for (const name of writtenBetween(before, activity, keepsValues)) {
       writers.set(name, [...(writers.get(name) ?? []), file.path]);
     }
   }

@@ -25,6 +25,8 @@ type Activity = {
   readonly storage: number;
   /** Whether the transaction holds its exclusive lock, so that no other session can have replaced its storage. */
   readonly isHeld: boolean;
+  /** The number and type of each column, in their order. */
+  readonly types: string;
   readonly writes: number;
   /** The writes that updated or deleted a row. */
   readonly removals: number;
@@ -39,6 +41,8 @@ const isLocked = (mode: string): string =>
 export const readActivity = async (tx: Tx): Promise<Activity[]> => {
   const { rows } = await tx.query<Activity>(
     `SELECT c.oid, i.identity AS name, relfilenode AS storage,
+       (SELECT concat(string_agg(format('%s:%s:%s;', attnum, atttypid, atttypmod), '' ORDER BY attnum))
+         FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS types,
        (pg_stat_get_xact_tuples_inserted(c.oid) + pg_stat_get_xact_tuples_updated(c.oid)
          + pg_stat_get_xact_tuples_deleted(c.oid))::float8 AS writes,
        (pg_stat_get_xact_tuples_updated(c.oid) + pg_stat_get_xact_tuples_deleted(c.oid))::float8 AS removals,
@@ -68,6 +72,16 @@ export const writtenBetween = (
 
   return [...new Set(written.map(({ name }) => name))];
 };
+
+/** Whether a table still has all its earlier columns, with their types. */
+export const keepsColumns = (
+  before: readonly Activity[],
+  after: readonly Activity[],
+  table: string,
+): boolean =>
+  before
+    .filter(({ name }) => name === table)
+    .every(({ oid, types }) => after.some((now) => now.oid === oid && now.types.startsWith(types)));
 
 /** A table that lost rows or had them changed. `isReplaced` if it was dropped, truncated or rewritten. */
 export type Harm = { readonly name: string; readonly isReplaced: boolean };

@@ -1,22 +1,20 @@
 import { expect, it } from 'vitest';
-import { rewriteKeepsValues, writesIn } from './writes.ts';
-
-const add = 'ALTER TABLE p.cota ADD COLUMN IF NOT EXISTS nota text';
+import { mayReplaceValues, writesIn } from './writes.ts';
 
 it.each([
-  [add, true],
-  [`${add}, ADD type int GENERATED ALWAYS AS (id) STORED, DROP CONSTRAINT IF EXISTS ck`, true],
-  [`${add}; ALTER TABLE cota ALTER COLUMN nota SET DATA TYPE varchar(9)`, true],
-  [`${add}; ALTER TABLE cota ALTER nota DROP DEFAULT, ALTER nota TYPE varchar(9)`, true],
-  [`${add}; ALTER TABLE cota ALTER nota SET DEFAULT NULL, ADD type text`, true],
-  [`${add}; ALTER TABLE cota ALTER nota DROP DEFAULT, ALTER credito TYPE int`, false],
-  [`${add}; ALTER TABLE cota ALTER credito TYPE int`, false],
+  ['ALTER TABLE cota ADD type int GENERATED ALWAYS AS (id) STORED, DROP CONSTRAINT IF EXISTS ck', false],
+  ['ALTER TABLE cota ALTER COLUMN nota SET DATA TYPE varchar(9) USING trim(nota)', false],
+  ['ALTER TABLE cota ALTER nota DROP DEFAULT, ALTER nota TYPE numeric(9, 2) USING 0', false],
+  ['ALTER TABLE cota ALTER nota DROP DEFAULT, ALTER credito TYPE numeric(15, 2) USING 0', true],
+  ['ALTER TABLE cota ALTER nota TYPE text, ALTER credito TYPE int USING 0', true],
   [
-    `${add}; DO $$ BEGIN EXECUTE format($q$ALTER TABLE p.cota ALTER COLUMN %I TYPE int$q$, 'credito'); END $$`,
-    false,
+    "DO $$ BEGIN EXECUTE format($q$ALTER TABLE p.cota ALTER COLUMN %I TYPE int USING 0$q$, 'credito'); END $$",
+    true,
   ],
-  [`${add}; TRUNCATE cota`, false],
-  ['CALL converter()', false],
-])('a rewrite by `%s` keeps the copied values: %s', (sql, keeps) => {
-  expect(rewriteKeepsValues(writesIn([{ sql }]), 'p.cota')).toBe(keeps);
+  ['TRUNCATE cota', true],
+  ['TRUNCATE outra', false],
+])('`%s` may replace the values of a column that no file added: %s', (sql, replaces) => {
+  const writes = writesIn([{ sql: 'ALTER TABLE p.cota ADD COLUMN IF NOT EXISTS nota text' }, { sql }]);
+
+  expect(mayReplaceValues(writes, 'p.cota')).toBe(replaces);
 });

@@ -89,18 +89,18 @@ export const hasWrite = (writes: readonly Write[], identity: string, ...kinds: W
   writesOf(writes, identity).some(({ kind }) => kinds.includes(kind));
 
 /** The name may be computed, as with `%I`. */
-const retypedColumn = / alter (?:column )?([^,]+?) (?:set data )?type /giu;
+const convertedColumn = / alter (?:column )?([^,]+?) (?:set data )?type (?:(?! alter | add ).)*? using /giu;
 const addedColumn = new RegExp(` add (?:column )?(?:if not exists )?(${identifier})`, 'giu');
 
 const columnsIn = (writes: readonly Write[], pattern: RegExp): string[] =>
   writes.flatMap(({ text }) => [...text.matchAll(pattern)].map(([, name = '']) => storedIdentifier(name)));
 
-/** Whether these writes can rewrite the table only in a way that changes no earlier column, as by adding a generated column. */
-export const rewriteKeepsValues = (writes: readonly Write[], identity: string): boolean => {
+/** Whether these writes may empty the table, or compute new values for a column that they did not add. */
+export const mayReplaceValues = (writes: readonly Write[], identity: string): boolean => {
   const own = writesOf(writes, identity);
   const alterations = own.filter(({ kind }) => kind === 'alter');
   const added = columnsIn(alterations, addedColumn);
-  const changesType = columnsIn(alterations, retypedColumn).some((name) => !added.includes(name));
 
-  return alterations.length > 0 && !changesType && !own.some(({ kind }) => kind === 'empty');
+  const converts = columnsIn(alterations, convertedColumn).some((name) => !added.includes(name));
+  return converts || own.some(({ kind }) => kind === 'empty');
 };
