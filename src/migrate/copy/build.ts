@@ -34,6 +34,10 @@ export const isOutdated = (build: Build, due: Pick<Outcome, 'files'>, files: Pla
   build.files.some(({ sha256 }, at) => sha256 !== due.files[at]?.sha256) ||
   (build.inputs !== undefined && build.inputs !== inputsOf(files));
 
+/** Whether exactly these files built the objects. */
+export const isRepeated = (build: Build, due: Pick<Outcome, 'files'>, files: PlanFiles): boolean =>
+  !isOutdated(build, due, files) && build.files?.length === due.files.length;
+
 /** Runs `work`, and returns the parts that it added to copied tables. */
 const withAddedParts = async <Result>(
   tx: Tx,
@@ -86,7 +90,7 @@ export const buildTransformed = async <Result>(
   const current = { files: due.files, inputs: inputsOf(files), obstacle: undefined };
 
   const isChanged = isOutdated(earlier, due, files);
-  const isRepeat = !isChanged && earlier.files?.length === due.files.length;
+  const isRepeat = isRepeated(earlier, due, files);
   const run = async (runFile: RunFile) =>
     isRepeat
       ? { result: await runFiles(runFile), added: [] }

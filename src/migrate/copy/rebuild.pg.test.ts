@@ -179,6 +179,14 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
       'ALTER TABLE cota ADD IF NOT EXISTS type int GENERATED ALWAYS AS (id) STORED, ALTER nota TYPE varchar(9);',
     ],
     ['text', "DO $$ BEGIN EXECUTE format($q$ALTER TABLE cota ALTER %I TYPE varchar(9)$q$, 'nota'); END $$;"],
+    [
+      'text',
+      'ALTER TABLE cota ADD IF NOT EXISTS g int GENERATED ALWAYS AS (id) STORED; CREATE TEMP TABLE cota (); TRUNCATE cota;',
+    ],
+    [
+      'text',
+      'ALTER TABLE cota ALTER ativa TYPE boolean USING NOT NOT ativa, ADD IF NOT EXISTS u uuid DEFAULT gen_random_uuid();',
+    ],
     ['text', 'PREPARE um AS SELECT 1;'],
     [
       'text',
@@ -199,6 +207,7 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
 
   it.each([
     "DO $$ BEGIN EXECUTE format('ALTER TABLE cota ALTER %I TYPE numeric(15, 0)', 'credito'); END $$",
+    "DO $$ BEGIN EXECUTE format('ALTER TABLE cota ALTER %I TYPE numeric(15, 2) USING 0', 'credito'); END $$",
     'ALTER TABLE cota ADD IF NOT EXISTS nota text, ALTER credito TYPE numeric(15, 2) USING round(credito)',
   ])('says that `%s` changes a copied table', (conversion) =>
     withProject(script.replace(/GO.*/s, ''), async ({ draft, write, run }) => {

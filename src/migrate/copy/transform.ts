@@ -2,7 +2,7 @@ import type { Tx } from '../../platform/postgres/pool.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
 import { isCheckFile, type PlanSql } from '../plan/plan-folder.ts';
 import { statementsOf } from '../plan/statements.ts';
-import { hasWrite, mayReplaceValues, writesIn } from '../plan/writes.ts';
+import { hasWrite, writesIn } from '../plan/writes.ts';
 import { sqlHash } from '../state/applied.ts';
 import type { Transformation, TransformedTable } from '../state/certificate.ts';
 import { mayComment, recordCreated, restoreMarkers } from '../state/objects.ts';
@@ -16,7 +16,7 @@ import {
   recordOutcome,
 } from '../state/transformation.ts';
 import { quotedPath } from '../tsql/names.ts';
-import { buildTransformed, isOutdated } from './build.ts';
+import { buildTransformed, isOutdated, isRepeated } from './build.ts';
 import type { MigrateDeps, MigrateRequest } from './deps.ts';
 import type { RunFile } from './emptied-tables.ts';
 import {
@@ -27,6 +27,7 @@ import {
   requireNotEmptied,
   unownedTables,
 } from './foreign-tables.ts';
+import { watchRewrites } from './harmless-rewrites.ts';
 import { changesPrivileges, lastingNotices } from './lasting-statements.ts';
 import { cascadingTables, newHorizon, writtenAfterRun } from './others-rows.ts';
 import { staleTables } from './query-tables.ts';
@@ -39,7 +40,6 @@ import {
   type Harm,
   harmedBetween,
   hashTable,
-  keepsColumns,
   namedTables,
   readActivity,
   writtenBetween,
@@ -129,13 +129,30 @@ type Ran = {
   readonly harmed: readonly string[];
 };
 
+type Running = {
+  readonly foreign: readonly TransformedTable[];
+  /** The copied tables whose values are compared if a file rewrites them. */
+  readonly altered: readonly string[];
+  readonly runFile: RunFile;
+  readonly onStart: (path: string | undefined) => void;
+};
+
+/** The copied tables that the files alter, or to which they have added something. */
+const alteredCopies = async (tx: Tx, { plan, files }: Request, { parts }: Build): Promise<string[]> => {
+  const writes = writesIn(files.transform);
+  const copied = [...(await copiedTables(tx, plan)).keys()].filter((table) => table !== undefined);
+
+  return copied.filter(
+    (table) =>
+      hasWrite(writes, table, 'alter') || parts.some(({ identity }) => identity.startsWith(`${table}.`)),
+  );
+};
+
 /** Runs the files. @throws ExpectedError if one of them empties a `foreign` table that is protected */
 const runFiles = async (
   tx: Tx,
   request: Request,
-  foreign: readonly TransformedTable[],
-  runFile: RunFile,
-  onStart: (path: string | undefined) => void,
+  { foreign, altered, runFile, onStart }: Running,
 ): Promise<Ran> => {
   const { plan, files } = request;
 
@@ -147,13 +164,9 @@ const runFiles = async (
   const harms = new Map<string, Harm[]>();
   const refilled: string[] = [];
   const writers = new Map<string, string[]>();
+  const harmlessAmong = await watchRewrites(tx, altered);
   const initial = await readActivity(tx);
   let activity = initial;
-
-  // Adding a generated column rewrites a copied table too, but is no reason to load it again after an edit.
-  const copied = await copiedTables(tx, plan);
-  const keepsValues = (table: string): boolean =>
-    copied.has(table) && keepsColumns(initial, activity, table) && !mayReplaceValues(writes, table);
 
   for (const file of files.transform) {
     onStart(file.path);
@@ -179,7 +192,10 @@ const runFiles = async (
       refilled.push(...(await refilledTables(tx, undecided, [...harms.values()].flat(), writes)));
     }
 
-    for (const name of writtenBetween(before, activity, keepsValues)) {
+    const rewritten = harmedBetween(before, activity).flatMap(({ name, isReplaced }) =>
+      isReplaced ? name : [],
+    );
+    for (const name of writtenBetween(before, activity, await harmlessAmong(rewritten))) {
       writers.set(name, [...(writers.get(name) ?? []), file.path]);
     }
   }
@@ -300,9 +316,14 @@ export const transform = async (
   let failedFile: string | undefined;
   const runOnce = async (tx: Tx, runFile: RunFile): Promise<Ran> => {
     let running: string | undefined;
-    return runFiles(tx, request, foreignRows, runFile, (path) => {
+    const onStart = (path: string | undefined): void => {
       running = path;
-    }).finally(() => {
+    };
+    // Files that have already run add no column, so nothing is hashed for them.
+    const hasRun = isFrozen || isRepeated(due.build, due, request.files);
+    const altered = hasRun ? [] : await alteredCopies(tx, request, due.build);
+
+    return runFiles(tx, request, { foreign: foreignRows, altered, runFile, onStart }).finally(() => {
       failedFile ??= running;
     });
   };

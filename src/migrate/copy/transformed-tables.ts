@@ -25,8 +25,6 @@ type Activity = {
   readonly storage: number;
   /** Whether the transaction holds its exclusive lock, so that no other session can have replaced its storage. */
   readonly isHeld: boolean;
-  /** The number and type of each column, in their order. */
-  readonly types: string;
   readonly writes: number;
   /** The writes that updated or deleted a row. */
   readonly removals: number;
@@ -41,8 +39,6 @@ const isLocked = (mode: string): string =>
 export const readActivity = async (tx: Tx): Promise<Activity[]> => {
   const { rows } = await tx.query<Activity>(
     `SELECT c.oid, i.identity AS name, relfilenode AS storage,
-       (SELECT concat(string_agg(format('%s:%s:%s;', attnum, atttypid, atttypmod), '' ORDER BY attnum))
-         FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS types,
        (pg_stat_get_xact_tuples_inserted(c.oid) + pg_stat_get_xact_tuples_updated(c.oid)
          + pg_stat_get_xact_tuples_deleted(c.oid))::float8 AS writes,
        (pg_stat_get_xact_tuples_updated(c.oid) + pg_stat_get_xact_tuples_deleted(c.oid))::float8 AS removals,
@@ -56,32 +52,22 @@ export const readActivity = async (tx: Tx): Promise<Activity[]> => {
 
 /**
  * The names of the tables that the transaction created, or whose rows it changed, between two readings.
- * @param keepsValues whether a rewrite of this existing table is known to have changed no value
+ * @param harmless the tables whose rewrite is known to have changed no value
  */
 export const writtenBetween = (
   before: readonly Activity[],
   after: readonly Activity[],
-  keepsValues: (name: string) => boolean,
+  harmless: readonly string[],
 ): string[] => {
   const earlier = new Map(before.map((each) => [each.oid, each]));
   const written = after.filter(({ oid, name, storage, writes, isHeld }) => {
     const was = earlier.get(oid);
-    const isReplaced = isHeld && storage !== was?.storage && !(was && keepsValues(name));
+    const isReplaced = isHeld && storage !== was?.storage && !harmless.includes(name);
     return isReplaced || writes > (was?.writes ?? 0);
   });
 
   return [...new Set(written.map(({ name }) => name))];
 };
-
-/** Whether a table still has all its earlier columns, with their types. */
-export const keepsColumns = (
-  before: readonly Activity[],
-  after: readonly Activity[],
-  table: string,
-): boolean =>
-  before
-    .filter(({ name }) => name === table)
-    .every(({ oid, types }) => after.some((now) => now.oid === oid && now.types.startsWith(types)));
 
 /** A table that lost rows or had them changed. `isReplaced` if it was dropped, truncated or rewritten. */
 export type Harm = { readonly name: string; readonly isReplaced: boolean };
@@ -149,8 +135,13 @@ const hashSettingNames = [...hashSettings.matchAll(/SET LOCAL (\w+)/g)].map(([, 
  * Counts a table's rows, and adds up the 64-bit hashes of their text. This detects mistakes, but not someone who
  * chooses rows to match the sum. It runs in PostgreSQL because it is part of the freeze, and sending the rows here
  * would take about as long as transforming them.
+ * @param columns quoted names; default: all
  */
-export const hashTable = async (db: Db, name: string): Promise<TransformedTable> => {
+export const hashTable = async (
+  db: Db,
+  name: string,
+  columns?: readonly string[],
+): Promise<TransformedTable> => {
   // Files of transform/ may run next in the transaction, and must find its time zone and other settings unchanged.
   const { rows: readable } = await db.query<{ restoreSettings: string }>(
     `SELECT (SELECT string_agg(format('SET LOCAL %s = %L', setting, current_setting(setting)), '; ')
@@ -162,9 +153,10 @@ export const hashTable = async (db: Db, name: string): Promise<TransformedTable>
   );
   if (!readable[0]) return { name, rows: null, hash: null };
 
+  const row = columns ? `ROW(${columns.map((column) => `t.${column}`)})` : '(t.*)';
   const results = (await db.query(
     `${hashSettings};
-     SELECT count(*) AS count, sum(hashtextextended((t.*)::text COLLATE "C", 0)) AS sum FROM ${name} AS t;
+     SELECT count(*) AS count, sum(hashtextextended(${row}::text COLLATE "C", 0)) AS sum FROM ${name} AS t;
      ${readable[0].restoreSettings}`,
   )) as unknown as QueryResult<{ count: string; sum: string | null }>[];
   const totals = results.find(({ command }) => command === 'SELECT')?.rows[0];

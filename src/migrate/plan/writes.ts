@@ -87,20 +87,3 @@ export const writesOf = (writes: readonly Write[], identity: string): Write[] =>
 /** Whether one of these kinds of write may be aimed at the table with this qualified name. */
 export const hasWrite = (writes: readonly Write[], identity: string, ...kinds: Write['kind'][]): boolean =>
   writesOf(writes, identity).some(({ kind }) => kinds.includes(kind));
-
-/** The name may be computed, as with `%I`. */
-const convertedColumn = / alter (?:column )?([^,]+?) (?:set data )?type (?:(?! alter | add ).)*? using /giu;
-const addedColumn = new RegExp(` add (?:column )?(?:if not exists )?(${identifier})`, 'giu');
-
-const columnsIn = (writes: readonly Write[], pattern: RegExp): string[] =>
-  writes.flatMap(({ text }) => [...text.matchAll(pattern)].map(([, name = '']) => storedIdentifier(name)));
-
-/** Whether these writes may empty the table, or compute new values for a column that they did not add. */
-export const mayReplaceValues = (writes: readonly Write[], identity: string): boolean => {
-  const own = writesOf(writes, identity);
-  const alterations = own.filter(({ kind }) => kind === 'alter');
-  const added = columnsIn(alterations, addedColumn);
-
-  const converts = columnsIn(alterations, convertedColumn).some((name) => !added.includes(name));
-  return converts || own.some(({ kind }) => kind === 'empty');
-};
