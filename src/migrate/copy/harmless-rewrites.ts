@@ -4,6 +4,7 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { hashTable } from './transformed-tables.ts';
 
+/** `type` has OIDs, because a type's name depends on the search path, which a file may set. */
 type Column = { readonly name: string; readonly type: string };
 
 /** Returns those of the rewritten tables whose earlier columns still have their types and values. */
@@ -11,7 +12,7 @@ export type RewriteCheck = (rewritten: readonly string[]) => Promise<string[]>;
 
 const columnsOf = async (db: Db, table: string): Promise<Column[]> => {
   const { rows } = await db.query<Column>(
-    `SELECT quote_ident(attname) AS name, format_type(atttypid, atttypmod) AS type FROM pg_attribute
+    `SELECT quote_ident(attname) AS name, concat(atttypid, ' ', atttypmod) AS type FROM pg_attribute
      WHERE attrelid = to_regclass($1) AND attnum > 0 AND NOT attisdropped ORDER BY attnum`,
     [table],
   );

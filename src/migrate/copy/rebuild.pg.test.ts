@@ -218,6 +218,19 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
     }),
   );
 
+  it('takes a generated column for no conversion, although the search path hides the type of a copied one', () =>
+    withProject(script.replace(/GO.*/s, ''), async ({ draft, write, run, sql }) => {
+      await draft();
+      await run();
+      await sql('CREATE DOMAIN p.marca AS boolean; ALTER TABLE p.cota ADD marca p.marca');
+      await write(
+        path,
+        'SET LOCAL search_path = public; ALTER TABLE p.cota ADD g int GENERATED ALWAYS AS (id) STORED',
+      );
+
+      expect((await run()).stderr).not.toContain('changes the copied table');
+    }));
+
   it('builds an added column again whose values the files give back', () =>
     afterRun(async ({ write, run, sql }) => {
       await write('transform/20-taxa.sql', `${addedColumn(0)} UPDATE cota SET taxa = 7`);
