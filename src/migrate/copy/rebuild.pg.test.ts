@@ -132,16 +132,17 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
   );
 
   // Only a superuser may publish a schema, and the owner on PostgreSQL 15 is none.
-  it.runIf(version === 18)('runs in place if a publication has the whole schema', () =>
-    afterRun(async ({ write, run, sql }) => {
-      await sql(
-        'CREATE PUBLICATION tudo FOR TABLES IN SCHEMA novo; ALTER TABLE novo.cota REPLICA IDENTITY FULL',
-      );
-      await write(path, model(2));
+  if (version === 18) {
+    it('runs in place if a publication has the whole schema', () =>
+      afterRun(async ({ write, run, sql }) => {
+        await sql(
+          'CREATE PUBLICATION tudo FOR TABLES IN SCHEMA novo; ALTER TABLE novo.cota REPLICA IDENTITY FULL',
+        );
+        await write(path, model(2));
 
-      expect((await run()).stderr).toContain('novo.cota is in the publication tudo');
-    }),
-  );
+        expect((await run()).stderr).toContain('novo.cota is in the publication tudo');
+      }));
+  }
 
   const addedColumn = (scale: number): string =>
     `ALTER TABLE cota ADD COLUMN IF NOT EXISTS taxa numeric(9, ${scale}) DEFAULT 1;`;
