@@ -103,6 +103,13 @@ const refusalFor = async (
     return { reason: `${settings.join(', ')}. Alter or drop it yourself` };
   }
 
+  // Files that back up a table and then change it also count as moving its rows, so the exact reason comes first.
+  const unrepeatable = await unrepeatableTables(tx, request, objects);
+  if (unrepeatable.length > 0) {
+    const reason = `${unrepeatable.join(', ')} has rows that its query may not give again, such as a backup or generated ids. Save any rows that you need, and drop it`;
+    return { reason };
+  }
+
   const written = await writtenTables(tx, request, build);
   if (written.length > 0) {
     const reason = `${written.join(', ')} may have been written by someone else. Save any rows that you need, and drop it`;
@@ -112,12 +119,6 @@ const refusalFor = async (
   const growing = await growingTables(tx, request, tables);
   if (growing.length > 0) {
     const reason = `${growing.join(', ')} has rows of earlier runs, because the files only add to it. Empty it in the files, or create it in ddl/ instead`;
-    return { reason };
-  }
-
-  const unrepeatable = await unrepeatableTables(tx, request, objects);
-  if (unrepeatable.length > 0) {
-    const reason = `${unrepeatable.join(', ')} has rows that its query may not give again, such as a backup or generated ids. Save any rows that you need, and drop it`;
     return { reason };
   }
   return undefined;
