@@ -4,6 +4,7 @@ import { checkOption } from '../platform/cli/check-option.ts';
 import type { RegisterCommands } from '../platform/cli/context.ts';
 import { effect } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
+import { listOption, repeatedListOption } from '../platform/cli/list-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
 import { acceptsOut } from '../platform/cli/output-option.ts';
 import { readersOption } from '../platform/cli/readers-option.ts';
@@ -21,10 +22,6 @@ const assignment = (text: string, before: Record<string, string> = {}): Record<s
 };
 
 const percentage = (text: string): number => integerOption(0, 100)(text.replace(/%$/, ''));
-
-const list = (text: string): string[] => text.split(',').map((name) => name.trim());
-
-const repeatedList = (text: string, earlier: string[] = []): string[] => [...earlier, ...list(text)];
 
 /** `lastro load`: loads files or a database's rows into a lake table. */
 export const register: RegisterCommands = (program, context) => {
@@ -46,7 +43,7 @@ export const register: RegisterCommands = (program, context) => {
         '--replace-by <columns>',
         "replace the rows that have the input's values in these columns, which come from file names, folders or constants",
       )
-        .argParser(list)
+        .argParser(listOption)
         .conflicts(['replace', 'key']),
     )
     .option(
@@ -54,7 +51,11 @@ export const register: RegisterCommands = (program, context) => {
       'with --replace or --replace-by, hold back a table or day that would lose more than this share of its rows, such as 50%',
       percentage,
     )
-    .option('--key <columns>', 'upsert: replace the rows that have the same values in these columns', list)
+    .option(
+      '--key <columns>',
+      'upsert: replace the rows that have the same values in these columns',
+      listOption,
+    )
     .addOption(
       new Option(
         '--precedence <rule>',
@@ -114,7 +115,7 @@ export const register: RegisterCommands = (program, context) => {
     .option(
       '--personal <columns>',
       'personal columns, each as NAME[:masked|hidden|clear][:delete|anonymise][:via=TABLE][:with=A+B]; delete or anonymise marks the CPF by which `lastro erase` may change rows, or with via a code that TABLE links to a CPF; in a row about several people, with lists the other columns of that person; repeatable',
-      repeatedList,
+      repeatedListOption,
     )
     .option(
       '--retain <column:days>',
@@ -174,7 +175,7 @@ export const registerTableChanges: RegisterCommands = (program, context) => {
     'writes',
   )
     .option('--rename <old=new>', 'rename a column; repeatable', assignment)
-    .option('--drop-column <columns>', 'drop these columns', repeatedList)
+    .option('--drop-column <columns>', 'drop these columns', repeatedListOption)
     .option('--recipe <file>', 'replace the recipe')
     .action(async (name: string, flags: AlterFlags) =>
       (await tableCommands()).alterCommand(context, name, flags),

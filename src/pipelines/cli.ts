@@ -3,6 +3,7 @@ import { checkOption } from '../platform/cli/check-option.ts';
 import type { CliContext } from '../platform/cli/context.ts';
 import { effect } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
+import { repeatedListOption } from '../platform/cli/list-option.ts';
 import { integerOption } from '../platform/cli/numbers.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import type { BackfillOptions, DiffOptions } from './commands/change.ts';
@@ -10,11 +11,6 @@ import type { LoadDerived } from './commands/lineage.ts';
 import type { NewOptions } from './commands/new.ts';
 import type { QuarantineFilter } from './commands/quarantine.ts';
 import type { RunCommandOptions } from './commands/run.ts';
-
-const columnList = (text: string, earlier: string[] = []): string[] => [
-  ...earlier,
-  ...text.split(',').map((name) => name.trim()),
-];
 
 // The implementations are imported lazily, when a command is called.
 const load = () => import('./commands/run.ts');
@@ -307,8 +303,8 @@ const addNew = (pipeline: Command, context: CliContext): void => {
       'propose pagination, key and column types from this API, database (postgres://… or mysql://…) or saved JSON response',
     )
     .option('--source-table <name>', 'the table or view to read from the database in --from')
-    .option('--key <columns>', "the columns that identify a view's rows", columnList)
-    .option('--exclude <columns>', 'columns to leave in the database', columnList)
+    .option('--key <columns>', "the columns that identify a view's rows", repeatedListOption)
+    .option('--exclude <columns>', 'columns to leave in the database', repeatedListOption)
     .option(
       '--header <header>',
       "header for --from URL, such as 'authorization: Bearer $API_TOKEN'; repeatable",
