@@ -2,6 +2,7 @@
 
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { Part } from '../state/transformation.ts';
+import { hashTable } from './transformed-tables.ts';
 
 type AddedColumn = {
   readonly identity: string;
@@ -29,7 +30,8 @@ const writableColumns = async (db: Db, parts: readonly Part[]): Promise<AddedCol
        format_type(atttypid, atttypmod) AS type, pg_get_expr(adbin, adrelid) AS fallback
      FROM pg_attribute LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum),
        pg_identify_object('pg_class'::regclass, attrelid, attnum)
-     WHERE attrelid >= 16384 AND attnum > 0 AND NOT attisdropped AND attgenerated = '' AND identity = ANY ($1)`,
+     WHERE attrelid >= 16384 AND attnum > 0 AND NOT attisdropped AND attgenerated = '' AND identity = ANY ($1)
+     ORDER BY 2, attnum`,
     [names],
   );
   return rows;
@@ -40,17 +42,14 @@ export const addedValues = async (db: Db, parts: readonly Part[]): Promise<Colum
   const values = new Map<string, string>();
 
   for (const { identity, table, column, type, fallback } of await writableColumns(db, parts)) {
-    const text = `${column}::text COLLATE "C"`;
     // Any other default may have had another value when the row got it.
     const usual = fallback !== null && literal.test(fallback) ? `CAST(${fallback} AS ${type})::text` : 'NULL';
+    const where = `${column}::text COLLATE "C" IS DISTINCT FROM ${usual}`;
 
     await db.query(`LOCK TABLE ${table}`);
-    const { rows } = await db.query<{ hash: string }>(
-      `SELECT concat(count(*), ' ', sum(hashtextextended(${text}, 0))) AS hash FROM ${table}
-       WHERE ${text} IS DISTINCT FROM ${usual} HAVING count(*) > 0`,
-    );
-    if (rows[0]) {
-      values.set(identity, rows[0].hash);
+    const { rows, hash } = await hashTable(db, table, { columns: [column], where });
+    if (rows !== 0) {
+      values.set(identity, `${rows} ${hash}`);
     }
   }
   return values;

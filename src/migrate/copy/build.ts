@@ -2,7 +2,7 @@ import type { Tx } from '../../platform/postgres/pool.ts';
 import type { PlanFiles, PlanSql } from '../plan/plan-folder.ts';
 import { statementsOf } from '../plan/statements.ts';
 import { sqlHash } from '../state/applied.ts';
-import { relationOids, relationsNamed } from '../state/objects.ts';
+import { copiedOids } from '../state/objects.ts';
 import { ownParts } from '../state/parts.ts';
 import type { Build, Outcome, Part } from '../state/transformation.ts';
 import type { MigrateRequest } from './deps.ts';
@@ -44,8 +44,7 @@ const withAddedParts = async <Result>(
   { plan }: Request,
   work: () => Promise<Result>,
 ): Promise<{ result: Result; added: Part[] }> => {
-  const names = plan.tables.map(({ target }) => target);
-  const copied = relationOids(await relationsNamed(tx, names));
+  const copied = await copiedOids(tx, plan);
   const keyOf = ({ type, identity }: Part): string => `${type} ${identity}`;
 
   const before = new Set((await ownParts(tx, plan.name, copied)).map(keyOf));

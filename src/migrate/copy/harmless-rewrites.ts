@@ -21,7 +21,7 @@ const columnsOf = async (db: Db, table: string): Promise<Column[]> => {
 
 const hashOf = async (db: Db, table: string, columns: readonly Column[]): Promise<string | null> => {
   const names = columns.map(({ name }) => name);
-  return (await hashTable(db, table, names)).hash;
+  return (await hashTable(db, table, { columns: names })).hash;
 };
 
 /** Hashes these tables before the files run. A rewrite of any other table counts as a change. */

@@ -196,6 +196,36 @@ describe.each(targetVersions)(
         }),
     );
 
+    it("are kept if the files took them from an application's table, and dropped that table", () =>
+      afterTwoRuns(create + fill, async ({ write, run, sql }) => {
+        await sql('CREATE TABLE public.entrada AS SELECT 7 AS id');
+        await write(
+          path,
+          `${create} ${fill} INSERT INTO venda TABLE public.entrada; DROP TABLE public.entrada`,
+        );
+        await run();
+        await write(path, create + fill);
+
+        expect((await run()).stderr).toContain(warning);
+        expect(await sql(ids)).toEqual([7, 1000]);
+      }));
+
+    it('are not suspected because an application drops one of its own tables during a run', () => {
+      const file = `${create} ${fill} DO $$ BEGIN
+      WHILE EXISTS (SELECT FROM pg_class WHERE relname = 'espera') LOOP PERFORM pg_sleep(0.02); END LOOP; END $$;`;
+
+      return afterTwoRuns(file, async ({ write, run, sql }) => {
+        await sql('CREATE TABLE public.espera ()');
+        const running = run();
+        await vi.waitFor(async () => expect(await sql(sleepers)).toHaveLength(1), { timeout: 60_000 });
+        await sql('DROP TABLE public.espera');
+        await running;
+        await write(path, `${create} ${fill}`);
+
+        expect((await run()).stderr).not.toContain('Warning');
+      });
+    });
+
     it('are not suspected in a staging table that the files fill and then empty', () => {
       const file = moving('INSERT INTO entrada VALUES (1);', 'TRUNCATE entrada');
 

@@ -75,6 +75,10 @@ export const writtenTables = async (tx: Tx, { plan }: Request, build: Build): Pr
 const plainTables = async (db: Db, plan: Plan): Promise<string[]> =>
   (await createdTables(db, plan)).flatMap(({ type, identity }) => (type === 'table' ? identity : []));
 
+/** The tables to which the files may have moved the rows that they took from a table of others: all that they do not empty. */
+const possibleDestinations = async (db: Db, plan: Plan, emptied: readonly string[] = []): Promise<string[]> =>
+  (await plainTables(db, plan)).filter((table) => !emptied.includes(table));
+
 export type RowsWatch = {
   readonly runFile: RunFile;
   /** What is known once the files have run. */
@@ -145,13 +149,11 @@ export const watchOthersRows = async (tx: Tx, request: Request, build: Build): P
     const emptied = watch.emptied();
     const written = suspects.filter((table) => !emptied.includes(table));
 
-    // If the files took rows from such a table, they may have moved them to any table that they keep.
     const sources = [...suspects, ...intakes].filter((table) => !emptied.includes(table));
     const drained = sources.length > 0 ? drainedBetween(before, await readActivity(tx)) : [];
     const mayHaveMoved = sources.some((table) => drained.includes(table));
-    const kept = async () => (await plainTables(tx, plan)).filter((table) => !emptied.includes(table));
 
-    return { emptied, written: mayHaveMoved ? await kept() : written };
+    return { emptied, written: mayHaveMoved ? await possibleDestinations(tx, plan, emptied) : written };
   };
   return { runFile: watch.runFile, findings };
 };
@@ -199,8 +201,8 @@ type Run = {
 };
 
 /**
- * Returns the tables that may have rows of others after a run, which has recorded its hashes in `build`. If the files removed or
- * changed rows in an outside table that they never fill, they may have moved those rows to any table that they keep.
+ * Returns the tables that may have rows of others after a run, which has recorded its hashes in `build`. The rows of an outside
+ * table are someone else's, unless the files fill that table.
  */
 export const writtenAfterRun = async (
   tx: Tx,
@@ -211,7 +213,7 @@ export const writtenAfterRun = async (
   const writes = harmed.length > 0 ? writesIn(files.transform) : [];
 
   if (harmed.some((table) => !isFilled(writes, table))) {
-    return (await plainTables(tx, plan)).filter((table) => !build.emptied?.includes(table));
+    return possibleDestinations(tx, plan, build.emptied);
   }
   return [...build.written, ...(await writtenMeanwhile(tx, plan, build, horizon))];
 };

@@ -9,7 +9,7 @@ import {
   type Privileges,
   readPrivileges,
 } from '../state/grants.ts';
-import { forgetDropped, relationOids, relationsNamed, type TargetObject } from '../state/objects.ts';
+import { copiedOids, forgetDropped, relationOids, type TargetObject } from '../state/objects.ts';
 import { dropOwnParts, foreignParts } from '../state/parts.ts';
 import { missingObject, runUnless } from '../state/savepoint.ts';
 import type { Build } from '../state/transformation.ts';
@@ -126,8 +126,7 @@ const refusalFor = async (
 
 /** Drops what the files added to copied tables. @throws DependentsError if a column took another's index or constraint with it */
 const dropAddedParts = async (tx: Tx, { plan }: Request, { parts }: Build): Promise<void> => {
-  const names = plan.tables.map(({ target }) => target);
-  const copied = relationOids(await relationsNamed(tx, names));
+  const copied = await copiedOids(tx, plan);
 
   const before = await foreignParts(tx, plan.name, copied);
   await dropOwnParts(tx, parts);

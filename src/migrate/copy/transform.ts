@@ -40,6 +40,7 @@ import {
   type Harm,
   harmedBetween,
   hashTable,
+  lockedAmong,
   namedTables,
   readActivity,
   writtenBetween,
@@ -213,12 +214,14 @@ const runFiles = async (
   onStart(undefined);
 
   const written = activity.filter(({ name, isAddressed }) => isAddressed || writers.has(name));
+  // A COMMIT releases the locks.
+  const touched = hasCommit ? initial : await lockedAmong(tx, initial);
   return {
     written: new Map(written.map(({ name }) => [name, writers.get(name) ?? []])),
     stale,
     changed,
     refilled,
-    harmed: harmedBetween(initial, activity).map(({ name }) => name),
+    harmed: harmedBetween(touched, activity).map(({ name }) => name),
   };
 };
 

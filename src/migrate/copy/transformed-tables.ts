@@ -72,25 +72,37 @@ export const writtenBetween = (
 /** A table that lost rows or had them changed. `isReplaced` if it was dropped, truncated or rewritten. */
 export type Harm = { readonly name: string; readonly isReplaced: boolean };
 
-export const harmedBetween = (before: readonly Activity[], after: readonly Activity[]): Harm[] => {
+/** Pairs each table of the earlier reading with its later state, which a dropped table lacks. */
+const changesBetween = (before: readonly Activity[], after: readonly Activity[]) => {
   const later = new Map(after.map((each) => [each.oid, each]));
 
-  return before.flatMap(({ oid, name, storage, removals }) => {
-    const now = later.get(oid);
-    const isReplaced = !now || (now.isHeld && now.storage !== storage);
-    return isReplaced || now.removals > removals ? { name, isReplaced } : [];
+  return before.map((was) => {
+    const now = later.get(was.oid);
+    return { was, now, isReplaced: !now || (now.isHeld && now.storage !== was.storage) };
   });
 };
 
-/** The earlier names of the tables that may have lost rows between two readings, or that no longer have that name. */
-export const drainedBetween = (before: readonly Activity[], after: readonly Activity[]): string[] => {
-  const later = new Map(after.map((each) => [each.oid, each]));
+export const harmedBetween = (before: readonly Activity[], after: readonly Activity[]): Harm[] =>
+  changesBetween(before, after)
+    .filter(({ was, now, isReplaced }) => isReplaced || (now?.removals ?? 0) > was.removals)
+    .map(({ was, isReplaced }) => ({ name: was.name, isReplaced }));
 
-  return before.flatMap(({ oid, name, storage, deletions }) => {
-    const now = later.get(oid);
-    const isWhole = now?.name === name && now.storage === storage && now.deletions === deletions;
-    return isWhole ? [] : name;
-  });
+/** The earlier names of the tables that may have lost rows between two readings, or that no longer have that name. */
+export const drainedBetween = (before: readonly Activity[], after: readonly Activity[]): string[] =>
+  changesBetween(before, after)
+    .filter(
+      ({ was, now, isReplaced }) => isReplaced || now?.name !== was.name || now.deletions !== was.deletions,
+    )
+    .map(({ was }) => was.name);
+
+/** Leaves out the tables that the transaction has never locked. If one of those is gone, another session dropped it. */
+export const lockedAmong = async (tx: Tx, tables: readonly Activity[]): Promise<Activity[]> => {
+  const { rows } = await tx.query<{ oid: number }>(
+    "SELECT relation AS oid FROM pg_locks WHERE pid = pg_backend_pid() AND locktype = 'relation'",
+  );
+  const locked = new Set(rows.map(({ oid }) => oid));
+
+  return tables.filter(({ oid }) => locked.has(oid));
 };
 
 export const holdsRows = ({ type }: TargetObject): boolean =>
@@ -131,16 +143,22 @@ const hashSettings = `${printSettings.replaceAll('SET ', 'SET LOCAL ')}; SET LOC
 
 const hashSettingNames = [...hashSettings.matchAll(/SET LOCAL (\w+)/g)].map(([, name]) => name);
 
+type Selection = {
+  /** Quoted names. Default: all columns. */
+  readonly columns?: readonly string[];
+  /** A condition in SQL. Default: all rows. */
+  readonly where?: string;
+};
+
 /**
  * Counts a table's rows, and adds up the 64-bit hashes of their text. This detects mistakes, but not someone who
  * chooses rows to match the sum. It runs in PostgreSQL because it is part of the freeze, and sending the rows here
  * would take about as long as transforming them.
- * @param columns quoted names; default: all
  */
 export const hashTable = async (
   db: Db,
   name: string,
-  columns?: readonly string[],
+  { columns, where = 'true' }: Selection = {},
 ): Promise<TransformedTable> => {
   // Files of transform/ may run next in the transaction, and must find its time zone and other settings unchanged.
   const { rows: readable } = await db.query<{ restoreSettings: string }>(
@@ -156,7 +174,7 @@ export const hashTable = async (
   const row = columns ? `ROW(${columns.map((column) => `t.${column}`)})` : '(t.*)';
   const results = (await db.query(
     `${hashSettings};
-     SELECT count(*) AS count, sum(hashtextextended(${row}::text COLLATE "C", 0)) AS sum FROM ${name} AS t;
+     SELECT count(*) AS count, sum(hashtextextended(${row}::text COLLATE "C", 0)) AS sum FROM ${name} AS t WHERE ${where};
      ${readable[0].restoreSettings}`,
   )) as unknown as QueryResult<{ count: string; sum: string | null }>[];
   const totals = results.find(({ command }) => command === 'SELECT')?.rows[0];

@@ -132,6 +132,12 @@ const isWrittenHere = `CASE WHEN age(o.writer) <= 0
 export const relationOids = (objects: readonly TargetObject[]): number[] =>
   objects.flatMap((each) => (each.class === 'pg_class' ? each.oid : []));
 
+/** The OIDs of the plan's copied tables, with their partitions. */
+export const copiedOids = async (db: Db, { tables }: Plan): Promise<number[]> => {
+  const names = tables.map(({ target }) => target);
+  return relationOids(await relationsNamed(db, names));
+};
+
 /** The `file` with which an adopted object is recorded. What a transformation creates has null. */
 export const adoptedFile = '';
 
