@@ -131,6 +131,30 @@ describe.each(targetVersions)('columns that the files add to a copied table, on 
       expect((await run()).stderr).not.toContain('changes the copied table');
     }));
 
+  it.each(['PRIMARY KEY', 'NOT NULL'])(
+    'keeps the values that someone has exchanged between two rows, whose id is %s',
+    (constraint) =>
+      withProject(
+        `CREATE TABLE dbo.Cota (Id int ${constraint}); INSERT INTO dbo.Cota VALUES (1), (2)`,
+        async ({ draft, write, run, sql }) => {
+          const file =
+            'ALTER TABLE cota ADD IF NOT EXISTS gerente int; UPDATE cota SET gerente = id WHERE gerente IS NULL';
+          await draft();
+          await write(path, 'SELECT 0');
+          await write('transform/20-gerente.sql', file);
+          await run();
+          await write(path, 'SELECT 1');
+          expect((await run()).stderr).not.toContain(mayDiffer);
+
+          await sql('UPDATE p.cota SET gerente = 3 - id');
+          await write(path, 'SELECT 2');
+
+          expect((await run()).stderr).toContain('p.cota.gerente has values');
+          expect(await sql('SELECT gerente FROM p.cota ORDER BY id')).toEqual([2, 1]);
+        },
+      ),
+  );
+
   it('builds an added column again whose values the files give back', () =>
     afterRun(async ({ write, run, sql }) => {
       await write('transform/20-taxa.sql', `${addedColumn(0)} UPDATE cota SET taxa = 7`);

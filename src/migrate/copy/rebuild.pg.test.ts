@@ -1,7 +1,7 @@
 // @module-tag slow
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import {
   type MigrationProject,
   migrationProjects,
@@ -67,6 +67,30 @@ describe.each(targetVersions)('edited files on PostgreSQL %i', (version) => {
         await sql(
           "SELECT has_function_privilege('public', 'novo.um()', 'EXECUTE'), has_table_privilege('public', 'novo.cota', 'SELECT')",
         ),
+      ).toEqual([false, false]);
+    }));
+
+  it('gives back no privilege that another session takes from other objects during the run', () =>
+    afterRun(async ({ write, run, sql }) => {
+      const sleepers =
+        "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'";
+      await sql(`CREATE TABLE public.carga (); CREATE TABLE public.espera ();
+        GRANT SELECT ON public.carga TO PUBLIC; GRANT SELECT (credito) ON p.cota TO PUBLIC`);
+      await write(
+        path,
+        `${model(2)} DO $$ BEGIN
+         WHILE EXISTS (SELECT FROM pg_class WHERE relname = 'espera') LOOP PERFORM pg_sleep(0.02); END LOOP; END $$;`,
+      );
+
+      const running = run();
+      await vi.waitFor(async () => expect(await sql(sleepers)).toHaveLength(1), { timeout: 60_000 });
+      await sql(`DROP TABLE public.carga, public.espera; CREATE TABLE public.carga (cpf text);
+        REVOKE SELECT (credito) ON p.cota FROM PUBLIC`);
+
+      expect((await running).stderr).not.toContain('Warning');
+      expect(
+        await sql(`SELECT has_table_privilege('public', 'public.carga', 'SELECT'),
+          has_column_privilege('public', 'p.cota', 'credito', 'SELECT')`),
       ).toEqual([false, false]);
     }));
 

@@ -7,13 +7,14 @@ import {
   grantsOnlyIn,
   lostColumnGrants,
   type Privileges,
+  privilegesOfLocked,
   readPrivileges,
 } from '../state/grants.ts';
 import { copiedOids, forgetDropped, relationOids, type TargetObject } from '../state/objects.ts';
 import { dropOwnParts, foreignParts } from '../state/parts.ts';
 import { missingObject, runUnless } from '../state/savepoint.ts';
 import type { Build } from '../state/transformation.ts';
-import { addedValues, changedColumns } from './added-columns.ts';
+import { columnNames, watchAddedColumns } from './added-columns.ts';
 import type { MigrateRequest } from './deps.ts';
 import { growingTables } from './growing-tables.ts';
 import { writtenTables } from './others-rows.ts';
@@ -48,9 +49,17 @@ const ownerStatements = async (tx: Tx, objects: readonly TargetObject[]): Promis
 };
 
 /** Gives the objects that were built again their earlier privileges, except those that the files revoke. */
-const restorePrivileges = async (tx: Tx, { files }: Request, before: Privileges): Promise<void> => {
+const restorePrivileges = async (
+  tx: Tx,
+  { files }: Request,
+  { parts }: Build,
+  before: Privileges,
+): Promise<void> => {
   const after = await readPrivileges(tx);
-  const lost = new Set([...grantsOnlyIn(before, after), ...lostColumnGrants(before, after)]);
+  const lost = new Set([
+    ...grantsOnlyIn(before, after),
+    ...lostColumnGrants(before, after, columnNames(parts)),
+  ]);
   const missing = [...lost].filter(({ object }) => after.objects.has(object));
   const revoked = grantsOnlyIn(after, before).filter(
     ({ object, isDefault }) => isDefault && before.objects.has(object),
@@ -170,18 +179,19 @@ export const rebuild = async <Result>(
       return refusal;
     }
 
-    const privileges = await readPrivileges(tx);
     const owners = await ownerStatements(tx, dropped);
-    const values = await addedValues(tx, build.parts);
+    const changedColumns = await watchAddedColumns(tx, build.parts);
     const sequences = await usedSequences(tx, dropped);
+    const allPrivileges = await readPrivileges(tx);
 
     await dropAddedParts(tx, request, build);
     await dropObjects(tx, name, { dropped, owned: dropped });
     await dropUnusedSchemas(tx, request, objects);
     await forgetDropped(tx, name);
+    const privileges = await privilegesOfLocked(tx, allPrivileges);
 
     const result = await runFiles();
-    const changed = await changedColumns(tx, build.parts, values);
+    const changed = await changedColumns();
     if (changed.length > 0) {
       return {
         reason: `${changed.join(', ')} has values that the files do not give again. Save any that you need, and drop that column`,
@@ -191,7 +201,7 @@ export const rebuild = async <Result>(
     for (const sql of owners) {
       await runUnless(tx, sql, missingObject);
     }
-    await restorePrivileges(tx, request, privileges);
+    await restorePrivileges(tx, request, build, privileges);
     return { result, notices: await restartNotices(tx, sequences) };
   };
 
