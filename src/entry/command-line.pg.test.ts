@@ -40,7 +40,8 @@ it("a definition file's console.log does not precede a command's JSON", async ()
   const example = new URL('../../examples/models/giro-pj.ts', import.meta.url);
   await writeFile(
     join(folder, 'models/noisy.ts'),
-    `export { default } from '${example}'; console.log('loading'); new console.Console(process.stderr);`,
+    `export { default } from '${example}'; console.log('loading'); new console.Console(process.stderr);
+     import { info } from 'node:console'; info('imported'); console.dirxml('tree');`,
   );
 
   const { stdout, stderr } = lastro('model', 'list', '--json');

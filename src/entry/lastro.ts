@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { Console } from 'node:console';
 import { existsSync } from 'node:fs';
-import { enableCompileCache } from 'node:module';
+import { enableCompileCache, syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { findHome } from '../platform/home-dir.ts';
 import { serveCommands, warmArgument } from '../platform/jobs/warm-process.ts';
@@ -25,8 +25,9 @@ const { runCommandLine } = await import('./command-line.ts');
 const args = process.argv.slice(2);
 if (args.includes('--json')) {
   // A definition file may call `console.log`, whose text must not precede the JSON. Lastro itself never calls it.
-  const { log, info, debug, dir, table } = new Console(process.stderr);
-  Object.assign(console, { log, info, debug, dir, table });
+  const { log, info, debug, dir, dirxml, table } = new Console(process.stderr);
+  Object.assign(console, { log, info, debug, dir, dirxml, table });
+  syncBuiltinESMExports();
 }
 
 process.exitCode =
