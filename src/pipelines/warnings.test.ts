@@ -25,6 +25,18 @@ it.each<[Partial<PipelineInput>, string[]]>([
     ['source.pagination has no effect'],
   ],
   [
+    {
+      source: {
+        ...csvFile({ pathFrom: 'F' }),
+        options: { pathFrom: 'G' },
+        forSilver() {
+          return csvFile(this.options);
+        },
+      },
+    },
+    [],
+  ],
+  [
     { source: untyped(pgLogicalSource({ ...table, publication: 'p' }), { path: '/' }) },
     ['only to an HTTP source'],
   ],

@@ -5,6 +5,7 @@ import {
   type defineSqlModel,
   type Gold,
   type PipelineInput,
+  type PipelineKit,
 } from 'lastro';
 import type { Order } from 'lastro/client';
 import { decimalCents, z } from 'lastro/partners';
@@ -18,6 +19,11 @@ export const logged = (input: Parameters<typeof definePipeline>[0]) => {
 };
 
 export const wrapped: typeof definePipeline = (input: PipelineInput) => definePipeline({ ...input });
+
+export const inBrazil = (kit: PipelineKit): PipelineKit => ({
+  ...kit,
+  definePipeline: (input: PipelineInput) => kit.definePipeline({ zone: 'America/Sao_Paulo', ...input }),
+});
 
 export const asList = (model: Parameters<typeof defineSqlModel>[0]): Gold[] => [model];
 

@@ -69,6 +69,14 @@ const versionOf = async (path: string): Promise<string> => {
   return `${size}-${mtimeMs}`;
 };
 
+/** Warns of each field that the user added to the `given` source, because the adapted one lacks it. */
+const withLostFields = (adapted: CustomSource, given: object = {}): CustomSource => {
+  const lost = Object.keys(given).filter((field) => !(field in adapted));
+  const warnings = lost.map((field) => `source.${field} has no effect on the ${adapted.name}; remove it`);
+
+  return { ...adapted, definitionWarnings: [...(adapted.definitionWarnings ?? []), ...warnings] };
+};
+
 const sourceOf = (options: CsvFileOptions, silver: Silver | undefined): CustomSource => {
   const { pathFrom, optional = false, ...reader } = options;
   let open: Reading | undefined;
@@ -116,7 +124,9 @@ const sourceOf = (options: CsvFileOptions, silver: Silver | undefined): CustomSo
     definitionWarnings: unknownOptions('csvFile', options, readOptions, synonyms),
     // Do not retry: a second attempt would read the same file and fail in the same way.
     retry: { tries: 1 },
-    forSilver: (declared) => sourceOf(options, declared),
+    forSilver(declared) {
+      return withLostFields(sourceOf(options, declared), this);
+    },
     version: async (env) => (env[pathFrom] ? versionOf(env[pathFrom]).catch(() => null) : null),
     read: async ({ env, next, signal }) => {
       const path = env[pathFrom];

@@ -6,13 +6,11 @@ import { databaseSource } from '../database/database-source.ts';
 import { sourceFields, sourceSlice } from './column-rules.ts';
 import { csvFile } from './csv-file.ts';
 import {
-  type CustomSource,
   type Gold,
   type Pipeline,
   type PipelineDeclaration,
   reservedColumns,
   type Secret,
-  type Silver,
   type SilverColumn,
 } from './declaration.ts';
 import { goldErrors, shapeErrors } from './declaration-schema.ts';
@@ -164,18 +162,6 @@ const checkFreshness = ({ name, freshness, gold = [], silver }: PipelineDeclarat
   return errors;
 };
 
-/** `forSilver` builds a new source, which lacks any field that the user added to the given one. */
-const adaptedSource = (source: CustomSource, silver: Silver): CustomSource => {
-  const adapted = source.forSilver?.(silver) || source;
-  const lost = Object.keys(source).filter((field) => field !== 'forSilver' && !(field in adapted));
-  if (lost.length === 0) {
-    return adapted;
-  }
-
-  const warnings = lost.map((field) => `source.${field} has no effect on the ${adapted.name}; remove it`);
-  return { ...adapted, definitionWarnings: [...(adapted.definitionWarnings ?? []), ...warnings] };
-};
-
 // These functions also take shorthands, but programs that derive types from them rely on the full form. With two
 // merged declarations, `Parameters` reads the full form, while a call's errors are those of the shorthand.
 interface Definers {
@@ -209,7 +195,7 @@ export const definePipeline: Definers['pipeline'] = (input: PipelineShorthand) =
   const { source, silver } = declaration;
   return {
     ...declaration,
-    source: source.kind === 'custom' ? adaptedSource(source, silver) : source,
+    source: (source.kind === 'custom' && source.forSilver?.(silver)) || source,
     checked: true,
   };
 };
@@ -221,7 +207,18 @@ export const secret = (name: string, prefix?: string): Secret => ({ secret: name
  * Helpers passed to a pipeline file that cannot import from Lastro: `export default (kit) =>
  * kit.definePipeline({…})`.
  */
-export const pipelineKit = {
+export type PipelineKit = {
+  // An inferred type would be published as plain overloads, which a wrapper of the full form does not satisfy.
+  readonly definePipeline: typeof definePipeline;
+  readonly secret: typeof secret;
+  readonly csvFile: typeof csvFile;
+  readonly databaseSource: typeof databaseSource;
+  readonly pgCursorSource: typeof pgCursorSource;
+  readonly pgLogicalSource: typeof pgLogicalSource;
+  readonly z: typeof z;
+};
+
+export const pipelineKit: PipelineKit = {
   definePipeline,
   secret,
   csvFile,
@@ -229,9 +226,7 @@ export const pipelineKit = {
   pgCursorSource,
   pgLogicalSource,
   z,
-} as const;
-
-export type PipelineKit = typeof pipelineKit;
+};
 
 /**
  * Checks the definition of a SQL model that is kept apart from its pipeline, and returns it for the pipeline's `gold` list.
