@@ -25,6 +25,14 @@ export const inBrazil = (kit: PipelineKit): PipelineKit => ({
   definePipeline: (input: PipelineInput) => kit.definePipeline({ zone: 'America/Sao_Paulo', ...input }),
 });
 
+export const withTokenUrl = (kit: PipelineKit): PipelineKit => ({
+  ...kit,
+  definePipeline: (input) => {
+    console.log(input.source.kind === 'http' && input.source.auth?.url.env);
+    return kit.definePipeline(input);
+  },
+});
+
 export const asList = (model: Parameters<typeof defineSqlModel>[0]): Gold[] => [model];
 
 export class Files implements CustomSource {

@@ -32,7 +32,7 @@ const every = z.enum(['hour', 'day']);
 const retry = z.strictObject({ tries: whole(1), delayMs: whole(0), maxDelayMs: whole(0) }).optional();
 const secret = z.strictObject({ secret: z.string(), prefix: z.string().optional() });
 const url = z.url('expected a URL');
-const base = z.union([url, z.strictObject({ env: z.string(), default: url })]);
+const urlSetting = z.strictObject({ env: z.string(), default: url });
 const size = z.int().min(1);
 
 const end = {
@@ -79,13 +79,13 @@ const request = {
 
 const http = z.strictObject({
   kind: z.literal('http'),
-  base,
+  base: z.union([url, urlSetting]),
   ...request,
   headers: z.record(z.string(), z.union([z.string(), secret])).optional(),
   auth: z
     .strictObject({
       kind: z.literal('client_credentials'),
-      url: base,
+      url: urlSetting,
       id: secret,
       secret,
       scope: z.string().optional(),

@@ -1,6 +1,5 @@
 import type {
   BaseUrl,
-  ClientCredentials,
   ColumnOrigin,
   Gold,
   HttpSource,
@@ -22,12 +21,10 @@ export type HttpSourceInput = Omit<HttpSource, 'body' | 'parent'> &
     readonly parent?: Omit<ParentRequest, 'body'> & BodyInput;
   };
 
-/** An `HttpSourceInput` whose addresses may be plain URLs. */
-export type HttpSourceShorthand = Omit<HttpSourceInput, 'base' | 'auth'> & {
+/** An `HttpSourceInput` whose `base` may be a plain URL. */
+export type HttpSourceShorthand = Omit<HttpSourceInput, 'base'> & {
   /** A URL, or `{ env, default }` to let a variable override it. */
   readonly base: BaseUrl | string;
-  /** OAuth authentication. By default, only `headers` are sent. */
-  readonly auth?: Omit<ClientCredentials, 'url'> & { readonly url: BaseUrl | string };
 };
 
 export type SilverColumnInput = Omit<SilverColumn, 'from'> & {
@@ -52,7 +49,7 @@ export type PipelineInput = Omit<PipelineDeclaration, 'source' | 'silver'> & {
 };
 
 /**
- * What `definePipeline` accepts: a `PipelineInput` that may have plain URLs, and omit `incremental.of`. It is a separate
+ * What `definePipeline` accepts: a `PipelineInput` that may have a plain URL as `base`, and omit `incremental.of`. It is a separate
  * type because programs read those fields from a `PipelineInput`.
  */
 export type PipelineShorthand = Omit<PipelineInput, 'source' | 'gold'> & {
@@ -71,7 +68,7 @@ const normalizeUrl = (url: BaseUrl | string): BaseUrl =>
 
 const isNormal = (source: HttpSourceShorthand): source is HttpSource =>
   [source.body, source.parent?.body].every((body) => typeof body !== 'object') &&
-  [source.base, source.auth?.url].every((url) => typeof url !== 'string');
+  typeof source.base !== 'string';
 
 /** Pipelines that share a source object share a rate limit, so each source has one normal form. */
 const normalSources = new WeakMap<HttpSourceShorthand, HttpSource>();
@@ -81,11 +78,10 @@ const normalizeSource = (source: HttpSourceShorthand): HttpSource => {
     return source;
   }
 
-  const { base, auth, parent, ...request } = source;
+  const { base, parent, ...request } = source;
   const normal = normalSources.get(source) ?? {
     ...normalizeRequest(request),
     base: normalizeUrl(base),
-    ...(auth && { auth: { ...auth, url: normalizeUrl(auth.url) } }),
     ...(parent && { parent: normalizeRequest(parent) }),
   };
   normalSources.set(source, normal);
