@@ -77,3 +77,14 @@ it('a program reads the full fields of a definition that was written in shorthan
 
   expect(fieldsOf(definePipeline(shorthand))).toEqual(['https://api.example', 'no auth', 'dia']);
 });
+
+it('pipelines share a source with an object body, and so its rate limit, until that source is changed', () => {
+  const shared = { ...source, method: 'POST', path: '/orders', body: { active: true } };
+  const define = () => definePipeline({ ...declaration, source: shared }).source;
+
+  const orders = define();
+  expect(define()).toBe(orders);
+
+  shared.path = '/customers';
+  expect([orders, define()]).toMatchObject([{ path: '/orders' }, { path: '/customers' }]);
+});

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type {
   BaseUrl,
   ColumnOrigin,
@@ -70,7 +71,7 @@ const isNormal = (source: HttpSourceShorthand): source is HttpSource =>
   [source.body, source.parent?.body].every((body) => typeof body !== 'object') &&
   typeof source.base !== 'string';
 
-/** Pipelines that share a source object share a rate limit, so each source has one normal form. */
+/** Pipelines that share a source object share a rate limit, so a source keeps its normal form until it is changed. */
 const normalSources = new WeakMap<HttpSourceShorthand, HttpSource>();
 
 const normalizeSource = (source: HttpSourceShorthand): HttpSource => {
@@ -79,11 +80,14 @@ const normalizeSource = (source: HttpSourceShorthand): HttpSource => {
   }
 
   const { base, parent, ...request } = source;
-  const normal = normalSources.get(source) ?? {
+  const current = {
     ...normalizeRequest(request),
     base: normalizeUrl(base),
     ...(parent && { parent: normalizeRequest(parent) }),
   };
+
+  const earlier = normalSources.get(source);
+  const normal = earlier && isDeepStrictEqual(earlier, current) ? earlier : current;
   normalSources.set(source, normal);
   return normal;
 };
