@@ -3,7 +3,7 @@ import { ruleReader } from '../../platform/columns/read.ts';
 import { silverHash } from './code-hash.ts';
 import { silverRule } from './column-rules.ts';
 import type { PipelineDeclaration } from './declaration.ts';
-import { definePipeline } from './define.ts';
+import { definePipeline, defineSqlModel } from './define.ts';
 import type { PipelineInput, PipelineShorthand } from './input.ts';
 
 const source = { kind: 'http', base: { env: 'API', default: 'http://localhost' }, path: '/list' } as const;
@@ -78,8 +78,8 @@ it('a program reads the full fields of a definition that was written in shorthan
   expect(fieldsOf(definePipeline(shorthand))).toEqual(['https://api.example', 'no auth', 'dia']);
 });
 
-it('pipelines share a source with an object body, and so its rate limit, until that source is changed', () => {
-  const shared = { ...source, method: 'POST', path: '/orders', body: { active: true } };
+it('pipelines share a source with a plain URL, and so its rate limit, until that source is changed', () => {
+  const shared = { ...source, base: 'https://api.example', path: '/orders' };
   const define = () => definePipeline({ ...declaration, source: shared }).source;
 
   const orders = define();
@@ -87,4 +87,26 @@ it('pipelines share a source with an object body, and so its rate limit, until t
 
   shared.path = '/customers';
   expect([orders, define()]).toMatchObject([{ path: '/orders' }, { path: '/customers' }]);
+});
+
+it('each pipeline gets its own copy of a source with an object body', () => {
+  const shared = { ...source, method: 'POST', body: { active: true } };
+  const define = () => definePipeline({ ...declaration, source: shared }).source;
+
+  expect(define()).not.toBe(define());
+});
+
+it('gold models in their full form stay the objects of the file, with their getters and later changes', () => {
+  class Model {
+    name = 'ids';
+    key = ['id'];
+
+    get sql() {
+      return 'SELECT id FROM silver.contacts';
+    }
+  }
+  const gold = [new Model()];
+
+  expect(defineSqlModel(gold[0])).toBe(gold[0]);
+  expect(definePipeline({ ...declaration, gold }).gold).toBe(gold);
 });

@@ -64,32 +64,34 @@ const normalizeRequest = <Request extends BodyInput>({ body, ...request }: Reque
   ...(typeof body === 'object' && { jsonBody: body }),
 });
 
-const normalizeUrl = (url: BaseUrl | string): BaseUrl =>
-  typeof url === 'string' ? { env: '', default: url } : url;
-
-const isNormal = (source: HttpSourceShorthand): source is HttpSource =>
-  [source.body, source.parent?.body].every((body) => typeof body !== 'object') &&
+const hasFullBase = (source: HttpSourceShorthand): source is HttpSourceInput =>
   typeof source.base !== 'string';
 
-/** Pipelines that share a source object share a rate limit, so a source keeps its normal form until it is changed. */
-const normalSources = new WeakMap<HttpSourceShorthand, HttpSource>();
+/** Pipelines that share a source object share a rate limit, so a source keeps its expanded form until it is changed. */
+const expandedSources = new WeakMap<HttpSourceShorthand, HttpSourceInput>();
 
-const normalizeSource = (source: HttpSourceShorthand): HttpSource => {
-  if (isNormal(source)) {
+const expandBase = (source: HttpSourceShorthand): HttpSourceInput => {
+  if (hasFullBase(source)) {
     return source;
   }
 
-  const { base, parent, ...request } = source;
-  const current = {
-    ...normalizeRequest(request),
-    base: normalizeUrl(base),
-    ...(parent && { parent: normalizeRequest(parent) }),
-  };
+  const current = { ...source, base: { env: '', default: String(source.base) } };
+  const earlier = expandedSources.get(source);
+  const expanded = earlier && isDeepStrictEqual(earlier, current) ? earlier : current;
 
-  const earlier = normalSources.get(source);
-  const normal = earlier && isDeepStrictEqual(earlier, current) ? earlier : current;
-  normalSources.set(source, normal);
-  return normal;
+  expandedSources.set(source, expanded);
+  return expanded;
+};
+
+const hasNoObjectBody = (source: HttpSourceInput): source is HttpSource =>
+  typeof source.body !== 'object' && typeof source.parent?.body !== 'object';
+
+const normalizeSource = (source: HttpSourceInput): HttpSource => {
+  // Return the same object if possible. Pipelines that share a source object share a rate limit; a copy gets its own.
+  if (hasNoObjectBody(source)) return source;
+
+  const { parent, ...request } = source;
+  return { ...normalizeRequest(request), ...(parent && { parent: normalizeRequest(parent) }) };
 };
 
 const isList = (from: SilverColumnInput['from']): from is readonly string[] => Array.isArray(from);
@@ -102,9 +104,21 @@ const normalizeColumn = ({ from, ...column }: SilverColumnInput): SilverColumn =
   return { ...column, from: first, fallbackFrom: others.length > 0 ? others : undefined };
 };
 
-/** Programs may read `incremental.of` from a definition, so it defaults to the column. */
-export const normalizeGold = ({ incremental, ...gold }: GoldInput): Gold =>
-  incremental ? { ...gold, incremental: { ...incremental, of: incremental.of ?? incremental.column } } : gold;
+const isFullGold = (model: GoldInput): model is Gold =>
+  !model.incremental || model.incremental.of !== undefined;
+
+/**
+ * Programs may read `incremental.of` from a definition, so it defaults to the column. Any other model is not copied,
+ * because it may have getters, or be changed later.
+ */
+export const normalizeGold = (model: GoldInput): Gold => {
+  if (isFullGold(model)) {
+    return model;
+  }
+
+  const { incremental } = model;
+  return { ...model, incremental: incremental && { ...incremental, of: incremental.column } };
+};
 
 /**
  * Converts a user's input to the internal form: an object `body` moves to `jsonBody`, and `from: ['a', 'b']` becomes
@@ -118,8 +132,8 @@ export const normalizeInput = (input: PipelineShorthand): PipelineDeclaration =>
 
   return {
     ...rest,
-    ...(gold && { gold: gold.map(normalizeGold) }),
-    source: source.kind === 'http' ? normalizeSource(source) : source,
+    ...(gold && { gold: gold.every(isFullGold) ? gold : gold.map(normalizeGold) }),
+    source: source.kind === 'http' ? normalizeSource(expandBase(source)) : source,
     silver: { ...silver, columns: Object.fromEntries(columns) },
   };
 };
