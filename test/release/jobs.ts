@@ -169,7 +169,8 @@ const onNextDuckDb = (name: string, ...args: string[]): Job => ({
 const nextDuckDbJobs: Job[] = [
   onNextDuckDb('types', 'types'),
   onNextDuckDb('test', 'test'),
-  onNextDuckDb('slow', 'test:slow'),
+  onNextDuckDb('slow-1', 'test:slow', '--shard=1/2'),
+  onNextDuckDb('slow-2', 'test:slow', '--shard=2/2'),
   onNextDuckDb('next-day', 'next-day'),
 ];
 
