@@ -17,6 +17,7 @@ export const releases = {
   '0.8.0': '2ced3fe451379e54c6e30965c8099a608615928d',
   '0.9.0': 'c851698c21651a6770ce4a8b7a538b230c9486f2',
   '0.10.0': 'f5cfab989f8837b32019619bfc9e85e1f9dbb297',
+  '0.11.0': '49dcc0ffeb0a533a07ae252441361e87f4a88579',
 } as const;
 
 export type Version = keyof typeof releases;

@@ -1,5 +1,5 @@
 # Variables for Lastro's Terraform example `scheduled-task`, which runs one pass a day on Fargate.
-image            = { repository = "lastro", tag = "0.11.0" }
+image            = { repository = "lastro", tag = "0.12.0" }
 network          = { subnet_ids = ["subnet-0123456789abcdef0"], security_group_ids = ["sg-0123456789abcdef0"] }
 alerts_topic_arn = "arn:aws:sns:sa-east-1:111122223333:dados"
 
