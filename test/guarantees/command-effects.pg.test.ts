@@ -30,7 +30,7 @@ const declares = ({ options }: Command): boolean => options.some(({ long }) => l
 const inherits = ({ parent }: Command): boolean => parent !== null && (declares(parent) || inherits(parent));
 
 it('every command that inherits --dry-run previews, only reads, or refuses it', async () => {
-  const heirs = Object.entries(await registerCommands(root)).filter(
+  const heirs = Object.entries(await registerCommands()).filter(
     ([, command]) => inherits(command) && command.commands.length === 0,
   );
   const { accepting = [], refusing = [] } = Object.groupBy(heirs, ([, command]) =>

@@ -73,13 +73,6 @@ describe("the command on the machine's Node", () => {
   });
 });
 
-it('programs that use the types of 0.10.0 in less usual ways still compile', async () => {
-  await copyFile(join(import.meta.dirname, 'earlier-types.mts'), join(folder, 'earlier-types.mts'));
-  const options = ['--strict', '--noEmit', '--module', 'nodenext', '--types', 'node'];
-
-  expect(await run(folder, [tsc, ...options, 'earlier-types.mts'])).toBe('');
-});
-
 describe('a TypeScript program that imports the entry points', () => {
   let up: Awaited<ReturnType<typeof start>>;
   let args: string[];

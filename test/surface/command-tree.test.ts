@@ -1,7 +1,6 @@
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
 import { registerCommands } from './commands.ts';
-import { checkout } from './surface.ts';
 
 const withAction = new Set<Command>();
 
@@ -13,7 +12,7 @@ class Recording extends Command {
   }
 }
 
-const commands = Object.entries(await registerCommands(checkout, () => new Recording('lastro')));
+const commands = Object.entries(await registerCommands(() => new Recording('lastro')));
 
 /** Commands that have no result to print as JSON. */
 const withoutJson = {
@@ -23,7 +22,7 @@ const withoutJson = {
 };
 
 it('every command accepts --json', () => {
-  // A command inherits `--json` from its parent. surface.test.ts checks that each command then prints JSON.
+  // A command inherits `--json` from its parent.
   const accepts = (command: Command | null): boolean =>
     command !== null && (command.options.some(({ long }) => long === '--json') || accepts(command.parent));
   const missing = commands.filter(([, command]) => withAction.has(command) && !accepts(command));

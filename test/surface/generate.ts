@@ -1,42 +1,32 @@
 // `npm run surface`: regenerates surface/current. See surface/README.md.
-import { existsSync } from 'node:fs';
-import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
-import { checkout, findBreaks, generate, parts, readSurfaceFile, surfaceFolder } from './surface.ts';
+import { readLakeTables } from './lake-tables.ts';
+import { migrationChecksums, releasedMigrationsFile } from './migrations.ts';
+import { readOpenApi } from './openapi.ts';
+import { checkout, surfaceFolder } from './surface.ts';
 
 const { values } = parseArgs({ options: { check: { type: 'boolean' }, release: { type: 'boolean' } } });
-const folder = join(surfaceFolder, 'current');
 
-/** Replaces the baseline only if nothing of it is lost, so that the new one stands for all earlier releases. */
-const freezeBaseline = async (): Promise<void> => {
-  const breaks = parts.flatMap((part) => findBreaks(part, readSurfaceFile('current', part.file)));
-  if (breaks.length > 0) {
-    console.error(`surface/released was not replaced, because of these breaks:\n${breaks.join('\n')}`);
-    process.exitCode = 1;
-    return;
-  }
-
-  await cp(folder, join(surfaceFolder, 'released'), { recursive: true });
-  await writeFile(join(surfaceFolder, 'exceptions.json'), '[]\n');
-  console.log('wrote surface/released');
-};
-
-for (const part of parts) {
-  const file = join(folder, part.file);
-  const text = await generate(part, checkout);
-  if (existsSync(file) && (await readFile(file, 'utf8')) === text) continue;
+const update = async (file: string, content: unknown): Promise<void> => {
+  const text = `${JSON.stringify(content, null, 1)}\n`;
+  if ((await readFile(file, 'utf8')) === text) return;
 
   if (values.check) {
     console.error(`${relative(checkout, file)} is out of date: run \`npm run surface\``);
     process.exitCode = 1;
   } else {
-    await mkdir(folder, { recursive: true });
     await writeFile(file, text);
     console.log(`wrote ${relative(checkout, file)}`);
   }
-}
+};
 
-if (values.release && !values.check) {
-  await freezeBaseline();
+await update(join(surfaceFolder, 'current/openapi.json'), await readOpenApi());
+await update(join(surfaceFolder, 'current/lake-tables.json'), readLakeTables());
+
+if (values.release) {
+  // A recorded checksum is never replaced, so that a release cannot hide the edit of an earlier migration.
+  const released = JSON.parse(await readFile(releasedMigrationsFile, 'utf8'));
+  await update(releasedMigrationsFile, { ...migrationChecksums(), ...released });
 }

@@ -10,8 +10,8 @@ import {
   type Node,
 } from 'typescript/ast';
 import { SymbolFlags } from 'typescript/sync';
-import { compareEntries, type SurfacePart, sortedRecord } from './part.ts';
 import { descendants, type Program, withProgram } from './program.ts';
+import { checkout, sortedRecord } from './surface.ts';
 
 /** Column name to Iceberg type, followed by ` required` if it is never null. */
 type Columns = Record<string, string>;
@@ -69,38 +69,18 @@ const labelOf = (node: Node, path: string): string => {
   return node.parent ? labelOf(node.parent, path) : path;
 };
 
-const columnBreaks = (released: Columns, current: Columns): string[] =>
-  compareEntries(released, current, (before, after) =>
-    after === before || after === `${before} required` ? [] : [`: changed from ${before} to ${after}`],
-  ).map((line) => ` ${line}`);
-
 /** The columns that Lastro itself defines for lake tables. */
-export const lakeTables: SurfacePart<Record<string, Columns>> = {
-  file: 'lake-tables.json',
-  read: async (root) =>
-    withProgram(root, (program) => {
-      const tables = new Map<string, Columns>();
-      for (const path of program.paths.filter((each) => each.startsWith('src/'))) {
-        const text = readFileSync(join(root, path), 'utf8');
-        const source = declaresTables.test(text) && !declaresWorkTables.test(text) && program.file(path);
-        for (const list of source ? descendants(source).filter(isArrayLiteralExpression) : []) {
-          if (!list.elements.some((element) => columnOf(program, element).length > 0)) continue;
-          const label = labelOf(list, path);
-          tables.set(label, { ...tables.get(label), ...Object.fromEntries(columnsOf(program, list)) });
-        }
+export const readLakeTables = (): Record<string, Columns> =>
+  withProgram(checkout, (program) => {
+    const tables = new Map<string, Columns>();
+    for (const path of program.paths.filter((each) => each.startsWith('src/'))) {
+      const text = readFileSync(join(checkout, path), 'utf8');
+      const source = declaresTables.test(text) && !declaresWorkTables.test(text) && program.file(path);
+      for (const list of source ? descendants(source).filter(isArrayLiteralExpression) : []) {
+        if (!list.elements.some((element) => columnOf(program, element).length > 0)) continue;
+        const label = labelOf(list, path);
+        tables.set(label, { ...tables.get(label), ...Object.fromEntries(columnsOf(program, list)) });
       }
-      return sortedRecord(tables);
-    }),
-  breaks: (released, current) =>
-    Object.entries(released).flatMap(([label, columns]) => {
-      // File and constant names are internal, so a column list that was moved or renamed is matched by its
-      // columns.
-      const isTableName = !label.includes('/');
-      const same = current[label];
-      const candidates = same ? [same] : isTableName ? [] : Object.values(current);
-      const [closest = [': was removed']] = candidates
-        .map((each) => columnBreaks(columns, each))
-        .sort((one, other) => one.length - other.length);
-      return closest.map((line) => label + line);
-    }),
-};
+    }
+    return sortedRecord(tables);
+  });

@@ -8,7 +8,6 @@ export type Program = {
   /** The non-test TypeScript files in `src/` and `sandbox/`, relative to the checkout's root. */
   readonly paths: readonly string[];
   file(path: string): SourceFile | undefined;
-  pathOf(node: Node): string;
 };
 
 /** Loads a checkout into the type checker for the duration of `work`. Types are computed only on demand. */
@@ -25,7 +24,6 @@ export const withProgram = <Result>(root: string, work: (program: Program) => Re
         .filter((path) => /^(src|sandbox)\/.*(?<!\.test)\.ts$/.test(path))
         .sort(),
       file: (path) => project.program.getSourceFile(join(root, path)),
-      pathOf: (node) => relative(root, node.getSourceFile().fileName),
     });
   } finally {
     api.close();

@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { registerCommands } from '../../../test/surface/commands.ts';
@@ -52,8 +51,7 @@ describe('command groups', () => {
 });
 
 describe('declared effects', () => {
-  const allCommands = async () =>
-    Object.entries(await registerCommands(join(import.meta.dirname, '../../..')));
+  const allCommands = async () => Object.entries(await registerCommands());
 
   it('every command with an action declares its effect', async () => {
     const withAction = (await allCommands()).filter(([, command]) => command._actionHandler);
