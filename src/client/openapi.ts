@@ -1050,103 +1050,6 @@ export type OrderLegalHolds = {
 
 export type Withdrawal = { reason: string };
 
-export type UnsignedOrder = {
-  orderKey: string;
-  areaId: string;
-  contractId: string | null;
-  state:
-    | 'deciding'
-    | 'needs_review'
-    | 'awaiting_signatures'
-    | 'outdated'
-    | 'on_hold'
-    | 'signed'
-    | 'withdrawn'
-    | 'expired'
-    | 'refused'
-    | 'cancelled'
-    | 'timed_out'
-    | 'not_tracked';
-  status: 'draft' | 'processing' | 'completed' | 'failed';
-  verdict: 'quorum' | 'no_quorum' | 'undetermined' | null;
-  failureReason:
-    | 'no_representatives'
-    | 'all_reserved'
-    | 'no_channel_access'
-    | 'no_grouping'
-    | 'forbidden'
-    | 'no_rule'
-    | 'signers_not_enough'
-    | 'person_unknown'
-    | 'person_deceased'
-    | 'person_incapable'
-    | 'undetermined'
-    | 'abandoned'
-    | 'cancelada'
-    | null;
-  waiting: {
-    reason: 'waiting_partner' | 'needs_review';
-    partner: string | null;
-    cause?: 'unconfirmed_mandate';
-    rejectedOperation?: string;
-    since: string;
-    attempts: number;
-    nextAttemptAt: string | null;
-    others: number;
-  } | null;
-  platform: string;
-  signatureMethod: string;
-  power: string;
-  amountCents: number | null;
-  requester:
-    | { type: 'company'; document: string; name: string | null }
-    | { type: 'person'; document: string; name: string | null };
-  guarantors: (
-    | { type: 'company'; document: string; name: string | null }
-    | { type: 'person'; document: string; name: string | null }
-  )[];
-  furtherActs?: { power: string; party: string }[];
-  securesOwnDebt?: boolean;
-  createdAt: string;
-  decideBy: string;
-  decidedAt: string | null;
-  archivedAt: string | null;
-  signingState: 'awaiting_signatures' | 'signed' | 'withdrawn' | 'expired' | 'not_tracked' | null;
-  outdated: boolean;
-  hold: 'changed' | 'no_quorum' | 'needs_review' | 'source_unavailable' | null;
-  contradicted: boolean;
-  combinations: number | null;
-  progress: SigningProgress | null;
-  createdBy: { id: string; name: string | null };
-  updatedAt: string;
-  presentation: OrderPresentation;
-  signing: Signing | null;
-  remindable: boolean;
-  metadata: Record<string, unknown>;
-  signingUrl?: string;
-  contract?: { sha256: string; length: number };
-  certificate: string | null;
-  parties: OrderParty[];
-  evidence: { partner: string; receivedAt: string; sha256: string }[];
-  notifications: {
-    person: string | null;
-    name?: string | null;
-    template:
-      | 'signature_requested'
-      | 'order_refused'
-      | 'quorum_missing'
-      | 'order_withdrawn'
-      | 'order_expired'
-      | 'order_held';
-    channel: string | null;
-    sentAt: string;
-    status: 'sent' | 'delivered' | 'returned';
-    statusAt: string | null;
-  }[];
-  timeline: { type: string; at: string; by: string; name: string | null; detail: Record<string, unknown> }[];
-  notice?: string;
-};
-
 export type Decline = { document: string; reason?: string | null };
 
 export type SignatureReport = {
@@ -5039,7 +4942,7 @@ export type Api = {
     answer: OrderPage;
   };
   'POST /v1/orders': { query: { wait?: number }; body: NewOrder; answer: Order | CreatedOrder };
-  'POST /v1/orders/simulate': { query: { purpose?: string }; body: NewOrder; answer: Simulation };
+  'POST /v1/orders/simulate': { query: { purpose?: 'comparison' }; body: NewOrder; answer: Simulation };
   'GET /v1/orders/{orderKey}': { answer: Order };
   'POST /v1/orders/search': {
     body: {
@@ -5126,10 +5029,7 @@ export type Api = {
   'GET /v1/orders/{orderKey}/request': { answer: StoredRequest };
   'GET /v1/orders/{orderKey}/legal-holds': { answer: OrderLegalHolds };
   'POST /v1/orders/{orderKey}/withdraw': { body: Withdrawal; answer: Order };
-  'POST /v1/orders/{orderKey}/not-signed': {
-    body?: { reason?: string | null } | null;
-    answer: UnsignedOrder;
-  };
+  'POST /v1/orders/{orderKey}/not-signed': { body?: { reason?: string | null } | null; answer: Order };
   'POST /v1/orders/{orderKey}/decline': { body: Decline; answer: Order };
   'POST /v1/orders/{orderKey}/signatures': { body: SignatureReport; answer: Order };
   'POST /v1/orders/{orderKey}/extend': { body: Extension; answer: Order };

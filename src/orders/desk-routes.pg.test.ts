@@ -186,7 +186,7 @@ describe("a company's rules", () => {
       const body = { ...input, act: { ...input.act, amountCents: 12_500_000 } };
       const decider = await desk.token('CRD01', 'quorum:decide');
       const decided = await desk.call<QuorumOutput>('POST', '/v1/quorum/decisions', { as: decider, body });
-      const simulated = await desk.call('POST', '/v1/orders/simulate?purpose=precheck&purpose=audit', {
+      const simulated = await desk.call('POST', '/v1/orders/simulate', {
         body: orderOf(key),
       });
       const { verdict, reasons, people, coalitions } = requester(simulated.body).decision;

@@ -93,12 +93,9 @@ const messagesQuery = z.strictObject({
 
 const simulationQuery = z.object({
   purpose: z
-    .string()
+    .literal('comparison')
     .optional()
-    .catch(undefined)
-    .describe(
-      '`comparison` leaves the calls to partners out of the cost per order. Other values are ignored.',
-    ),
+    .describe('`comparison` leaves the calls to partners out of the cost per order.'),
 });
 
 /** The routes of orders and their messages. */

@@ -93,7 +93,7 @@ export const followChanges = async (deps: FollowDeps, limit = ordersPerRound.sma
   return hasMoreChanges || orderKeys.length > 0;
 };
 
-/** Repeats hourly, because a partner may be down, and an earlier release may still decide orders during a deployment. */
+/** Repeats hourly, because a partner may be down. */
 const watchUpgrade = async (deps: FollowDeps, signal: AbortSignal): Promise<void> => {
   while (!signal.aborted) {
     await checkEarlierDecisions(deps, signal).catch((err: unknown) =>

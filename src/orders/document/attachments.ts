@@ -48,8 +48,7 @@ export const attachmentsOf = async (
   );
   const proofs = actViews(order).map((party, index) => {
     const label = partyLabel(order, party);
-    // The file name of the order's main certificate has no numeric suffix, for compatibility with earlier
-    // PDFs.
+    // The file name of the order's main certificate has no numeric suffix.
     const suffix = party.certificate === certificate ? '' : `-${index + 1}`;
     return {
       certificate: jws(

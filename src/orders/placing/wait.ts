@@ -13,8 +13,6 @@ export const waitQuery = z.object({
     .number()
     .min(0)
     .default(0)
-    // Releases up to 0.4 ignore this parameter, so no value is refused.
-    .catch(0)
     .describe(`Seconds to wait for the decision. More than ${maxWaitSeconds} counts as ${maxWaitSeconds}.`),
 });
 

@@ -43,14 +43,17 @@ describe('waiting for the decision', () => {
     expect(added).toBeLessThan((performance.now() - start) / 1_000 - 0.49);
   });
 
-  it('returns the draft if the time runs out, or if `wait` is no number', async () => {
+  it('returns the draft if the time runs out', async () => {
     const late = await place('?wait=0.1', orderOf('contradictory_answer'));
 
     expect([late.status, late.body.status]).toEqual([201, 'draft']);
-    expect(await place('?wait=soon', orderOf('alone'))).toMatchObject({
-      status: 201,
-      body: { status: 'draft' },
-    });
+  });
+
+  it.each(['soon', '-1'])('refuses `wait=%s`', async (wait) => {
+    const response = await place(`?wait=${wait}`, orderOf('alone'));
+
+    expect(response.status).toBe(422);
+    expect(response.text).toContain('wait');
   });
 });
 

@@ -117,9 +117,13 @@ describe('a signer who declines', () => {
   });
 });
 
-it('not-signed still ends the whole order, and says that it ignored a document', async () => {
-  const { body } = await post(await place(), 'not-signed', { document: people[first] });
-  expect(body).toMatchObject({ state: 'withdrawn', notice: expect.stringContaining('/decline') });
+it("not-signed refuses one person's document, because it would end the whole order", async () => {
+  const orderKey = await place();
+  const response = await post(orderKey, 'not-signed', { document: people[first] });
+
+  expect(response.status).toBe(422);
+  expect(response.body).toMatchObject({ violations: [{ pointer: '/document' }] });
+  expect((await desk.order(orderKey)).state).toBe('awaiting_signatures');
 });
 
 it('a signer who is reported twice counts once in the order and its messages', async () => {

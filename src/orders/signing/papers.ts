@@ -83,9 +83,6 @@ export const insertPaper = async (
   );
   if ((await listPapers(tx, orderKey)).length > maxPapers)
     throw new Problem('conflict', `The order already has ${maxPapers} papers, which is the limit.`);
-  // Cancel any pending deletion of the file. If Lastro were downgraded, the earlier release would not see the
-  // reference in `papeis_assinados` and would delete the file.
-  await tx.query('DELETE FROM documentos_a_remover WHERE hash_sha256 = $1', [file.sha256]);
   return rowCount === 1;
 };
 

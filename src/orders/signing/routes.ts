@@ -32,19 +32,10 @@ const withdrawalSchema = z
   })
   .meta({ title: 'Withdrawal', examples: [{ reason: 'O cliente desistiu da operação.' }] });
 
-// Anything else in the body is ignored, because releases up to 0.4 accept any body.
 const notSignedSchema = z
-  .looseObject({ reason: optional(reasonSchema) })
-  .nullable()
-  .catch(null)
+  .strictObject({ reason: optional(reasonSchema) })
+  .nullish()
   .meta({ examples: [{ reason: 'Os sócios recusaram a taxa.' }] });
-
-const ignoredDocument =
-  "`document` was ignored: this route ends the whole order. For one person's refusal, use POST /v1/orders/{orderKey}/decline.";
-
-const notSignedOrderSchema = orderSchema
-  .extend({ notice: z.string().optional().describe('Says that a `document` in the request was ignored.') })
-  .meta({ title: 'UnsignedOrder', examples: orderSchema.meta()?.examples });
 
 const reportSchema = signatureReportSchema.meta({
   title: 'SignatureReport',
@@ -89,7 +80,6 @@ const addEndings = (app: Parameters<Routes>[0], deps: CertifyingDeps): void => {
     '/v1/orders/:orderKey/not-signed',
     operation('orders:write', {
       ...onOrder,
-      response: { 200: notSignedOrderSchema },
       body: notSignedSchema,
       'x-optional-body': true,
       operationId: 'reportUnsigned',
@@ -97,12 +87,11 @@ const addEndings = (app: Parameters<Routes>[0], deps: CertifyingDeps): void => {
       summary: 'Report that a completed order was not signed',
       description: "Ends the whole order, for every signer. For one person's refusal, use `decline`.",
     }),
-    async (request) => {
-      const { body, params } = request;
-      const withdrawal = { cause: 'not_signed', reason: body?.reason || null } as const;
-      const order = await withdrawOrder(deps, readerOf(deps, request), params.orderKey, withdrawal);
-      return body?.['document'] === undefined ? order : { ...order, notice: ignoredDocument };
-    },
+    async (request) =>
+      withdrawOrder(deps, readerOf(deps, request), request.params.orderKey, {
+        cause: 'not_signed',
+        reason: request.body?.reason || null,
+      }),
   );
   app.post(
     '/v1/orders/:orderKey/decline',

@@ -105,28 +105,28 @@ describe('withdrawal', () => {
     expect((await messagesOf(orderKey)).at(-1)).toMatchObject({ cause: 'not_signed', reason });
   });
 
-  it('`not-signed` accepts any body, as release 0.4.0 does', async () => {
-    const { orderKey } = await desk.decide(orderOf('alone'));
-    const authorization = `Bearer ${await desk.token('CRD01', 'orders:write')}`;
-    const headers = { authorization, 'content-type': 'application/json' };
+  it.each(['', 'null', '{}', '{"reason":""}', '{"reason":null}'])(
+    '`not-signed` needs no reason: %j',
+    async (body) => {
+      const { orderKey } = await desk.decide(orderOf('alone'));
+      const authorization = `Bearer ${await desk.token('CRD01', 'orders:write')}`;
+      const headers = { authorization, 'content-type': 'application/json' };
 
-    for (const body of ['', 'null', '{}', '[]', '{"reason":7}', '{"reason":"","document":"52998224725"}']) {
       const response = await fetch(`${desk.url}/v1/orders/${orderKey}/not-signed`, {
         method: 'POST',
         headers,
         body,
       });
       expect(await response.json()).toMatchObject({ signing: { withdrawal: { reason: null } } });
-    }
-  });
+    },
+  );
 
-  it('treats a `not-signed` event written by an older release during an upgrade as a withdrawal', async () => {
+  it('`not-signed` refuses an invalid body, and leaves the order open', async () => {
     const { orderKey } = await desk.decide(orderOf('alone'));
-    await desk.db.query(
-      `INSERT INTO eventos_envelope (envelope_id, tipo_evento, data_evento, autor) VALUES ($1, 'not_signed', now(), 'old')`,
-      [orderKey],
-    );
-    expect((await desk.order(orderKey)).signingState).toBe('withdrawn');
+
+    for (const body of [[], { reason: 7 }, { motivo: 'Desistiu.' }])
+      expect((await post(orderKey, 'not-signed', body)).status).toBe(422);
+    expect((await desk.order(orderKey)).signingState).toBe('awaiting_signatures');
   });
 
   it.each(['withdraw', 'signatures', 'revalidate'])(

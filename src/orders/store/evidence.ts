@@ -6,7 +6,7 @@ import { jsonRows } from './columns.ts';
 
 // If a query gets the same response as the time before, only the time is added to the stored row: it proves that the
 // powers had not changed by then. The view `evidence_receipts` has one row for each time. A response that returns after
-// a different one starts a new row, because release 0.4.0 takes the newest row to be the one in force.
+// a different one starts a new row, so the newest row is the one in force.
 
 type OrderEvidence = { orderKey: string; items: readonly EvidenceItem[] };
 
