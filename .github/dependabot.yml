@@ -2,7 +2,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    directories: [/, /infra, /site]
+    directories: [/, /site]
     schedule:
       interval: weekly
     groups:

@@ -1,5 +1,6 @@
 import { arnKinds, policies } from './permissions.ts';
 import { database, environment, placeholders, ports, secrets, upgradeEnvironment } from './settings.ts';
+import { sizes } from './sizes.ts';
 
 /** The longest backup retention that Aurora offers. */
 const backupKeepDays = 35;
@@ -20,7 +21,7 @@ const service = (name: keyof typeof ports, diskGiB: number) => ({
  * An S3 lifecycle rule. No property is optional, because all elements of a Terraform list must have the same
  * type.
  */
-export type LifecycleRule = {
+type LifecycleRule = {
   readonly id: string;
   readonly prefix: string;
   readonly expiration_days: number | null;
@@ -76,10 +77,7 @@ const metrics = {
   active_region: { name: 'lastro_region_active', dimensions: { service: 'api' }, statistic: 'Maximum' },
 } as const;
 
-/**
- * What the CDK app and the Terraform module have in common. The CDK app imports it; the module reads
- * `infra/terraform/generated/deployment.json`, which `generate.ts` writes from it.
- */
+/** The Terraform module reads this as `infra/terraform/generated/deployment.json`, which `generate.ts` writes. */
 export const deployment = {
   placeholders,
   arn_kinds: arnKinds,
@@ -87,6 +85,7 @@ export const deployment = {
   environment,
   upgrade_environment: upgradeEnvironment,
   secrets,
+  sizes,
   container: {
     user: '1000:1000',
     // The longest stop timeout that Fargate allows, so that running requests and jobs can finish.
@@ -131,17 +130,6 @@ export const deployment = {
     ],
   },
   athena_results_prefix: 'scratch/athena/',
-  // The tables that exist in Glue once the first order is placed, and so can be shared through Lake
-  // Formation. Any other table appears only when it gets its first row.
-  first_order_tables: [
-    'gold.envelopes',
-    'gold.etapas_envelope',
-    'gold.consultas_parceiros',
-    'gold.areas',
-    'gold.plataformas',
-    'gold.meios_assinatura',
-    'gold.status_envelope',
-  ],
   lifecycle,
   metrics,
 } as const;

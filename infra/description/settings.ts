@@ -62,7 +62,7 @@ export const database = { name: 'lastro', owner: 'lastro', role: 'lastro_desk' }
 const databaseUrl = (role: string): string =>
   `postgres://${role}@${slot('database_host')}:${slot('database_port')}/${database.name}?sslmode=verify-full&sslrootcert=/app/rds.pem`;
 
-/** Settings derived from the deployed resources. They override the `settings` in `infra/installation.ts`. */
+/** Settings derived from the deployed resources. They override the module's `settings`. */
 export const environment = settingsOf({
   DATABASE_URL: `${databaseUrl(database.role)}&passwordfrom=aws-iam`,
   MIGRATE_AT_START: 'false',
@@ -93,7 +93,7 @@ export const environment = settingsOf({
 
 /**
  * The environment of the schema upgrade task, which connects as the tables' owner, with the password in
- * PGPASSWORD. The task also gets the `settings` in `infra/installation.ts`.
+ * PGPASSWORD. The task also gets the module's `settings`.
  */
 export const upgradeEnvironment = settingsOf({
   DATABASE_URL: databaseUrl(database.owner),

@@ -12,7 +12,6 @@ import {
   SQSClient,
 } from '@aws-sdk/client-sqs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { deployment } from '../../infra/description/deployment.ts';
 import { sandboxOrder } from '../../sandbox/orders.ts';
 import { type Sandbox, startSandbox } from '../../sandbox/sandbox.ts';
 import { mintToken } from '../../sandbox/token.ts';
@@ -203,7 +202,17 @@ describe('Lastro on the Terraform module, with IAM enforced', () => {
   it('publishes the gold tables to Glue after the first order, and the API can query them', async () => {
     const tables = await waitLong(async () => {
       const found = await tablesInGlue('gold');
-      expect(Object.keys(found)).toEqual(expect.arrayContaining([...deployment.first_order_tables]));
+      expect(Object.keys(found)).toEqual(
+        expect.arrayContaining([
+          'gold.envelopes',
+          'gold.etapas_envelope',
+          'gold.consultas_parceiros',
+          'gold.areas',
+          'gold.plataformas',
+          'gold.meios_assinatura',
+          'gold.status_envelope',
+        ]),
+      );
       return found;
     });
     expect(tables['gold.envelopes'].metadata_location).toMatch(`s3://${outputs.store_bucket}/warehouse/`);

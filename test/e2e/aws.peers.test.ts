@@ -7,7 +7,6 @@ import {
 } from '@aws-sdk/client-sqs';
 import type pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { eventSource, resultsOf } from '../../infra/cdk/results.ts';
 import { register as registerSecrets } from '../../src/entry/commands/secrets.ts';
 import { glueCatalog } from '../../src/lake/catalog/glue.ts';
 import { parseTableName } from '../../src/lake/iceberg/catalog.ts';
@@ -79,7 +78,8 @@ describe('result delivery through SQS and EventBridge', () => {
     const areas = await Promise.all(
       ['CRD01', 'CMB02'].map(async (area) => {
         const queue = await createQueue(area);
-        await aws.call('AWSEvents.PutRule', { Name: area, EventPattern: JSON.stringify(resultsOf(area)) });
+        const pattern = { source: ['lastro'], detail: { areaId: [area] } };
+        await aws.call('AWSEvents.PutRule', { Name: area, EventPattern: JSON.stringify(pattern) });
         await aws.call('AWSEvents.PutTargets', { Rule: area, Targets: [{ Id: area, Arn: queue.arn }] });
         return queue;
       }),
@@ -92,15 +92,15 @@ describe('result delivery through SQS and EventBridge', () => {
     sqs.close();
     expect(await receive(results.url)).toEqual([body]);
 
-    // Forward the SQS message to EventBridge, as the EventBridge pipe in infra/cdk/events.ts does.
-    const entry = { Source: eventSource, DetailType: 'order.decided', Detail: body };
+    // Forward the SQS message to EventBridge, as the EventBridge pipe in infra/terraform/events.tf does.
+    const entry = { Source: 'lastro', DetailType: 'order.decided', Detail: body };
     await aws.call('AWSEvents.PutEvents', { Entries: [entry] });
     const [own = '', others = ''] = areas.map(({ url }) => url);
     const [event] = await eventually('the event', async () => {
       const events = await receive(own);
       return events.length > 0 ? events : undefined;
     });
-    expect(JSON.parse(event ?? '')).toMatchObject({ source: eventSource, detail: JSON.parse(body) });
+    expect(JSON.parse(event ?? '')).toMatchObject({ source: 'lastro', detail: JSON.parse(body) });
     expect(await receive(others)).toEqual([]);
     client.destroy();
   });

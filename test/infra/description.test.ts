@@ -3,15 +3,13 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { deployment } from '../../infra/description/deployment.ts';
 import { collectorConfig, managedRules } from '../../infra/description/monitoring.ts';
-import { arnKinds, calls } from '../../infra/description/permissions.ts';
-import { type Arns, renderPolicy, renderSettings, type Values } from '../../infra/description/render.ts';
+import { calls } from '../../infra/description/permissions.ts';
 import { parseConfig } from '../../src/platform/config.ts';
 import { bytesOf } from '../../src/platform/duckdb/session.ts';
 import { keepAliveTimeoutMs, searchTimeoutMs } from '../../src/platform/http/timeouts.ts';
 import { isTest, isTypeScript, readTree } from '../tree/source-tree.ts';
 
 const { policies } = deployment;
-const noArns = Object.fromEntries(Object.keys(arnKinds).map((kind) => [kind, []])) as unknown as Arns;
 const actionsOn = (role: keyof typeof policies, kind: string): string[] =>
   policies[role].filter(({ on }) => on === kind).flatMap(({ actions }) => actions);
 
@@ -114,24 +112,20 @@ describe('IAM policies', () => {
     expect(JSON.stringify(policies)).not.toContain('s3:PutLifecycleConfiguration');
   });
 
-  it("the IAM policies allow a Kinesis stream's KMS key only for that stream, and omit statements without a resource", () => {
-    const streams = ['arn:aws:kinesis:sa-east-1:123456789012:stream/cards'];
-    const keys = ['arn:aws:kms:sa-east-1:123456789012:key/*'];
-    expect(renderPolicy(policies.worker, { ...noArns, streams, stream_keys: keys })).toEqual([
-      expect.objectContaining({ Sid: 'Streams', Resource: streams }),
+  it("the IAM policies allow a Kinesis stream's KMS key only for that stream", () => {
+    expect(policies.worker.filter(({ on }) => on === 'stream_keys')).toMatchObject([
       {
-        Sid: 'StreamKeys',
-        Effect: 'Allow',
-        Action: ['kms:Decrypt'],
-        Resource: keys,
-        Condition: { StringEquals: { 'kms:EncryptionContext:aws:kinesis:arn': streams } },
+        actions: ['kms:Decrypt'],
+        conditions: [
+          { test: 'StringEquals', variable: 'kms:EncryptionContext:aws:kinesis:arn', on: 'streams' },
+        ],
       },
     ]);
   });
 });
 
 describe('deployment settings', () => {
-  const values: Values = {
+  const values = {
     region: 'sa-east-1',
     database_host: 'lastro.cluster.example',
     database_port: '5433',
@@ -156,9 +150,10 @@ describe('deployment settings', () => {
     lease_region: 'us-west-2',
   };
   const all = deployment.environment;
+  const filled = (text) => text.replaceAll(/\$\{(\w+)\}/g, (_, name) => values[name]);
 
   it('the rendered deployment settings parse as a valid Lastro configuration', () => {
-    const environment = renderSettings(all, values);
+    const environment = Object.fromEntries(all.map(({ name, value }) => [name, filled(value)]));
     expect(environment['OIDC_IDENTITY_FILE']).toBe(values.oidc_identity);
     const config = parseConfig(environment);
     expect(config).toMatchObject({
@@ -170,11 +165,10 @@ describe('deployment settings', () => {
   });
 
   it('omits the region lease and replica bucket settings in a single-region deployment', () => {
-    const names = Object.keys(renderSettings(all, { ...values, lease_bucket: '', replica_bucket: '' }));
-    expect(all.map(({ name }) => name).filter((name) => !names.includes(name))).toEqual([
-      'OBJECT_STORE_REPLICAS',
-      'REGION_LEASE',
-    ]);
+    const omitted = all.filter(
+      ({ uses }) => uses.includes('lease_bucket') || uses.includes('replica_bucket'),
+    );
+    expect(omitted.map(({ name }) => name)).toEqual(['OBJECT_STORE_REPLICAS', 'REGION_LEASE']);
   });
 });
 

@@ -50,9 +50,9 @@ afterAll(() => opened.disposeAsync());
 
 const isExported = (name: string): boolean => samples.some((line) => line.startsWith(`${name}{`));
 
-it('an idle process exports every metric that the Terraform and CDK code refers to, or whose absence fires an alert', async () => {
+it('an idle process exports every metric that the Terraform module refers to, or whose absence fires an alert', async () => {
   const infra = join(import.meta.dirname, '../../infra');
-  const exclude = ['node_modules', 'cdk.out', '**/.terraform'];
+  const exclude = ['**/.terraform'];
   const files = await Array.fromAsync(glob('**/*.{ts,tf,hcl,json}', { cwd: infra, exclude }), (path) =>
     readFile(join(infra, path), 'utf8'),
   );

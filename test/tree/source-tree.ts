@@ -8,16 +8,7 @@ export type SourceFile = { readonly path: string; readonly text: string };
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /** Folders with third-party, generated or fixture content. */
-const ignored = new Set([
-  'node_modules',
-  '.git',
-  '.lastro',
-  '.data',
-  'coverage',
-  'dist',
-  'fixtures',
-  'cdk.out',
-]);
+const ignored = new Set(['node_modules', '.git', '.lastro', '.data', 'coverage', 'dist', 'fixtures']);
 const textual = /\.(ts|tsx|js|mjs|json|md|sql|sh|yml|yaml|html|css|txt)$|^(?:LICENSE|run)$/;
 
 /** Reads every source text file in the given folders (default: the whole checkout). */
