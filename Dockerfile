@@ -18,7 +18,7 @@ RUN NODE_USE_ENV_PROXY=1 node infra/image/rds-authorities.js "$RDS_BUNDLE" > rds
 # A repository, or the file of DuckDB's httpfs extension. If it is empty or fails, the build warns and goes on.
 ARG HTTPFS_FROM=https://extensions.duckdb.org
 RUN sh infra/image/extension.sh "$HTTPFS_FROM" /build/extensions
-RUN sh infra/image/prune.sh && sh infra/image/forward.sh forwarding
+RUN sh infra/image/prune.sh
 
 FROM ${NODE_IMAGE}
 # A bank's scanner finds what nobody needs: the package managers.
@@ -32,7 +32,7 @@ COPY --from=build /build/node_modules node_modules
 COPY --from=build /build/extensions extensions
 COPY --from=build /build/bin bin
 COPY --from=build /build/dist dist
-COPY --from=build /build/forwarding .
+RUN ln -s dist/monitoring monitoring
 ENV NODE_ENV=production LASTRO_HOME=/var/lib/lastro LASTRO_HOST=0.0.0.0 DUCKDB_EXTENSIONS=/app/extensions
 # With these, Fargate gives the folders to their owner here; everything else may be read-only.
 VOLUME ["/var/lib/lastro", "/tmp"]
