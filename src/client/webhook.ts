@@ -1,21 +1,9 @@
 import { Buffer } from 'node:buffer';
 import { Webhook, WebhookVerificationError } from 'standardwebhooks';
-import type { Message, WebhookTest } from './openapi.ts';
+import type { Message } from './openapi.ts';
 
 /** What `POST /v1/receivers/test` sends. */
-type TestMessage = {
-  type: 'test';
-  id: string;
-  at: string;
-  /**
-   * @deprecated The server never sends this field. It is declared so that programs written for 0.3.0 compile.
-   */
-  arrived: WebhookTest['arrived'];
-  /** @deprecated The server never sends this field. */
-  milliseconds: WebhookTest['milliseconds'];
-  /** @deprecated The server never sends this field. */
-  error: WebhookTest['error'];
-};
+type TestMessage = { type: 'test'; id: string; at: string };
 
 /** The body of a webhook. Later versions may add types, so ignore those that you do not know. */
 export type WebhookMessage = Message | TestMessage;

@@ -60,8 +60,7 @@ type TableReaders = { readonly table: string; readonly readers: string | undefin
 
 export type PipelineRun = {
   readonly pipeline: string;
-  /** `attemptId` is the name that release 0.1.0 gave `runId`. */
-  readonly windows: readonly (WindowOutcome & { readonly attemptId: string })[];
+  readonly windows: readonly WindowOutcome[];
   readonly gold: readonly GoldOutcome[];
   /**
    * Gold models of other pipelines that read this pipeline's tables and could not be built. Absent if there
@@ -113,7 +112,7 @@ export const runPipeline = (
 
     return {
       pipeline: pipeline.name,
-      windows: windows.map((each) => ({ ...each, attemptId: each.runId })),
+      windows,
       gold,
       ...(refreshed?.failures.length ? { goldFailures: refreshed.failures } : {}),
       ...(checkFailures.length > 0 ? { checkFailures } : {}),

@@ -1,5 +1,4 @@
 import { assistKind } from '../platform/jobs/run-tasks.ts';
-import type { Run } from '../platform/jobs/runs.ts';
 import type { Window } from '../platform/ledger/ledger.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
 import { layoutHash, silverHash } from './definition/code-hash.ts';
@@ -54,25 +53,6 @@ export type RunDetails = {
   readonly file?: string | undefined;
   readonly inputHash?: string;
   readonly snapshots?: RunSnapshots;
-};
-
-/**
- * A run as `pipeline status` prints it: the stored run, plus the fields that release 0.1.0 printed, for
- * compatibility.
- */
-export const runView = (run: Run) => {
-  const { window = null, codeHash = '', inputHash = null, snapshots = null } = run.details as RunDetails;
-  const report = run.counts as RunReport | null;
-  return {
-    ...run,
-    attemptId: run.runId,
-    pipeline: run.subject,
-    window,
-    codeHash,
-    inputHash,
-    report,
-    snapshots,
-  };
 };
 
 /** The details that say which definition a run used. */

@@ -15,13 +15,7 @@ import {
 } from './declaration.ts';
 import { goldErrors, shapeErrors } from './declaration-schema.ts';
 import { httpSourceErrors, requestSlices } from './http-faults.ts';
-import {
-  type GoldInput,
-  normalizeGold,
-  normalizeInput,
-  type PipelineInput,
-  type PipelineShorthand,
-} from './input.ts';
+import { type GoldInput, normalizeGold, normalizeInput, type PipelineShorthand } from './input.ts';
 import { readsFullLists, returnsChanges } from './windows.ts';
 
 const columnShape = /^[a-z][a-z0-9_]*$/;
@@ -162,22 +156,11 @@ const checkFreshness = ({ name, freshness, gold = [], silver }: PipelineDeclarat
   return errors;
 };
 
-// These functions also take shorthands, but programs that derive types from them rely on the full form. With two
-// merged declarations, `Parameters` reads the full form, while a call's errors are those of the shorthand.
-interface Definers {
-  pipeline(input: PipelineShorthand): Pipeline;
-  sqlModel(model: GoldInput): Gold;
-}
-interface Definers {
-  pipeline(input: PipelineInput): Pipeline;
-  sqlModel(model: Gold): Gold;
-}
-
 /**
  * Validates a declaration. A pipeline file exports the result as its default.
  * @throws ExpectedError listing all validation errors
  */
-export const definePipeline: Definers['pipeline'] = (input: PipelineShorthand) => {
+export const definePipeline = (input: PipelineShorthand): Pipeline => {
   const errors = shapeErrors(input);
   try {
     errors.push(...checkConsistency(normalizeInput(input)));
@@ -208,7 +191,6 @@ export const secret = (name: string, prefix?: string): Secret => ({ secret: name
  * kit.definePipeline({…})`.
  */
 export type PipelineKit = {
-  // An inferred type would be published as plain overloads, which a wrapper of the full form does not satisfy.
   readonly definePipeline: typeof definePipeline;
   readonly secret: typeof secret;
   readonly csvFile: typeof csvFile;
@@ -232,7 +214,7 @@ export const pipelineKit: PipelineKit = {
  * Checks the definition of a SQL model that is kept apart from its pipeline, and returns it for the pipeline's `gold` list.
  * @throws ExpectedError naming everything that is wrong
  */
-export const defineSqlModel: Definers['sqlModel'] = (model: GoldInput) => {
+export const defineSqlModel = (model: GoldInput): Gold => {
   const errors = goldErrors(model);
   if (errors.length > 0) throw new ExpectedError(`SQL model ${model.name}:\n  ${errors.join('\n  ')}`);
   return normalizeGold(model);

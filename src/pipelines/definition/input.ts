@@ -49,10 +49,7 @@ export type PipelineInput = Omit<PipelineDeclaration, 'source' | 'silver'> & {
   };
 };
 
-/**
- * What `definePipeline` accepts: a `PipelineInput` that may have a plain URL as `base`, and omit `incremental.of`. It is a separate
- * type because programs read those fields from a `PipelineInput`.
- */
+/** What `definePipeline` accepts: a `PipelineInput` that may have a plain URL as `base`, and omit `incremental.of`. */
 export type PipelineShorthand = Omit<PipelineInput, 'source' | 'gold'> & {
   readonly source: Exclude<Source, HttpSource> | HttpSourceShorthand;
   readonly gold?: readonly GoldInput[];
@@ -108,7 +105,7 @@ const isFullGold = (model: GoldInput): model is Gold =>
   !model.incremental || model.incremental.of !== undefined;
 
 /**
- * Programs may read `incremental.of` from a definition, so it defaults to the column. Any other model is not copied,
+ * `incremental.of` defaults to the column, and is part of the stored query hash. Any other model is not copied,
  * because it may have getters, or be changed later.
  */
 export const normalizeGold = (model: GoldInput): Gold => {

@@ -8,7 +8,7 @@ import { dueWindows } from '../due-windows.ts';
 import type { GoldNode } from '../gold/gold-graph.ts';
 import { findOutdated } from '../outdated/outdated.ts';
 import { failingChecks } from '../quality/outcomes.ts';
-import { isModelChanged, pipelineKind, runView } from '../runs.ts';
+import { isModelChanged, pipelineKind } from '../runs.ts';
 import { withLazySession } from '../session.ts';
 import { countQuarantine } from '../transform/4-commit/quarantine.ts';
 import { readLostFields } from '../transform/lost-fields.ts';
@@ -80,9 +80,7 @@ export const pipelineStatus = async (deps: PipelineDeps, pipeline: Pipeline, gra
     lostFields: await readLostFields(pool, pipeline),
     // Names of the stale gold tables.
     goldOwed: staleGold,
-    lastRuns: (await listRuns(pool, { kinds: [pipelineKind], subject: pipeline.name, limit: 5 })).map(
-      runView,
-    ),
+    lastRuns: await listRuns(pool, { kinds: [pipelineKind], subject: pipeline.name, limit: 5 }),
     // Age of the newest row of each table with a freshness target, or of each group of its rows, such as a
     // series.
     tables: await tableAges(pool, pipeline, now),
