@@ -9,7 +9,6 @@ import { npmStart } from '../test/services/servers/lastro-process.ts';
 import { mariadbMissing } from '../test/services/servers/mysql.ts';
 import { ownPostgresMissing } from '../test/services/servers/own-postgres.ts';
 import { hasSeaweed } from '../test/services/servers/seaweed.ts';
-import { installRelease } from '../test/upgrade/releases.ts';
 import { benchmarks } from './benchmarks.ts';
 
 // Runs every benchmark at a tiny size, so that none decays. The figures are not checked.
@@ -61,8 +60,6 @@ it.for(shardOf(tinyRuns))('bench/%s runs', async ([script, args], { skip }) => {
 
 /** The benchmarks that need more than arguments, by their test's title. */
 const preparedRuns: Record<string, () => Promise<void>> = {
-  'bench/load/load-upgrade.ts runs': () => expectToRun('load/load-upgrade.ts', [installRelease('0.4.0')]),
-
   'bench/orders/order-plans.ts runs on the database that the order benchmark leaves': async () => {
     await using home = await mkdtempDisposable(join(tmpdir(), 'lastro-bench-'));
     const tiny = '--signed 0 --orders 50 --alone 1 --rate 10 --memory 0 --stored 2000'.split(' ');

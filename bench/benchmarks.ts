@@ -28,7 +28,6 @@ export const benchmarks: Record<string, string | null> = {
   'models/models.ts': '--rows 20000',
   'models/monitoring.ts': '--steady 2 --doubled 1 --loans 100',
   'models/scorecards.ts': '',
-  'night/first-build.ts': '--days 3 --rows 500 --runs 1',
   'night/night.ts': '--days 2,40 --rows 500 --nights 1 --warm-up 2 --dbt 40',
   'orders/fairness.ts': '--seconds 2',
   'orders/mail.ts': '--orders 5 --rounds 1',
@@ -46,7 +45,6 @@ export const benchmarks: Record<string, string | null> = {
   'publish.ts': '--rows 2000 --runs 1',
   'quorum/attorneys.ts': '--rounds 1',
   'quorum/quorum.ts': '',
-  'reports-beside-release.ts': '--orders 2000 --pdf-rows 100 --runs 1',
   'reports.ts': '--orders 20000 --runs 1',
   's3/s3-reads.ts': '--rows 20000 --runs 1',
   'start-up.ts': '--runs 1',
@@ -57,6 +55,5 @@ export const benchmarks: Record<string, string | null> = {
   'worker-once.ts': '--tables 3 --runs 1',
   'transforms/transforms-on-trino.ts': '--rows 2000,4000',
   'idle.ts': null,
-  'load/load-upgrade.ts': null,
   'orders/order-plans.ts': null,
 };

@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Db } from '../src/platform/postgres/pool.ts';
 
+export const checkout = join(import.meta.dirname, '..');
+
 export type Running = { pid: number; line: Record<string, unknown>; stop: () => Promise<void> };
 
 /** Starts a program that prints one line of JSON when it is ready. */

@@ -1,15 +1,13 @@
 // npm run bench -- worker-once [--tables 50] [--runs 7]
 // Times a pass with nothing due against `lastro sql 'select 1'`: compiled, with a new LASTRO_HOME each time.
-// Then times it against a pass of release 0.10.0 on the same database, both from source.
 import { execFileSync } from 'node:child_process';
 import { chmod, mkdir, mkdtemp, mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { startEmbeddedPostgres } from '../src/platform/postgres/embedded.ts';
-import { checkout, installRelease } from '../test/upgrade/releases.ts';
 import { machine } from './machine.ts';
-import { type Measured, measure, median } from './processes.ts';
+import { checkout, type Measured, measure, median } from './processes.ts';
 
 const { values } = parseArgs({
   options: { tables: { type: 'string', default: '50' }, runs: { type: 'string', default: '7' } },
@@ -24,8 +22,8 @@ opened.defer(server.stop);
 await mkdir(join(checkout, 'portal/dist'), { recursive: true });
 execFileSync(process.execPath, ['scripts/build-package.ts'], { cwd: checkout, stdio: 'inherit' });
 
-const run = async (program: string, args: string[], compileCache?: string): Promise<Measured> =>
-  measure(process.execPath, [program, ...args], {
+const lastro = async (...args: string[]): Promise<Measured> =>
+  measure(process.execPath, [join(checkout, 'dist/src/entry/lastro.js'), ...args], {
     env: {
       DATABASE_URL: server.url,
       OBJECT_STORE: `file://${folder}/store`,
@@ -33,19 +31,14 @@ const run = async (program: string, args: string[], compileCache?: string): Prom
       LASTRO_TRANSFORMS: join(folder, 'transforms'),
       LASTRO_PIPELINES: join(folder, 'pipelines'),
       LASTRO_HOME: await mkdtemp(join(folder, 'home-')),
-      NODE_COMPILE_CACHE: compileCache,
+      NODE_COMPILE_CACHE: undefined,
     },
   });
-const lastro = (...args: string[]): Promise<Measured> =>
-  run(join(checkout, 'dist/src/entry/lastro.js'), args);
-const passArgs = ['worker', '--role', 'data', '--once', '--json'];
-const passFromSource = (root: string): Promise<Measured> =>
-  run(join(root, 'src/entry/lastro.ts'), passArgs, join(folder, 'compiled'));
 
 /** Repeats a pass until it finds nothing due. Maintenance is due in the first one, and then once an hour. */
-const untilIdle = async (pass: () => Promise<Measured>): Promise<Measured> => {
+const idlePass = async (): Promise<Measured> => {
   for (let attempt = 1; ; attempt++) {
-    const passed = await pass();
+    const passed = await lastro('worker', '--role', 'data', '--once', '--json');
     if (JSON.parse(passed.stdout).runs.length === 0) return passed;
     if (attempt === 3) throw new Error(`the passes keep finding work: ${passed.stdout}`);
   }
@@ -66,14 +59,9 @@ await lastro('transform', 'run');
 
 const passes: Measured[] = [];
 const queries: Measured[] = [];
-const current: Measured[] = [];
-const released: Measured[] = [];
-const release = installRelease('0.10.0');
 while (passes.length < Number(values.runs)) {
-  passes.push(await untilIdle(() => lastro(...passArgs)));
+  passes.push(await idlePass());
   queries.push(await lastro('sql', 'select 1'));
-  current.push(await untilIdle(() => passFromSource(checkout)));
-  released.push(await untilIdle(() => passFromSource(release)));
 }
 
 const idle = median(passes);
@@ -85,7 +73,3 @@ console.log(
 );
 console.log(`${ratio('seconds')}x its time (limit 10), ${ratio('cpuSeconds')}x its CPU`);
 console.log(`peak memory ${Math.round(Math.max(...passes.map(({ peakMb }) => peakMb)))} MB (limit 400)`);
-
-const growth = (of: 'seconds' | 'cpuSeconds'): string =>
-  (median(current)[of] / median(released)[of]).toFixed(2);
-console.log(`${growth('seconds')}x the time of 0.10.0 (limit 1.1), ${growth('cpuSeconds')}x its CPU`);

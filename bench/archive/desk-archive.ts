@@ -4,7 +4,6 @@ import type { Counts } from '../../src/archive/journal/runs.ts';
 import type { OrderView } from '../../src/orders/view/view.ts';
 import { transaction } from '../../src/platform/postgres/pool.ts';
 import { newId } from '../../src/shared/ids.ts';
-import { checkout } from '../../test/upgrade/releases.ts';
 import { machine, quantile } from '../machine.ts';
 import { type Client, openClient, placeOrders, signOrders } from '../orders/signed-orders.ts';
 import { measure } from '../processes.ts';
@@ -99,7 +98,7 @@ const readMs = async ({ get }: Client, keys: readonly string[], isArchived: bool
 };
 
 await using closing = new AsyncDisposableStack();
-const client = await openClient(closing, checkout, { companies: signed, latencyMs: 0 });
+const client = await openClient(closing, { companies: signed, latencyMs: 0 });
 const { db, settings } = client.desk;
 const keys = await fill(client);
 const before = { bytesPerOrder: await bytesPerOrder(db), readMs: await readMs(client, keys, false) };

@@ -12,7 +12,6 @@ import { parseConfig } from '../../src/platform/config.ts';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
 import { showBytes } from '../../src/shared/bytes.ts';
-import { besideRelease } from '../beside-release.ts';
 import { machine } from '../machine.ts';
 import { cpuSecondsOf, type Measured, measure, median } from '../processes.ts';
 import { smallFiles } from './consolidate-data.ts';
@@ -21,7 +20,6 @@ import { smallFiles } from './consolidate-data.ts';
 // compare,linear,s3]
 // [-- --parts shared --shared-sizes 500000,1000000]: two processes share one consolidation
 // [-- --parts parquet --files 1000000]: the sizes of the files that are written
-// [-- --parts release --release 0.8.0]: compares this checkout with a release
 const { values } = parseArgs({
   options: {
     files: { type: 'string', default: '70000' },
@@ -31,7 +29,6 @@ const { values } = parseArgs({
     's3-files': { type: 'string', default: '70000' },
     latency: { type: 'string', default: '20' },
     'shared-sizes': { type: 'string', default: '500000,1000000' },
-    release: { type: 'string', default: '0.8.0' },
     parts: { type: 'string', default: 'compare,linear,s3' },
   },
 });
@@ -261,12 +258,6 @@ const shared = async (): Promise<void> => {
   await pool.end();
 };
 
-const release = (): Promise<void> => {
-  const rows = Number(values.files);
-  const args = ['consolidate', smallFiles(dataFolder, rows)];
-  return besideRelease(values.release, runs, [{ name: `${rows} files; ${machine()}`, args, rows }]);
-};
-
 try {
   for (const part of values.parts.split(',')) {
     if (part === 'compare') await compare();
@@ -274,8 +265,7 @@ try {
     else if (part === 's3') await fromS3();
     else if (part === 'parquet') await parquetSizes();
     else if (part === 'shared') await shared();
-    else if (part === 'release') await release();
-    else throw new Error(`--parts: expected compare, linear, s3, parquet, shared, release, found ${part}`);
+    else throw new Error(`--parts: expected compare, linear, s3, parquet, shared, found ${part}`);
   }
 } finally {
   await started.stop();

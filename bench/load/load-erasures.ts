@@ -9,14 +9,14 @@ import type { LoadSummary } from '../../src/load/summary.ts';
 import { captureIndex } from '../../src/pipelines/pipelines.ts';
 import { parseConfig } from '../../src/platform/config.ts';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
+import { migrate } from '../../src/platform/postgres/migrations.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
 import { startSuppression, suppressionDeps } from '../../src/platform/privacy/suppressions.ts';
-import { checkout, installRelease } from '../../test/upgrade/releases.ts';
 import { machine } from '../machine.ts';
-import { type Measured, measure, median } from '../processes.ts';
+import { checkout, type Measured, measure, median } from '../processes.ts';
 
-// Times `lastro load --replace` of one file of customers in three installations, in turns: one without erasures, one
-// in which some of those customers were erased, and one of the last release that did not leave erased rows out.
+// Times `lastro load --replace` of one file of customers in two installations, in turns: one without erasures, and one
+// in which some of those customers were erased.
 
 const { values } = parseArgs({
   options: {
@@ -52,17 +52,13 @@ const erasedIds = Array.from({ length: erasures }, (_, at) => Math.floor((at * r
 const few = await writeCustomers('few.csv', erasedIds);
 const all = await writeCustomers('all.csv', [...Array(rows).keys()]);
 
-const install = async (version: 'current' | '0.8.0', erased: readonly number[]) => {
-  const source = version === 'current' ? checkout : installRelease(version);
-  const lastro = join(source, 'src/entry/lastro.ts');
+const install = async (erased: readonly number[]) => {
+  const lastro = join(checkout, 'src/entry/lastro.ts');
   const home = await mkdtemp(join(folder, 'home-'));
   const postgres = await startEmbeddedPostgres({ home });
   opened.defer(postgres.stop);
   const pool = openPool({ url: postgres.url, max: 4 });
   opened.defer(() => pool.end());
-  const { migrate }: typeof import('../../src/platform/postgres/migrations.ts') = await import(
-    join(source, 'src/platform/postgres/migrations.ts')
-  );
   await migrate(pool);
 
   const key = randomBytes(32).toString('hex');
@@ -73,7 +69,7 @@ const install = async (version: 'current' | '0.8.0', erased: readonly number[]) 
     return measure(process.execPath, [lastro, 'load', file, ...flags], { env });
   };
   await load(few);
-  const site = { version, erased: erased.length, load, results: [] as Measured[] };
+  const site = { erased: erased.length, load, results: [] as Measured[] };
   if (erased.length === 0) return site;
 
   const config = parseConfig(env);
@@ -98,11 +94,7 @@ const install = async (version: 'current' | '0.8.0', erased: readonly number[]) 
   return site;
 };
 
-const sites = [
-  await install('current', []),
-  await install('current', erasedIds),
-  await install('0.8.0', []),
-] as const;
+const sites = [await install([]), await install(erasedIds)] as const;
 for (let run = 0; run < runs; run++)
   for (const { erased, load, results } of sites) {
     const result = await load(all);
@@ -114,13 +106,11 @@ for (let run = 0; run < runs; run++)
 
 process.stdout.write(`${machine()}\n`);
 console.table(
-  sites.map(({ version, erased, results }) => ({
-    version,
+  sites.map(({ erased, results }) => ({
     rows,
     erasures: erased,
     'median seconds': Number(median(results).seconds.toFixed(2)),
     'CPU seconds': Number(median(results).cpuSeconds.toFixed(2)),
-    'ratio to 0.8.0': Number((median(results).seconds / median(sites[2].results).seconds).toFixed(2)),
     'ratio to no erasures': Number((median(results).seconds / median(sites[0].results).seconds).toFixed(2)),
   })),
 );

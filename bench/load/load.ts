@@ -5,20 +5,17 @@ import { parseArgs } from 'node:util';
 import type { LoadSummary } from '../../src/load/load.ts';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { pythonPrograms } from '../../test/services/runner/python.ts';
-import { besideRelease } from '../beside-release.ts';
 import { machine } from '../machine.ts';
 import { type Measured, measure, median } from '../processes.ts';
 import { bankCsv, portfolioCsv, respelledCsv } from './load-data.ts';
 
 // npm run bench -- load [--sizes 100,1000 --runs 1 --parts ordinary,clean,bank,key,upsert,dlt]
-// [--parts release --release 0.8.0]: compares this checkout with a release
 // Whole processes are timed, from start to exit. dlt runs only for the first value of --sizes, and the upsert
 // only for the last.
 const { values } = parseArgs({
   options: {
     sizes: { type: 'string', default: '100,1000' },
     runs: { type: 'string', default: '1' },
-    release: { type: 'string', default: '0.8.0' },
     parts: { type: 'string', default: 'ordinary,clean,bank,key,upsert,dlt' },
   },
 });
@@ -146,13 +143,6 @@ try {
     if (parts.includes('clean')) await compare('', clean);
     if (parts.includes('bank')) await compare(', bank export', await bankCsv(clean));
     if (parts.includes('key')) await compare(', bank export, --key', await bankCsv(clean), '--key', 'id');
-    if (parts.includes('release')) {
-      const bank = await bankCsv(clean);
-      await besideRelease(values.release, Number(values.runs), [
-        { name: `load, ${size} MB`, args: ['load', clean.path], rows: clean.rows },
-        { name: `load, ${size} MB, bank export`, args: ['load', bank.path], rows: bank.rows },
-      ]);
-    }
     if (at === sizes.length - 1 && parts.includes('upsert')) await upsert(clean.rows);
     if (at === 0 && parts.includes('dlt'))
       show(`dlt, ${size} MB`, await repeat(() => dlt(clean.path, clean.rows)), duckdb);

@@ -5,14 +5,11 @@ import { mintToken } from '../../sandbox/token.ts';
 import type { Preview } from '../../src/mandates/changes/schema.ts';
 import { companyWithAttorneys, companyWithVariedAttorneys } from '../../test/mandates/many-attorneys.ts';
 import { cnpjNumber } from '../../test/services/builders/document-numbers.ts';
-import { checkout, installRelease } from '../../test/upgrade/releases.ts';
 import { machine } from '../machine.ts';
 import { openDesk } from '../orders/desk.ts';
-import { cpuSecondsOf, measure } from '../processes.ts';
-import { missingGains } from './missing-gains.ts';
+import { checkout, cpuSecondsOf, measure } from '../processes.ts';
 
-// Times the preview of a company with many attorneys beside a released version, and checks that it finds at least the
-// gains and the signing table that the release finds.
+// Times the preview of a company with many attorneys beside that of a company with four.
 
 const { values } = parseArgs({
   options: {
@@ -28,7 +25,6 @@ if (values.help) {
   process.exit(0);
 }
 
-const baseline = values.varied ? '0.10.0' : '0.8.0';
 const attorneys = Number(values.attorneys);
 const rounds = Array.from({ length: Number(values.rounds) }, (_, round) => round);
 
@@ -43,10 +39,10 @@ const companyOf = (size: number, variant: number) => ({
 
 await using closing = new AsyncDisposableStack();
 
-const open = async (source: string) => {
+const open = async () => {
   const env = { MANDATES_SERVE: 'parameters,domains,powers,people,registry' };
-  const desk = closing.use(await openDesk({ source, env }));
-  // One version's periodic jobs would run while the other is measured.
+  const desk = closing.use(await openDesk({ env }));
+  // Periodic jobs would fall into some measurements and not others.
   await desk.db.query('DELETE FROM pgboss.schedule');
 
   const file = join(desk.home, 'mandates.json');
@@ -54,7 +50,7 @@ const open = async (source: string) => {
     file,
     JSON.stringify({ companies: rounds.map((round) => companyOf(attorneys - 1, round)) }),
   );
-  await measure(process.execPath, [join(source, 'src/entry/lastro.ts'), 'mandates', 'apply', file], {
+  await measure(process.execPath, [join(checkout, 'src/entry/lastro.ts'), 'mandates', 'apply', file], {
     env: desk.settings,
   });
   const { token } = await mintToken({
@@ -70,7 +66,7 @@ const open = async (source: string) => {
       headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
       body: JSON.stringify({ records: { companies: [company] } }),
     });
-    if (!response.ok) throw new Error(`${source} returned ${response.status}: ${await response.text()}`);
+    if (!response.ok) throw new Error(`the preview returned ${response.status}: ${await response.text()}`);
 
     const { records } = (await response.json()) as { records: [Preview] };
     const seconds = (performance.now() - started) / 1_000;
@@ -85,20 +81,8 @@ const open = async (source: string) => {
   };
 };
 
-const [current, released] = [await open(checkout), await open(installRelease(baseline))];
-type Timed = Awaited<ReturnType<typeof current>>;
-
-const requireSameAnalysis = (ours: Timed, theirs: Timed): void => {
-  if (ours.notAnalysed && !theirs.notAnalysed) throw new Error('the analysis was cut short');
-  if (!theirs.gains.every((name) => ours.gains.includes(name))) throw new Error('a gain is missing');
-  if ((ours.signing?.length ?? 0) < (theirs.signing?.length ?? 0))
-    throw new Error('a row of the signing table is missing');
-
-  const isReal = (set: string[]): boolean =>
-    ours.basedOn === 0 || set.includes(`Procurador ${attorneys - 1}`);
-  const [missing] = missingGains(ours.acts, theirs.acts, isReal);
-  if (missing) throw new Error(`no row shows the gain of ${missing}`);
-};
+const timePreview = await open();
+type Timed = Awaited<ReturnType<typeof timePreview>>;
 
 const middle = (all: Timed[]): Timed => all.sort((a, b) => a.seconds - b.seconds)[all.length >> 1] as Timed;
 
@@ -110,23 +94,13 @@ for (const [name, firstVariant] of [
   ['A new company', rounds.length],
   ['One more attorney', 0],
 ] as const) {
-  const pairs: [Timed, Timed][] = [];
-  for (const round of rounds) {
-    const company = companyOf(attorneys, firstVariant + round);
-    pairs.push([await current(company), await released(company)]);
-  }
+  const large = middle(
+    await Array.fromAsync(rounds, (round) => timePreview(companyOf(attorneys, firstVariant + round))),
+  );
+  const small = await timePreview(companyOf(4, 4 * rounds.length + firstVariant + 100));
 
-  const [ours, theirs] = [middle(pairs.map(([one]) => one)), middle(pairs.map(([, other]) => other))];
-  const ratio = (field: 'seconds' | 'cpuSeconds'): string => (ours[field] / theirs[field]).toFixed(2);
+  console.log(`${name}, ${attorneys} attorneys; median of ${rounds.length}: ${figuresOf(large)}`);
   console.log(
-    `${name}, ${attorneys} attorneys; median of ${rounds.length}\n  release ${baseline}: ${figuresOf(theirs)}`,
+    `  ${(large.cpuSeconds / small.cpuSeconds).toFixed(0)} x the CPU of a new company with 4 attorneys`,
   );
-  console.log(
-    `  this checkout: ${figuresOf(ours)}; ${ratio('seconds')} x its time, ${ratio('cpuSeconds')} x its CPU`,
-  );
-  const small = await current(companyOf(4, 4 * rounds.length + firstVariant + 100));
-  console.log(
-    `  ${(ours.cpuSeconds / small.cpuSeconds).toFixed(0)} x the CPU of a new company with 4 attorneys`,
-  );
-  for (const pair of pairs) requireSameAnalysis(...pair);
 }

@@ -7,16 +7,16 @@ import { startConsorcioSource } from '../../sandbox/consorcio/source.ts';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
 import { machine } from '../machine.ts';
+import { checkout } from '../processes.ts';
 
-// npm run bench -- migrate-freeze [--rows 100000 --runs 5 --against FOLDER]
+// npm run bench -- migrate-freeze [--rows 100000 --runs 5]
 // Times a first run, and the freeze of a cutover without and with a transformation of every instalment. One instalment
-// in a thousand changes just before each freeze. FOLDER is the checkout of another release, which takes turns with this one.
+// in a thousand changes just before each freeze.
 
 const { values } = parseArgs({
   options: {
     rows: { type: 'string', default: '100000' },
     runs: { type: 'string', default: '5' },
-    against: { type: 'string' },
   },
 });
 
@@ -30,9 +30,8 @@ const transformation = {
     <> (SELECT sum(round((fundocomum + taxa + reserva + seguro) * 100)) FROM parcela)`,
 };
 
-const ownCheckout = join(import.meta.dirname, '../..');
-const entryOf = (checkout: string): string => join(checkout, 'src/entry/lastro.ts');
-const lastWrites = `'${process.execPath}' '${entryOf(ownCheckout)}' sandbox exec source 'UPDATE dbo.Parcela SET Taxa = Taxa + 1 WHERE Id % 1000 = 0'`;
+const entry = join(checkout, 'src/entry/lastro.ts');
+const lastWrites = `'${process.execPath}' '${entry}' sandbox exec source 'UPDATE dbo.Parcela SET Taxa = Taxa + 1 WHERE Id % 1000 = 0'`;
 
 const home = await mkdtemp(join(tmpdir(), 'lastro-bench-'));
 const { url, stop } = await startEmbeddedPostgres({ home, durable: false });
@@ -47,24 +46,23 @@ const source = await startConsorcioSource({
   seed: 1,
 });
 
-/** Gives a checkout its own installation and target. Each step returns the seconds that it measures. */
-const openMigration = async (checkout: string, name: string) => {
-  const target = `${name}_target`;
+/** Creates an installation and its target. Each step returns the seconds that it measures. */
+const openMigration = async () => {
+  const target = 'target';
   const env = {
     ...process.env,
-    LASTRO_HOME: join(home, name),
+    LASTRO_HOME: join(home, 'installation'),
     DATABASE_URL: undefined,
     MIGRATE_SOURCE: source.url,
     MIGRATE_TARGET: addressOf(target),
   };
-  const lastro = (...args: string[]) =>
-    promisify(execFile)(process.execPath, [entryOf(checkout), ...args], { env });
+  const lastro = (...args: string[]) => promisify(execFile)(process.execPath, [entry, ...args], { env });
 
   await mkdir(env.LASTRO_HOME);
   await lastro('schema', 'upgrade');
 
   let plans = 0;
-  const planFolder = (): string => join(home, `${name}-plan-${plans}`);
+  const planFolder = (): string => join(home, `plan-${plans}`);
 
   const firstRun = async (): Promise<number> => {
     plans += 1;
@@ -108,30 +106,12 @@ try {
   await source.run('ALTER TABLE dbo.Parcela ENABLE CHANGE_TRACKING');
   await source.pool.query('VACUUM');
 
-  const migrations = [await openMigration(ownCheckout, 'own')];
-  if (values.against) {
-    migrations.push(await openMigration(values.against, 'other'));
-
-    // Otherwise the release that goes first pays for the stand-in's warm-up.
-    await migrations[0]?.['first run']();
-  }
+  const steps = await openMigration();
 
   console.log(`${Number(values.rows).toLocaleString('en')} rows; ${machine()}; median of ${values.runs}\n`);
-  for (const step of ['first run', 'freeze', 'freeze with a transformation'] as const) {
-    const seconds = migrations.map((): number[] => []);
-    for (let run = 0; run < Number(values.runs); run++) {
-      // Either release goes first in every other round.
-      const turns = [...migrations.entries()];
-      for (const [at, migration] of run % 2 === 0 ? turns : turns.toReversed()) {
-        seconds[at]?.push(await migration[step]());
-      }
-    }
-
-    const [own = [], other] = seconds;
-    // The machine's speed drifts, so each time is compared with the other release's in the same round.
-    const ratios = own.map((time, run) => time / (other?.[run] ?? time));
-    const ratio = other ? `; ${figureOf(ratios, '×')} the other release` : '';
-    console.log(`${step.padEnd(30)} ${figureOf(own, 's')}${ratio}`);
+  for (const [name, step] of Object.entries(steps)) {
+    const seconds = await Array.fromAsync({ length: Number(values.runs) }, step);
+    console.log(`${name.padEnd(30)} ${figureOf(seconds, 's')}`);
   }
 } finally {
   await source.close();

@@ -20,7 +20,7 @@ const { values: options } = parseArgs({
 
 await using session = await openDuckDb({ threads: 1 });
 
-/** `monthly` has only the alerts on single matured months, which were all that release 0.9.0 said about outcomes. */
+/** `monthly` has only the alerts on single matured months. */
 type Week = { readonly all: ModelAlert[]; readonly monthly: ModelAlert[] };
 
 const monitorLender = async (scenario: Scenario, weeks: number): Promise<Week[]> => {

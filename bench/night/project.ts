@@ -5,8 +5,7 @@ import { dirname, join } from 'node:path';
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { allRows, quoteText } from '../../src/platform/duckdb/session.ts';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
-import { checkout } from '../../test/upgrade/releases.ts';
-import { type Measured, measure } from '../processes.ts';
+import { checkout, type Measured, measure } from '../processes.ts';
 import { type Business, type Days, events, objectKey, rates, refunds, sales, stores } from './data.ts';
 
 export type Installation = {
@@ -18,8 +17,8 @@ export type Installation = {
 export const editFile = async (path: string, edit: (text: string) => string): Promise<void> =>
   writeFile(path, edit(await readFile(path, 'utf8')));
 
-/** Starts a new installation of the Lastro in `release`, with this checkout's project in `config/`. */
-export const install = async (cleanup: AsyncDisposableStack, release = checkout): Promise<Installation> => {
+/** Starts a new installation with the medallion project in `config/`. */
+export const install = async (cleanup: AsyncDisposableStack): Promise<Installation> => {
   const home = cleanup.use(await mkdtempDisposable(join(tmpdir(), 'lastro-bench-'))).path;
   const server = await startEmbeddedPostgres({ home });
   cleanup.defer(server.stop);
@@ -32,7 +31,7 @@ export const install = async (cleanup: AsyncDisposableStack, release = checkout)
     LASTRO_SANDBOX_PIPELINES: 'false',
   };
   const lastro = (...args: string[]): Promise<Measured> =>
-    measure(process.execPath, [join(release, 'src/entry/lastro.ts'), ...args], { env: settings });
+    measure(process.execPath, [join(checkout, 'src/entry/lastro.ts'), ...args], { env: settings });
   await lastro('schema', 'upgrade');
   return { home, env, lastro };
 };

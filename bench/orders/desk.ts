@@ -36,13 +36,10 @@ const secretsIn = async (home: string): Promise<Record<string, string>> => {
  */
 export const openDesk = async ({
   home: kept,
-  source = '.',
   latencyMs = 0,
   env = {},
 }: {
   home?: string | undefined;
-  /** The folder of the version of Lastro to run. */
-  source?: string;
   latencyMs?: number;
   env?: Record<string, string>;
 }): Promise<Desk> => {
@@ -77,12 +74,12 @@ export const openDesk = async ({
     OIDC_ISSUER: issuer,
     ...env,
   };
-  const worker = await run([join(source, 'src/entry/lastro.ts'), 'worker'], settings);
+  const worker = await run(['src/entry/lastro.ts', 'worker'], settings);
   const db = new pg.Pool({ connectionString: postgres.url, max: 2 });
   opened.defer(() => db.end());
   // On a new installation every pipeline is due at once, and would compete for CPU.
   await db.query("DELETE FROM pgboss.schedule WHERE name = 'pipelines_due'");
-  const api = await run([join(source, 'src/entry/lastro.ts'), 'api'], settings);
+  const api = await run(['src/entry/lastro.ts', 'api'], settings);
   const closing = opened.move();
   return {
     url: String(api.line.url),

@@ -4,10 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { mintToken } from '../../sandbox/token.ts';
 import { mapSettled } from '../../src/platform/concurrency.ts';
-import { checkout, installRelease } from '../../test/upgrade/releases.ts';
 import { machine, quantile } from '../machine.ts';
 import { companyOf } from '../mandates/mandates-data.ts';
-import { cpuSecondsOf, measure, postmasterPid } from '../processes.ts';
+import { checkout, cpuSecondsOf, measure, postmasterPid } from '../processes.ts';
 import { type Desk, openDesk } from './desk.ts';
 
 // Benchmarks a mandate change that re-evaluates many open orders, and measures the read latency of another
@@ -19,22 +18,21 @@ const { values } = parseArgs({
 
 if (values.help) {
   process.stdout.write(`npm run bench -- order-changes [--orders 10000]
-Removes a director of a company with that many open orders, beside 0.8.0.
+Removes a director of a company with that many open orders.
 Fails if a read of another area then takes over 200 ms.\n`);
   process.exit(0);
 }
 
 const orders = Number(values.orders);
-const baseline = '0.8.0';
 const limitMs = 200;
 const round = (value: number): number => Number(value.toFixed(1));
 const report = (name: string, result: unknown): void =>
   void process.stdout.write(`${name}: ${JSON.stringify(result)}\n`);
 
-const apply = async ({ home, settings }: Desk, source: string, mandates: object): Promise<void> => {
+const apply = async ({ home, settings }: Desk, mandates: object): Promise<void> => {
   const file = join(home, 'mandates.json');
   await writeFile(file, JSON.stringify(mandates));
-  await measure(process.execPath, [join(source, 'src/entry/lastro.ts'), 'mandates', 'apply', file], {
+  await measure(process.execPath, [join(checkout, 'src/entry/lastro.ts'), 'mandates', 'apply', file], {
     env: settings,
   });
 };
@@ -99,18 +97,17 @@ const readDuring = async (
 };
 
 /** Times the change from the end of the command that stores it. */
-const measureChange = async (source: string) => {
+const measureChange = async () => {
   await using desk = await openDesk({
-    source,
     env: { PARTNERS_URL: '', RATE_LIMIT_PER_MINUTE: '100000000' },
   });
-  // A periodic job would fall into one version's measurement and not the other's.
+  // A periodic job would fall into some measurements and not others.
   await desk.db.query('DELETE FROM pgboss.schedule');
   const postgres = await postmasterPid(desk.db);
 
   const [changed, other] = [companyOf(0), companyOf(1)];
   const areas = ['BUSY', 'QUIET'].map((id) => ({ id, name: id, notify: false }));
-  await apply(desk, source, { areas, companies: [changed, other] });
+  await apply(desk, { areas, companies: [changed, other] });
   await untilNone(desk, 'mudancas_a_propagar');
 
   const [busy, quiet] = [await clientOf(desk, 'BUSY'), await clientOf(desk, 'QUIET')];
@@ -121,7 +118,7 @@ const measureChange = async (source: string) => {
   await readDuring(quiet, orderKey, sleep(1_000));
   const readsBefore = await readDuring(quiet, orderKey, sleep(3_000));
 
-  await apply(desk, source, { companies: [{ ...changed, people: changed.people.slice(1) }] });
+  await apply(desk, { companies: [{ ...changed, people: changed.people.slice(1) }] });
   const before = {
     at: performance.now(),
     worker: cpuSecondsOf(desk.worker.pid),
@@ -142,10 +139,7 @@ const measureChange = async (source: string) => {
 };
 
 report('machine', machine());
-const released = await measureChange(installRelease(baseline));
-report(baseline, released);
-const current = await measureChange(checkout);
-report('current', current);
-report('ratio', { orders, ordersPerSecond: round(released.seconds / current.seconds) });
+const change = await measureChange();
+report(`${orders} orders`, change);
 
-if (current.decidedAgain !== orders || current.readsDuring.maxMs > limitMs) process.exitCode = 1;
+if (change.decidedAgain !== orders || change.readsDuring.maxMs > limitMs) process.exitCode = 1;

@@ -33,7 +33,7 @@ if (values.help) {
   process.stdout.write(`npm run bench -- orders [--orders 6000] [--alone 200] [--rate 100] [--memory 20000]
   [--stored 200000] [--concurrency 48] [--latency-ms 20] [--home FOLDER, kept] [--json]
   [--signed 500] [--companies 100]
---signed: orders per round that are taken to their second signature, beside 0.8.0. With --orders 0, only this part runs.
+--signed: orders per round that are taken to their second signature. With --orders 0, only this part runs.
 --signed, --rate (orders a second, for 20 s), --memory and --stored take 0 to leave that part out.\n`);
   process.exit(0);
 }

@@ -5,21 +5,13 @@ import { Pool as HttpPool } from 'undici';
 import { mintToken } from '../../sandbox/token.ts';
 import type { OrderView } from '../../src/orders/view/view.ts';
 import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
-import { checkout, installRelease } from '../../test/upgrade/releases.ts';
 import { quantile } from '../machine.ts';
 import { writeMandates } from '../mandates/mandates-data.ts';
-import { cpuSecondsOf, measure, postmasterPid } from '../processes.ts';
+import { checkout, cpuSecondsOf, measure, postmasterPid } from '../processes.ts';
 import { type Desk, openDesk } from './desk.ts';
 
-// Measures orders from the request to the second signature, beside a released version. One client places the orders
+// Measures orders from the request to the second signature. One client places the orders
 // and reports each signature in a request of its own. Powers come from stored mandates.
-
-/** The release to compare with, and the settings that both versions get. */
-type Comparison = {
-  baseline?: Parameters<typeof installRelease>[0];
-  rounds?: number;
-  settings?: Record<string, string>;
-};
 
 export type SignedOptions = { orders: number; companies: number; concurrency: number; latencyMs: number };
 
@@ -31,7 +23,6 @@ export type Client = {
 
 export const openClient = async (
   closing: AsyncDisposableStack,
-  source: string,
   options: Pick<SignedOptions, 'companies' | 'latencyMs'>,
   settings: Record<string, string> = {},
 ): Promise<Client> => {
@@ -40,13 +31,13 @@ export const openClient = async (
     MANDATES_SERVE: 'parameters,domains,powers,people,registry',
     ...settings,
   };
-  const desk = closing.use(await openDesk({ source, latencyMs: options.latencyMs, env }));
-  // One version's periodic jobs would run while the other is measured.
+  const desk = closing.use(await openDesk({ latencyMs: options.latencyMs, env }));
+  // Periodic jobs would fall into some rounds and not others.
   await desk.db.query('DELETE FROM pgboss.schedule');
 
   const file = join(desk.home, 'mandates.json');
   await writeMandates(file, options.companies);
-  await measure(process.execPath, [join(source, 'src/entry/lastro.ts'), 'mandates', 'apply', file], {
+  await measure(process.execPath, [join(checkout, 'src/entry/lastro.ts'), 'mandates', 'apply', file], {
     env: desk.settings,
   });
 
@@ -158,31 +149,14 @@ const mediansOf = (results: readonly Figures[]): Figures => {
   );
 };
 
-const ratiosOf = (ours: Figures, theirs: Figures): Figures =>
-  Object.fromEntries(Object.entries(ours).map(([name, value]) => [name, value / (theirs[name] ?? NaN)]));
-
-/** After a warm-up, the two versions take turns. Each figure is the median of the rounds. */
+/** Each figure is the median of the rounds that follow a warm-up. */
 export const measureSignedOrders = async (
   options: SignedOptions,
-  { baseline = '0.8.0', rounds = 3, settings }: Comparison = {},
+  { rounds = 3, settings }: { rounds?: number; settings?: Record<string, string> } = {},
 ): Promise<object> => {
   await using closing = new AsyncDisposableStack();
-  const released = await openClient(closing, installRelease(baseline), options, settings);
-  const current = await openClient(closing, checkout, options, settings);
+  const client = await openClient(closing, options, settings);
 
-  for (const client of [released, current]) await measureRound(client, options);
-
-  const results: { theirs: Figures; ours: Figures }[] = [];
-  while (results.length < rounds)
-    results.push({
-      theirs: await measureRound(released, options),
-      ours: await measureRound(current, options),
-    });
-
-  return {
-    ...options,
-    [baseline]: mediansOf(results.map(({ theirs }) => theirs)),
-    current: mediansOf(results.map(({ ours }) => ours)),
-    ratio: mediansOf(results.map(({ ours, theirs }) => ratiosOf(ours, theirs))),
-  };
+  const [, ...results] = await Array.fromAsync({ length: rounds + 1 }, () => measureRound(client, options));
+  return { ...options, ...mediansOf(results) };
 };

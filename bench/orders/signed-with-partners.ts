@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { measureSignedOrders } from './signed-orders.ts';
 
-// Benchmarks signed orders against release 0.8.0, configured like a default `lastro up`. Facts are read from stored
+// Benchmarks signed orders, configured like a default `lastro up`. Facts are read from stored
 // mandates first. The sandbox's partner systems supply the rest, such as whether a signer is alive.
 
 const { values } = parseArgs({

@@ -28,13 +28,12 @@ type Step = Measured & { readonly held: unknown };
  * Runs one step for a table in a new process. Returns the median times of its increments, excluding process
  * startup.
  */
-export const growthStep = async (
+const growthStep = async (
   env: NodeJS.ProcessEnv,
   table: string,
   args: readonly (string | number)[],
-  checkout = join(import.meta.dirname, '../..'),
 ): Promise<Step & { whole: Measured }> => {
-  const script = join(checkout, 'bench/pipelines/pipelines-growth-process.ts');
+  const script = join(import.meta.dirname, 'pipelines-growth-process.ts');
   const whole = await measure(process.execPath, [script, ...table.split(':'), ...args.map(String)], {
     env,
     capSeconds,

@@ -13,13 +13,11 @@ import { postmasterPid, start } from '../processes.ts';
 import { besideDlt } from './pipelines-dlt.ts';
 import { firstLoad } from './pipelines-first-load.ts';
 import { growth } from './pipelines-growth.ts';
-import { incrementsBesideRelease } from './pipelines-release.ts';
 import { onWorker } from './pipelines-worker.ts';
 
 // npm run bench -- pipelines [--rows 1000000 --runs 3 --parts layers,dlt,growth --dlt-rows 100000]
 // --parts worker: compares a worker's incremental loads with dlt's, on the table named by --beside-dlt.
 // --parts first-load: [--rows 3000000 --memory 400MB --without-dlt]
-// --parts release: compares increments with a release's, from 0.7.0 on: [--release 0.8.0 --rows 1000000 --runs 3]
 // --parts growth, or trino (the growth benchmark on a real Trino; needs Java 24 and `weed`):
 // [--tables narrow:300000,narrow:3000000,wide:100000 --days 30 --memory 400MB|default --beside-dlt
 // narrow:3000000]
@@ -29,7 +27,6 @@ const { values } = parseArgs({
     runs: { type: 'string', default: '3' },
     parts: { type: 'string', default: 'layers,dlt,growth' },
     tables: { type: 'string', default: 'narrow:300000,narrow:3000000,wide:100000' },
-    release: { type: 'string', default: '0.8.0' },
     days: { type: 'string', default: '30' },
     memory: { type: 'string', default: '400MB' },
     'beside-dlt': { type: 'string', default: 'narrow:3000000' },
@@ -148,13 +145,8 @@ try {
       await durably((server) =>
         firstLoad({ ...server, ...growthOptions, rows, withDlt: !values['without-dlt'] }),
       );
-    else if (part === 'release')
-      await incrementsBesideRelease({ ...growthOptions, rows, runs, release: values.release });
     else if (part === 'trino') await growthOnTrino();
-    else
-      throw new Error(
-        `--parts: expected layers, dlt, growth, worker, first-load, release, trino, found ${part}`,
-      );
+    else throw new Error(`--parts: expected layers, dlt, growth, worker, first-load, trino, found ${part}`);
   }
 } finally {
   await standIn.stop();

@@ -1,15 +1,7 @@
-// node s3-reads-process.ts FOLDER
-// Runs each message's statements together, on the API's engine of the installation in FOLDER, and replies with their rows.
-import { join } from 'node:path';
+// Runs each message's statements together, on the API's engine, and replies with their rows.
 import { Pool } from 'pg';
-
-const source = join(process.argv[2] ?? '', 'src');
-const { openConfiguredLake, openEngine }: typeof import('../../src/lake/lake.ts') = await import(
-  join(source, 'lake/lake.ts')
-);
-const { parseConfig }: typeof import('../../src/platform/config.ts') = await import(
-  join(source, 'platform/config.ts')
-);
+import { openConfiguredLake, openEngine } from '../../src/lake/lake.ts';
+import { parseConfig } from '../../src/platform/config.ts';
 
 const config = parseConfig(process.env);
 const { lake } = await openConfiguredLake({

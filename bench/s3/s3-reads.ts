@@ -1,5 +1,5 @@
-// Bytes and times of statements on SeaweedFS behind 20 ms and 100 MB/s, beside release 0.8.0 and plain DuckDB with
-// httpfs. With --local, the lake is a folder, and only the two releases are compared.
+// Bytes and times of statements on SeaweedFS behind 20 ms and 100 MB/s, beside plain DuckDB with httpfs.
+// With --local, the lake is a folder.
 import { fork, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempDisposable } from 'node:fs/promises';
@@ -21,9 +21,8 @@ import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { copyWithOlderDuckDb, ownHttpfs } from '../../test/services/runner/httpfs.ts';
 import { seaweedKeys, startSeaweed } from '../../test/services/servers/seaweed.ts';
 import { startSlowLink, type Traffic } from '../../test/services/servers/slow-link.ts';
-import { checkout, installRelease } from '../../test/upgrade/releases.ts';
 import { machine, quantile } from '../machine.ts';
-import { measure } from '../processes.ts';
+import { checkout, measure } from '../processes.ts';
 
 const { values } = parseArgs({
   options: {
@@ -69,8 +68,8 @@ cleanup.defer(postgres.stop);
 Object.assign(process.env, { LASTRO_HOME: join(home, 'home'), DATABASE_URL: postgres.url });
 const traffic = values.local ? { bytes: 0 } : await startS3();
 
-const lastro = (folder: string, ...args: string[]) =>
-  measure(process.execPath, [join(folder, 'src/entry/lastro.ts'), ...args]);
+const lastro = (...args: string[]) =>
+  measure(process.execPath, [join(checkout, 'src/entry/lastro.ts'), ...args]);
 
 const columns = [
   { name: 'id', type: 'long', sql: 'i' },
@@ -90,7 +89,7 @@ const columns = [
 ] as const;
 
 const writeTable = async () => {
-  await lastro(checkout, 'schema', 'upgrade');
+  await lastro('schema', 'upgrade');
   await using opened = new AsyncDisposableStack();
   const pool = opened.adopt(new Pool({ connectionString: postgres.url }), (each) => each.end());
   const { lake, close } = await openConfiguredLake({ config: parseConfig(process.env), pool });
@@ -107,7 +106,7 @@ const writeTable = async () => {
 };
 
 const files = await writeTable();
-if (extension) await lastro(checkout, 'extension', 'install', '--from', extension);
+if (extension) await lastro('extension', 'install', '--from', extension);
 Object.assign(traffic, { latencyMs: 20, bytesPerSecond: 100e6 });
 
 type Figures = { seconds: number; mb: number; peakMb?: number; result?: string };
@@ -149,15 +148,15 @@ type Case = {
   /** One name for each of the figures that `run` returns. */
   readonly names: readonly string[];
   readonly statements: readonly string[];
-  readonly run: (folder: string) => Promise<Figures[]>;
+  readonly run: () => Promise<Figures[]>;
 };
 
 const command = (name: string, sql: string, ...options: string[]): Case => ({
   names: [name],
   statements: [sql],
-  run: async (folder) => [
+  run: async () => [
     await metered(async () => {
-      const { stdout, peakMb } = await lastro(folder, 'sql', sql, ...options);
+      const { stdout, peakMb } = await lastro('sql', sql, ...options);
       return { result: stdout, peakMb };
     }),
   ],
@@ -172,8 +171,8 @@ const panels = [
   'SELECT canal, sum(n0) FROM loja.vendas GROUP BY 1 ORDER BY 1',
 ];
 
-const loadDashboard = async (folder: string): Promise<Figures[]> => {
-  const api = fork(join(import.meta.dirname, 's3-reads-process.ts'), [folder]);
+const loadDashboard = async (): Promise<Figures[]> => {
+  const api = fork(join(import.meta.dirname, 's3-reads-process.ts'));
   const ended = once(api, 'exit');
   const reply = async () => ({ result: JSON.stringify(await Promise.race([once(api, 'message'), ended])) });
   const load = () => {
@@ -211,34 +210,27 @@ const medianOf = (runs: Figures[][], at: number, field: 'seconds' | 'mb' | 'peak
     0.5,
   );
 
-const released = installRelease('0.8.0');
 const tableMb = files.reduce((sum, { bytes }) => sum + bytes, 0) / 1e6;
 console.log(`${machine()}; DuckDB ${version()}; ${tableMb.toFixed(0)} MB in ${files.length} files; median of ${values.runs}
 
-| | MB | 0.8.0 | Plain DuckDB | Seconds | 0.8.0 | Ratio (limit 1.2) | Peak MB | 0.8.0 |
-|---|--:|--:|--:|--:|--:|--:|--:|--:|`);
-for (const folder of [checkout, released]) await lastro(folder, 'sql', 'FROM loja.vendas WHERE id = -1');
+| | MB | Plain DuckDB | Seconds | Peak MB |
+|---|--:|--:|--:|--:|`);
+await lastro('sql', 'FROM loja.vendas WHERE id = -1');
 
 for (const { names, statements, run } of cases.filter((each) =>
   new RegExp(values.only).test(each.names.join()),
 )) {
-  const ours: Figures[][] = [];
-  const theirs: Figures[][] = [];
-  for (let round = 0; round < Number(values.runs); round++) {
-    ours.push(await run(checkout));
-    theirs.push(await run(released));
-  }
+  const runs = await Array.fromAsync({ length: Number(values.runs) }, run);
 
-  const results = new Set([...ours, ...theirs].flat().flatMap(({ result }) => result ?? []));
+  const results = new Set(runs.flat().flatMap(({ result }) => result ?? []));
   if (results.size !== 1) throw new Error(`${names[0]}: the results differ`);
 
   for (const [at, name] of names.entries()) {
-    const both = (field: 'seconds' | 'mb' | 'peakMb', digits: number): string[] =>
-      [ours, theirs].map((runs) => medianOf(runs, at, field).toFixed(digits));
-    const ratio = medianOf(ours, at, 'seconds') / medianOf(theirs, at, 'seconds');
+    const figure = (field: 'seconds' | 'mb' | 'peakMb', digits: number): string =>
+      medianOf(runs, at, field).toFixed(digits);
     const plain = at === 0 ? await plainMb(statements) : '';
     console.log(
-      `| ${[name, ...both('mb', 1), plain, ...both('seconds', 2), ratio.toFixed(2), ...both('peakMb', 0)].join(' | ')} |`,
+      `| ${[name, figure('mb', 1), plain, figure('seconds', 2), figure('peakMb', 0)].join(' | ')} |`,
     );
   }
 }

@@ -5,12 +5,11 @@ import { parseArgs } from 'node:util';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
 import { writeFiles } from '../../test/services/builders/transforms.ts';
-import { checkout, installRelease } from '../../test/upgrade/releases.ts';
 import { machine, quantile } from '../machine.ts';
-import { measure } from '../processes.ts';
+import { checkout, measure } from '../processes.ts';
 
 // Times the refresh of a gold table that is incremental by day, after one row changes in 100 days of sales.
-// Alternates between this checkout and release 0.8.0, and reads each duration from the `runs` table.
+// Compares it with the table's first build, and reads each duration from the `runs` table.
 // npm run bench -- incremental-gold [--rows 3000000] [--runs 9]
 
 const { values } = parseArgs({
@@ -47,44 +46,33 @@ export default ({ definePipeline }) => definePipeline({
 
 await using cleanup = new AsyncDisposableStack();
 
-/**
- * Loads the sales into a new installation. Returns a function that changes one sale and returns how many seconds the
- * gold table took to refresh.
- */
-const install = async (folder: string): Promise<(value: number) => Promise<number>> => {
-  const home = cleanup.use(await mkdtempDisposable(join(tmpdir(), 'lastro-bench-'))).path;
-  const server = await startEmbeddedPostgres({ home });
-  cleanup.defer(server.stop);
-  const pool = openPool({ url: server.url, max: 1 });
-  cleanup.defer(() => pool.end());
+const home = cleanup.use(await mkdtempDisposable(join(tmpdir(), 'lastro-bench-'))).path;
+const server = await startEmbeddedPostgres({ home });
+cleanup.defer(server.stop);
+const pool = openPool({ url: server.url, max: 1 });
+cleanup.defer(() => pool.end());
 
-  await writeFiles(home, { 'definitions/vendas.ts': definition });
-  const env = { LASTRO_HOME: home, DATABASE_URL: server.url, LASTRO_PIPELINES: join(home, 'definitions') };
-  const entry = join(folder, 'src/entry/lastro.ts');
-  await measure(process.execPath, [entry, 'schema', 'upgrade'], { env });
+await writeFiles(home, { 'definitions/vendas.ts': definition });
+const env = { LASTRO_HOME: home, DATABASE_URL: server.url, LASTRO_PIPELINES: join(home, 'definitions') };
+const entry = join(checkout, 'src/entry/lastro.ts');
+await measure(process.execPath, [entry, 'schema', 'upgrade'], { env });
 
+/** Loads the sales, or only one changed sale, and returns how many seconds the gold table then took. */
+const goldSeconds = async (days: number, changedValue?: number): Promise<number> => {
   const backfill = [entry, 'pipeline', 'backfill', 'vendas', '--from', yesterday, '--to', today];
-  await measure(process.execPath, backfill, { env });
+  await measure(process.execPath, backfill, { env: { ...env, NEW_VALUE: changedValue?.toString() } });
 
-  return async (value) => {
-    await measure(process.execPath, backfill, { env: { ...env, NEW_VALUE: String(value) } });
-    const latest = await pool.query<{ counts: { records: number; seconds: number } }>(
-      "SELECT counts FROM runs WHERE kind = 'gold' ORDER BY seq DESC LIMIT 1",
-    );
-    const counts = latest.rows[0]?.counts;
-    if (counts?.records !== 1)
-      throw new Error(`expected ${folder} to compute one day, found ${counts?.records}`);
-    return counts.seconds;
-  };
+  const latest = await pool.query<{ counts: { records: number; seconds: number } }>(
+    "SELECT counts FROM runs WHERE kind = 'gold' ORDER BY seq DESC LIMIT 1",
+  );
+  const counts = latest.rows[0]?.counts;
+  if (counts?.records !== days) throw new Error(`expected ${days} computed days, found ${counts?.records}`);
+  return counts.seconds;
 };
 
-const [current, released] = [await install(checkout), await install(installRelease('0.8.0'))];
-const [ours, theirs]: [number[], number[]] = [[], []];
-for (let round = 1; round <= runs; round++) {
-  ours.push(await current(round));
-  theirs.push(await released(round));
-}
+const whole = await goldSeconds(100);
+const refreshes = await Array.fromAsync({ length: runs }, (_, round) => goldSeconds(1, round + 1));
 
-const [own, peer] = [quantile(ours, 0.5), quantile(theirs, 0.5)];
+const oneDay = quantile(refreshes, 0.5);
 console.log(`${machine()}; ${rows} rows; median of ${runs}`);
-console.log(`this checkout: ${own} s; release 0.8.0: ${peer} s; ${(own / peer).toFixed(2)} x its time`);
+console.log(`one day: ${oneDay} s; all days: ${whole} s; ${(oneDay / whole).toFixed(2)} x its time`);

@@ -7,9 +7,8 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { writeFiles } from '../../test/services/builders/transforms.ts';
-import { checkout } from '../../test/upgrade/releases.ts';
 import { machine } from '../machine.ts';
-import { type Measured, measure, median } from '../processes.ts';
+import { checkout, type Measured, measure, median } from '../processes.ts';
 
 const { values } = parseArgs({
   options: {
