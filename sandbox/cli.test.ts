@@ -129,7 +129,6 @@ describe('lastro token', () => {
     });
     await once(service.listen(0, '127.0.0.1'), 'listening');
     const env = {
-      PARTNERS_CONTRACT: '2',
       PARTNERS_URL: `http://127.0.0.1:${(service.address() as AddressInfo).port}`,
     };
 

@@ -27,7 +27,6 @@ const pastOrders = async ({ context, db, days }: Demo): Promise<number> => {
   const config = {
     ...context.config(),
     PARTNERS_URL: sandbox,
-    PARTNERS_CONTRACT: '2' as const,
     OIDC_ISSUER: `${sandbox}/oidc`,
     ALERT_RULES: 'off',
     LASTRO_LOG_LEVEL: 'error' as const,

@@ -1,9 +1,7 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { sandboxCases } from '../../sandbox/cases.ts';
 import { runCommand } from '../../test/services/builders/command-line.ts';
 import { type Desk, eventually, openDesk, orderOf } from '../../test/services/builders/desk.ts';
-import { register as registerMandates } from '../mandates/cli.ts';
 import { removeExpired } from '../orders/housekeeping.ts';
 import { register } from '../reports/cli.ts';
 import type { ReportView } from '../reports/view.ts';
@@ -12,7 +10,7 @@ import type { ReportView } from '../reports/view.ts';
 
 let desk: Desk;
 beforeAll(async () => {
-  desk = await openDesk({ env: { PARTNERS_CONTRACT: '1', ORDER_RETENTION: 'evidence' } });
+  desk = await openDesk({ env: { ORDER_RETENTION: 'evidence' } });
 });
 afterAll(() => desk.close());
 
@@ -51,34 +49,6 @@ it('accepts a body of exactly 1 MiB and rejects a larger one', async () => {
   const post = async (bytes: number) =>
     (await desk.call('POST', '/v1/orders', { body: JSON.stringify(orderOf('alone')).padEnd(bytes) })).status;
   expect([await post(1_048_576), await post(1_048_577)]).toEqual([201, 413]);
-});
-
-it("with PARTNERS_CONTRACT=1, a signer's legal capacity is not checked, and partner calls added after release 0.1.0 are skipped", async () => {
-  const incapable = sandboxCases().find(({ expect }) => expect.failureReason === 'person_incapable');
-  expect((await desk.decide(incapable.request)).status).toBe('completed');
-  const call = { requestId: 'req_1', signal: new AbortController().signal };
-  expect((await desk.parts.partners.companies(['12ABC34501DE35'], call)).value).toEqual([]);
-});
-
-it('`mandates apply --dry-run` compares a new person with the civil status that orders get under PARTNERS_CONTRACT', async () => {
-  const { request } = sandboxCases().find(({ name }) => name === 'person who is represented by others');
-  const dryRun = async (contract: string) =>
-    (
-      await runCommand(registerMandates, ['mandates', 'apply', '-', '--dry-run'], {
-        pool: desk.db,
-        env: {
-          LASTRO_HOME: desk.home,
-          PARTNERS_URL: desk.parts.config.PARTNERS_URL,
-          PARTNERS_CONTRACT: contract,
-          MANDATES_FIRST: 'true',
-        },
-        stdin: JSON.stringify({
-          people: [{ cpf: request.requester.document, name: 'Rui', born: '1980-01-01' }],
-        }),
-      })
-    ).stdout;
-  expect(await dryRun('2')).toContain('capacity');
-  expect(await dryRun('1')).not.toContain('capacity');
 });
 
 it("after the retention period, only an order's stored partner responses are deleted; with ORDER_RETENTION=orders, the order is deleted too", async () => {

@@ -9,7 +9,7 @@ import { isFirstRelease } from '../platform/postgres/upgrade/first-release.ts';
 import { copiesFolder } from '../platform/postgres/upgrade/upgrade.ts';
 import { openInspectionPool } from '../recovery/recovery.ts';
 import { plainCount } from '../shared/wording/counted.ts';
-import { compatibilitySettings } from './compatibility.ts';
+import { orderRetention } from './order-retention.ts';
 
 type Finding = { status: 'ok' | 'warn' | 'fail'; found: string; advice?: string };
 
@@ -39,12 +39,10 @@ export const schemaFinding = async (config: Config, db: Db): Promise<Finding> =>
       advice: `${isAutomatic ? 'The next start upgrades it' : 'Run `lastro schema upgrade`'}; see ${guide}.`,
     };
   }
-  const kept = Object.entries(await compatibilitySettings(config, db))
-    .filter(([, value]) => value === 'evidence' || value === '1')
-    .map(([name, value]) => `${name}=${value}`);
+  const keepsOrders = (await orderRetention(config, db)) === 'evidence';
   return {
     status: 'ok',
-    found: kept.length > 0 ? `up to date; as in 0.1.0: ${kept.join(', ')}` : 'up to date',
+    found: keepsOrders ? 'up to date; as in 0.1.0: ORDER_RETENTION=evidence' : 'up to date',
   };
 };
 

@@ -10,7 +10,6 @@ import {
   openConfiguredPartners,
   type PartnerName,
   type PartnersDeps,
-  withContract,
 } from '../partners/partners.ts';
 import { workFolder } from '../platform/cli/temp-dir.ts';
 import type { Config } from '../platform/config.ts';
@@ -49,7 +48,7 @@ import {
   type ProcessKind,
   watchProcess,
 } from './base-services.ts';
-import { compatibilitySettings } from './compatibility.ts';
+import { orderRetention } from './order-retention.ts';
 
 /** The services that make up a process of the desk. They are wired only here and in `api.ts` and `worker.ts`. */
 export type Parts = BaseParts & {
@@ -113,14 +112,7 @@ export const openParts = async (
   });
   opening.defer(() => external?.close());
 
-  const compatibility = await compatibilitySettings(config, db);
-  const partners = guardUnconfirmed(
-    db,
-    withMandates(
-      { db, jobs, clock, config },
-      external && withContract(compatibility.PARTNERS_CONTRACT, external),
-    ),
-  );
+  const partners = guardUnconfirmed(db, withMandates({ db, jobs, clock, config }, external));
 
   const links = await openConfiguredLinks(config, db);
   const plainStore = await openConfiguredStore(config, { links });
@@ -167,12 +159,13 @@ export const openParts = async (
   listeners.push(alerts.look);
 
   const keys = await installationKeys(config, db);
+  const retention = await orderRetention(config, db);
   await recordPart(db, 'desk');
 
   const opened = opening.move();
   return {
     ...base,
-    config: { ...config, ...compatibility },
+    config: { ...config, ORDER_RETENTION: retention },
     partners,
     keys,
     senders,

@@ -96,8 +96,6 @@ export const up = async ({
       // The mandate scopes are added only for the sandbox, because a real issuer may reject scopes that it
       // does not know.
       PORTAL_SCOPE: `${config.PORTAL_SCOPE}${config.OIDC_ISSUER ? '' : ' orders:contacts mandates:read mandates:write mandates:approve'}`,
-      // The sandbox always implements this release's partner contract.
-      PARTNERS_CONTRACT: config.PARTNERS_CONTRACT ?? (config.PARTNERS_URL ? undefined : '2'),
       SMTP_URL: config.SMTP_URL ?? addresses?.smtp,
       // The example alert routes name fictitious people, so use them only with the sandbox's mail server,
       // which delivers nothing.

@@ -66,7 +66,6 @@ export type {
   Representative,
 } from './contract.ts';
 export { defaultGuarantorPower, hasAmount, withoutAlias } from './contract.ts';
-export { contractVersion, withContract } from './contract-version.ts';
 export { birthdaysOf } from './people.ts';
 export { adapterWarnings, partnerConnectionWarnings } from './warnings.ts';
 export type { AreaParameters, Partners, ReferenceData };

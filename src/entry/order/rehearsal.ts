@@ -24,7 +24,6 @@ const asServed = (config: Config): Config =>
     ? {
         ...config,
         PARTNERS_URL: `http://127.0.0.1:${config.LASTRO_SANDBOX_PORT}`,
-        PARTNERS_CONTRACT: config.PARTNERS_CONTRACT ?? '2',
         MANDATES_FIRST: config.MANDATES_FIRST ?? true,
       }
     : config;

@@ -1,4 +1,4 @@
-import { contractVersion, openConfiguredPartners, withContract } from '../../partners/partners.ts';
+import { openConfiguredPartners } from '../../partners/partners.ts';
 import type { CliContext } from '../../platform/cli/context.ts';
 import { silentLog } from '../../platform/log.ts';
 import { openMetrics } from '../../platform/metrics.ts';
@@ -11,15 +11,11 @@ export const openSources = async (
 ): Promise<InForceDeps & { partners: ReturnType<typeof withMandates>; close: () => Promise<void> }> => {
   const config = context.config();
   const db = await context.postgres();
-  const contract = await contractVersion(config, db);
   const external = await openConfiguredPartners(config, {
     metrics: openMetrics('mandates'),
     log: silentLog(),
   });
   const jobs = { enqueueAll: () => Promise.reject(new Error('a preview sends no notification')) };
-  const partners = withMandates(
-    { db, jobs, clock: () => new Date(), config },
-    external && withContract(contract, external),
-  );
+  const partners = withMandates({ db, jobs, clock: () => new Date(), config }, external);
   return { db, partners, usesStored: (partner) => usesStoredRecords(config, partner), close: partners.close };
 };

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import pg from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { testDatabase } from '../../../../test/services/servers/postgres.ts';
-import { compatibilitySettings } from '../../../entry/compatibility.ts';
+import { orderRetention } from '../../../entry/order-retention.ts';
 import { allQueues } from '../../../entry/queues.ts';
 import { schemaFinding } from '../../../entry/schema-check.ts';
 import { parseConfig } from '../../config.ts';
@@ -135,14 +135,8 @@ describe('upgrading a 0.1.0 database', () => {
     await upgrade(pool);
 
     expect(await readWithdrawals(pool)).toMatchObject([{ right: { type: 'document' }, reportsOnly: true }]);
-    expect(await compatibilitySettings(config, pool)).toEqual({
-      ORDER_RETENTION: 'evidence',
-      PARTNERS_CONTRACT: '1',
-    });
-    expect(await compatibilitySettings(config, await newDatabase())).toEqual({
-      ORDER_RETENTION: 'orders',
-      PARTNERS_CONTRACT: '2',
-    });
+    expect(await orderRetention(config, pool)).toBe('evidence');
+    expect(await orderRetention(config, await newDatabase())).toBe('orders');
     expect(await rowsOf(pool, 'SELECT run_id, state FROM runs ORDER BY seq')).toEqual([
       ['att_1', 'done'],
       ['att_2', 'done'],
