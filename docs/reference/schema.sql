@@ -134,18 +134,6 @@ CREATE TABLE alteracoes_mandato (
   CHECK (situacao = ANY (ARRAY['pending'::text, 'approved'::text, 'rejected'::text]))
 );
 CREATE INDEX alteracoes_mandato_por_situacao ON alteracoes_mandato USING btree (situacao, alteracao_id);
-CREATE CONSTRAINT TRIGGER forbid_rollback AFTER INSERT ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_new_restriction(new.registros)) EXECUTE FUNCTION forbid_rollback_on_write();
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_restriction_after_0_4(new.registros)) EXECUTE FUNCTION forbid_rollback_before('62');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_history AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_replacement_or_correction(new.registros)) EXECUTE FUNCTION forbid_rollback_before('74');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_restrictions AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_restriction_after_0_5(new.registros)) EXECUTE FUNCTION forbid_rollback_before('74');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_acts AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_own_debt_default(new.registros)) EXECUTE FUNCTION forbid_rollback_before('85');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_readings AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_confirmed_readings(new.registros)) EXECUTE FUNCTION forbid_rollback_before('85');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_rules AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_allow_or_require(new.registros)) EXECUTE FUNCTION forbid_rollback_before('85');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_signing AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_signing_options(new.registros)) EXECUTE FUNCTION forbid_rollback_before('85');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_7_mandates AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND proposes_fields_after_0_7(new.registros)) EXECUTE FUNCTION forbid_rollback_before('100');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_8_mandates AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_fields_after_0_8(new.registros)) EXECUTE FUNCTION forbid_rollback_before('109');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_9_mandates AFTER INSERT OR UPDATE OF registros ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND has_fields_after_0_9(new.registros)) EXECUTE FUNCTION forbid_rollback_before('119');
-CREATE CONSTRAINT TRIGGER forbid_rollback_contributors AFTER INSERT OR UPDATE OF contributors ON alteracoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.situacao = 'pending'::text AND new.contributors <> '{}'::text[]) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE TRIGGER journal AFTER UPDATE OF situacao ON alteracoes_mandato FOR EACH ROW WHEN (old.situacao = 'pending'::text AND new.situacao = 'rejected'::text) EXECUTE FUNCTION journal_rejected_change();
 CREATE TRIGGER recheck_awaiting_orders AFTER UPDATE OF situacao ON alteracoes_mandato FOR EACH ROW WHEN (old.situacao = 'pending'::text AND new.situacao <> 'pending'::text) EXECUTE FUNCTION recheck_awaiting_orders();
 
@@ -170,7 +158,6 @@ CREATE TABLE archive_areas (
   CHECK ((hold_reason IS NULL) = (hold_since IS NULL)),
   CHECK (retention_months > 0)
 );
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER INSERT OR UPDATE OF confirmed_days ON archive_areas DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.confirmed_days IS NOT NULL) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE TRIGGER journal AFTER INSERT OR UPDATE ON archive_areas FOR EACH ROW EXECUTE FUNCTION journal_row('archive.area');
 
 -- src/archive: Batches of archived orders, and how far each has got.
@@ -205,7 +192,6 @@ CREATE TABLE archive_batches (
 );
 CREATE INDEX archive_batches_open ON archive_batches USING btree (source, archived_at) WHERE state = ANY (ARRAY['committed'::text, 'verified'::text]);
 CREATE INDEX archive_batches_by_window ON archive_batches USING btree (source, area_id, month);
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER INSERT OR UPDATE OF table_key ON archive_batches DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.table_key ? 'version'::text) EXECUTE FUNCTION forbid_rollback_before('74');
 
 -- src/archive: Erasures from the archive, without the person's identity.
 CREATE TABLE archive_erasures (
@@ -283,7 +269,6 @@ CREATE TABLE archived_copies (
   FOREIGN KEY (batch_id) REFERENCES archive_batches(batch_id),
   FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
 );
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER UPDATE OF archived_at ON archived_copies DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION forbid_rollback_before('62');
 
 -- src/orders: The bank's departments that place orders.
 CREATE TABLE areas (
@@ -313,8 +298,6 @@ CREATE TABLE assinaturas (
   PRIMARY KEY (envelope_id, pessoa_id, assinada_em),
   FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
 );
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT OR UPDATE OF assinada_no_dia ON assinaturas DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.assinada_no_dia IS NOT NULL) EXECUTE FUNCTION forbid_rollback_before('62');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_capacity AFTER INSERT ON assinaturas DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.partes IS NOT NULL) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE TRIGGER journal AFTER INSERT ON assinaturas FOR EACH ROW EXECUTE FUNCTION journal_signature();
 CREATE TRIGGER journal_removed AFTER DELETE ON assinaturas FOR EACH ROW EXECUTE FUNCTION journal_removed_signature();
 
@@ -358,26 +341,6 @@ CREATE TABLE consolidate_batches (
   PRIMARY KEY (run_id, batch),
   FOREIGN KEY (run_id) REFERENCES runs(run_id),
   CHECK (documents = (rows + quarantined + duplicates))
-);
-
--- src/consolidate: Stale partitions of domains, as earlier releases recorded them.
-CREATE TABLE consolidate_domain_changes (
-  table_name text NOT NULL,
-  domain text NOT NULL,
-  day date NOT NULL,
-  run_id text NOT NULL,
-  PRIMARY KEY (table_name, domain, day, run_id),
-  FOREIGN KEY (run_id) REFERENCES runs(run_id)
-);
-CREATE TRIGGER forward AFTER INSERT ON consolidate_domain_changes FOR EACH ROW EXECUTE FUNCTION forward_domain_change();
-
--- src/consolidate: The SQL that built each domain, as earlier releases recorded it.
-CREATE TABLE consolidate_domains (
-  table_name text NOT NULL,
-  domain text NOT NULL,
-  model_hash text NOT NULL,
-  built_at timestamp with time zone NOT NULL,
-  PRIMARY KEY (table_name, domain)
 );
 
 -- src/consolidate: Feedback messages to the events' producers.
@@ -548,7 +511,6 @@ CREATE TABLE documentos_assinados (
   FOREIGN KEY (envelope_id, hash_sha256) REFERENCES papeis_assinados(envelope_id, hash_sha256) ON DELETE CASCADE
 );
 CREATE INDEX documentos_assinados_assinaturas ON documentos_assinados USING gin ((verificacao -> 'signatures'::text) jsonb_path_ops);
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT OR UPDATE OF reescrito, aceites ON documentos_assinados DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.reescrito OR new.aceites <> '[]'::jsonb) EXECUTE FUNCTION forbid_rollback_before('62');
 
 -- src/mandates: Supporting documents of a company or person.
 CREATE TABLE documentos_mandato (
@@ -713,19 +675,6 @@ CREATE TRIGGER envelopes_released_files BEFORE DELETE ON envelopes FOR EACH ROW 
 CREATE TRIGGER envelopes_sem_suspensao BEFORE UPDATE OF desfecho_assinatura ON envelopes FOR EACH ROW WHEN (new.desfecho_assinatura IS NOT NULL) EXECUTE FUNCTION encerrar_suspensao();
 CREATE TRIGGER erase_receipts AFTER DELETE ON envelopes REFERENCING OLD TABLE AS deleted FOR EACH STATEMENT EXECUTE FUNCTION erase_desk_receipts();
 CREATE TRIGGER export_revision AFTER UPDATE OF conferencias ON envelopes FOR EACH ROW WHEN (old.status_envelope = 'concluido'::text AND new.desfecho_assinatura IS NULL AND old.conferencias <> new.conferencias) EXECUTE FUNCTION anotar_desfecho();
-CREATE CONSTRAINT TRIGGER forbid_rollback AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao IS NOT NULL) EXECUTE FUNCTION forbid_rollback_on_write();
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_10_upgrade AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.suspensao ->> 'heldBy'::text) <> ALL (ARRAY['0.6.0'::text, '0.7.0'::text, '0.8.0'::text, '0.9.0'::text, '0.10.0'::text])) EXECUTE FUNCTION forbid_rollback_before('123');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao ? 'isFromUpgrade'::text) EXECUTE FUNCTION forbid_rollback_before('62');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_upgrade AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.suspensao ? 'heldBy'::text) EXECUTE FUNCTION forbid_rollback_before('74');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_acts AFTER INSERT ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.parametros ?| '{furtherActs,securesOwnDebt}'::text[]) EXECUTE FUNCTION forbid_rollback_before('85');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_signing AFTER INSERT ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.parametros ?| '{signingDeadline,awaitPendingChanges}'::text[]) EXECUTE FUNCTION forbid_rollback_before('85');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_upgrade AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.suspensao ->> 'heldBy'::text) <> '0.6.0'::text) EXECUTE FUNCTION forbid_rollback_before('85');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_7_upgrade AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.suspensao ->> 'heldBy'::text) <> ALL (ARRAY['0.6.0'::text, '0.7.0'::text])) EXECUTE FUNCTION forbid_rollback_before('100');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_8_untracked AFTER INSERT ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.parametros ? 'tracksSignatures'::text) EXECUTE FUNCTION forbid_rollback_before('109');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_8_upgrade AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.suspensao ->> 'heldBy'::text) <> ALL (ARRAY['0.6.0'::text, '0.7.0'::text, '0.8.0'::text])) EXECUTE FUNCTION forbid_rollback_before('109');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_9_civil_waiver AFTER INSERT ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.parametros ? 'requiresCivilRecords'::text) EXECUTE FUNCTION forbid_rollback_before('119');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_9_upgrade AFTER UPDATE OF suspensao ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.suspensao ->> 'heldBy'::text) <> ALL (ARRAY['0.6.0'::text, '0.7.0'::text, '0.8.0'::text, '0.9.0'::text])) EXECUTE FUNCTION forbid_rollback_before('119');
-CREATE CONSTRAINT TRIGGER forbid_rollback_guarantor_details AFTER INSERT ON envelopes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.pedido ? 'guarantorDetails'::text) EXECUTE FUNCTION forbid_rollback_before('62');
 CREATE TRIGGER journal AFTER INSERT ON envelopes REFERENCING NEW TABLE AS placed FOR EACH STATEMENT EXECUTE FUNCTION journal_placed_orders();
 CREATE TRIGGER note_versions AFTER INSERT ON envelopes REFERENCING NEW TABLE AS placed FOR EACH STATEMENT EXECUTE FUNCTION note_versions_before_orders();
 
@@ -774,7 +723,6 @@ CREATE TABLE erased_records (
   CHECK (treatment = ANY (ARRAY['delete'::text, 'anonymise'::text, 'keep'::text]))
 );
 CREATE INDEX erased_records_by_place ON erased_records USING btree (place, suppression_id);
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_6 AFTER INSERT ON erased_records DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.treatment <> 'keep'::text) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE TRIGGER journal AFTER INSERT OR UPDATE ON erased_records FOR EACH ROW EXECUTE FUNCTION journal_row('privacy.erased-records');
 
 -- src/privacy: The receipt of each erasure.
@@ -791,7 +739,6 @@ CREATE TABLE erasure_receipts (
 CREATE INDEX erasure_receipts_by_reference ON erasure_receipts USING btree (reference);
 CREATE INDEX erasure_receipts_by_person ON erasure_receipts USING gin (person_ids);
 CREATE INDEX erasure_receipts_awaiting_builds ON erasure_receipts USING btree (receipt_id) WHERE (outcome -> 'awaitedBuilds'::text) <> '[]'::jsonb;
-CREATE CONSTRAINT TRIGGER forbid_rollback_broad_hold AFTER INSERT ON erasure_receipts DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_broad_hold(new.hold_ids)) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE TRIGGER journal AFTER INSERT ON erasure_receipts FOR EACH ROW EXECUTE FUNCTION journal_row('privacy.receipt');
 CREATE TRIGGER suppress AFTER INSERT ON erasure_receipts FOR EACH ROW EXECUTE FUNCTION suppress_after_receipt();
 
@@ -834,7 +781,6 @@ CREATE TABLE eventos_envelope (
   PRIMARY KEY (envelope_id, sequencia),
   FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
 );
-CREATE TRIGGER eventos_nao_assinado AFTER INSERT ON eventos_envelope FOR EACH ROW WHEN (new.tipo_evento = 'not_signed'::text) EXECUTE FUNCTION retirar_nao_assinado();
 CREATE TRIGGER journal AFTER INSERT ON eventos_envelope FOR EACH ROW WHEN (new.tipo_evento = ANY (ARRAY['signed'::text, 'withdrawn'::text, 'not_signed'::text, 'expired'::text, 'cancelled'::text])) EXECUTE FUNCTION journal_ending();
 CREATE TRIGGER journal_extension AFTER INSERT ON eventos_envelope FOR EACH ROW WHEN (new.tipo_evento = 'extended'::text) EXECUTE FUNCTION journal_extension();
 
@@ -851,7 +797,6 @@ CREATE TABLE evidencias (
   PRIMARY KEY (envelope_id, parceiro, consulta, recebida_em),
   FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
 );
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_7_shared_signers AFTER INSERT ON evidencias DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.parceiro = 'powers'::text AND strpos(new.corpo, '"sharesSigners":'::text) > 0) EXECUTE FUNCTION forbid_rollback_before('100');
 
 -- src/lake: Snapshots whose removed rows were searched for customer codes.
 CREATE TABLE former_code_searches (
@@ -1003,7 +948,6 @@ CREATE TABLE kept_out_windows (
   windows tstzmultirange NOT NULL,
   PRIMARY KEY (pipeline, source)
 );
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_9 AFTER INSERT OR UPDATE ON kept_out_windows DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (NOT isempty(new.windows)) EXECUTE FUNCTION forbid_rollback_before('119');
 
 -- src/platform: Clients and users that have presented a valid token.
 CREATE TABLE known_callers (
@@ -1044,7 +988,6 @@ CREATE TABLE lastro_migrations (
   number integer NOT NULL,
   name text NOT NULL,
   checksum text NOT NULL,
-  compatible boolean NOT NULL DEFAULT false,
   applied_at timestamp with time zone NOT NULL DEFAULT now(),
   PRIMARY KEY (number)
 );
@@ -1078,18 +1021,7 @@ CREATE TABLE legal_holds (
   CHECK (kind = ANY (ARRAY['order'::text, 'company'::text, 'person'::text, 'contract'::text]))
 );
 CREATE UNIQUE INDEX legal_holds_active ON legal_holds USING btree (kind, subject, md5(reason)) WHERE subject IS NOT NULL;
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_10 AFTER INSERT ON legal_holds DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.kind = 'contract'::text) EXECUTE FUNCTION forbid_rollback_before('123');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER INSERT ON legal_holds DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE TRIGGER journal AFTER INSERT OR UPDATE OF released_at ON legal_holds FOR EACH ROW EXECUTE FUNCTION journal_row('privacy.hold');
-
--- src/lake: Lake tables that declare `via` or `parties`.
-CREATE TABLE linked_tables (
-  table_name text NOT NULL,
-  has_linked_period boolean NOT NULL DEFAULT false,
-  PRIMARY KEY (table_name)
-);
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_7 AFTER INSERT OR UPDATE ON linked_tables DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION forbid_rollback_before('100');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_8 AFTER INSERT OR UPDATE ON linked_tables DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.has_linked_period) EXECUTE FUNCTION forbid_rollback_before('109');
 
 -- src/load: The files loaded into each table, by content hash.
 CREATE TABLE loaded_files (
@@ -1110,7 +1042,6 @@ CREATE TABLE loaded_files (
 );
 CREATE INDEX loaded_files_table ON loaded_files USING btree (table_uuid, fingerprint);
 CREATE INDEX loaded_files_run ON loaded_files USING btree (run_id);
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_6 AFTER INSERT OR UPDATE OF replaced_by ON loaded_files DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.source_zone <> ALL (ARRAY['none'::text, 'UTC'::text])) AND new.replaced_by IS NULL) EXECUTE FUNCTION forbid_rollback_before('85');
 
 -- src/orders: Uses of limits by orders that a restore lost.
 CREATE TABLE lost_limit_uses (
@@ -1127,7 +1058,6 @@ CREATE TABLE lost_limit_uses (
   PRIMARY KEY (envelope_id, empresa, pessoa_id)
 );
 CREATE INDEX lost_limit_uses_empresa_em_idx ON lost_limit_uses USING btree (empresa, em);
-CREATE CONSTRAINT TRIGGER forbid_rollback AFTER INSERT ON lost_limit_uses DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION forbid_rollback_on_write();
 
 -- src/mandates: Keys of the hashes that identify records whose changes a restore lost.
 CREATE TABLE lost_subject_keys (
@@ -1156,7 +1086,6 @@ CREATE TABLE mandate_drafts (
   redacted_at timestamp with time zone,
   PRIMARY KEY (owner, name)
 );
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_drafts AFTER INSERT OR UPDATE OF content ON mandate_drafts DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_drafted_clause(new.content)) EXECUTE FUNCTION forbid_rollback_before('85');
 
 -- src/mandates: Subscribers to the weekly work list.
 CREATE TABLE mandate_subscriptions (
@@ -1391,7 +1320,6 @@ CREATE TABLE model_versions (
   FOREIGN KEY (run_id) REFERENCES runs(run_id),
   CHECK (version_id ~ '^[0-9a-f]{64}$'::text)
 );
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER INSERT ON model_versions DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_model_field_after_0_5(new.declaration)) EXECUTE FUNCTION forbid_rollback_before('74');
 CREATE TRIGGER model_versions_append_only BEFORE DELETE OR UPDATE OR TRUNCATE ON model_versions FOR EACH STATEMENT EXECUTE FUNCTION recusar_alteracao();
 
 -- src/mandates: Changed companies and people whose orders must be rechecked.
@@ -1480,7 +1408,6 @@ CREATE TABLE orders_table (
   PRIMARY KEY (only_row),
   CHECK (only_row)
 );
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_6 AFTER INSERT ON orders_table DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION forbid_rollback_before('85');
 
 -- src/orders: An order's decisions other than the current one.
 CREATE TABLE outras_decisoes (
@@ -1538,7 +1465,6 @@ CREATE TABLE partes (
 );
 CREATE INDEX partes_por_documento ON partes USING btree (documento) WHERE papel = 'garantidor'::text;
 CREATE TRIGGER export_progress AFTER UPDATE OF conferencia ON partes FOR EACH ROW WHEN (old.conferencia IS DISTINCT FROM new.conferencia) EXECUTE FUNCTION anotar_desfecho();
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_restrictions AFTER INSERT OR UPDATE OF entrada ON partes DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.veredito <> 'no_quorum'::text AND is_quorum_version_3(new.entrada)) EXECUTE FUNCTION forbid_rollback_before('74');
 
 -- src/orders: The representatives of each party.
 CREATE TABLE participantes (
@@ -1637,25 +1563,6 @@ CREATE TABLE pipeline_freshness (
   PRIMARY KEY (table_name, part)
 );
 
--- src/pipelines: The SQL that built each gold table, as earlier releases recorded it.
-CREATE TABLE pipeline_gold (
-  gold text NOT NULL,
-  pipeline text NOT NULL,
-  code_hash text NOT NULL,
-  built_at timestamp with time zone NOT NULL,
-  PRIMARY KEY (gold)
-);
-
--- src/pipelines: Stale parts of gold tables, as earlier releases recorded them.
-CREATE TABLE pipeline_gold_changes (
-  change_id text NOT NULL,
-  gold text NOT NULL,
-  groups text[],
-  noted_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
-  PRIMARY KEY (gold, change_id)
-);
-CREATE TRIGGER forward AFTER INSERT ON pipeline_gold_changes FOR EACH ROW EXECUTE FUNCTION forward_gold_change();
-
 -- src/pipelines: Quarantined rows that a later run loaded.
 CREATE TABLE pipeline_replays (
   quarantine_id text NOT NULL,
@@ -1691,9 +1598,6 @@ CREATE UNIQUE INDEX pipeline_sets_open ON pipeline_sets USING btree (pipeline, s
 CREATE INDEX pipeline_sets_waiting ON pipeline_sets USING btree (pipeline, state) WHERE state = ANY (ARRAY['open'::text, 'complete'::text]);
 CREATE INDEX pipeline_sets_latest ON pipeline_sets USING btree (pipeline, completed_at) WHERE state = 'merged'::text;
 CREATE INDEX pipeline_sets_unhashed ON pipeline_sets USING btree (pipeline) WHERE fetched_as IS NULL;
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER INSERT ON pipeline_sets DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.progress ? 'removes'::text) EXECUTE FUNCTION forbid_rollback_before('74');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_6 AFTER UPDATE OF progress ON pipeline_sets DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.progress #> '{layout,withheld}'::text[]) <> '[]'::jsonb) EXECUTE FUNCTION forbid_rollback_before('85');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_8 AFTER UPDATE OF progress ON pipeline_sets DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.progress #> '{layout,renamed}'::text[]) <> '[]'::jsonb) EXECUTE FUNCTION forbid_rollback_before('109');
 
 -- src/pipelines: The definition and the newest response that each silver table reflects.
 CREATE TABLE pipeline_silver (
@@ -1748,8 +1652,6 @@ CREATE TABLE publications (
   removed_at timestamp with time zone,
   PRIMARY KEY (name)
 );
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER INSERT OR UPDATE ON publications DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.removed_at IS NULL) EXECUTE FUNCTION forbid_rollback_before('74');
-CREATE CONSTRAINT TRIGGER forbid_rollback_of_pseudonyms AFTER INSERT OR UPDATE ON publications DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_pseudonym(new.personal)) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE TRIGGER journal AFTER INSERT OR UPDATE ON publications FOR EACH ROW EXECUTE FUNCTION journal_publication();
 
 -- src/lake: Quarantine entries that a person has set aside.
@@ -1761,7 +1663,6 @@ CREATE TABLE quarantine_dismissals (
   dismissed_at timestamp with time zone NOT NULL DEFAULT now(),
   PRIMARY KEY (table_name, quarantine_id)
 );
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_10_dismissal AFTER INSERT ON quarantine_dismissals DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION forbid_rollback_before('123');
 
 -- src/orders: Orders that await a recheck.
 CREATE TABLE reconferencias (
@@ -1839,7 +1740,6 @@ CREATE INDEX relatorios_a_expirar ON relatorios USING btree (expira_em) WHERE st
 CREATE INDEX relatorios_por_objeto ON relatorios USING btree (objeto) WHERE status_relatorio = 'concluido'::text;
 CREATE INDEX relatorios_por_codigo ON relatorios USING btree (codigo_verificacao);
 CREATE INDEX relatorios_terminados ON relatorios USING btree (terminado_em) WHERE terminado_em IS NOT NULL;
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_5 AFTER UPDATE OF leituras ON relatorios DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.leituras IS NOT NULL) EXECUTE FUNCTION forbid_rollback_before('74');
 
 -- src/reports: Report schedules.
 CREATE TABLE relatorios_programados (
@@ -2114,7 +2014,6 @@ CREATE TABLE suppressions (
   PRIMARY KEY (suppression_id)
 );
 CREATE INDEX suppressions_by_person ON suppressions USING gin (person_ids);
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_7 AFTER INSERT OR UPDATE ON suppressions DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.blocked_at IS NOT NULL) EXECUTE FUNCTION forbid_rollback_before('100');
 CREATE TRIGGER journal AFTER INSERT OR UPDATE ON suppressions FOR EACH ROW EXECUTE FUNCTION journal_row('privacy.suppression');
 
 -- src/tables: The retention periods of lake tables.
@@ -2128,7 +2027,6 @@ CREATE TABLE table_retention (
   PRIMARY KEY (table_name),
   CHECK (months > 0)
 );
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_7 AFTER INSERT OR UPDATE ON table_retention DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.months IS NOT NULL) EXECUTE FUNCTION forbid_rollback_before('100');
 CREATE TRIGGER journal AFTER INSERT OR UPDATE ON table_retention FOR EACH ROW EXECUTE FUNCTION journal_row('lake.retention');
 
 -- src/platform: Free text of audited actions, kept apart so that it can be erased.
@@ -2160,7 +2058,6 @@ CREATE TABLE transform_files (
   is_removed boolean NOT NULL DEFAULT false,
   PRIMARY KEY (table_name)
 );
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_7 AFTER INSERT OR UPDATE ON transform_files DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (NOT new.is_removed) EXECUTE FUNCTION forbid_rollback_before('100');
 
 -- src/platform: The append-only audit trail.
 CREATE TABLE trilha_auditoria (
@@ -2187,7 +2084,6 @@ CREATE TABLE unconfirmed_mandates (
   PRIMARY KEY (chave, tipo)
 );
 CREATE INDEX unconfirmed_subjects ON unconfirmed_mandates USING btree (chave) WHERE tipo = 'people'::text AND length(chave) = 64;
-CREATE CONSTRAINT TRIGGER forbid_rollback AFTER INSERT ON unconfirmed_mandates DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION forbid_rollback_on_write();
 CREATE TRIGGER forget_keys AFTER DELETE ON unconfirmed_mandates FOR EACH STATEMENT EXECUTE FUNCTION forget_subject_keys();
 
 -- src/orders: What each order uses of its signers' limits per period.
@@ -2256,18 +2152,6 @@ CREATE INDEX versoes_mandato_sucessoras ON versoes_mandato USING btree (vigente_
 CREATE INDEX versoes_mandato_por_conjuge ON versoes_mandato USING btree ((conteudo::json ->> 'spouse'::text)) WHERE tipo = 'people'::text;
 CREATE TRIGGER analyse_rewritten AFTER UPDATE ON versoes_mandato REFERENCING NEW TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION analyse_changed_mandates();
 CREATE TRIGGER analyse_stored AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION analyse_changed_mandates();
-CREATE CONSTRAINT TRIGGER forbid_rollback AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_new_restriction(new.conteudo)) EXECUTE FUNCTION forbid_rollback_on_write();
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_4 AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_restriction_after_0_4(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('62');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_history AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.correcao OR has_replacement_or_correction(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('74');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_5_restrictions AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_restriction_after_0_5(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('74');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_acts AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_own_debt_default(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('85');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_readings AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_confirmed_readings(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('85');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_rules AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_allow_or_require(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('85');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_6_signing AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.tipo = 'areas'::text AND has_signing_options(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('85');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_7_mandates AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (has_fields_after_0_7(new.tipo, new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('100');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_8_mandates AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN ((new.tipo = ANY (ARRAY['areas'::text, 'people'::text])) AND has_fields_after_0_8(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('109');
-CREATE CONSTRAINT TRIGGER forbid_rollback_0_9_mandates AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.tipo = 'areas'::text AND has_fields_after_0_9(new.conteudo)) EXECUTE FUNCTION forbid_rollback_before('119');
-CREATE CONSTRAINT TRIGGER forbid_rollback_erased_seats AFTER INSERT ON versoes_mandato DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (strpos(new.conteudo, '"apagada-'::text) > 0) EXECUTE FUNCTION forbid_rollback_before('85');
 CREATE TRIGGER identify AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS stored FOR EACH STATEMENT EXECUTE FUNCTION identify_stored_people();
 CREATE TRIGGER journal AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS stored FOR EACH STATEMENT EXECUTE FUNCTION journal_mandates();
 CREATE TRIGGER propagar AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS novas FOR EACH STATEMENT EXECUTE FUNCTION propagar_mandatos();
@@ -2704,12 +2588,6 @@ CREATE OR REPLACE FUNCTION public.contract_trigrams(contract text)
  IMMUTABLE PARALLEL SAFE STRICT COST 10000
 RETURN ARRAY(SELECT substr(plain.plain, at.at, 3) AS substr FROM plain_contract(contract_trigrams.contract) plain(plain), LATERAL generate_series(1, (length(plain.plain) - 2)) at(at));
 
-CREATE OR REPLACE FUNCTION public.domain_table(events text, domain text)
- RETURNS text
- LANGUAGE sql
- IMMUTABLE
-RETURN (regexp_replace(events, '[^.]*$'::text, ''::text) || domain);
-
 CREATE OR REPLACE FUNCTION public.encerrar_suspensao()
  RETURNS trigger
  LANGUAGE plpgsql
@@ -2745,50 +2623,6 @@ BEGIN
 END
 $function$;
 
-CREATE OR REPLACE FUNCTION public.forbid_rollback()
- RETURNS void
- LANGUAGE plpgsql
- SECURITY DEFINER
- SET search_path TO 'public', 'pg_temp'
-AS $function$
-BEGIN
-  PERFORM pg_advisory_xact_lock_shared(hashtextextended('rollback guard', 0));
-  UPDATE lastro_migrations SET compatible = false,
-    name = name || ' (restrictions are stored that this version would ignore; run `lastro schema allow-rollback` with the newer one)'
-  WHERE number = 55 AND compatible;
-END $function$;
-
-CREATE OR REPLACE FUNCTION public.forbid_rollback(guard integer)
- RETURNS void
- LANGUAGE plpgsql
- SECURITY DEFINER
- SET search_path TO 'public', 'pg_temp'
-AS $function$
-BEGIN
-  PERFORM pg_advisory_xact_lock_shared(hashtextextended('rollback guard', 0));
-  UPDATE lastro_migrations SET compatible = false,
-    name = name || ' (restrictions are stored that this version would ignore; run `lastro schema allow-rollback` with the newer one, and this version in --to)'
-  WHERE number = guard AND name LIKE '%rollback_guard%' AND compatible;
-END $function$;
-
-CREATE OR REPLACE FUNCTION public.forbid_rollback_before()
- RETURNS trigger
- LANGUAGE plpgsql
-AS $function$
-BEGIN
-  PERFORM forbid_rollback(TG_ARGV[0]::integer);
-  RETURN NULL;
-END $function$;
-
-CREATE OR REPLACE FUNCTION public.forbid_rollback_on_write()
- RETURNS trigger
- LANGUAGE plpgsql
-AS $function$
-BEGIN
-  PERFORM forbid_rollback();
-  RETURN NULL;
-END $function$;
-
 CREATE OR REPLACE FUNCTION public.forget_subject_keys()
  RETURNS trigger
  LANGUAGE plpgsql
@@ -2798,157 +2632,6 @@ BEGIN
   WHERE NOT EXISTS (SELECT FROM unconfirmed_mandates WHERE tipo = 'people' AND length(chave) = 64);
   RETURN NULL;
 END $function$;
-
-CREATE OR REPLACE FUNCTION public.forward_domain_change()
- RETURNS trigger
- LANGUAGE plpgsql
-AS $function$
-BEGIN
-  PERFORM mark_sql_model(domain_table(NEW.table_name, NEW.domain), ARRAY[NEW.day::text]);
-  RETURN NULL;
-END $function$;
-
-CREATE OR REPLACE FUNCTION public.forward_gold_change()
- RETURNS trigger
- LANGUAGE plpgsql
-AS $function$
-BEGIN
-  PERFORM mark_sql_model('gold.' || NEW.gold, NEW.groups);
-  RETURN NULL;
-END $function$;
-
-CREATE OR REPLACE FUNCTION public.has_allow_or_require(records text)
- RETURNS boolean
- LANGUAGE sql
- IMMUTABLE
-AS $function$
-  SELECT CASE WHEN records ~ '"(allow|require)"'
-    THEN jsonb_path_exists(records::jsonb, '$.** ? (exists(@.rules.allow) || exists(@.rules.require))')
-  ELSE false END
-$function$;
-
-CREATE OR REPLACE FUNCTION public.has_broad_hold(hold_ids text[])
- RETURNS boolean
- LANGUAGE sql
- STABLE
-RETURN (EXISTS (SELECT FROM broad_holds WHERE (broad_holds.hold_id = ANY (has_broad_hold.hold_ids))));
-
-CREATE OR REPLACE FUNCTION public.has_confirmed_readings(records text)
- RETURNS boolean
- LANGUAGE sql
- IMMUTABLE
-AS $function$
-  SELECT records ~ '"confirmedReadings": ?\['
-$function$;
-
-CREATE OR REPLACE FUNCTION public.has_drafted_clause(content text)
- RETURNS boolean
- LANGUAGE sql
- IMMUTABLE
-AS $function$
-  SELECT content ~ '"delegable":' AND content ~ '"kind": ?"(allow|require|approval|forbid|review)"'
-$function$;
-
-CREATE OR REPLACE FUNCTION public.has_fields_after_0_7(kind text, content text)
- RETURNS boolean
- LANGUAGE sql
- IMMUTABLE
-AS $function$
-  SELECT CASE
-    WHEN kind = 'companies' THEN content ~ '"capital":[0-9]|"onlyConsents":'
-    WHEN kind = 'people' THEN content ~ '"(instruments|people|rules)":|"maritalStatus":"unmarried"'
-    ELSE false END
-$function$;
-
-CREATE OR REPLACE FUNCTION public.has_fields_after_0_8(records text)
- RETURNS boolean
- LANGUAGE sql
- IMMUTABLE
-AS $function$
-  SELECT records ~ '"tracksSignatures":(true|false)|"diedOn":"[0-9]'
-$function$;
-
-CREATE OR REPLACE FUNCTION public.has_fields_after_0_9(records text)
- RETURNS boolean
- LANGUAGE sql
- IMMUTABLE
-AS $function$
-  SELECT records ~ '"requiresCivilRecords":(true|false)'
-$function$;
-
-CREATE OR REPLACE FUNCTION public.has_model_field_after_0_5(declaration text)
- RETURNS boolean
- LANGUAGE sql
- IMMUTABLE
-AS $function$
-  SELECT CASE WHEN declaration ~ '"(weight|outOfRange)"'
-    THEN jsonb_path_exists(declaration::jsonb, '$ ? (exists(@.weight) || exists(@.variables.*.outOfRange))')
-  ELSE false END
-$function$;
-
-CREATE OR REPLACE FUNCTION public.has_new_restriction(records text)
- RETURNS boolean
- LANGUAGE sql
- IMMUTABLE
-AS $function$
-  SELECT CASE WHEN records ~ '"(revokedAt|instruments|hasAmount)"' THEN jsonb_path_exists(records::jsonb,
-    '$.** ? (exists(@.revokedAt) || exists(@.instruments.from) || exists(@.instruments.until) || @.hasAmount == true)')
-  ELSE false END
-$function$;
-
-CREATE OR REPLACE FUNCTION public.has_own_debt_default(records text)
- RETURNS boolean
- LANGUAGE sql
- IMMUTABLE
-AS $function$
-  SELECT strpos(records, '"securesOwnDebt":') > 0
-$function$;
-
-CREATE OR REPLACE FUNCTION public.has_pseudonym(columns text[])
- RETURNS boolean
- LANGUAGE sql
- IMMUTABLE
-RETURN (EXISTS (SELECT FROM unnest(has_pseudonym.columns) name(name) WHERE (name.name ~* '_pseudonimo$'::text)));
-
-CREATE OR REPLACE FUNCTION public.has_replacement_or_correction(records text)
- RETURNS boolean
- LANGUAGE sql
- IMMUTABLE
-AS $function$
-  SELECT CASE WHEN records ~ '"(replaces|replacesRules|isCorrection)"' THEN jsonb_path_exists(records::jsonb,
-    '$.** ? (exists(@.instruments.replaces) || exists(@.instruments.replacesRules) || @.isCorrection == true)')
-  ELSE false END
-$function$;
-
-CREATE OR REPLACE FUNCTION public.has_restriction_after_0_4(records text)
- RETURNS boolean
- LANGUAGE sql
- IMMUTABLE
-AS $function$
-  SELECT CASE WHEN records ~ '"(prevails|title|instruments)"' THEN jsonb_path_exists(records::jsonb,
-    '$.** ? (@.rules.prevails == true || exists(@.people.title) || exists(@.instruments.powers) || exists(@.instruments.upTo)
-      || @.rules.holdersOnly == true || @.rules.binds == "holders")')
-  ELSE false END
-$function$;
-
-CREATE OR REPLACE FUNCTION public.has_restriction_after_0_5(records text)
- RETURNS boolean
- LANGUAGE sql
- IMMUTABLE
-AS $function$
-  SELECT CASE WHEN records ~ '"(withoutReserve|formerHolders|maxAttorneyMonths|alsoIs)"' THEN jsonb_path_exists(records::jsonb,
-    '$.** ? (@.instruments.withoutReserve == true || exists(@.instruments.formerHolders[0])
-      || exists(@.instruments.maxAttorneyMonths) || exists(@.alsoIs))')
-  ELSE false END
-$function$;
-
-CREATE OR REPLACE FUNCTION public.has_signing_options(records text)
- RETURNS boolean
- LANGUAGE sql
- IMMUTABLE
-AS $function$
-  SELECT records ~ '"(maxSigningDeadlineDays|awaitPendingChanges)":'
-$function$;
 
 CREATE OR REPLACE FUNCTION public.identify_lost_people(cpfs text[])
  RETURNS void
@@ -2978,14 +2661,6 @@ BEGIN
   END IF;
   RETURN NULL;
 END $function$;
-
-CREATE OR REPLACE FUNCTION public.is_quorum_version_3(input text)
- RETURNS boolean
- LANGUAGE sql
- IMMUTABLE
-AS $function$
-  SELECT right(input, 12) = '"version":3}'
-$function$;
 
 CREATE OR REPLACE FUNCTION public.journal_champion()
  RETURNS trigger
@@ -3285,12 +2960,6 @@ BEGIN
 END
 $function$;
 
-CREATE OR REPLACE FUNCTION public.proposes_fields_after_0_7(records text)
- RETURNS boolean
- LANGUAGE sql
- IMMUTABLE
-RETURN (EXISTS (SELECT FROM json_array_elements((proposes_fields_after_0_7.records)::json) r(value) WHERE has_fields_after_0_7((r.value ->> 'kind'::text), (r.value ->> 'content'::text))));
-
 CREATE OR REPLACE FUNCTION public.recheck_awaiting_orders()
  RETURNS trigger
  LANGUAGE plpgsql
@@ -3344,17 +3013,6 @@ BEGIN
   ON CONFLICT (cnpj) DO UPDATE SET due = excluded.due, token = excluded.token;
   DELETE FROM mandate_work_items WHERE cnpj = ANY (companies);
 END $function$;
-
-CREATE OR REPLACE FUNCTION public.retirar_nao_assinado()
- RETURNS trigger
- LANGUAGE plpgsql
-AS $function$
-BEGIN
-  UPDATE envelopes SET desfecho_assinatura = 'retirada', desfecho_em = NEW.data_evento
-  WHERE envelope_id = NEW.envelope_id AND desfecho_assinatura IS NULL;
-  RETURN NULL;
-END
-$function$;
 
 CREATE OR REPLACE FUNCTION public.subscription_hash(s mandate_subscriptions)
  RETURNS text

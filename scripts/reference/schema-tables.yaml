@@ -18,8 +18,6 @@ archive:
 
 consolidate:
   consolidate_batches: The counts of each committed batch.
-  consolidate_domain_changes: Stale partitions of domains, as earlier releases recorded them.
-  consolidate_domains: The SQL that built each domain, as earlier releases recorded it.
   consolidate_feedback: Feedback messages to the events' producers.
   consolidate_objects: The source files that each batch read, by folder.
   consolidate_offsets: The Kafka offsets that each run read.
@@ -43,7 +41,6 @@ lake:
   lake_addresses: The addresses that the object store has had.
   lake_unreferenced_files: Unused files that are kept until the recovery window has passed.
   lake_views: SQL views over lake tables.
-  linked_tables: Lake tables that declare `via` or `parties`.
   quarantine_dismissals: Quarantine entries that a person has set aside.
   sql_model_files: Which data files of its sources can feed which partitions of a SQL model.
   sql_model_stale: The groups of rows that each SQL model must recompute.
@@ -121,8 +118,6 @@ pipelines:
   pipeline_checks: The latest result of each quality check.
   pipeline_deletions: The responses that deleted each key from silver.
   pipeline_freshness: How recent each table's newest rows are.
-  pipeline_gold: The SQL that built each gold table, as earlier releases recorded it.
-  pipeline_gold_changes: Stale parts of gold tables, as earlier releases recorded them.
   pipeline_replays: Quarantined rows that a later run loaded.
   pipeline_sets: Each reading of a window, with its progress.
   pipeline_silver: The definition and the newest response that each silver table reflects.

@@ -1,7 +1,6 @@
 /** Creates an events table, and keeps in its properties how its files are read. */
 import { autoCompactionProperty, ensureTable, setProperties, type Table } from '../lake/lake.ts';
 import { ExpectedError } from '../platform/errors.ts';
-import { forbidRollbackTo } from '../platform/postgres/upgrade/rollback-guard.ts';
 import { formatProperty, type InputFormat, storedFormat } from './input-format.ts';
 import type { ConsolidateDeps, ConsolidateRequest } from './request.ts';
 import { defaultPartitionBy, eventColumns, quarantineColumns, quarantineTable } from './writing/tables.ts';
@@ -50,7 +49,6 @@ export const prepareTables = async (
   const format = await chooseFormat(pool, request, events);
   if (format && schemas)
     throw new ExpectedError(`--schema does not apply to the format ${format}; remove it`);
-  if (format) await forbidRollbackTo(pool, '0.8.0');
   if (format && !storedFormat(events)) return setProperties(lake, name, { [formatProperty]: format });
   return readBin && !readsBin(events) ? setProperties(lake, name, { [readBinProperty]: 'true' }) : events;
 };

@@ -15,8 +15,6 @@
     consolidate_objects: { kept: folder names, plain: table_name run_id versions hashes }
     consolidate_offsets: { plain: table_name topic run_id }
     consolidate_replays: { plain: quarantine_id table_name run_id }
-    consolidate_domain_changes: { plain: table_name domain run_id }
-    consolidate_domains: { plain: table_name domain model_hash }
     consolidate_feedback:
       expires: key body error
       expiresAfter: 30 days after it was sent

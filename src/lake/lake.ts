@@ -172,7 +172,6 @@ export {
   lineagesOf,
   policyOfTable,
 } from './policies/decide.ts';
-export { exposedByRollback } from './policies/downgrade.ts';
 export { replayEndedAccess } from './policies/ended-access.ts';
 export { guardTables } from './policies/guard-tables.ts';
 export { distinctNotices } from './policies/mask-notices.ts';
@@ -294,7 +293,7 @@ export {
   unassignedColumns,
   unassignedText,
 } from './privacy/erasure/subjects.ts';
-export { heldCopyText, listHeldCopies } from './privacy/holds/holds.ts';
+export { heldCopyText } from './privacy/holds/holds.ts';
 export { type KeptRead, mayHaveRead, mayRepeatRead, noteReads } from './privacy/kept-reads.ts';
 export { checkNewLinks, requireSoundLinks } from './privacy/links/declarations.ts';
 export {

@@ -1,7 +1,6 @@
 import type { Pool } from 'pg';
 import type { Config } from '../platform/config.ts';
 import { openDatabaseClock } from '../platform/postgres/clock.ts';
-import { forbidRollback } from '../platform/postgres/upgrade/rollback-guard.ts';
 import { suppressionDeps } from '../platform/privacy/suppressions.ts';
 import { openConfiguredStore } from '../platform/store/configured-store.ts';
 import type { Store } from '../platform/store/store.ts';
@@ -15,7 +14,6 @@ import { openCluster } from './cluster/open-cluster.ts';
 import type { Lake, LakeHolds } from './iceberg/table.ts';
 import { listTables, openLake } from './iceberg/tables.ts';
 import { cacheSettings, describeMachine, jobLimits } from './limits.ts';
-import { isAnyProtected } from './policies/downgrade.ts';
 import { configuredPolicies } from './policies/policies.ts';
 
 /** These modules are imported on demand, because they load the lake's write path, which a query does not need. */
@@ -96,10 +94,6 @@ export const openConfiguredLake = async ({
     orderList: {
       requireUnused: async () => (await loadOrderList()).requireUnusedOrderList(pool),
       remove: async () => (await loadOrderList()).removeOrderList(lake, pool),
-    },
-    forbidRollback: async (sources) => {
-      if (!sources || (await isAnyProtected(lake, await configuredPolicies(config, pool), sources)))
-        await forbidRollback(pool);
     },
   };
   const publishHive = openHivePublisher(lake);

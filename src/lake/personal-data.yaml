@@ -16,7 +16,6 @@
       kept: cliente_id solicitante decidido_por
       plain: acesso_id tabela finalidade situacao
     held_row_searches: { plain: table_uuid rules_hash changes }
-    linked_tables: { plain: table_name }
     quarantine_dismissals: { redacted: note, kept: dismissed_by, plain: table_name quarantine_id }
     lake_views: { kept: sql, plain: name about unmasks }
     sql_models: { plain: table_name reads grouping hash correction baseline }

@@ -138,7 +138,6 @@ export const narrowUndoneReaders = async (
       ...missingProtection(table.metadata, later.metadata),
       ...(common !== formatReaders(current) && { [readersProperty]: common }),
     };
-    if (missingProtection(table.metadata, later.metadata)) await lake.forbidRollback?.();
     if (Object.keys(changes).length > 0) await setProperties(lake, name, changes);
 
     const restored = await restoredMetadata(lake, table, period.until);

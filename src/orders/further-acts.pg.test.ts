@@ -15,7 +15,6 @@ import { runCommand } from '../../test/services/builders/command-line.ts';
 import { cnpjNumber } from '../../test/services/builders/document-numbers.ts';
 import { combinationsOf } from '../../test/services/builders/mandates.ts';
 import { pdfOf } from '../../test/services/builders/presented.ts';
-import { prepareRollback } from '../entry/downgrade.ts';
 import { publicJwks } from '../platform/security/signing-keys.ts';
 import { loadCommands } from '../quorum/cli.ts';
 import type { OrderView } from './view/view.ts';
@@ -66,9 +65,6 @@ it('asks those who can sign every act, and is signed only when they all have', a
   expect([invited(order), combinationsOf(order), order.combinations]).toEqual([['AC'], ['A + C'], 1]);
   expect(order.furtherActs).toEqual([{ power: mortgage, party: cnpj }]);
   expect(order.parties[0]?.presentation.headline).toMatch(/A e C/);
-  await expect(prepareRollback(desk.parts.config, desk.db, '0.6.0')).rejects.toThrow(
-    new RegExp(`with furtherActs.*${order.orderKey}`),
-  );
 
   const { rows } = await desk.db.query('SELECT corpo::json FROM mensagens WHERE envelope_id = $1', [
     order.orderKey,
@@ -171,9 +167,6 @@ it("takes a mortgage for a guarantee unless it secures the requester's own debt"
   expect(await verdictOf({})).toBe('quorum');
   expect(await verdictOf({ securesOwnDebt: false })).toBe('no_quorum');
   expect(await verdictOf({ ...secured, power: 'close_fx_contract' })).toBe('undetermined');
-  await expect(prepareRollback(desk.parts.config, desk.db, '0.6.0')).rejects.toThrow(
-    'with securesOwnDebt: JUR01',
-  );
   await desk.apply({ areas: [area] });
 
   const guarantors = [{ type: 'company', document: cnpj }];

@@ -7,7 +7,6 @@ import type { Log } from '../platform/log.ts';
 import { settleStrandedDeliveries } from '../platform/messaging/stranded.ts';
 import { batch, removeBatches } from '../platform/postgres/batches.ts';
 import { transaction } from '../platform/postgres/pool.ts';
-import { guardLengthenedOrders } from '../platform/privacy/retention.ts';
 import { type SealDeps, sealAudit } from '../platform/security/audit.ts';
 import type { Store } from '../platform/store/store.ts';
 import { newId } from '../shared/ids.ts';
@@ -92,7 +91,6 @@ export const removeExpired = async (
 
   const now = clock();
   const exceptAreas = partners ? await refreshSourcePeriods({ db, partners, log }, now) : [];
-  await guardLengthenedOrders(db, new Date(now.getTime() + 90 * 86_400_000));
 
   let removed = 0;
   for await (const keys of dueOrders(db, { now, target, exceptAreas }))

@@ -115,7 +115,6 @@ export const forgetPipeline = async (tx: Tx, { name, gold, tables }: StoredPipel
     'pipeline_silver',
     'pipeline_checks',
     'pipeline_replays',
-    'pipeline_gold',
     'kept_out_windows',
   ];
   for (const table of records) {

@@ -7,8 +7,6 @@ import {
   pipelineFixture,
 } from '../../test/services/builders/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
-import { prepareRollback } from '../entry/downgrade.ts';
-import { parseConfig } from '../platform/config.ts';
 import type { Cadence } from './definition/declaration.ts';
 import { definePipeline } from './definition/define.ts';
 import { backfillWindows } from './due-windows.ts';
@@ -124,15 +122,6 @@ it('a removed row comes back when the source has it again', async () => {
   charges = all;
   await backfill(1, 5, 'remove');
   expect(await ids()).toContain('2a');
-});
-
-it('a removal keeps release 0.5.0 from starting, since its rebuild would restore the rows', async () => {
-  const guard = await database.pool.query('SELECT compatible FROM lastro_migrations WHERE number = 74');
-  expect(guard.rows).toEqual([{ compatible: false }]);
-  const config = parseConfig({ LASTRO_HOME: fixture.folder });
-  await expect(prepareRollback(config, database.pool, '0.5.0')).rejects.toThrow(
-    /--remove-missing` removed: returning\./,
-  );
 });
 
 it('rows of a wider request are not removed, and the backfill names the range that would check them', async () => {

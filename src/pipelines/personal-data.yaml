@@ -16,8 +16,6 @@
     pipeline_captures: { kept: slice, plain: capture_id pipeline set_id request_hash body_hash refused file same_as }
     pipeline_silver: { plain: pipeline code_hash layout_hash address_hash compared_request }
     pipeline_checks: { redacted: shown, plain: pipeline check_hash check_name outcome }
-    pipeline_gold: { plain: gold pipeline code_hash }
-    pipeline_gold_changes: { kept: groups, plain: change_id gold }
     pipeline_replays: { plain: quarantine_id pipeline run_id }
     pipeline_freshness: { kept: part, plain: table_name measure snapshot_id }
     stream_positions: { plain: stream partition next_position }

@@ -17,7 +17,6 @@ export { draftResponses, type GivenResponse } from './given-responses.ts';
 export { goldTable, refreshGold } from './gold/gold.ts';
 export { type GoldNode, goldGraph } from './gold/gold-graph.ts';
 export { impersonalTables } from './impersonal-tables.ts';
-export { pipelinesWithColumns } from './latest-reads.ts';
 export type { DerivedTable } from './lineage/pipeline-lineage.ts';
 export { type PipelineHealth, pipelineHealth } from './monitoring/health.ts';
 export { findOutdated } from './outdated/outdated.ts';

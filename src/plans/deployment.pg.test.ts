@@ -1,6 +1,6 @@
 // @module-tag slow
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { runInFolder } from '../../test/services/builders/in-folder.ts';
 import {
   type LakeProject,
@@ -10,7 +10,6 @@ import {
 } from '../../test/services/builders/lake-project.ts';
 import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
 import { checkHiddenSchedules } from '../entry/doctor/data-checks.ts';
-import { prepareRollback } from '../entry/downgrade.ts';
 import { parseConfig } from '../platform/config.ts';
 import { listRuns } from '../platform/jobs/runs.ts';
 
@@ -62,17 +61,6 @@ it('a declared consolidation hides the stored schedule while the file has its en
 
   await project.write({ 'consolidations.yml': '' });
   expect(await listed()).toMatchObject([{ cron: '5 5 * * *' }]);
-});
-
-it('a rollback to 0.9.0 names what that release refuses in the configuration folder', async () => {
-  await project.write({ 'tests/a.yml': '' });
-  vi.stubEnv('LASTRO_CONFIG_ROOT', project.config);
-  onTestFinished(() => void vi.unstubAllEnvs());
-
-  await expect(prepareRollback(config(), database.pool, '0.9.0')).rejects.toThrow(
-    'consolidations.yml, tests/',
-  );
-  await expect(prepareRollback(config(), database.pool, '0.10.0')).resolves.toBeUndefined();
 });
 
 it('a plan does not migrate the database, even with the right to', async () => {

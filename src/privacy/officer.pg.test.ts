@@ -10,7 +10,6 @@ import { eventually } from '../../test/services/builders/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-numbers.ts';
 import { pdfText } from '../../test/services/suites/report-files.ts';
 import { commandGroups } from '../entry/commands/groups.ts';
-import { prepareRollback } from '../entry/downgrade.ts';
 import { openConfiguredLake } from '../lake/lake.ts';
 import { removeExpiredMandates } from '../mandates/jobs.ts';
 import { notifyParticipants } from '../orders/assembly/notification.ts';
@@ -144,20 +143,14 @@ describe('retention', () => {
     expect([await exists(past), await exists(within)]).toEqual([false, true]);
   });
 
-  it('`archive area --retention-months` lengthens desk orders, and keeps release 0.5.0 from starting', async () => {
+  it('`archive area --retention-months` lengthens desk orders', async () => {
     await oldOrder(cnpj, 2_000);
     const stored = await retainedUntil();
     await lastro('archive', 'area', 'JUR01', '--retention-months', '240');
     expect((await retainedUntil()) - stored).toBeGreaterThanOrEqual(10);
-    const guard = await desk.db.query('SELECT compatible FROM lastro_migrations WHERE number = 74');
-    expect(guard.rows).toEqual([{ compatible: false }]);
-    await expect(prepareRollback(desk.parts.config, desk.db, '0.5.0')).rejects.toThrow(
-      /beyond their stored date: JUR01/,
-    );
 
     await lastro('archive', 'area', 'JUR01', '--retention-months', '60');
     expect(await retainedUntil()).toBe(stored);
-    await prepareRollback(desk.parts.config, desk.db, '0.5.0');
   });
 
   it('a shorter period deletes nothing until its count is confirmed, and gives way to a later, longer setting', async () => {
@@ -277,9 +270,6 @@ describe('legal holds', () => {
     const [disputed, other] = [await oldOrder(cnpj, 3_651), await oldOrder(cnpj, 3_651)];
     await store(him);
     await lastro('hold', disputed, '--reason', 'Processo 2');
-    await expect(prepareRollback(desk.parts.config, desk.db, '0.5.0')).rejects.toThrow(
-      /Legal holds on an order/,
-    );
 
     const output = await lastro('erase', her.cpf, '--reference', 'LGPD 7');
     for (const record of [`order ${disputed}`, `mandate of ${cnpj}`]) {

@@ -10,7 +10,6 @@ import { currentArchivedOrders } from '../archive/table/current-view.ts';
 import { archivedOrdersDefinition, archivedOrdersTable } from '../archive/table/schema.ts';
 import { register as access } from '../entry/commands/access.ts';
 import { checkPersonalData } from '../entry/doctor/privacy-checks.ts';
-import { prepareRollback } from '../entry/downgrade.ts';
 import { deskViews } from '../insights/views.ts';
 import {
   changeSchema,
@@ -30,7 +29,6 @@ import { register as eraseCommand } from '../privacy/cli.ts';
 import type { Leftovers } from '../privacy/leftovers.ts';
 import { findReceipt } from '../privacy/receipt/receipts.ts';
 import { readProcessingRecord } from '../privacy/record/record.ts';
-import { endSuppression, listSuppressions } from '../privacy/suppressions/suppressions.ts';
 import { register } from './cli.ts';
 import { duePublications, publishRun } from './jobs.ts';
 import { lockExclusively } from './locks.ts';
@@ -359,24 +357,13 @@ describe('erasure', () => {
     expect([await erase(cpf), await requesters()]).toEqual([[], before - 1]);
   });
 
-  it('cannot be undone by a refresh after a restore, or missed by release 0.5.0', async () => {
+  it('cannot be undone by a refresh after a restore', async () => {
     await site.load(`${name}.t`, 'SELECT 1 AS n');
     await set(`${name}.t`);
 
     await site.desk.db.query('UPDATE recovery_state SET behind_since = now()');
     await expect(refresh()).rejects.toThrow('older than the object store');
     await site.desk.db.query('UPDATE recovery_state SET behind_since = NULL');
-
-    // The other tests' erasures would block the rollback too.
-    const { config, store } = site.desk.parts;
-    const journal = openJournal(config, site.desk.db, store.store);
-    for (const { id } of await listSuppressions(site.desk.db, {}))
-      await endSuppression(journal, id, { by: 'ana', at: new Date(), reason: 'Rollback' });
-
-    const rollBack = () => prepareRollback(site.desk.parts.config, site.desk.db, '0.5.0');
-    await expect(rollBack()).rejects.toThrow(`Publications, whose copies its erasure would miss: ${name}`);
-    await site.publish('remove', name);
-    await rollBack();
   });
 });
 
@@ -578,9 +565,6 @@ it('joins 50,000 masked customers exactly by their pseudonym, in the API and in 
   await set(base, saldos, '--personal', `${base}.cpf_pseudonimo,${saldos}.cpf_pseudonimo`);
   const inCopy = () => read(join('cpf_pseudonimo', [copyOf('base'), copyOf('saldos')]));
   expect(await inCopy()).toEqual([{ people: 50_000, total: 5_000_000 }]);
-  await expect(prepareRollback(parseConfig(site.env), site.desk.db, '0.6.0')).rejects.toThrow(
-    `pseudonyms: ${name}`,
-  );
 
   const { rows } = await query(`SELECT cpf_pseudonimo FROM ${base} WHERE cpf = '***.982.247-**'`);
   await site.load(`${name}.baixado`, `SELECT unnest(['${rows.join("', '")}']) AS cpf_pseudonimo`);

@@ -13,7 +13,6 @@ import {
 import { archivedRows } from '../../../test/archive/test-archive.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
-import { prepareRollback } from '../../entry/downgrade.ts';
 import { openConfiguredLake } from '../../lake/lake.ts';
 import { orderStore } from '../../orders/store/archived.ts';
 import { parseConfig } from '../../platform/config.ts';
@@ -218,22 +217,6 @@ it('a CPF in a key is masked, is in no receipt, and is erased; an erased order i
   const rows = await lakeRows();
   expect(rows.map(({ ordem_id }) => ordem_id)).toEqual(['123']);
   expect(rows.flatMap(Object.values).join()).not.toMatch(new RegExp(`${ana}|${caio}|Caio|caio@`));
-});
-
-it('a rollback to 0.5.0 is refused until the orders are restored', async () => {
-  const { config, json } = await adopted('rollback', designs.single);
-  const guard = 'SELECT compatible FROM lastro_migrations WHERE number = 74';
-  expect((await database.pool.query(guard)).rows).toEqual([{ compatible: true }]);
-
-  await json('run');
-  expect((await database.pool.query(guard)).rows).toEqual([{ compatible: false }]);
-  await expect(prepareRollback(config, database.pool, '0.5.0')).rejects.toThrow(
-    'mapping of version 3: dynamodb:rollback CRD01 2024-03.',
-  );
-
-  await json('restore', '--area', 'CRD01', '--month', '2024-03');
-  await prepareRollback(config, database.pool, '0.5.0');
-  expect((await database.pool.query(guard)).rows).toEqual([{ compatible: true }]);
 });
 
 it("deletes nothing with a mapping that would take a customer's items for an order's", async () => {

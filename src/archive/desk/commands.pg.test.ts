@@ -20,9 +20,7 @@ import {
 } from '../../../test/recovery/stored-desk.ts';
 import { openDesk } from '../../../test/services/builders/desk.ts';
 import { cpfNumber } from '../../../test/services/builders/document-numbers.ts';
-import { prepareRollback } from '../../entry/downgrade.ts';
 import type { OrderView } from '../../orders/view/view.ts';
-import { parseConfig } from '../../platform/config.ts';
 import type { Counts } from '../journal/runs.ts';
 import type { Receipt } from '../receipts/receipt.ts';
 
@@ -132,15 +130,9 @@ it('`archive restore` writes no desk order to DynamoDB', async () => {
   expect(await run()).toMatchObject({ read: 0, deskArchived: 0 });
 });
 
-it('a rollback to 0.4.0 is refused until `archive restore --desk`, whose orders the next run leaves alone', async () => {
-  const rollBack = () => prepareRollback(parseConfig(site.env), site.pool(), '0.4.0');
-  const { rows } = await site.pool().query('SELECT compatible FROM lastro_migrations WHERE number = 62');
-  expect(rows).toEqual([{ compatible: false }]);
-  await expect(rollBack()).rejects.toThrow('Archived desk orders');
-
+it('the next run leaves alone the orders of `archive restore --desk`', async () => {
   expect(await site.lastro('archive', 'restore', '--desk', '--dry-run')).toEqual({ 'would be restored': 3 });
   expect(await site.lastro('archive', 'restore', '--desk')).toEqual({ restored: 3 });
-  await rollBack();
   expect((await run()).deskArchived).toBe(0);
 
   await site.pool().query('DELETE FROM archive_restores');

@@ -1,6 +1,5 @@
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { Hold } from '../../platform/privacy/holds.ts';
-import { guardLengthenedOrders } from '../../platform/privacy/retention.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { shellWord } from '../../shared/shell-word.ts';
 import { addMonths } from '../eligibility.ts';
@@ -128,7 +127,6 @@ export const changeArea = async (
      WHERE area_id = $1`,
     [areaId, JSON.stringify(columns), appliesToDesk ?? false, narrowsHold ?? false],
   );
-  if (retentionMonths) await guardLengthenedOrders(tx);
 
   await recordAudit(tx, {
     at: now,

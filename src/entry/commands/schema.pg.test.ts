@@ -143,14 +143,3 @@ it("an upgrade builds the job queue's new indexes before it ends, since other ro
   });
   expect(await indexes()).toEqual(current);
 });
-
-it("allow-rollback says that the earlier release's read-only role cannot read the job queue", async () => {
-  const database = await testDatabase();
-  onTestFinished(database.drop);
-
-  const { stdout } = await runCommand(register, ['schema', 'allow-rollback', '--to', '0.10.0'], {
-    pool: database.pool,
-    env: { DATABASE_URL: database.url },
-  });
-  expect(stdout).toMatch(/0.10.0 can start.*job queue stays upgraded.*read-only role/s);
-});

@@ -1,4 +1,3 @@
-import { Option } from 'commander';
 import { escapeIdentifier, type Pool } from 'pg';
 import { type CliContext, type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
 import { effect } from '../../platform/cli/effects.ts';
@@ -10,7 +9,6 @@ import { schemaStatus } from '../../platform/postgres/migrations.ts';
 import { addressOf, transaction } from '../../platform/postgres/pool.ts';
 import { checkRightsToInstall } from '../../platform/postgres/requirements.ts';
 import { schemaOfTables } from '../../platform/postgres/table-schema.ts';
-import { type RollbackTarget, rollbackTargets } from '../../platform/postgres/upgrade/rollback-guard.ts';
 import { upgradeDatabase } from '../../platform/postgres/upgrade/upgrade.ts';
 import { grantWalRights, liftUnsupervisedWait } from '../../recovery/recovery.ts';
 import { openCommandPostgres } from '../command-postgres.ts';
@@ -31,8 +29,7 @@ of release 0.1.0. In those cases, run the upgrade first, with a role that owns t
 
 Examples:
   lastro schema status
-  lastro schema upgrade --grant-to lastro_desk
-  lastro schema allow-rollback`,
+  lastro schema upgrade --grant-to lastro_desk`,
     );
   effect(schema.command('status'), 'reads')
     .description(
@@ -49,15 +46,6 @@ Examples:
     .option('--no-copy', 'do not back up the embedded database first')
     .option(...jsonOption)
     .action((options: UpgradeOptions) => upgrade(context, options));
-  effect(schema.command('allow-rollback'), 'operates')
-    .description('let an earlier release start again, or list the stored restrictions that it would ignore')
-    .addOption(
-      new Option('--to <release>', 'the release; 0.3.0 covers 0.2.0 too')
-        .choices(rollbackTargets)
-        .default('0.3.0'),
-    )
-    .option(...jsonOption)
-    .action((options: RollbackOptions) => allowRollback(context, options));
 };
 
 const status = async (context: CliContext, { json }: { json?: boolean }): Promise<void> => {
@@ -71,27 +59,7 @@ const status = async (context: CliContext, { json }: { json?: boolean }): Promis
   });
   await postgres.close();
   await writeOutput(context, json, found, table(found));
-  if (found.some(({ state }) => state !== 'applied' && state !== 'newer')) context.setExitCode(1);
-};
-
-type RollbackOptions = { to: RollbackTarget; json?: boolean };
-
-const allowRollback = async (context: CliContext, { to, json }: RollbackOptions): Promise<void> => {
-  const { prepareRollback } = await import('../downgrade.ts');
-  const postgres = await openCommandPostgres(context.config(), context.stderr, undefined, {
-    mustExist: true,
-  });
-  try {
-    await prepareRollback(context.config(), postgres.pool, to);
-  } finally {
-    await postgres.close();
-  }
-
-  const text = [
-    `Release ${to} can start, until this version stores another restriction.`,
-    'The job queue stays upgraded, so that release cannot read it with a read-only role. Run its `jobs` and `schedules` with a role that can write.',
-  ].join('\n');
-  await writeOutput(context, json, { allowed: true }, text);
+  if (found.some(({ state }) => state !== 'applied')) context.setExitCode(1);
 };
 
 const upgrade = async (context: CliContext, { grantTo, copy, json }: UpgradeOptions): Promise<void> => {

@@ -40,12 +40,6 @@ export type Lake = {
    * If absent, they are deleted at once.
    */
   readonly recovery?: RecoveryWindow;
-  /**
-   * Prevents a downgrade, by making earlier Lastro releases refuse to start. Call it before a table gets
-   * masks or row filters that those releases would ignore. Given a derived table's source tables (`sources`),
-   * it acts only if one of them has masks or row filters to inherit.
-   */
-  readonly forbidRollback?: (sources?: readonly string[]) => Promise<void>;
   /** What writers need to keep erased records out. Absent if the lake belongs to no installation. */
   readonly erasures?: SuppressionDeps & { readonly policies: () => Promise<Policies> };
   /** If absent, no row is under a legal hold. */

@@ -16,7 +16,7 @@ import { isOrderList, orderListTable } from '../layouts/order-list.ts';
 import { builtInTables } from '../policies/policies.ts';
 import { mergePersonal } from '../policies/table-policy.ts';
 import type { TypedColumn } from './erasure/subjects.ts';
-import { checkNewLinks, guardingRollback, withLinkMasks } from './links/declarations.ts';
+import { checkNewLinks, withLinkMasks } from './links/declarations.ts';
 
 /** Thrown if a writer, such as a pipeline or a load, tries to use a table that belongs to another writer. */
 export class TableOwnerError extends ExpectedError {
@@ -142,10 +142,7 @@ export const declarePersonal = async (
   const wanted = textOf(
     withLinkMasks(withEarlierMasks, new Map(withCpfs.map((column) => [column, { shown: 'masked' }]))),
   );
-  if (wanted) await lake.forbidRollback?.();
-  return guardingRollback(lake, name, personal, () =>
-    setProperties(lake, name, { [personalProperty]: wanted }),
-  );
+  return setProperties(lake, name, { [personalProperty]: wanted });
 };
 
 const requireUnreserved = async (name: string, owner: string): Promise<void> => {

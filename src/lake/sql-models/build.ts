@@ -170,7 +170,7 @@ const writeBuild = async (
   const { result, rows, columns, part, found, stored } = computed;
   const schema = found ? changedShape(model, columns, found) : [];
 
-  const lineage = await traceBuild(deps, model, result, found);
+  const lineage = await traceBuild(deps, model, result);
   const isComparable = found && stored && schema.length === 0 && columns.length === result.columns.length;
   const writing: Writing = isComparable
     ? await findChanges(model, result, { table: found, part, rows })
@@ -238,27 +238,12 @@ const comparableFiles = async (
   return files.every(({ specId }) => specId === table.metadata['default-spec-id']) ? files : null;
 };
 
-/**
- * Computes the result's column lineage. For a new model, also forbids a rollback to a release that would not apply the
- * masks and row filters that the table inherits.
- */
-const traceBuild = async (
-  deps: ModelDeps,
-  model: SqlModel,
-  result: ModelResult,
-  found: Table | null,
-): Promise<Lineage> => {
-  const lineage = await modelLineage({ lake: deps.lake, connection: deps.session.connection }, model, {
+/** Computes the result's column lineage. */
+const traceBuild = async (deps: ModelDeps, model: SqlModel, result: ModelResult): Promise<Lineage> =>
+  modelLineage({ lake: deps.lake, connection: deps.session.connection }, model, {
     columns: result.columns.map(({ name }) => name),
     sources: (await sourceTables(deps, model)) ?? model.reads,
   });
-
-  // A model that an earlier release built without lineage does not count as new: this build only adds the
-  // lineage, so a rollback to that release stays allowed.
-  const isNew = !found || (model.isRedefined && lineageProperty in found.metadata.properties);
-  if (isNew && model.declassify === undefined) await deps.lake.forbidRollback?.(lineage.tables);
-  return lineage;
-};
 
 /** What a build writes. The rows replace the partitions in `only`, or the whole table if `only` is absent. */
 type Writing = Pick<Build, 'rows' | 'differing'> & { readonly only?: Selection | undefined };

@@ -2,12 +2,13 @@
 
 import type { Policies } from '../iceberg/policy-schema.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
+import { findTable } from '../iceberg/tables.ts';
 import { lineageProperty } from '../lineage/lineage.ts';
 import { modelLineage } from '../lineage/model-lineage.ts';
 import { registeredModels } from '../model-registry/staleness.ts';
-import { factsFinder, loadPolicy } from '../policies/decide.ts';
-import { isAnyProtected } from '../policies/downgrade.ts';
+import { factsFinder, loadPolicy, policyOfTable } from '../policies/decide.ts';
 import { readPolicies } from '../policies/policies.ts';
+import { hasMasks, restrictsRows } from '../policies/table-policy.ts';
 import type { ModelDeps } from './result.ts';
 
 export const policiesOf = async ({ lake, pool }: ModelDeps): Promise<Policies> => ({
@@ -21,7 +22,13 @@ export const firstProtected = async (
   tables: readonly string[],
 ): Promise<string | undefined> => {
   const policies = await policiesOf(deps);
-  for (const table of tables) if (await isAnyProtected(deps.lake, policies, [table])) return table;
+  for (const name of tables) {
+    const table = await findTable(deps.lake, name);
+    const policy = table && (await policyOfTable(deps.lake, policies, table));
+    if (policy && (hasMasks(policy) || restrictsRows(policy))) {
+      return name;
+    }
+  }
   return undefined;
 };
 

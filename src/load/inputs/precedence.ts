@@ -8,8 +8,7 @@
  * An edited file may have lost a line whose key an earlier file has, and another key, option or type can give an unchanged file other
  * rows. With `name`, all files then apply again, if the table has had no correction that this would undo.
  */
-import { loadTable, setProperties } from '../../lake/lake.ts';
-import { forbidRollbackTo } from '../../platform/postgres/upgrade/rollback-guard.ts';
+import { setProperties } from '../../lake/lake.ts';
 import { counted } from '../../shared/wording/counted.ts';
 import type { LoadedFile } from '../journal.ts';
 import type { Recipe } from '../recipe/recipe.ts';
@@ -131,20 +130,10 @@ export const lostKeysNotice = (file: string, keys: number, winner: string): stri
   `${file} lost ${counted(keys, 'key')} to unchanged files with later names, such as ${winner}. If the file that arrives last should win, repeat this load with --precedence arrival, which the table remembers`;
 
 /** Stores a stated precedence with the table, after a load that succeeded. */
-export const rememberPrecedence = async ({ deps, request, target, runId, notices }: Work): Promise<void> => {
+export const rememberPrecedence = async ({ deps, request, target, notices }: Work): Promise<void> => {
   const { table, precedence } = request;
   if (precedence === undefined || precedence === target.precedence) {
     return;
-  }
-
-  // The rollback guard reads the run's record, since it cannot read a table's properties.
-  const tableUuid = (await loadTable(deps.lake, table)).metadata['table-uuid'];
-  await deps.pool.query('UPDATE runs SET details = details || $2 WHERE run_id = $1', [
-    runId,
-    { precedence, tableUuid },
-  ]);
-  if (precedence === 'arrival') {
-    await forbidRollbackTo(deps.pool, '0.10.0');
   }
 
   await setProperties(deps.lake, table, { [precedenceProperty]: precedence === 'name' ? null : precedence });

@@ -1,7 +1,6 @@
 import type { Principal } from '../../platform/http/auth.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';
-import { forbidRollbackTo } from '../../platform/postgres/upgrade/rollback-guard.ts';
 import { openScreening } from '../../platform/privacy/screening.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { newId } from '../../shared/ids.ts';
@@ -80,7 +79,6 @@ export const proposeChange = async (
         'UPDATE alteracoes_mandato SET resubmits = $2, contributors = $3 WHERE alteracao_id = $1',
         [created, proposal.resubmits, contributors],
       );
-    if (proposal.inviteAgain) await forbidRollbackTo(tx, '0.7.0');
     await screening.record(tx, mandatesPlace);
     await recordAudit(tx, { at, by, action: 'mandate.propose', resource: created, requestId });
     return created;

@@ -89,8 +89,6 @@ describe('the owner of a proposal', () => {
     expect((await assign(change, 'a stranger', colleague)).status).toBe(422);
     await assign(change, 'staff-JUR01', clerk);
 
-    const { rows } = await desk.db.query('SELECT compatible FROM lastro_migrations WHERE number = 74');
-    expect(rows).toEqual([{ compatible: false }]);
     expect([await approve(change, colleague), await approve(change, clerk)]).toEqual([403, 403]);
     expect(await approve(change)).toBe(200);
     expect((await assign(change, 'staff-CRD01', colleague)).status).toBe(409);

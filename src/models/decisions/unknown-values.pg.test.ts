@@ -3,9 +3,6 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { applicants, csvOf, seeded } from '../../../test/models/applicants.ts';
 import { givenVersion } from '../../../test/models/given-version.ts';
 import { openModelDesk } from '../../../test/models/model-desk.ts';
-import { prepareRollback } from '../../entry/downgrade.ts';
-import { parseConfig } from '../../platform/config.ts';
-import { migrate, readMigrations } from '../../platform/postgres/migrations.ts';
 import { withUsualValues } from '../scorecard/onnx.ts';
 import { findVersion, loadArtefact, readProvenance } from '../versions/versions.ts';
 
@@ -108,11 +105,6 @@ test('a number far outside the training range is named, and referred if the defi
       ],
     );
   }
-
-  await expect(prepareRollback(parseConfig({ LASTRO_HOME: desk.home }), desk.db, '0.5.0')).rejects.toThrow(
-    'outOfRange: faixa 1',
-  );
-  await expect(migrate(desk.db, (await readMigrations()).slice(0, 73))).rejects.toThrow('allow-rollback');
 });
 
 test('a declared policy for unknown values gives the same score over HTTP and in a batch', async () => {

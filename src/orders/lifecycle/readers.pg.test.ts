@@ -13,7 +13,6 @@ import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { eventually } from '../../../test/services/builders/desk.ts';
 import { exportNow } from '../../../test/services/builders/export-now.ts';
 import { hasPoppler, pagesOf } from '../../../test/services/builders/presented.ts';
-import { prepareRollback } from '../../entry/downgrade.ts';
 import { register as ordersTable } from '../../insights/cli.ts';
 import { publicJwks } from '../../platform/security/signing-keys.ts';
 import { parseDashboardFile } from '../../queries/dashboard-file.ts';
@@ -402,5 +401,4 @@ it('gold.ordens has the rows of the list and the counts of the figures, also if 
 
   expect((await query({ sql: 'SELECT max(falta_assinar) FROM gold.ordens' })).rows).toEqual([[null]]);
   expect((await query({ sql: 'FROM gold.ordens' }, await desk.token('CRD02', 'lake:read'))).rows).toEqual([]);
-  await expect(prepareRollback(desk.parts.config, desk.db, '0.6.0')).rejects.toThrow('orders-table remove');
 }, 180_000);

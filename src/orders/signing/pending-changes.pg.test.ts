@@ -6,7 +6,6 @@ import {
   reasonsOf,
   representative,
 } from '../../../test/services/builders/changing-desk.ts';
-import { prepareRollback } from '../../entry/downgrade.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import type { OrderView } from '../view/view.ts';
 
@@ -114,9 +113,6 @@ const confirmed = ({ orderKey }: OrderView) =>
 
 it('an awaited signature completes the order when the proposal is withdrawn', async () => {
   const { order, change } = await signDuringProposal();
-  await expect(prepareRollback(desk.parts.config, desk.db, '0.6.0')).rejects.toThrow(
-    new RegExp(`${order.orderKey}.*JUR01`, 's'),
-  );
   await withdraw(change);
 
   expect((await confirmed(order)).state).toBe('signed');

@@ -18,10 +18,7 @@ const outcomeInTable: Partial<Record<OrderState, string>> = {
   expired: 'expirada',
 };
 
-const headRow = (
-  { order, expected, updated, effects, decision, checks, signatures }: OrderChange,
-  n: number,
-) => ({
+const headRow = ({ order, expected, updated, effects, decision }: OrderChange, n: number) => ({
   n,
   key: order.orderKey,
   ...expected,
@@ -39,8 +36,6 @@ const headRow = (
   heldParties: effects?.heldParties,
   people: decision && countEnabled(decision.parties),
   release: decision && version,
-  // Release 0.3.0 would evaluate a rejected signature again, using only the order's decision.
-  forbidsRollback: checks && signatures.some(({ rejection }) => rejection !== null),
 });
 
 // The planner expects 100 rows from JSON, and would scan a small table whole. An array of keys leads it to the index.
@@ -64,7 +59,7 @@ const headSql = `
     SELECT t.* FROM settings, json_to_recordset((SELECT $2::json)) AS t (n int, key text, revision int, "hasEnded" boolean,
       "mandateVersions" jsonb, at timestamptz, author text, "hasEvent" boolean, outcome text, hold jsonb,
       "contradictedAt" timestamptz, "lapsesAt" timestamptz, "endedAt" timestamptz, failure text, "keepsParties" boolean,
-      "heldParties" json, deadline timestamptz, people int, release text, "forbidsRollback" boolean)
+      "heldParties" json, deadline timestamptz, people int, release text)
     WHERE NOT EXISTS (SELECT FROM unnest(ARRAY(SELECT jsonb_object_keys(t."mandateVersions"))) AS cnpj
       WHERE (t."mandateVersions"->cnpj)::int < (SELECT versao FROM mandatos WHERE tipo = 'companies' AND chave = cnpj))
   ), with_event AS (
@@ -81,10 +76,10 @@ const headSql = `
       excluir_em = CASE WHEN t.failure IS NULL THEN excluir_em
         ELSE t.at + make_interval(days => (parametros->>'draftRetentionDays')::int) END,
       numero_participantes = coalesce(t.people, numero_participantes), versao_decisao = coalesce(t.release, versao_decisao)
-    FROM head t WHERE t."hasEvent" AND ${isExpectedSql} RETURNING t.n, t.key, t."forbidsRollback", e.area_id
+    FROM head t WHERE t."hasEvent" AND ${isExpectedSql} RETURNING t.n, t.key, e.area_id
   ), without_event AS (
     UPDATE envelopes e SET ${touchSql}
-    FROM head t WHERE NOT t."hasEvent" AND ${isExpectedSql} RETURNING t.n, t.key, t."forbidsRollback", e.area_id
+    FROM head t WHERE NOT t."hasEvent" AND ${isExpectedSql} RETURNING t.n, t.key, e.area_id
   ), changed AS MATERIALIZED (
     SELECT * FROM with_event UNION ALL SELECT * FROM without_event
   )`;
@@ -272,7 +267,7 @@ export const runChangeStatement = async (
   }
 
   const { rows } = await preparing(db).query<{ n: number }>(
-    `WITH ${clauses.join(', ')} SELECT n, CASE WHEN "forbidsRollback" THEN forbid_rollback() END FROM changed`,
+    `WITH ${clauses.join(', ')} SELECT n FROM changed`,
     values,
   );
   const written = new Set(rows.map(({ n }) => n));

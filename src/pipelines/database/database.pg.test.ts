@@ -1,6 +1,6 @@
 // @module-tag slow
 // @module-tag extended
-import { rm, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { expectedRows, valuesAsText, valuesTableSql } from '../../../test/services/builders/mysql-values.ts';
@@ -9,8 +9,6 @@ import {
   sourceMissing,
   startSources,
 } from '../../../test/services/builders/source-databases.ts';
-import { prepareRollback } from '../../entry/downgrade.ts';
-import { parseConfig } from '../../platform/config.ts';
 import type { CustomSource } from '../definition/declaration.ts';
 import { databaseSource } from './database-source.ts';
 
@@ -69,15 +67,6 @@ it.for([
       [2, '11144477735'],
     ]);
     expect(String(await t.rows(`SELECT decode(corpo) FROM bronze.${name}`))).not.toContain('documento');
-
-    const { pool } = t.database;
-    const rollBack = () => prepareRollback(parseConfig(t.env), pool, '0.8.0');
-    const guard = await pool.query('SELECT compatible FROM lastro_migrations WHERE number = 109');
-    expect(guard.rows).toEqual([{ compatible: false }]);
-    await expect(rollBack()).rejects.toThrow(new RegExp(`with readAs.*: ${name}`));
-
-    await rm(join(t.folder, `${name}.ts`));
-    await rollBack();
   },
 );
 

@@ -8,8 +8,6 @@ import {
   startSources,
 } from '../../../test/services/builders/source-databases.ts';
 import { startTcpProxy } from '../../../test/services/servers/tcp-proxy.ts';
-import { prepareRollback } from '../../entry/downgrade.ts';
-import { parseConfig } from '../../platform/config.ts';
 import { withPostgres } from '../../platform/databases/postgres/connection.ts';
 import { postgresRelation } from '../../platform/databases/postgres/relation.ts';
 import type { CustomSource } from '../definition/declaration.ts';
@@ -70,9 +68,6 @@ describe.each(['postgres', 'mysql'] as const)('%s', (kind) => {
     const { url } = t[kind];
     await t.load(url, `${kind}.dias`, '--source-table', 'pix_dia');
     expect(await totals(`${kind}.dias`)).toEqual([300, 400]);
-    await expect(prepareRollback(parseConfig(t.env), t.database.pool, '0.6.0')).rejects.toThrow(
-      `${kind}.dias`,
-    );
 
     const march = [
       '--query',
@@ -154,11 +149,6 @@ describe.each(['postgres', 'mysql'] as const)('%s', (kind) => {
     expect((await excluding('senha_hash')).records).toEqual([{ id: '1', nome: 'Ana' }]);
     await expect(excluding('senha')).rejects.toThrow('no column senha');
     await expect(excluding('id')).rejects.toThrow('the key needs id');
-
-    await t.pipeline('run', `clientes${kind}`);
-    await expect(prepareRollback(parseConfig(t.env), t.database.pool, '0.6.0')).rejects.toThrow(
-      new RegExp(`it would copy: .*clientes${kind}`),
-    );
   });
 
   it('a user with grants on some columns reads those, with a password from a file', async () => {

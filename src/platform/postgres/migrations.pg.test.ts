@@ -68,20 +68,14 @@ describe('migrate', () => {
     expect(rows).toEqual([{ uma: true, tres: false }]);
   });
 
-  it('refuses a database that a newer Lastro version has migrated', async () => {
+  it('refuses a database that a newer Lastro version has migrated, even if that only added a table', async () => {
     await migrate(database.pool, [...shipped, first]);
-    await expect(migrate(database.pool, shipped)).rejects.toThrow(/newer lastro: it has .*9001_made_up\.sql/);
-  });
 
-  it("accepts a newer version's compatible migrations, so that a deployment can be rolled back", async () => {
-    const added = { ...first, compatible: true };
-    await migrate(database.pool, [...shipped, added]);
-    expect(await migrate(database.pool, shipped)).toEqual([]);
-    const status = await schemaStatus(database.pool, [...shipped, second]);
-    expect(status.slice(-2)).toEqual([
-      { name: second.name, state: 'missing' },
-      { name: added.name, state: 'newer' },
-    ]);
+    await expect(migrate(database.pool, shipped)).rejects.toThrow(/newer lastro: it has .*9001_made_up\.sql/);
+    expect((await schemaStatus(database.pool, shipped)).at(-1)).toEqual({
+      name: first.name,
+      state: 'too new',
+    });
   });
 
   it('refuses a migration file that was altered after it was applied', async () => {
@@ -106,26 +100,6 @@ describe('readMigrations', () => {
     const [a, b] = await readMigrations(folder);
     expect([a?.number, b?.number]).toEqual([1, 2]);
     expect(a?.checksum).toBe(b?.checksum);
-  });
-
-  it('recognises a migration marked as backward compatible (`-- compatible`), and rejects that marker if the migration renames something', async () => {
-    const own = await mkdtemp(join(tmpdir(), 'lastro-migrations-'));
-    await writeFile(join(own, '0001_a.sql'), '-- compatible\nCREATE TABLE uma (n integer);');
-    await writeFile(join(own, '0002_b.sql'), 'CREATE TABLE duas (n integer);');
-    expect((await readMigrations(own)).map(({ compatible }) => compatible)).toEqual([true, false]);
-    await writeFile(join(own, '0003_c.sql'), '-- compatible\nALTER TABLE uma RENAME n TO m;');
-    await expect(readMigrations(own)).rejects.toThrow(/0003_c\.sql is marked compatible/);
-
-    const replacedBy = (constraint: string) =>
-      writeFile(
-        join(own, '0003_c.sql'),
-        `-- compatible\nALTER TABLE uma DROP CONSTRAINT c, ADD CONSTRAINT ${constraint};`,
-      );
-    await replacedBy('c CHECK (n IN (1, 2))');
-    expect(await readMigrations(own)).toHaveLength(3);
-    await replacedBy('c UNIQUE (n)');
-    await expect(readMigrations(own)).rejects.toThrow(/is marked compatible/);
-    await rm(own, { recursive: true });
   });
 
   it('rejects a duplicate number, a gap in the numbers, and a malformed file name', async () => {

@@ -14,23 +14,12 @@ export type Migration = {
   name: string;
   sql: string;
   checksum: string;
-  /**
-   * True if the migration only adds, so that older versions keep working. Marked by a first line of `--
-   * compatible`.
-   */
-  compatible?: boolean;
 };
 
 /** A row of `lastro_migrations`. */
 export type AppliedMigration = Omit<Migration, 'sql'>;
 
 export const migrationsFolder = fileURLToPath(new URL('../../../migrations', import.meta.url));
-
-/** Matches SQL statements that would break an older version of Lastro running on the same database. */
-const breakingStatement = /\b(DROP|RENAME|TRUNCATE|SET NOT NULL|ALTER COLUMN \w+ (SET DATA )?TYPE)\b/i;
-
-/** PostgreSQL can add a value to a CHECK constraint only by dropping it and adding it again. */
-const replacedCheck = /\bDROP CONSTRAINT (\w+),\s+ADD CONSTRAINT \1\s+CHECK\b/gi;
 
 const fileName = /^(\d{4})_[a-z0-9_]+\.sql$/;
 
@@ -53,12 +42,9 @@ export const readMigrations = async (folder: string = migrationsFolder): Promise
         `migration ${name}: expected the number ${migrations.length + 1} after ${migrations.at(-1)?.name ?? 'nothing'}`,
       );
     const sql = await readFile(join(folder, name), 'utf8');
-    const compatible = /^-- compatible\b/.test(sql);
-    if (compatible && breakingStatement.test(sql.replaceAll(replacedCheck, '')))
-      throw new Error(`migration ${name} is marked compatible, but drops or renames something`);
     // Normalise line endings, so that a CRLF checkout has the same checksum.
     const checksum = hash('sha256', sql.replaceAll('\r\n', '\n'));
-    migrations.push({ number, name, sql, checksum, compatible });
+    migrations.push({ number, name, sql, checksum });
   }
   return migrations;
 };
@@ -66,7 +52,7 @@ export const readMigrations = async (folder: string = migrationsFolder): Promise
 /**
  * Applies the missing migrations in order, each in its own transaction, one process at a time. Returns their names.
  * `before` runs first under the same lock, and only if there is something to apply.
- * @throws ExpectedError if the database is from 0.1.0 and `before` did not convert it, if it has an incompatible
+ * @throws ExpectedError if the database is from 0.1.0 and `before` did not convert it, if it has a
  * migration of a newer version, if an applied file was edited, or if a migration fails (earlier ones stay applied)
  */
 export const migrate = async (
@@ -94,14 +80,13 @@ export const migrate = async (
 };
 
 /**
- * Returns each migration's state in a database, without changing the database. `newer`: applied, unknown to
- * this version of Lastro, but compatible. `too new`: unknown and incompatible. `altered`: applied with
- * contents that differ from this version's file.
+ * Returns each migration's state in a database, without changing the database. `too new`: applied, but unknown to
+ * this version of Lastro. `altered`: applied with contents that differ from this version's file.
  */
 export const schemaStatus = async (
   db: Db,
   migrations?: Migration[],
-): Promise<{ name: string; state: 'applied' | 'missing' | 'newer' | 'too new' | 'altered' }[]> => {
+): Promise<{ name: string; state: 'applied' | 'missing' | 'too new' | 'altered' }[]> => {
   const wanted = migrations ?? (await readMigrations());
   const applied = await readApplied(db);
   if (isFirstRelease(applied))
@@ -115,7 +100,7 @@ export const schemaStatus = async (
   });
   const others = applied
     .filter(({ number }) => !known.has(number))
-    .map(({ name, compatible }) => ({ name, state: compatible ? 'newer' : 'too new' }) as const);
+    .map(({ name }) => ({ name, state: 'too new' }) as const);
   return [...own, ...others];
 };
 
@@ -128,6 +113,7 @@ export const pendingMigrations = async (pool: pg.Pool): Promise<string[]> =>
 
 const applyMissing = async (client: pg.PoolClient, wanted: Migration[]): Promise<string[]> => {
   const pending = missing(wanted, await readApplied(client));
+  // The triggers of migrations 0055 to 0127 write to `compatible`. Migration 0133 drops it with them.
   await client.query(
     `CREATE TABLE IF NOT EXISTS lastro_migrations (
        number integer PRIMARY KEY,
@@ -162,14 +148,13 @@ const missing = (wanted: Migration[], applied: AppliedMigration[]): Migration[] 
         'database and run `lastro schema upgrade`; see docs/operations/upgrading.md. Nothing was changed.',
       1,
     );
-  for (const { number, name, checksum, compatible } of applied) {
+  for (const { number, name, checksum } of applied) {
     const own = wanted.find((migration) => migration.number === number);
-    if (own === undefined && compatible) continue;
     if (own === undefined) {
       throw new ExpectedError(
-        `the database was upgraded by a newer lastro: it has the migration ${name}, which is incompatible with ` +
-          `older versions; this version's last migration is ${wanted.at(-1)?.name ?? 'none'}. Use the newer ` +
-          'version, or roll back as described in docs/operations/upgrading.md. Nothing was changed.',
+        `the database was upgraded by a newer lastro: it has the migration ${name}, and this version's last is ` +
+          `${wanted.at(-1)?.name ?? 'none'}. Use the newer version, or restore the backup from before the upgrade ` +
+          'as described in docs/operations/upgrading.md. Nothing was changed.',
         1,
       );
     }
@@ -226,12 +211,13 @@ export const runScript = async (client: pg.PoolClient, name: string, sql: string
 /** Records a migration as applied, in the caller's transaction. */
 export const recordMigration = async (
   client: pg.PoolClient,
-  { number, name, checksum, compatible = false }: AppliedMigration,
+  { number, name, checksum }: AppliedMigration,
 ): Promise<void> => {
-  await client.query(
-    'INSERT INTO lastro_migrations (number, name, checksum, compatible) VALUES ($1, $2, $3, $4)',
-    [number, name, checksum, compatible],
-  );
+  await client.query('INSERT INTO lastro_migrations (number, name, checksum) VALUES ($1, $2, $3)', [
+    number,
+    name,
+    checksum,
+  ]);
 };
 
 /** Runs and records a migration in the caller's transaction. */

@@ -11,7 +11,7 @@ export const schemaOfTables = async (db: Db): Promise<string> => {
 };
 
 /** The SECURITY DEFINER functions that migrations create with `search_path = public`. */
-const definerFunctions = ['travar_ordem', 'aplicar_epoca', 'journal_row', 'forbid_rollback'];
+const definerFunctions = ['travar_ordem', 'aplicar_epoca', 'journal_row'];
 
 /**
  * Sets the `search_path` of the SECURITY DEFINER functions to the schema of Lastro's tables, if that is not

@@ -23,22 +23,6 @@ export const retainedUntilSql = (rule = 'r'): string => `CASE
 export const ordersWithRuleSql =
   'order_states e LEFT JOIN (SELECT * FROM area_retention OFFSET 0) r ON r.area_id = e.area_id';
 
-/** SQL that selects the area of each order that is kept beyond its stored date. */
-export const lengthenedOrdersSql = `SELECT e.area_id AS name FROM ${ordersWithRuleSql} WHERE ${retainedUntilSql()} > e.excluir_em`;
-
-/**
- * Keeps release 0.5.0 from starting if it would delete an order that is still retained.
- * @param before looks only at the orders whose stored date is earlier
- */
-export const guardLengthenedOrders = async (
-  db: Db,
-  before: Date | 'infinity' = 'infinity',
-): Promise<void> => {
-  await db.query(`SELECT forbid_rollback(74) WHERE EXISTS (${lengthenedOrdersSql} AND e.excluir_em < $1)`, [
-    before,
-  ]);
-};
-
 /** What decides how long an area's orders are kept. */
 export type AreaRetention = {
   readonly areaId: string;

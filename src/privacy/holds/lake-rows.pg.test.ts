@@ -4,7 +4,6 @@
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { dotted, type ErasureDesk, openErasureDesk } from '../../../test/erasure/erasure-desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
-import { prepareRollback } from '../../entry/downgrade.ts';
 import { commitTable } from '../../lake/iceberg/commit.ts';
 import { loadTable, openConfiguredLake } from '../../lake/lake.ts';
 import { allRows, openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
@@ -64,18 +63,12 @@ it("`load --replace` and `table drop` name the hold, and keep her rows and nobod
   await desk.lastro('table', 'maintain');
   expect(await heldNotes(her)).toEqual(['x', 'x', 'y']);
 
-  const guard = await desk.db.query('SELECT compatible FROM lastro_migrations WHERE number = 85');
-  const refusal = () => prepareRollback(desk.parts.config, desk.db, '0.6.0').then(String, String);
-  expect(guard.rows).toEqual([{ compatible: false }]);
-  expect(await refusal()).toContain('guarda_legal.a_parcelas');
-
   const tables = await desk.call('GET', '/v1/tables', { as: await desk.token('*', 'lake:read') });
   expect([tables.status, tables.text]).toEqual([200, expect.not.stringContaining('guarda_legal')]);
 
   await desk.lastro('hold', her, '--release');
   await desk.lastro('table', 'maintain');
   expect(await heldNotes(her)).toEqual([]);
-  expect(await refusal()).not.toContain('guarda_legal');
 });
 
 it('expiry keeps the rows that an update and a rollback removed before the hold, each once', async () => {

@@ -10,9 +10,7 @@ import {
   regina,
   zilda,
 } from '../../../test/erasure/coded-bank.ts';
-import { prepareRollback } from '../../entry/downgrade.ts';
 import { declaredPersonal, loadTable } from '../../lake/lake.ts';
-import { parseConfig } from '../../platform/config.ts';
 import { erasureText } from '../erasure-text.ts';
 
 let bank: CodedBank;
@@ -79,11 +77,6 @@ it('a link masks no code, removes no mask, keeps a CPF masked, and forbids a rol
       .map(([name, { shown }]) => `${name} ${shown}`)
       .sort(),
   ).toEqual(['a clear', 'b masked', 'titular masked']);
-
-  const refusal = () => prepareRollback(parseConfig(bank.env), bank.pool(), '0.7.0').then(String, String);
-  expect(await refusal()).toContain('links or parties: core.t');
-  await bank.load('core.t', rows, '--personal', 'a:via=none,b:via=none,titular:via=none');
-  expect(await refusal()).not.toContain('links or parties');
 });
 
 it('names what it could not search, and finds her by links that are declared after her erasure', async () => {

@@ -11,8 +11,6 @@ import {
   zilda,
 } from '../../../test/erasure/coded-bank.ts';
 import { openBiDatabase } from '../../../test/services/servers/bi-database.ts';
-import { prepareRollback } from '../../entry/downgrade.ts';
-import { parseConfig } from '../../platform/config.ts';
 import { erasureText } from '../erasure-text.ts';
 import type { Receipt } from '../receipt/receipts.ts';
 
@@ -27,7 +25,6 @@ const long = { tags: ['long'] };
 const retainContracts = (period: string): Promise<string> => bank.reload('contratos', [], '--retain', period);
 
 it("--retain alone sets a declared table's period, which keeps the borrower only if it is linked", async () => {
-  const refusal = () => prepareRollback(parseConfig(bank.env), bank.pool(), '0.8.0').then(String, String);
   await bank.loadDeclared();
 
   await retainContracts('fim:30:linked');
@@ -36,7 +33,6 @@ it("--retain alone sets a declared table's period, which keeps the borrower only
   expect(erasureText(linked)).toContain(
     'core.clientes: 1 row, linked to rows of core.contratos whose retention period ends on 2999-01-31',
   );
-  expect(await refusal()).toContain('keeps linked rows: core.contratos');
 
   expect(await retainContracts('fim:30')).toContain('no longer keeps linked rows');
   const plain = await bank.erase(zilda, '--dry-run');
@@ -44,7 +40,6 @@ it("--retain alone sets a declared table's period, which keeps the borrower only
   expect(erasureText(plain)).toMatch(
     /^check: .* does not keep the person's rows in core.clientes, .*:linked/m,
   );
-  expect(await refusal()).not.toContain('keeps linked rows');
 });
 
 it("table delete counts retained rows, and a load counts those that the table's period would delete", async () => {

@@ -10,8 +10,6 @@ import {
   logRecord,
   writeFiles,
 } from '../../../test/files/aws-files.ts';
-import { prepareRollback } from '../../entry/downgrade.ts';
-import { parseConfig } from '../../platform/config.ts';
 
 const [zilda, regina] = ['82640193740', '61520487371'];
 const domains = join(import.meta.dirname, '../../../examples/domains/cloudwatch');
@@ -69,8 +67,4 @@ it('an erased person stays out of a DynamoDB export and of CloudWatch logs, and 
   await site.lastro('table', 'delete', 'app.logs', '--where', "(document ->> '$.id') = 'text'");
   await site.erase(zilda, 'R1');
   expect(await site.lines('SELECT reason FROM app.logs_quarantine')).toEqual([]);
-
-  await expect(prepareRollback(parseConfig(site.env), site.pool(), '0.8.0')).rejects.toThrow(
-    'cloudwatch-logs: app.logs',
-  );
 });

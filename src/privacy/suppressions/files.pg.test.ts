@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { dotted } from '../../../test/erasure/erasure-desk.ts';
 import { openReturnsSite, type ReturnsSite } from '../../../test/erasure/returns-site.ts';
-import { prepareRollback } from '../../entry/downgrade.ts';
 import { withOpened } from '../../platform/cli/context.ts';
 import { parseConfig } from '../../platform/config.ts';
 import {
@@ -176,9 +175,6 @@ it('a suppression, its returns and its end survive a restore and a rotation of t
   expect(await site.load('t.a', later)).toContain(leftOut);
   expect(await site.load('t.a', ['id,nome', '7,Zilda'], '--key', 'id')).toContain(leftOut);
   expect(await names('t.a')).toEqual(['Regina']);
-  await expect(prepareRollback(parseConfig(site.env), site.pool(), '0.6.0')).rejects.toThrow(
-    'kept from coming back: R1',
-  );
 
   await site.lastro('suppression', 'R1', '--end', '--reason', 'Nova conta');
   await restore();

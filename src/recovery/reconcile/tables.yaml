@@ -59,8 +59,6 @@ back:
   - backup_service
   - chaves_idempotencia
   - consolidate_batches
-  - consolidate_domain_changes
-  - consolidate_domains
   - consolidate_feedback
   - consolidate_objects
   - consolidate_offsets
@@ -83,7 +81,6 @@ back:
   - former_signers
   - held_row_searches
   - installation_parts
-  - linked_tables
   - open_codes
   - iceberg_namespace_properties
   - interval_history
@@ -131,8 +128,6 @@ back:
   - pipeline_checks
   - pipeline_deletions
   - pipeline_freshness
-  - pipeline_gold
-  - pipeline_gold_changes
   - pipeline_replays
   - pipeline_sets
   - pipeline_silver

@@ -6,7 +6,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type ErasureDesk, gaspar, openErasureDesk, osvaldo } from '../../../test/erasure/erasure-desk.ts';
 import { eventually } from '../../../test/services/builders/desk.ts';
 import type { Dashboard, Report, ReportSchedule, SavedQuery } from '../../client/openapi.ts';
-import { prepareRollback } from '../../entry/downgrade.ts';
 import { decideAccess } from '../../lake/policies/data-access.ts';
 import { withdrawRight } from '../../platform/http/withdrawals.ts';
 import { watchRuns } from '../../platform/jobs/run-metrics.ts';
@@ -507,9 +506,6 @@ it('an erasure deletes every stored result that read a table with the person, an
   );
   const unrelated = await produce(tokens.owner, { sql: 'FROM loja.metas' });
   await save({ name: 'Um cliente', sql: `FROM loja.pagamentos WHERE cpf = '${gaspar}'` });
-  await expect(prepareRollback(desk.parts.config, desk.db, '0.5.0')).rejects.toThrow(
-    'Stored results of queries',
-  );
 
   expect(await desk.erase(gaspar, '--dry-run')).toMatchObject({
     reports: expect.arrayContaining([list.reportId, total.reportId]),

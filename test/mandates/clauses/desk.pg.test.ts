@@ -2,7 +2,6 @@
 // @module-tag extended
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { prepareRollback } from '../../../src/entry/downgrade.ts';
 import { eraseFromMandates } from '../../../src/mandates/erasure/erasure.ts';
 import type { Company } from '../../../src/mandates/model/schema.ts';
 import type { Rulebook } from '../../../src/mandates/view/schema.ts';
@@ -55,13 +54,6 @@ const sign = async ({ orderKey }: OrderView, document: string): Promise<OrderVie
   };
   return (await desk.call<OrderView>('POST', `/v1/orders/${orderKey}/signatures`, request)).body.signingState;
 };
-
-test('a rollback to release 0.6.0 is refused while a mandate has a require', async () => {
-  const cnpj = await store(company([director('A')], [{ power: '*', require: [{ diretor: 1 }] }]), 1);
-  await expect(prepareRollback(desk.parts.config, desk.db, '0.6.0')).rejects.toThrow(
-    new RegExp(`with allow or require: .*${cnpj}`),
-  );
-});
 
 test('forty companies have the signers of their papers', async () => {
   const cases = readCases<{ company: Company; expected: Record<string, string> }>('companies.yaml');

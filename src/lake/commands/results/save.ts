@@ -103,7 +103,6 @@ export const saveResult = async (
     { sql },
     { columns: names, sources: [...sources] },
   );
-  await lake.forbidRollback?.(lineage.tables);
 
   const basis = await ensureTable(lake, into, { owner, columns, readers: 'admin' }, () => false);
   requireWritable(basis, request);

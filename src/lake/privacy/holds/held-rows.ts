@@ -3,7 +3,6 @@
 
 import { hash } from 'node:crypto';
 import { allRows, quoteText } from '../../../platform/duckdb/session.ts';
-import { forbidRollbackTo } from '../../../platform/postgres/upgrade/rollback-guard.ts';
 import { type Hold, rowHolds } from '../../../platform/privacy/holds.ts';
 import type { OpenCode } from '../../../platform/privacy/person-codes.ts';
 import { commit } from '../../commit.ts';
@@ -31,7 +30,6 @@ import type { LakeDeps } from '../erasure/contract.ts';
 import { candidatesSql } from '../erasure/mentions.ts';
 import { rowHoldSql } from '../erasure/rules.ts';
 import { declaredSubjects } from '../erasure/subjects.ts';
-import { guardingRollback } from '../links/declarations.ts';
 import { ensureTable } from '../ownership.ts';
 import { type RejectedBy, rejectedByProperty, rejectHoldSql } from './rejected-rows.ts';
 
@@ -91,9 +89,7 @@ const ensureCopy = (
 
   const suffix = hash('sha256', JSON.stringify([columns, properties])).slice(0, 8);
   const copy = `${heldNamespace}.${name.replaceAll('.', '_').slice(0, 200)}_${suffix}`;
-  return guardingRollback(lake, copy, Object.fromEntries(personal), () =>
-    ensureTable(lake, copy, { columns, properties, owner: 'legal holds', readers: 'admin' }),
-  );
+  return ensureTable(lake, copy, { columns, properties, owner: 'legal holds', readers: 'admin' });
 };
 
 /** Copies the held rows that a change removed, unless the copy has them. Returns undefined if there are none. */
@@ -125,8 +121,6 @@ export const copyHeldRows = async (
   const table = await ensureCopy(deps, source, before.schema);
   await stageRows(deps, 'held_copied', await planFiles(deps.lake, table), (rows) => `FROM ${rows}`);
   const append = await writeDataFiles(deps, table, `(FROM ${removed} EXCEPT ALL FROM held_copied)`);
-  // Earlier releases do not know which area's hold covers a copy, and would erase from it.
-  await forbidRollbackTo(deps.pool, '0.6.0');
   await commit(deps, { fence: 'none' }, [{ table, append }]);
 
   return {

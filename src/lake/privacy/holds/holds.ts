@@ -8,7 +8,6 @@ import { formatTableName } from '../../iceberg/catalog.ts';
 import { heldNamespace, heldSourceProperty } from '../../iceberg/governance.ts';
 import { currentSchema } from '../../iceberg/metadata.ts';
 import type { Policies } from '../../iceberg/policy-schema.ts';
-import { planFiles } from '../../iceberg/scan/scan.ts';
 import type { HeldCopy, Lake, Table } from '../../iceberg/table.ts';
 import { findTable, listTables } from '../../iceberg/tables.ts';
 import { findReadableTable } from '../../iceberg/unreadable.ts';
@@ -151,17 +150,6 @@ export const mayShorten = async (
       ? searched.values().some((key) => key.startsWith(`${removal.from} `))
       : searched.has(keyOf(removal)),
   );
-};
-
-/** Returns the names of the copies that have rows. */
-export const listHeldCopies = async (lake: Lake): Promise<string[]> => {
-  const names: string[] = [];
-  for (const name of (await listTables(lake, heldNamespace)).map(formatTableName)) {
-    const table = await findTable(lake, name);
-    const isCopy = table && heldSourceProperty in table.metadata.properties;
-    if (isCopy && (await planFiles(lake, table)).files.length > 0) names.push(name);
-  }
-  return names;
 };
 
 /** Implements `LakeHolds.release`. */

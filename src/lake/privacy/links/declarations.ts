@@ -173,35 +173,3 @@ export const withLinkMasks = (
       return [name, needsMask ? { ...column, shown } : column];
     }),
   );
-
-/**
- * Runs `store`, which saves a table's declarations, and records in `linked_tables` whether they use `via` or `parties`.
- * A rollback to release 0.7.0 is refused while any table does, and one to 0.8.0 while any `retain` has `linked`.
- */
-export const guardingRollback = async <T>(
-  { erasures }: Lake,
-  name: string,
-  personal: Personal,
-  store: () => Promise<T>,
-): Promise<T> => {
-  const hasLinkedPeriod = parsePersonal(personal).some(([, { retain }]) => retain?.linked !== undefined);
-  const isLinked = hasLinkedPeriod || usesLinks(personal);
-  if (isLinked) {
-    await erasures?.db.query(
-      `INSERT INTO linked_tables AS t VALUES ($1, $2)
-       ON CONFLICT (table_name) DO UPDATE SET has_linked_period = t.has_linked_period OR $2`,
-      [name, hasLinkedPeriod],
-    );
-  }
-
-  const stored = await store();
-
-  if (!isLinked) {
-    await erasures?.db.query('DELETE FROM linked_tables WHERE table_name = $1', [name]);
-  } else if (!hasLinkedPeriod) {
-    await erasures?.db.query('UPDATE linked_tables SET has_linked_period = false WHERE table_name = $1', [
-      name,
-    ]);
-  }
-  return stored;
-};

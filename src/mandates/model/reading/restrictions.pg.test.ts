@@ -11,7 +11,6 @@ import {
   openMandatesDesk,
 } from '../../../../test/services/builders/mandates.ts';
 import { hasPoppler, pagesOf, pdfOf } from '../../../../test/services/builders/presented.ts';
-import { prepareRollback } from '../../../entry/downgrade.ts';
 import type { OrderView } from '../../../orders/view/view.ts';
 import { loadCommands } from '../../../quorum/cli.ts';
 import type { Rulebook } from '../../view/schema.ts';
@@ -27,22 +26,11 @@ const loan = 'sign_credit_contract';
 const [A, B] = [director('A'), director('B')];
 const byLaws = { id: 'estatuto', kind: 'estatuto', title: 'Estatuto social' } as const;
 const twoDirectors = rule('*', { diretor: 2 }, { instrument: 'estatuto', clause: '18' });
-const rollBack = () => prepareRollback(desk.parts.config, desk.db, '0.5.0');
 
 const store = async (record: Company, n: number, ...flags: string[]): Promise<string> => {
   const { stdout } = await desk.apply({ companies: [{ ...record, cnpj: cnpjNumber(n) }] }, ...flags);
   return stdout;
 };
-
-describe('a rollback to release 0.5.0', () => {
-  it('is refused while a mandate limits the term of procurações', async () => {
-    await store(company([A, B], [twoDirectors], { ...byLaws, maxAttorneyMonths: 12 }), 1);
-    await expect(rollBack()).rejects.toThrow('maxAttorneyMonths');
-
-    await store(company([A, B], [twoDirectors], byLaws), 1);
-    await rollBack();
-  });
-});
 
 describe("a loan by attorneys, above the amount that needs the board's approval", () => {
   const fact = 'conselho';
@@ -127,18 +115,4 @@ it('a holder who is removed from a procuração still counts in its number of si
   await store(company([A, B, ...holders], rules, byLaws, paper('p')), 4);
   await store(company([A, B, ...holders.slice(1)], rules, byLaws, paper('p')), 4);
   expect(combinationsOf(await desk.orderFor(cnpjNumber(4)))).toEqual(['A + B']);
-});
-
-it('a rollback to release 0.5.0 is refused while an order decided with restrictions is open', async () => {
-  const rules = [
-    twoDirectors,
-    rule(loan, { procurador: 1 }, { instrument: 'p' }),
-    { ...twoDirectors, above: '1.00', prevails: true },
-  ];
-  await store(
-    company([A, B, attorney('P', 'p')], rules, byLaws, paper('p', { powers: ['open_account'] })),
-    5,
-  );
-  const { orderKey } = await desk.orderFor(cnpjNumber(5));
-  await expect(rollBack()).rejects.toThrow(orderKey);
 });

@@ -207,18 +207,11 @@ it('backs up the embedded database before an irreversible upgrade, and PostgreSQ
     await upgrade(pool, embedded);
 
     const shipped = await readMigrations();
-    const next = (number: number, compatible: boolean) => ({
-      number,
-      name: `${number}.sql`,
-      sql: '',
-      checksum: '',
-      compatible,
-    });
-    const additive = [...shipped, next(shipped.length + 1, true)];
-    await upgrade(pool, { ...embedded, migrations: additive });
+    const next = { number: shipped.length + 1, name: 'next.sql', sql: '', checksum: '' };
+    await upgrade(pool, embedded);
     expect(await readdir(copies)).toEqual(['postgres-0.1.0']);
-    await upgrade(pool, { ...embedded, migrations: [...additive, next(additive.length + 1, false)] });
-    expect(await readdir(copies)).toEqual(['postgres-0.1.0', `postgres-schema-${additive.length}`]);
+    await upgrade(pool, { ...embedded, migrations: [...shipped, next] });
+    expect(await readdir(copies)).toEqual(['postgres-0.1.0', `postgres-schema-${shipped.length}`]);
   });
 
   await rm(join(home, 'postgres'), { recursive: true });

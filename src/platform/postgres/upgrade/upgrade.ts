@@ -37,21 +37,17 @@ const releaseEndingAt: Record<number, string> = {
   108: '0.8.0',
   118: '0.9.0',
   122: '0.10.0',
+  132: '0.11.0',
 };
 
-/**
- * Returns the name for the pre-upgrade copy, or undefined if no copy is needed, as when the previous version
- * can still open the upgraded database.
- */
+/** Returns the name for the pre-upgrade copy, or undefined if the database is new or already has its copy. */
 const copyName = async (
   client: pg.PoolClient,
   applied: readonly AppliedMigration[],
-  migrations: readonly Migration[],
 ): Promise<string | undefined> => {
   if (isFirstRelease(applied)) return '0.1.0';
   const last = applied.length;
-  if (last < lastOfSecondRelease || migrations.slice(last).every(({ compatible }) => compatible))
-    return undefined;
+  if (last < lastOfSecondRelease) return undefined;
   if (last > lastOfSecondRelease) return releaseEndingAt[last] ?? `schema-${last}`;
   // A database converted from 0.1.0 is in the middle of an interrupted upgrade, which has already made its
   // backup copy.
@@ -60,8 +56,8 @@ const copyName = async (
 
 /**
  * Upgrades a database of any release to this version, and returns the names of the steps. Every step is atomic, so
- * an interrupted upgrade continues on the next call. The embedded database is copied first if the previous version
- * could not open it afterwards.
+ * an interrupted upgrade continues on the next call. The embedded database is copied first, since the previous
+ * version refuses it afterwards.
  * @throws ExpectedError as `migrate` does; if the copy fails; if 0.1.0 is still running
  */
 export const upgradeDatabase = async (pool: pg.Pool, options: UpgradeOptions): Promise<string[]> => {
@@ -72,7 +68,7 @@ export const upgradeDatabase = async (pool: pg.Pool, options: UpgradeOptions): P
   const applied = await migrate(pool, migrations, async (client, before) => {
     const converts = isFirstRelease(before) && (isEmbedded || requested);
     if (converts) await requireStopped(client);
-    const name = isEmbedded && copy ? await copyName(client, before, migrations) : undefined;
+    const name = isEmbedded && copy ? await copyName(client, before) : undefined;
     if (name) {
       const target = join(copiesFolder(config.LASTRO_HOME), `postgres-${name}`);
       progress(`upgrade: copying the database to ${target}`);
