@@ -2,7 +2,6 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { openDuckDbEngine } from '../../src/lake/engines/duckdb.ts';
 import type { QueryError } from '../../src/lake/query/engine.ts';
-import { isDuckDb1 } from '../../src/platform/duckdb/versions.ts';
 import { violation } from '../../src/shared/wording/violations/violations.ts';
 import { cellText, readersWords } from '../src/pages/lake/cells.ts';
 import { chartOf, guessChart, unitText, withEveryMonth, withUnit } from '../src/pages/lake/chart.ts';
@@ -23,18 +22,18 @@ const failureOf = async (query: string) => {
 
 const padding = `'${'ação '.repeat(40)}'`;
 
-// DuckDB 2.0 reports an incomplete query at its last word, and a comparison at its first operand.
+// DuckDB reports an incomplete query at its last word, and a comparison at its first operand.
 it.each([
   ['SELECT a,\n  b c d FROM t', 'Erro de escrita perto de “d”', 'd'],
   [`SELECT ${padding}, FROM FROM t`, 'Erro de escrita', 'FROM'],
-  ['SELECT a FROM t WHERE ', isDuckDb1 ? 'incompleta' : 'perto de “WHERE”', 'WHERE'],
+  ['SELECT a FROM t WHERE ', 'perto de “WHERE”', 'WHERE'],
   [`SELECT ${padding}, vlor, ${padding} FROM t`, 'A coluna “vlor” não existe', 'vlor'],
   ['SELECT t.c FROM t', 'A coluna “c” não existe', 't.c'],
   ['SELECT a FROM t, t u', 'Mais de uma tabela', 'a'],
   ['SELECT b, sum(a) FROM t', 'Falta agrupar por “b”', 'b'],
   ['SELECT soma(a) FROM t', 'A função “soma” não existe', 'soma'],
   ['SELECT sum(b) FROM t', '“sum” não aceita', 'sum'],
-  ['FROM t WHERE b > 1', 'tipos diferentes', isDuckDb1 ? '>' : 'b'],
+  ['FROM t WHERE b > 1', 'tipos diferentes', 'b'],
   ["SELECT CAST('31/01/2026' AS DATE)", 'não foi lido como data', 'CAST'],
 ])("translates DuckDB's error %#, and finds its place", async (query, title, word) => {
   const { sql, failure } = await failureOf(query);

@@ -6,7 +6,6 @@ import {
   type ConsolidateFixture,
   eachTestConsolidates,
 } from '../../../test/services/builders/consolidate.ts';
-import { isDuckDb1 } from '../../platform/duckdb/versions.ts';
 import { listRuns } from '../../platform/jobs/runs.ts';
 import { rollbackRun } from '../rollback.ts';
 import { parseDomain } from './models.ts';
@@ -93,19 +92,15 @@ it('gives notice of events in strings and arrays, which a domain can then unwrap
   ]);
 });
 
-it.for(['document', 'payload'])(
-  'suggests parentheses if AND takes %s away from ->>',
-  async (column, { skip }) => {
-    skip(!isDuckDb1, 'DuckDB 2.0 binds ->> before AND, so the query is right');
+it.for(['document', 'payload'])('a filter needs no parentheses around %s ->> after AND', async (column) => {
+  await fixture.put('a.json', '{"tipo":"pix","nome":"Ana"}');
+  await fixture.put('b.json', '{"tipo":"ted","nome":"Bia"}');
+  const sql = `SELECT payload ->> '$.nome' AS nome FROM events WHERE position = 0 AND ${column} ->> '$.tipo' = 'pix'`;
 
-    await fixture.put('a.json', '{"tipo":"pix","nome":"Ana"}');
-    const domains = [
-      domain('pix', 'day', `SELECT day FROM events WHERE position = 0 AND ${column} ->> '$.tipo' = 'pix'`),
-    ];
+  await fixture.run({ domains: [domain('pix', 'nome', sql)] });
 
-    await expect(fixture.run({ domains })).rejects.toThrow(/^(?!.*Ana).*put ->> in parentheses/);
-  },
-);
+  expect(await rowsOf('pix', 'nome')).toEqual(['Ana']);
+});
 
 it("leads from Debezium's decimals to the macro that reads them, and names the table that it built", async () => {
   const contas = (saldo: string) => [

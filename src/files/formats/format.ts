@@ -1,4 +1,3 @@
-import type { DuckDBConnection } from '@duckdb/node-api';
 import type { Source } from '../../platform/io/source.ts';
 import type { LayoutOptions } from '../tables/layout.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
@@ -28,8 +27,6 @@ export type FileFormat = {
   readonly open?: (source: Source, options: RecordOptions & LayoutOptions) => Promise<Records>;
   /** Returns the SQL relation of a local file, for a typed format that DuckDB reads directly. */
   readonly relation?: (path: string) => string;
-  /** Returns the reason why DuckDB must not read the rows of a local file, if there is one. */
-  readonly refusal?: (connection: DuckDBConnection, path: string) => Promise<string | undefined>;
   /**
    * True for a grid of cells, as saved from a spreadsheet. Uploads and `csvFile` accept only such formats.
    */

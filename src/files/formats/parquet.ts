@@ -1,4 +1,3 @@
-import { parquetRefusal } from '../../platform/duckdb/outside-parquet.ts';
 import { literalPath } from '../../platform/duckdb/session.ts';
 import type { FileFormat } from './format.ts';
 
@@ -6,5 +5,4 @@ export const parquet: FileFormat = {
   label: 'a Parquet file',
   matches: ({ start }) => start.startsWith('PAR1'),
   relation: (path) => `read_parquet(${literalPath(path)}, hive_partitioning = false)`,
-  refusal: parquetRefusal,
 };

@@ -139,7 +139,7 @@ const fromObject = (value: Exclude<DuckDBValue, null | string | boolean | number
   return fromOther(value);
 };
 
-/** DuckDB 2.0's driver gives a struct without names as a tuple, which is the only other value with `items`. */
+/** DuckDB's driver gives a struct without names as a tuple, which is the only other value with `items`. */
 const fromOther = (value: { toString(): string; items?: readonly DuckDBValue[] }): SqlValue => {
   if (value.items) {
     return Object.fromEntries(

@@ -50,7 +50,7 @@ export const stageRows = async (
 export type SortKey = { readonly sql: string; readonly direction: string };
 
 /**
- * Copies the rows into a new table whose `rowid` follows `order`. DuckDB 1.5 runs out of memory when it sorts
+ * Copies the rows into a new table whose `rowid` follows `order`. DuckDB can run out of memory when it sorts
  * wide rows on disk, so only the sort keys are sorted as a whole. The sorted keys divide the rows into pieces
  * of about `pieceBytes`, and each piece is sorted in memory. All of the session's connections can read the new
  * table, until `held` drops it.

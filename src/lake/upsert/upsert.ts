@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { allRows, quoteName, type RowObject } from '../../platform/duckdb/session.ts';
+import { allRows, quoteName, type RowObject, withoutOptimizers } from '../../platform/duckdb/session.ts';
 import { rowsIn } from '../iceberg/deletes.ts';
 import { currentSnapshot } from '../iceberg/metadata.ts';
 import { predicateSql } from '../iceberg/scan/predicate.ts';
@@ -104,10 +104,8 @@ export const findByKey = (
 const listOf = (names: readonly string[]): string => names.map(quoteName).join(', ');
 
 /** DuckDB assumes that a key range is selective, and would build the join's hash table from the table instead of the keys. */
-const joinToKeys = async ({ session: { connection } }: RewriteDeps, sql: string): Promise<RowObject[]> => {
-  await connection.run("SET disabled_optimizers = 'build_side_probe_side, join_order'");
-  return allRows(connection, sql).finally(() => connection.run('RESET disabled_optimizers'));
-};
+const joinToKeys = ({ session: { connection } }: RewriteDeps, sql: string): Promise<RowObject[]> =>
+  withoutOptimizers(connection, ['build_side_probe_side', 'join_order'], () => allRows(connection, sql));
 
 /** Below this many rows, a second query costs more than it can save. */
 const minSearchedRows = 200_000;

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { type Loading, startLoading, typesOf } from '../../../test/files/loading.ts';
 import { workbookOf, zipOf } from '../../../test/files/workbook.ts';
 import { testData } from '../../../test/services/runner/test-data.ts';
@@ -118,18 +118,13 @@ describe('file formats and locations', () => {
     expect(await t.load(file, 'f.exact')).toMatchObject({ rows: 1, files: [{ rejects: [{ line: 2 }] }] });
   });
 
-  it('refuses a Parquet file with Brotli, also in an archive, unless LASTRO_TRUST_BROTLI is set', async () => {
+  it('loads a Parquet file with Brotli, also from an archive', async () => {
     const file = join(t.folder, 'brotli.parquet');
     await using session = await openDuckDb();
     await session.connection.run(`COPY (SELECT 1 AS id) TO '${file}' (COMPRESSION brotli)`);
     const packed = await t.file('brotli.parquet.gz', gzipSync(await readFile(file)));
 
-    for (const path of [file, packed]) {
-      await expect(t.load(path, 'f.brotli')).rejects.toThrow(/CVE-2026-111497.*LASTRO_TRUST_BROTLI=true/);
-    }
-
-    vi.stubEnv('LASTRO_TRUST_BROTLI', 'true');
-    onTestFinished(() => void vi.stubEnv('LASTRO_TRUST_BROTLI', undefined));
+    expect(await t.load(packed, 'f.brotli_packed')).toMatchObject({ rows: 1 });
     expect(await t.load(file, 'f.brotli')).toMatchObject({ rows: 1 });
   });
 

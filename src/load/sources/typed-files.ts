@@ -46,16 +46,6 @@ const unreadable =
     );
   };
 
-/** Call this before DuckDB reads any row of the file. @throws FileError */
-const requireSafe = async (connection: DuckSession['connection'], file: DataFile): Promise<void> => {
-  const refusal = await file.format
-    .refusal?.(connection, file.path)
-    .catch(unreadable(file, 'is damaged or incomplete'));
-  if (refusal) {
-    throw new FileError('unsupported-format', file, refusal);
-  }
-};
-
 /**
  * Reads every value of a file with DuckDB, because corrupt pages are detected only when read.
  * @throws FileError
@@ -66,7 +56,6 @@ export const checkTypedFile = async ({ connection }: DuckSession, file: DataFile
     return;
   }
 
-  await requireSafe(connection, file);
   const problem =
     'is damaged, or has a compression or encoding that cannot be read; write it again with Snappy or Zstandard';
   await allRows(connection, `SELECT max(hash(COLUMNS(*))) FROM ${rows}`).catch(unreadable(file, problem));
@@ -78,8 +67,6 @@ export const openTypedFile = async (
   file: DataFile,
   rows: string,
 ): Promise<TypedFile> => {
-  await requireSafe(connection, file);
-
   const described = await allRows(connection, `DESCRIBE FROM ${rows}`).catch(
     unreadable(file, 'is damaged or incomplete'),
   );

@@ -95,14 +95,13 @@ it.each([
   },
 );
 
-it('a Parquet file with Brotli is refused before its rows are read', async () => {
+it('a Parquet file with Brotli is read', async () => {
   await using session = await openDuckDb();
   const file = `${session.folder}/brotli.parquet`;
-  await session.connection.run(`COPY (SELECT 1 AS Id) TO '${file}' (COMPRESSION brotli)`);
+  const rows = "SELECT 1 AS Id, 'Ana' AS Nome, 'SP' AS Uf, 'a' AS Classe, 2.5 AS Renda";
+  await session.connection.run(`COPY (${rows}) TO '${file}' (COMPRESSION brotli)`);
 
-  await expect(adopt({ 'LOAD00000001.parquet': await readFile(file) })).rejects.toThrow(
-    /LOAD00000001.parquet.*compressed with Brotli.*LASTRO_TRUST_BROTLI/,
-  );
+  expect(await adopt({ 'LOAD00000001.parquet': await readFile(file) })).toEqual(['(1,Ana,SP,a,2.5000)']);
 });
 
 it('importing AWS DMS files applies a delete row that has only its key, and decodes multi-byte characters split between read blocks', async () => {

@@ -6,7 +6,6 @@ import { pipeline as finished } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { CsvError, parse } from 'csv-parse';
 import pg from 'pg';
-import { parquetRefusal } from '../../platform/duckdb/outside-parquet.ts';
 import { allRows, openDuckDb, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { copyInto } from '../../platform/postgres/copy.ts';
@@ -108,11 +107,6 @@ async function* linesOfParquet(file: Readable, folder: string, nullMarker: strin
     const unreadable = (): never => {
       throw new LineError('it is not a readable Parquet file. Copy it again, or reload the table in DMS');
     };
-
-    const refusal = await parquetRefusal(session.connection, parquet).catch(unreadable);
-    if (refusal) {
-      throw new LineError(refusal);
-    }
 
     const columns = await allRows(session.connection, `DESCRIBE SELECT * ${rows}`).catch(unreadable);
     const list = columns.map(({ column_name, column_type }) => {

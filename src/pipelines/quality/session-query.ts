@@ -1,13 +1,12 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { isDuckDbError, QueryError, rowsOf, typeName } from '../../lake/lake.ts';
-import { openStream } from '../../platform/duckdb/versions.ts';
+import { openStream } from '../../platform/duckdb/stream.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { Query } from './run-checks.ts';
 
 /**
  * Creates a query function over a DuckDB session's uncommitted views and temporary tables. Results are first
- * materialised in a table that can spill to disk, because a streamed result that fails midway would look
- * complete.
+ * materialised in a table that can spill to disk, so that a query fails before it yields any row.
  */
 export const sessionQuery = (connection: DuckDBConnection): Query =>
   async function* (sql) {
@@ -20,7 +19,7 @@ export const sessionQuery = (connection: DuckDBConnection): Query =>
         const fault = /^(out of memory|io|internal|fatal) error/i.test(message) ? 'engine' : 'query';
         throw new QueryError(message, { cause: error, fault });
       });
-    using result = await openStream(connection, 'SELECT * FROM lastro_check_rows');
+    await using result = await openStream(connection, 'SELECT * FROM lastro_check_rows');
     const types = result.columnTypes();
     const columns = result.deduplicatedColumnNames().map((name, n) => {
       const type = types[n];

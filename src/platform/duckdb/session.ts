@@ -2,7 +2,6 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type DuckDBConnection, DuckDBInstance, type Json } from '@duckdb/node-api';
-import { compatibleSettings } from './versions.ts';
 
 export type DuckOptions = {
   /**
@@ -34,6 +33,18 @@ export type RowObject = Record<string, Json>;
 
 type ErrorMap = (error: unknown) => unknown;
 
+/** Settings that decide what users' SQL means. Tables that are stored already were computed with them. */
+const dialectSettings = {
+  lambda_syntax: 'ENABLE_SINGLE_ARROW',
+  error_on_division_by_zero: 'false',
+  regex_match_operator_semantics: 'full',
+  legacy_disable_null_type: 'true',
+  table_function_identifier_conversion: 'ENABLE_IMPLICIT_STRING',
+};
+
+/** This optimizer lets a cast replace a CSV column's declared type, so that a DOUBLE `12` becomes '12', not '12.0'. */
+const unsafeOptimizer = 'type_pushdown';
+
 /** The driver's `runAndRead…` methods call `run`, so this covers them too. */
 const mapRunErrors = (connection: DuckDBConnection, map: ErrorMap): void => {
   const run = connection.run.bind(connection);
@@ -61,7 +72,8 @@ export const openDuckDb = async (options: DuckOptions = {}): Promise<DuckSession
   };
   try {
     instance = await DuckDBInstance.create(':memory:', {
-      ...compatibleSettings,
+      ...dialectSettings,
+      disabled_optimizers: unsafeOptimizer,
       memory_limit: memoryLimit,
       threads: String(options.threads ?? 2),
       temp_directory: spill,
@@ -71,7 +83,7 @@ export const openDuckDb = async (options: DuckOptions = {}): Promise<DuckSession
       autoload_known_extensions: 'false',
       allow_community_extensions: 'false',
       allow_persistent_secrets: 'false',
-      // With the external file cache on, DuckDB 1.5 uses the old Parquet footer of a file overwritten with
+      // With the external file cache on, DuckDB can use the old Parquet footer of a file overwritten with
       // the same size within a second. An Iceberg manifest would then get the wrong column bounds, and
       // queries would skip the file.
       enable_external_file_cache: 'false',
@@ -86,6 +98,9 @@ export const openDuckDb = async (options: DuckOptions = {}): Promise<DuckSession
     };
     const connection = await connect();
     await connection.run("SET GLOBAL TimeZone = 'UTC'");
+    // DuckDB orders NaN above every number, but other programs leave NaN out of Parquet's statistics, so `x > 5` would
+    // miss such rows. This setting belongs to an extension, and cannot be passed when the instance is created.
+    await connection.run('SET GLOBAL parquet_can_have_nan = true');
     return {
       connection,
       folder,
@@ -117,6 +132,23 @@ export const inTimeZone = async <T>(
     return await work();
   } finally {
     await connection.run("SET SESSION TimeZone = 'UTC'");
+  }
+};
+
+/** Runs `work` with these optimizers off. `RESET disabled_optimizers` would also turn the unsafe one on. */
+export const withoutOptimizers = async <T>(
+  connection: DuckDBConnection,
+  optimizers: readonly string[],
+  work: () => Promise<T>,
+): Promise<T> => {
+  const disable = (names: readonly string[]): Promise<unknown> =>
+    connection.run(`SET disabled_optimizers = ${quoteText([unsafeOptimizer, ...names].join())}`);
+
+  await disable(optimizers);
+  try {
+    return await work();
+  } finally {
+    await disable([]);
   }
 };
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { byteSize, count, flag, type Topic, url } from '../setting-schemas.ts';
+import { byteSize, count, type Topic, url } from '../setting-schemas.ts';
 
 export const lakeTopic = {
   title: 'Lake and SQL',
@@ -43,11 +43,6 @@ export const lakeTopic = {
       about:
         "DuckDB's extension directory, which `lastro extension install` fills. Default: `extensions` in LASTRO_HOME.",
       schema: z.string().optional(),
-    },
-    LASTRO_TRUST_BROTLI: {
-      about:
-        'Whether `lastro load` and `lastro migrate adopt` read Parquet files that are compressed with Brotli. Set it only for files from a source that you trust; see `SECURITY.md`.',
-      schema: flag.default(false),
     },
     LAKE_ASSISTANTS: {
       about:

@@ -1,7 +1,6 @@
 import { confineToFiles, readFailure } from '../../lake/lake.ts';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
-import { keepStreamsInOrder } from '../../platform/duckdb/versions.ts';
 import type { ProduceDeps, ReportRows, RowsRequest } from '../contract.ts';
 import { isOfDeskOnly } from '../kinds/list-filter.ts';
 import { orderConditions } from './conditions.ts';
@@ -32,8 +31,6 @@ export const withReportRows = async <Result>(
     );
 
     await connection.run('SET enable_progress_bar = true; SET enable_progress_bar_print = false');
-    // Confinement locks the settings.
-    await keepStreamsInOrder(connection);
     await confineToFiles(connection, outputPath ? [...source.files, outputPath] : source.files);
     signal.throwIfAborted();
     const rows = await makeRows(connection, { kind, request, viewer, conditions, relation: source.relation });

@@ -8,7 +8,7 @@ import {
 } from '@duckdb/node-api';
 import { confineToMachine, type HttpAccess, loadHttpfs } from '../../../platform/duckdb/httpfs.ts';
 import { quoteName, quoteText } from '../../../platform/duckdb/session.ts';
-import { keepStreamsInOrder, openStream } from '../../../platform/duckdb/versions.ts';
+import { openStream } from '../../../platform/duckdb/stream.ts';
 import { messageOf } from '../../../shared/errors.ts';
 import { type CopyTarget, limitRows, QueryError } from '../../query/engine.ts';
 import type { NamedValue } from '../../query/named-values.ts';
@@ -88,12 +88,10 @@ async function* allRows(
   query: PreparedQuery,
   signal: AbortSignal,
 ): AsyncGenerator<Omit<Batch, 'truncated'>> {
-  await keepStreamsInOrder(connection);
   await setUp(connection, query);
   signal.throwIfAborted();
-  await connection.run('BEGIN');
   const [values, boundTypes] = bindingsOf(query);
-  using result = await openStream(connection, query.sql, values, boundTypes);
+  await using result = await openStream(connection, query.sql, values, boundTypes);
   const types = result.columnTypes();
   const columns = result.deduplicatedColumnNames().map((name, n) => {
     const type = types[n];
@@ -103,39 +101,12 @@ async function* allRows(
     const chunk = await result.fetchChunk();
     signal.throwIfAborted();
     if (!chunk || chunk.rowCount === 0) {
-      await assertWhole(connection, query, signal);
       if (first) yield { columns, rows: [] };
       return;
     }
     yield { columns, rows: rowsOf(chunk, columns.length) };
   }
 }
-
-/**
- * Throws if the stream ended because the query failed. `fetchChunk` of @duckdb/node-api 1.5.6 returns an
- * empty chunk for both failure and completion (its binding drops `duckdb_result_error`), but a failure also
- * aborts the enclosing transaction, which is detectable. To recover the error message, the query is rerun
- * into a temporary table that can spill to disk.
- */
-const assertWhole = async (
-  connection: DuckDBConnection,
-  query: PreparedQuery,
-  signal: AbortSignal,
-): Promise<void> => {
-  try {
-    await connection.run('SELECT 1');
-    return;
-  } catch {
-    signal.throwIfAborted();
-  }
-  await connection.run('ROLLBACK');
-  const [values, types] = bindingsOf(query);
-  await connection.run(`CREATE TEMP TABLE again AS ${query.sql}`, values, types);
-  throw new QueryError(
-    'the query stopped before all rows were read, and the error could not be reproduced; run it again',
-    { fault: 'engine' },
-  );
-};
 
 /** Writes a prepared query's result to a file, and returns the number of rows. */
 export const copyPreparedQuery = async (

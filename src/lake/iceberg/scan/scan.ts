@@ -199,17 +199,6 @@ const selectedColumns = (plan: ScanPlan): string =>
     })
     .join(', ');
 
-/**
- * Returns the option that stops DuckDB from trusting the maximum of float columns, if a file may hold NaN. DuckDB
- * orders NaN above every number, but other engines leave NaN out of Parquet's statistics, so `x > 5` would
- * otherwise miss such rows.
- */
-const nanOption = ({ schema }: ScanPlan, files: readonly ScanFile[]): string => {
-  const floats = schema.fields.filter(({ type }) => type === 'float' || type === 'double');
-  const mayHaveNan = floats.some(({ id }) => files.some(({ file }) => file.nanCounts?.get(id) !== 0));
-  return mayHaveNan ? ', can_have_nan = true' : '';
-};
-
 /** `read_parquet` of local files, with columns found by field id. */
 export const readSql = (paths: readonly string[], fields: readonly Field[], options = ''): string => {
   const entries = fields.map(
@@ -291,7 +280,7 @@ const filesSql = (
     : '';
   const where = conditions.length > 0 ? ` WHERE ${conditions.join(' AND ')}` : '';
   const fields = [...plan.schema.fields, ...hidden].map((field) => ({ ...field, name: readName(field) }));
-  const rows = readSql(paths, fields, `${numbered}${nanOption(plan, files)}`);
+  const rows = readSql(paths, fields, numbered);
   return `SELECT ${selectedColumns(plan)}${place} FROM ${rows} d${withoutDeleted}${where}`;
 };
 

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { Pool } from 'pg';
 import { workFolder } from '../../../platform/cli/temp-dir.ts';
 import type { Config } from '../../../platform/config.ts';
-import { openStream } from '../../../platform/duckdb/versions.ts';
+import { openStream } from '../../../platform/duckdb/stream.ts';
 import { openLakeCache } from '../../file-cache.ts';
 import { currentSchema } from '../../iceberg/metadata.ts';
 import { planFiles } from '../../iceberg/scan/scan.ts';
@@ -52,7 +52,7 @@ export async function* declaredCpfs(deps: LakeDeps): AsyncGenerator<string[]> {
     const plan = await planFiles(deps.lake, table);
     for (const files of inGroups(deps, plan.files)) {
       using rows = await scanPlan(deps, { ...plan, files: files.map(({ file }) => ({ file, deletes: [] })) });
-      using found = await openStream(
+      await using found = await openStream(
         deps.session.connection,
         `SELECT DISTINCT lpad(n::VARCHAR, 11, '0')
          FROM (SELECT unnest(${candidatesSql(fields)}) AS n FROM ${rows.relation}) WHERE n IS NOT NULL`,

@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto';
 import type { Pool } from 'pg';
 import type { Config } from '../../../platform/config.ts';
-import { openStream } from '../../../platform/duckdb/versions.ts';
+import { openStream } from '../../../platform/duckdb/stream.ts';
 import { openJournal } from '../../../platform/journal/journal.ts';
 import type { Db } from '../../../platform/postgres/pool.ts';
 import { type CodeOwner, storeFormerCodes } from '../../../platform/privacy/former-codes.ts';
@@ -60,7 +60,7 @@ const storeRemoved = async (
   await queryPlans(deps, [before], insert(false));
   if (after) await queryPlans(deps, [after], insert(true));
 
-  using removed = await openStream(
+  await using removed = await openStream(
     connection,
     `SELECT code, holder FROM links WHERE ${hasValueSql('code')} AND ${hasValueSql('holder')}
      GROUP BY 1, 2 HAVING NOT bool_or(is_present)`,

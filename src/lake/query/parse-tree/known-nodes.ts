@@ -5,7 +5,7 @@ import { violation } from '../../../shared/wording/violations/violations.ts';
 import { QueryError } from '../engine.ts';
 import { type Node, text, visit } from './node.ts';
 
-// From DuckDB 2.0 on, a CTE may also hold DELETE, INSERT or COPY.
+// A CTE may also hold DELETE, INSERT or COPY.
 const queries = new Set(['SELECT_NODE', 'SET_OPERATION_NODE', 'RECURSIVE_CTE_NODE', 'CTE_NODE']);
 
 const sources = new Set([

@@ -67,7 +67,7 @@ it('writes a query again with a redirected table', async () => {
 });
 
 it.each(['FROM a.b.c.d', 'SELECT a.b.c.d.f()', 'WITH d AS (DELETE FROM t RETURNING *) FROM d'])(
-  'refuses %s, which only DuckDB 2.0 can parse',
+  'refuses %s, although DuckDB can parse it',
   async (sql) => {
     await expect(queryOf(sql)).rejects.toThrow();
   },

@@ -1,9 +1,8 @@
-// DuckDB's parser. Only this folder sees the tree of the installed version; the rest of Lastro reads one form.
+// DuckDB's parser. Only this folder sees DuckDB's own tree; the rest of Lastro reads a form that does not change with it.
 
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { isLosslessNumber, parse as parseJson, stringify as stringifyJson } from 'lossless-json';
 import { quoteText } from '../../../platform/duckdb/session.ts';
-import { isDuckDb1 } from '../../../platform/duckdb/versions.ts';
 import { messageOf } from '../../../shared/errors.ts';
 import { type CodedViolation, violation } from '../../../shared/wording/violations/violations.ts';
 import { QueryError } from '../engine.ts';
@@ -61,7 +60,7 @@ const convert = (value: unknown): unknown => {
   }
 
   const copy = Object.fromEntries(Object.entries(value).map(([key, field]) => [key, convert(field)]));
-  const node = isDuckDb1 ? copy : fromVersion2(copy);
+  const node = fromVersion2(copy);
   if (node.type === 'BASE_TABLE' || 'statements' in node) {
     originals.set(node, value);
   }
@@ -86,7 +85,7 @@ const serialize = async (connection: DuckDBConnection, sql: string): Promise<unk
 };
 
 /**
- * Parses one query, and returns its tree in the form of DuckDB 1.5, whichever version is installed.
+ * Parses one query, and returns its tree in the form that Lastro reads; see `version-2.ts`.
  * @throws QueryError if the text is not one query, or the tree has a kind of node that Lastro does not know
  */
 export const parseTree = async (connection: DuckDBConnection, sql: string): Promise<Node> => {
@@ -150,13 +149,11 @@ const exactNumber = (digits: string): number | bigint => {
   return /^-?\d+$/.test(digits) && !Number.isSafeInteger(number) ? BigInt(digits) : number;
 };
 
-/** The parser's offset counts characters in DuckDB 1.5, and bytes in 2.0. Some of its errors have none. */
+/** The parser's offset counts bytes. Some of its errors have none. */
 const syntaxError = (problem: string, offset: unknown, sql: string): QueryError => {
   if (typeof offset !== 'string' || !/^\d+$/.test(offset)) return new QueryError(problem);
 
-  const start = isDuckDb1
-    ? [...sql].slice(0, Number(offset)).join('')
-    : Buffer.from(sql).toString('utf8', 0, Number(offset));
+  const start = Buffer.from(sql).toString('utf8', 0, Number(offset));
   const before = start.split('\n');
   return new SqlSyntaxError(problem, before.length, (before.at(-1)?.length ?? 0) + 1);
 };

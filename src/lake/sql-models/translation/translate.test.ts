@@ -3,7 +3,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { duckDbRows } from '../../../../test/services/suites/translation-oracle.ts';
 import { connectDecimalMacro } from '../../../consolidate/domains/connect-decimal.ts';
 import { type DuckSession, openDuckDb } from '../../../platform/duckdb/session.ts';
-import { isDuckDb1 } from '../../../platform/duckdb/versions.ts';
 import { constructs } from './constructs/constructs.ts';
 import { exampleQuery, exampleZone, resultText } from './examples.ts';
 import { type TranslationOptions, translate } from './translate.ts';
@@ -27,10 +26,7 @@ const translated = (sql: string, use?: TranslationOptions['use']) =>
 describe('the translator', () => {
   it.for(constructs)(
     "has examples of $name that use the entry, and expect DuckDB's values",
-    async (construct, { skip }) => {
-      const roundsDifferently = !isDuckDb1 && construct.name === 'median and quantile_cont';
-      skip(roundsDifferently, 'DuckDB 2.0 rounds the median of negative decimals towards zero');
-
+    async (construct) => {
       for (const example of construct.examples) {
         const [sql, , ...expected] = example;
         const used: string[] = [];

@@ -1,5 +1,5 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
-import { openStream } from '../../duckdb/versions.ts';
+import { openStream } from '../../duckdb/stream.ts';
 
 export type OutputColumn = {
   readonly name: string;
@@ -35,31 +35,15 @@ export type OutputFile = {
   readonly progress: (rows: number) => void;
 };
 
-/**
- * Streams the values of a query's single text column, a few thousand at a time.
- * For a sorted query, the connection must keep streams in order; see `keepStreamsInOrder`.
- *
- * In @duckdb/node-api 1.5.6 a stream that fails looks like one that ended. The query therefore runs in a
- * transaction, which a failure aborts detectably.
- */
+/** Streams the values of a query's single text column, a few thousand at a time. */
 export async function* rowTexts(
   { connection, signal }: Pick<OutputFile, 'connection' | 'signal'>,
   sql: string,
 ): AsyncGenerator<string[]> {
-  await connection.run('BEGIN');
-  try {
-    using result = await openStream(connection, sql);
-    for (;;) {
-      const chunk = await result.fetchChunk();
-      signal.throwIfAborted();
-      if (!chunk || chunk.rowCount === 0) break;
-      yield chunk.getColumnValues(0).map(String);
-    }
-    await connection.run('SELECT 1').catch((cause: unknown) => {
-      signal.throwIfAborted();
-      throw new Error('could not read all rows of the report', { cause });
-    });
-  } finally {
-    await connection.run('ROLLBACK').catch(() => {});
+  await using result = await openStream(connection, sql);
+  for await (const chunk of result) {
+    signal.throwIfAborted();
+    yield chunk.getColumnValues(0).map(String);
   }
+  signal.throwIfAborted();
 }

@@ -1,6 +1,6 @@
 /** Remembers a person's records before an erasure changes them, so that an interrupted erasure loses no hash. */
 
-import { openStream } from '../../../../platform/duckdb/versions.ts';
+import { openStream } from '../../../../platform/duckdb/stream.ts';
 import { boundToCode } from '../../../../platform/privacy/person-codes.ts';
 import {
   type ErasedPerson,
@@ -62,7 +62,7 @@ async function* mentioningRows({ deps, sought, governed, files }: Search): Async
 async function* treatedRows(search: Search, select: string): AsyncGenerator<[string, Treatment]> {
   const { deleted = 'false', erasable = 'false' } = search.rule ?? {};
   for await (const rows of mentioningRows(search)) {
-    using found = await openStream(
+    await using found = await openStream(
       search.deps.session.connection,
       `SELECT ${select}, CASE WHEN ${deleted} THEN 'delete' WHEN ${erasable} THEN 'anonymise' ELSE 'keep' END FROM ${rows}`,
     );

@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { allRows, type DuckSession, quoteName } from '../../../../platform/duckdb/session.ts';
-import { openStream } from '../../../../platform/duckdb/versions.ts';
+import { openStream } from '../../../../platform/duckdb/stream.ts';
 import { byRetention, type Screening, type Verdict } from '../../../../platform/privacy/screening.ts';
 import type { ErasedPeople } from '../../../../platform/privacy/suppressions.ts';
 import type { Lake } from '../../../iceberg/table.ts';
@@ -66,7 +66,7 @@ const judgeCandidates = async (
     await holdsAgainstBlocks(lake, screening),
   );
   const stays = await retainedCandidatesSql({ lake, session, screening }, { shape, watched, candidates });
-  using found = await openStream(
+  await using found = await openStream(
     connection,
     `SELECT __row, md5(__row), __held, __retained FROM (
        SELECT ${rowSql(shape, watched)} AS __row, ${hold} AS __held, to_json([${stays}])::VARCHAR AS __retained

@@ -7,14 +7,22 @@ export type FunctionKind = 'scalar' | 'other' | 'unstable';
 
 export type FunctionKinds = (name: string) => FunctionKind | undefined;
 
-type Overload = { name: string; type: string; stability: string | null; body: string | null };
+type Overload = { name: string; type: string; isStable: boolean; body: string | null };
 
 type Catalog = ReadonlyMap<string, readonly Overload[]>;
+
+/**
+ * DuckDB calls a function of a zoned time consistent only within a query, because it depends on the session's time
+ * zone. That is the same in every build of a model. The functions that read the clock take no arguments.
+ */
+const isStableSql = `stability = 'CONSISTENT' OR (stability = 'CONSISTENT_WITHIN_QUERY' AND len(parameter_types) > 0
+  AND regexp_matches(concat(parameter_types::VARCHAR, return_type), 'WITH TIME ZONE|TIMESTAMPTZ'))`;
 
 const readCatalog = async (connection: DuckDBConnection, where: string): Promise<Catalog> => {
   const rows = await allRows(
     connection,
-    `SELECT DISTINCT lower(function_name) AS name, function_type AS type, stability, macro_definition AS body
+    `SELECT DISTINCT lower(function_name) AS name, function_type AS type, (${isStableSql}) IS TRUE AS isStable,
+       macro_definition AS body
      FROM duckdb_functions() WHERE ${where}`,
   );
   return Map.groupBy(rows as Overload[], ({ name }) => name);
@@ -28,8 +36,8 @@ const kindIn = (
   // DuckDB calls `error` volatile only so that it is not evaluated early.
   if (name === 'error' || callers.includes(name)) return 'other';
 
-  const kinds = catalog.get(name)?.map(({ type, stability, body }): FunctionKind | undefined => {
-    if (type === 'scalar') return stability === 'CONSISTENT' ? 'scalar' : 'unstable';
+  const kinds = catalog.get(name)?.map(({ type, isStable, body }): FunctionKind | undefined => {
+    if (type === 'scalar') return isStable ? 'scalar' : 'unstable';
     if (type !== 'macro' || body === null) return 'other';
     if (/\bSELECT\b|\bcurrent_/i.test(body)) return 'unstable';
 

@@ -9,7 +9,6 @@ import {
   sourceColumns,
 } from '../../../../../test/services/suites/partitioned-queries.ts';
 import { allRows, type DuckSession, inTimeZone, openDuckDb } from '../../../../platform/duckdb/session.ts';
-import { isDuckDb1 } from '../../../../platform/duckdb/versions.ts';
 import { type PartitionRule, partitionRule } from './rule.ts';
 
 let session: DuckSession;
@@ -78,6 +77,8 @@ const provable = {
   'SELECT dia FROM s.e UNION ALL SELECT pago FROM s.v': 's.e: CASTdia AS TIMESTAMP; s.v: pago',
   "SELECT dia FROM s.v UNION ALL SELECT DATE '2024-01-01' FROM s.e":
     "s.v: dia; s.e: CAST'2024-01-01' AS DATE",
+  "SELECT dia, year(em), em + INTERVAL 1 DAY, strftime(em, '%H'), timezone('UTC', pago), timezone('UTC', dia) FROM s.v":
+    's.v: dia',
   "SELECT doc -> 'a' ->> 'b' AS dia FROM s.v": "s.v: ->>json_extractdoc, 'a', 'b'",
   'SELECT doc.a.dia FROM s.v': 's.v: doc.a.dia',
   "SELECT dia, u FROM s.v, unnest(string_split(id, ',')) AS t (u)": 's.v: dia',
@@ -100,6 +101,7 @@ const unprovable = {
   'SELECT dia FROM s.v GROUP BY ROLLUP (dia)': 'has a grouping set without dia',
   'SELECT dia FROM s.v WHERE em > current_date - 7': 'reads the clock',
   'SELECT dia, random() FROM s.v': 'calls random, whose value can change between builds',
+  'SELECT dia, age(em) FROM s.v': 'reads the clock',
   'SELECT dia, rand() FROM s.v': 'calls rand, which DuckDB does not know',
   'SELECT dia FROM s.v USING SAMPLE 5': 'has a random value',
   'SELECT moeda COLLATE NOCASE AS dia FROM s.v GROUP BY 1': 'has a collation',
@@ -134,12 +136,11 @@ const scansOf = ({ extra_info: { Table, Filters } = {}, children = [] }: PlanNod
   ...children.flatMap(scansOf),
 ];
 
-it("agrees with DuckDB's optimizer on the tables that a day's filter reaches", async ({ skip }) => {
-  skip(!isDuckDb1, 'DuckDB 2.0 pushes fewer filters down to the tables');
-
+it("agrees with DuckDB's optimizer on the tables that a day's filter reaches", async () => {
   const queries = [...Object.keys(provable).slice(0, 8), ...Object.keys(unprovable).slice(0, 9)].filter(
-    // The optimizer filters the optional side of an outer join for a day, but could not for null.
-    (sql) => !/FULL JOIN|SELECT e\.dia|geomean|em::DATE|ROLLUP \(dia\)/.test(sql),
+    // The optimizer filters the optional side of an outer join for a day, but could not for null. It leaves a
+    // filter on a cast above the scan.
+    (sql) => !/FULL JOIN|SELECT e\.dia|geomean|em::DATE|pago::date|ROLLUP \(dia\)/.test(sql),
   );
   await run(
     "SET disabled_optimizers = 'statistics_propagation, empty_result_pullup, join_filter_pushdown, late_materialization, common_subplan'",

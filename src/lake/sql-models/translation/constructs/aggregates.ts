@@ -2,7 +2,7 @@ import { cast } from './casts.ts';
 import { sortKey } from './comparisons.ts';
 import { balances, type Call, type FunctionEntry } from './construct.ts';
 import { exactArithmetic, fromUnits, keptPlaces, maxDigits } from './decimals.ts';
-import { unscaled } from './floats.ts';
+import { fusedMultiplyAdd, unscaled } from './floats.ts';
 import {
   as,
   bind,
@@ -66,15 +66,16 @@ const continuousQuantile = (call: Aggregation, value: Value, fraction?: Value): 
   const share = fraction ? cast(call, checkedFraction(fraction), 'DOUBLE') : '5e-1';
 
   const interpolate = (low: string, high: string, weight: string): string => {
-    const weighted = (a: string, b: string): string => `${a} * (1 - ${weight}) + ${b} * ${weight}`;
-    if (type === 'DOUBLE') return weighted(low, high);
+    if (type === 'DOUBLE') return fusedMultiplyAdd(low, `1 - ${weight}`, `${high} * ${weight}`);
     if (!isDecimal(type)) return refuse(`${call.called} of ${type}`);
 
     // DuckDB has one formula for decimals that it stores in 128 bits, and another for shorter ones.
     const units = (sql: string): string => as(unscaled(sql), 'DOUBLE');
-    const fromLow = `${units(low)} + truncate((${units(high)} - ${units(low)}) * ${weight})`;
+    const span = `(${units(high)} - ${units(low)})`;
     const between = as(
-      precision(type) > 18 ? `truncate(${weighted(units(low), units(high))})` : fromLow,
+      precision(type) > 18
+        ? `${units(low)} + truncate(${span} * ${weight})`
+        : `truncate(${fusedMultiplyAdd(span, weight, units(low))})`,
       'BIGINT',
     );
     const isLong = `abs(${units(low)}) + abs(${units(high)}) > 9e15`;
@@ -196,8 +197,10 @@ export const aggregates: readonly FunctionEntry<Aggregation>[] = [
     takes: ['number', 'number?'],
     print: continuousQuantile,
     examples: [
-      ['median(a)', '(-1.25), (-1.28), (NULL)', '-1.27'],
-      ['median(a::DECIMAL(38,2))', '(-1.25), (-1.28)', '-1.26'],
+      ['median(a)', '(-1.25), (-1.28), (NULL)', '-1.26'],
+      ['median(a::DECIMAL(38,2))', '(-1.25), (-1.28)', '-1.27'],
+      ['quantile_cont(a, 0.3)', '(-1.47), (4.23)', '0.23'],
+      ['quantile_cont(a::DOUBLE, 0.3)', '(-66.03638852061499), (133.97971129247298)', -6.031558576688597],
       ['percentile_cont(0.75) WITHIN GROUP (ORDER BY a)', '(1), (2), (5)', 3.5],
       ['median(b::DECIMAL(38,8))', balances, '0.06848373'],
     ],

@@ -10,6 +10,26 @@ export const roundDouble = (sql: string): string =>
 /** A decimal's digits as an integer. This goes through text, because a multiplication could overflow. */
 export const unscaled = (sql: string): string => as(`replace(CAST(${sql} AS VARCHAR), '.')`, 'HUGEINT');
 
+/** Prints the upper 26 bits of a double, by Veltkamp's splitting. */
+const upperHalf = (x: string): string => `${x} * 134217729e0 - (${x} * 134217729e0 - ${x})`;
+
+/**
+ * Prints `a * b + c` of doubles without rounding the product, for which Trino has no function. It adds back the
+ * rounding errors of the product (Dekker's method) and of the sum (Knuth's).
+ */
+export const fusedMultiplyAdd = (...operands: [a: string, b: string, c: string]): string =>
+  bind(operands, (a, b, c) =>
+    bind([upperHalf(a), upperHalf(b), `${a} * ${b}`, `${a} * ${b} + ${c}`], (a1, b1, product, sum) => {
+      const [a2, b2] = [`(${a} - ${a1})`, `(${b} - ${b1})`];
+      const productError = `${a1} * ${b1} - ${product} + ${a1} * ${b2} + ${a2} * ${b1} + ${a2} * ${b2}`;
+      const sumError = `(${product} - (${sum} - (${sum} - ${product}))) + (${c} - (${sum} - ${product}))`;
+      return bind(
+        [`${sumError} + (${productError})`],
+        (error) => `IF(is_finite(${error}), ${sum} + ${error}, ${sum})`,
+      );
+    }),
+  );
+
 /** DuckDB converts each half of a 128-bit integer by itself. */
 const hugeintToDouble = (n: string): string => {
   const word = decimal(2n ** 64n);
