@@ -10,6 +10,7 @@ import { pendingMigrations } from '../platform/postgres/migrations.ts';
 import { openPool } from '../platform/postgres/pool.ts';
 import { isReadOnlySession } from '../platform/postgres/read-only.ts';
 import { checkRightsToInstall, checkServer } from '../platform/postgres/requirements.ts';
+import { expireCopies } from '../platform/postgres/upgrade/copies.ts';
 import { upgradeDatabase } from '../platform/postgres/upgrade/upgrade.ts';
 import {
   hasEmbeddedDatabase,
@@ -31,11 +32,14 @@ export type CommandPostgres = {
   readonly close: () => Promise<void>;
 };
 
+const hourMs = 3_600_000;
+
 /**
  * Opens the database: `DATABASE_URL`, or else the embedded PostgreSQL in LASTRO_HOME, which is started if
  * necessary. Then runs `prepare` or, by default, upgrades or checks the schema according to
  * `MIGRATE_AT_START`. `isService` is true for the API and the worker. A command that `onlyReads` also works
- * with a read-only role and on a replica, where the schema is only checked.
+ * with a read-only role and on a replica, where the schema is only checked. Other commands, and services every hour,
+ * delete the expired copies from before an upgrade.
  * @throws ExpectedError if the database cannot be reached or started, has an incompatible version, has been
  * lost (unless `mayBeEmpty`), or has not been created (if `mustExist`)
  */
@@ -65,7 +69,9 @@ export const openCommandPostgres = async (
     region,
     timeoutSeconds: config.BACKUP_PATIENCE_SECONDS,
   });
+  const expiry = isService ? setInterval(() => expireCopies(config, notice), hourMs).unref() : undefined;
   const close = async (): Promise<void> => {
+    clearInterval(expiry);
     if (!pool.ended) await pool.end();
     await supervisor.close();
     await region?.close();
@@ -87,6 +93,7 @@ export const openCommandPostgres = async (
     }
 
     if (!config.DATABASE_URL) await markDatabaseCreated(config.LASTRO_HOME);
+    if (!onlyReads && !neverMigrates && !prepare) await expireCopies(config, notice);
   } catch (error) {
     await close();
     throw config.DATABASE_URL ? unreachable(error, config.DATABASE_URL) : error;

@@ -1,12 +1,11 @@
 import { existsSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Config } from '../platform/config.ts';
 import { startEmbeddedPostgres } from '../platform/postgres/embedded.ts';
 import { readApplied, schemaStatus } from '../platform/postgres/migrations.ts';
 import type { Db } from '../platform/postgres/pool.ts';
+import { listCopies } from '../platform/postgres/upgrade/copies.ts';
 import { isFirstRelease } from '../platform/postgres/upgrade/first-release.ts';
-import { copiesFolder } from '../platform/postgres/upgrade/upgrade.ts';
 import { openInspectionPool } from '../recovery/recovery.ts';
 import { plainCount } from '../shared/wording/counted.ts';
 import { orderRetention } from './order-retention.ts';
@@ -46,6 +45,23 @@ export const schemaFinding = async (config: Config, db: Db): Promise<Finding> =>
   };
 };
 
+/** Adds the copies from before an upgrade to a finding. Warns if one has outlived the recovery window. */
+const withCopies = async (config: Config, finding: Finding): Promise<Finding> => {
+  const copies = await listCopies(config);
+
+  const overdue = copies.find(({ expiresAt }) => expiresAt < new Date());
+  if (overdue) {
+    return {
+      status: 'warn',
+      found: `${finding.found}; ${overdue.folder} is older than BACKUP_KEEP_DAYS`,
+      advice: 'Start Lastro, which deletes that copy of the database, or delete the folder.',
+    };
+  }
+
+  const kept = copies.map(({ folder, expiresAt }) => `${folder} is kept until ${expiresAt.toISOString()}`);
+  return { ...finding, found: [finding.found, ...kept].join('; ') };
+};
+
 /** Checks the schema without changing it. An embedded server that is not running is started for the check. */
 export const checkSchemaVersion = async (config: Config): Promise<Finding> => {
   const { LASTRO_HOME: home, DATABASE_URL: url } = config;
@@ -55,14 +71,7 @@ export const checkSchemaVersion = async (config: Config): Promise<Finding> => {
   const pool = openInspectionPool(config, { url: server.url, max: 1, name: 'lastro doctor' });
   try {
     const finding = await schemaFinding(config, pool);
-    const copies = await readdir(copiesFolder(home)).catch(() => []);
-    if (finding.status !== 'ok' || copies.length === 0) return finding;
-    return {
-      status: 'warn',
-      found: `${finding.found}; ${copiesFolder(home)} holds a copy from before the upgrade`,
-      advice:
-        'Delete the folder once you no longer need to roll back: erasure and retention do not reach it.',
-    };
+    return finding.status === 'ok' ? await withCopies(config, finding) : finding;
   } finally {
     await pool.end();
     await server.stop();

@@ -1,7 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type pg from 'pg';
 import type { Config } from '../../config.ts';
-import { ExpectedError } from '../../errors.ts';
 import {
   applyMigration,
   inSchemaTransaction,
@@ -19,25 +18,6 @@ export const lastOfSecondRelease = 21;
 
 /** Settings that 0.1.0 read from the environment and later releases store with their rows. */
 export type ConversionSettings = Pick<Config, 'LASTRO_ORDERS_TABLE' | 'REPORT_CURRENT_ORDERS'>;
-
-/**
- * Fails if a Lastro API or worker process is connected. No newer release can start on a 0.1.0 database, so
- * such a process runs 0.1.0 and would write rows in the old format.
- * @throws ExpectedError
- */
-export const requireStopped = async (client: pg.PoolClient): Promise<void> => {
-  const { rows } = await client.query<{ name: string }>(
-    `SELECT DISTINCT application_name AS name FROM pg_stat_activity
-     WHERE datname = current_database() AND application_name = ANY ($1) ORDER BY 1`,
-    [['lastro-api', 'lastro-worker', 'lastro-lastro', 'lastro-jobs', 'lastro up']],
-  );
-  if (rows.length > 0)
-    throw new ExpectedError(
-      `lastro 0.1.0 is still connected to the database (${rows.map(({ name }) => name).join(', ')}). ` +
-        'Stop its API and workers, then try again. Nothing was changed.',
-      1,
-    );
-};
 
 /**
  * Converts a database of release 0.1.0 to the schema of 0.2.0 in one transaction. It changes nothing in the object

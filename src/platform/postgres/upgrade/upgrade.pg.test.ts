@@ -185,7 +185,28 @@ describe('upgrading a 0.1.0 database', () => {
   });
 });
 
-it('backs up the embedded database before an irreversible upgrade, and PostgreSQL can start from the backup', async () => {
+it.each(['lastro-probe api', 'lastro-probe data-worker', 'lastro-jobs', 'lastro up'])(
+  'applies no migration while an earlier release is connected as %s',
+  async (name) => {
+    const pool = await newDatabase();
+    const shipped = await readMigrations();
+    const next = { number: shipped.length + 1, name: 'next.sql', sql: '', checksum: '' };
+    const upgradeAtStart = () => upgrade(pool, { requested: false, migrations: [...shipped, next] });
+    const [service, backup] = [name, 'lastro-probe backup'].map(
+      (application_name) => new pg.Client({ connectionString: addressOf(pool), application_name }),
+    );
+    await Promise.all([service.connect(), backup.connect()]);
+
+    expect(await upgrade(pool)).toEqual([]);
+    await expect(upgradeAtStart()).rejects.toThrow(`still connected to it (application_name ${name})`);
+
+    await service.end();
+    expect(await upgradeAtStart()).toEqual(['next.sql']);
+    await backup.end();
+  },
+);
+
+it('backs up the embedded database before an upgrade, and PostgreSQL can start from the backup', async () => {
   const home = await mkdtemp(join(tmpdir(), 'lastro-upgrade-'));
   await chmod(home, 0o755);
   onTestFinished(() => rm(home, { recursive: true }));

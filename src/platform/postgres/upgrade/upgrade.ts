@@ -3,13 +3,10 @@ import type pg from 'pg';
 import type { Config } from '../../config.ts';
 import { type AppliedMigration, type Migration, migrate, readMigrations } from '../migrations.ts';
 import { copyCluster } from './cluster-copy.ts';
-import {
-  type ConversionSettings,
-  convertFirstRelease,
-  lastOfSecondRelease,
-  requireStopped,
-} from './convert.ts';
+import { type ConversionSettings, convertFirstRelease, lastOfSecondRelease } from './convert.ts';
+import { copiesFolder } from './copies.ts';
 import { conversionMarker, isFirstRelease, wasConverted } from './first-release.ts';
+import { requireStopped } from './stopped.ts';
 
 export type UpgradeOptions = {
   readonly config: ConversionSettings & Pick<Config, 'LASTRO_HOME' | 'DATABASE_URL'>;
@@ -23,9 +20,6 @@ export type UpgradeOptions = {
   readonly copy?: boolean;
   readonly migrations?: Migration[];
 };
-
-/** The folder of the copies that upgrades make of the embedded database. */
-export const copiesFolder = (home: string): string => join(home, 'before-upgrade');
 
 /** The releases since 0.3.0, by the number of their last migration. */
 const releaseEndingAt: Record<number, string> = {
@@ -58,7 +52,7 @@ const copyName = async (
  * Upgrades a database of any release to this version, and returns the names of the steps. Every step is atomic, so
  * an interrupted upgrade continues on the next call. The embedded database is copied first, since the previous
  * version refuses it afterwards.
- * @throws ExpectedError as `migrate` does; if the copy fails; if 0.1.0 is still running
+ * @throws ExpectedError as `migrate` does; if the copy fails; if an earlier release is still running
  */
 export const upgradeDatabase = async (pool: pg.Pool, options: UpgradeOptions): Promise<string[]> => {
   const { config, progress, requested = false, copy = true } = options;
@@ -67,7 +61,7 @@ export const upgradeDatabase = async (pool: pg.Pool, options: UpgradeOptions): P
   const converted: string[] = [];
   const applied = await migrate(pool, migrations, async (client, before) => {
     const converts = isFirstRelease(before) && (isEmbedded || requested);
-    if (converts) await requireStopped(client);
+    if (converts || (before.length > 0 && !isFirstRelease(before))) await requireStopped(client);
     const name = isEmbedded && copy ? await copyName(client, before) : undefined;
     if (name) {
       const target = join(copiesFolder(config.LASTRO_HOME), `postgres-${name}`);
@@ -77,7 +71,7 @@ export const upgradeDatabase = async (pool: pg.Pool, options: UpgradeOptions): P
     if (!converts) return;
     await convertFirstRelease(client, migrations, { settings: config, progress });
     converted.push(conversionMarker.name);
-    progress('upgrade from 0.1.0: converted; see releases/0.2.0.md for what changed');
+    progress('upgrade from 0.1.0: converted; see CHANGELOG.md for what changed');
   });
   return [...converted, ...applied];
 };
