@@ -203,32 +203,6 @@ it('an officer who signs nothing and a vacant attorney draw no warning, but anot
   );
 });
 
-it.each([
-  ['rule_without_effect', { diretor: 1 }, { signers: [{ diretor: 2 }] }],
-  ['rule_bypassed', { diretor: 1 }, { power: 'sign_guarantee', signers: [{ diretor: 2 }, { gerente: 1 }] }],
-  ['needs_binds', { diretor: 1 }, { signers: [{ diretor: 2 }], needs: ['ata'] }],
-])('programs get %s beside two_readings, and people only the latter', async (code, general, other) => {
-  const people = [
-    representative('A', 'diretor'),
-    representative('B', 'diretor'),
-    representative('C', 'gerente'),
-  ];
-  const file = {
-    companies: [
-      recordOf(people, [
-        { power: '*', signers: [general] },
-        { power: '*', ...other },
-      ]),
-    ],
-  };
-
-  const { stdout } = await desk.apply(file, '--dry-run', '--json');
-  expect(stdout).toMatch(new RegExp(`"two_readings".*"${code}"`, 's'));
-  expect(JSON.stringify([await desk.apply(file, '--dry-run'), await desk.apply(file)])).not.toContain(
-    'prevails',
-  );
-});
-
 it('a shortened term that afterTerm keeps in force is the first thing that the preview and apply say', async () => {
   const officer = (term: object) => [
     representative('A', 'administrador'),

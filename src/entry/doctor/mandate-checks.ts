@@ -3,10 +3,7 @@ import type { Config } from '../../platform/config.ts';
 import { type Finding, ok, warn } from './finding.ts';
 import { checkStoredData } from './stored-data.ts';
 
-/** Legacy aliases of the warning code `two_readings`. They duplicate that warning, so they need no description. */
-type Alias = 'rule_without_effect' | 'rule_bypassed' | 'needs_binds';
-
-const descriptions: Record<Exclude<Warning['code'], Alias>, string> = {
+const descriptions: Record<Warning['code'], string> = {
   two_readings: 'a stricter reading would take signers away',
   seems_replaced: 'a later instrument seems to replace somebody',
   attorney_uncertain: 'an attorney signs only after a review',

@@ -1,26 +1,14 @@
-import { setImmediate } from 'node:timers/promises';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { openInBranch, openReadings } from '../conversion/open-readings.ts';
 import type { Setting } from '../conversion/propose.ts';
 import { fieldOf } from '../file/read.ts';
 import type { Versioned } from '../model/holdings.ts';
-import { supersededWarnings } from '../model/reading/inference/superseded-warnings.ts';
 import type { Company } from '../model/schema.ts';
 import { readBranches } from '../store/history.ts';
 import { readHoldings, readOwnOrHeadOffice, readVersionAt } from '../store/records.ts';
 import type { Preview } from './schema.ts';
 
 type Change = { before: Company | null; after: Company; proposed: ReadonlyMap<string, Versioned> };
-
-const supersededFindings = async (company: Company, now: Date): Promise<Preview['findings']> => {
-  const findings = new Map<string, Preview['findings'][number]>();
-  for (const warnings of supersededWarnings(company, now)) {
-    for (const { code, path, message } of warnings)
-      findings.set(`${code} ${fieldOf(path)}`, { severity: 'warning', code, field: fieldOf(path), message });
-    await setImmediate();
-  }
-  return [...findings.values()];
-};
 
 /** Warns where a changed record may let more people sign than its papers do, also if this change confirms that. */
 export const readingFindings = async (
@@ -43,7 +31,7 @@ export const readingFindings = async (
     .flatMap((branch) => openInBranch(branch, after, setting.now))
     .map((one) => ({ ...one, code: 'branch_not_amended', path: [] }));
 
-  const findings = [...open, ...inBranches].map(({ code, path, day, message, confirmation }) => ({
+  return [...open, ...inBranches].map(({ code, path, day, message, confirmation }) => ({
     severity: 'warning' as const,
     ...(day && { day }),
     code,
@@ -52,7 +40,4 @@ export const readingFindings = async (
       ? `confirmed by this change: ${message}`
       : message,
   }));
-
-  const hasTwoReadings = open.some(({ code }) => code === 'two_readings');
-  return hasTwoReadings ? [...findings, ...(await supersededFindings(after, setting.now))] : findings;
 };

@@ -18,7 +18,6 @@ import {
 } from './groups.ts';
 import { chainOf, termOf } from './instruments.ts';
 import { indexed, isTransfer, validityOf } from './members.ts';
-import { hasAllow } from './papers/attorneys.ts';
 import { impliedGrantsOf } from './papers/holders.ts';
 import { statedCapitalOf } from './partners/capital.ts';
 import type { Reading } from './reading/context.ts';
@@ -83,13 +82,15 @@ const openGrantorCheck = (
   everybody: readonly Group[],
 ) => {
   const byLaws = byLawsOf(reading);
-  // Prohibitions are ignored for records in the `signers` spelling, so that their results stay as released.
-  const prohibitions = hasAllow(company) ? reading.prohibitions : [];
+  const instrumentOf = ({ id }: Rule): string | undefined =>
+    company.rules?.[Number(reading.paths.get(id)?.[1])]?.instrument;
 
   const doubts = new Map<Instrument, string>();
   for (const instrument of company.instruments ?? []) {
     if (instrument.kind !== 'procuracao') continue;
 
+    // A procuração that forbids granting one only says that it cannot be sub-delegated.
+    const prohibitions = reading.prohibitions.filter((rule) => instrumentOf(rule) !== instrument.id);
     if (wasForbidden(instrument, prohibitions)) {
       doubts.set(instrument, forbiddenGrant);
     } else if (instrument.grantedBy && wereTooFew(officers(), instrument, byLaws, everybody)) {

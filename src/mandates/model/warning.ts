@@ -23,10 +23,7 @@ export type Warning = Issue & {
     | 'grant_remains'
     | 'fewer_signers'
     | 'quotas_unassigned'
-    | 'board_gap'
-    | 'rule_without_effect'
-    | 'rule_bypassed'
-    | 'needs_binds';
+    | 'board_gap';
   /** The first day that the warning concerns, if that differs from the entry's own date. */
   day?: string;
   /** The two spellings of what is probably one role. */

@@ -28,7 +28,7 @@ export type InstalledRelease = { version: string; read: ReadMandate };
 type Mandate = Pick<QuorumInput, 'rules'>;
 
 /**
- * The functions loaded from an installed release, 0.3.0 to 0.7.0. Release 0.3.0 has no `caseFor`, and releases before
+ * The functions loaded from an installed release. Release 0.3.0 has no `caseFor`, and releases before
  * 0.6.0 ignore the `implied` argument.
  */
 type Model = {
@@ -42,7 +42,7 @@ type Model = {
   caseFor?: (input: QuorumInput, act: Act) => QuorumInput;
 };
 
-const readableReleases = ['0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0', '0.10.0'];
+const readableReleases = ['0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0', '0.10.0', '0.11.0'];
 
 const versionIn = async (folder: string): Promise<string | undefined> => {
   const text = await readFile(join(folder, 'package.json'), 'utf8').catch(() => '{}');

@@ -119,7 +119,7 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
     const kind = ofDay.every((end) => ofHoldings.includes(end)) ? 'holding' : 'quorum';
     return [{ list: 'quorum', day, kind, ref: '', loses_quorum: outcomes.includes(true) || null }];
   });
-  // Release 0.4.0 does not expect past days among the lapses, so these have a list of their own.
+  // The lapses are read from today on, so these past days have a list of their own.
   const vacant = vacantTerms(records.stored.content, now).map(({ day, kind, index, isLast }) => ({
     list: 'vacant',
     day,
@@ -140,7 +140,7 @@ const outlookOf = async (deps: AnalysisDeps, records: Records | null, now: Date)
   };
 };
 
-/** Adds what a person should settle or check. Release 0.4.0 does not know these kinds, so they have a list of their own. */
+/** Adds what a person should settle or check. */
 const withQuestions = async (
   { onFailure }: AnalysisDeps,
   outlook: Outlook,

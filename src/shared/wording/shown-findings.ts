@@ -1,5 +1,3 @@
-import { isSuperseded } from './superseded-warnings.ts';
-
 type Finding = {
   severity: string;
   code: string;
@@ -38,9 +36,7 @@ const explains = (cause: Finding, finding: Finding): boolean => {
  * Filters a preview's findings for display, dropping informational and redundant findings. The API returns them all.
  */
 export const shownFindings = <One extends Finding>(findings: readonly One[]): One[] =>
-  findings.filter(
-    (one) => one.severity !== 'info' && !isSuperseded(one) && !findings.some((cause) => explains(cause, one)),
-  );
+  findings.filter((one) => one.severity !== 'info' && !findings.some((cause) => explains(cause, one)));
 
 /**
  * Whether a finding says that somebody can sign who probably should not, as when a change removes a revocation. Such

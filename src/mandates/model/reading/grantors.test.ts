@@ -112,15 +112,16 @@ describe('"vedado substabelecer"', () => {
   });
 });
 
-it('tells the reviewer that a procuração was forbidden, not that its grantors were too few', () => {
+it.each<[string, MandateRule[]]>([
+  ['allow', [{ power: '*', allow: [{ diretor: 1 }], delegable: true }]],
+  ['signers', [anyDirector, anyHolder]],
+])('the holder of a forbidden procuração waits for a reviewer, who is told why: %s', (_, permissions) => {
   const record = company(
     [director('A'), attorney('P', 'p')],
-    [
-      { power: '*', allow: [{ diretor: 1 }], delegable: true },
-      { power: 'grant_power_of_attorney', forbid: true },
-    ],
+    [...permissions, { power: 'grant_power_of_attorney', forbid: true }],
     paper('p', { issued: '2026-06-01', grantedBy: [cpfOf('A')], powers: [power] }),
   );
+  expect(signers(record)).toBe('A');
 
   const members = inputFor(record, { power }).groups.flatMap((group) => group.members);
   const doubts = members.flatMap(({ reservations = [] }) =>
