@@ -9,7 +9,7 @@ variable "image_tag" {
 }
 
 variable "upgrade_image_tag" {
-  description = "Tag of the image that upgrades the database schema. Set it to a new version before `image_tag`. Default: `image_tag`."
+  description = "Tag of the image that upgrades the database schema. The services must be stopped while it runs. Default: `image_tag`."
   type        = string
   default     = null
 }

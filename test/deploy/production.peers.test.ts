@@ -32,7 +32,7 @@ const caddy = join(prefix, 'bin/caddy');
 const lacksTools = `set LASTRO_COMPOSE_PREFIX, or run: micromamba create -y -p ${prefix} -c conda-forge docker-compose caddy`;
 const missing = cannotInstall() ?? cannotBuild() ?? (existsSync(caddy) ? undefined : lacksTools);
 
-const previous = '0.10.0';
+const previous = '0.11.0';
 const quietMs = 10 * 60_000;
 
 const keptFolder = process.env['LASTRO_TEST_IMAGE'];
