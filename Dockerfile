@@ -2,7 +2,7 @@
 ARG NODE_IMAGE=pinned-node
 
 # The default base image is a stage, because Dependabot does not read build arguments.
-FROM node:24.24.0-trixie-slim AS pinned-node
+FROM node:24.24.1-trixie-slim AS pinned-node
 
 FROM ${NODE_IMAGE} AS build
 WORKDIR /build

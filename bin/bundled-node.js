@@ -19,8 +19,6 @@ export const failWithoutNode = (problem) => {
   process.exit(1);
 };
 
-const isAtLeast = (version, minimum) => version.localeCompare(minimum, 'en', { numeric: true }) >= 0;
-
 /** Returns the version of the bundled Node and the path of its binary, or undefined if it is not installed. */
 const findBundledNode = () => {
   const require = createRequire(import.meta.url);
@@ -37,8 +35,14 @@ const findBundledNode = () => {
 export const bundledNode = () =>
   findBundledNode()?.path ?? failWithoutNode("the package's own Node is missing");
 
-/** Whether a Node release has the fix for CVE-2026-111497; see `src/platform/connections/brotli.ts`. */
-export const hasBrotliFix = (node) => isAtLeast(node, node.startsWith('24.') ? '24.22.1' : '26.12.1');
+/** Whether to leave this Node for the bundled one. Only a Node 24 that is at least as new is known to have its fixes. */
+export const prefersBundledNode = () => {
+  const own = process.versions.node;
+  const bundled = findBundledNode()?.version;
+  if (bundled === undefined) {
+    return isNodeTooOld;
+  }
 
-export const isBundledNodeSafer = () =>
-  !hasBrotliFix(process.versions.node) && hasBrotliFix(findBundledNode()?.version ?? '');
+  const isSameMajor = Number.parseInt(own, 10) === Number.parseInt(bundled, 10);
+  return !isSameMajor || own.localeCompare(bundled, 'en', { numeric: true }) < 0;
+};

@@ -1,11 +1,11 @@
 #!/usr/bin/env node
-// The `lastro` command. On a Node that is too old, or has an unsafe Brotli decoder, it starts the Node that is installed
-// with the package.
+// The `lastro` command. It starts the Node that is installed with the package, unless it already runs on that
+// version or a newer Node 24.
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
-import { bundledNode, failWithoutNode, isBundledNodeSafer, isNodeTooOld } from './bundled-node.js';
+import { bundledNode, failWithoutNode, isNodeTooOld, prefersBundledNode } from './bundled-node.js';
 
 /** Descriptor of a pipe that closes when the launcher exits, even by SIGKILL. */
 const launcherPipe = 3;
@@ -38,7 +38,7 @@ const runOnBundledNode = () => {
       failWithoutNode(`the package's own Node did not start (${error.message})`);
     }
 
-    // The bundled binary does not start without glibc, as on Alpine. This Node works too, without Brotli.
+    // The bundled binary does not start without glibc, as on Alpine. This Node works too.
     for (const signal of signals) {
       process.off(signal, forward);
     }
@@ -61,7 +61,7 @@ const exitWithLauncher = () => {
     .unref();
 };
 
-if (isNodeTooOld || (!process.env.LASTRO_LAUNCHED && isBundledNodeSafer())) {
+if (isNodeTooOld || (!process.env.LASTRO_LAUNCHED && prefersBundledNode())) {
   runOnBundledNode();
 } else {
   if (process.env.LASTRO_LAUNCHED) {

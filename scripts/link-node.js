@@ -3,9 +3,9 @@
 import { rmSync, symlinkSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { bundledNode, isBundledNodeSafer, isNodeTooOld } from '../bin/bundled-node.js';
+import { bundledNode, prefersBundledNode } from '../bin/bundled-node.js';
 
-if (isNodeTooOld || isBundledNodeSafer()) {
+if (prefersBundledNode()) {
   const link = fileURLToPath(new URL('../node_modules/.bin/node', import.meta.url));
   const target = relative(dirname(link), bundledNode());
 

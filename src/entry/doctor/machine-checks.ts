@@ -22,6 +22,12 @@ export const checkNode = (version: string): Finding => {
       'Lastro needs Node 24: reinstall it with npm, and start it with `npx lastro up`.',
     );
   }
+  if (!version.startsWith('24.')) {
+    return warn(
+      `v${version}, on which Lastro is not tested; the bundled Node 24 is missing or does not start`,
+      'Install the newest Node 24, or install Lastro again with its optional dependencies.',
+    );
+  }
   if (!hasBrotliFix(version)) {
     return warn(
       `v${version} has a flaw in its Brotli decoder (CVE-2026-111497), so Lastro refuses responses that use Brotli`,

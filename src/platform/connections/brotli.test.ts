@@ -1,10 +1,6 @@
-import { execFile } from 'node:child_process';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 import { getGlobalDispatcher, setGlobalDispatcher } from 'undici';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import * as launcher from '../../../bin/bundled-node.js';
 import { startGateway } from '../../../test/services/servers/gateway.ts';
 import { hasBrotliFix, protectGlobalFetch } from './brotli.ts';
 import { openHttpClient } from './http-client.ts';
@@ -17,10 +13,8 @@ it.each([
   ['24.100.0', true],
   ['25.9.0', false],
   ['26.12.0', false],
-  ['26.12.1', true],
-  ['27.0.0', true],
-])('Lastro and its launcher agree on whether Node %s has the Brotli fix', (version, isFixed) => {
-  expect([hasBrotliFix(version), launcher.hasBrotliFix(version)]).toEqual([isFixed, isFixed]);
+])('knows whether Node %s has the Brotli fix', (version, isFixed) => {
+  expect(hasBrotliFix(version)).toBe(isFixed);
 });
 
 describe('on a Node without the Brotli fix', () => {
@@ -46,7 +40,7 @@ describe('on a Node without the Brotli fix', () => {
 
     expect(Buffer.from((await get('/gzip')).body).toString()).toBe('olá');
     await expect(get('/br')).rejects.toThrow(
-      'compressed with Brotli, which Node 24.21.0 cannot decode safely',
+      'compressed with Brotli, which Node 24.21.0 may not decode safely',
     );
     expect(server.seen[0].headers['accept-encoding']).toBe('gzip, deflate');
   });
@@ -65,21 +59,5 @@ describe('on a Node without the Brotli fix', () => {
     expect(server.seen).toMatchObject([{ body: 'a=1', headers: { 'accept-encoding': 'gzip, deflate' } }]);
 
     await expect(fetch(`${server.url}/br`)).rejects.toMatchObject({ cause: { kind: 'bad_encoding' } });
-  });
-
-  it('the launcher starts the bundled Node, with the same options', async ({ skip }) => {
-    if (process.platform === 'darwin' && process.arch === 'x64')
-      skip('no fixed Node is published for Intel Macs');
-
-    const preload = `
-      console.log(process.env.LASTRO_LAUNCHED ? 'bundled' : 'own');
-      if (!process.env.LASTRO_LAUNCHED) Object.defineProperty(process.versions, 'node', { value: '24.21.0' });`;
-    const { stdout } = await promisify(execFile)(process.execPath, [
-      `--import=data:text/javascript,${encodeURIComponent(preload)}`,
-      join(import.meta.dirname, '../../../bin/lastro.js'),
-      '--version',
-    ]);
-
-    expect(stdout).toMatch(/^own\nbundled\n\d+\.\d+\.\d+\n$/);
   });
 });

@@ -4,15 +4,14 @@
 import type { Dispatcher } from 'undici';
 import { ConnectionError } from './errors.ts';
 
-const isAtLeast = (version: string, minimum: string): boolean =>
-  version.localeCompare(minimum, 'en', { numeric: true }) >= 0;
+const firstFixedNode = '24.22.1';
 
 /**
- * Whether a Node release has the fix. The version of its Brotli library does not show that, because Node patched the
- * library in place. `bin/bundled-node.js` has the same rule, for the launcher.
+ * Whether a Node release is known to have the fix; the one bundled for Intel Macs does not. The version of its Brotli
+ * library does not show that, because Node patched the library in place.
  */
 export const hasBrotliFix = (node: string = process.versions.node): boolean =>
-  isAtLeast(node, node.startsWith('24.') ? '24.22.1' : '26.12.1');
+  node.startsWith('24.') && node.localeCompare(firstFixedNode, 'en', { numeric: true }) >= 0;
 
 /** The value of `Accept-Encoding` for a request that accepts compression. */
 export const acceptedEncodings = (): string => (hasBrotliFix() ? 'gzip, deflate, br' : 'gzip, deflate');
@@ -20,7 +19,7 @@ export const acceptedEncodings = (): string => (hasBrotliFix() ? 'gzip, deflate,
 export const brotliRefusal = (): ConnectionError =>
   new ConnectionError(
     'bad_encoding',
-    `the response is compressed with Brotli, which Node ${process.versions.node} cannot decode safely (CVE-2026-111497); update Node, or make the server use gzip`,
+    `the response is compressed with Brotli, which Node ${process.versions.node} may not decode safely (CVE-2026-111497); use the newest Node 24, or make the server use gzip`,
   );
 
 const refuseBrotli: Dispatcher.DispatcherComposeInterceptor = (dispatch) => (request, handler) => {
