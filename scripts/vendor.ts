@@ -1,6 +1,7 @@
-// Bundles the libraries that package.json lists under `vendored` into dist/vendor, for one of two reasons:
+// Bundles the libraries that package.json lists under `vendored` into dist/vendor, for one of three reasons:
 // - As ordinary dependencies, tedious and Scalar would install about 70 MB that Lastro never loads: Azure sign-in
 //   (a package's `overrides` do not apply to its users), and an OpenAPI toolchain.
+// - bentocache works with ioredis 6, but asks for 5, which a user's npm would install beside it.
 // - The others consist of hundreds of small files, which slow every start. They stay dependencies for their types.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -66,7 +67,8 @@ export const vendorLibraries = async (files: readonly string[], vendor: string):
     cwd: join(import.meta.dirname, '..'),
     input: Object.fromEntries(specifiers.map((specifier) => [chunkName(specifier), `entry:${specifier}`])),
     platform: 'node',
-    external: [bindings],
+    // bentocache recognises a connection by its class, so it must use the same ioredis as Lastro.
+    external: [bindings, 'ioredis'],
     plugins: [entries],
     // Tree shaking would drop zod's English messages: zod sets them in a side effect, although it declares
     // that it has none.
