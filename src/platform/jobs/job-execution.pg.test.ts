@@ -1,6 +1,6 @@
 // @module-tag slow
 import { once } from 'node:events';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { openLog } from '../log.ts';
 import { transaction } from '../postgres/pool.ts';
@@ -63,4 +63,25 @@ it("logs a failed job's order and cause, and dead-letters no job that a shutdown
     { name: 'maintenance', state: 'retry' },
     { name: 'endless', state: 'retry' },
   ]);
+});
+
+it('stores the cause of each failed job of a batch, although one has a NUL in its message', async () => {
+  const failing = { ...queue, name: 'failing_batch' };
+  const log = openLog({ level: 'fatal', service: 'test' });
+  const jobs = await openJobs({ url: database.url, queues: [failing], works: true, log });
+  onTestFinished(() => jobs.close());
+
+  await transaction(database.pool, (tx) =>
+    jobs.enqueueAll(tx, failing, [{ name: 'binary' }, { name: 'plain' }]),
+  );
+  await jobs.work(failing, 2, async ({ name }) => {
+    throw new Error(name === 'binary' ? 'unexpected \0 byte' : 'status 502');
+  });
+
+  const causes = async () => {
+    const sql = `SELECT output ->> 'message' AS cause FROM pgboss.job WHERE name = $1 AND state = 'failed' ORDER BY data`;
+    return (await database.pool.query(sql, [failing.name])).rows.map(({ cause }) => cause);
+  };
+  await expect.poll(causes).toHaveLength(2);
+  expect(await causes()).toEqual([expect.stringMatching(/^unexpected .* byte$/), 'status 502']);
 });

@@ -16,12 +16,6 @@ import { releaseOverdue, startMaintenance, tidyDead } from './queue-maintenance.
 import { deadJobs, jobDuration, queueOverview, repeatableJobs, watchDepth } from './queue-status.ts';
 import type { WorkerRole } from './roles.ts';
 
-// pg-boss orders a key's jobs by the start of their transactions, and at random within one transaction.
-const orderSql = prepared(
-  'jobs.order',
-  'UPDATE pgboss.job SET created_on = clock_timestamp() WHERE name = $1 AND id = $2',
-);
-
 /**
  * Turns pg-boss's SQL into prepared statements named by their hash. The statements are few and long, and each
  * is then planned only once per connection.
@@ -142,13 +136,12 @@ export const openJobs = async ({
 
   return {
     enqueue: async (tx, queue, data, options = {}) => {
-      const id = await boss.send(queue.name, data, {
+      await boss.send(queue.name, data, {
         db: within(tx),
         startAfter: options.afterSeconds,
         singletonKey: options.key,
         ...(options.group ? { group: { id: options.group } } : {}),
       });
-      if (queue.orderedByKey) await tx.query(orderSql([queue.name, id]));
     },
     enqueueAll: async (tx, queue, data, priorities = []) => {
       if (data.length === 0) return;
