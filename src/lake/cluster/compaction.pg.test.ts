@@ -8,6 +8,8 @@ import { append, createTable, loadTable, tableFiles } from '../iceberg/tables.ts
 import { compactTable } from '../maintenance/compact.ts';
 import type { SqlModel } from '../model-registry/model.ts';
 import { writeDataFiles } from '../parquet/writer.ts';
+import { queryChangedRows } from '../sql-models/incremental/changed-rows.ts';
+import { partitionsSql } from '../sql-models/incremental/sources.ts';
 import { runModel } from '../sql-models/run-model.ts';
 import { alteredColumns } from './altered-columns.ts';
 
@@ -123,4 +125,33 @@ it("compaction stays within Athena's statement size limit for many files and par
   const longest = Math.max(...statements.map((sql) => Buffer.byteLength(sql)));
   expect(longest).toBeGreaterThan(150_000);
   expect(longest).toBeLessThanOrEqual(262_144);
+});
+
+it("the search for changed partitions reads every file, within Athena's statement size limit", async () => {
+  const { lake } = fixture;
+  await createTable(lake, 'demo.changed', { columns: [{ name: 'n', type: 'int' }] });
+  await fixture.write('demo.changed', '(SELECT 1 AS n)');
+  const earlier = await loadTable(lake, 'demo.changed');
+  const [file] = await tableFiles(lake, earlier);
+  const add = Array.from({ length: 2_500 }, (_, at) => ({ ...file, path: `${file.path}.${at}` }));
+  await append(lake, 'demo.changed', { add });
+
+  const table = await loadTable(lake, 'demo.changed');
+  const [from, to] = [earlier, table].map(({ metadata }) => String(metadata['current-snapshot-id']));
+  const feeds = ['n', 'n + 1', 'n + 2'].map((key) => ({ key, filters: [] }));
+  const source = {
+    name: 'demo.changed',
+    table,
+    feeds,
+    columns: [{ name: 'n', type: 'INTEGER' }],
+    shown: String,
+  };
+  const select = (rows: string) => partitionsSql(source, rows, { type: 'INTEGER', hasTry: false });
+  const { deps, statements } = withEngine('athena', '');
+
+  await queryChangedRows(deps, deps.lake.cluster, { source, step: { from, to }, zone: undefined, select });
+
+  expect(Math.max(...statements.map((sql) => Buffer.byteLength(sql)))).toBeLessThanOrEqual(262_144);
+  const listed = statements.flatMap((sql) => sql.match(/(?<=')[^']+\.parquet\.\d+(?=')/g) ?? []);
+  expect(new Set(listed)).toEqual(new Set(add.map(({ path }) => path)));
 });

@@ -6,6 +6,7 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { retry } from '../../platform/retry.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { alteredColumns } from '../cluster/altered-columns.ts';
+import { fileBatches, rowsInFiles } from '../cluster/file-batches.ts';
 import { hasPartitionKeys } from '../cluster/trino-sql.ts';
 import { openWork, type Work } from '../cluster/work-tables.ts';
 import { type FileCache, groupBytesOf } from '../file-cache.ts';
@@ -17,9 +18,7 @@ import { TableConflictError } from '../iceberg/snapshots.ts';
 import type { CommitOptions, Committed, Lake, Replacement, Table } from '../iceberg/table.ts';
 import { loadTable, replaceFiles } from '../iceberg/tables.ts';
 import { targetFileBytes, type WriteOptions, type WriterDeps, writeDataFiles } from '../parquet/writer.ts';
-import { textLiteral } from '../query/trino-types.ts';
 import { scanPlan } from '../scan.ts';
-import { scannedBytes } from './matching-files.ts';
 
 export type RewriteDeps = WriterDeps & { readonly lake: Lake; readonly files: FileCache };
 
@@ -184,37 +183,14 @@ const compactionGroups = (
  */
 const maxBatchBytes = ({ files }: RewriteDeps): number => Math.min(512 * 1024 * 1024, files.groupBytes);
 
-const maxBatchFiles = 1_000;
-
-/**
- * Maximum total length of the file paths in one compaction batch. Athena accepts statements of up to 262,144
- * bytes, and an insert into many partitions lists each file twice.
- */
-const maxPathBytes = 100_000;
-
-const batchesOf = (files: readonly ScanFile[], maxBytes: number): ScanFile[][] => {
-  const batches: ScanFile[][] = [];
-  let [bytes, pathBytes] = [0, 0];
-  for (const each of files) {
-    const last = batches.at(-1);
-    const listed = Buffer.byteLength(`${textLiteral(each.file.path)}, `);
-    bytes += scannedBytes(each);
-    pathBytes += listed;
-    if (last && bytes <= maxBytes && pathBytes <= maxPathBytes && last.length < maxBatchFiles)
-      last.push(each);
-    else {
-      batches.push([each]);
-      [bytes, pathBytes] = [scannedBytes(each), listed];
-    }
-  }
-  return batches;
-};
+/** An insert into many partitions lists each file twice. */
+const batchesOf = (files: readonly ScanFile[], maxBytes: number): ScanFile[][] =>
+  fileBatches(files, { maxBytes, listings: 2 });
 
 /** @throws ExpectedError if the new files do not hold the same rows */
 const rewriteOnCluster = async (deps: RewriteDeps, work: Work, plan: ScanPlan): Promise<DataFile[]> => {
   const [source, target] = [await work.twin(plan.table, 'rows'), await work.twin(plan.table, 'empty')];
-  const paths = plan.files.map(({ file }) => textLiteral(file.path));
-  await target.insert(`(SELECT * FROM ${source.sql} WHERE "$path" IN (${paths.join(', ')}))`);
+  await target.insert(rowsInFiles(source.sql, plan.files));
   const { with: written } = await target.changes();
   const { files } = await planFiles(deps.lake, await target.load());
   const [before, after] = [await checksumOf(deps, plan), await checksumOf(deps, { ...plan, files })];

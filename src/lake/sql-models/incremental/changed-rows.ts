@@ -1,6 +1,7 @@
 /** Queries the rows that a commit added to a source or removed from it, on DuckDB or on the cluster. */
 import { allRows, inTimeZone, quoteName, quoteText } from '../../../platform/duckdb/session.ts';
-import { openWork } from '../../cluster/work-tables.ts';
+import { fileBatches, rowsInFiles } from '../../cluster/file-batches.ts';
+import { openWork, type Work } from '../../cluster/work-tables.ts';
 import type { Cluster } from '../../iceberg/cluster.ts';
 import { positionFields, targetOf } from '../../iceberg/deletes.ts';
 import {
@@ -15,7 +16,6 @@ import {
 } from '../../iceberg/scan/scan.ts';
 import { duckType } from '../../iceberg/schema/duckdb-types.ts';
 import { withoutFilesOf } from '../../maintenance/removed-rows.ts';
-import { textLiteral } from '../../query/trino-types.ts';
 import { readInSession } from '../../scan.ts';
 import { decimalRuleOf } from '../other-engine.ts';
 import type { ModelDeps } from '../result.ts';
@@ -27,7 +27,7 @@ export type ChangeQuery = {
   readonly source: Source;
   readonly step: Step;
   readonly zone: string | undefined;
-  /** Returns a SELECT of one column, `part`, in DuckDB's dialect, for a relation of the changed rows. */
+  /** Returns a SELECT of one column, `part`, in DuckDB's dialect, for a relation of the changed rows. It may run on several batches of them. */
   readonly select: (rows: string) => string;
 };
 
@@ -107,23 +107,20 @@ const onDuckDb = async (
   return rows.map((row) => row['part']);
 };
 
-/** Reads both snapshots through twins, so that no file is downloaded. */
-const onCluster = async (
+/** A changed file, and the twin of the snapshot that has it. */
+type TwinFile = ScanFile & { readonly side: 'removed' | 'added'; readonly twin: string };
+
+const batchOnCluster = async (
   deps: ModelDeps,
-  cluster: Cluster,
+  { cluster, work }: { readonly cluster: Cluster; readonly work: Work },
   { source, zone, select }: ChangeQuery,
-  { before, after }: Sides,
+  files: readonly TwinFile[],
 ): Promise<unknown[]> => {
-  await using work = openWork(deps.lake, cluster, deps.signal);
   const twins = new Map<string, string>();
   const parts: Signed[] = [];
-  for (const [name, plan, sign] of [['removed', before, '-1'] as const, ['added', after, '1'] as const]) {
-    if (plan.files.length === 0) continue;
-
-    const paths = plan.files.map(({ file }) => textLiteral(file.path));
-    const twin = await work.twin(plan.table, 'rows');
-    twins.set(name, `(SELECT * FROM ${twin.sql} WHERE "$path" IN (${paths.join(', ')}))`);
-    parts.push({ rows: `lastro.${name}`, sign });
+  for (const [side, own] of Map.groupBy(files, (each) => each.side)) {
+    twins.set(side, rowsInFiles(own[0]?.twin ?? '', own));
+    parts.push({ rows: `lastro.${side}`, sign: side === 'added' ? '1' : '-1' });
   }
 
   const translated = await translate(select(changedRowsSql(source, parts)), {
@@ -140,6 +137,36 @@ const onCluster = async (
     : 'CAST(part AS VARCHAR)';
   const rows = await work.rows(`SELECT ${text} AS part FROM (${selectAs(translated, ['part'])}) AS changed`);
   return rows.map((row) => row['part']);
+};
+
+/**
+ * Reads both snapshots through twins, so that no file is downloaded. An unchanged row whose old and new files fall
+ * into different batches counts as changed, which costs only time. Grouping by partition makes that rare.
+ */
+const onCluster = async (
+  deps: ModelDeps,
+  cluster: Cluster,
+  query: ChangeQuery,
+  { before, after }: Sides,
+): Promise<unknown[]> => {
+  await using work = openWork(deps.lake, cluster, deps.signal);
+  const filesOf = async (side: TwinFile['side'], { table, files }: ScanPlan): Promise<TwinFile[]> => {
+    if (files.length === 0) {
+      return [];
+    }
+    const twin = await work.twin(table, 'rows');
+    return files.map((each) => ({ ...each, side, twin: twin.sql }));
+  };
+
+  const files = [...(await filesOf('removed', before)), ...(await filesOf('added', after))];
+  const byPartition = [...Map.groupBy(files, ({ file }) => file.partition.join()).values()].flat();
+  // The query reads the changed rows once for each way in which they reach the model.
+  const batches = fileBatches(byPartition, { listings: Math.max(1, query.source.feeds.length) });
+
+  const values = await Array.fromAsync(batches, (batch) =>
+    batchOnCluster(deps, { cluster, work }, query, batch),
+  );
+  return [...new Set(values.flat())];
 };
 
 /** Runs a query over the old and the new values of the rows that a step changed, and returns its values as text. */
