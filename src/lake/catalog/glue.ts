@@ -146,11 +146,11 @@ const swapTable = async (
   if (!found || entryOf(table, found).metadataLocation !== from.metadataLocation) return 'conflict';
   if (from.version !== undefined && found.VersionId !== from.version) return 'conflict';
   const DatabaseName = table.namespace;
-  if (to === null) {
-    await place.client.send(new DeleteTableCommand({ DatabaseName, Name: table.name }));
-    return 'done';
-  }
   try {
+    if (to === null) {
+      await place.client.send(new DeleteTableCommand({ DatabaseName, Name: table.name }));
+      return 'done';
+    }
     await place.client.send(
       new UpdateTableCommand({
         DatabaseName,

@@ -173,6 +173,22 @@ describe('Glue catalog', () => {
     );
   });
 
+  it('reports a conflict if the entry is gone by the time that Glue is asked to delete it', async () => {
+    const catalog = openGlue();
+    const table = parseTableName('gone.t');
+    await catalog.swap(table, { from: null, to: 's3://x/1' });
+    const from = await catalog.load(table);
+
+    // The client repeats the call whose response is lost, and then finds no entry.
+    let deletes = 0;
+    glue.fault = (operation) => (operation === 'DeleteTable' && ++deletes === 1 ? 'lost' : undefined);
+    const outcome = await catalog.swap(table, { from, to: null }).finally(() => {
+      glue.fault = () => undefined;
+    });
+
+    expect([outcome, await catalog.load(table)]).toEqual(['conflict', null]);
+  });
+
   it('applies a commit once if its response is lost and the client retries', async () => {
     const lake = openLake({ store: openMemoryStore().store, catalog: openGlue() });
     await createTable(lake, 'lost.t', { columns: [{ name: 'id', type: 'long' }] });
