@@ -187,6 +187,14 @@ it.each(Object.entries(targets))(
   },
 );
 
+it('fits an SMS into two UCS-2 segments, by shortening only its summary', async () => {
+  await channels.sms.send(deps, targets.sms, { ...noticeOf(3, 'Muito longo '.repeat(50)), reason: 'again' });
+
+  const text = String(Object(got[0]?.body).Body);
+  expect(text).toHaveLength(134);
+  expect(text).toMatch(/^\[Crítico\] Muito longo .*… e mais 2 \(ninguém assumiu ainda\)\nhttps:.*operacao$/);
+});
+
 it('keeps one ServiceNow incident per alert across repeated notifications, and resolves it', async () => {
   const { send } = channels.servicenow;
   const notice = noticeOf(2, `${'Muito longo '.repeat(50)}ana@banco.example`);

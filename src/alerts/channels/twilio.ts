@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Channel, ChannelDeps } from './channel.ts';
+import type { Channel, ChannelDeps, Notice } from './channel.ts';
 import { post } from './post.ts';
 import { headline, paragraphs } from './wording.ts';
 
@@ -23,13 +23,23 @@ const create = (
   });
 };
 
+/** Two segments of 67 characters. A word such as `Crítico` makes the whole message UCS-2. */
+const smsLength = 2 * 67;
+
+/** Beside a very long link, the title keeps this length and the message takes another segment. */
+const minTitleLength = 70;
+
+/** The title is short, because the link leads to the details. */
+const smsText = (notice: Notice): string => {
+  const link = `\n${notice.link}`;
+  return headline(notice, Math.max(minTitleLength, smsLength - link.length)) + link;
+};
+
 export const sms: Channel = {
   target: phoneNumber,
   needs: () => settings,
   takes: ({ severity }, reason) => severity !== 'info' && reason !== 'ended',
-  // Twilio allows 1,600 characters, but two SMS segments are enough because the link leads to the details.
-  send: (deps, to, notice) =>
-    create(deps, 'Messages', { To: to, Body: `${headline(notice).slice(0, 200)}\n${notice.link}` }),
+  send: (deps, to, notice) => create(deps, 'Messages', { To: to, Body: smsText(notice) }),
 };
 
 const xmlText = (text: string): string =>

@@ -25,14 +25,19 @@ export const summaryOf = ({
 
 /**
  * Formats a title such as `[Crítico] O sistema de poderes não responde`, with a count of any further alerts.
+ * Only the summary is shortened to fit `maxLength`.
  */
-export const headline = ({ begun, ended, reason }: Notice): string => {
+export const headline = ({ begun, ended, reason }: Notice, maxLength = Number.POSITIVE_INFINITY): string => {
   const [first, ...more] = begun.length > 0 ? begun : ended;
   if (!first) return 'Alerta';
   const state = begun.length > 0 ? severityWords[first.severity] : 'Resolvido';
   const others = more.length > 0 ? ` e mais ${more.length}` : '';
   const late = reason === 'escalated' || reason === 'again' ? ' (ninguém assumiu ainda)' : '';
-  return `[${state}] ${summaryOf(first)}${others}${late}`;
+  const titled = (summary: string): string => `[${state}] ${summary}${others}${late}`;
+
+  const summary = summaryOf(first);
+  const room = maxLength - titled('').length;
+  return titled(summary.length <= room ? summary : `${summary.slice(0, room - 1).toWellFormed()}…`);
 };
 
 const maxParagraphs = 20;
