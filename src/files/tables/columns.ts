@@ -61,14 +61,12 @@ export type ColumnOptions = {
   readonly scientific?: boolean;
   /**
    * What the types are inferred for.
-   * `query` (ad hoc SQL): one value that does not fit makes a column text, and plain decimal numbers are
-   * doubles, as in DuckDB.
+   * `query` (ad hoc SQL): one value that does not fit makes a column text, and plain decimal numbers other than
+   * money are doubles, as in DuckDB.
    * `store` (loading into a table): money is an exact decimal, and a few values that do not fit do not change
    * the type of a column of amounts or dates.
    */
   readonly purpose?: 'query' | 'store';
-  /** In a query, read money with a decimal point as a decimal too. */
-  readonly exactMoney?: boolean;
   /** The names that the caller gives the columns. Options may name a column by its title or by this name. */
   readonly aliases?: (titles: readonly string[]) => readonly string[];
 };

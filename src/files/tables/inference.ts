@@ -22,11 +22,11 @@ const numberType = (
   profile: Profile,
   digits: Digits,
   mark: DecimalMark,
-  { purpose = 'store', exactMoney }: ColumnOptions,
+  { purpose = 'store' }: ColumnOptions,
 ): ColumnType => {
   const { flags } = profile;
   const { whole, scale, minScale } = digits;
-  const isMoney = flags.currency || ((purpose === 'store' || (exactMoney && scale > 0)) && namesMoney(title));
+  const isMoney = flags.currency || ((purpose === 'store' || scale > 0) && namesMoney(title));
   if (flags.exact) return widerType(title, isMoney ? 'decimal(18,2)' : 'long', profile);
   if (flags.exponent && (whole > 18 || flags.tiny)) return 'double';
   if (scale === 0 && !isMoney) return whole > 18 ? 'string' : 'long';

@@ -149,6 +149,15 @@ describe('lastro sql over files', () => {
     expect(await rows(`FROM '${file}'`, '--decimal', 'comma')).toEqual([['2026-02-01', 25000]]);
   });
 
+  it('reads money as exact decimals in every format of output, and other fractions as doubles', async () => {
+    const file = join(folder, 'amounts.csv');
+    await writeFile(file, 'valor,peso\n0.1,0.5\n0.2,1.25\n');
+    const query = `SELECT sum(valor) AS valor, sum(peso) AS peso FROM '${file}'`;
+
+    expect(await rows(query)).toEqual([['0.30', 1.75]]);
+    expect((await sql(query, '--csv')).stdout).toContain('0.30,1.75');
+  });
+
   it("combines the files of a glob by column name, detecting each file's format separately", async () => {
     for (const [year, text] of [
       ['2025', 'id,Valor\n1,10\n'],

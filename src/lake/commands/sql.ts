@@ -120,12 +120,11 @@ const outputOf = ({ json, csv, excel, output, ...options }: Options) => {
   if (excel && !isForPeople && format !== 'csv')
     throw new ExpectedError('--excel writes CSV; use it alone, or with --output FILE.csv');
 
-  // Programs keep getting a file's amounts as doubles, since a decimal is a string in JSON.
-  return { format, target, exactMoney: isForPeople || excel };
+  return { format, target };
 };
 
 const runSql = async (context: CliContext, query: string | undefined, options: Options): Promise<void> => {
-  const { format, target, exactMoney } = outputOf(options);
+  const { format, target } = outputOf(options);
   const { into, excel } = options;
   const { signal, stdin, stdout, stderr } = context;
   const isInteractive = query === undefined && 'isTTY' in stdin && stdin.isTTY;
@@ -146,7 +145,7 @@ const runSql = async (context: CliContext, query: string | undefined, options: O
     const opened = await commandLake.engine(engineName);
     const reading = {
       workFolder: () => workFolder(config.LASTRO_HOME),
-      reader: { ...readerOptions(options), exactMoney },
+      reader: readerOptions(options),
       notice: (text: string) => void stderr.write(`${text}\n`),
     };
     const engine =

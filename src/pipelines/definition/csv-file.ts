@@ -43,7 +43,7 @@ const readOptions = [
     'decimal',
     ...rememberedKeys,
   ],
-  ...['timeZone', 'layout', 'ignoreTotals', 'repeatMerged', 'maxWorkbookBytes', 'exactMoney'],
+  ...['timeZone', 'layout', 'ignoreTotals', 'repeatMerged', 'maxWorkbookBytes'],
 ];
 
 const synonyms = {

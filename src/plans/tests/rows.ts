@@ -37,7 +37,7 @@ const suggestedType = ({ text, isString, fields, items }: Value): string => {
 const rowsOfFile = async ({ session, signal }: Draft, path: string, line: number): Promise<TestRow[]> => {
   const { stageForQuery } = await import('../../files/files.ts');
   const scratch = { folder: join(session.folder, randomUUID()), signal };
-  const relation = await stageForQuery(session, scratch, path, { exactMoney: true });
+  const relation = await stageForQuery(session, scratch, path, {});
   await session.connection.run('SET preserve_insertion_order = false');
 
   const columns = await allRows(session.connection, `DESCRIBE FROM ${relation}`);
