@@ -1,4 +1,5 @@
-# Dependabot proposes the bundled Node and PostgreSQL too, because they are npm packages.
+# Dependabot proposes the bundled Node too, because it is an npm package. It skips new versions of PostgreSQL, whose
+# packages are all pre-releases, so the nightly workflow checks those.
 version: 2
 updates:
   - package-ecosystem: npm
