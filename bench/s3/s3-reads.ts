@@ -1,6 +1,6 @@
 // Bytes and times of statements on SeaweedFS behind 20 ms and 100 MB/s, beside plain DuckDB with httpfs.
 // With --local, the lake is a folder.
-import { fork, spawnSync } from 'node:child_process';
+import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -18,7 +18,7 @@ import {
 import { parseConfig } from '../../src/platform/config.ts';
 import { quoteText } from '../../src/platform/duckdb/session.ts';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
-import { copyWithOlderDuckDb, ownHttpfs } from '../../test/services/runner/httpfs.ts';
+import { ownHttpfs } from '../../test/services/runner/httpfs.ts';
 import { seaweedKeys, startSeaweed } from '../../test/services/servers/seaweed.ts';
 import { startSlowLink, type Traffic } from '../../test/services/servers/slow-link.ts';
 import { machine, quantile } from '../machine.ts';
@@ -42,11 +42,7 @@ await using cleanup = new AsyncDisposableStack();
 const { path: home } = cleanup.use(await mkdtempDisposable(join(tmpdir(), 'lastro-bench-')));
 const extension = values.local ? undefined : await ownHttpfs();
 if (!values.local && !extension) {
-  const env = { ...process.env, LASTRO_TEST_HTTPFS: await copyWithOlderDuckDb(home) };
-  const args = [join(home, 'bench/s3/s3-reads.ts'), ...process.argv.slice(2)];
-  const { status } = spawnSync(process.execPath, args, { env, stdio: 'inherit' });
-  await cleanup.disposeAsync();
-  process.exit(status ?? 1);
+  throw new Error('PyPI has no httpfs for this DuckDB: name its file in LASTRO_TEST_HTTPFS');
 }
 
 const startS3 = async (): Promise<Traffic> => {

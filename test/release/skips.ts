@@ -2,7 +2,10 @@
 const allowedSkips: { test: RegExp; reason: string }[] = [
   { test: /sqlserver\.peers/, reason: 'needs a licensed SQL Server, named in LASTRO_TEST_TDS' },
   { test: /LASTRO_TEST_DATA/, reason: 'needs a public data set that the repository may not include' },
-  { test: /\(DuckDB 2\.0 /, reason: 'tests a behaviour that DuckDB 2.0 has changed' },
+  {
+    test: /LASTRO_TEST_HTTPFS/,
+    reason: "needs DuckDB's httpfs extension, which PyPI lacks for this version",
+  },
   { test: /cluster\.peers.*Athena.*REST/i, reason: 'Athena has no REST catalog' },
 ];
 
